@@ -50,15 +50,12 @@ class KeptConnection:
         self._connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
 
     def post(self, path, body, status=200):
-        return json.loads(self.post_text(path, json.dumps(body), status))
-
-    def post_text(self, path, text, status=200):
-        self._connection.request("POST", path, text, {"Content-Type": "application/json"})
+        self._connection.request("POST", path, json.dumps(body), {"Content-Type": "application/json"})
         response = self._connection.getresponse()
         answer = response.read()
         if response.status != status:
             raise RuntimeError(f"{path}: {response.status} {answer[:300]!r}")
-        return answer.decode()
+        return json.loads(answer)
 
 
 class Troupe:
@@ -99,9 +96,12 @@ class Troupe:
             if answer.status != 200:
                 raise RuntimeError(f"POST /v1/snapshot on {node.id}: {answer}")
 
+    def pids(self):
+        return [node.process.pid for node in self.cluster.nodes]
+
     def resident(self):
         self.cluster.wait_settled()
-        return [resident_bytes(node.process.pid) for node in self.cluster.nodes]
+        return [resident_bytes(pid) for pid in self.pids()]
 
     def url(self):
         return f"http://127.0.0.1:{self.port}"
@@ -174,8 +174,11 @@ class Etcd:
         for port in self._clients:
             KeptConnection(port).post("/v3/maintenance/defragment", {})
 
+    def pids(self):
+        return [process.pid for process in self._processes]
+
     def resident(self):
-        return [resident_bytes(process.pid) for process in self._processes]
+        return [resident_bytes(pid) for pid in self.pids()]
 
     def url(self):
         return f"http://127.0.0.1:{self.port}"

@@ -1,13 +1,11 @@
 """Watchers of etcd and troupe: the events that 1,000 of them get while clients write."""
 
-import os
 import selectors
 import socket
-import subprocess
 import threading
 import time
 
-from . import wrk
+from . import etcd_grpc, wrk
 from .systems import Etcd, TroupeWithoutSearch
 
 WATCHERS = 1_000
@@ -29,16 +27,12 @@ class _Counted:
         self._rest = text[-len(self._marker) + 1 :]
 
 
-class _CommandLineWatchers:
-    """Watches of one etcdctl, which gets them by gRPC and prints the events."""
+class _GrpcWatchers:
+    """Watches on one gRPC stream, as etcd's own client makes them. Each event has its key once."""
 
     def __init__(self, port):
-        environment = dict(os.environ, ETCDCTL_API="3")
-        command = ["etcdctl", "--endpoints", f"127.0.0.1:{port}", "watch", "-i"]
-        self._process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment)
-        self._process.stdin.write(f"watch --prefix {PREFIX}\n".encode() * WATCHERS)
-        self._process.stdin.flush()
-        self._events = _Counted(b"PUT\n")
+        self._process = etcd_grpc.watch(port, PREFIX.encode(), WATCHERS)
+        self._events = _Counted(PREFIX.encode())
         self._thread = threading.Thread(target=self._read)
 
     def __enter__(self):
@@ -54,7 +48,7 @@ class _CommandLineWatchers:
         return self._events.count
 
     def _read(self):
-        while text := os.read(self._process.stdout.fileno(), 1 << 20):
+        while text := self._process.stdout.read1(1 << 20):
             self._events.add(text)
 
 
@@ -94,7 +88,7 @@ class _StreamWatchers:
 
 class WatchedEtcd(Etcd):
     def watchers(self):
-        return _CommandLineWatchers(self.port)
+        return _GrpcWatchers(self.port)
 
 
 class WatchedTroupe(TroupeWithoutSearch):

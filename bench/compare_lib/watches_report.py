@@ -1,15 +1,17 @@
-"""The report of bench/compare about watches, a section of docs/benchmarks.md."""
+"""The report of bench/compare about watches and leases, a section of docs/benchmarks.md."""
 
 from statistics import median
 
 import sections
 
+from .leases import BATCH, LEASE_SECONDS, LEASES, RENEWAL_SECONDS
 from .watches import WATCHERS, WRITERS
 
-# (title, measurement, ratio to reach); at least. None: no goal
+# (title, measurement, the goal for a ratio)
 _ROWS = (
-    ("events of all watchers, /s", "events", 3.0),
-    ("puts meanwhile, /s", "puts", None),
+    ("events of all watchers, /s", "events", lambda ratio: sections.goal(ratio >= 3, "at least 3")),
+    ("puts meanwhile, /s", "puts", lambda ratio: ""),
+    ("keeping the leases alive, % of one processor", "leases", lambda ratio: sections.goal(ratio <= 0.5, "at most 0.5")),
 )
 
 
@@ -23,20 +25,22 @@ def table(results):
     for title, measurement, goal in _ROWS:
         theirs, ours = results[measurement, "etcd"], results[measurement, "troupe"]
         ratio = median(ours) / median(theirs)
-        verdict = "" if goal is None else sections.goal(ratio >= goal, f"at least {goal:g}")
-        lines.append(f"| {title} | {_cells(theirs)} | {_cells(ours)} | {ratio:.2f} | {verdict} |")
+        lines.append(f"| {title} | {_cells(theirs)} | {_cells(ours)} | {ratio:.2f} | {goal(ratio)} |")
     return "\n".join(lines)
 
 
 def document(results, options, checkout):
     lines = [
-        "## Watches beside etcd",
+        "## Watches and leases beside etcd",
         "",
         *sections.about_the_run(options.command, checkout, options.load_before),
         f"* {sections.first_line('etcd', '--version')}",
         "",
         f"**Watches.** {WATCHERS:,} watchers of one prefix, at the leader, while {WRITERS} connections put keys below it by HTTP for {options.seconds} s. etcd sends the",
-        "events by gRPC to one `etcdctl`, which prints them; troupe as server-sent events to one thread. Events that come later do not count.",
+        "events on one gRPC stream, troupe as server-sent events on a connection for each watcher. The clients count them without decoding them. Events that come later do not count.",
+        "",
+        f"**Leases.** {LEASES:,} leases of {LEASE_SECONDS} s are each renewed every {RENEWAL_SECONDS} s at the leader, {BATCH:,} at a time: as messages of one gRPC stream to etcd, as",
+        "one HTTP request to troupe. The processor time is that of all three nodes.",
         "",
         table(results),
     ]

@@ -302,15 +302,9 @@ bool key_space::free_replaced(revision_t floor, std::size_t work) {
   return false;
 }
 
-const version* key_space::written_at(std::string_view key, revision_t at) const {
+const version* key_space::versions_of(std::string_view key) const {
   auto place = index_->keys.find(key_probe{key});
-  if (place == index_->keys.end()) return nullptr;
-  const version* v = place->newest;
-  while (v && v->mod_revision > at)
-    v = v->older;
-  if (!v || v->mod_revision != at) return nullptr;
-  const bool ends_nothing = v->tombstone() && (!v->older || v->older->tombstone());
-  return ends_nothing ? nullptr : v;
+  return place == index_->keys.end() ? nullptr : place->newest;
 }
 
 revision_t key_space::open_read_view() {

@@ -92,9 +92,8 @@ public:
   /// Frees about `work` versions; returns whether more can be freed now.
   bool free_some(std::size_t work);
 
-  /// The version that was written at exactly this revision; null if the revision did not change the key, or
-  /// the version was freed. That of a key which a transaction created and deleted does not count.
-  const version* written_at(std::string_view key, revision_t at) const;
+  /// The newest of the kept versions of a key, which may be a tombstone; null if there is none.
+  const version* versions_of(std::string_view key) const;
   /// Keeps, beyond what compaction allows, the versions that reads from `floor` on need: a watcher has seen
   /// everything up to there. None: nobody watches.
   void keep_for_watchers(std::optional<revision_t> floor) {

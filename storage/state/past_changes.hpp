@@ -10,13 +10,13 @@
 #include "storage/state/key_space_key.hpp"
 
 #include <cstddef>
-#include <vector>
+#include <deque>
 
 namespace troupe::storage {
 
 class past_changes {
 public:
-  /// If there are more changes, the table has those of the oldest revisions.
+  /// More than one revision can have (change_feed.hpp).
   static constexpr std::size_t records_max = 1024 * 1024;
 
   struct record {
@@ -24,28 +24,35 @@ public:
     compact_key key;
   };
 
-  /// The changes after `begin` up to `end`. The key space must keep the versions after `begin` until the walk
-  /// has ended.
-  past_changes(revision_t begin, revision_t end) : begin_(begin), end_(end) {}
+  /// The changes after `begin` up to `end`. Of more than `capacity`, those of the oldest revisions.
+  past_changes(revision_t begin, revision_t end, std::size_t capacity = records_max)
+      : begin_(begin), end_(end), capacity_(capacity) {}
 
-  /// Visits about `work` versions. Returns whether the table is complete.
+  /// Visits or sorts about `work` versions. Returns whether the table is complete. The key space may be
+  /// written and compacted between calls.
   bool advance(const key_space& keys, std::size_t work);
-  bool complete() const { return complete_; }
+  bool complete() const { return position_.done && unsorted_ == 0; }
 
+  /// Rises with compaction.
   revision_t begin() const { return begin_; }
-  /// The last revision whose changes are in the table. May be smaller than asked for.
+  /// The last revision whose changes are in the table. Falls when the table is full.
   revision_t end() const { return end_; }
-  /// By revision, and by key within one.
-  const std::vector<record>& records() const { return records_; }
+  /// By revision, when the table is complete.
+  const std::deque<record>& records() const { return records_; }
 
 private:
-  void leave_out_newest();
+  void collect(const key_space& keys, std::size_t work);
+  void add(revision_t revision, std::string_view key);
+  void sort(std::size_t work);
 
   revision_t begin_;
   revision_t end_;
-  std::vector<record> records_;
+  std::size_t capacity_;
+  /// The first `unsorted_` are a heap with the newest on top, because heapsort can be interrupted.
+  std::deque<record> records_;
+  std::size_t unsorted_ = 0;
   history_position position_;
-  bool complete_ = false;
+  revision_t next_revision_; ///< of position_.next
 };
 
 } // namespace troupe::storage

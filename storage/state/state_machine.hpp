@@ -98,7 +98,7 @@ public:
   bool prepare_events(revision_t after, std::size_t work);
   /// The changes after a revision, about `bytes_max` bytes, and at least those of one whole revision.
   /// Precondition: prepare_events(after) has returned true.
-  event_batch events_after(revision_t after, std::size_t bytes_max) const;
+  event_batch events_after(revision_t after, std::size_t bytes_max);
   /// Frees what prepare_events() has made.
   void release_events();
   /// Keeps the changes after this revision, even if compaction allows to free them. None: nobody watches.

@@ -11,50 +11,53 @@ namespace {
 
 /// Overhead of one change, in addition to its keys and values.
 constexpr std::size_t event_cost = 192;
+/// Counted as bytes for each newer version that is passed over, so that a batch is bounded in time too.
+constexpr std::size_t step_cost = 16;
+/// A walk begins so many revisions early, so that it also serves watchers that come back later and have seen
+/// less.
+constexpr std::uint64_t look_back = past_changes::records_max / 8;
 
 key_value value_of(std::string_view key, const version& v) {
   return {std::string(key), v.value, v.type(), v.create_revision, v.mod_revision, v.number()};
 }
 
-} // namespace
-
-/// What the revision did to the key; nothing if it did not change it.
-std::optional<key_event> state_parts::event_of(std::string_view key, revision_t at) const {
-  auto* v = keys->written_at(key, at);
-  if (!v) return std::nullopt;
+key_event event_of(std::string_view key, const version& v) {
   key_event event;
-  if (v->tombstone()) {
-    event.what = v->expired() ? key_event::kind::expired : key_event::kind::deleted;
+  if (v.tombstone()) {
+    event.what = v.expired() ? key_event::kind::expired : key_event::kind::deleted;
     event.now.key = key;
-    event.now.mod_revision = at;
+    event.now.mod_revision = v.mod_revision;
   } else {
-    event.now = value_of(key, *v);
+    event.now = value_of(key, v);
   }
-  if (v->older && !v->older->tombstone()) event.before = value_of(key, *v->older);
+  if (v.older && !v.older->tombstone()) event.before = value_of(key, *v.older);
   return event;
 }
 
+} // namespace
+
 /// Adds the changes of one revision. `changed` may have a key twice, and keys that only got a vector.
 void state_parts::add_events(revision_t at, std::vector<std::string_view>& changed, event_batch& to,
-                             std::size_t& bytes) const {
+                             std::size_t& bytes) {
   std::ranges::sort(changed);
   changed.erase(std::unique(changed.begin(), changed.end()), changed.end());
   revision_events events{at, {}};
   for (auto key : changed) {
-    auto event = event_of(key, at);
-    if (!event) continue;
-    bytes += event_cost + 2 * key.size() + event->now.value.size();
-    if (event->before) bytes += event->before->value.size();
-    events.changes.push_back(std::move(*event));
+    std::size_t steps = 0;
+    auto* v = versions.written_at(*keys, key, at, steps);
+    bytes += event_cost + steps * step_cost;
+    if (!v) continue;
+    auto& event = events.changes.emplace_back(event_of(key, *v));
+    bytes += 2 * key.size() + event.now.value.size() + (event.before ? event.before->value.size() : 0);
   }
   changed.clear();
   if (!events.changes.empty()) to.events.push_back(std::move(events));
 }
 
 template <class Record>
-void state_parts::read_events(Record record, Record end, std::size_t bytes_max, event_batch& to) const {
+void state_parts::read_events(Record record, Record end, std::size_t bytes_max, event_batch& to) {
   std::vector<std::string_view> changed;
-  for (std::size_t bytes = 0; record != end && (to.events.empty() || bytes < bytes_max);) {
+  for (std::size_t bytes = 0; record != end && bytes <= bytes_max;) {
     const auto at = record->revision;
     for (; record != end && record->revision == at; ++record)
       changed.push_back(record->key.view());
@@ -66,13 +69,14 @@ void state_parts::read_events(Record record, Record end, std::size_t bytes_max, 
 bool state_machine::prepare_events(revision_t after, std::size_t work) {
   auto& p = *parts_;
   if (after >= p.feed.revision_floor() || after < p.keys->kept_from()) return true;
-  // Watchers that come later may begin earlier, or where a table that was too long has ended.
-  if (!p.past || after < p.past->begin() || (p.past->complete() && after >= p.past->end()))
+  if (!p.past || after < p.past->begin())
+    p.past.emplace(after - std::min(after.value, look_back), p.feed.revision_floor());
+  else if (after >= p.past->end()) // the table is full, or further changes have left the feed
     p.past.emplace(after, p.feed.revision_floor());
-  return p.past->advance(*p.keys, work);
+  return p.past->advance(*p.keys, work) && after < p.past->end();
 }
 
-event_batch state_machine::events_after(revision_t after, std::size_t bytes_max) const {
+event_batch state_machine::events_after(revision_t after, std::size_t bytes_max) {
   auto& p = *parts_;
   event_batch batch;
   batch.newest = revision();

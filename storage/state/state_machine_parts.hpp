@@ -11,6 +11,7 @@
 #include "storage/state/proposal_table.hpp"
 #include "storage/state/session_table.hpp"
 #include "storage/state/state_machine.hpp"
+#include "storage/state/version_finder.hpp"
 
 namespace troupe::storage {
 
@@ -20,6 +21,7 @@ struct state_parts {
   std::shared_ptr<embedding_table> embedding = std::make_shared<embedding_table>();
   change_feed feed;
   std::optional<past_changes> past; ///< for watchers of changes older than `feed`
+  version_finder versions;          ///< for watchers
   proposal_table proposers;
   session_table sessions;
   idempotency_table idempotency;
@@ -42,12 +44,10 @@ struct state_parts {
 
   /// Adds the events of the changes from `record` on, for whole revisions, until there are `bytes_max`.
   template <class Record>
-  void read_events(Record record, Record end, std::size_t bytes_max, event_batch& to) const;
+  void read_events(Record record, Record end, std::size_t bytes_max, event_batch& to);
 
 private:
-  std::optional<key_event> event_of(std::string_view key, revision_t at) const;
-  void add_events(revision_t at, std::vector<std::string_view>& changed, event_batch& to,
-                  std::size_t& bytes) const;
+  void add_events(revision_t at, std::vector<std::string_view>& changed, event_batch& to, std::size_t& bytes);
   command_result apply_once(command& c);
   command_result apply_idempotent(command& c);
   command_result execute(command& c);

@@ -12,7 +12,7 @@ troupe_test(storage_snapshot_loader_test SOURCES snapshot_loader_test.cpp LINKS 
 troupe_test(storage_state_apply_test SOURCES state_apply_test.cpp LINKS troupe::storage)
 troupe_test(storage_state_counter_test SOURCES state_counter_test.cpp LINKS troupe::storage)
 troupe_test(storage_state_delete_range_test SOURCES state_delete_range_test.cpp LINKS troupe::storage)
-troupe_test(storage_state_ends_test SOURCES state_ends_test.cpp LINKS troupe::storage)
+troupe_test(storage_state_ends_test SOURCES state_ends_test.cpp state_events_test.cpp LINKS troupe::storage)
 troupe_test(storage_state_model_test SOURCES state_model_test.cpp LINKS troupe::storage)
 troupe_test(storage_state_once_test SOURCES state_once_test.cpp LINKS troupe::storage)
 troupe_test(storage_state_scale_test SOURCES state_scale_test.cpp LINKS troupe::storage)

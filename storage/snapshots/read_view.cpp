@@ -66,13 +66,14 @@ struct read_view::impl {
   std::size_t next_idempotency = 0;
   std::size_t next_lease = 0;
   history_position history;
+  std::string embedded_key; ///< its older versions may have the same embedding, which is written once
   std::uint64_t records = 0;
   /// Progress of next_items.
   history_position items;
 
   /// The stored embedding of a version that this view sees, or null. The table keeps one only for the newest
-  /// value of a key, so a result belongs to this version. Embeddings of a model that was set after the view
-  /// was opened are excluded by the model's id.
+  /// value of a key, so a result belongs to the value of this version. Embeddings of a model that was set
+  /// after the view was opened are excluded by the model's id.
   const stored_embedding* embedding_of(std::string_view key, const version& v) const {
     return embedding->state().id == model.id ? embedding->find(key, v.mod_revision) : nullptr;
   }
@@ -246,7 +247,10 @@ void read_view::impl::write_versions(std::string& out, std::size_t bytes_max) {
       if (v.end()) archive << v.end().bits();
     }
     ++records;
-    if (auto* e = embedding_of(key, v)) write(out, snapshot_record::stored_embedding, e->outcome, e->vectors);
+    if (auto* e = embedding_of(key, v); e && key != embedded_key) {
+      write(out, snapshot_record::stored_embedding, e->outcome, e->vectors);
+      embedded_key = key;
+    }
     return out.size() < bytes_max;
   });
   if (history.done) at = part::end;
@@ -272,7 +276,7 @@ std::vector<key_change> read_view::next_items(std::size_t bytes_max) {
   impl_->keys->walk(impl_->items, newest, newest, [&](std::string_view key, const version& v) {
     auto& item = items.emplace_back(
         key_change{std::string(key), true, v.value, v.type(), v.mod_revision, std::nullopt});
-    if (auto* e = impl_->embedding_of(key, v)) item.embedding = *e;
+    if (auto* e = impl_->embedding_of(key, v)) item.embedding = {v.mod_revision, e->outcome, e->vectors};
     bytes += item.cost();
     return bytes < bytes_max;
   });

@@ -16,6 +16,8 @@ constexpr std::uint64_t embedding_charge = 64;
 struct embedding_slot {
   compact_key key;
   mutable stored_embedding what; ///< not part of the order
+  /// Touches have left the value as it was from this revision to what.mod_revision.
+  revision_t since = what.mod_revision;
 };
 
 struct compare_embeddings {
@@ -119,6 +121,13 @@ void embedding_table::forget(std::string_view key, revision_t mod_revision) {
   content_->stored.erase(place);
 }
 
+bool embedding_table::carry_over(std::string_view key, revision_t mod_revision) {
+  auto place = content_->stored.find(key_probe{key});
+  if (place == content_->stored.end()) return false;
+  place->what.mod_revision = mod_revision;
+  return true;
+}
+
 void embedding_table::add_pending(std::string_view key, revision_t mod_revision) {
   auto& pending = content_->pending;
   // A new value usually has the largest revision.
@@ -146,7 +155,9 @@ bool embedding_table::put_embedding(std::string_view key, revision_t mod_revisio
 
 const stored_embedding* embedding_table::find(std::string_view key, revision_t mod_revision) const {
   auto place = content_->stored.find(key_probe{key});
-  if (place == content_->stored.end() || place->what.mod_revision != mod_revision) return nullptr;
+  if (place == content_->stored.end() || mod_revision < place->since ||
+      mod_revision > place->what.mod_revision)
+    return nullptr;
   return &place->what;
 }
 

@@ -43,13 +43,18 @@ public:
   /// The value with this mod_revision is no longer the newest of its key. Call for every value that is
   /// overwritten or deleted while keeps_vectors().
   void forget(std::string_view key, revision_t mod_revision);
+  /// The newest value of the key is written again, unchanged, and keeps its stored embedding. False: it has
+  /// none; call forget() and add_pending() then.
+  bool carry_over(std::string_view key, revision_t mod_revision);
   /// A new value waits for the embedder. Call for every value that is put while nodes_make_vectors().
   void add_pending(std::string_view key, revision_t mod_revision);
   /// Precondition: keeps_vectors(), and this is the newest value of the key. Returns false if the vectors do
   /// not have the model's dimension; the value is then stored as failed.
   bool put_embedding(std::string_view key, revision_t mod_revision, embedding_outcome outcome, blob vectors);
 
-  /// Null if there is no embedding for exactly this mod_revision. Valid until the next change.
+  /// Null if the value with this mod_revision has no embedding. One that was carried over has a later
+  /// mod_revision, and is found too: a snapshot needs it for the entry that carries it over. Valid until the
+  /// next change.
   const stored_embedding* find(std::string_view key, revision_t mod_revision) const;
   /// As state_machine::vector_revision; `newest` is the revision of the key space.
   revision_t vector_revision(revision_t newest) const;

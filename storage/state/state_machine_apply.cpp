@@ -135,7 +135,11 @@ private:
   void run(touch_operation& op) {
     auto* v = keys_.find(op.key);
     results_.emplace_back(touch_result{v != nullptr});
-    if (v) put(op.key, blob{v->value}, v->type(), op.end);
+    if (!v) return;
+    if (embedding_.carry_over(op.key, writing()))
+      write(op.key, blob{v->value}, v->type(), op.end);
+    else
+      put(op.key, blob{v->value}, v->type(), op.end);
   }
   void run(increment_operation& op) {
     auto sum = sums_.next();
@@ -188,9 +192,13 @@ private:
   /// Returns whether the key was absent.
   bool put(const std::string& key, blob&& value, media_type type, const key_end& end) {
     forget_vectors(key);
+    if (embedding_.nodes_make_vectors()) embedding_.add_pending(key, writing());
+    return write(key, std::move(value), type, end);
+  }
+  /// As put(), without regard to embeddings.
+  bool write(const std::string& key, blob&& value, media_type type, const key_end& end) {
     const auto ends = end == key_end{} ? end_mark{} : state_.mark_of(end, keys_.find(key));
     bool created = keys_.put(key, std::move(value), type, ends);
-    if (embedding_.nodes_make_vectors()) embedding_.add_pending(key, writing());
     wrote_ = true;
     note(key);
     return created;

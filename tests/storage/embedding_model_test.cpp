@@ -69,6 +69,15 @@ private:
       wrote = true;
       return put_result{created};
     }
+    if (auto* touch = std::get_if<touch_operation>(&op)) {
+      if (!values.contains(touch->key)) return touch_result{false};
+      auto& v = values[touch->key];
+      v.mod_revision = revision + 1;
+      if (v.embedding) v.embedding->mod_revision = v.mod_revision;
+      touched.back().insert(touch->key);
+      wrote = true;
+      return touch_result{true};
+    }
     if (auto* gone = std::get_if<delete_operation>(&op)) {
       if (values.erase(gone->key) == 0) return delete_result{false};
       touched.back().insert(gone->key);
@@ -119,9 +128,10 @@ private:
   }
 
   operation one(const model& m) {
-    auto what = below(10);
+    auto what = below(12);
     if (what < 3) return put_of(key(), std::to_string(below(1'000)));
     if (what < 4) return delete_operation{key()};
+    if (what < 6) return touch_operation{key(), {}};
     put_embedding_operation a{key(), {}, {}, embedding_outcome::embedded, {}};
     if (auto found = m.values.find(a.key); found != m.values.end() && below(5) != 0)
       a.mod_revision = found->second.mod_revision;

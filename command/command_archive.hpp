@@ -203,6 +203,7 @@ void serialize(Archive& ar, expire_keys& v, unsigned) {
   serialize_bounded(ar, v.leases, limits::leases_at_once_max);
   ar& v.until_ms;
   ar& v.keys_max;
+  ar& v.granted_until;
 }
 template <class Archive>
 void serialize(Archive& ar, command& v, unsigned) {

@@ -54,6 +54,9 @@ struct expire_keys {
       leases;                ///< that were not renewed in time; those that are gone already are passed over
   std::int64_t until_ms = 0; ///< log time: keys with a later end stay
   std::uint32_t keys_max = 0;
+  /// The leader knew the leases up to this entry. One that a later entry granted has only the number of the
+  /// lease that is meant, and stays.
+  index_t granted_until{UINT64_MAX};
 
   friend bool operator==(const expire_keys&, const expire_keys&) = default;
 };

@@ -222,7 +222,7 @@ std::size_t encoded_size(const command& c) {
   if (c.idempotency) size += 4 + c.idempotency->key.size() + 2 * 8;
   if (auto* t = std::get_if<transaction>(&c.body)) return size + transaction_size(*t, sets_ends(*t));
   if (std::holds_alternative<grant_lease>(c.body)) return size + 8 + 8;
-  if (auto* e = std::get_if<expire_keys>(&c.body)) return size + 4 + 8 * e->leases.size() + 8 + 4;
+  if (auto* e = std::get_if<expire_keys>(&c.body)) return size + 4 + 8 * e->leases.size() + 8 + 4 + 8;
   if (auto* set = std::get_if<set_embedding>(&c.body)) return size + 1 + 4 + set->model.name.size() + 4 + 1;
   if (std::holds_alternative<set_memory_alarm>(c.body) || std::holds_alternative<hold_feature_level>(c.body))
     return size + 1;

@@ -108,6 +108,7 @@ void key_expiry::advance() {
   expire_keys due;
   due.until_ms = ctx_.core->log_time_ms() - ctx_.options.expiry_delay_ms;
   due.keys_max = keys_at_once;
+  due.granted_until = ctx_.facts.applied;
   const bool keys_due = ctx_.facts.next_end_ms && *ctx_.facts.next_end_ms <= due.until_ms;
   due.leases = clock_.over(limits::leases_at_once_max);
   if (!keys_due && due.leases.empty()) return;

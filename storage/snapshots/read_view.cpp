@@ -17,7 +17,7 @@ struct read_view::impl {
         sessions(m.sessions.capture()), idempotency(m.idempotency.capture()),
         proposers(m.proposers.windows().begin(), m.proposers.windows().end()), opened_at_ms(now_ms) {
     for (auto& [id, lease] : keys->ends().leases())
-      leases.push_back({id, lease.ttl_ms});
+      leases.push_back({id, lease.ttl_ms, lease.granted});
     state = {.meta = {m.index, m.term, m.members},
              .leader_time_ms = m.time_ms,
              .revision = keys->revision(),

@@ -202,7 +202,8 @@ void snapshot_loader::impl::read_lease(input_archive& in) {
   require(parts->level >= 6, "a lease below feature level 6");
   require(ends.leases().empty() || ends.leases().rbegin()->first < lease.id, "leases out of order");
   require(ends.leases().size() < limits::leases_max, "too many leases");
-  ends.grant(lease.id, lease.ttl_ms);
+  require(lease.granted <= parts->index, "a lease of the future");
+  ends.grant(lease.id, lease.ttl_ms, lease.granted);
 }
 
 void snapshot_loader::impl::read_version(input_archive& in, snapshot_record kind) {
@@ -256,6 +257,9 @@ void snapshot_loader::impl::read_end(input_archive& in) {
   in >> end;
   require(end.records == records, "records are missing");
   require(parts->keys->finish_load());
+  for (auto& [id, lease] : parts->keys->ends().leases())
+    require(lease.keys <= limits::lease_keys_max && lease.key_bytes <= limits::lease_bytes_max,
+            "more keys than a lease holds");
   parts->sessions.finish_load();
   parts->keys->ends().drain_changes();
   ended = true;

@@ -42,11 +42,13 @@ constexpr bool is_valid(snapshot_record v) {
 struct lease_record {
   lease_id id;
   std::int64_t ttl_ms = 0;
+  index_t granted;
 };
 template <class Archive>
 void serialize(Archive& ar, lease_record& v, unsigned) {
   serialize_lease(ar, v.id);
   serialize_ttl(ar, v.ttl_ms);
+  ar& v.granted;
 }
 
 struct state_record {

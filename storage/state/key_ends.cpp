@@ -100,8 +100,8 @@ const key_ends::lease* key_ends::find(lease_id id) const {
   return place == leases_.end() ? nullptr : &place->second;
 }
 
-void key_ends::grant(lease_id id, std::int64_t ttl_ms) {
-  const bool granted = leases_.emplace(id, lease{ttl_ms}).second;
+void key_ends::grant(lease_id id, std::int64_t ttl_ms, index_t entry) {
+  const bool granted = leases_.emplace(id, lease{ttl_ms, entry}).second;
   TROUPE_ASSERT(granted, "the ids of leases are unique");
   bytes_ += lease_charge;
   changes_.push_back({id, ttl_ms});

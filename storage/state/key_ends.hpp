@@ -29,6 +29,7 @@ class key_ends {
 public:
   struct lease {
     std::int64_t ttl_ms = 0;
+    index_t granted; ///< by this entry of the log
     std::size_t keys = 0;
     std::size_t key_bytes = 0;
   };
@@ -57,7 +58,7 @@ public:
   const lease_map& leases() const { return leases_; }
   const lease* find(lease_id id) const;
   /// Precondition: the id is not in use.
-  void grant(lease_id id, std::int64_t ttl_ms);
+  void grant(lease_id id, std::int64_t ttl_ms, index_t entry);
   /// Precondition: the lease exists, and no key hangs on it.
   void end(lease_id id);
   /// The changes since the last call.

@@ -278,7 +278,9 @@ command_result state_parts::apply_idempotent(command& c) {
   auto r = execute(c);
   // The refusal of a transaction is remembered too: another copy of the request may be applied later, when a
   // value is a number again or a range is smaller, and must not contradict the answer that the client has.
-  bool has_run = r.code == outcome::applied || std::holds_alternative<transaction>(c.body);
+  // Likewise when a lease with that number has come or gone.
+  bool has_run = r.code == outcome::applied || r.code == outcome::lease_unknown ||
+                 r.code == outcome::lease_exists || std::holds_alternative<transaction>(c.body);
   if (has_run) idempotency.remember_result(*c.idempotency, r, time_ms);
   return r;
 }

@@ -78,7 +78,7 @@ command_result state_parts::apply(const grant_lease& grant) {
   } else if (ends.find(id)) {
     return answer(outcome::lease_exists);
   }
-  ends.grant(id, grant.ttl_ms);
+  ends.grant(id, grant.ttl_ms, index);
   auto r = answer(outcome::applied);
   r.results.emplace_back(lease_result{id, 0});
   return r;
@@ -113,18 +113,19 @@ command_result state_parts::apply(const revoke_lease& revoke) {
 command_result state_parts::apply(const expire_keys& due) {
   const std::size_t keys_max = std::min<std::size_t>(due.keys_max, limits::expired_keys_max);
   std::size_t removed = 0;
+  std::size_t bytes_left = limits::lease_bytes_max; // of keys: the feed of changes has to hold them all
   for (auto id : due.leases) {
     auto* lease = keys->ends().find(id);
-    if (!lease) continue;
-    if (removed != 0 && removed + lease->keys > keys_max) break;
+    if (!lease || lease->granted > due.granted_until) continue;
+    if (removed != 0 && (removed + lease->keys > keys_max || lease->key_bytes > bytes_left)) break;
+    bytes_left -= lease->key_bytes;
     removed += end_lease(id);
   }
   if (removed < keys_max) {
     // Never by a later time than that of the entry: an end is promised in log time.
     const auto until = std::min(due.until_ms, time_ms);
     if (until > 0)
-      removed += remove_ended(end_mark::at(1), end_mark::at(until), keys_max - removed,
-                              limits::deleted_range_bytes_max);
+      removed += remove_ended(end_mark::at(1), end_mark::at(until), keys_max - removed, bytes_left);
   }
   if (removed != 0) keys->commit();
   return answer(outcome::applied);

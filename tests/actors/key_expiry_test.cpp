@@ -98,6 +98,7 @@ TEST_F(key_expiry_test, a_lease_that_nobody_renews_ends) {
   tick_to(n1, 1'100);
   ASSERT_EQ(expired(n1).size(), 1u);
   EXPECT_EQ(expired(n1)[0].leases, std::vector{a});
+  EXPECT_EQ(expired(n1)[0].granted_until + 1, n1.node.applied.back().index);
   n1.expiry.leases_changed({{a, 0}});
   tick_to(n1, 1'125);
   ASSERT_EQ(expired(n1).size(), 2u);

@@ -405,11 +405,10 @@ TEST(command_codec, pins_the_format_of_ends) {
             "00"
             "00"); // put that lasts
   const std::string lease = "0700000000000000", length = "f401000000000000";
-  EXPECT_EQ(hex(encode_command({{}, {}, grant_lease{lease_id{7}, 500}}).view()),
-            "07000008" + lease + length);
+  EXPECT_EQ(hex(encode_command({{}, {}, grant_lease{lease_id{7}, 500}}).view()), "07000008" + lease + length);
   EXPECT_EQ(hex(encode_command({{}, {}, revoke_lease{lease_id{7}}}).view()), "07000009" + lease);
-  EXPECT_EQ(hex(encode_command({{}, {}, expire_keys{{lease_id{7}}, 500, 9}}).view()),
-            "0700000a01000000" + lease + length + "09000000");
+  EXPECT_EQ(hex(encode_command({{}, {}, expire_keys{{lease_id{7}}, 500, 9, index_t{3}}}).view()),
+            "0700000a01000000" + lease + length + "09000000" + "0300000000000000");
 }
 
 TEST(command_codec, a_batch_says_the_feature_level_it_is_encoded_at) {

@@ -189,5 +189,53 @@ TEST_F(ends, a_restored_cluster_has_the_leases_and_no_history) {
   EXPECT_TRUE(restored->events_after(d.m.revision(), SIZE_MAX).compacted);
 }
 
+TEST_F(ends, the_end_of_a_lease_spares_a_later_one_with_its_number) {
+  d.apply(granting(7));
+  const command late{{}, {}, expire_keys{{lease_id{7}}, 0, 1'000, d.m.applied()}};
+  d.apply({{}, {}, revoke_lease{lease_id{7}}});
+  d.apply(granting(7));
+  const auto granted = d.m.applied();
+  d.apply(putting_ending("k", key_end::with(lease_id{7})));
+  d.m = *copy_of(d.m);
+  d.apply(late);
+  EXPECT_TRUE(d.get("k"));
+  d.apply({{}, {}, expire_keys{{lease_id{7}}, 0, 1'000, granted}});
+  EXPECT_FALSE(d.get("k"));
+}
+
+TEST_F(ends, a_refused_grant_or_revocation_is_refused_again_when_it_is_repeated) {
+  const command revoke{{}, idempotency_stamp{"revoke", 1, 2}, revoke_lease{lease_id{7}}};
+  const command grant{{}, idempotency_stamp{"grant", 1, 2}, granting(7).body};
+  EXPECT_EQ(d.apply(revoke).code, outcome::lease_unknown);
+  d.apply(granting(7));
+  EXPECT_EQ(d.apply(grant).code, outcome::lease_exists);
+  d.m = *copy_of(d.m);
+  EXPECT_EQ(d.apply(revoke).code, outcome::lease_unknown);
+  d.apply(expiring(0, {lease_id{7}}));
+  EXPECT_EQ(d.apply(grant).code, outcome::lease_exists);
+}
+
+TEST_F(ends, a_lease_and_an_entry_have_a_limited_number_of_key_bytes) {
+  const auto put_long = [&](std::uint64_t lease, std::size_t n) {
+    auto key = std::to_string(lease * 1'000 + n);
+    key.resize(limits::key_bytes_max, 'k');
+    return d.apply(putting_ending(key, key_end::with(lease_id{lease}))).code;
+  };
+  d.apply(granting(7));
+  d.apply(granting(8));
+  for (std::size_t n = 0; n < limits::lease_bytes_max / limits::key_bytes_max; ++n)
+    ASSERT_EQ(put_long(7, n), outcome::applied);
+  EXPECT_EQ(put_long(7, 999), outcome::lease_full);
+  EXPECT_EQ(put_long(8, 0), outcome::applied);
+  d.apply(expiring(0, {lease_id{7}, lease_id{8}}));
+  EXPECT_EQ(d.m.keys(), 1u);
+}
+
+TEST_F(ends, the_number_of_leases_is_limited) {
+  for (std::size_t n = 0; n < limits::leases_max; ++n)
+    ASSERT_EQ(d.apply(granting(0)).code, outcome::applied);
+  EXPECT_EQ(d.apply(granting(0)).code, outcome::leases_full);
+}
+
 } // namespace
 } // namespace troupe::storage::testing

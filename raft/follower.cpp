@@ -51,6 +51,7 @@ bool fsm::append_missing(append_request& m) {
         TROUPE_ASSERT(e.index > matched, "a leader contradicts itself");
         log_.truncate(e.index);
         durability_.truncate(e.index);
+        log_time_.replaced(e.leader_time_ms);
       }
       appended = true;
     }
@@ -136,7 +137,7 @@ void fsm::snapshot_installed(const snapshot_meta& meta, std::int64_t leader_time
   durability_.reset(meta.index);
   apply_.reset(meta.index);
   commit_ = meta.index;
-  log_time_.received(leader_time_ms);
+  log_time_.replaced(leader_time_ms);
   if (auto* role = std::get_if<follower_role>(&role_)) role->matched = std::max(role->matched, meta.index);
   answer_installed(meta.index);
 }

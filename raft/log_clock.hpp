@@ -37,7 +37,11 @@ public:
   /// An entry or a snapshot with this time has come from another node. The arrival time is unknown until the
   /// next tick(), because the last one may predate a pause of the process.
   void received(std::int64_t time_ms) {
-    if (time_ms < newest_) return;
+    if (time_ms >= newest_) replaced(time_ms);
+  }
+  /// As received(), for an entry or snapshot that takes the place of entries. Their times no longer count:
+  /// the other nodes have never seen them, so log time would jump if this node became the leader.
+  void replaced(std::int64_t time_ms) {
     newest_ = time_ms;
     waiting_ = true;
   }

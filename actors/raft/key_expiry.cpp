@@ -98,7 +98,15 @@ void key_expiry::leader_changed() {
 void key_expiry::time_passed() {
   // Log time does not count while the process is halted, when renewals arrive and nobody handles them.
   clock_.tick(ctx_.core->log_time_ms());
+  if (const auto last = ctx_.core->last_index(); std::exchange(last_entry_, last) != last)
+    last_entry_ms_ = ctx_.core->log_time_ms();
   advance();
+}
+
+bool key_expiry::needs_checkpoint() const {
+  // The reserve of a full disk is kept for deletions.
+  return ctx_.facts.next_end_ms && !ctx_.log.disk_full && ctx_.core->last_index() == last_entry_ &&
+         ctx_.core->log_time_ms() - last_entry_ms_ >= checkpoint_ms;
 }
 
 void key_expiry::advance() {
@@ -111,7 +119,7 @@ void key_expiry::advance() {
   due.granted_until = ctx_.facts.applied;
   const bool keys_due = ctx_.facts.next_end_ms && *ctx_.facts.next_end_ms <= due.until_ms;
   due.leases = clock_.over(limits::leases_at_once_max);
-  if (!keys_due && due.leases.empty()) return;
+  if (!keys_due && due.leases.empty() && !needs_checkpoint()) return;
   command c;
   c.body = due;
   ending_ = std::move(due.leases);

@@ -23,6 +23,9 @@ public:
   static constexpr std::size_t renewals_max = 65'536;
   /// The most keys that one log entry deletes. More would delay the writes that follow it in the log.
   static constexpr std::uint32_t keys_at_once = 1'000;
+  /// Only entries carry log time, and a restart loses the time since the last one. So while a key waits for
+  /// its end, there is an entry at least this often.
+  static constexpr std::int64_t checkpoint_ms = 10'000;
 
   /// `reads` confirms that this node still leads, and has to live as long.
   key_expiry(raft_context& ctx, client_reads& reads) : ctx_(ctx), reads_(reads) {}
@@ -54,6 +57,7 @@ private:
     bool waiting = true; ///< to be counted by a leader
   };
 
+  bool needs_checkpoint() const;
   void submit(std::uint64_t number, renewal& r);
   /// Counts on this leader. Calls `done` with the index behind which the leases that exist are renewed; with
   /// nothing if no majority confirmed the leadership.
@@ -63,9 +67,11 @@ private:
   raft_context& ctx_;
   client_reads& reads_;
   lease_clock clock_;
-  bool clock_runs_ = false;      ///< this node leads and knows all leases
-  index_t proposed_;             ///< the newest entry that this leader proposed here
-  std::vector<lease_id> ending_; ///< leases that it names. It may have ended only the first of them
+  bool clock_runs_ = false;        ///< this node leads and knows all leases
+  index_t proposed_;               ///< the newest entry that this leader proposed here
+  std::vector<lease_id> ending_;   ///< leases that it names. It may have ended only the first of them
+  index_t last_entry_;             ///< of the log, at the last tick
+  std::int64_t last_entry_ms_ = 0; ///< log time of the tick that first saw it
   std::map<std::uint64_t, renewal> renewals_;
   std::uint64_t last_number_ = 0;
 };

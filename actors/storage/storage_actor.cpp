@@ -126,7 +126,8 @@ void apply(storage_pointer self, const apply_batch& batch) {
 
 void read(storage_pointer self, query_batch& batch) {
   auto& s = self->state;
-  s.log_time_ms = std::max(s.log_time_ms, batch.log_time_ms);
+  // It goes back when a new leader has counted less time than this node.
+  if (batch.log_time_ms != 0) s.log_time_ms = batch.log_time_ms;
   bool now = batch.index <= s.machine->applied() || deliberately(bug::read_before_applied);
   for (auto& q : batch.queries) {
     if (now)

@@ -85,7 +85,7 @@ struct routed_query {
 struct query_batch {
   index_t index;
   std::vector<routed_query> queries;
-  std::int64_t log_time_ms = 0; ///< now, for what is left of the time of keys
+  std::int64_t log_time_ms = 0; ///< now, for what is left of the time of keys; 0: not known
 };
 
 struct open_read_view_request {};

@@ -211,5 +211,18 @@ TEST_F(key_expiry_test, a_renewal_that_comes_too_late_waits_for_the_entry_that_e
   EXPECT_GE(asked[0].index, ending);
 }
 
+TEST_F(key_expiry_test, an_idle_leader_writes_the_time_to_the_log_while_a_key_waits_for_its_end) {
+  elect(n1);
+  know_leases(n1, {});
+  tick_to(n1, 1'000);
+  tick_to(n1, 31'000);
+  EXPECT_TRUE(expired(n1).empty());
+  n1.node.ctx.facts.next_end_ms = 3'600'000;
+  tick_to(n1, 56'000);
+  EXPECT_EQ(expired(n1).size(), 3u);
+  EXPECT_LE(n1.node.ctx.core->log_time_ms() - n1.node.applied.back().leader_time_ms,
+            key_expiry::checkpoint_ms);
+}
+
 } // namespace
 } // namespace troupe::test

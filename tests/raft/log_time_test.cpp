@@ -149,5 +149,20 @@ TEST_F(log_time, does_not_jump_when_a_node_starts_again) {
   EXPECT_EQ(stamped("n2"), before);
 }
 
+TEST_F(log_time, does_not_jump_to_that_of_an_entry_that_was_replaced) {
+  for (auto* name : {"n1", "n2", "n3"})
+    enter_with_clock(name, 1'000);
+  const auto receive = [&](const char* from, term_t term, std::int64_t time_ms) {
+    entry e{term, index_t{2}, entry_kind::command, time_ms, {}, blob{"x"}};
+    s.step(from, "n1", append_request{term, index_t{1}, term_t{1}, index_t{1}, 0, true, {e}});
+    s.persist("n1");
+  };
+  receive("n3", term_t{2}, 3'600'000); // after an idle hour
+  receive("n2", term_t{3}, 5);         // it was restarted, and knows nothing of that hour
+  s.elect("n1");
+  propose("n1");
+  EXPECT_EQ(stamped("n1"), 5);
+}
+
 } // namespace
 } // namespace troupe::raft

@@ -49,6 +49,7 @@ std::size_t bytes_of(const answer& a) {
   if (auto* written = std::get_if<command_result>(&a.body)) {
     bytes += encoded_size(*written);
   } else if (auto* read = std::get_if<query_result>(&a.body)) {
+    bytes += read->leases.size() * sizeof(lease_status);
     for (auto& item : read->items)
       bytes += item.key.size() + item.value.size() + 64;
   } else if (auto* part = std::get_if<backup_part>(&a.body)) {

@@ -209,6 +209,8 @@ std::size_t size_of(const peer_message& m) {
   } else if (auto* forward = std::get_if<forward_proposals>(&m)) {
     for (auto& p : forward->proposals)
       bytes += p.payload.size() + 64;
+  } else if (auto* renewal = std::get_if<forward_renewal>(&m)) {
+    bytes += renewal->leases.size() * sizeof(lease_id);
   }
   return bytes;
 }

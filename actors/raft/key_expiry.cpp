@@ -12,7 +12,13 @@ namespace troupe {
 void key_expiry::accept(const request& r, const renew_leases_request& what, const answer_sink_actor& caller) {
   if (ctx_.cluster_level() < 6)
     return ctx_.answers.refuse(caller, r.id, not_possible("the cluster's feature level knows no leases yet"));
-  if (renewals_.size() >= renewals_max) return ctx_.answers.refuse(caller, r.id, overloaded());
+  // A lease_query without ids would list all leases.
+  if (what.ids.empty())
+    return ctx_.answers.refuse(caller, r.id,
+                               {refusal_kind::invalid, 0, "a renewal names at least one lease"});
+  if (renewals_.size() >= renewals_max || renewed_leases_ + what.ids.size() > renewed_leases_max)
+    return ctx_.answers.refuse(caller, r.id, overloaded());
+  renewed_leases_ += what.ids.size();
   const auto number = ++last_number_;
   auto place = renewals_.emplace(number, renewal{caller, r.id, what.ids, ctx_.due_in(r.timeout_ms)}).first;
   submit(number, place->second);
@@ -61,6 +67,7 @@ void key_expiry::counted(std::uint64_t number, std::optional<index_t> index) {
     r.waiting = true;
     return;
   }
+  renewed_leases_ -= r.leases.size();
   lease_query which;
   which.ids = std::move(r.leases);
   ctx_.out.send(query_batch{*index, {routed_query{r.caller, r.id, std::move(which), r.due}}, 0});
@@ -90,9 +97,13 @@ void key_expiry::leader_changed() {
   clock_.clear();
   proposed_ = {};
   ending_.clear();
+  leader_lost();
+  if (ctx_.leads()) ctx_.out.send(leases_request{});
+}
+
+void key_expiry::leader_lost() {
   for (auto& [number, r] : renewals_)
     r.waiting = true;
-  if (ctx_.leads()) ctx_.out.send(leases_request{});
 }
 
 void key_expiry::time_passed() {
@@ -137,6 +148,7 @@ void key_expiry::submit_waiting_and_refuse_overdue() {
                           ctx_.has_leader()
                               ? refusal{refusal_kind::timed_out, 0, "the leader did not confirm this in time"}
                               : no_leader_known(ctx_));
+      renewed_leases_ -= r.leases.size();
       i = renewals_.erase(i);
       continue;
     }

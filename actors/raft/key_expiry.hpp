@@ -21,6 +21,8 @@ class key_expiry {
 public:
   /// Renewals that wait for the leader, here.
   static constexpr std::size_t renewals_max = 65'536;
+  /// The leases that they name.
+  static constexpr std::size_t renewed_leases_max = 1'000'000;
   /// The most keys that one log entry deletes. More would delay the writes that follow it in the log.
   static constexpr std::uint32_t keys_at_once = 1'000;
   /// Only entries carry log time, and a restart loses the time since the last one. So while a key waits for
@@ -41,6 +43,8 @@ public:
   void leases_changed(const std::vector<storage::lease_change>& changes);
 
   void leader_changed();
+  /// The connection to the leader has ended, and renewals may have been lost with it.
+  void leader_lost();
   /// Call with every tick.
   void time_passed();
   /// Proposes the next entry that removes keys, if one is due. Call also after each applied batch.
@@ -73,6 +77,7 @@ private:
   index_t last_entry_;             ///< of the log, at the last tick
   std::int64_t last_entry_ms_ = 0; ///< log time of the tick that first saw it
   std::map<std::uint64_t, renewal> renewals_;
+  std::size_t renewed_leases_ = 0; ///< in renewals_
   std::uint64_t last_number_ = 0;
 };
 

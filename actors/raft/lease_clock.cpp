@@ -5,7 +5,7 @@ namespace troupe {
 void lease_clock::clear() {
   leases_.clear();
   fresh_.clear();
-  queue_ = {};
+  queue_.clear();
 }
 
 void lease_clock::count_anew(lease_id id, lease& l) {
@@ -14,13 +14,17 @@ void lease_clock::count_anew(lease_id id, lease& l) {
 
 void lease_clock::check_at(std::int64_t ms, lease_id id, lease& l) {
   l.check_ms = ms;
-  queue_.emplace(ms, id);
+  queue_.emplace_hint(queue_.end(), ms, id);
 }
 
 void lease_clock::granted(lease_id id, std::int64_t ttl_ms) {
-  auto& l = leases_[id];
+  auto& l = leases_.try_emplace(leases_.end(), id)->second; // a new leader gets them in order
   l.ttl_ms = ttl_ms;
   count_anew(id, l);
+}
+
+void lease_clock::ended(lease_id id) {
+  if (auto gone = leases_.extract(id)) queue_.erase({gone.mapped().check_ms, id});
 }
 
 index_t lease_clock::renewed(lease_id id) {
@@ -45,12 +49,9 @@ void lease_clock::tick(std::int64_t now_ms) {
 
 std::vector<lease_id> lease_clock::over(std::size_t count) {
   std::vector<lease_id> out;
-  while (!queue_.empty() && queue_.top().first <= now_ms_ && out.size() < count) {
-    const auto [time, id] = queue_.top();
-    queue_.pop();
-    auto found = leases_.find(id);
-    if (found == leases_.end() || found->second.check_ms != time) continue;
-    auto& l = found->second;
+  while (!queue_.empty() && queue_.begin()->first <= now_ms_ && out.size() < count) {
+    const auto id = queue_.extract(queue_.begin()).value().second;
+    auto& l = leases_.at(id);
     l.check_ms = none;
     if (l.fresh) continue; // the next tick knows its time
     if (l.due_ms > now_ms_)

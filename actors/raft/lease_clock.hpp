@@ -6,9 +6,8 @@
 #include "base/ids.hpp"
 
 #include <cstdint>
-#include <functional>
-#include <queue>
-#include <unordered_map>
+#include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -22,7 +21,7 @@ public:
 
   /// A lease exists from now on. One that is known already is renewed.
   void granted(lease_id id, std::int64_t ttl_ms);
-  void ended(lease_id id) { leases_.erase(id); }
+  void ended(lease_id id);
   /// Returns the entry of the log that may end this lease, if one was proposed: whether the lease exists is
   /// certain only behind it.
   index_t renewed(lease_id id);
@@ -37,15 +36,12 @@ public:
   void check_again(const std::vector<lease_id>& ids);
 
 private:
-  struct hash {
-    std::size_t operator()(lease_id id) const noexcept { return std::hash<std::uint64_t>{}(id.value); }
-  };
   struct lease {
     std::int64_t ttl_ms = 0;
     std::int64_t due_ms = 0;
     index_t ending;
     bool fresh = false;           ///< in fresh_
-    std::int64_t check_ms = none; ///< its place in queue_. Another place there belongs to a former lease
+    std::int64_t check_ms = none; ///< its place in queue_
   };
   static constexpr std::int64_t none = -1;
   using check = std::pair<std::int64_t, lease_id>; ///< when to look at a lease again
@@ -53,9 +49,9 @@ private:
   void count_anew(lease_id id, lease& l);
   void check_at(std::int64_t ms, lease_id id, lease& l);
 
-  std::unordered_map<lease_id, lease, hash> leases_; ///< only looked up, so its order does not matter
-  std::vector<lease_id> fresh_;                      ///< granted or renewed since the last tick
-  std::priority_queue<check, std::vector<check>, std::greater<>> queue_;
+  std::map<lease_id, lease> leases_; ///< not hashed: clients choose the ids
+  std::vector<lease_id> fresh_;      ///< granted or renewed since the last tick
+  std::set<check> queue_;
   std::int64_t now_ms_ = 0;
 };
 

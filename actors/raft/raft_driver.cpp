@@ -79,7 +79,10 @@ void raft_driver::peer_changed(const peer_state& p) {
   }
   ctx.peers.disconnect(p.peer, !ctx.core || ctx.core->members().find(p.peer));
   disk.peer_lost(p.peer);
-  if (is_leader) writes.leader_lost();
+  if (is_leader) {
+    writes.leader_lost();
+    expiry.leader_lost();
+  }
   members.peer_lost(p.peer);
   if (ctx.core) ctx.core->unreachable(p.peer);
 }

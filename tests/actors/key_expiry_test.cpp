@@ -224,5 +224,26 @@ TEST_F(key_expiry_test, an_idle_leader_writes_the_time_to_the_log_while_a_key_wa
             key_expiry::checkpoint_ms);
 }
 
+TEST_F(key_expiry_test, a_renewal_is_sent_again_when_the_connection_to_the_leader_was_lost) {
+  elect(n2);
+  renew(n1, 5, {a});
+  n1.expiry.leader_lost();
+  n1.expiry.submit_waiting_and_refuse_overdue();
+  EXPECT_EQ(n1.node.out.drain<forward_renewal>("n2").size(), 2u);
+}
+
+TEST_F(key_expiry_test, renewals_name_at_least_one_lease_and_not_too_many) {
+  elect(n1);
+  renew(n1, 1, {});
+  EXPECT_TRUE(n1.node.refusal_of(1));
+  for (std::uint64_t i = 0; i < 100; ++i)
+    renew(n1, 100 + i, std::vector(key_expiry::renewed_leases_max / 100, a));
+  renew(n1, 2, {a});
+  EXPECT_TRUE(n1.node.refusal_of(2));
+  group.settle();
+  renew(n1, 3, {a});
+  EXPECT_FALSE(n1.node.refusal_of(3));
+}
+
 } // namespace
 } // namespace troupe::test

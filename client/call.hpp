@@ -27,6 +27,8 @@ struct call {
   bool embed = false; ///< of a transaction: see write_request
   /// Of a watch: how long the node waits for changes, at most half of the timeout.
   std::int64_t wait_ms = 60'000;
+  /// The answer is of no use after this time, whatever the timeout of the client is.
+  std::int64_t timeout_max_ms = INT64_MAX;
 };
 
 /// A command_result here has been applied, as its code says; all other outcomes of a command are failures. A

@@ -63,6 +63,7 @@ call_tracker::call_id call_tracker::submit(call c, std::int64_t now_ms) {
   };
   if (calls_.size() >= options_.calls_max)
     return refuse(failure_kind::unavailable, "too many calls of this client are open");
+  if (c.timeout_max_ms < c.timeout_ms) c.timeout_ms = static_cast<std::uint32_t>(c.timeout_max_ms);
   open_call fresh;
   fresh.deadline_ms = now_ms + c.timeout_ms;
   fresh.watches = std::holds_alternative<watch_request>(c.body);

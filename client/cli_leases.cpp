@@ -117,14 +117,15 @@ exit_code run_lease_keep_alive(const cli_options& o) {
   std::optional<lease_clock> clock; // from the first renewal on
   while (true) {
     const auto sent_ms = now_ms();
-    const auto renewed = store.renew_leases({lease});
+    const auto renewed = store.renew_leases(
+        {lease}, clock ? std::chrono::milliseconds(clock->left_ms(sent_ms)) : o.client.timeout);
     if (renewed && renewed->empty()) return lease_is_gone(o, lease);
     if (!renewed && !clock) return say(o, renewed.error());
     if (renewed && !clock) clock.emplace(renewed->front().ttl_ms, sent_ms);
     if (renewed) clock->renewed(sent_ms, now_ms());
     if (clock->left_ms(now_ms()) == 0)
       return say(o, {failure_kind::conflict, "no renewal was confirmed for as long as the lease lives"});
-    const auto pause_ms = renewed ? clock->ttl_ms() / 3 : clock->ttl_ms() / 20;
+    const auto pause_ms = renewed ? clock->pause_ms(now_ms()) : clock->ttl_ms() / 20;
     std::this_thread::sleep_for(std::chrono::milliseconds(pause_ms));
   }
 }

@@ -157,8 +157,9 @@ result<lease_granted> client::grant_lease(std::chrono::milliseconds ttl, lease_i
   return parts_->ask<lease_granted>(troupe::grant_lease{id, ttl.count()});
 }
 
-result<std::vector<lease_status>> client::renew_leases(std::vector<lease_id> leases) {
-  auto renewed = parts_->ask<query_result>(renew_leases_request{std::move(leases)});
+result<std::vector<lease_status>> client::renew_leases(std::vector<lease_id> leases,
+                                                       std::chrono::milliseconds timeout) {
+  auto renewed = parts_->ask<query_result>(renew_request{std::move(leases), timeout});
   if (!renewed) return renewed.error();
   return std::move(renewed->leases);
 }

@@ -74,7 +74,8 @@ public:
   result<lease_granted> grant_lease(std::chrono::milliseconds ttl, lease_id id = {});
   /// Gives leases their full time again, at most limits::leases_at_once_max at once. Returns those that
   /// exist.
-  result<std::vector<lease_status>> renew_leases(std::vector<lease_id> leases);
+  result<std::vector<lease_status>> renew_leases(std::vector<lease_id> leases,
+                                                 std::chrono::milliseconds timeout = renew_request{}.timeout);
   /// Ends a lease, and deletes its keys at one revision. failure_kind::conflict: there is no such lease.
   result<lease_revoked> revoke_lease(lease_id lease);
   /// The leases after `after`, ascending by number, at most limits::leases_at_once_max.

@@ -18,6 +18,10 @@ public:
   std::int64_t ttl_ms() const { return ttl_ms_; }
   /// 0: the lease is lost, and stays so.
   std::int64_t left_ms(std::int64_t now_ms) const { return std::max<std::int64_t>(0, until_ms_ - now_ms); }
+  /// The time until the next renewal: when a third of the lease is over.
+  std::int64_t pause_ms(std::int64_t now_ms) const {
+    return std::max<std::int64_t>(1, left_ms(now_ms) - ttl_ms_ * 2 / 3);
+  }
   /// A renewal that left at `sent_ms` was confirmed. What was lost before does not return.
   void renewed(std::int64_t sent_ms, std::int64_t now_ms) {
     auto until = until_ms_.load();

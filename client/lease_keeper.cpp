@@ -27,18 +27,19 @@ void continue_in(keeper_pointer self, std::int64_t pause_ms) {
 
 void renew(keeper_pointer self) {
   auto& s = self->state;
-  const auto third_ms = std::max<std::int64_t>(1, s.clock->ttl_ms() / 3);
+  const auto retry_ms = std::clamp<std::int64_t>(s.clock->ttl_ms() / 15, 1, 1'000);
   const auto sent_ms = now_ms();
-  self->request(s.store, std::chrono::milliseconds(third_ms), renew_leases_request{{s.lease}})
+  self->request(s.store, caf::infinite,
+                renew_request{{s.lease}, std::chrono::milliseconds(s.clock->left_ms(sent_ms))})
       .then(
           [=](const query_result& renewed) {
             if (renewed.leases.empty())
               self->state.clock->give_up();
             else
               self->state.clock->renewed(sent_ms, now_ms());
-            continue_in(self, third_ms);
+            continue_in(self, self->state.clock->pause_ms(now_ms()));
           },
-          [=](const caf::error&) { continue_in(self, std::clamp<std::int64_t>(third_ms / 5, 1, 1'000)); });
+          [=](const caf::error&) { continue_in(self, retry_ms); });
 }
 
 caf::behavior keep(keeper_pointer self, store_actor store, lease_id lease,
@@ -46,7 +47,7 @@ caf::behavior keep(keeper_pointer self, store_actor store, lease_id lease,
   self->state.store = std::move(store);
   self->state.lease = lease;
   self->state.clock = std::move(clock);
-  continue_in(self, self->state.clock->ttl_ms() / 3);
+  continue_in(self, self->state.clock->pause_ms(now_ms()));
   return {[=](caf::tick_atom) { renew(self); }};
 }
 

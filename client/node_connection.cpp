@@ -344,7 +344,7 @@ connection_actor::behavior_type connection(self_pointer self, connection_options
       accept<scan_request, query_result>(self),
       accept<grant_lease, lease_granted>(self),
       accept<revoke_lease, lease_revoked>(self),
-      accept<renew_leases_request, query_result>(self),
+      accept<renew_request, query_result>(self),
       accept<lease_query, query_result>(self),
       accept<watch_step, watch_result>(self),
       accept<search_request, search_result>(self),

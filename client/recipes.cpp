@@ -70,6 +70,8 @@ public:
       if (!reached) return reached.error();
       if (*reached) return held_lock{*std::move(lease), std::move(key), place->revision};
       // A long disturbance has ended the lease, and with it the place in the queue.
+      if (now_ms() >= until_ms_)
+        return failure{failure_kind::conflict, "the lease ended before the lock was taken"};
     }
   }
 

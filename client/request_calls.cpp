@@ -1,6 +1,7 @@
 #include "client/request_calls.hpp"
 
 #include "command/check_search.hpp"
+#include "command/limits.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -59,6 +60,12 @@ auto single(call_result r, Convert convert) -> result<decltype(convert(Result{},
   return convert(one ? *one : Result{}, done->revision);
 }
 
+/// A node could not read such a request, and would drop the others of its batch too.
+failure too_many_leases() {
+  return {failure_kind::invalid,
+          "a request names at most " + std::to_string(limits::leases_at_once_max) + " leases"};
+}
+
 } // namespace
 
 result<call> call_of(put_request r) {
@@ -97,7 +104,14 @@ result<call> call_of(touch_request r) {
   return call{.body = std::move(t)};
 }
 
+result<call> call_of(renew_request r) {
+  if (r.leases.size() > limits::leases_at_once_max) return too_many_leases();
+  return call{.body = renew_leases_request{std::move(r.leases)},
+              .timeout_max_ms = std::max<std::int64_t>(1, r.timeout.count())};
+}
+
 result<call> call_of(lease_query r) {
+  if (r.ids.size() > limits::leases_at_once_max) return too_many_leases();
   return call{.body = read_request{std::move(r)}};
 }
 

@@ -18,6 +18,7 @@ result<call> call_of(erase_range_request r);
 result<call> call_of(increment_request r);
 result<call> call_of(touch_request r);
 result<call> call_of(lease_query r);
+result<call> call_of(renew_request r);
 result<call> call_of(watch_step r);
 result<call> call_of(bulk_request r);
 result<call> call_of(transaction_request r);

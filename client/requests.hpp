@@ -2,7 +2,7 @@
 
 // What a program asks a cluster through the client, and the results. The blocking client takes them as
 // arguments, the store actor as messages. The other requests and results are in command/request.hpp:
-// search_request, renew_leases_request, status_request, snapshot_now_request, backup_request,
+// search_request, status_request, snapshot_now_request, backup_request,
 // transfer_request and member_request.
 
 #include "command/request.hpp"
@@ -142,6 +142,14 @@ struct watch_keys {
   std::string filter = {}; ///< only values that match this filter of a search before or after the change
   bool values = true;      ///< of the changed keys
   bool previous = false;   ///< also what the keys were before
+};
+
+/// Gives 1 to limits::leases_at_once_max leases their full time again.
+struct renew_request {
+  std::vector<lease_id> leases;
+  /// Replaces the client's timeout if it is shorter. Give what is left of the leases: a silent node is left
+  /// after a quarter of it.
+  std::chrono::milliseconds timeout = std::chrono::milliseconds::max();
 };
 
 /// One step of a watch, a chain of requests (client/watch_chain.hpp): answered when there are changes, or

@@ -52,8 +52,7 @@ using store_actor = caf::typed_actor<
     caf::replies_to<scan_request>::with<query_result>, caf::replies_to<grant_lease>::with<lease_granted>,
     caf::replies_to<revoke_lease>::with<lease_revoked>,
     // `leases` in the result has those that exist; a renewal gives them their full time again
-    caf::replies_to<renew_leases_request>::with<query_result>,
-    caf::replies_to<lease_query>::with<query_result>,
+    caf::replies_to<renew_request>::with<query_result>, caf::replies_to<lease_query>::with<query_result>,
     // what spawn_watch() is made of (client/watching.hpp)
     caf::replies_to<watch_step>::with<watch_result>,
     // The result has the code ok. A cursor is valid only on the node that returned it, so set
@@ -113,7 +112,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::grant_lease)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::lease_granted)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::revoke_lease)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::lease_revoked)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::renew_leases_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::renew_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::lease_query)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::watch_step)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::watch_result)

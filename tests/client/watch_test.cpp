@@ -1,6 +1,7 @@
 // What the client decides about watches and leases.
 
 #include "client/lease_clock.hpp"
+#include "client/request_calls.hpp"
 #include "client/watch_chain.hpp"
 #include "tests/client/call_tracker_fixture.hpp"
 
@@ -104,6 +105,16 @@ TEST(lease_call, grants_and_revocations_are_commands_of_the_session) {
   EXPECT_TRUE(t.applied(call));
 }
 
+TEST(lease_call, a_renewal_leaves_a_silent_node_before_the_lease_ends) {
+  call_tracker_fixture t;
+  t.x.link_up(1, t.now);
+  t.x.submit(*call_of(renew_request{{lease_id{7}}, std::chrono::seconds{1}}), t.now);
+  t.one();
+  t.after(250);
+  EXPECT_TRUE(t.x.node_too_slow(t.now));
+  EXPECT_FALSE(call_of(renew_request{std::vector(limits::leases_at_once_max + 1, lease_id{7})}));
+}
+
 TEST(watch_chain, asks_for_what_follows) {
   watch_chain all{{}};
   EXPECT_EQ(all.next().start + all.next().end, "");
@@ -139,6 +150,7 @@ TEST(watch_chain, waits_for_a_cluster_only_if_it_was_there) {
 TEST(lease_clock, counts_from_the_moment_at_which_a_renewal_left) {
   lease_clock clock{10'000, 100'000};
   EXPECT_EQ(clock.left_ms(103'000), 7'000);
+  EXPECT_EQ(clock.pause_ms(103'000), 334) << "the time that the grant took counts";
   clock.renewed(104'000, 109'000);
   clock.renewed(103'000, 109'000); // an older one, answered late
   EXPECT_EQ(clock.left_ms(109'000), 5'000);

@@ -118,6 +118,12 @@ def test_a_lock_has_one_holder_at_a_time_in_the_order_of_asking(cluster, client)
         first.token  # noqa: B018
 
 
+def test_a_lock_is_not_asked_for_again_after_its_timeout(client, monkeypatch):
+    monkeypatch.setattr("troupe.leasing.Hold.left", lambda *_: 0.0)  # as if each answer took longer than the lease lives
+    with pytest.raises(NotAcquired), client.lock("slow", timeout=0.1):
+        pass
+
+
 def test_an_election(client):
     assert client.leader("scheduler") is None
     with client.election("scheduler", "host-1") as first:

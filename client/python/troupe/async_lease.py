@@ -54,7 +54,7 @@ class AsyncLease:
             raise InvalidRequest("this lease is in use; make another one")
         sent = leasing.now()
         self._hold = leasing.Hold(await self._transport.call(leasing.grant(self._ttl, None)), sent)
-        self._repeater = AsyncRepeater(self._hold.ttl / 3, self._renew)
+        self._repeater = AsyncRepeater(self._hold.pause(leasing.now()), self._renew)
         return self
 
     async def __aexit__(self, *_: object) -> None:
@@ -74,9 +74,9 @@ class AsyncLease:
     async def _renew(self) -> Optional[float]:
         """Returns the seconds until the next renewal."""
         hold, sent = self._held(), leasing.now()
-        pause = hold.ttl / 3
         try:
-            hold.renewed(await self._transport.call(leasing.renew([hold.id]), timeout=pause), sent, leasing.now())
+            hold.renewed(await self._transport.call(leasing.renew([hold.id]), timeout=hold.ttl / 3), sent, leasing.now())
+            pause = hold.pause(leasing.now())
         except TroupeError:
             pause = min(1.0, hold.ttl / 20)
         return None if self.lost else pause

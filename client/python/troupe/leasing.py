@@ -84,6 +84,10 @@ class Hold:
         """Seconds; 0 if the lease is lost. What is lost once stays lost."""
         return max(0.0, self._until - at)
 
+    def pause(self, at: float) -> float:
+        """Seconds until the next renewal: when a third of the lease is over."""
+        return max(0.0, self.left(at) - self.ttl * 2 / 3)
+
     def renewed(self, answer: Answer, sent: float, at: float) -> None:
         if field(json_in(answer), "gone"):
             self.give_up()

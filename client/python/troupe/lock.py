@@ -63,7 +63,9 @@ class Lock:
             raise InvalidRequest("the lock is held already")
         deadline = None if self._timeout is None else time.monotonic() + self._timeout
         while not self._queue(deadline):
-            pass  # a long disturbance has ended the lease, and with it the place in the queue
+            # A long disturbance has ended the lease, and with it the place in the queue.
+            if deadline is not None and time.monotonic() >= deadline:
+                raise NotAcquired("the lease ended before the lock was taken")
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -149,9 +149,10 @@ exit_code run_scan(const cli_options& o) {
     auto page = store.scan(*range, mode_of(o));
     if (!page) return say(o, page.error());
     std::string out;
-    for (auto& item : page->items) {
+    for (std::size_t i = 0; i < page->items.size(); ++i) {
+      const auto& item = page->items[i];
       if (o.json_output)
-        out += scan_item_json(item, o.keys_only);
+        out += scan_item_json(item, o.keys_only, page->end_of(i));
       else
         out += o.keys_only ? item.key + "\n" : item.key + "\t" + std::string{item.value.view()} + "\n";
     }

@@ -112,6 +112,8 @@ struct scan_line {
   const net::json_node* media_type = nullptr;
   const net::json_node* mod_revision = nullptr;
   const net::json_node* exact = nullptr;
+  const net::json_node* ttl_ms = nullptr;
+  const net::json_node* lease = nullptr;
 };
 
 /// nullopt for a line that has other members, or lacks some: it was written by hand.
@@ -130,6 +132,10 @@ std::optional<scan_line> read_scan_line(const net::json_node& line) {
       found.mod_revision = member;
     else if (name == "exact")
       found.exact = member;
+    else if (name == "ttl_ms")
+      found.ttl_ms = member;
+    else if (name == "lease")
+      found.lease = member;
     else if (name != "create_revision" && name != "version")
       return std::nullopt;
   }
@@ -153,11 +159,23 @@ std::string compact_json(const net::json_node& value) {
   return text;
 }
 
+/// Nothing if the line has two ends, or one that is out of range.
+std::optional<key_end> end_in(const scan_line& line) {
+  if (!line.ttl_ms && !line.lease) return key_end{};
+  if (line.ttl_ms && line.lease) return std::nullopt;
+  const auto number = net::parse_u64((line.lease ? line.lease : line.ttl_ms)->text);
+  if (line.lease && number > 0u && number <= limits::lease_id_max) return key_end::with(lease_id{*number});
+  if (line.lease || !number || *number > limits::ttl_ms_max) return std::nullopt;
+  return key_end::after(std::max<std::int64_t>(1, static_cast<std::int64_t>(*number)));
+}
+
 /// The put that stores again what `troupe scan --json` has read, byte for byte.
 result<put_operation> put_again(const scan_line& line) {
   const auto bad = [](const char* why) { return failure{failure_kind::invalid, why}; };
   auto key = net::read_json_bytes(*line.key);
   if (!key) return bad("\"key\" must be a string, or an object with only \"base64\"");
+  const auto end = end_in(line);
+  if (!end) return bad("a key ends after \"ttl_ms\", up to ten years, or with the number in \"lease\"");
   for (const auto type : {media_type::bytes, media_type::text, media_type::json}) {
     if (line.media_type->text != net::media_type_name(type)) continue;
     const auto& value = *line.value;
@@ -169,7 +187,7 @@ result<put_operation> put_again(const scan_line& line) {
       if (auto exact = read_value(line.exact->text);
           exact && exact->type == value.type && compact_json(*exact) == text)
         text = line.exact->text;
-    return put_operation{*std::move(key), blob{text}, type};
+    return put_operation{*std::move(key), blob{text}, type, *end};
   }
   return bad("\"media_type\" is text/plain, application/json or application/octet-stream");
 }
@@ -305,7 +323,7 @@ std::string get_json(const key_value& item, const std::optional<item_end>& end) 
   return as_line(net::value_document(item, end ? &*end : nullptr));
 }
 
-std::string scan_item_json(const key_value& item, bool keys_only) {
+std::string scan_item_json(const key_value& item, bool keys_only, const item_end* end) {
   if (keys_only) {
     std::string line = "{\"key\":";
     net::append_json_bytes(line, item.key);
@@ -314,16 +332,17 @@ std::string scan_item_json(const key_value& item, bool keys_only) {
     return line + "}\n";
   }
   const auto text = item.value.view();
-  if (item.type != media_type::json || !net::check_json(text, net::json_depth_any)) return get_json(item);
+  if (item.type != media_type::json || !net::check_json(text, net::json_depth_any))
+    return as_line(net::value_document(item, end));
   const auto value = read_value(text);
   if (!value) {
     // An object like {"base64":"?"}. As base64 itself it can be read again.
     auto encoded = item;
     encoded.value = blob{"{\"base64\":\"" + net::to_base64(text) + "\"}"};
-    return get_json(encoded);
+    return as_line(net::value_document(encoded, end));
   }
-  if (value->type != media_type::bytes && compact_json(*value) == text) return get_json(item);
-  auto line = net::value_document(item);
+  auto line = net::value_document(item, end);
+  if (value->type != media_type::bytes && compact_json(*value) == text) return as_line(std::move(line));
   line.back() = ',';
   line += "\"exact\":";
   net::append_json_string(line, text);

@@ -15,7 +15,7 @@ namespace troupe::client {
 /// Parses the body of POST /v1/txn.
 result<transaction> transaction_from_json(std::string body);
 /// Parses the body of POST /v1/bulk, or JSON lines: {"key":..,"value":..} puts, {"delete":"key"} deletes, and
-/// a line of scan_item_json() puts the same bytes with the same media type.
+/// a line of scan_item_json() puts the same bytes with the same media type and end.
 result<transaction> bulk_from_json(std::string text);
 /// Parses one JSON line: a delete, or a put, perhaps with its vector.
 result<std::vector<operation>> operations_from_line(std::string_view line);
@@ -44,7 +44,7 @@ std::string revision_json(const watch_request& asked, const revision_events& eve
 std::string change_json(const watch_request& asked, revision_t revision, const key_event& change);
 /// The document of get_json(), or the key and its revision alone. JSON with blanks between its tokens, or
 /// with more escapes than necessary, is there a second time, as the string "exact".
-std::string scan_item_json(const key_value& item, bool keys_only);
+std::string scan_item_json(const key_value& item, bool keys_only, const item_end* end = nullptr);
 std::string bulk_json(std::size_t count, revision_t revision);
 std::string transaction_json(const command_result& done);
 /// `asked` is what the result answers.

@@ -10,8 +10,10 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <utility>
 
 namespace troupe::client {
@@ -61,21 +63,56 @@ result<bool> takes_vectors(const cli_options& o, client& to, const embedding_mod
   return false;
 }
 
-std::vector<operation> operations_for(storage::key_change& item, bool with_vectors) {
-  std::vector<operation> out{put_operation{item.key, std::move(item.value), item.type}};
+/// The ends that the keys of a backup get in a running cluster.
+class restored_ends {
+public:
+  /// `backup` has to live as long.
+  static result<restored_ends> make(const storage::state_machine& backup, client& to) {
+    restored_ends ends{backup};
+    for (lease_id after; !backup.leases().empty();) {
+      const auto page = to.leases(after);
+      if (!page) return page.error();
+      if (page->empty()) break;
+      for (auto& lease : *page)
+        ends.running_.emplace(lease.id, lease.ttl_ms);
+      after = page->back().id;
+    }
+    return ends;
+  }
+
+  key_end of(const std::string& key) const {
+    const auto found = backup_->run(get_query{key, {}});
+    const auto* end = found.end_of(0);
+    if (!end) return {};
+    if (!end->lease) return key_end::after(std::max<std::int64_t>(1, end->left_ms));
+    // A lease that is granted now has no holder, and could end before its last key is written.
+    const auto ttl_ms = backup_->leases().at(end->lease).ttl_ms;
+    return running_.contains({end->lease, ttl_ms}) ? key_end::with(end->lease) : key_end::after(ttl_ms);
+  }
+
+private:
+  explicit restored_ends(const storage::state_machine& backup) : backup_(&backup) {}
+
+  const storage::state_machine* backup_;
+  std::set<std::pair<lease_id, std::int64_t>> running_; ///< the leases of the cluster, with their lengths
+};
+
+std::vector<operation> operations_for(storage::key_change& item, key_end end, bool with_vectors) {
+  std::vector<operation> out{put_operation{item.key, std::move(item.value), item.type, end}};
   if (with_vectors && item.embedding && !item.embedding->vectors.empty())
     out.emplace_back(put_embedding_operation{
         std::move(item.key), {}, {}, item.embedding->outcome, std::move(item.embedding->vectors)});
   return out;
 }
 
-result<void> load_keys(const cli_options& o, storage::read_view& from, bool with_vectors, std::uint64_t keys,
-                       bulk_loader& loader) {
+result<void> load_keys(const cli_options& o, storage::read_view& from, const restored_ends& ends,
+                       bool with_vectors, std::uint64_t keys, bulk_loader& loader) {
   progress line{o, "writing", progress::unit::keys};
   while (!from.items_done()) {
     for (auto& item : from.next_items()) {
       if (!item.key.starts_with(o.prefix)) continue;
-      if (auto added = loader.add(operations_for(item, with_vectors)); !added) return added;
+      if (auto added = loader.add(operations_for(item, ends.of(item.key), with_vectors)); !added)
+        return added;
       line.show(loader.written(), o.prefix.empty() ? keys : 0);
     }
   }
@@ -90,8 +127,10 @@ exit_code load_state(const cli_options& o, storage::state_machine& state) {
     if (auto empty = check_empty(to, o.prefix); !empty) return say(o, empty.error());
   auto with_vectors = takes_vectors(o, to, view->embedding().model);
   if (!with_vectors) return say(o, with_vectors.error());
+  const auto ends = restored_ends::make(state, to);
+  if (!ends) return say(o, ends.error());
   bulk_loader loader{to, !o.replace};
-  if (auto done = load_keys(o, *view, *with_vectors, state.keys(), loader); !done)
+  if (auto done = load_keys(o, *view, *ends, *with_vectors, state.keys(), loader); !done)
     return stopped(
         o, loader, done.error(),
         "With --replace the command writes all of them, also over what clients have written since");

@@ -4,6 +4,7 @@
 
 #include "command/transaction.hpp"
 
+#include <algorithm>
 #include <optional>
 
 namespace troupe {
@@ -80,9 +81,15 @@ struct query_result {
   revision_t compacted; ///< oldest revision that can still be read
   std::vector<key_value> items;
   bool more = false; ///< the range has more items than limit or bytes_max allowed
-  /// Of those items that end by themselves. Known for the newest revision only.
+  /// Of those items that end by themselves, ascending; at an older revision, the ends that they had then.
   std::vector<item_end> ends = {};
   std::vector<lease_status> leases = {}; ///< answers a lease_query
+
+  /// Null if the item at this place lasts.
+  const item_end* end_of(std::size_t item) const {
+    const auto found = std::ranges::lower_bound(ends, item, {}, &item_end::item);
+    return found != ends.end() && found->item == item ? &*found : nullptr;
+  }
 
   friend bool operator==(const query_result&, const query_result&) = default;
 };

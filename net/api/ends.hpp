@@ -35,22 +35,4 @@ void append_end(std::string& out, const item_end& end);
 /// The header Troupe-TTL-Ms or Troupe-Lease.
 void append_end_header(std::string& headers, const item_end& end);
 
-/// Finds the ends of the items of an answer, which are asked for in ascending order.
-class item_ends {
-public:
-  explicit item_ends(const query_result& result)
-      : next_(result.ends.data()), end_(next_ + result.ends.size()) {}
-
-  /// Null if the item lasts, or if its end is not known.
-  const item_end* of(std::size_t item) {
-    while (next_ != end_ && next_->item < item)
-      ++next_;
-    return next_ != end_ && next_->item == item ? next_ : nullptr;
-  }
-
-private:
-  const item_end* next_;
-  const item_end* end_;
-};
-
 } // namespace troupe::net::api

@@ -65,7 +65,7 @@ struct get_answer {
     const entity_tag tag{found->mod_revision, envelope};
     append_etag(headers, tag);
     headers += "Vary: Accept\r\n";
-    const auto* end = item_ends{result}.of(0);
+    const auto* end = result.end_of(0);
     if (end) append_end_header(headers, *end);
     constexpr auto caching = cache_control::no_cache;
     if (given && given->if_none_match && given->if_none_match->includes(tag))

@@ -3,7 +3,6 @@
 #include "net/api/body.hpp"
 #include "net/api/cursor.hpp"
 #include "net/api/documents.hpp"
-#include "net/api/ends.hpp"
 #include "net/http/text.hpp"
 
 #include <algorithm>
@@ -66,10 +65,9 @@ struct range_answer {
   http_response render(const query_result& result) const {
     if (result.code != query_outcome::ok) return render_query_refused(result);
     std::string body = "{\"items\":[";
-    item_ends ends{result};
     for (std::size_t i = 0; i < result.items.size(); ++i) {
       if (i != 0) body += ',';
-      append_envelope(body, result.items[i], keys_only, ends.of(i));
+      append_envelope(body, result.items[i], keys_only, result.end_of(i));
     }
     body += "],\"cursor\":";
     if (result.more && !result.items.empty()) {

@@ -91,10 +91,6 @@ std::optional<std::int64_t> key_ends::earliest() const {
   return index_->keys.begin()->end.time_ms();
 }
 
-bool key_ends::any() const {
-  return !index_->keys.empty();
-}
-
 const key_ends::lease* key_ends::find(lease_id id) const {
   auto place = leases_.find(id);
   return place == leases_.end() ? nullptr : &place->second;

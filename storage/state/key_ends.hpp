@@ -52,9 +52,6 @@ public:
   /// The earliest end that is a time, in milliseconds of log time; nothing if no key has one.
   std::optional<std::int64_t> earliest() const;
 
-  /// Whether any key has an end.
-  bool any() const;
-
   const lease_map& leases() const { return leases_; }
   const lease* find(lease_id id) const;
   /// Precondition: the id is not in use.

@@ -83,6 +83,11 @@ std::optional<key_value> key_space::get(std::string_view key, revision_t at) con
   return as_key_value(key, *v, true);
 }
 
+end_mark key_space::end_at(std::string_view key, revision_t at) const {
+  auto* v = visible(versions_of(key), at);
+  return v ? v->end() : end_mark{};
+}
+
 query_result key_space::range(const range_query& q, revision_t at) const {
   query_result answer{.code = query_outcome::ok, .revision = at, .compacted = compacted_, .items = {}};
   std::size_t bytes = 0;

@@ -59,6 +59,7 @@ public:
   const version* find(std::string_view key) const;
   /// Reads at a revision that the caller has checked to be kept.
   std::optional<key_value> get(std::string_view key, revision_t at) const;
+  end_mark end_at(std::string_view key, revision_t at) const;
   query_result range(const range_query& q, revision_t at) const;
   /// Subtracts the existing keys of a range, as erase_range() would delete them, and their bytes from what is
   /// left. Returns false, as soon as that is known, if there are more.
@@ -86,6 +87,8 @@ public:
   /// The ends of the newest values, and the leases. A lease may only end after its keys.
   const key_ends& ends() const { return ends_; }
   key_ends& ends() { return ends_; }
+  /// False: no version has an end, not even an old one.
+  bool had_ends() const { return pool_.has_made_ending(); }
 
   /// Allows freeing the versions that only reads below `at` need. Clamped to [compacted(), revision()].
   void compact(revision_t at);

@@ -84,6 +84,7 @@ public:
     v->~T();
     free_ = ::new (static_cast<void*>(v)) cell{free_};
   }
+  bool was_used() const { return !slabs_.empty(); }
 
 private:
   struct cell {
@@ -108,6 +109,7 @@ class version_pool {
 public:
   version* make() { return versions_.make(); }
   ending_version* make_ending() { return ending_.make(); }
+  bool has_made_ending() const { return ending_.was_used(); }
   void destroy(version* v) {
     if (auto* ending = ending_version::of(v))
       ending_.destroy(ending);

@@ -147,14 +147,12 @@ void answer_lease_keys(const lease_keys_query& q, const key_space& keys, query_r
   if (auto* lease = keys.ends().find(q.lease)) answer.leases.push_back(status_of(q.lease, *lease));
 }
 
-/// Says when the items end, as far as they are the newest values of their keys.
+/// Says when the items end, or would have ended if they had not been written since.
 void add_ends(const key_space& keys, std::int64_t now_ms, query_result& answer) {
-  if (!keys.ends().any()) return;
+  if (!keys.had_ends()) return;
   for (std::uint32_t i = 0; i < answer.items.size(); ++i) {
-    auto& item = answer.items[i];
-    auto* v = keys.find(item.key);
-    if (!v || v->mod_revision != item.mod_revision || !v->end()) continue;
-    const auto end = v->end();
+    const auto end = keys.end_at(answer.items[i].key, answer.items[i].mod_revision);
+    if (!end) continue;
     answer.ends.push_back(
         {i, end.is_time() ? std::max<std::int64_t>(end.time_ms() - now_ms, 0) : 0, end.lease()});
   }

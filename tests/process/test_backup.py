@@ -186,3 +186,27 @@ def test_import_from_another_cluster_with_vectors(make_cluster):
     assert not keys(post(other_model.nodes[0], "/v1/search", {"mode": "semantic", "vector": [7.2, 0, 0], "limit": 2}))
     assert "--from" in cli.refused("import", "--replace", "-", code=INVALID)
     cli.refused("--timeout", "1s", "import", "--from", "127.0.0.1:1", code=UNAVAILABLE)
+
+
+def ends(cli):
+    """key -> the seconds that are left, in hundreds, or "lease", or None."""
+    items = map(json.loads, cli.ok("scan", "--json").splitlines())
+    return {item["key"]: "lease" if "lease" in item else item.get("ttl_ms") and round(item["ttl_ms"] / 1000, -2) for item in items}
+
+
+def test_keys_that_end_do_so_after_a_restore_or_an_import(make_cluster, tmp_path):
+    clusters = [make_cluster(size=1).start() for _ in range(2)]
+    for cluster in clusters:
+        cluster.wait_feature_level(6)
+    source, other = (Cli(peers(cluster)) for cluster in clusters)
+    post(clusters[0].nodes[0], "/v1/leases", {"id": 7, "ttl": "500s"}, status=201)
+    items = [{"key": "code", "value": 1, "ttl": "1h"}, {"key": "lock", "value": 1, "lease": 7}, {"key": "plain", "value": 1}]
+    post(clusters[0].nodes[0], "/v1/bulk", {"items": items})
+    file, dump = str(tmp_path / "backup.snap"), source.ok("scan", "--json")
+    source.ok("backup", file)
+    assert "lease does not exist" in other.refused("import", stdin=dump, code=NO)
+    other.ok("restore", file)
+    assert ends(other) == {"code": 3600, "lock": 500, "plain": None}
+    for command in (["restore", file, "--replace"], ["import"]):
+        source.ok(*command, stdin=dump)
+        assert ends(source) == {"code": 3600, "lock": "lease", "plain": None}

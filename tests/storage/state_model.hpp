@@ -66,13 +66,12 @@ public:
     return r;
   }
 
-  /// As range(), with the ends of the items that are the newest of their keys.
+  /// As range(), with the ends of the items.
   query_result range_with_ends(const range_query& q, std::uint64_t revision) const {
     auto r = range(q, revision);
     for (std::uint32_t i = 0; i < r.items.size(); ++i) {
-      auto found = newest().find(r.items[i].key);
-      if (found == newest().end() || found->second.mod_revision != r.items[i].mod_revision) continue;
-      if (auto fate = fates_.find(found->first); fate != fates_.end())
+      auto& then = past_fates_.at(revision);
+      if (auto fate = then.find(r.items[i].key); fate != then.end())
         r.ends.push_back({i,
                           fate->second.lease ? 0 : std::max<std::int64_t>(fate->second.time_ms - now_ms_, 0),
                           fate->second.lease});
@@ -115,6 +114,7 @@ private:
     if (auto* compact = std::get_if<compact_history>(&c.body)) {
       compacted_ = std::clamp(compact->revision.value, compacted_, revision());
       history_.erase(history_.begin(), history_.find(compacted_));
+      past_fates_.erase(past_fates_.begin(), past_fates_.lower_bound(compacted_));
       return answer();
     }
     if (auto* grant = std::get_if<grant_lease>(&c.body)) return run(*grant);
@@ -131,7 +131,7 @@ private:
       if (made.code != outcome::applied) return answer(made.code);
     }
     if (made.wrote) history_.emplace(revision() + 1, std::move(made.now));
-    fates_ = std::move(made.fates);
+    past_fates_[revision()] = fates_ = std::move(made.fates);
     auto r = answer();
     r.succeeded = succeeded;
     r.results = std::move(results);
@@ -173,6 +173,7 @@ private:
     }
     expired_.insert(revision() + 1);
     history_.emplace(revision() + 1, std::move(next));
+    past_fates_[revision()] = fates_;
     return over.size();
   }
   std::vector<std::string> keys_on(lease_id id) const {
@@ -308,7 +309,8 @@ private:
 
   std::map<std::uint64_t, key_map> history_;
   std::uint64_t compacted_ = 0;
-  fate_map fates_; ///< of the newest values
+  std::map<std::uint64_t, fate_map> past_fates_; ///< by revision
+  fate_map fates_;                               ///< of the newest values
   std::map<lease_id, std::int64_t> leases_;
   std::set<std::uint64_t> expired_; ///< revisions that removed keys because of their ends
   std::int64_t now_ms_ = 0;

@@ -26,8 +26,9 @@ result<watch_result::events_pointer> watch_chain::receive(watch_result answer) {
   request_.from = std::max(request_.from.value_or(revision_t{}), answer.revision + 1);
   if (answer.code == watch_outcome::compacted)
     return failure{failure_kind::compacted,
-                   "these changes are no longer in the history; read the keys at revision " +
-                       std::to_string(answer.revision.value) + ", and watch from the next one"};
+                   (answer.detail.empty() ? "these changes are no longer in the history" : answer.detail) +
+                       "; read the keys at revision " + std::to_string(answer.revision.value) +
+                       ", and watch from the next one"};
   return std::move(answer.events);
 }
 

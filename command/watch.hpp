@@ -64,7 +64,9 @@ struct revision_events {
 
 enum class watch_outcome : std::uint8_t {
   ok = 0,
-  compacted = 1,  ///< the changes from `from` on are gone: read the keys at `revision`, and go on after it
+  /// The changes from `from` on are gone, or cannot be sent for the reason in `detail`: read the keys at
+  /// `revision`, and go on after it.
+  compacted = 1,
   bad_filter = 2, ///< `detail` says why
 };
 

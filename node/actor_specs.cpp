@@ -280,7 +280,7 @@ void add_watch_hub(std::vector<child_spec>& out, const shared_parts& p) {
   hub.start = [p](const supervisor_actor&) {
     watch_hub_options o;
     if (p->search.indexer.text) o.filters = *p->search.indexer.text;
-    p->watches = p->system->spawn(watch_hub_behavior, o, p->workers.storage);
+    p->watches = p->system->spawn<caf::detached>(watch_hub_behavior, o, p->workers.storage);
     caf::anon_send(p->raft, watch_hub_ready{p->watches});
     return caf::actor_cast<caf::actor>(p->watches);
   };

@@ -25,6 +25,7 @@ void event_reader::answer(std::optional<open_request>& from, storage::state_mach
   r.prepares = r.what.after < machine.revision() && !machine.prepare_events(r.what.after, work_);
   if (r.prepares || !r.what.wait) past_used_until_ = deadline{now_ms_, keep_ms};
   if (r.prepares) return;
+  if (!r.what.wait) begin_to_keep(machine);
   r.promise.deliver(machine.events_after(r.what.after, r.what.bytes_max));
   from.reset();
 }
@@ -38,30 +39,44 @@ void event_reader::prepare(storage::state_machine& machine) {
 }
 
 void event_reader::ask(position_promise promise, const position_request& what,
-                       const storage::state_machine& machine) {
+                       storage::state_machine& machine) {
   if (what.index <= machine.applied())
-    promise.deliver(position{machine.revision()});
+    answer(promise, machine);
   else
     positions_.emplace(what.index, std::move(promise));
 }
 
-void event_reader::keep(const std::optional<revision_t>& after, std::int64_t now_ms,
-                        storage::state_machine& machine) {
-  machine.keep_for_watchers(after);
-  kept_until_ = after ? std::optional{deadline{now_ms, keep_ms}} : std::nullopt;
+void event_reader::answer(position_promise& promise, storage::state_machine& machine) {
+  begin_to_keep(machine);
+  promise.deliver(position{machine.revision()});
+}
+
+/// A compaction may come before a hub that was idle has said what it needs.
+void event_reader::begin_to_keep(storage::state_machine& machine) {
+  keep(kept_after_.value_or(machine.revision()), machine);
+}
+
+void event_reader::keep(std::optional<revision_t> after, storage::state_machine& machine) {
+  kept_after_ = after ? std::optional{std::max(*after, given_up_)} : std::nullopt;
+  kept_until_ = deadline{now_ms_, keep_ms};
+  machine.keep_for_watchers(kept_after_);
 }
 
 void event_reader::applied(storage::state_machine& machine) {
   if (live_ && !live_->prepares && live_->what.after < machine.revision()) answer(live_, machine);
   while (!positions_.empty() && positions_.begin()->first <= machine.applied()) {
-    positions_.begin()->second.deliver(position{machine.revision()});
+    answer(positions_.begin()->second, machine);
     positions_.erase(positions_.begin());
   }
 }
 
 void event_reader::time_passed(std::int64_t now_ms, storage::state_machine& machine) {
   now_ms_ = now_ms;
-  if (kept_until_ && kept_until_->passed(now_ms)) keep(std::nullopt, now_ms, machine);
+  if (kept_after_ && kept_until_.passed(now_ms)) keep(std::nullopt, machine);
+  if (next_sample_.passed(now_ms)) {
+    next_sample_ = deadline{now_ms, keep_ms};
+    given_up_ = std::exchange(sampled_, machine.compacted());
+  }
   if (past_used_until_ && past_used_until_->passed(now_ms)) {
     machine.release_events();
     past_used_until_.reset();

@@ -23,9 +23,10 @@ public:
   explicit event_reader(std::size_t work = 5'000) : work_(work) {}
 
   void ask(events_promise promise, const events_request& what, storage::state_machine& machine);
-  void ask(position_promise promise, const position_request& what, const storage::state_machine& machine);
-  /// Keeps the changes after this revision for ten seconds, or until the next call.
-  void keep(const std::optional<revision_t>& after, std::int64_t now_ms, storage::state_machine& machine);
+  void ask(position_promise promise, const position_request& what, storage::state_machine& machine);
+  /// Keeps the changes after this revision for ten seconds, or until the next call. A hub that cannot keep up
+  /// must not fill the memory, so what was compacted 10 to 20 seconds ago is not kept.
+  void keep(std::optional<revision_t> after, storage::state_machine& machine);
 
   /// Entries were applied, or a snapshot has replaced the state.
   void applied(storage::state_machine& machine);
@@ -44,13 +45,19 @@ private:
   };
 
   void answer(std::optional<open_request>& from, storage::state_machine& machine);
+  void answer(position_promise& promise, storage::state_machine& machine);
+  void begin_to_keep(storage::state_machine& machine);
 
   std::size_t work_;
   /// Waits for the next revision. If a snapshot brings it, its changes have to be found.
   std::optional<open_request> live_;
   std::optional<open_request> past_; ///< waits until its changes are found
   std::multimap<index_t, position_promise> positions_;
-  std::optional<deadline> kept_until_;
+  std::optional<revision_t> kept_after_;
+  deadline kept_until_;
+  deadline next_sample_;
+  revision_t sampled_;                      ///< the compacted revision, noted every ten seconds
+  revision_t given_up_;                     ///< the sample before
   std::optional<deadline> past_used_until_; ///< then the table of past changes is released
   std::int64_t now_ms_ = 0;
 };

@@ -249,9 +249,7 @@ storage_actor::behavior_type storage_behavior(storage_pointer self,
         self->state.events.ask(promise, what, *self->state.machine);
         return promise;
       },
-      [=](const keep_events& what) {
-        self->state.events.keep(what.after, self->state.now_ms, *self->state.machine);
-      },
+      [=](const keep_events& what) { self->state.events.keep(what.after, *self->state.machine); },
       [=](prepare_events) {
         self->state.prepare_sent = false;
         self->state.events.prepare(*self->state.machine);

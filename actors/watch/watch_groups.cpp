@@ -21,7 +21,7 @@ void watch_ranges::insert(const watch_selection& what, watch_group* group) {
   if (map == &prefixes_) ++prefix_lengths_[what.start.size()];
 }
 
-void watch_ranges::erase(const watch_selection& what, watch_group* group) {
+void watch_ranges::erase(const watch_selection& what, const watch_group* group) {
   auto* map = map_of(what);
   if (!map) {
     std::erase_if(others_, [group](auto& r) { return r.group == group; });

@@ -30,7 +30,7 @@ struct watch_group;
 class watch_ranges {
 public:
   void insert(const watch_selection& what, watch_group* group);
-  void erase(const watch_selection& what, watch_group* group);
+  void erase(const watch_selection& what, const watch_group* group);
 
   /// Calls use(watch_group&) for each group whose range has the key.
   template <class Use>

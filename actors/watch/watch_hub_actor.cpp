@@ -52,16 +52,21 @@ void finish_turn(watch_hub_pointer self) {
     pull_new(self, *after);
   }
   if (auto after = s.table->past_events_wanted(); after && !s.pulls_past) pull_past(self, *after);
+  if (s.table->catches_up() && !std::exchange(s.catch_up_sent, true)) self->send(self, catch_up_watch{});
+}
+
+void add(watch_hub_state& s, const routed_watch& w) {
+  if (!s.table->add(w)) s.answers.refuse(w.sink, w.id, overloaded());
 }
 
 /// A watch that names no revision begins with the one after the newest at this log index.
-void add_when_reached(watch_hub_pointer self, index_t index, std::vector<routed_watch> watches) {
+void start_when_reached(watch_hub_pointer self, index_t index) {
   self->request(self->state.storage, caf::infinite,
                 position_request{deliberately(bug::watch_from_own_revision) ? index_t{} : index})
-      .then([=, waiting = std::move(watches)](const position& now) mutable {
-        for (auto& w : waiting) {
-          w.request.from = now.revision + 1;
-          self->state.table->add(std::move(w));
+      .then([=](const position& now) {
+        while (auto next = self->state.starting.extract(index)) {
+          next.mapped().request.from = now.revision + 1;
+          add(self->state, next.mapped());
         }
         finish_turn(self);
       });
@@ -69,22 +74,29 @@ void add_when_reached(watch_hub_pointer self, index_t index, std::vector<routed_
 
 void accept(watch_hub_pointer self, watch_batch& batch) {
   auto& s = self->state;
-  std::vector<routed_watch> from_now;
+  const bool asked = s.starting.contains(batch.index);
   for (auto& w : batch.watches) {
-    if (s.table->size() >= s.options.limits.watches_max)
-      s.answers.refuse(w.sink, w.id, overloaded());
-    else if (w.request.from)
-      s.table->add(std::move(w));
+    if (w.request.from)
+      add(s, w);
+    else if (s.table->size() + s.starting.size() < s.options.limits.watches_max)
+      s.starting.emplace(batch.index, std::move(w));
     else
-      from_now.push_back(std::move(w));
+      s.answers.refuse(w.sink, w.id, overloaded());
   }
-  if (!from_now.empty()) add_when_reached(self, batch.index, std::move(from_now));
+  if (!asked && s.starting.contains(batch.index)) start_when_reached(self, batch.index);
   finish_turn(self);
 }
 
 void time_passed(watch_hub_pointer self, std::int64_t now_ms) {
   auto& s = self->state;
   s.table->time_passed(now_ms);
+  erase_values_if(s.starting, [&](auto& entry) {
+    auto& w = entry.second;
+    if (!w.due.passed(now_ms)) return false;
+    s.answers.refuse(w.sink, w.id,
+                     {refusal_kind::timed_out, 0, "this node has not applied the newest writes"});
+    return true;
+  });
   if (now_ms >= s.next_keep_ms && s.table->new_events_wanted()) {
     s.next_keep_ms = now_ms + keep_period_ms;
     keep_events_for_later(self);
@@ -104,6 +116,11 @@ watch_hub_actor::behavior_type watch_hub_behavior(watch_hub_pointer self, watch_
   });
   return {
       [=](watch_batch& batch) { accept(self, batch); },
+      [=](catch_up_watch) {
+        self->state.catch_up_sent = false;
+        self->state.table->catch_up();
+        finish_turn(self);
+      },
       [=](const tick& t) { time_passed(self, t.steady_ms); },
   };
 }

@@ -1,7 +1,8 @@
 #pragma once
 
 // The watch hub: pulls from the storage actor what happened to the key space, and answers this node's watches
-// with it. It never slows a write. While nobody watches it pulls nothing.
+// with it. It has a thread of its own, so that no filter delays a write. While nobody watches it pulls
+// nothing.
 
 #include "actors/answer_collector.hpp"
 #include "actors/storage/storage_messages.hpp"
@@ -9,6 +10,7 @@
 
 #include <caf/all.hpp>
 
+#include <map>
 #include <optional>
 
 namespace troupe {
@@ -26,8 +28,10 @@ struct watch_hub_state {
   storage_actor storage;
   std::optional<watch_table> table;
   answer_collector answers;
-  std::optional<revision_t> pulls_new;  ///< events after this revision were requested
-  std::optional<revision_t> pulls_past; ///< likewise, of the past
+  std::optional<revision_t> pulls_new;           ///< events after this revision were requested
+  std::optional<revision_t> pulls_past;          ///< likewise, of the past
+  std::multimap<index_t, routed_watch> starting; ///< watches without a revision, until this index is applied
+  bool catch_up_sent = false;
   std::int64_t next_keep_ms = 0;
 };
 using watch_hub_pointer = watch_hub_actor::stateful_pointer<watch_hub_state>;

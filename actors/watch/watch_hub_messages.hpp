@@ -28,9 +28,14 @@ struct watch_batch {
   std::vector<routed_watch> watches;
 };
 
+/// The next step for a watch that is behind.
+struct catch_up_watch {};
+
 using watch_hub_actor = caf::typed_actor<
     // from raft; answers go to the sinks
     caf::reacts_to<watch_batch>,
+    // from itself
+    caf::reacts_to<catch_up_watch>,
     // from the ticker: deadlines
     caf::reacts_to<tick>>;
 
@@ -42,4 +47,5 @@ struct watch_hub_ready {
 } // namespace troupe
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::watch_batch)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::catch_up_watch)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::watch_hub_ready)

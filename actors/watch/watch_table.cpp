@@ -3,16 +3,13 @@
 #include "base/deliberate_bug.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 namespace troupe {
 
 namespace {
 
-/// An answer ends after the revision with which it has so many bytes.
-constexpr std::size_t page_bytes_max = 1u << 20;
-/// Pages are kept for watchers that ask at about the same time.
+/// Pages, and groups without a watch, are kept for watchers that ask at about the same time.
 constexpr std::int64_t pages_keep_ms = 1'000;
 
 std::size_t bytes_of(const key_event& e) {
@@ -27,129 +24,163 @@ std::size_t bytes_of(const revision_events& events) {
   return bytes;
 }
 
-/// The event as the watches of a group see it; nothing if it does not concern them.
-std::optional<key_event> seen_by(watch_group& group, const key_event& e) {
-  key_event seen = e;
-  if (group.filter) {
-    const bool now = e.what == key_event::kind::put && group.filter->matches(e.now);
-    const bool before = e.before && group.filter->matches(*e.before);
-    if (!now && !before) return std::nullopt;
-    seen.matching = !before ? key_event::match::begins
-                    : now   ? key_event::match::changes
-                            : key_event::match::ends;
-  }
-  if (!group.what->previous) seen.before.reset();
-  if (group.what->values) return seen;
-  seen.now.value = {};
-  if (seen.before) seen.before->value = {};
-  return seen;
+std::size_t bytes_of(const watch_selection& what) {
+  // A filter is a tree with a node for each word.
+  return 1024 + 2 * (what.start.size() + what.end.size()) + 32 * what.filter.size();
+}
+
+std::size_t value_bytes_of(const revision_events& events) {
+  std::size_t bytes = 0;
+  for (auto& e : events.changes)
+    bytes += e.now.value.size() + (e.before ? e.before->value.size() : 0);
+  return bytes;
 }
 
 bool has(const watch_selection& what, std::string_view key) {
   return key >= what.start && (what.end.empty() || key < what.end);
 }
 
-/// Collects an event for a group, if its watches see it.
-void match(watch_group& group, revision_t revision, const key_event& e) {
-  auto seen = seen_by(group, e);
-  if (!seen) return;
-  if (group.matched.empty() || group.matched.back().revision != revision)
-    group.matched.push_back({revision, {}});
-  group.matched.back().changes.push_back(std::move(*seen));
-}
-
-/// The same for the events of one revision, of which the keys of the group are selected first.
-void match_keys(watch_group& group, const revision_events& events) {
-  for (auto& e : events.changes)
-    if (has(*group.what, e.now.key)) match(group, events.revision, e);
-}
-
-watch_result::events_pointer share(std::vector<revision_events>&& events) {
-  return std::make_shared<const std::vector<revision_events>>(std::move(events));
-}
-
-/// Makes the newest page of a group, of the events that were collected.
-watch_result::events_pointer keep_page(watch_group& group, revision_t from, revision_t upto) {
-  auto events = share(std::exchange(group.matched, {}));
-  group.pages.push_back({from, upto, events});
-  if (group.pages.size() > watch_group::pages_max) group.pages.pop_front();
-  return events;
+watch_result no_events(revision_t upto) {
+  return {watch_outcome::ok, upto, {}, {}};
 }
 
 } // namespace
 
-/// Null: the filter is wrong, and the watch was answered so.
-watch_group* watch_table::group_of(const routed_watch& w) {
-  auto& r = w.request;
-  auto [place, is_new] = groups_.try_emplace({r.start, r.end, r.filter, r.values, r.previous});
-  auto& group = place->second;
-  group.used_ms = now_ms_;
-  if (!is_new) return &group;
-  if (!r.filter.empty()) {
-    auto filter = search::value_filter::make(r.filter, filters_);
-    if (!filter) {
-      groups_.erase(place);
-      answer_({w.sink, w.id, {}, w.due, false},
-              {watch_outcome::bad_filter, {}, {}, "the filter is wrong: " + filter.error().detail});
-      return nullptr;
-    }
-    group.filter = std::move(*filter);
+/// Collects an event as the watches of a group see it, if it concerns them.
+void watch_table::match(watch_group& group, revision_t revision, const key_event& e) {
+  auto matching = key_event::match::none;
+  if (group.filter) {
+    const bool now = e.what == key_event::kind::put && filters_.matches(*group.filter, e.now);
+    const bool before = e.before && filters_.matches(*group.filter, *e.before);
+    if (!now && !before) return;
+    matching = !before ? key_event::match::begins : now ? key_event::match::changes : key_event::match::ends;
   }
-  group.what = &place->first;
-  ranges_.insert(*group.what, &group);
+  if (group.matched.empty() || group.matched.back().revision != revision)
+    group.matched.push_back({revision, {}});
+  auto& seen = group.matched.back().changes.emplace_back(
+      key_event{e.what, matching, e.now, group.what->previous ? e.before : std::nullopt});
+  const auto copied = sizeof e + 2 * e.now.key.size(); // values are shared
+  step_copies_ += copied;
+  page_copies_ += copied;
+  if (group.what->values) return;
+  seen.now.value = {};
+  if (seen.before) seen.before->value = {};
+}
+
+/// The same for the events of one revision, of which the keys of the group are selected first.
+void watch_table::match_keys(watch_group& group, const revision_events& events) {
+  for (auto& e : events.changes)
+    if (has(*group.what, e.now.key)) match(group, events.revision, e);
+}
+
+/// Makes the newest page of a group, of the events that were collected: at least one.
+watch_result watch_table::keep_page(watch_group& group, revision_t from, revision_t upto) {
+  if (page_copies_ > limits_.copy_bytes_max) {
+    page_copies_ = 0;
+    for (auto& [what, other] : groups_)
+      other.pages.clear();
+  }
+  auto events = std::exchange(group.matched, {});
+  const auto too_large = std::ranges::find_if(
+      events, [this](auto& one) { return value_bytes_of(one) > limits_.revision_bytes_max; });
+  watch_result page;
+  if (too_large == events.begin()) {
+    page = {watch_outcome::compacted,
+            too_large->revision,
+            {},
+            "the values of the next revision are too large for one answer"};
+  } else {
+    page.revision = too_large == events.end() ? upto : too_large->revision - 1;
+    events.erase(too_large, events.end());
+    page.events = std::make_shared<const std::vector<revision_events>>(std::move(events));
+  }
+  group.pages.push_back({from, page});
+  if (group.pages.size() > watch_group::pages_max) group.pages.pop_front();
+  return page;
+}
+
+/// Fails if the filter is wrong.
+result<watch_group*> watch_table::make_group(watch_selection what) {
+  watch_group made;
+  if (!what.filter.empty()) {
+    auto filter = filters_.parse(what.filter);
+    if (!filter) return filter.error();
+    made.filter = std::move(*filter);
+  }
+  group_bytes_ += bytes_of(what);
+  auto& [selection, group] = *groups_.emplace(std::move(what), std::move(made)).first;
+  group.what = &selection;
+  ranges_.insert(selection, &group);
   return &group;
 }
 
-void watch_table::add(routed_watch w) {
-  auto* group = group_of(w);
-  if (!group) return;
+bool watch_table::add(const routed_watch& w) {
+  if (size_ >= limits_.watches_max) return false;
+  auto& r = w.request;
+  watch_selection what{r.start, r.end, r.filter, r.values, r.previous};
+  const auto known = groups_.find(what);
+  if (known == groups_.end() && group_bytes_ + bytes_of(what) > limits_.group_bytes_max) return false;
+  // The first revision is 1.
+  waiting_watch watch{w.sink, w.id, std::max(*r.from, revision_t{1}), w.due, r.wait};
+  const auto group =
+      known == groups_.end() ? make_group(std::move(what)) : result<watch_group*>{&known->second};
+  if (!group) {
+    answer_(watch, {watch_outcome::bad_filter, {}, {}, "the filter is wrong: " + group.error().detail});
+    return true;
+  }
   ++size_;
-  place(*group, {w.sink, w.id, *w.request.from, w.due, w.request.wait});
+  ++(*group)->watches;
+  place(**group, std::move(watch));
+  return true;
 }
 
-/// Answers the watch, or lets it wait for newer events or for older ones.
+/// Answers the watch, or lets it wait for newer events, for older ones, or for its next step.
 void watch_table::place(watch_group& group, waiting_watch watch) {
   if (answer_from_page(group, watch)) return;
   if (!position_ || watch.from <= recent_after_) return late_.push_back({&group, std::move(watch)});
   if (watch.from <= *position_ && !deliberately(bug::skip_events_between_watches)) {
-    read_recent(group, watch.from);
-    if (answer_from_page(group, watch)) return;
-    watch.from = *position_ + 1;
+    if (step_is_full()) return behind_.push_back({&group, std::move(watch)});
+    const auto upto = read_recent(group, watch.from);
+    if (!group.matched.empty()) return answer(group, watch, keep_page(group, watch.from, upto));
+    watch.from = upto + 1;
+    if (upto < *position_) return behind_.push_back({&group, std::move(watch)});
   }
-  if (!watch.wait) return answer(watch, std::max(*position_, watch.from - 1));
+  if (!watch.wait) return answer(group, watch, no_events(std::max(*position_, watch.from - 1)));
   group.waiting.push_back(std::move(watch));
 }
 
-void watch_table::answer(const waiting_watch& watch, revision_t upto, watch_result::events_pointer events) {
+void watch_table::catch_up() {
+  if (behind_.empty()) return;
+  step_copies_ = 0;
+  auto [group, watch] = std::move(behind_.front());
+  behind_.pop_front();
+  place(*group, std::move(watch));
+}
+
+void watch_table::answer(watch_group& group, const waiting_watch& watch, watch_result result) {
   --size_;
-  answer_(watch, {watch_outcome::ok, upto, std::move(events), {}});
+  --group.watches;
+  group.used_ms = now_ms_;
+  answer_(watch, std::move(result));
 }
 
-bool watch_table::answer_from_page(const watch_group& group, const waiting_watch& watch) {
-  for (auto& page : group.pages) {
-    if (page.from != watch.from) continue;
-    answer(watch, page.upto, page.events);
-    return true;
-  }
-  return false;
+bool watch_table::answer_from_page(watch_group& group, const waiting_watch& watch) {
+  const auto page = std::ranges::find(group.pages, watch.from, &watch_group::page::from);
+  if (page == group.pages.end()) return false;
+  answer(group, watch, page->answer);
+  return true;
 }
 
-/// Makes a page of the recent events from this revision on, if the group sees any.
-void watch_table::read_recent(watch_group& group, revision_t from) {
+/// Collects one step of the recent events from this revision on. Returns up to where they were read.
+revision_t watch_table::read_recent(watch_group& group, revision_t from) {
   auto next = std::ranges::lower_bound(recent_, from, {}, [](auto& r) { return r.first.revision; });
-  std::size_t bytes = 0;
-  revision_t upto = *position_;
-  for (; next != recent_.end(); ++next) {
+  for (std::size_t bytes = 0; next != recent_.end(); ++next) {
     auto& [events, size] = *next;
-    const auto found = group.matched.size();
+    if (bytes >= limits_.step_bytes) return events.revision - 1;
     match_keys(group, events);
-    if (group.matched.size() == found) continue;
     bytes += size;
-    if (bytes < page_bytes_max) continue;
-    upto = events.revision;
-    break;
   }
-  if (!group.matched.empty()) keep_page(group, from, upto);
+  return *position_;
 }
 
 void watch_table::keep_recent(const storage::event_batch& batch) {
@@ -169,18 +200,20 @@ void watch_table::new_events(const storage::event_batch& batch) {
   if (!position_) return; // nobody has watched for a while
   const auto from = *position_ + 1;
   if (batch.compacted) {
-    // This node was halted for so long that the events are gone. The watches find out what they missed.
+    // The hub is so far behind that the events are gone. The watches find out what they missed.
     position_.reset();
     for (auto& [what, group] : groups_)
       for (auto& watch : std::exchange(group.waiting, {}))
         late_.push_back({&group, std::move(watch)});
     return;
   }
+  step_copies_ = 0;
   std::vector<watch_group*> concerned;
   for (auto& events : batch.events)
     for (auto& e : events.changes)
       ranges_.each(e.now.key, [&](watch_group& group) {
         if (group.waiting.empty()) return;
+        if (step_is_full()) return postpone(group);
         const bool first = group.matched.empty();
         match(group, events.revision, e);
         if (first && !group.matched.empty()) concerned.push_back(&group);
@@ -188,24 +221,27 @@ void watch_table::new_events(const storage::event_batch& batch) {
   position_ = batch.upto;
   keep_recent(batch);
   for (auto* group : concerned)
-    distribute(*group, from);
+    if (!group->matched.empty()) distribute(*group, from);
+}
+
+/// The waiting watches of a group read the new events later, from recent_.
+void watch_table::postpone(watch_group& group) {
+  group.matched.clear();
+  for (auto& watch : std::exchange(group.waiting, {})) {
+    watch.from = std::max(watch.from, *position_ + 1);
+    behind_.push_back({&group, std::move(watch)});
+  }
 }
 
 /// Answers the waiting watches of a group with the events that it has matched.
 void watch_table::distribute(watch_group& group, revision_t from) {
-  const auto events = keep_page(group, from, *position_);
-  group.used_ms = now_ms_;
+  const auto first = group.matched.front().revision;
+  const auto page = keep_page(group, from, *position_);
   for (auto& watch : std::exchange(group.waiting, {})) {
-    if (watch.from <= events->front().revision) {
-      answer(watch, *position_, events);
-      continue;
-    }
-    // It was to begin in the future.
-    auto first = std::ranges::lower_bound(*events, watch.from, {}, &revision_events::revision);
-    if (first == events->end())
-      group.waiting.push_back(std::move(watch));
+    if (watch.from <= first)
+      answer(group, watch, page);
     else
-      answer(watch, *position_, share({first, events->end()}));
+      place(group, std::move(watch)); // it was to begin in the future
   }
 }
 
@@ -221,14 +257,14 @@ void watch_table::past_events(revision_t after, const storage::event_batch& batc
     recent_.clear();
     recent_bytes_ = 0;
   }
+  step_copies_ = 0;
   for (auto& [group, watch] : std::exchange(late_, {})) {
     if (batch.compacted && watch.from <= after + 1) {
-      --size_;
-      answer_(watch, {watch_outcome::compacted, batch.newest, {}, {}});
+      answer(*group, watch, {watch_outcome::compacted, batch.newest, {}, {}});
       continue;
     }
     // Those that came after the request may need earlier events: they stay late.
-    if (watch.from <= after || batch.compacted || watch.from > batch.upto) {
+    if (watch.from <= after || batch.compacted || watch.from > batch.upto || step_is_full()) {
       place(*group, std::move(watch));
       continue;
     }
@@ -237,8 +273,7 @@ void watch_table::past_events(revision_t after, const storage::event_batch& batc
     for (; next != batch.events.end(); ++next)
       match_keys(*group, *next);
     if (!group->matched.empty()) {
-      keep_page(*group, watch.from, batch.upto);
-      answer_from_page(*group, watch);
+      answer(*group, watch, keep_page(*group, watch.from, batch.upto));
       continue;
     }
     watch.from = batch.upto + 1;
@@ -248,32 +283,34 @@ void watch_table::past_events(revision_t after, const storage::event_batch& batc
 
 void watch_table::time_passed(std::int64_t now_ms) {
   now_ms_ = now_ms;
-  for (auto& [what, group] : groups_) {
+  for (auto& entry : groups_) {
+    auto& group = entry.second;
     std::erase_if(group.waiting, [&](auto& watch) {
       if (!watch.due.passed(now_ms)) return false;
-      group.used_ms = now_ms;
-      answer(watch, std::max(*position_, watch.from - 1));
+      answer(group, watch, no_events(std::max(*position_, watch.from - 1)));
       return true;
     });
     if (now_ms - group.used_ms > pages_keep_ms) group.pages.clear();
   }
-  std::erase_if(late_, [&](auto& late) {
-    if (!late.watch.due.passed(now_ms)) return false;
-    answer(late.watch, late.watch.from - 1);
-    return true;
-  });
+  for (auto* queue : {&late_, &behind_})
+    std::erase_if(*queue, [&](auto& late) {
+      if (!late.watch.due.passed(now_ms)) return false;
+      answer(*late.group, late.watch, no_events(late.watch.from - 1));
+      return true;
+    });
   forget_idle_groups();
 }
 
 void watch_table::forget_idle_groups() {
-  if (!late_.empty()) return;
-  for (auto place = groups_.begin(); place != groups_.end();) {
-    auto& group = place->second;
-    const bool idle = group.waiting.empty() && now_ms_ - group.used_ms > limits_.idle_ms;
-    if (idle) ranges_.erase(place->first, &group);
-    place = idle ? groups_.erase(place) : std::next(place);
-  }
-  if (!groups_.empty()) return;
+  std::erase_if(groups_, [this](auto& entry) {
+    auto& [what, group] = entry;
+    if (group.watches > 0 || now_ms_ - group.used_ms <= pages_keep_ms) return false;
+    ranges_.erase(what, &group);
+    group_bytes_ -= bytes_of(what);
+    return true;
+  });
+  if (!groups_.empty()) watched_ms_ = now_ms_;
+  if (now_ms_ - watched_ms_ <= limits_.idle_ms) return;
   position_.reset();
   recent_.clear();
   recent_bytes_ = 0;

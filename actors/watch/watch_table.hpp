@@ -22,7 +22,17 @@ struct watch_limits {
   std::size_t watches_max = 100'000;
   /// Events that are kept for watchers between two requests, with their values.
   std::size_t recent_bytes_max = 64u << 20;
-  /// A group without a watch is forgotten after this time.
+  /// Estimated memory of all groups: their keys and filters.
+  std::size_t group_bytes_max = 256u << 20;
+  /// Recent events that are read for one watch before it is the turn of others. An answer ends after the
+  /// revision that reaches it.
+  std::size_t step_bytes = 1u << 20;
+  /// The values of one revision in an answer. A watcher that would get more is told to read the keys instead.
+  std::size_t revision_bytes_max = 64u << 20;
+  /// Each group has its own copy of the events that it sees. After copies of so many bytes, further groups
+  /// wait for a later step, and kept pages are dropped.
+  std::size_t copy_bytes_max = 64u << 20;
+  /// The recent events are forgotten when nobody has watched for this time.
   std::int64_t idle_ms = 10'000;
 };
 
@@ -42,12 +52,12 @@ struct watch_group {
   /// An answer that further watches at the same place get too.
   struct page {
     revision_t from;
-    revision_t upto;
-    watch_result::events_pointer events;
+    watch_result answer;
   };
   static constexpr std::size_t pages_max = 8;
 
-  std::optional<search::value_filter> filter;
+  std::optional<search::query_node> filter;
+  std::size_t watches = 0;            ///< that are not answered yet
   std::vector<waiting_watch> waiting; ///< they have seen everything up to the newest event
   std::deque<page> pages;             ///< the newest last
   std::int64_t used_ms = 0;
@@ -61,9 +71,9 @@ public:
   watch_table(watch_limits limits, search::text_settings filters, answer_function answer)
       : limits_(limits), filters_(std::move(filters)), answer_(std::move(answer)) {}
 
-  /// Answers the watch at once or later. Precondition: its `from` is known, and there are fewer than
-  /// watch_limits::watches_max.
-  void add(routed_watch w);
+  /// Answers the watch at once or later. False: a limit is reached, and it will not. Precondition: its `from`
+  /// is known.
+  [[nodiscard]] bool add(const routed_watch& w);
   std::size_t size() const { return size_; }
 
   /// The revision after which new events are wanted; none: nobody needs them.
@@ -76,6 +86,11 @@ public:
   /// The events after `after`.
   void past_events(revision_t after, const storage::event_batch& batch);
 
+  /// Whether there are watches for which further recent events have to be read. catch_up() does one step for
+  /// one of them.
+  bool catches_up() const { return !behind_.empty(); }
+  void catch_up();
+
   /// Answers the watches whose time is over, without events.
   void time_passed(std::int64_t now_ms);
 
@@ -85,28 +100,38 @@ private:
     waiting_watch watch;
   };
 
-  watch_group* group_of(const routed_watch& w);
+  result<watch_group*> make_group(watch_selection what);
   void place(watch_group& group, waiting_watch watch);
-  void answer(const waiting_watch& watch, revision_t upto, watch_result::events_pointer events = {});
-  bool answer_from_page(const watch_group& group, const waiting_watch& watch);
+  void answer(watch_group& group, const waiting_watch& watch, watch_result result);
+  bool answer_from_page(watch_group& group, const waiting_watch& watch);
+  void match(watch_group& group, revision_t revision, const key_event& e);
+  void match_keys(watch_group& group, const revision_events& events);
+  watch_result keep_page(watch_group& group, revision_t from, revision_t upto);
+  void postpone(watch_group& group);
+  bool step_is_full() const { return step_copies_ > limits_.copy_bytes_max; }
   void keep_recent(const storage::event_batch& batch);
-  void read_recent(watch_group& group, revision_t from);
+  revision_t read_recent(watch_group& group, revision_t from);
   void distribute(watch_group& group, revision_t from);
   void forget_idle_groups();
 
   watch_limits limits_;
-  search::text_settings filters_;
+  search::value_filter filters_;
   answer_function answer_;
   std::map<watch_selection, watch_group> groups_;
   watch_ranges ranges_;
-  std::vector<late_watch> late_; ///< need events that are not in recent_
-  std::size_t size_ = 0;         ///< of all watches
+  std::deque<late_watch> late_;   ///< need events that are not in recent_
+  std::deque<late_watch> behind_; ///< have not read all of recent_ yet
+  std::size_t group_bytes_ = 0;
+  std::size_t step_copies_ = 0; ///< bytes, since events were last given or catch_up() was called
+  std::size_t page_copies_ = 0; ///< bytes, since all pages were last dropped
+  std::size_t size_ = 0;        ///< of all watches
 
   std::optional<revision_t> position_; ///< all events up to here were looked at
   revision_t recent_after_;            ///< recent_ has all events after this revision, up to position_
   std::deque<std::pair<revision_events, std::size_t>> recent_; ///< with their bytes
   std::size_t recent_bytes_ = 0;
   std::int64_t now_ms_ = 0;
+  std::int64_t watched_ms_ = 0; ///< when there last was a group
 };
 
 } // namespace troupe

@@ -18,8 +18,10 @@ constexpr std::chrono::minutes wait_max{10};
 /// The node answers when the time is over, with what it has. It needs a moment to have anything.
 constexpr std::uint32_t shortest_wait_ms = 100;
 
-http_response render_compacted(revision_t now) {
-  std::string detail = "the changes from there on are gone: list the keys at revision ";
+http_response render_compacted(const watch_result& result) {
+  const auto now = result.revision;
+  auto detail = (result.detail.empty() ? "the changes from there on are gone" : result.detail) +
+                ": list the keys at revision ";
   append_number(detail, now.value);
   append_field(detail, ", and watch from ", now.value + 1);
   std::string member;
@@ -28,7 +30,7 @@ http_response render_compacted(revision_t now) {
 }
 
 http_response render_refused(const watch_result& result) {
-  if (result.code == watch_outcome::compacted) return render_compacted(result.revision);
+  if (result.code == watch_outcome::compacted) return render_compacted(result);
   return problem(problems::bad_parameter, "filter: " + result.detail);
 }
 

@@ -8,31 +8,44 @@ namespace troupe::search {
 
 namespace {
 
-/// An index keeps the words and fields of former documents, so it is replaced after so many.
-constexpr std::size_t values_per_index = 1'000;
+/// An index keeps the words and fields of former documents, so it is replaced after so many bytes.
+constexpr std::size_t bytes_per_index = 1024 * 1024;
+constexpr std::size_t document_cost = 1024;
 
 } // namespace
 
-result<value_filter> value_filter::make(std::string_view filter, const text_settings& settings) {
-  auto index = text_index::make(settings);
-  if (!index) return index.error();
-  auto parsed = parse_filter(filter, index->words());
+result<query_node> value_filter::parse(std::string_view filter) {
+  if (!index_) {
+    auto made = text_index::make(settings_);
+    if (!made) return made.error();
+    index_ = std::move(*made);
+  }
+  auto parsed = parse_filter(filter, index_->words());
   if (auto* wrong = std::get_if<query_problem>(&parsed)) return error{errc::invalid_argument, wrong->detail};
-  return value_filter{std::move(*index), std::get<query_node>(std::move(parsed)), settings};
+  return std::get<query_node>(std::move(parsed));
 }
 
-bool value_filter::matches(const key_value& value) {
-  if (++put_ > values_per_index) {
-    if (auto fresh = text_index::make(settings_)) index_ = std::move(*fresh);
-    put_ = 1;
+doc_id value_filter::document_of(const key_value& value) {
+  for (doc_id d = 0; d < documents_.size(); ++d)
+    if (documents_[d].first == value.mod_revision && documents_[d].second == value.key) return d;
+  newest_ = 1 - newest_;
+  // Only at every second value: two large ones would drive each other out.
+  if (newest_ == 0 && bytes_ > bytes_per_index) {
+    index_ = std::move(text_index::make(settings_).value());
+    documents_ = {};
+    bytes_ = 0;
   }
-  constexpr doc_id only = 0;
-  index_.put(only, extract({value.key, value.value.view(), value.type, value.mod_revision}));
+  bytes_ += document_cost + value.value.size();
+  documents_[newest_] = {value.mod_revision, value.key};
+  index_->put(newest_, extract({value.key, value.value.view(), value.type, value.mod_revision}));
+  return newest_;
+}
+
+bool value_filter::matches(const query_node& filter, const key_value& value) {
+  const auto document = document_of(value);
   text_request ask;
-  ask.query = &filter_;
-  const bool found = !index_.matches(ask).empty();
-  index_.erase(only);
-  return found;
+  ask.query = &filter;
+  return index_->matches(ask).contains(document);
 }
 
 } // namespace troupe::search

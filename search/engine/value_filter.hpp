@@ -1,32 +1,39 @@
 #pragma once
 
-// The filter of a search for single values: the same language, read and matched by the same code.
+// The filters of searches for single values: the same language, read and matched by the same code.
 
 #include "base/result.hpp"
 #include "command/transaction.hpp"
 #include "search/text/text_index.hpp"
 
+#include <array>
+#include <optional>
+#include <string>
 #include <string_view>
+#include <utility>
 
 namespace troupe::search {
 
-/// Not thread-safe.
+/// Serves any number of filters, with about 1 MB from the first one on. Not thread-safe.
 class value_filter {
 public:
-  /// errc::invalid_argument: the filter is no filter (docs/search.md), or the settings name an unknown
-  /// language.
-  static result<value_filter> make(std::string_view filter, const text_settings& settings);
+  explicit value_filter(text_settings settings) : settings_(std::move(settings)) {}
 
-  bool matches(const key_value& value);
+  /// errc::invalid_argument: the text is no filter (docs/search.md), or the settings name an unknown
+  /// language.
+  result<query_node> parse(std::string_view filter);
+  /// `filter` is from parse(). The last two values are recognised by key and mod_revision, and not read
+  /// again: the old and the new one of a change.
+  bool matches(const query_node& filter, const key_value& value);
 
 private:
-  value_filter(text_index index, query_node filter, text_settings settings)
-      : index_(std::move(index)), filter_(std::move(filter)), settings_(std::move(settings)) {}
+  doc_id document_of(const key_value& value);
 
-  text_index index_; ///< with one document at a time
-  query_node filter_;
   text_settings settings_;
-  std::size_t put_ = 0; ///< since the index was made
+  std::optional<text_index> index_;
+  std::array<std::pair<revision_t, std::string>, 2> documents_; ///< what the index has, by doc_id
+  doc_id newest_ = 0;
+  std::size_t bytes_ = 0; ///< that were put since the index was made
 };
 
 } // namespace troupe::search

@@ -117,14 +117,46 @@ TEST_F(watch_hub_test, finds_changes_of_a_snapshot_while_it_looks_for_older_ones
 TEST_F(watch_hub_test, compaction_does_not_cut_off_who_keeps_up) {
   put(1, "k");
   watch(1, 2);
-  // Without running the hub: the storage actor applies writes, compacts, and frees what it may.
-  raft.tell(storage, apply_batch{{put_entry(2, "k", "v"), put_entry(3, "k", "v"), put_entry(4, "k", "v"),
+  // Before the hub asks again, the storage actor applies more writes, compacts, and frees what it may.
+  raft.tell(storage, apply_batch{{put_entry(2, "k", "v")}});
+  raft.tell(storage, apply_batch{{put_entry(3, "k", "v"), put_entry(4, "k", "v"),
                                   entry_of(5, encode_command(compacting(4)))}});
   tick_to(140);
-  auto r = answer();
-  ASSERT_TRUE(r);
-  EXPECT_EQ(r->code, watch_outcome::ok);
-  EXPECT_EQ(r->events->size(), 3u);
+  EXPECT_EQ(answer().value().revision.value, 2u);
+  watch(2, 3);
+  const auto r = answer().value();
+  ASSERT_EQ(r.code, watch_outcome::ok);
+  EXPECT_EQ(r.events->size(), 2u);
+}
+
+TEST_F(watch_hub_test, compaction_does_not_cut_off_the_first_watch_while_it_begins) {
+  watch(1, {}, 1);
+  raft.tell(storage, apply_batch{{put_entry(1, "k", "v")}});
+  raft.tell(storage, apply_batch{{put_entry(2, "k", "v"), entry_of(3, encode_command(compacting(2)))}});
+  tick_to(140);
+  const auto r = answer().value();
+  ASSERT_EQ(r.code, watch_outcome::ok);
+  EXPECT_EQ(r.events->size(), 1u);
+}
+
+TEST_F(watch_hub_test, a_hub_that_does_not_keep_up_holds_the_history_only_for_a_while) {
+  raft.tell(storage, keep_events{revision_t{0}});
+  raft.tell(storage, apply_batch{{put_entry(1, "k", "v"), put_entry(2, "k", "v"),
+                                  entry_of(3, encode_command(compacting(2)))}});
+  do {
+    raft.tell(storage, keep_events{revision_t{0}});
+    tick_to(now + 100);
+  } while (machine->history_bytes() > 0 && now < 60'000);
+  EXPECT_GT(now, 10'000);
+  EXPECT_LT(now, 21'000);
+}
+
+TEST_F(watch_hub_test, a_watch_that_cannot_begin_is_refused_in_time) {
+  watch(1, {}, 5);
+  tick_to(200);
+  tick_to(1'300);
+  EXPECT_EQ(std::get<refusal>(sink.take<answer_batch>().at(0).answers.at(0).body).kind,
+            refusal_kind::timed_out);
 }
 
 } // namespace

@@ -14,6 +14,7 @@ namespace {
 using storage::testing::command_of;
 using storage::testing::deleting;
 using storage::testing::driver;
+using storage::testing::put_of;
 using storage::testing::putting;
 
 watch_request prefix_watch(std::string prefix, std::uint64_t from) {
@@ -36,7 +37,7 @@ struct watched_state {
               [this](const waiting_watch& w, watch_result r) { answers.emplace(w.id, std::move(r)); }) {}
 
   void ask(std::uint64_t id, watch_request what, std::int64_t timeout_ms = 1'000) {
-    table.add({{}, id, std::move(what), {now_ms, timeout_ms}});
+    EXPECT_TRUE(table.add({{}, id, std::move(what), {now_ms, timeout_ms}}));
   }
   /// Gives the table the events that it wants now; at most `bytes_max` at a time.
   void give_new(std::size_t bytes_max = SIZE_MAX) {
@@ -260,6 +261,93 @@ TEST(watch_table, forgets_everything_when_nobody_watches) {
   EXPECT_FALSE(s.table.new_events_wanted());
 }
 
+TEST(watch_table, revision_0_is_the_beginning) {
+  watched_state s;
+  s.d.apply(putting("k", "v"));
+  s.ask(1, key_watch("k", 0));
+  ASSERT_EQ(s.table.past_events_wanted(), revision_t{0});
+  s.settle();
+  EXPECT_EQ(keys_in(s.answer(1)), names{"k"});
+}
+
+TEST(watch_table, filters_of_all_kinds_judge_each_value_by_itself) {
+  watched_state s;
+  const std::vector<std::pair<std::string, names>> filters{
+      {"owner=ada", {"a"}}, {"-owner=ada", {"b", "c"}}, {"due>=2024-06-01", {"b"}}, {"has:due", {"a", "b"}}};
+  transaction t{{},
+                {put_of("a", R"({"owner":"ada","due":"2024-06-01T01:00:00+02:00"})", media_type::json),
+                 put_of("b", R"({"owner":"bob","due":"2024-06-01T00:00:00Z"})", media_type::json),
+                 put_of("c", R"({"owner":"eve"})", media_type::json)},
+                {}};
+  for (std::uint64_t revision = 1; revision < 400;
+       ++revision) { // the index of the filters is replaced meanwhile
+    auto w = prefix_watch("", revision);
+    for (std::size_t i = 0; i < filters.size(); ++i) {
+      w.filter = filters[i].first;
+      s.ask(i, w);
+    }
+    s.d.apply(command_of(t));
+    s.settle();
+    for (std::size_t i = 0; i < filters.size(); ++i)
+      ASSERT_EQ(keys_in(s.answer(i)), filters[i].second) << filters[i].first;
+  }
+}
+
+TEST(watch_table, groups_are_limited_and_go_soon_after_their_last_watch) {
+  watched_state s{{.group_bytes_max = 2'500}};
+  s.ask(1, key_watch("a", 1), 60'000);
+  s.ask(2, key_watch("b", 1), 100);
+  EXPECT_FALSE(s.table.add({{}, 3, key_watch("c", 1), {}}));
+  s.ask(4, key_watch("a", 1));
+  for (std::int64_t ms : {200, 400, 2'000})
+    s.tick_to(ms);
+  s.ask(3, key_watch("c", 1));
+}
+
+TEST(watch_table, recent_events_are_read_in_steps) {
+  watched_state s{{.step_bytes = 1}};
+  s.ask(1, key_watch("other", 1));
+  s.settle();
+  for (auto* key : {"a", "a", "b"})
+    s.d.apply(putting(key, "v"));
+  s.settle();
+  s.ask(2, key_watch("b", 1));
+  for (int step = 0; step < 2; ++step) {
+    ASSERT_TRUE(s.table.catches_up());
+    s.table.catch_up();
+  }
+  EXPECT_EQ(keys_in(s.answer(2)), names{"b"});
+}
+
+TEST(watch_table, events_are_not_copied_for_all_groups_at_once) {
+  watched_state s{{.copy_bytes_max = 1}};
+  for (std::uint64_t length = 0; length < 3; ++length)
+    s.ask(length, prefix_watch(std::string(length, 'k'), 1));
+  s.settle();
+  s.d.apply(putting("kk", "v"));
+  s.settle();
+  for (std::size_t answered = 1; answered <= 3; ++answered, s.table.catch_up())
+    EXPECT_EQ(s.answers.size(), answered);
+}
+
+TEST(watch_table, a_revision_that_is_too_large_is_named_to_those_who_want_its_values) {
+  watched_state s{{.revision_bytes_max = 10}};
+  for (auto* value : {"small", "this is too large", "small"})
+    s.d.apply(putting("k", value));
+  auto keys_only = key_watch("k", 1);
+  keys_only.values = false;
+  s.ask(0, keys_only);
+  for (std::uint64_t from : {1, 2, 3})
+    s.ask(from, key_watch("k", from));
+  s.settle();
+  EXPECT_EQ(keys_in(s.answer(0)).size(), 3u);
+  for (std::uint64_t from : {1, 2, 3}) {
+    const auto r = s.answer(from);
+    EXPECT_EQ(r->code, from == 2 ? watch_outcome::compacted : watch_outcome::ok);
+    EXPECT_EQ(r->revision.value, from);
+  }
+}
+
 /// A watcher that follows one selection, and may be slow.
 struct follower {
   watch_request what;
@@ -274,6 +362,8 @@ TEST(watch_table, every_watcher_sees_the_whole_history_once) {
   const std::vector<std::string> keys{"a", "a/1", "a/2", "ab", "b", "b/1", "b/22", "c"};
   watch_limits limits;
   limits.recent_bytes_max = 3'000;
+  limits.step_bytes = 500;
+  limits.copy_bytes_max = 1'000;
   watched_state s{limits};
   std::vector<follower> followers;
   for (auto& key : keys) {
@@ -300,6 +390,7 @@ TEST(watch_table, every_watcher_sees_the_whole_history_once) {
     }
     if (below(3) == 0) s.give_new(below(300));
     if (below(3) == 0) s.give_past(below(300));
+    s.table.catch_up();
     if (below(50) == 0) s.tick_to(s.now_ms + static_cast<std::int64_t>(below(3'000)));
     for (std::uint64_t i = 0; i < followers.size(); ++i) {
       auto& f = followers[i];

@@ -260,6 +260,7 @@ void node::add_watch_hub(std::vector<child_spec>& out) {
                    watch_hub_options o;
                    o.pull_bytes = 2 * 1024;
                    o.limits.recent_bytes_max = 16 * 1024;
+                   o.limits.step_bytes = 2 * 1024;
                    p->watches = spawn(part::watch_hub, watch_hub_behavior, o, p->storage);
                    caf::anon_send(p->raft, watch_hub_ready{p->watches});
                    return caf::actor_cast<caf::actor>(p->watches);

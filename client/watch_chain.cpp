@@ -13,6 +13,8 @@ watch_chain::watch_chain(watch_keys what) {
     request_.end = std::move(what.key) + '\0'; // the smallest key after it
   }
   request_.from = what.from;
+  // A request without a revision begins later when it is repeated at another node, so it must not wait.
+  request_.wait = what.from.has_value();
   request_.filter = std::move(what.filter);
   request_.values = what.values;
   request_.previous = what.previous;
@@ -21,7 +23,7 @@ watch_chain::watch_chain(watch_keys what) {
 result<watch_result::events_pointer> watch_chain::receive(watch_result answer) {
   if (answer.code == watch_outcome::bad_filter)
     return failure{failure_kind::invalid, "filter: " + answer.detail};
-  answered_ = true;
+  answered_ = request_.wait = true;
   // A node that is behind answers with an older revision.
   request_.from = std::max(request_.from.value_or(revision_t{}), answer.revision + 1);
   if (answer.code == watch_outcome::compacted)

@@ -13,8 +13,9 @@ result<revision_events> watcher::next(std::optional<std::chrono::milliseconds> w
   while (true) {
     if (events_ && returned_ < events_->size()) return (*events_)[returned_++];
     const auto left = std::chrono::milliseconds(std::max<std::int64_t>(0, until_ms - now_ms()));
-    watch_step step{chain_.next(), std::min<std::chrono::milliseconds>(left, std::chrono::minutes(1))};
-    step.what.wait = left.count() > 0;
+    watch_step step{chain_.next()};
+    if (left.count() == 0) step.what.wait = false;
+    if (step.what.wait) step.wait = std::min(step.wait, left);
     auto answer = store_->take_step(std::move(step));
     if (!answer) {
       if (!chain_.outlives(answer.error())) return answer.error();

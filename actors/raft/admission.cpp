@@ -27,7 +27,7 @@ bool needs_newest_state(const request& r) {
   if (std::holds_alternative<write_request>(r.body)) return true;
   if (auto* read = std::get_if<read_request>(&r.body)) return read->mode == consistency::linearizable;
   if (auto* backup = std::get_if<backup_request>(&r.body)) return !backup->covers;
-  if (auto* watch = std::get_if<watch_request>(&r.body)) return !watch->from;
+  if (std::holds_alternative<watch_request>(r.body)) return true;
   if (std::holds_alternative<renew_leases_request>(r.body)) return true;
   auto* search = std::get_if<search_request>(&r.body);
   return search && search->freshness == consistency::linearizable && search->cursor.empty();
@@ -35,7 +35,7 @@ bool needs_newest_state(const request& r) {
 
 } // namespace
 
-std::optional<refusal> refuse_at_once(const raft_context& ctx, const request& r) {
+std::optional<refusal> refuse_at_once(const raft_context& ctx, const disk_stall& stall, const request& r) {
   if (std::holds_alternative<status_request>(r.body)) return std::nullopt;
   auto& self = ctx.options.self.name;
   if (!ctx.core && ctx.options.join)
@@ -43,6 +43,9 @@ std::optional<refusal> refuse_at_once(const raft_context& ctx, const request& r)
   if (is_stuck_on_disk(ctx) && needs_newest_state(r))
     return refusal{refusal_kind::not_ready, 1'000,
                    "the disk of " + self + " is full, and it takes nothing new; ask another node"};
+  // Other requests time out here. A watcher would be told again and again that nothing has happened.
+  if (std::holds_alternative<watch_request>(r.body) && stall.hangs())
+    return refusal{refusal_kind::not_ready, 1'000, "the disk of " + self + " hangs; ask another node"};
   auto* write = ctx.facts.memory_alarm ? std::get_if<write_request>(&r.body) : nullptr;
   if (write && could_grow(write->command)) return refused_for(resource_limit::memory);
   return std::nullopt;

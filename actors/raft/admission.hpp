@@ -2,6 +2,7 @@
 
 // Which requests this node refuses at once, and which commands a leader has no space for.
 
+#include "actors/raft/disk_stall.hpp"
 #include "actors/raft/raft_context.hpp"
 
 #include <optional>
@@ -11,7 +12,7 @@ namespace troupe {
 /// The refusal if this node cannot serve the request now: it is not in a cluster yet, its disk is full and it
 /// has fallen behind, or the memory alarm is on and the write could grow the state. Every node knows the
 /// alarm from the log, so such a write is refused without asking the leader.
-std::optional<refusal> refuse_at_once(const raft_context& ctx, const request& r);
+std::optional<refusal> refuse_at_once(const raft_context& ctx, const disk_stall& stall, const request& r);
 
 /// Which limit keeps this node, as the leader, from appending the command. Decodes the command only while a
 /// limit is reached.

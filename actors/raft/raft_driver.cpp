@@ -37,7 +37,7 @@ void raft_driver::accept_requests(request_batch& batch, const answer_sink_actor&
 }
 
 void raft_driver::accept(const request& r, const answer_sink_actor& caller) {
-  if (auto why = refuse_at_once(ctx, r)) {
+  if (auto why = refuse_at_once(ctx, stall, r)) {
     ctx.answers.refuse(caller, r.id, std::move(*why));
   } else if (auto* write = std::get_if<write_request>(&r.body)) {
     if (write->embed)

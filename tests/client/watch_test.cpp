@@ -121,7 +121,9 @@ TEST(watch_chain, asks_for_what_follows) {
   watch_chain chain{{.key = "k", .filter = "f", .previous = true}};
   EXPECT_EQ(chain.next().end, std::string("k\0", 2));
   EXPECT_FALSE(chain.next().from || chain.revision());
+  EXPECT_FALSE(chain.next().wait) << "another node would not know where the watch began";
   EXPECT_FALSE(*chain.receive(seen(4)));
+  EXPECT_TRUE(chain.next().wait);
   EXPECT_EQ(chain.next().from, revision_t{5});
   ASSERT_TRUE(chain.receive(seen(3)));
   EXPECT_EQ(chain.revision(), revision_t{4}) << "that node is behind";

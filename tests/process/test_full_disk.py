@@ -185,6 +185,7 @@ def test_the_cluster_knows_of_a_full_follower_and_that_one_says_so(tmp_path, sma
         # Once its reserve is used up the node refuses new writes at once.
         def keeps_nobody_waiting():
             answers = [full.request("GET", "/readyz"), full.request("GET", "/v1/kv/big1"), put(full, 1)]
+            answers.append(full.request("GET", "/v1/watch?key=k&from_revision=1000000&wait=0s"))
             return all(is_not_ready(answer, "disk of n1 is full") for answer in answers)
 
         wait_until(lambda: write_until(keeps_nobody_waiting), 60, full.process.log)

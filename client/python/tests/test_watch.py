@@ -49,18 +49,26 @@ def test_the_parameters(client, server):
 def test_a_watch_outlives_its_node(server, second, connect):
     with connect(nodes=[server.address, second.address], timeout=3) as db:
         server.script.append(answer(3, (3, [put("a", "x", 3)])))
-        server.script.append(("drop",))
+        server.script += [("drop",)] * 2  # on the connection that was open, and on a new one
         second.script.append(answer(4, (4, [put("a", "y", 4)])))
         watch = db.watch("a")
         assert [next(watch).revision, next(watch).revision] == [3, 4]
         assert asked(second)[0] == "prefix=a&wait=1000ms&from_revision=4"
 
 
-def test_another_node_is_asked_when_one_sees_nothing(server, second, connect):
+def test_a_watch_learns_where_it_begins_before_it_waits(client, server):
+    server.script += [answer(3), answer(4, (4, [put("a", "y", 4)]))]
+    assert next(client.watch("a")).revision == 4
+    assert asked(server) == ["prefix=a&wait=0ms", "prefix=a&wait=1000ms&from_revision=4"]
+
+
+def test_a_watch_stays_at_its_node_until_that_refuses(server, second, connect):
+    """Only this node keeps changes for it beyond a compaction."""
     with connect(nodes=[server.address, second.address], timeout=3) as db:
-        server.script.append(answer(3))  # it may be cut off
+        server.script += [answer(3), answer(3), unavailable("1")]
         second.script.append(answer(4, (4, [put("a", "y", 4)])))
         assert next(db.watch("a", from_revision=4)).revision == 4
+        assert len(server.requests) == 3
 
 
 def test_a_watch_waits_for_an_absent_cluster_only_after_it_was_there(server, connect):

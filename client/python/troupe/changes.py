@@ -49,6 +49,8 @@ class Changes:
         self.revision: Optional[int] = None if self._next is None else self._next - 1  #: all events up to it were taken
 
     def request(self, wait: float) -> Request:
+        if self._next is None:
+            wait = 0  # at another node this request would begin later, and miss what happened meanwhile
         query = {**self._parameters, "wait": f"{round(wait * 1000)}ms"}
         if self._next is not None:
             query["from_revision"] = self._next

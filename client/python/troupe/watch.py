@@ -68,7 +68,4 @@ class Watch:
             return False
         found = self._changes.receive(answer)
         self._connected = True
-        if not found:
-            # A node that is cut off from the others answers too, and sees no changes. So it is not asked twice.
-            self._memory.preferred += 1
         return found

@@ -32,6 +32,7 @@ namespace {
 /// The node answers every request within its time-out. The gateway waits this much longer before it gives up.
 constexpr auto grace = 1'000ms;
 constexpr auto sweep_interval = 250ms;
+constexpr auto abandoned_interval = 1'000ms;
 /// How long a stopping gateway waits for answers, and then until they are written. It must end within half a
 /// second.
 constexpr auto stop_answers = 200ms;
@@ -321,12 +322,27 @@ private:
         finish(place, pending_[place].renderer.render_lost(stopping));
   }
 
+  /// A long poll may wait for minutes, and would hold its connection and its place all that time.
+  void end_abandoned_watches(clock::time_point now) {
+    if (now < next_abandoned_) return;
+    next_abandoned_ = now + abandoned_interval;
+    for (std::size_t place = 0; place < pending_.size(); ++place) {
+      auto& request = pending_[place];
+      const bool waits =
+          request.open && request.family == route_family::watch && now - request.since > abandoned_interval;
+      if (waits && server_->client_has_closed(request.token))
+        finish(place, problem(problems::request_timeout,
+                              "a watch ends when the client closes its side of the connection"));
+    }
+  }
+
   void sweep() {
     sweep_timer_.expires_after(sweep_interval);
     sweep_timer_.async_wait([this](boost::system::error_code ec) {
       if (ec) return;
       const auto now = clock::now();
       give_up(false, now);
+      end_abandoned_watches(now);
       streams_.time_passed(now);
       warn(slow_.time_passed(now));
       sweep();
@@ -408,6 +424,7 @@ private:
   request_batch batch_;
   std::vector<pending_request> pending_; ///< at most server_limits::in_flight_max elements
   std::vector<std::uint32_t> free_;      ///< indexes of pending_
+  clock::time_point next_abandoned_;
   bool stopping_ = false;
   bool ended_ = false;
   bool actor_ended_ = false;

@@ -5,6 +5,8 @@
 #include <boost/asio/write.hpp>
 #include <boost/beast/http/error.hpp>
 
+#include <poll.h>
+
 #include <algorithm>
 
 namespace troupe::net {
@@ -196,6 +198,12 @@ void http_connection::complete(std::uint64_t sequence, http_response&& response)
   done.ready = done.counted = true;
   count_unwritten(done.response.body.size());
   flush_soon();
+}
+
+/// Asks the system, because nothing is read behind "Connection: close" or a full pipeline.
+bool http_connection::client_has_closed() {
+  pollfd state{socket_.native_handle(), POLLRDHUP, 0};
+  return ::poll(&state, 1, 0) > 0;
 }
 
 void http_connection::flush_soon() {

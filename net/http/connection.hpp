@@ -56,6 +56,7 @@ public:
   bool begin_stream(std::uint64_t sequence, http_response&& first, std::uint32_t id);
   void stream(std::uint64_t sequence, http_body&& part, bool last);
   void flush();
+  bool client_has_closed();
   /// Call it after server_shared::hosts has changed.
   void update_host() { host_.update(); }
   /// Closes the connection when a time-out has passed, or answers 408.

@@ -74,6 +74,11 @@ public:
     if (auto* connection = find(token)) connection->complete(token.sequence, std::move(response));
   }
 
+  bool client_has_closed(request_token token) const {
+    auto* connection = find(token);
+    return !connection || connection->client_has_closed();
+  }
+
   bool begin_stream(request_token token, http_response&& first, std::uint32_t id) {
     answered(token);
     auto* connection = find(token);
@@ -275,6 +280,9 @@ void http_server::set_hosts(http_hosts hosts) {
 }
 void http_server::complete(request_token token, http_response&& response) {
   impl_->complete(token, std::move(response));
+}
+bool http_server::client_has_closed(request_token token) const {
+  return impl_->client_has_closed(token);
 }
 bool http_server::begin_stream(request_token token, http_response&& first, std::uint32_t id) {
   return impl_->begin_stream(token, std::move(first), id);

@@ -134,6 +134,21 @@ TEST_F(http_watch_test, a_client_that_goes_costs_no_further_request) {
   EXPECT_TRUE(log->held.empty());
 }
 
+TEST_F(http_watch_test, a_long_poll_ends_when_its_client_goes) {
+  start();
+  const std::string poll =
+      "GET /v1/watch?prefix=hold&wait=10m HTTP/1.1\r\nHost: t\r\nConnection: close\r\n\r\n";
+  http_client stays{gateway->port()};
+  stays.send(poll);
+  const auto waiting = asked();
+  http_client goes{gateway->port()};
+  goes.send(poll);
+  goes.finish_sending();
+  EXPECT_EQ(goes.receive()->status, 408u);
+  answer(waiting, quiet(10));
+  EXPECT_EQ(stays.receive()->status, 200u);
+}
+
 TEST_F(http_watch_test, streams_end_when_the_gateway_stops) {
   start();
   http_client client{gateway->port()};

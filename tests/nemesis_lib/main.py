@@ -86,6 +86,8 @@ class Run:
         if hanging:
             self.problems.append(f"{hanging} clients hang")
         self.problems += self.shared.errors + self.locks.judge()
+        if holders and not self.locks.written:
+            self.problems.append("nothing was written under a lock, so locks were not tested")
 
     def _open_accounts(self):
         client, backend = self.recorder.new_client(), HttpBackend(self.cluster.nodes, 0)

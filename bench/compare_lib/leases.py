@@ -26,6 +26,10 @@ class EtcdLeases(Etcd):
 
 
 class TroupeLeases(TroupeWithoutSearch):
+    def __enter__(self):
+        super().__enter__().cluster.wait_feature_level(6)
+        return self
+
     def grant(self, leases):
         connection = KeptConnection(self.port)
         for lease in leases:

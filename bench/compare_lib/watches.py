@@ -1,9 +1,11 @@
 """Watchers of etcd and troupe: the events that 1,000 of them get while clients write."""
 
+import contextlib
 import selectors
-import socket
 import threading
 import time
+
+from support.watchers import idle_watchers
 
 from . import etcd_grpc, wrk
 from .systems import Etcd, TroupeWithoutSearch
@@ -58,11 +60,8 @@ class _StreamWatchers:
     def __init__(self, port):
         self._stop = False
         self._selector = selectors.DefaultSelector()
-        for _ in range(WATCHERS):
-            connection = socket.create_connection(("127.0.0.1", port), timeout=30)
-            connection.sendall(f"GET /v1/watch?prefix={PREFIX} HTTP/1.1\r\nHost: localhost\r\n\r\n".encode())
-            if not connection.recv(16).startswith(b"HTTP/1.1 200"):
-                raise RuntimeError("a watch was refused")
+        self._open = contextlib.ExitStack()
+        for connection in self._open.enter_context(idle_watchers(port, [f"prefix={PREFIX}"] * WATCHERS)):
             connection.setblocking(False)
             self._selector.register(connection, selectors.EVENT_READ, _Counted(b'"kind":"put"'))
         self._thread = threading.Thread(target=self._read)
@@ -74,8 +73,7 @@ class _StreamWatchers:
     def __exit__(self, *_):
         self._stop = True
         self._thread.join()
-        for key in list(self._selector.get_map().values()):
-            key.fileobj.close()
+        self._open.close()
 
     def events(self):
         return sum(key.data.count for key in self._selector.get_map().values())

@@ -5,6 +5,7 @@ from statistics import median
 import sections
 
 from .leases import BATCH, LEASE_SECONDS, LEASES, RENEWAL_SECONDS
+from .side_loads import ENDING_KEYS, ENDING_SECONDS, IDLE_WATCHERS
 from .watches import WATCHERS, WRITERS
 
 # (title, measurement, the goal for a ratio)
@@ -13,17 +14,22 @@ _ROWS = (
     ("puts meanwhile, /s", "puts", lambda ratio: ""),
     ("keeping the leases alive, % of one processor", "leases", lambda ratio: sections.goal(ratio <= 0.5, "at most 0.5")),
 )
+_SIDE_ROWS = (
+    (f"{IDLE_WATCHERS:,} idle watchers: memory of the leader, MB", "idle memory", lambda ratio: ""),
+    (f"{IDLE_WATCHERS:,} idle watchers: puts of other keys, /s", "idle puts", lambda ratio: ""),
+    (f"{ENDING_KEYS:,} keys end within a second: p99 of puts, ms", "ending p99", lambda ratio: sections.goal(ratio <= 2, "at most 2")),
+)
 
 
 def _cells(values):
     return f"{sections.figure(median(values))} | {sections.figure(min(values))} to {sections.figure(max(values))}"
 
 
-def table(results):
+def table(results, rows, first, second):
     """`results`: (measurement, system) -> one value per round."""
-    lines = ["| Three nodes | etcd | Lowest to highest | troupe | Lowest to highest | Ratio | Goal |", "|---|--:|--:|--:|--:|--:|---|"]
-    for title, measurement, goal in _ROWS:
-        theirs, ours = results[measurement, "etcd"], results[measurement, "troupe"]
+    lines = [f"| Three nodes | {first} | Lowest to highest | {second} | Lowest to highest | Ratio | Goal |", "|---|--:|--:|--:|--:|--:|---|"]
+    for title, measurement, goal in rows:
+        theirs, ours = results[measurement, first], results[measurement, second]
         ratio = median(ours) / median(theirs)
         lines.append(f"| {title} | {_cells(theirs)} | {_cells(ours)} | {ratio:.2f} | {goal(ratio)} |")
     return "\n".join(lines)
@@ -42,6 +48,10 @@ def document(results, options, checkout):
         f"**Leases.** {LEASES:,} leases of {LEASE_SECONDS} s are each renewed every {RENEWAL_SECONDS} s at the leader, {BATCH:,} at a time: as messages of one gRPC stream to etcd, as",
         "one HTTP request to troupe. The processor time is that of all three nodes.",
         "",
-        table(results),
+        table(results, _ROWS, "etcd", "troupe"),
+        "",
+        f"**What others notice.** One cluster of troupe, first without and then with the load. Puts come over {WRITERS} connections; while keys end, for {ENDING_SECONDS} s from the first end on.",
+        "",
+        table(results, _SIDE_ROWS, "without", "with"),
     ]
     return "\n".join(lines)

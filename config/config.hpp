@@ -81,6 +81,18 @@ struct limit_settings {
   friend bool operator==(const limit_settings&, const limit_settings&) = default;
 };
 
+/// [tls] and [http.tls]: PEM files for one port. In a node_config, "{node}" in a path is already replaced by
+/// the node's id.
+struct tls_settings {
+  std::string certificate;
+  std::string key;
+  /// The other side must have a certificate of this authority. In [http.tls] it is `client_ca`, and may be
+  /// empty: clients need none.
+  std::string ca;
+
+  friend bool operator==(const tls_settings&, const tls_settings&) = default;
+};
+
 /// [http]: settings of the gateways of all nodes.
 struct http_settings {
   static constexpr std::size_t hosts_max = 64;
@@ -89,6 +101,7 @@ struct http_settings {
   /// addresses: "db.example.com", or "db.example.com:8443" with a port other than that of http or https.
   /// Hosts are as normalise_host returns them.
   std::vector<std::string> hosts;
+  std::optional<tls_settings> tls; ///< absent: plain HTTP
 
   friend bool operator==(const http_settings&, const http_settings&) = default;
 };
@@ -147,16 +160,6 @@ struct log_settings {
   milliseconds slow_request{500}; ///< HTTP requests that take as long are logged; 0: none is
 
   friend bool operator==(const log_settings&, const log_settings&) = default;
-};
-
-/// [tls]: PEM files for the peer port. All three or none. In a node_config, "{node}" in a path is already
-/// replaced by the node's id.
-struct tls_settings {
-  std::string certificate;
-  std::string key;
-  std::string ca; ///< the cluster's own; whoever holds a certificate of it is trusted
-
-  friend bool operator==(const tls_settings&, const tls_settings&) = default;
 };
 
 /// The settings that a cluster file can have for all nodes.

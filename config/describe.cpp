@@ -91,6 +91,11 @@ std::string embedding_of(const settings& all) {
   return out;
 }
 
+std::string tls_table(const std::string& name, const tls_settings& tls, const std::string& ca_key) {
+  return "\n[" + name + "]\ncertificate = " + toml_text(tls.certificate) + "\nkey = " + toml_text(tls.key) +
+         "\n" + (tls.ca.empty() ? "" : ca_key + " = " + toml_text(tls.ca) + "\n");
+}
+
 } // namespace
 
 std::string describe(const node_config& config) {
@@ -114,11 +119,8 @@ std::string describe(const node_config& config) {
   out += scalars_of(config);
   out += embedding_of(config);
   out += "\n[http]\nhosts = " + toml_list(config.gateway.hosts);
-  if (config.tls)
-    out += "\n[tls]\ncertificate = " + toml_text(config.tls->certificate) +
-           "\nkey = " + toml_text(config.tls->key) + "\nca = " + toml_text(config.tls->ca) + "\n";
-  else
-    out += "\n# no [tls]: peers are on this machine\n";
+  if (config.gateway.tls) out += tls_table("http.tls", *config.gateway.tls, "client_ca");
+  out += config.tls ? tls_table("tls", *config.tls, "ca") : "\n# no [tls]: peers are on this machine\n";
   return out;
 }
 

@@ -19,6 +19,11 @@ std::string with_node_id(std::string path, const node_id& id) {
   return path;
 }
 
+void insert_node_id(tls_settings& tls, const node_id& id) {
+  for (auto* path : {&tls.certificate, &tls.key, &tls.ca})
+    *path = with_node_id(*path, id);
+}
+
 /// Nodes with the same host as this one, which is counted too.
 std::size_t nodes_on_this_machine(const node_config& node) {
   return static_cast<std::size_t>(
@@ -44,10 +49,14 @@ std::vector<std::string> notices_about(const node_config& node) {
   if (count % 2 == 0)
     notices.push_back(std::to_string(count) + " nodes survive the loss of no more nodes than " +
                       std::to_string(count - 1) + " do; an odd number is the better choice");
-  if (!is_loopback(node.http.host))
-    notices.push_back(
-        "HTTP listens on " + node.http.to_string() +
-        " without encryption or authentication: whoever reaches it reads and writes everything");
+  const auto& https = node.gateway.tls;
+  if (!is_loopback(node.http.host) && (!https || https->ca.empty()))
+    notices.push_back("HTTP listens on " + node.http.to_string() + " without " +
+                      (https ? "" : "encryption or ") +
+                      "authentication: whoever reaches it reads and writes everything");
+  if (https && node.tls && https->ca == node.tls->ca)
+    notices.push_back("http.tls.client_ca is the authority of the peers: each HTTP client can also act as a "
+                      "member of the cluster");
   return notices;
 }
 
@@ -66,11 +75,8 @@ node_config build(const draft& all, std::size_t self, const available_memory& me
   for (const auto& node : all.nodes)
     out.members.push_back({node.id, node.peer.value(), node.http.value()});
   std::ranges::sort(out.members, {}, &member::peer);
-  if (out.tls) {
-    out.tls->certificate = with_node_id(out.tls->certificate, out.id);
-    out.tls->key = with_node_id(out.tls->key, out.id);
-    out.tls->ca = with_node_id(out.tls->ca, out.id);
-  }
+  if (out.tls) insert_node_id(*out.tls, out.id);
+  if (out.gateway.tls) insert_node_id(*out.gateway.tls, out.id);
   out.memory = memory;
   fit_to_memory(out);
   out.notices = all.notices;

@@ -61,12 +61,8 @@ public:
         read_nodes(node);
       } else if (std::ranges::find(section_names(), section) == section_names().end()) {
         unknown("", name, section_names());
-      } else if (const auto* table = node.as_table()) {
+      } else if (const auto* table = table_of(node, section)) {
         read_section(section, *table);
-      } else {
-        draft_.problems.add(at(line_of(node), section), "is " + std::string(kind_of(node)) +
-                                                            "; write a table, [" + std::string(section) +
-                                                            "]");
       }
     }
   }
@@ -76,12 +72,24 @@ private:
     return {draft_.file + ":" + std::to_string(line) + ": " + std::string(what), line};
   }
 
+  const toml::table* table_of(const toml::node& node, std::string_view section) {
+    if (!node.is_table())
+      draft_.problems.add(at(line_of(node), section),
+                          "is " + std::string(kind_of(node)) + "; write a table, " + bracketed(section));
+    return node.as_table();
+  }
+
   void unknown(std::string_view section, const toml::key& key, std::span<const std::string_view> known) {
     const std::string_view name = key.str();
     const std::string prefix = section.empty() ? "" : std::string(section) + ".";
     const auto where = at(static_cast<std::uint32_t>(key.source().begin.line), prefix + printable(name, 60));
     for (const auto& [absent, why] : absent_on_purpose)
       if (!section.empty() && name == absent) return draft_.problems.add(where, why);
+    // The hint below would send the author to [tls], which is for another port.
+    if (section == "http" && std::ranges::count(key_names("http.tls"), name) != 0)
+      return draft_.problems.add(where, "does not belong here but in [http.tls]");
+    if (section == "http.tls" && name == "ca")
+      return draft_.problems.add(where, "there is no such key; did you mean \"client_ca\"?");
     for (auto other : section_names())
       if (std::ranges::find(key_names(other), name) != key_names(other).end())
         return draft_.problems.add(where, "does not belong here but in " + bracketed(other));
@@ -119,7 +127,7 @@ private:
   }
 
   void read_section(std::string_view section, const toml::table& table) {
-    if (section == "tls") return read_tls(table);
+    if (section == "tls") return read_tls("tls", table, draft_.shared.tls);
     each_known(section, table, [&](std::string_view key, const toml::node& value) {
       const auto name = std::string(section) + "." + std::string(key);
       const auto where = at(line_of(value), name);
@@ -130,6 +138,8 @@ private:
         parse_into(text_of(value, where), parse_log_level, where, draft_.shared.log.level);
       } else if (name == "log.file") {
         parse_into(text_of(value, where), parse_path, where, draft_.shared.log.file);
+      } else if (name == "http.tls") {
+        if (const auto* inner = table_of(value, name)) read_tls(name, *inner, draft_.shared.gateway.tls);
       } else if (section == "http") {
         read_texts(value, where, {name, http_settings::hosts_max, "db.example.com"}, parse_http_host,
                    draft_.shared.gateway.hosts);
@@ -300,25 +310,25 @@ private:
     return static_cast<std::uint64_t>(time->count());
   }
 
-  void read_tls(const toml::table& table) {
+  void read_tls(const std::string& section, const toml::table& table, std::optional<tls_settings>& into) {
     tls_settings tls;
-    draft_.set_at.emplace("tls", at(line_of(table), "tls"));
+    draft_.set_at.emplace(section, at(line_of(table), section));
     bool complete = true;
-    each_known("tls", table, [&](std::string_view key, const toml::node& value) {
-      const auto name = "tls." + std::string(key);
+    each_known(section, table, [&](std::string_view key, const toml::node& value) {
+      const auto name = section + "." + std::string(key);
       const auto where = at(line_of(value), name);
       draft_.set_at.emplace(name, where);
       auto& field = key == "certificate" ? tls.certificate : key == "key" ? tls.key : tls.ca;
       parse_into(text_of(value, where), parse_path, where, field);
     });
-    for (auto key : key_names("tls")) {
-      if (table.contains(key)) continue;
+    const auto* rule = section == "tls" ? "certificate, key and ca belong together, all three or none"
+                                        : "certificate and key belong together";
+    for (auto key : key_names(section)) {
+      if (table.contains(key) || key == "client_ca") continue;
       complete = false;
-      draft_.problems.add(draft_.where("tls"),
-                          "has no " + std::string(key) +
-                              "; certificate, key and ca belong together, all three or none");
+      draft_.problems.add(draft_.where(section), "has no " + std::string(key) + "; " + rule);
     }
-    if (complete) draft_.shared.tls = std::move(tls);
+    if (complete) into = std::move(tls);
   }
 
   void read_nodes(const toml::node& node) {

@@ -146,7 +146,8 @@ constexpr std::array<std::string_view, 10> sections{"cluster", "node",   "raft",
                                                     "http",    "search", "embedding", "log",     "tls"};
 constexpr std::array<std::string_view, 1> cluster_keys{"name"};
 constexpr std::array<std::string_view, 4> node_keys{"id", "peer", "http", "data_dir"};
-constexpr std::array<std::string_view, 1> http_keys{"hosts"};
+constexpr std::array<std::string_view, 2> http_keys{"hosts", "tls"};
+constexpr std::array<std::string_view, 3> http_tls_keys{"certificate", "key", "client_ca"};
 constexpr std::array<std::string_view, 3> tls_keys{"certificate", "key", "ca"};
 
 constexpr std::array<std::string_view, 2> log_words{"level", "file"};
@@ -204,6 +205,7 @@ std::span<const std::string_view> key_names(std::string_view section) {
   if (section == "storage") return storage_keys;
   if (section == "limits") return limit_keys;
   if (section == "http") return http_keys;
+  if (section == "http.tls") return http_tls_keys;
   if (section == "search") return search_keys;
   if (section == "embedding") return embedding_keys;
   if (section == "log") return log_keys;

@@ -131,7 +131,7 @@ result<draft_node> parse_peer(std::string_view text) {
   const std::string full =
       text.find("://") == std::string_view::npos ? "http://" + std::string(text) : std::string(text);
   const auto url = split_url(full);
-  if (!url || url->scheme != "http") return bad("is not an http URL");
+  if (!url || (url->scheme != "http" && url->scheme != "https")) return bad("is not an http URL");
   const auto query = url->rest.substr(url->rest.starts_with('/') ? 1 : 0);
   const bool has_path = !query.empty() && query.front() != '?';
   if (has_path || query.find('#') != std::string_view::npos ||

@@ -108,6 +108,15 @@ groups:
             what ends, its authority; no restart is needed.
           runbook: docs/operations.md#certificates
 
+      # Without [http.tls] there is no such metric.
+      - alert: TroupeHttpsCertificateEnds
+        expr: troupe_http_tls_certificate_expiry_timestamp_seconds - time() < 21 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The HTTPS certificate of {{ $labels.instance }} ({{ $labels.job }}) ends in {{ $value | humanizeDuration }}"
+          description: After that clients refuse the node, and it does not start again. Replace the files; no restart is needed.
+          runbook: docs/operations.md#https
+
       - alert: TroupeDiskFull
         expr: troupe_disk_full == 1
         labels: { severity: critical }

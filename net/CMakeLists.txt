@@ -1,5 +1,6 @@
 # troupe::http: the HTTP server and the routes, without CAF. troupe::http_gateway: the actor that runs them.
 # troupe::http_embedder: the client of an external embedding service. troupe::middleman: CAF's network, TLS and the dialer.
+# troupe::tls: certificates, for HTTP and for peers.
 
 set(docs_ui_dist ${CMAKE_CURRENT_SOURCE_DIR}/docs-ui/node_modules/swagger-ui-dist)
 if(NOT EXISTS ${docs_ui_dist}/swagger-ui-bundle.js)
@@ -15,12 +16,14 @@ set_source_files_properties(
   SKIP_UNITY_BUILD_INCLUSION ON
 )
 
+troupe_library(tls FOLDERS tls LINKS troupe::base OpenSSL::SSL)
+
 troupe_library(http FOLDERS api http SOURCES ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp
-  LINKS troupe::command troupe::config Boost::headers Boost::json Boost::url absl::strings OpenSSL::Crypto)
+  LINKS troupe::command troupe::config troupe::tls Boost::headers Boost::json Boost::url absl::strings OpenSSL::Crypto)
 
 troupe_library(http_gateway FOLDERS gateway LINKS troupe::http troupe::messages prometheus-cpp::core spdlog::spdlog)
 
 troupe_library(http_embedder FOLDERS embedding LINKS troupe::search Boost::json CURL::libcurl)
 
-troupe_library(middleman FOLDERS peers LINKS troupe::messages CAF::io OpenSSL::SSL)
+troupe_library(middleman FOLDERS peers LINKS troupe::messages troupe::tls CAF::io)
 target_precompile_headers(troupe_middleman PRIVATE <caf/all.hpp> <caf/io/all.hpp>)

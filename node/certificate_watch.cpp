@@ -13,36 +13,55 @@ namespace {
 
 constexpr std::int64_t day = 86'400;
 
+prometheus::Gauge& expiry_gauge(prometheus::Registry& metrics, net::tls_port port) {
+  if (port == net::tls_port::http)
+    return net::gauge(
+        metrics, "troupe_http_tls_certificate_expiry_timestamp_seconds",
+        "Unix time at which the certificate for HTTPS ends, or one of its chain if that is earlier");
+  return net::gauge(metrics, "troupe_tls_certificate_expiry_timestamp_seconds",
+                    "Unix time at which the certificate for peers ends, or its authority if that is earlier");
+}
+
 } // namespace
+
+result<certificate_list> read_certificates(const config::settings& config) {
+  certificate_list all;
+  for (auto& [files, port] :
+       {std::pair{config.tls, net::tls_port::peer}, {config.gateway.tls, net::tls_port::http}}) {
+    if (!files) continue;
+    auto read = net::tls_credentials::read({files->certificate, files->key, files->ca, port});
+    if (!read) return read.error();
+    all.push_back(std::move(*read));
+  }
+  return all;
+}
 
 certificate_watch::certificate_watch(std::shared_ptr<net::tls_credentials> credentials,
                                      prometheus::Registry& metrics)
-    : credentials_(std::move(credentials)),
-      end_(net::gauge(
-          metrics, "troupe_tls_certificate_expiry_timestamp_seconds",
-          "Unix time at which the certificate for peers ends, or its authority if that is earlier")) {
+    : credentials_(std::move(credentials)), end_(expiry_gauge(metrics, credentials_->port())) {
   // Before anybody reads the metrics: an end at 0 would raise an alert.
   end_.Set(static_cast<double>(credentials_->expires()));
 }
 
 void certificate_watch::look(std::int64_t now) {
+  const auto table = net::table_of(credentials_->port());
   const auto read = credentials_->refresh();
   const auto problem = read ? std::string{} : read.error().detail;
   if (std::exchange(problem_, problem) != problem && !read)
-    spdlog::error("tls: {}. New connections use what was read before", problem);
+    spdlog::error("{}: {}. New connections use what was read before", table, problem);
   const auto expires = credentials_->expires();
   if (std::exchange(expires_, expires) != expires) {
-    spdlog::info("tls: the certificate is valid until {}", utc_text(expires));
+    spdlog::info("{}: the certificate is valid until {}", table, utc_text(expires));
     end_.Set(static_cast<double>(expires));
     next_warning_ = now;
   }
   if (expires - now > warning_time || now < next_warning_) return;
   next_warning_ = now + day;
   if (now > expires)
-    spdlog::error("tls: the certificate expired at {}: no new connections to other nodes", utc_text(expires));
+    spdlog::error("{}: the certificate expired at {}: new connections fail", table, utc_text(expires));
   else
     spdlog::warn(
-        "tls: the certificate ends in {} days, at {}: renew it (docs/operations.md, \"Certificates\")",
+        "{}: the certificate ends in {} days, at {}: renew it (docs/operations.md, \"Certificates\")", table,
         (expires - now) / day, utc_text(expires));
 }
 

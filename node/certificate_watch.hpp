@@ -1,13 +1,15 @@
 #pragma once
 
-// Keeps an eye on the files of [tls] while the node runs, so that renewed ones count without a restart.
+// Keeps an eye on the files of [tls] and [http.tls] while the node runs, so that renewed ones count without a
+// restart.
 
 #include "config/config.hpp"
-#include "net/peers/tls_credentials.hpp"
+#include "net/tls/credentials.hpp"
 
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace prometheus {
 class Gauge;
@@ -16,10 +18,11 @@ class Registry;
 
 namespace troupe {
 
-/// errc::invalid_argument, with a sentence for the operator, if a node cannot work with these files now.
-inline result<std::shared_ptr<net::tls_credentials>> read_certificate(const config::tls_settings& files) {
-  return net::tls_credentials::read({files.certificate, files.key, files.ca});
-}
+using certificate_list = std::vector<std::shared_ptr<net::tls_credentials>>;
+
+/// One for each port that has TLS. errc::invalid_argument, with a sentence for the operator, if a node cannot
+/// work with the files now.
+result<certificate_list> read_certificates(const config::settings& config);
 
 /// Times are Unix times in seconds. One thread.
 class certificate_watch {

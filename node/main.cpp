@@ -31,16 +31,15 @@ troupe::result<std::string> installed_model() {
 
 /// Prints what was understood, after a look at the files that the configuration names.
 troupe::exit_code check(const troupe::config::node_config& config) {
-  std::string certificate;
-  if (config.tls) {
-    const auto credentials = troupe::read_certificate(*config.tls);
-    if (!credentials) {
-      std::fprintf(stderr, "trouped: %s\n", credentials.error().detail.c_str());
-      return troupe::exit_code::refused;
-    }
-    certificate = "# the certificate is valid until " + troupe::utc_text((*credentials)->expires()) + "\n";
+  const auto certificates = troupe::read_certificates(config);
+  if (!certificates) {
+    std::fprintf(stderr, "trouped: %s\n", certificates.error().detail.c_str());
+    return troupe::exit_code::refused;
   }
-  std::cout << troupe::config::describe(config) << certificate;
+  std::cout << troupe::config::describe(config);
+  for (auto& one : *certificates)
+    std::cout << "# " << troupe::net::table_of(one->port()) << ": the certificate is valid until "
+              << troupe::utc_text(one->expires()) << "\n";
   return troupe::exit_code::clean;
 }
 

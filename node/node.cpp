@@ -23,10 +23,10 @@
 #include <atomic>
 #include <cstdio>
 #include <ctime>
-#include <optional>
 #include <random>
 #include <thread>
 #include <utility>
+#include <vector>
 
 namespace troupe {
 
@@ -174,14 +174,15 @@ void watch(const supervisor_actor& supervisor, node_end& end) {
   });
 }
 
-/// Waits until the supervisor has ended, and looks at the certificate meanwhile, if there is one. SIGHUP
+/// Waits until the supervisor has ended, and looks at the certificates meanwhile. SIGHUP
 /// opens the log anew; the other signals make the supervisor stop the node.
 void wait_for_end(int signals, const node_end& end, const supervisor_actor& supervisor, log_output& log,
-                  std::optional<certificate_watch>& certificate) {
+                  std::vector<certificate_watch>& certificates) {
   pollfd fds[] = {{signals, POLLIN, 0}, {end.event, POLLIN, 0}};
   while (true) {
-    if (certificate) certificate->look(std::time(nullptr));
-    if (::poll(fds, 2, certificate ? certificate_watch::period * 1'000 : -1) <= 0) continue;
+    for (auto& certificate : certificates)
+      certificate.look(std::time(nullptr));
+    if (::poll(fds, 2, certificates.empty() ? -1 : certificate_watch::period * 1'000) <= 0) continue;
     if (fds[1].revents & POLLIN) return;
     if (!(fds[0].revents & POLLIN)) continue;
     signalfd_siginfo info;
@@ -210,14 +211,17 @@ exit_code run_node(const config::node_config& config, const char* program) {
 
   auto registry = std::make_shared<prometheus::Registry>();
   net::middleman_options middleman;
-  std::optional<certificate_watch> certificate;
-  if (config.tls) {
-    auto credentials = read_certificate(*config.tls);
-    if (!credentials) return report({exit_code::refused, credentials.error().detail});
-    middleman.tls = std::move(*credentials);
-    certificate.emplace(middleman.tls, *registry);
-  }
   auto gateway_options = options_of_gateway(config);
+  const auto credentials = read_certificates(config);
+  if (!credentials) return report({exit_code::refused, credentials.error().detail});
+  std::vector<certificate_watch> certificates;
+  for (auto& of_port : *credentials) {
+    certificates.emplace_back(of_port, *registry);
+    if (of_port->port() == net::tls_port::peer)
+      middleman.tls = of_port;
+    else
+      gateway_options.tls = of_port;
+  }
   gateway_options.limits.connections_max = connections_allowed(config.limits.connections);
   gateway_options.update_metrics = [process = std::make_shared<process_metrics>(*registry)] {
     process->update();
@@ -270,7 +274,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
     {
       auto handle = system.spawn(supervisor_behavior, std::move(options));
       watch(handle, end);
-      wait_for_end(signals, end, handle, *log, certificate);
+      wait_for_end(signals, end, handle, *log, certificates);
     }
     if (end.actors_ended) parts->gateway->join();
     if (end.code != exit_code::clean) std::fprintf(stderr, "trouped: %s\n", end.why.c_str());

@@ -1,7 +1,9 @@
 """The two builds that bench/against compares."""
 
+import ssl
 import subprocess
 
+from support.certificates import certificates, https
 from support.cluster import Cluster, program
 
 from compare_lib.systems import Troupe
@@ -14,6 +16,12 @@ class Build:
         self.name = name
         self._folder = folder
         self._data = data
+        self._certificates = None
+
+    def use_https(self, folder):
+        """From now on its nodes speak HTTPS, with certificates that are made in the folder."""
+        self._certificates = certificates(folder, "n1", "n2", "n3")
+        self.name += " over HTTPS"
 
     def knows(self, settings):
         """Whether this commit accepts these settings in the cluster file."""
@@ -23,4 +31,9 @@ class Build:
 
     def cluster(self, settings):
         """Creates a cluster of three nodes without starting it. Settings that this commit does not know are left out."""
-        return Troupe(self._data, settings if self.knows(settings) else None, self._folder)
+        settings = settings if self.knows(settings) else {}
+        if not self._certificates:
+            return Troupe(self._data, settings, self._folder)
+        system = Troupe(self._data, {**settings, "http.tls": https(self._certificates)}, self._folder)
+        system.cluster.tls = ssl.create_default_context(cafile=self._certificates / "ca.pem")
+        return system

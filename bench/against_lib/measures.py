@@ -51,7 +51,7 @@ def _load(system, name, connections, seconds, arguments, script="requests.lua"):
     for _ in range(3):
         leader = system.cluster.leader()
         term, before, parts_before = leader.status()["term"], _processor_seconds(system), _seconds_by_part(system)
-        sample = wrk.run(f"http://{leader.address}", connections, seconds, arguments, script)
+        sample = wrk.run(leader.url, connections, seconds, arguments, script)
         costs = _costs(name, system, before, sample.requests)
         if connections == CONNECTIONS_BY_PART and script == "requests.lua":
             costs |= _costs_by_part(name, system, parts_before, sample.requests)

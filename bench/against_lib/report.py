@@ -26,7 +26,7 @@ def document(results, ours, other, options, checkout):
     """The section of bench/against in docs/benchmarks.md."""
     return "\n".join(
         [
-            f"## Against {other.name}",
+            f"## {'HTTPS against' if options.https else 'Against'} {other.name}",
             "",
             *sections.about_the_run(options.command, checkout, options.load_before),
             "",

@@ -10,7 +10,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests" / "process"))
 
-from support.cluster import Cluster, Process, http_request  # noqa: E402
+from support.cluster import Cluster, Process, http_connection, http_request  # noqa: E402
 from support.deadline import wait_until  # noqa: E402
 from support.ports import free_port  # noqa: E402
 
@@ -46,8 +46,8 @@ def wait_indexed(node):
 class KeptConnection:
     """Posts JSON over one persistent connection, because loading a million keys takes thousands of requests."""
 
-    def __init__(self, port):
-        self._connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
+    def __init__(self, port, tls=None):
+        self._connection = http_connection(port, 60, tls)
 
     def post(self, path, body, status=200):
         self._connection.request("POST", path, json.dumps(body), {"Content-Type": "application/json"})
@@ -86,7 +86,7 @@ class Troupe:
 
     def put(self, items):
         """Writes pairs of key and value in batches."""
-        connection, items = KeptConnection(self.port), iter(items)
+        connection, items = KeptConnection(self.port, self.cluster.tls), iter(items)
         while batch := [{"key": key, "value": value} for key, value in itertools.islice(items, self.batch)]:
             connection.post("/v1/bulk", {"items": batch})
 

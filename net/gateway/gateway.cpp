@@ -67,7 +67,8 @@ public:
   }
 
   result<void> listen() {
-    auto bound = http_server::listen(context_, *this, options_.host, options_.port, options_.limits);
+    auto bound =
+        http_server::listen(context_, *this, options_.host, options_.port, options_.limits, options_.tls);
     if (!bound) return bound.error();
     server_ = std::move(*bound);
     server_->set_hosts(hosts_);

@@ -29,8 +29,9 @@ struct http_gateway_options {
   std::string host = "127.0.0.1";
   std::uint16_t port = 8000; ///< 0: any free one
   server_limits limits;
-  http_hosts hosts; ///< names of this node from the configuration
-  api_options api;  ///< the gateway sets metrics_text
+  std::shared_ptr<const tls_credentials> tls; ///< null: plain HTTP
+  http_hosts hosts;                           ///< names of this node from the configuration
+  api_options api;                            ///< the gateway sets metrics_text
   /// Requests that take this long are logged as a warning (net/gateway/slow_requests.hpp); 0: none is.
   std::chrono::milliseconds slow_request{0};
   /// Called before each answer to GET /metrics, on the gateway's thread; must not block.

@@ -52,6 +52,9 @@ http_metrics::http_metrics(std::shared_ptr<prometheus::Registry> registry)
                          "HTTP requests refused because too many were in flight");
   timed_out_ = &counter(*registry_, "troupe_http_connections_timed_out_total",
                         "HTTP connections cut because they were slow or idle");
+  handshakes_failed_ =
+      &counter(*registry_, "troupe_http_tls_handshakes_failed_total",
+               "Connections to an HTTPS port without TLS, or whose handshake one side refused");
 }
 
 /// Made when it is first needed: few routes take all methods.
@@ -82,6 +85,7 @@ std::string http_metrics::text(const server_counters& server, std::uint64_t watc
   raise_to(*bad_, static_cast<double>(server.bad));
   raise_to(*overloaded_, static_cast<double>(server.overloaded));
   raise_to(*timed_out_, static_cast<double>(server.timed_out));
+  raise_to(*handshakes_failed_, static_cast<double>(server.handshakes_failed));
   return prometheus::TextSerializer{}.Serialize(registry_->Collect());
 }
 

@@ -50,6 +50,7 @@ private:
   prometheus::Counter* bad_;
   prometheus::Counter* overloaded_;
   prometheus::Counter* timed_out_;
+  prometheus::Counter* handshakes_failed_;
 };
 
 } // namespace troupe::net

@@ -19,8 +19,6 @@ namespace {
 constexpr std::size_t read_bytes = 16 * 1024;
 /// Larger reads save system calls while a body arrives.
 constexpr std::size_t read_body_bytes = 64 * 1024;
-/// A response body up to this size is copied behind its headers; a larger one is written without a copy.
-constexpr std::size_t copy_bytes_max = 16 * 1024;
 /// One write collects ready responses until it has this many bytes.
 constexpr std::size_t gather_bytes_max = 1024 * 1024;
 
@@ -37,13 +35,19 @@ http_connection::http_connection(server_shared& shared, asio::ip::tcp::socket so
       input_(shared.limits.header_bytes_max + read_body_bytes) {}
 
 void http_connection::start() {
-  read_deadline_ = clock::now() + shared_.limits.idle_timeout;
-  read();
+  if (shared_.tls) return shake_hands();
+  serve();
 }
 
 void http_connection::start_refused(http_response&& response) {
   refuse(std::move(response));
+  start();
+}
+
+void http_connection::serve() {
+  read_deadline_ = clock::now() + shared_.limits.idle_timeout;
   flush();
+  read();
 }
 
 void http_connection::read() {
@@ -55,12 +59,18 @@ void http_connection::read() {
   // The client is not late while the server does not read.
   if (std::exchange(paused_, false))
     read_deadline_ = std::max(read_deadline_, clock::now() + shared_.limits.header_timeout);
-  reading_ = true;
   const bool in_body = parser_ && parser_->is_header_done();
-  const auto room = std::min(in_body ? read_body_bytes : read_bytes, input_.max_size() - input_.size());
-  socket_.async_read_some(
-      input_.prepare(room),
-      [self = shared_from_this()](error_code ec, std::size_t bytes) { self->on_read(ec, bytes); });
+  read_some(std::min(in_body ? read_body_bytes : read_bytes, input_.max_size() - input_.size()));
+}
+
+void http_connection::read_some(std::size_t bytes_max) {
+  reading_ = true;
+  auto done = [self = shared_from_this()](error_code ec, std::size_t bytes) { self->on_read(ec, bytes); };
+  // What arrives while the connection lingers is dropped, so it need not be decrypted.
+  if (tls_ && !lingering_)
+    tls_->read_some(input_.prepare(bytes_max), std::move(done));
+  else
+    socket_.async_read_some(input_.prepare(bytes_max), std::move(done));
 }
 
 void http_connection::on_read(error_code ec, std::size_t bytes) {
@@ -290,7 +300,9 @@ void http_connection::write() {
   write_deadline_ =
       clock::now() + allowance(shared_.limits.write_timeout, shared_.limits.slowest_pace, bytes);
   auto done = [self = shared_from_this()](error_code ec, std::size_t) { self->on_written(ec); };
-  if (buffers_.size() == 1)
+  if (tls_)
+    tls_->write(buffers_, std::move(done));
+  else if (buffers_.size() == 1)
     asio::async_write(socket_, asio::const_buffer{buffers_.front()}, std::move(done));
   else
     asio::async_write(socket_, std::span<const asio::const_buffer>{buffers_}, std::move(done));
@@ -302,7 +314,7 @@ void http_connection::on_written(error_code ec) {
   discount_unwritten(std::exchange(writing_bytes_, 0));
   if (ec) return close();
   segments_.clear();
-  if (text_.capacity() > 2 * copy_bytes_max) text_ = {};
+  if (text_.capacity() > 2 * copy_bytes_max) std::string{}.swap(text_); // assignment would keep the memory
   if (streaming()) return on_part_written();
   if (ends_after_stream_ || (pipeline_.empty() && read_ended_)) return linger();
   if (pipeline_.empty() && !parser_) read_deadline_ = clock::now() + shared_.limits.idle_timeout;
@@ -314,21 +326,18 @@ void http_connection::on_written(error_code ec) {
 void http_connection::linger() {
   if (!lingering_) {
     lingering_ = true;
+    if (tls_) tls_->finish();
     error_code ignored;
     socket_.shutdown(asio::ip::tcp::socket::shutdown_send, ignored);
     read_deadline_ = clock::now() + shared_.limits.linger_timeout;
     input_.clear();
   }
-  if (reading_) return;
-  reading_ = true;
-  socket_.async_read_some(
-      input_.prepare(read_bytes),
-      [self = shared_from_this()](error_code ec, std::size_t bytes) { self->on_read(ec, bytes); });
+  if (!reading_) read_some(read_bytes);
 }
 
 void http_connection::check_deadlines(clock::time_point now) {
   if (closed_) return;
-  if (writing_ && now >= write_deadline_) {
+  if ((writing_ && now >= write_deadline_) || (handshaking_ && now >= read_deadline_)) {
     ++shared_.counters.timed_out;
     return close();
   }
@@ -348,7 +357,7 @@ void http_connection::drain() {
   read_ended_ = true;
   parser_.reset();
   abandon_streams();
-  if (pipeline_.empty() && !writing_) return close();
+  if (handshaking_ || (pipeline_.empty() && !writing_)) return close();
   flush();
 }
 
@@ -357,6 +366,7 @@ void http_connection::close() {
   closed_ = true;
   parser_.reset();
   discount_unwritten(unwritten_bytes_);
+  if (tls_ && !writing_ && !lingering_) tls_->finish();
   error_code ignored;
   socket_.close(ignored);
   shared_.remove(index_);

@@ -2,10 +2,11 @@
 
 // One connection. It reads ahead until the pipeline is full, answers in order, and writes all responses that
 // are ready in one call. A response that is a stream stays at the front of the pipeline until it ends.
-// Includes Asio, so only net/http/connection.cpp and net/http/server.cpp may include this header.
+// Includes Asio, so only the sources in net/http may include this header.
 
 #include "net/http/parser.hpp"
 #include "net/http/server.hpp"
+#include "net/http/tls_session.hpp"
 #include "net/http/wire.hpp"
 
 #include <boost/asio/ip/tcp.hpp>
@@ -39,6 +40,7 @@ struct server_shared {
   /// Removes the connection from the table.
   std::function<void(std::uint32_t index)> remove;
   bool draining = false;
+  std::shared_ptr<const tls_credentials> tls; ///< null: plain HTTP
 };
 
 class http_connection : public std::enable_shared_from_this<http_connection> {
@@ -70,6 +72,9 @@ public:
 private:
   using error_code = boost::system::error_code;
 
+  /// A response body up to this size is copied behind its headers; a larger one is written without a copy.
+  static constexpr std::size_t copy_bytes_max = 16 * 1024;
+
   /// One element of the pipeline: the response to a request, or an interim "100 Continue".
   struct slot {
     bool ready = false;   ///< there is something to write
@@ -90,7 +95,11 @@ private:
     http_body body;
   };
 
+  void shake_hands();
+  void on_handshake(error_code ec);
+  void serve();
   void read();
+  void read_some(std::size_t bytes_max);
   void on_read(error_code ec, std::size_t bytes);
   void parse();
   /// Runs one step of the parser. False when it needs more bytes or reading has ended.
@@ -131,6 +140,7 @@ private:
 
   server_shared& shared_;
   boost::asio::ip::tcp::socket socket_;
+  std::unique_ptr<tls_session> tls_; ///< null: plain HTTP
   std::uint32_t index_;
   std::uint32_t generation_;
 
@@ -151,6 +161,7 @@ private:
 
   clock::time_point read_deadline_;
   clock::time_point write_deadline_;
+  bool handshaking_ = false;
   bool reading_ = false;
   bool paused_ = false; ///< reading waits until has_room()
   bool parsing_ = false;

@@ -40,7 +40,11 @@ void http_connection::gather_part(slot& next) {
   auto part = std::exchange(next.response.body, {});
   const bool chunk = framing == body_framing::chunks && part.size() > 0;
   if (chunk) append_chunk_size(text_, part.size());
-  append_body(std::move(part));
+  // With TLS each piece of a write is a record and a system call of its own.
+  if (tls_ && part.size() <= copy_bytes_max)
+    text_ += part.view();
+  else
+    append_body(std::move(part));
   if (chunk) text_ += "\r\n";
   if (!next.open && framing == body_framing::chunks) text_ += last_chunk;
   if (!first || !next.open) return;
@@ -50,7 +54,7 @@ void http_connection::gather_part(slot& next) {
 }
 
 void http_connection::on_part_written() {
-  text_ = {};                     // the stream may be silent for long
+  std::string{}.swap(text_);      // the stream may be silent for long
   if (writable()) return flush(); // the server drains
   shared_.handler.on_stream_taken(pipeline_.front().stream_id);
 }
@@ -72,8 +76,11 @@ void http_connection::stop_reading() {
 void http_connection::watch_client() {
   if (watching_) return;
   watching_ = true;
-  socket_.async_receive(asio::buffer(&watched_byte_, 1), asio::socket_base::message_peek,
-                        [self = shared_from_this()](error_code ec, std::size_t) { self->on_watched(ec); });
+  auto done = [self = shared_from_this()](error_code ec, std::size_t) { self->on_watched(ec); };
+  if (tls_)
+    tls_->peek(std::move(done));
+  else
+    socket_.async_receive(asio::buffer(&watched_byte_, 1), asio::socket_base::message_peek, std::move(done));
 }
 
 void http_connection::on_watched(error_code ec) {

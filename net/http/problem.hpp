@@ -19,6 +19,7 @@ struct problem_kind {
 /// The problems that the server itself reports. net/api/problems.hpp has those of the routes.
 namespace problems {
 inline constexpr problem_kind malformed_request{400, "malformed-request", "The request is malformed"};
+inline constexpr problem_kind tls_required{400, "tls-required", "The request is not encrypted"};
 inline constexpr problem_kind request_timeout{408, "request-timeout", "The request came too slowly"};
 inline constexpr problem_kind too_large{413, "too-large", "The body is too large"};
 inline constexpr problem_kind expectation_failed{417, "expectation-failed", "This expectation cannot be met"};

@@ -45,9 +45,11 @@ result<tcp::endpoint> resolve(asio::io_context& context, const std::string& host
 /// destroyed.
 class http_server::impl : public std::enable_shared_from_this<http_server::impl> {
 public:
-  impl(asio::io_context& context, http_handler& handler, server_limits limits, tcp::acceptor acceptor)
+  impl(asio::io_context& context, http_handler& handler, server_limits limits, tcp::acceptor acceptor,
+       std::shared_ptr<const tls_credentials> tls)
       : context_(context), acceptor_(std::move(acceptor)), sweep_timer_(context), accept_timer_(context),
-        shared_{limits, handler, {}, {0, limits.memory_bytes_max}, date_header_now(), {}, {}, {}, false} {
+        shared_{limits, handler,       {}, {0, limits.memory_bytes_max}, date_header_now(), {}, {}, {},
+                false,  std::move(tls)} {
     shared_.flush_later = [this](std::shared_ptr<http_connection> connection) {
       flush_later(std::move(connection));
     };
@@ -242,7 +244,8 @@ private:
 
 result<std::unique_ptr<http_server>> http_server::listen(asio::io_context& context, http_handler& handler,
                                                          const std::string& host, std::uint16_t port,
-                                                         server_limits limits) {
+                                                         server_limits limits,
+                                                         std::shared_ptr<const tls_credentials> tls) {
   auto endpoint = resolve(context, host, port);
   if (!endpoint) return endpoint.error();
   error_code ec;
@@ -261,7 +264,7 @@ result<std::unique_ptr<http_server>> http_server::listen(asio::io_context& conte
                  "cannot listen on the HTTP address " + where + ": " + ec.message()};
   }
   return std::unique_ptr<http_server>{
-      new http_server{std::make_shared<impl>(context, handler, limits, std::move(acceptor))}};
+      new http_server{std::make_shared<impl>(context, handler, limits, std::move(acceptor), std::move(tls))}};
 }
 
 http_server::http_server(std::shared_ptr<impl> implementation) : impl_(std::move(implementation)) {}

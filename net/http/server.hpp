@@ -1,8 +1,8 @@
 #pragma once
 
-// The HTTP/1.1 server: sockets, parsing (Boost.Beast), pipelining, limits and time-outs, without routes and
-// actors. One thread runs its Asio event loop. All functions must be called on that thread, and all callbacks
-// run there, unless a comment says otherwise.
+// The HTTP/1.1 server: sockets, TLS, parsing (Boost.Beast), pipelining, limits and time-outs, without routes
+// and actors. One thread runs its Asio event loop. All functions must be called on that thread, and all
+// callbacks run there, unless a comment says otherwise.
 
 #include "base/result.hpp"
 #include "net/http/hosts.hpp"
@@ -19,6 +19,8 @@ class io_context;
 
 namespace troupe::net {
 
+class tls_credentials;
+
 /// Bounds of all buffers and queues. In brackets: the status of the response when a limit is exceeded. A
 /// connection stops reading while it has pipeline_max open requests, or responses of unwritten_bytes_max to
 /// write. memory_bytes_max bounds the request bodies of all connections and includes their responses, so call
@@ -32,7 +34,8 @@ struct server_limits {
   std::size_t memory_bytes_max = 256 * 1024 * 1024;  ///< request bodies and unwritten responses (503)
   std::size_t unwritten_bytes_max = 4 * 1024 * 1024; ///< responses of one connection
   std::chrono::milliseconds idle_timeout{60'000};    ///< between requests
-  std::chrono::milliseconds header_timeout{10'000};  ///< from the first byte to the end of the headers (408)
+  /// From the first byte to the end of the headers (408); also for the handshake of TLS.
+  std::chrono::milliseconds header_timeout{10'000};
   /// For the request body (408) and for a write, each plus the time that its size takes at slowest_pace.
   std::chrono::milliseconds body_timeout{30'000};
   std::chrono::milliseconds write_timeout{30'000};
@@ -70,11 +73,12 @@ public:
 /// Counters and gauges for the metrics.
 struct server_counters {
   std::uint64_t accepted = 0;
-  std::uint64_t refused = 0;    ///< connections beyond connections_max
-  std::uint64_t bad = 0;        ///< requests that could not be parsed or exceeded a limit
-  std::uint64_t overloaded = 0; ///< requests beyond in_flight_max
-  std::uint64_t timed_out = 0;  ///< connections closed because of a time-out
-  std::size_t connections = 0;  ///< open
+  std::uint64_t refused = 0;           ///< connections beyond connections_max
+  std::uint64_t bad = 0;               ///< requests that could not be parsed or exceeded a limit
+  std::uint64_t overloaded = 0;        ///< requests beyond in_flight_max
+  std::uint64_t timed_out = 0;         ///< connections closed because of a time-out
+  std::uint64_t handshakes_failed = 0; ///< of TLS, and clients that came without it
+  std::size_t connections = 0;         ///< open
   std::size_t in_flight = 0;    ///< requests that the handler has not completed, and streams behind them
   std::size_t streams = 0;      ///< at most one of each connection
   std::size_t memory_bytes = 0; ///< in use of server_limits::memory_bytes_max
@@ -85,10 +89,12 @@ public:
   /// Binds and listens; start() begins to accept. Port 0 chooses a free port. errc::locked when the address
   /// is in use, errc::unavailable when this machine does not have it yet or the name server does not answer,
   /// errc::invalid_argument for the rest. `context` and `handler` must outlive the server. Any thread may
-  /// call this function before the context runs.
+  /// call this function before the context runs. With `tls` the server speaks only HTTPS, and the process has
+  /// to ignore SIGPIPE.
   static result<std::unique_ptr<http_server>> listen(boost::asio::io_context& context, http_handler& handler,
                                                      const std::string& host, std::uint16_t port,
-                                                     server_limits limits);
+                                                     server_limits limits,
+                                                     std::shared_ptr<const tls_credentials> tls = nullptr);
   ~http_server();
 
   std::uint16_t port() const;

@@ -5,7 +5,7 @@
 // to itself, is busy as long as a client is silent during the handshake, and has one thread that connects to
 // all peers.
 
-#include "net/peers/tls_credentials.hpp"
+#include "net/tls/credentials.hpp"
 
 #include <caf/io/doorman.hpp>
 #include <caf/io/network/multiplexer.hpp>

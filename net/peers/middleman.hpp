@@ -7,7 +7,7 @@
 #include "base/result.hpp"
 #include "messages/dialer.hpp"
 #include "messages/node_port.hpp"
-#include "net/peers/tls_credentials.hpp"
+#include "net/tls/credentials.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>

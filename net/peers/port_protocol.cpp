@@ -12,7 +12,7 @@ namespace {
 
 /// A TLS handshake message without content, and the end of an HTTP request. A TLS port answers with an alert,
 /// an HTTP port with status 400. A peer port without TLS speaks first, whatever it receives.
-constexpr std::string_view question{"\x16\x03\x01\x00\x04\x01\x00\x00\x00\r\n\r\n", 13};
+constexpr std::string_view any_protocol{"\x16\x03\x01\x00\x04\x01\x00\x00\x00\r\n\r\n", 13};
 
 port_protocol protocol_of(std::string_view answer) {
   if (answer.starts_with("HTTP/")) return port_protocol::http;
@@ -24,9 +24,8 @@ port_protocol protocol_of(std::string_view answer) {
   return port_protocol::unknown;
 }
 
-} // namespace
-
-port_protocol probe_port(const socket_address& address, std::chrono::milliseconds timeout) {
+port_protocol ask(const socket_address& address, std::string_view question,
+                  std::chrono::milliseconds timeout) {
   const auto fd = connect_to({address}, timeout);
   if (!fd) return port_protocol::unknown;
   char answer[8];
@@ -37,6 +36,16 @@ port_protocol probe_port(const socket_address& address, std::chrono::millisecond
   }
   ::close(*fd);
   return protocol_of({answer, static_cast<std::size_t>(size > 0 ? size : 0)});
+}
+
+} // namespace
+
+port_protocol probe_port(const socket_address& address, std::chrono::milliseconds timeout) {
+  const auto found = ask(address, any_protocol, timeout);
+  // A node's HTTPS port answers a plain request, with status 400.
+  const bool https =
+      found == port_protocol::tls && ask(address, "GET / HTTP/1.0\r\n\r\n", timeout) == port_protocol::http;
+  return https ? port_protocol::http : found;
 }
 
 } // namespace troupe::net

@@ -52,8 +52,11 @@ TEST(describe, what_it_prints_can_be_read_back_as_settings) {
       "slow_request = \"0\"\n"
       "[tls]\ncertificate = \"{node}.pem\"\nkey = \"k\"\nca = \"c\"\n"
       "[raft]\ntick = \"5ms\"\nheartbeat = \"50ms\"\n[limits]\nconnections = 7\nrange_bytes = \"1MiB\"\n"
-      "[http]\nhosts = [\"db.example.com\", \"[::1]:8443\"]\n";
+      "[http]\nhosts = [\"db.example.com\", \"[::1]:8443\"]\n"
+      "[http.tls]\ncertificate = \"web.pem\"\nkey = \"{node}-web\"\nclient_ca = \"c\"\n";
   const auto node = node_of(file + three_nodes).load().value();
+  EXPECT_EQ(node.gateway.tls, (tls_settings{"web.pem", node.id.name + "-web", "c"}));
+  EXPECT_THAT(describe(node), HasSubstr("# notice: http.tls.client_ca is the authority of the peers"));
   const auto again = parse_cluster(describe(node), "described.toml");
   ASSERT_TRUE(again) << again.error().detail;
   EXPECT_EQ(static_cast<const settings&>(*again), static_cast<const settings&>(node));

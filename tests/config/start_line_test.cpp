@@ -270,7 +270,6 @@ TEST(start_line, says_what_is_wrong_and_where_it_was_said) {
       {peers("localhost"), {}, "has no port"},
       {peers("http://:8001"), {}, "\":8001\" has no host"},
       {peers("http://::1:8001"), {}, "is ambiguous; write an IPv6 address in brackets"},
-      {peers("https://localhost:8001"), {}, "is not an http URL"},
       {peers("ftp://localhost:8001"), {}, "is not an http URL"},
       {peers("http://u:p@localhost:8001"), {}, "has more in it than host and port"},
       {peers("http://localhost:8001/v1"), {}, "has more in it than host and port"},

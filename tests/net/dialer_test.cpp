@@ -60,7 +60,7 @@ private:
 /// An actor system with a peer port and a dialer.
 class process {
 public:
-  explicit process(std::optional<peer_tls> tls = std::nullopt,
+  explicit process(std::optional<tls_files> tls = std::nullopt,
                    const std::function<void(middleman_options&)>& change = {}) {
     if (change) change(options);
     if (tls) options.tls = tls_credentials::read(*tls).value();
@@ -222,7 +222,7 @@ class dialing_with_tls : public testing::Test {
 protected:
   certificate authority{"authority"};
   certificate_folder ours, theirs;
-  peer_tls usual = ours.put(certificate{"n1", &authority}, authority);
+  tls_files usual = ours.put(certificate{"n1", &authority}, authority);
 };
 
 TEST_F(dialing_with_tls, connects_both_ways) {

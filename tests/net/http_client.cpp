@@ -2,11 +2,13 @@
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
-#include <poll.h>
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <chrono>
+#include <csignal>
 #include <cstdlib>
 #include <stdexcept>
 #include <utility>
@@ -26,6 +28,26 @@ http_client::http_client(std::uint16_t port) : fd_(socket(AF_INET, SOCK_STREAM |
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   if (connect(fd_, reinterpret_cast<sockaddr*>(&address), sizeof address) != 0)
     throw std::runtime_error("cannot connect to the server under test");
+  const timeval patience{patience_ms / 1'000, 0};
+  setsockopt(fd_, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+}
+
+http_client::http_client(const server_address& server) : http_client(server.port) {
+  if (!server.tls) return;
+  std::signal(SIGPIPE, SIG_IGN); // OpenSSL writes without MSG_NOSIGNAL
+  const int on = 1;
+  setsockopt(fd_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  const std::unique_ptr<SSL_CTX, free_ssl> settings{SSL_CTX_new(TLS_client_method())};
+  SSL_CTX_set_verify(settings.get(), SSL_VERIFY_PEER, nullptr);
+  const auto& files = *server.tls;
+  bool usable = SSL_CTX_load_verify_file(settings.get(), files.authority.c_str()) == 1;
+  if (usable && !files.certificate.empty())
+    usable = SSL_CTX_use_certificate_chain_file(settings.get(), files.certificate.c_str()) == 1 &&
+             SSL_CTX_use_PrivateKey_file(settings.get(), files.key.c_str(), SSL_FILETYPE_PEM) == 1;
+  if (!usable) throw std::runtime_error("cannot read the certificates of the client");
+  tls_.reset(SSL_new(settings.get()));
+  SSL_set_fd(tls_.get(), fd_);
+  if (SSL_connect(tls_.get()) != 1) shutdown(fd_, SHUT_RDWR);
 }
 
 http_client::~http_client() {
@@ -34,16 +56,12 @@ http_client::~http_client() {
 
 bool http_client::send(std::string_view bytes) {
   while (!bytes.empty()) {
-    const auto sent = ::send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    const auto sent = tls_ ? SSL_write(tls_.get(), bytes.data(), static_cast<int>(bytes.size()))
+                           : ::send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
     if (sent <= 0) return false;
     bytes.remove_prefix(static_cast<std::size_t>(sent));
   }
   return true;
-}
-
-std::size_t http_client::send_some(std::string_view bytes) {
-  const auto sent = ::send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
-  return sent < 0 ? 0 : static_cast<std::size_t>(sent);
 }
 
 void http_client::finish_sending() {
@@ -56,11 +74,11 @@ void http_client::shrink_receive_buffer() {
 }
 
 bool http_client::fill() {
-  pollfd waiting{fd_, POLLIN, 0};
-  if (poll(&waiting, 1, patience_ms) <= 0)
-    throw std::runtime_error("the server under test said nothing for ten seconds");
   char bytes[64 * 1024];
-  const auto received = recv(fd_, bytes, sizeof bytes, 0);
+  errno = 0;
+  const auto received = tls_ ? SSL_read(tls_.get(), bytes, sizeof bytes) : recv(fd_, bytes, sizeof bytes, 0);
+  if (received < 0 && errno == EAGAIN)
+    throw std::runtime_error("the server under test said nothing for ten seconds");
   if (received <= 0) return false;
   input_.append(bytes, static_cast<std::size_t>(received));
   return true;

@@ -2,6 +2,8 @@
 
 // An HTTP client for tests. It sends any bytes in pieces of any size, and all waits have a deadline.
 
+#include "net/tls/credentials.hpp"
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -15,17 +17,23 @@ struct client_response {
   std::string body;
 };
 
+struct server_address {
+  std::uint16_t port = 0;
+  /// For HTTPS: the authority of the server, and if they are not empty, certificate and key of the client.
+  std::optional<tls_files> tls;
+};
+
 class http_client {
 public:
   explicit http_client(std::uint16_t port);
+  /// After a handshake that failed, the connection is one that has ended.
+  explicit http_client(const server_address& server);
   ~http_client();
   http_client(const http_client&) = delete;
   http_client& operator=(const http_client&) = delete;
 
   /// False when the server has closed the connection.
   bool send(std::string_view bytes);
-  /// Sends as much as possible without waiting. Returns the number of bytes.
-  std::size_t send_some(std::string_view bytes);
   void finish_sending();
   /// Sets a small receive buffer, so that the server soon has to wait. Call it before anything is received.
   void shrink_receive_buffer();
@@ -47,6 +55,7 @@ private:
   std::optional<std::string> take_line(std::size_t bytes);
 
   int fd_ = -1;
+  ssl_pointer tls_;
   std::string input_;
 };
 

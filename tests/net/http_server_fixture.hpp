@@ -5,6 +5,7 @@
 #include "net/http/server.hpp"
 
 #include "tests/net/http_client.hpp"
+#include "tests/net/test_certificates.hpp"
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
@@ -79,10 +80,24 @@ private:
   }
 };
 
-class http_server_test : public ::testing::Test {
+enum class scheme { http, https };
+inline std::string scheme_name(const ::testing::TestParamInfo<scheme>& test) {
+  return test.param == scheme::http ? "http" : "https";
+}
+
+class http_server_test : public ::testing::TestWithParam<scheme> {
 protected:
+  http_server_test() {
+    files.authority.clear();
+    files.port = tls_port::http;
+  }
+  server_address address() const {
+    if (!credentials) return {server->port(), std::nullopt};
+    return {server->port(), tls_files{{}, {}, of_server.files().authority}};
+  }
   void start(server_limits limits = {}) {
-    auto listening = http_server::listen(context, handler, "127.0.0.1", 0, limits);
+    if (GetParam() == scheme::https) credentials = tls_credentials::read(files).value();
+    auto listening = http_server::listen(context, handler, "127.0.0.1", 0, limits, credentials);
     ASSERT_TRUE(listening) << listening.error().detail;
     server = std::move(*listening);
     handler.server = server.get();
@@ -136,7 +151,7 @@ protected:
   /// Sends bytes on a new connection and returns the status of the response, or 0 without one. The server
   /// must close the connection afterwards.
   unsigned refusal_of(std::string_view bytes) {
-    http_client client{server->port()};
+    http_client client{address()};
     client.send(bytes);
     const auto response = client.receive();
     EXPECT_TRUE(client.ended());
@@ -146,6 +161,10 @@ protected:
     return response ? response->status : 0;
   }
 
+  certificate authority{"authority"};
+  certificate_folder of_server;
+  tls_files files = of_server.put(certificate{"n1", &authority}, authority);
+  std::shared_ptr<tls_credentials> credentials;
   boost::asio::io_context context{1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{context.get_executor()};
   fake_handler handler;

@@ -11,7 +11,7 @@ namespace {
 using namespace test;
 using ::testing::HasSubstr;
 
-TEST_F(http_server_test, refuses_large_headers_and_bodies) {
+TEST_P(http_server_test, refuses_large_headers_and_bodies) {
   server_limits limits;
   limits.header_bytes_max = 2'000;
   limits.body_bytes_max = 5'000;
@@ -32,16 +32,16 @@ TEST_F(http_server_test, refuses_large_headers_and_bodies) {
   EXPECT_EQ(refusal_of("PUT / HTTP/1.1\r\nHost: t\r\nTransfer-Encoding: chunked\r\n\r\n1;" +
                        std::string(9'000, 'x')),
             400u);
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(put("/k", std::string(5'000, 'x')));
   EXPECT_EQ(client.receive()->status, 200u);
 }
 
-TEST_F(http_server_test, refuses_a_large_header_that_arrives_line_by_line) {
+TEST_P(http_server_test, refuses_a_large_header_that_arrives_line_by_line) {
   server_limits limits;
   limits.header_bytes_max = 2'000;
   start(limits);
-  http_client client{server->port()};
+  http_client client{address()};
   client.send("GET / HTTP/1.1\r\nHost: t\r\n");
   for (int i = 0; i < 300 && client.send("X: yyyyyyyyyyyyyyyy\r\n"); ++i)
     on_server([] {});
@@ -49,7 +49,7 @@ TEST_F(http_server_test, refuses_a_large_header_that_arrives_line_by_line) {
   EXPECT_EQ(counters().bad, 1u);
 }
 
-TEST_F(http_server_test, refuses_invalid_requests) {
+TEST_P(http_server_test, refuses_invalid_requests) {
   start();
   for (std::string bytes :
        {"\x16\x03\x01\x02\x01\x01\x01\xfc garbage\r\n\r\n", "GET\r\n\r\n", "GET / HTTP/2.0\r\n\r\n",
@@ -65,7 +65,7 @@ TEST_F(http_server_test, refuses_invalid_requests) {
   EXPECT_EQ(refusal_of("PUT / HTTP/1.1\r\nHost: t\r\nTransfer-Encoding: gzip\r\n\r\n"), 501u);
   EXPECT_EQ(refusal_of("PUT / HTTP/1.1\r\nHost: t\r\nTransfer-Encoding: gzip, chunked\r\n\r\n"), 501u);
   // A valid request before the invalid one is answered first.
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(get("/hold/1") + "rubbish\r\n\r\n");
   auto held = handler.take(1);
   answer(held[0]);
@@ -74,34 +74,34 @@ TEST_F(http_server_test, refuses_invalid_requests) {
   EXPECT_TRUE(client.ended());
 }
 
-TEST_F(http_server_test, closes_slow_and_idle_connections) {
+TEST_P(http_server_test, closes_slow_and_idle_connections) {
   server_limits limits;
   limits.header_timeout = 50ms;
   limits.body_timeout = 50ms;
   limits.slowest_pace = 1'000'000;
   limits.idle_timeout = 50ms;
   start(limits);
-  http_client idle{server->port()};
+  http_client idle{address()};
   EXPECT_TRUE(idle.ended());
   EXPECT_EQ(refusal_of("GET / HT"), 408u);
   EXPECT_EQ(refusal_of("PUT / HTTP/1.1\r\nHost: t\r\nContent-Length: 10\r\n\r\nhalf"), 408u);
   EXPECT_EQ(counters().timed_out, 3u);
   // A connection that waits for a response is not idle.
-  http_client patient{server->port()};
+  http_client patient{address()};
   patient.send(get("/hold/1"));
   auto held = handler.take(1);
-  http_client other{server->port()};
+  http_client other{address()};
   EXPECT_TRUE(other.ended());
   answer(held[0]);
   EXPECT_EQ(patient.receive()->body, "/hold/1");
 }
 
-TEST_F(http_server_test, closes_a_connection_whose_client_does_not_read) {
+TEST_P(http_server_test, closes_a_connection_whose_client_does_not_read) {
   server_limits limits;
   limits.write_timeout = 50ms;
   limits.slowest_pace = 1'000'000'000;
   start(limits);
-  http_client client{server->port()};
+  http_client client{address()};
   client.shrink_receive_buffer();
   std::string all;
   for (int i = 0; i < 4; ++i)
@@ -111,19 +111,19 @@ TEST_F(http_server_test, closes_a_connection_whose_client_does_not_read) {
       eventually([](const server_counters& now) { return now.timed_out == 1 && now.connections == 0; }));
 }
 
-TEST_F(http_server_test, refuses_connections_beyond_the_limit) {
+TEST_P(http_server_test, refuses_connections_beyond_the_limit) {
   server_limits limits;
   limits.connections_max = 200;
   start(limits);
   std::vector<std::unique_ptr<http_client>> clients;
   for (int i = 0; i < 200; ++i) {
-    clients.push_back(std::make_unique<http_client>(server->port()));
+    clients.push_back(std::make_unique<http_client>(address()));
     clients.back()->send(get("/a"));
   }
   for (auto& client : clients)
     EXPECT_EQ(client->receive()->status, 200u);
   {
-    http_client extra{server->port()};
+    http_client extra{address()};
     const auto refused = extra.receive();
     ASSERT_TRUE(refused);
     EXPECT_EQ(refused->status, 503u);
@@ -132,17 +132,17 @@ TEST_F(http_server_test, refuses_connections_beyond_the_limit) {
   }
   clients.resize(100);
   ASSERT_TRUE(eventually([](const server_counters& now) { return now.connections == 100; }));
-  http_client late{server->port()};
+  http_client late{address()};
   late.send(get("/b"));
   EXPECT_EQ(late.receive()->status, 200u);
 }
 
-TEST_F(http_server_test, refuses_requests_beyond_the_limits) {
+TEST_P(http_server_test, refuses_requests_beyond_the_limits) {
   server_limits limits;
   limits.in_flight_max = 2;
   limits.memory_bytes_max = 10'000;
   start(limits);
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(get("/hold/1") + get("/hold/2") + get("/3") + put("/4", "x"));
   auto held = handler.take(2);
   answer(held[0]);
@@ -164,11 +164,11 @@ TEST_F(http_server_test, refuses_requests_beyond_the_limits) {
   EXPECT_EQ(client.receive()->status, 200u);
 }
 
-TEST_F(http_server_test, stops_reading_while_responses_are_unwritten) {
+TEST_P(http_server_test, stops_reading_while_responses_are_unwritten) {
   server_limits limits;
   limits.unwritten_bytes_max = 1'000'000;
   start(limits);
-  http_client client{server->port()};
+  http_client client{address()};
   constexpr int count = 6; // far more than the buffers of the kernel can hold
   std::string all;
   for (int i = 0; i < count; ++i)
@@ -186,12 +186,12 @@ TEST_F(http_server_test, stops_reading_while_responses_are_unwritten) {
   EXPECT_TRUE(eventually([](const server_counters& now) { return now.memory_bytes == 0; }));
 }
 
-TEST_F(http_server_test, refuses_bodies_and_large_responses_while_the_memory_is_full) {
+TEST_P(http_server_test, refuses_bodies_and_large_responses_while_the_memory_is_full) {
   server_limits limits;
   limits.memory_bytes_max = 6 * 1024 * 1024;
   start(limits);
   {
-    http_client slow{server->port()};
+    http_client slow{address()};
     slow.shrink_receive_buffer();
     slow.send(get("/large"));
     ASSERT_TRUE(eventually([](const server_counters& now) { return now.memory_bytes > 0; }));
@@ -199,19 +199,19 @@ TEST_F(http_server_test, refuses_bodies_and_large_responses_while_the_memory_is_
     on_server([&] { fits = server->can_hold(http_server::small_answer + 1); });
     EXPECT_FALSE(fits);
     EXPECT_EQ(refusal_of(put("/a", "x")), 503u);
-    http_client other{server->port()};
+    http_client other{address()};
     other.send(get("/a"));
     EXPECT_EQ(other.receive()->status, 200u) << "small responses are always possible";
   }
   EXPECT_TRUE(eventually([](const server_counters& now) { return now.memory_bytes == 0; }))
       << "the memory of a closed connection is released";
-  http_client late{server->port()};
+  http_client late{address()};
   late.send(put("/a", "x"));
   EXPECT_EQ(late.receive()->status, 200u);
 }
 
 /// After mutated requests the server answers or closes the connection, and continues to serve others.
-TEST_F(http_server_test, survives_random_bytes) {
+TEST_P(http_server_test, survives_random_bytes) {
   const char* given = std::getenv("TROUPE_SEED");
   const std::uint64_t seed = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
   RecordProperty("seed", std::to_string(seed));
@@ -241,7 +241,7 @@ TEST_F(http_server_test, survives_random_bytes) {
       }
       if (bytes.empty()) bytes = "x";
     }
-    http_client client{server->port()};
+    http_client client{address()};
     const auto cut = random() % (bytes.size() + 1);
     client.send(std::string_view{bytes}.substr(0, cut));
     client.send(std::string_view{bytes}.substr(cut));
@@ -250,7 +250,7 @@ TEST_F(http_server_test, survives_random_bytes) {
       ASSERT_TRUE(client.ended()) << bytes;
     }
   }
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(get("/alive"));
   EXPECT_EQ(client.receive()->body, "/alive ");
   EXPECT_TRUE(

@@ -8,9 +8,9 @@ namespace {
 using namespace test;
 using ::testing::HasSubstr;
 
-TEST_F(http_server_test, serves_many_requests_on_one_connection) {
+TEST_P(http_server_test, serves_many_requests_on_one_connection) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   for (int i = 0; i < 100; ++i) {
     client.send(put("/k" + std::to_string(i), "body"));
     const auto response = client.receive();
@@ -23,9 +23,9 @@ TEST_F(http_server_test, serves_many_requests_on_one_connection) {
   EXPECT_EQ(counters().accepted, 1u);
 }
 
-TEST_F(http_server_test, answers_pipelined_requests_in_order) {
+TEST_P(http_server_test, answers_pipelined_requests_in_order) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(get("/hold/1") + get("/fast") + get("/hold/2") + put("/hold/3", "x"));
   auto held = handler.take(3);
   ASSERT_EQ(held.size(), 3u);
@@ -36,11 +36,11 @@ TEST_F(http_server_test, answers_pipelined_requests_in_order) {
     EXPECT_EQ(client.receive()->body, expected);
 }
 
-TEST_F(http_server_test, stops_reading_when_the_pipeline_is_full) {
+TEST_P(http_server_test, stops_reading_when_the_pipeline_is_full) {
   server_limits limits;
   limits.pipeline_max = 4;
   start(limits);
-  http_client client{server->port()};
+  http_client client{address()};
   std::string all;
   for (int i = 0; i < 10; ++i)
     all += get("/hold/" + std::to_string(i));
@@ -58,9 +58,9 @@ TEST_F(http_server_test, stops_reading_when_the_pipeline_is_full) {
   }
 }
 
-TEST_F(http_server_test, parses_requests_in_pieces_of_any_size) {
+TEST_P(http_server_test, parses_requests_in_pieces_of_any_size) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   for (char c : put("/slowly", "abc"))
     client.send({&c, 1});
   EXPECT_EQ(client.receive()->body, "/slowly abc");
@@ -74,9 +74,9 @@ TEST_F(http_server_test, parses_requests_in_pieces_of_any_size) {
   EXPECT_EQ(client.receive()->body, "/next ");
 }
 
-TEST_F(http_server_test, serves_head_and_http_1_0_and_connection_close) {
+TEST_P(http_server_test, serves_head_and_http_1_0_and_connection_close) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   client.send("HEAD /large HTTP/1.1\r\nHost: t\r\n\r\n" + get("/after"));
   const auto head = client.receive(true);
   EXPECT_THAT(head->head, HasSubstr("Content-Length: 8388608\r\n"));
@@ -86,15 +86,15 @@ TEST_F(http_server_test, serves_head_and_http_1_0_and_connection_close) {
   client.send("GET /last HTTP/1.1\r\nHost: t\r\nConnection: close\r\n\r\n" + get("/never"));
   EXPECT_THAT(client.receive()->head, HasSubstr("Connection: close\r\n"));
   EXPECT_TRUE(client.ended());
-  http_client old{server->port()};
+  http_client old{address()};
   old.send("GET / HTTP/1.0\r\n\r\n");
   EXPECT_EQ(old.receive()->body, "/ ");
   EXPECT_TRUE(old.ended());
 }
 
-TEST_F(http_server_test, answers_a_client_that_has_closed_its_sending_side) {
+TEST_P(http_server_test, answers_a_client_that_has_closed_its_sending_side) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(get("/hold/1") + "GET /half");
   client.finish_sending();
   auto held = handler.take(1);
@@ -103,9 +103,9 @@ TEST_F(http_server_test, answers_a_client_that_has_closed_its_sending_side) {
   EXPECT_TRUE(client.ended());
 }
 
-TEST_F(http_server_test, sends_100_continue_in_order) {
+TEST_P(http_server_test, sends_100_continue_in_order) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(get("/hold/1") +
               "PUT /k HTTP/1.1\r\nHost: t\r\nContent-Length: 3\r\nExpect: 100-Continue\r\n\r\n");
   auto held = handler.take(1);
@@ -117,9 +117,9 @@ TEST_F(http_server_test, sends_100_continue_in_order) {
   EXPECT_EQ(refusal_of("PUT /k HTTP/1.1\r\nHost: t\r\nContent-Length: 3\r\nExpect: tea\r\n\r\n"), 417u);
 }
 
-TEST_F(http_server_test, sends_large_values) {
+TEST_P(http_server_test, sends_large_values) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(get("/small") + get("/large") + get("/small") + get("/large"));
   EXPECT_EQ(client.receive()->body, "/small ");
   EXPECT_EQ(client.receive()->body, handler.large.view());
@@ -127,11 +127,11 @@ TEST_F(http_server_test, sends_large_values) {
   EXPECT_EQ(client.receive()->body, handler.large.view());
 }
 
-TEST_F(http_server_test, drops_responses_for_closed_connections) {
+TEST_P(http_server_test, drops_responses_for_closed_connections) {
   start();
   std::vector<std::pair<std::string, request_token>> held;
   {
-    http_client client{server->port()};
+    http_client client{address()};
     client.send(get("/hold/1"));
     held = handler.take(1);
     client.send("rubbish\r\n\r\n"); // the server reads it and notices that the connection has ended
@@ -139,24 +139,24 @@ TEST_F(http_server_test, drops_responses_for_closed_connections) {
   answer(held[0]);
   ASSERT_TRUE(
       eventually([](const server_counters& now) { return now.connections == 0 && now.in_flight == 0; }));
-  http_client next{server->port()}; // uses the same entry of the table
+  http_client next{address()}; // uses the same entry of the table
   next.send(get("/hold/2"));
   held = handler.take(1);
   answer(held[0]);
   EXPECT_EQ(next.receive()->body, "/hold/2");
 }
 
-TEST_F(http_server_test, drains) {
+TEST_P(http_server_test, drains) {
   start();
-  http_client idle{server->port()};
-  http_client busy{server->port()};
+  http_client idle{address()};
+  http_client busy{address()};
   idle.send(get("/a"));
   EXPECT_TRUE(idle.receive());
   busy.send(get("/hold/1"));
   auto held = handler.take(1);
   on_server([this] { server->drain(); });
   EXPECT_TRUE(idle.ended());
-  EXPECT_THROW(http_client{server->port()}, std::runtime_error);
+  EXPECT_THROW(http_client{address()}, std::runtime_error);
   answer(held[0]);
   const auto last = busy.receive();
   EXPECT_EQ(last->body, "/hold/1");
@@ -167,9 +167,9 @@ TEST_F(http_server_test, drains) {
 
 // Handlers in the queue of a stopped event loop run after its restart, when the old server has been
 // destroyed.
-TEST_F(http_server_test, queued_handlers_do_not_use_a_destroyed_server) {
+TEST_P(http_server_test, queued_handlers_do_not_use_a_destroyed_server) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(get("/hold/1"));
   auto held = handler.take(1);
   on_server([&] {
@@ -184,7 +184,7 @@ TEST_F(http_server_test, queued_handlers_do_not_use_a_destroyed_server) {
   EXPECT_GT(context.run(), 0u);
 }
 
-TEST_F(http_server_test, reports_why_it_cannot_listen) {
+TEST_P(http_server_test, reports_why_it_cannot_listen) {
   start();
   const auto second = http_server::listen(context, handler, "127.0.0.1", server->port(), {});
   ASSERT_FALSE(second);
@@ -196,6 +196,8 @@ TEST_F(http_server_test, reports_why_it_cannot_listen) {
   EXPECT_NE(unknown.error().code, errc::locked) << "which one depends on the name server";
   EXPECT_EQ(http_server::listen(context, handler, "192.0.2.1", 0, {}).error().code, errc::unavailable);
 }
+
+INSTANTIATE_TEST_SUITE_P(, http_server_test, ::testing::Values(scheme::http, scheme::https), scheme_name);
 
 } // namespace
 } // namespace troupe::net

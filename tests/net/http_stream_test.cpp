@@ -66,9 +66,9 @@ protected:
   }
 };
 
-TEST_F(http_stream_test, sends_each_part_as_a_chunk) {
+TEST_P(http_stream_test, sends_each_part_as_a_chunk) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(get("/hold/1"));
   const auto token = handler.take(1).at(0).second;
   EXPECT_EQ(counters().in_flight, 1u);
@@ -97,9 +97,9 @@ TEST_F(http_stream_test, sends_each_part_as_a_chunk) {
   EXPECT_TRUE(handler.ended.empty());
 }
 
-TEST_F(http_stream_test, requests_behind_a_stream_wait) {
+TEST_P(http_stream_test, requests_behind_a_stream_wait) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(get("/hold/1") + get("/a"));
   const auto token = handler.take(1).at(0).second;
   EXPECT_TRUE(begin(token, "first"));
@@ -118,9 +118,9 @@ TEST_F(http_stream_test, requests_behind_a_stream_wait) {
   EXPECT_EQ(client.receive()->body, "/c ");
 }
 
-TEST_F(http_stream_test, a_stream_waits_for_the_answers_before_it) {
+TEST_P(http_stream_test, a_stream_waits_for_the_answers_before_it) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(get("/hold/1") + get("/hold/2"));
   const auto held = handler.take(2);
   EXPECT_TRUE(begin(held[1].second, "first"));
@@ -132,9 +132,9 @@ TEST_F(http_stream_test, a_stream_waits_for_the_answers_before_it) {
   EXPECT_EQ(handler.next(handler.taken), id);
 }
 
-TEST_F(http_stream_test, streams_follow_each_other) {
+TEST_P(http_stream_test, streams_follow_each_other) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   client.send(get("/hold/1") + get("/hold/2"));
   for (auto& [target, token] : handler.take(2)) {
     EXPECT_TRUE(begin(token, target));
@@ -154,9 +154,9 @@ TEST_F(http_stream_test, streams_follow_each_other) {
   EXPECT_EQ(client.receive()->body, "/next ");
 }
 
-TEST_F(http_stream_test, serves_http_1_0_and_connection_close_and_head) {
+TEST_P(http_stream_test, serves_http_1_0_and_connection_close_and_head) {
   start();
-  http_client old{server->port()};
+  http_client old{address()};
   old.send("GET /hold/1 HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
   auto token = handler.take(1).at(0).second;
   EXPECT_TRUE(begin(token, "first,"));
@@ -167,7 +167,7 @@ TEST_F(http_stream_test, serves_http_1_0_and_connection_close_and_head) {
   end(token, "last");
   EXPECT_EQ(old.receive_rest(), "first,last");
 
-  http_client closing{server->port()};
+  http_client closing{address()};
   closing.send("GET /hold/1 HTTP/1.1\r\nHost: t\r\nConnection: close\r\n\r\n");
   token = handler.take(1).at(0).second;
   EXPECT_TRUE(begin(token, "first"));
@@ -178,16 +178,16 @@ TEST_F(http_stream_test, serves_http_1_0_and_connection_close_and_head) {
   EXPECT_EQ(closing.receive_chunk(), "");
   EXPECT_TRUE(closing.ended());
 
-  http_client curious{server->port()};
+  http_client curious{address()};
   curious.send("HEAD /hold/1 HTTP/1.1\r\nHost: t\r\n\r\n" + get("/after"));
   EXPECT_FALSE(begin(handler.take(1).at(0).second, "first"));
   EXPECT_THAT(curious.receive(true)->head, HasSubstr("\r\nTransfer-Encoding: chunked\r\n"));
   EXPECT_EQ(curious.receive()->body, "/after ");
 }
 
-TEST_F(http_stream_test, a_client_that_reads_slowly_gets_no_further_part) {
+TEST_P(http_stream_test, a_client_that_reads_slowly_gets_no_further_part) {
   start();
-  http_client client{server->port()};
+  http_client client{address()};
   const auto token = open(client);
   on_server([&] {
     EXPECT_EQ(server->counters().memory_bytes, 0u);
@@ -202,15 +202,15 @@ TEST_F(http_stream_test, a_client_that_reads_slowly_gets_no_further_part) {
   EXPECT_EQ(counters().memory_bytes, 0u);
 }
 
-TEST_F(http_stream_test, notices_that_the_client_has_gone) {
+TEST_P(http_stream_test, notices_that_the_client_has_gone) {
   start();
-  std::optional<http_client> client{server->port()};
+  std::optional<http_client> client{address()};
   open(*client);
   client.reset();
   EXPECT_EQ(handler.next(handler.ended), id);
   EXPECT_TRUE(eventually([](const server_counters& now) { return now.connections + now.streams == 0; }));
 
-  client.emplace(server->port());
+  client.emplace(address());
   client->send(get("/hold/1"));
   const auto token = handler.take(1).at(0).second;
   client.reset();
@@ -223,16 +223,16 @@ TEST_F(http_stream_test, notices_that_the_client_has_gone) {
   on_server([&] { server->stream(token, std::string{"no effect"}); });
 }
 
-TEST_F(http_stream_test, a_silent_stream_is_not_idle_but_one_that_is_not_read_is_cut_off) {
+TEST_P(http_stream_test, a_silent_stream_is_not_idle_but_one_that_is_not_read_is_cut_off) {
   server_limits limits;
   limits.idle_timeout = limits.header_timeout = 50ms;
   limits.write_timeout = 50ms;
   limits.slowest_pace = 1'000'000'000;
   start(limits);
-  http_client client{server->port()};
+  http_client client{address()};
   const auto token = open(client);
   for (int i = 0; i < 2; ++i) {
-    http_client idle{server->port()};
+    http_client idle{address()};
     EXPECT_TRUE(idle.ended());
   }
   write(token, "still here");
@@ -243,13 +243,13 @@ TEST_F(http_stream_test, a_silent_stream_is_not_idle_but_one_that_is_not_read_is
   EXPECT_EQ(counters().timed_out, 3u);
 }
 
-TEST_F(http_stream_test, draining_ends_streams_properly) {
+TEST_P(http_stream_test, draining_ends_streams_properly) {
   start();
-  http_client silent{server->port()};
+  http_client silent{address()};
   open(silent);
-  http_client busy{server->port()};
+  http_client busy{address()};
   write(open(busy, "/hold/2"), huge);
-  http_client late{server->port()};
+  http_client late{address()};
   late.send(get("/hold/3"));
   const auto held = handler.take(1);
   on_server([this] { server->drain(); });
@@ -267,18 +267,20 @@ TEST_F(http_stream_test, draining_ends_streams_properly) {
   EXPECT_TRUE(late.ended());
 }
 
-TEST_F(http_stream_test, a_silent_stream_needs_little_memory) {
+TEST_P(http_stream_test, a_silent_stream_needs_little_memory) {
   start();
   constexpr std::size_t count = 200;
   std::vector<std::unique_ptr<http_client>> clients;
   const auto before = allocated.load();
   for (std::size_t i = 0; i < count; ++i)
-    open(*clients.emplace_back(std::make_unique<http_client>(server->port())));
+    open(*clients.emplace_back(std::make_unique<http_client>(address())));
   on_server([] {});
   const auto each = (allocated - before) / count;
   RecordProperty("bytes", std::to_string(each));
   EXPECT_LT(each, 3'000u);
 }
+
+INSTANTIATE_TEST_SUITE_P(, http_stream_test, ::testing::Values(scheme::http, scheme::https), scheme_name);
 
 } // namespace
 } // namespace troupe::net

@@ -2,7 +2,7 @@
 
 // Certificates with any dates, which no command of Debian's OpenSSL makes.
 
-#include "net/peers/tls_credentials.hpp"
+#include "net/tls/credentials.hpp"
 
 #include <openssl/evp.h>
 #include <openssl/pem.h>
@@ -83,13 +83,13 @@ public:
   certificate_folder(const certificate_folder&) = delete;
 
   /// Writes all three files.
-  peer_tls put(const certificate& own, const certificate& trusted) const {
+  tls_files put(const certificate& own, const certificate& trusted) const {
     own.write(files().certificate);
     own.write_key(files().key);
     trusted.write(files().authority);
     return files();
   }
-  peer_tls files() const { return {path_ + "/own.pem", path_ + "/own-key.pem", path_ + "/ca.pem"}; }
+  tls_files files() const { return {path_ + "/own.pem", path_ + "/own-key.pem", path_ + "/ca.pem"}; }
 
 private:
   std::string path_;

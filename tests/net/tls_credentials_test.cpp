@@ -12,7 +12,7 @@ namespace {
 
 using testing::HasSubstr;
 
-class tls_files : public testing::Test {
+class credential_files : public testing::Test {
 protected:
   /// Why these files are refused; empty if they are not.
   std::string refusal() const {
@@ -23,7 +23,7 @@ protected:
   certificate_folder folder;
 };
 
-TEST_F(tls_files, end_with_the_certificate_or_its_authority) {
+TEST_F(credential_files, end_with_the_certificate_or_its_authority) {
   folder.put(certificate{"n1", &authority, {-day, 10 * day}}, authority);
   const auto now = std::time(nullptr);
   EXPECT_NEAR(tls_credentials::read(folder.files()).value()->expires(), now + 10 * day, 10);
@@ -32,7 +32,7 @@ TEST_F(tls_files, end_with_the_certificate_or_its_authority) {
   EXPECT_NEAR(tls_credentials::read(folder.files()).value()->expires(), now + 5 * day, 10);
 }
 
-TEST_F(tls_files, of_the_wrong_time_are_refused) {
+TEST_F(credential_files, of_the_wrong_time_are_refused) {
   folder.put(certificate{"n1", &authority, {-2 * day, -day}}, authority);
   EXPECT_THAT(refusal(), HasSubstr("own.pem cannot be used: it expired at 20"));
   folder.put(certificate{"n1", &authority, {day, 2 * day}}, authority);
@@ -42,7 +42,7 @@ TEST_F(tls_files, of_the_wrong_time_are_refused) {
   EXPECT_THAT(refusal(), HasSubstr("ca.pem cannot be used: it expired at 20"));
 }
 
-TEST_F(tls_files, that_do_not_belong_together_are_refused) {
+TEST_F(credential_files, that_do_not_belong_together_are_refused) {
   folder.put(certificate{"n1", &authority}, authority);
   EXPECT_EQ(refusal(), "");
   authority.write_key(folder.files().key);
@@ -53,14 +53,14 @@ TEST_F(tls_files, that_do_not_belong_together_are_refused) {
 }
 
 /// Nobody is there to type it.
-TEST_F(tls_files, with_a_pass_phrase_are_refused) {
+TEST_F(credential_files, with_a_pass_phrase_are_refused) {
   const certificate own{"n1", &authority};
   folder.put(own, authority);
   own.write_key(folder.files().key, "secret");
   EXPECT_THAT(refusal(), HasSubstr("own-key.pem cannot be used: it has a pass phrase"));
 }
 
-TEST_F(tls_files, are_replaced_while_they_are_in_use) {
+TEST_F(credential_files, are_replaced_while_they_are_in_use) {
   folder.put(certificate{"n1", &authority, {-day, 10 * day}}, authority);
   const auto credentials = tls_credentials::read(folder.files()).value();
   const auto before = credentials->expires();

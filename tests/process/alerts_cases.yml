@@ -165,6 +165,21 @@ tests:
               runbook: docs/operations.md#monitoring
       - { eval_time: 30m, alertname: TroupeMemberNotHeard }
 
+  - name: the HTTPS certificate of n1 ends in less than 21 days
+    interval: 15s
+    input_series:
+      - { series: 'troupe_http_tls_certificate_expiry_timestamp_seconds{job="troupe",instance="n1"}', values: "86400x40" }
+      - { series: 'troupe_http_tls_certificate_expiry_timestamp_seconds{job="troupe",instance="n2"}', values: "1900800x40" }
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: TroupeHttpsCertificateEnds
+        exp_alerts:
+          - exp_labels: { severity: warning, job: troupe, instance: n1 }
+            exp_annotations:
+              summary: The HTTPS certificate of n1 (troupe) ends in 1d 0h 0m 0s
+              description: After that clients refuse the node, and it does not start again. Replace the files; no restart is needed.
+              runbook: docs/operations.md#https
+
   - name: the certificate of n2 ends in less than 21 days
     interval: 15s
     input_series:

@@ -4,12 +4,13 @@ import json
 import pathlib
 import re
 import shutil
+import ssl
 import subprocess
 from urllib.parse import urlencode
 
 import pytest
 import yaml
-from support.certificates import certificates, tls
+from support.certificates import certificates, https, tls
 from support.cluster import CHECKOUT, Cluster, Process, http_request
 from support.deadline import wait_until
 from support.ports import free_port
@@ -46,12 +47,12 @@ def panels():
 class Prometheus:
     """Scrapes the nodes of a cluster every second, as the job "troupe", and evaluates deploy/alerts.yml."""
 
-    def __init__(self, folder, cluster):
+    def __init__(self, folder, cluster, authority):
         self.port = free_port()
         config = {
             "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
             "rule_files": [str(ALERTS)],
-            "scrape_configs": [{"job_name": "troupe", "static_configs": [{"targets": cluster.addresses}]}],
+            "scrape_configs": [{"job_name": "troupe", "scheme": "https", "tls_config": {"ca_file": str(authority)}, "static_configs": [{"targets": cluster.addresses}]}],
         }
         (folder / "prometheus.yml").write_text(yaml.safe_dump(config))
         self.process = Process(
@@ -82,15 +83,20 @@ class Prometheus:
 
 
 @pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
-    folder = certificates(tmp_path_factory.mktemp("certificates"), "n1", "n2", "n3")
-    with Cluster(tmp_path_factory.mktemp("alerts"), settings={"tls": tls(folder)}) as made:
+def folder(tmp_path_factory):
+    return certificates(tmp_path_factory.mktemp("certificates"), "n1", "n2", "n3")
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory, folder):
+    with Cluster(tmp_path_factory.mktemp("alerts"), settings={"tls": tls(folder), "http.tls": https(folder)}) as made:
+        made.tls = ssl.create_default_context(cafile=folder / "ca.pem")
         yield made.start(timeout=60)
 
 
 @pytest.fixture(scope="module")
-def prometheus(tmp_path_factory, cluster):
-    made = Prometheus(tmp_path_factory.mktemp("prometheus"), cluster)
+def prometheus(tmp_path_factory, cluster, folder):
+    made = Prometheus(tmp_path_factory.mktemp("prometheus"), cluster, folder / "ca.pem")
     try:
         wait_until(made.scraped, 60, lambda: f"Prometheus has scraped all nodes; its log:\n{made.process.log()}")
         yield made

@@ -38,11 +38,12 @@ MAY_INCLUDE = {
 # The layers within a folder: a subfolder listed here may include itself and these of its folder, and nothing else of it.
 SUBFOLDER_MAY_INCLUDE = {
     # The HTTP server knows no routes, and the routes know no actors. The gateway joins both.
-    "net/http": (),
+    "net/http": ("net/tls",),
     "net/api": ("net/http",),
     "net/gateway": ("net/api", "net/http"),
     "net/embedding": (),
-    "net/peers": (),
+    "net/peers": ("net/tls",),
+    "net/tls": (),
     # Snapshots capture and restore the state. The state, the log and the data folder know nothing of each other.
     "storage/folder": (),
     "storage/log": (),

@@ -9,7 +9,7 @@ from typing import Any, AsyncIterable, AsyncIterator, Callable, Iterable, List, 
 from .http1 import Answer, NotHttp, ResponseReader, request_head
 from .retries import SILENCE, Attempt, Attempts, Memory, Request
 from .settings import Address, Settings
-from .transport import Lost, NotSent, readable, this_process
+from .transport import Lost, NotSent, failure_of, readable, this_process
 
 _IDLE_CONNECTIONS_MAX = 16
 
@@ -124,7 +124,7 @@ class _Node:
         except (OSError, NotHttp) as error:
             connection.close()
             self.close()  # the other idle connections are probably closed as well
-            raise Lost(error, stale=reused) from error
+            raise failure_of(error, reused) from error
         except BaseException:  # cancellation, too
             connection.close()
             raise

@@ -55,6 +55,15 @@ class Lost(Exception):
         self.stale = stale
 
 
+def failure_of(error: Exception, reused: bool) -> Exception:
+    """What an error of an open connection means. In TLS 1.3 a client learns only after it has sent its request that its
+    certificate was refused; the server has not read the request then."""
+    alert = (getattr(error, "reason", None) or "").partition("_ALERT_")[2] if isinstance(error, ssl.SSLError) else ""
+    if not reused and ("CERTIFICATE" in alert or alert in ("UNKNOWN_CA", "DECRYPT_ERROR")):
+        return NotSent(error)
+    return Lost(error, stale=reused)
+
+
 def readable(connection: socket.socket, timeout: float) -> bool:
     """Whether bytes have arrived within the time, or the other side has closed the connection."""
     if hasattr(select, "poll"):  # missing on some platforms; select() cannot watch a descriptor above 1023
@@ -88,7 +97,7 @@ class _Node:
         except (OSError, NotHttp) as error:
             connection.close()
             self.close()  # the other idle connections are probably closed as well
-            raise Lost(error, stale=reused) from error
+            raise failure_of(error, reused) from error
         except BaseException:
             connection.close()
             raise

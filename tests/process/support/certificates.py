@@ -1,4 +1,4 @@
-"""Certificates of deploy/make-certificates, and the [tls] section that names them."""
+"""Certificates of deploy/make-certificates, and the sections [http.tls] and [tls] that name them."""
 
 import os
 import subprocess
@@ -13,5 +13,9 @@ def certificates(folder, *arguments, environment=None):
     return folder
 
 
+def https(folder, node="{node}"):
+    return {"certificate": f"{folder}/{node}.pem", "key": f"{folder}/{node}-key.pem"}
+
+
 def tls(folder, node="{node}"):
-    return {"certificate": f"{folder}/{node}.pem", "key": f"{folder}/{node}-key.pem", "ca": f"{folder}/ca.pem"}
+    return {**https(folder, node), "ca": f"{folder}/ca.pem"}

@@ -27,9 +27,16 @@ class Answer:
         return f"<{self.status} {dict(self.headers)} {self.body[:300]!r}>"
 
 
-def http_request(port, method, target, body=None, headers=None, timeout=10.0):
+def http_connection(port, timeout, tls=None):
+    """`tls`: an ssl.SSLContext, for HTTPS."""
+    if tls:
+        return http.client.HTTPSConnection("127.0.0.1", port, timeout=timeout, context=tls)
+    return http.client.HTTPConnection("127.0.0.1", port, timeout=timeout)
+
+
+def http_request(port, method, target, body=None, headers=None, timeout=10.0, tls=None):
     """Sends one request on a new connection. OSError or HTTPException when there is no answer."""
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=timeout)
+    connection = http_connection(port, timeout, tls)
     try:
         connection.request(method, target, body=body, headers=headers or {})
         response = connection.getresponse()
@@ -105,6 +112,10 @@ class Node:
     def address(self):
         return f"127.0.0.1:{self.http_port}"
 
+    @property
+    def url(self):
+        return f"{'https' if self.cluster.tls else 'http'}://{self.address}"
+
     def start(self, environment=None):
         assert not self.running(), f"{self.id} runs already"
         arguments = [*self.before, program("trouped", build=self.build), "--config", str(self.config_path), "--node", self.id, *self.extra]
@@ -121,7 +132,7 @@ class Node:
         return self.process.terminate(timeout)
 
     def request(self, method, target, body=None, headers=None, timeout=10.0):
-        return http_request(self.http_port, method, target, body, headers, timeout)
+        return http_request(self.http_port, method, target, body, headers, timeout, self.cluster.tls)
 
     def status(self):
         """The body of /v1/cluster, or None while the node does not answer it."""
@@ -174,6 +185,7 @@ class Cluster:
         self.folder.mkdir(parents=True, exist_ok=True)
         self.environment = environment or {}
         self.build = build
+        self.tls = None  # the ssl.SSLContext for requests, if the settings have [http.tls]
         self.config_path = self.folder / "cluster.toml"
         self.nodes = [Node(self, f"n{number + 1}", free_port(), free_port()) for number in range(size)]
         self.config_path.write_text(self._config_text(settings or {}), encoding="utf-8")

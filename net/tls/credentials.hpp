@@ -1,6 +1,6 @@
 #pragma once
 
-// The certificate, key and authorities of a process, for its connections to peers.
+// The certificate, key and authorities of a process, for the connections of one port.
 
 #include "base/result.hpp"
 
@@ -13,14 +13,24 @@
 
 namespace troupe::net {
 
-/// Names of PEM files. Both sides of a connection must have a certificate of the same authority. Each file
-/// may have several certificates: `certificate` those that lead to the authority, `authority` all that are
-/// trusted.
-struct peer_tls {
+enum class tls_port {
+  peer, ///< both sides must have a certificate of the authority
+  http, ///< clients must have one only if there is an authority
+};
+
+/// Names of PEM files. Each file may have several certificates: `certificate` those that lead to its
+/// authority, `authority` all that are trusted.
+struct tls_files {
   std::string certificate;
   std::string key;
-  std::string authority;
+  std::string authority; ///< of the other side. May be empty for tls_port::http
+  tls_port port = tls_port::peer;
 };
+
+/// The table of the cluster file that names the files, for messages.
+constexpr const char* table_of(tls_port port) {
+  return port == tls_port::peer ? "tls" : "http.tls";
+}
 
 struct free_ssl {
   void operator()(SSL* connection) const { ::SSL_free(connection); }
@@ -34,27 +44,27 @@ class tls_credentials {
 public:
   /// errc::invalid_argument, with a sentence that names the file: it cannot be read, the key is not that of
   /// the certificate, or the certificate or its authority has expired or is not valid yet.
-  static result<std::shared_ptr<tls_credentials>> read(peer_tls files);
+  static result<std::shared_ptr<tls_credentials>> read(tls_files files);
 
   /// Reads the files again. After an error, as for read(), the former content stays in use.
   result<void> refresh();
 
-  /// For one connection, without a socket. Both sides have to show a certificate. Null if memory is
-  /// exhausted.
+  /// For one connection, without a socket. Null if memory is exhausted.
   ssl_pointer new_connection() const;
 
   /// Unix time in seconds at which the certificate ends, or its authority if that is earlier.
   std::int64_t expires() const;
+  tls_port port() const { return files_.port; }
 
 private:
   struct content {
     std::unique_ptr<SSL_CTX, free_ssl> settings;
     std::int64_t expires = 0;
   };
-  static result<content> read_files(const peer_tls& files);
-  tls_credentials(peer_tls files, content now) : files_(std::move(files)), now_(std::move(now)) {}
+  static result<content> read_files(const tls_files& files);
+  tls_credentials(tls_files files, content now) : files_(std::move(files)), now_(std::move(now)) {}
 
-  const peer_tls files_;
+  const tls_files files_;
   mutable std::mutex lock_;
   content now_;
 };

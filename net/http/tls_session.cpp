@@ -1,0 +1,114 @@
+#include "net/http/tls_session.hpp"
+
+#include <boost/asio/post.hpp>
+#include <openssl/err.h>
+
+#include <utility>
+
+namespace troupe::net {
+
+namespace asio = boost::asio;
+
+template <class Call>
+void tls_session::attempt(Call call, handler done) {
+  std::size_t bytes = 0;
+  error_code ec;
+  may_read_ = true;
+  ::ERR_clear_error(); // the thread has one queue of errors for all connections
+  switch (failed_ ? SSL_ERROR_SSL : ::SSL_get_error(ssl_.get(), call(bytes))) {
+  case SSL_ERROR_NONE: break;
+  case SSL_ERROR_WANT_READ: return attempt_when(wait_type::wait_read, std::move(call), std::move(done));
+  case SSL_ERROR_WANT_WRITE: return attempt_when(wait_type::wait_write, std::move(call), std::move(done));
+  case SSL_ERROR_ZERO_RETURN: ec = asio::error::eof; break;
+  default: failed_ = true; ec = make_error_code(boost::system::errc::protocol_error);
+  }
+  asio::post(socket_.get_executor(), [done = std::move(done), ec, bytes] { done(ec, bytes); });
+}
+
+template <class Call>
+void tls_session::attempt_when(wait_type ready, Call call, handler done) {
+  socket_.async_wait(ready, [this, call = std::move(call), done = std::move(done)](error_code ec) mutable {
+    // OpenSSL knows the socket by its number, which another connection may have by now.
+    if (!socket_.is_open()) ec = asio::error::operation_aborted;
+    if (ec) return done(ec, 0);
+    attempt(std::move(call), std::move(done));
+  });
+}
+
+/// OpenSSL reads until it has data for its caller or the socket is empty. With one read for each attempt, no
+/// client decides how long the other connections wait.
+void tls_session::limit_reads() {
+  auto* socket = ::SSL_get_rbio(ssl_.get());
+  ::BIO_set_callback_arg(socket, reinterpret_cast<char*>(&may_read_));
+  ::BIO_set_callback_ex(
+      socket,
+      [](BIO* bio, int operation, const char*, std::size_t, int, long, int result, std::size_t*) -> long {
+        if (operation != BIO_CB_READ ||
+            std::exchange(*reinterpret_cast<bool*>(::BIO_get_callback_arg(bio)), false))
+          return result;
+        BIO_clear_retry_flags(bio);
+        BIO_set_retry_read(bio);
+        return -1;
+      });
+}
+
+void tls_session::handshake(handler done) {
+  auto begin = [this, done = std::move(done)](error_code ec, std::size_t) mutable {
+    if (!ec && peeked_ != SSL3_RT_HANDSHAKE) ec = make_error_code(boost::system::errc::wrong_protocol_type);
+    if (!ec) socket_.non_blocking(true, ec);
+    if (!ec && (!ssl_ || ::SSL_set_fd(ssl_.get(), socket_.native_handle()) != 1)) ec = asio::error::no_memory;
+    if (ec) return done(ec, 0);
+    // Many clients close without close_notify. HTTP notices by itself that a request was cut off.
+    ::SSL_set_options(ssl_.get(), SSL_OP_IGNORE_UNEXPECTED_EOF);
+    ::SSL_set_mode(ssl_.get(), SSL_MODE_RELEASE_BUFFERS);
+    ::SSL_set_read_ahead(ssl_.get(), 1); // one system call for a record, instead of two
+    limit_reads();
+    attempt([this](std::size_t&) { return ::SSL_accept(ssl_.get()); }, std::move(done));
+  };
+  socket_.async_receive(asio::buffer(&peeked_, 1), asio::socket_base::message_peek, std::move(begin));
+}
+
+bool tls_session::has_input() const {
+  return ::SSL_has_pending(ssl_.get()) == 1 || (::SSL_get_shutdown(ssl_.get()) & SSL_RECEIVED_SHUTDOWN) != 0;
+}
+
+template <class Call>
+void tls_session::attempt_with_input(Call call, handler done) {
+  if (failed_ || has_input()) return attempt(std::move(call), std::move(done));
+  attempt_when(wait_type::wait_read, std::move(call), std::move(done));
+}
+
+void tls_session::read_some(asio::mutable_buffer into, handler done) {
+  peeking_ = false;
+  attempt_with_input(
+      [this, into](std::size_t& bytes) {
+        return ::SSL_read_ex(ssl_.get(), into.data(), into.size(), &bytes);
+      },
+      std::move(done));
+}
+
+void tls_session::peek(handler done) {
+  peeking_ = true;
+  // A peek takes bytes from the socket into OpenSSL's buffer, where a read that waits would not notice them.
+  attempt_with_input(
+      [this](std::size_t& bytes) { return peeking_ ? ::SSL_peek_ex(ssl_.get(), &peeked_, 1, &bytes) : 1; },
+      std::move(done));
+}
+
+void tls_session::write(std::span<const asio::const_buffer> buffers, handler done) {
+  attempt(
+      [this, buffers](std::size_t&) mutable {
+        for (std::size_t bytes = 0; !buffers.empty(); buffers = buffers.subspan(1))
+          if (::SSL_write_ex(ssl_.get(), buffers.front().data(), buffers.front().size(), &bytes) != 1)
+            return 0;
+        return 1;
+      },
+      std::move(done));
+}
+
+void tls_session::finish() {
+  if (ssl_ && !failed_ && ::SSL_is_init_finished(ssl_.get()) == 1 && socket_.is_open())
+    ::SSL_shutdown(ssl_.get());
+}
+
+} // namespace troupe::net

@@ -1,0 +1,62 @@
+#pragma once
+
+// TLS on the socket of one HTTP connection. OpenSSL reads and writes the socket itself, and Asio only waits
+// until it is ready. Asio's own ssl::stream is not used: it holds four buffers of 17 KB for every connection,
+// also for an idle watcher, it cannot peek, and a read of it cannot be aborted safely.
+
+#include "net/tls/credentials.hpp"
+
+#include <boost/asio/ip/tcp.hpp>
+
+#include <functional>
+#include <span>
+
+namespace troupe::net {
+
+/// For the thread of the socket. One read, one peek and one write may be open at a time. Each calls its
+/// handler once, never before it returns; the handler has to keep session, socket and buffers alive. Errors:
+/// asio::error::eof when the client has ended, operation_aborted after cancel() or close() of the socket,
+/// errc::protocol_error for all others. The process has to ignore SIGPIPE.
+class tls_session {
+public:
+  using error_code = boost::system::error_code;
+  using handler = std::function<void(error_code, std::size_t bytes)>;
+
+  /// With a null `ssl` the handshake fails.
+  tls_session(boost::asio::ip::tcp::socket& socket, ssl_pointer ssl)
+      : socket_(socket), ssl_(std::move(ssl)) {}
+
+  /// Comes before all other operations. errc::wrong_protocol_type: the client does not speak TLS, and nothing
+  /// was taken from the socket.
+  void handshake(handler done);
+  void read_some(boost::asio::mutable_buffer into, handler done);
+  /// Waits until there is something to read, or the client has ended. Not while a read is open.
+  void peek(handler done);
+  /// Writes all bytes. No buffer may be empty.
+  void write(std::span<const boost::asio::const_buffer> buffers, handler done);
+  /// Tells the client that nothing follows (close_notify), if that needs no waiting.
+  void finish();
+
+private:
+  using wait_type = boost::asio::socket_base::wait_type;
+
+  /// Repeats `call(bytes)`, which returns what OpenSSL does, until it no longer needs to wait for the socket.
+  template <class Call>
+  void attempt(Call call, handler done);
+  template <class Call>
+  void attempt_when(wait_type ready, Call call, handler done);
+  /// Saves the system call that would only find that the socket has nothing yet.
+  template <class Call>
+  void attempt_with_input(Call call, handler done);
+  bool has_input() const;
+  void limit_reads();
+
+  boost::asio::ip::tcp::socket& socket_;
+  ssl_pointer ssl_;
+  bool peeking_ = false;  ///< a peek is open, and no read has begun since
+  bool failed_ = false;   ///< OpenSSL must not be asked to write after an error
+  bool may_read_ = false; ///< this attempt has not read from the socket yet
+  char peeked_ = 0;
+};
+
+} // namespace troupe::net

@@ -1,0 +1,154 @@
+#include "net/tls/credentials.hpp"
+
+#include "base/utc_text.hpp"
+
+#include <openssl/err.h>
+#include <openssl/x509.h>
+#include <openssl/x509_vfy.h>
+
+#include <algorithm>
+#include <ctime>
+#include <limits>
+#include <utility>
+
+namespace troupe::net {
+
+namespace {
+
+/// A file, and the key of the cluster file that names it.
+struct named_file {
+  std::string key;
+  std::string path;
+};
+
+error unusable(const named_file& file, const std::string& why) {
+  return {errc::invalid_argument, file.key + ": " + file.path + " cannot be used: " + why};
+}
+
+error unusable(const named_file& file) {
+  char reason[256];
+  ::ERR_error_string_n(::ERR_get_error(), reason, sizeof reason);
+  ::ERR_clear_error();
+  return unusable(file, reason);
+}
+
+std::int64_t unix_time(const ASN1_TIME* time) {
+  std::tm parts{};
+  return ::ASN1_TIME_to_tm(time, &parts) == 1 ? ::timegm(&parts) : 0;
+}
+
+struct free_verification {
+  void operator()(X509_STORE_CTX* v) const { ::X509_STORE_CTX_free(v); }
+};
+
+/// The certificate, and the authorities behind it as far as the files contain them. They belong to `v`.
+STACK_OF(X509) * chain_of(SSL_CTX* settings, X509_STORE_CTX* v) {
+  STACK_OF(X509)* further = nullptr;
+  ::SSL_CTX_get0_chain_certs(settings, &further);
+  if (!v || ::X509_STORE_CTX_init(v, ::SSL_CTX_get_cert_store(settings), ::SSL_CTX_get0_certificate(settings),
+                                  further) != 1)
+    return nullptr;
+  // Whether the own authorities trust it is for the other side to say, which may have others.
+  ::X509_verify_cert(v);
+  ::ERR_clear_error();
+  return ::X509_STORE_CTX_get0_chain(v);
+}
+
+result<void> use_key(SSL_CTX* settings, const named_file& key) {
+  // OpenSSL would ask at the terminal, or read the standard input, and the node would wait for that.
+  bool has_pass_phrase = false;
+  ::SSL_CTX_set_default_passwd_cb_userdata(settings, &has_pass_phrase);
+  ::SSL_CTX_set_default_passwd_cb(settings, [](char*, int, int, void* asked) {
+    *static_cast<bool*>(asked) = true;
+    return -1;
+  });
+  const bool has_key = ::SSL_CTX_use_PrivateKey_file(settings, key.path.c_str(), SSL_FILETYPE_PEM) == 1;
+  ::SSL_CTX_set_default_passwd_cb_userdata(settings, nullptr);
+  if (has_pass_phrase) return unusable(key, "it has a pass phrase; write a copy without one (openssl pkey)");
+  if (!has_key) return unusable(key);
+  // OpenSSL has compared the two only if they are of the same algorithm.
+  if (::SSL_CTX_check_private_key(settings) == 1) return {};
+  ::ERR_clear_error();
+  return unusable(key, "it is not the key of the certificate");
+}
+
+/// The earliest end of the own certificate and of its authorities, all of which have to be valid now.
+result<std::int64_t> end_of_chain(SSL_CTX* settings, const named_file& own, const named_file& authority) {
+  const std::unique_ptr<X509_STORE_CTX, free_verification> verification{::X509_STORE_CTX_new()};
+  auto* chain = chain_of(settings, verification.get());
+  if (!chain) return error{errc::invalid_argument, "OpenSSL cannot be used"};
+  const int in_own_file = std::max(1, ::X509_STORE_CTX_get_num_untrusted(verification.get()));
+  const std::int64_t now = std::time(nullptr);
+  auto earliest = std::numeric_limits<std::int64_t>::max();
+  for (int i = 0; i < sk_X509_num(chain); ++i) {
+    const auto* certificate = sk_X509_value(chain, i);
+    const auto& file = i < in_own_file ? own : authority;
+    const auto begins = unix_time(::X509_get0_notBefore(certificate));
+    const auto ends = unix_time(::X509_get0_notAfter(certificate));
+    if (now > ends) return unusable(file, "it expired at " + utc_text(ends));
+    if (now < begins) return unusable(file, "it is not valid before " + utc_text(begins));
+    earliest = std::min(earliest, ends);
+  }
+  return earliest;
+}
+
+} // namespace
+
+result<tls_credentials::content> tls_credentials::read_files(const tls_files& files) {
+  const std::string table = table_of(files.port);
+  const bool for_peers = files.port == tls_port::peer;
+  const named_file own{table + ".certificate", files.certificate};
+  const named_file authority{table + (for_peers ? ".ca" : ".client_ca"), files.authority};
+  ::ERR_clear_error();
+  content out{std::unique_ptr<SSL_CTX, free_ssl>{::SSL_CTX_new(::TLS_method())}};
+  auto* settings = out.settings.get();
+  if (!settings) return error{errc::invalid_argument, "OpenSSL cannot be used"};
+  if (::SSL_CTX_use_certificate_chain_file(settings, own.path.c_str()) != 1) return unusable(own);
+  if (auto used = use_key(settings, {table + ".key", files.key}); !used) return used.error();
+  if (for_peers || !authority.path.empty()) {
+    if (::SSL_CTX_load_verify_locations(settings, authority.path.c_str(), nullptr) != 1)
+      return unusable(authority);
+    ::SSL_CTX_set_verify(settings, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+    // Browsers and Java choose among their certificates by these names.
+    if (!for_peers) ::SSL_CTX_set_client_CA_list(settings, ::SSL_load_client_CA_file(authority.path.c_str()));
+  }
+  ::SSL_CTX_set_min_proto_version(settings, TLS1_2_VERSION);
+  // For TLS 1.2, what TLS 1.3 always has: forward secrecy and authenticated encryption (RFC 9325,
+  // section 4.2).
+  ::SSL_CTX_set_cipher_list(settings, "ECDHE+AESGCM:ECDHE+CHACHA20");
+  // No connection is resumed: its certificates have to be valid when it begins.
+  ::SSL_CTX_set_options(settings, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET);
+  ::SSL_CTX_set_num_tickets(settings, 0);
+  ::SSL_CTX_set_session_cache_mode(settings, SSL_SESS_CACHE_OFF);
+
+  const auto expires = end_of_chain(settings, own, authority);
+  if (!expires) return expires.error();
+  out.expires = *expires;
+  return out;
+}
+
+result<std::shared_ptr<tls_credentials>> tls_credentials::read(tls_files files) {
+  auto content = read_files(files);
+  if (!content) return content.error();
+  return std::shared_ptr<tls_credentials>{new tls_credentials{std::move(files), std::move(*content)}};
+}
+
+result<void> tls_credentials::refresh() {
+  auto content = read_files(files_);
+  if (!content) return content.error();
+  const std::lock_guard guard{lock_};
+  now_ = std::move(*content);
+  return {};
+}
+
+ssl_pointer tls_credentials::new_connection() const {
+  const std::lock_guard guard{lock_};
+  return ssl_pointer{::SSL_new(now_.settings.get())};
+}
+
+std::int64_t tls_credentials::expires() const {
+  const std::lock_guard guard{lock_};
+  return now_.expires;
+}
+
+} // namespace troupe::net

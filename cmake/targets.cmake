@@ -41,6 +41,10 @@ function(troupe_program name)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 endfunction()
 
+# The test programs that start threads, which also have the label "threads". In all others the thread sanitizer can find
+# nothing: the pure folders start none.
+add_custom_target(threaded_tests)
+
 # troupe_test(<name> SOURCES ... LINKS ...): a GoogleTest program under <build>/tests, registered in CTest as
 # one test of that name. The environment variable TROUPE_SOURCE_DIR is the path of the checkout; ENVIRONMENT
 # adds further variables.
@@ -55,4 +59,11 @@ function(troupe_test name)
   add_test(NAME ${name} COMMAND ${name} ${arg_ARGS})
   set_tests_properties(${name} PROPERTIES TIMEOUT ${arg_TIMEOUT} ENVIRONMENT
     "TROUPE_SOURCE_DIR=${PROJECT_SOURCE_DIR};${arg_ENVIRONMENT}")
+  foreach(source ${arg_SOURCES})
+    file(STRINGS ${source} threads REGEX "^#include <(thread|future|pthread.h)>")
+    if(threads)
+      set_tests_properties(${name} PROPERTIES LABELS threads)
+      add_dependencies(threaded_tests ${name})
+    endif()
+  endforeach()
 endfunction()

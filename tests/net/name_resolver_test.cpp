@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 class name_server {
 public:
   result<std::vector<socket_address>> look_up(const std::string& host, std::uint16_t port) {
-    ++asked;
+    if (++asked == 1) first_question.set_value();
     const auto answer = [&]() -> std::optional<result<std::vector<socket_address>>> {
       const std::lock_guard guard{lock_};
       const auto found = answers_.find(host);
@@ -42,6 +42,7 @@ public:
   }
 
   std::atomic<int> asked = 0;
+  std::promise<void> first_question;
 
 private:
   std::mutex lock_;
@@ -71,6 +72,7 @@ TEST_F(resolving, a_silent_name_keeps_no_other_one_waiting) {
   server->answer("n1", std::string("1.0.0.1"));
   EXPECT_EQ(resolve("n3", 1ms), 0);
   EXPECT_EQ(last, errc::unavailable);
+  ASSERT_EQ(server->first_question.get_future().wait_for(10s), std::future_status::ready);
   EXPECT_EQ(resolve("n1"), 1);
   EXPECT_EQ(resolve("n3", 1ms), 0);
   EXPECT_EQ(server->asked, 2) << "n3 is still being looked up";

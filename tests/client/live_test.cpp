@@ -53,6 +53,13 @@ protected:
       found.push_back(item.key.substr(folder.size()));
     return found;
   }
+  /// Waits until a key with this time to live has ended, so that the time has passed for the cluster.
+  void outlast(std::chrono::milliseconds ttl) {
+    const auto key = folder + "outlasted";
+    ASSERT_TRUE(store.put(key, "v", media_type::text, {}, false, key_end::after(ttl.count())));
+    for (const auto began = now_ms(); store.get(key)->found; std::this_thread::sleep_for(10ms))
+      ASSERT_LT(now_ms() - began, 20'000);
+  }
   void SetUp() override { ASSERT_TRUE(store.erase_range({.prefix = folder})); }
 };
 
@@ -74,7 +81,7 @@ TEST_F(live_test, keys_say_what_is_left_of_them) {
 TEST_F(live_test, a_held_lease_outlives_its_length_and_takes_its_keys_along) {
   std::optional<held_lease> lease{store.hold_lease(500ms).value()};
   ASSERT_TRUE(store.put(folder + "a", "v", media_type::text, {}, false, lease->end()));
-  std::this_thread::sleep_for(1'200ms);
+  outlast(1'200ms);
   EXPECT_FALSE(lease->lost());
   EXPECT_EQ(keys().size(), 1U);
   lease.reset();
@@ -227,7 +234,7 @@ TEST_F(live_test, a_lock_is_lost_when_no_renewal_is_confirmed) {
   const auto pids = list_in("TROUPE_TEST_PIDS");
   const auto lock = take_lock(store, folder + "x", {.ttl = 1s});
   ASSERT_TRUE(lock);
-  std::this_thread::sleep_for(1'500ms);
+  outlast(1'500ms);
   ASSERT_FALSE(lock->lost());
   const auto began = now_ms();
   for (auto& pid : pids)
@@ -239,7 +246,7 @@ TEST_F(live_test, a_lock_is_lost_when_no_renewal_is_confirmed) {
     ::kill(std::stoi(pid), SIGCONT);
   EXPECT_GT(took, 500);
   EXPECT_LE(took, 1'050);
-  std::this_thread::sleep_for(500ms);
+  outlast(500ms);
   EXPECT_TRUE(lock->lost()) << "whatever the cluster says";
 }
 

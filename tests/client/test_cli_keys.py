@@ -3,7 +3,6 @@
 import json
 import signal
 import subprocess
-import time
 
 import pytest
 from support.cli import INVALID, NO, OK
@@ -43,7 +42,8 @@ def test_a_lease(cli):
     cli.ok("put", "b", "v", "--lease", lease)
     assert end_of(cli, "b") == {"lease": int(lease)}
     kept = subprocess.Popen(cli.command("lease", "keep-alive", lease), env=cli.environment)
-    time.sleep(2.5)
+    cli.ok("put", "outlasted", "v", "--ttl", "2s")
+    wait_until(lambda: cli("get", "outlasted")[0] == NO, 20, "twice the time of the lease has passed")
     assert cli.ok("lease", "list").decode() == f"{lease}\t1s\t1 key\n"
     kept.send_signal(signal.SIGINT)
     assert kept.wait(10) == OK

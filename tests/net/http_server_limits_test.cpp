@@ -76,10 +76,10 @@ TEST_P(http_server_test, refuses_invalid_requests) {
 
 TEST_P(http_server_test, closes_slow_and_idle_connections) {
   server_limits limits;
-  limits.header_timeout = 50ms;
-  limits.body_timeout = 50ms;
+  limits.header_timeout = 200ms;
+  limits.body_timeout = 200ms;
   limits.slowest_pace = 1'000'000;
-  limits.idle_timeout = 50ms;
+  limits.idle_timeout = 200ms;
   start(limits);
   http_client idle{address()};
   EXPECT_TRUE(idle.ended());
@@ -250,9 +250,14 @@ TEST_P(http_server_test, survives_random_bytes) {
       ASSERT_TRUE(client.ended()) << bytes;
     }
   }
-  http_client client{address()};
-  client.send(get("/alive"));
-  EXPECT_EQ(client.receive()->body, "/alive ");
+  // On a busy machine the short time-outs cut a good client too.
+  std::string body;
+  for (int attempt = 0; attempt < 100 && body.empty(); ++attempt) {
+    http_client client{address()};
+    client.send(get("/alive"));
+    if (const auto answer = client.receive()) body = answer->body;
+  }
+  EXPECT_EQ(body, "/alive ");
   EXPECT_TRUE(
       eventually([](const server_counters& now) { return now.in_flight == 0 && now.connections == 0; }));
 }

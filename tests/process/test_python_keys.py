@@ -37,7 +37,8 @@ def test_a_lease_holds_its_keys_together(client):
     with client.lease(1) as lease:
         client.set("on/a", 1, lease=lease)
         client.bulk_set({"on/b": 2, "on/c": 3}, lease=lease.id)
-        time.sleep(1.5)  # without renewals it would have ended
+        client.set("outlasted", 1, ttl=1.5)
+        wait_until(lambda: client.get("outlasted") is None, 20, "without renewals the lease would have ended")
         assert not lease.lost and len(list(client.scan("on/"))) == 3
         assert (lease.id, 3) in [(one.id, one.keys) for one in client.leases()]
     assert not list(client.scan("on/"))

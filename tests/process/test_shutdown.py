@@ -35,7 +35,7 @@ def test_leader_under_load(make_cluster):
     writers = Writers(cluster.addresses, singles=4, groups=1)
     writers.start()
     try:
-        time.sleep(0.3)
+        wait_until(lambda: writers.acknowledged() >= 100, 20, "the load has begun")
         terminate_in_time(cluster.leader())
     finally:
         writers.stop()

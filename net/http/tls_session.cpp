@@ -14,7 +14,8 @@ void tls_session::attempt(Call call, handler done) {
   std::size_t bytes = 0;
   error_code ec;
   may_read_ = true;
-  ::ERR_clear_error(); // the thread has one queue of errors for all connections
+  // The thread has one queue of errors for all connections. Clearing it is slow even when it is empty.
+  if (::ERR_peek_error() != 0) ::ERR_clear_error();
   switch (failed_ ? SSL_ERROR_SSL : ::SSL_get_error(ssl_.get(), call(bytes))) {
   case SSL_ERROR_NONE: break;
   case SSL_ERROR_WANT_READ: return attempt_when(wait_type::wait_read, std::move(call), std::move(done));

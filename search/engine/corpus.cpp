@@ -56,4 +56,14 @@ doc_set corpus::with_prefix(std::string_view prefix) const {
   return found;
 }
 
+doc_set corpus::with_keys(const key_ranges& keys) const {
+  doc_set found;
+  for (auto& [start, end] : keys.ranges()) {
+    const auto last = end.empty() ? by_key_.end() : by_key_.lower_bound(std::string_view{end});
+    for (auto at = by_key_.lower_bound(std::string_view{start}); at != last; ++at)
+      if (entries_[*at].present) found.insert(*at);
+  }
+  return found;
+}
+
 } // namespace troupe::search

@@ -3,6 +3,7 @@
 // The documents of an engine: keys, their document numbers and their values.
 
 #include "base/blob.hpp"
+#include "command/key_ranges.hpp"
 #include "search/documents/doc_set.hpp"
 #include "search/documents/document.hpp"
 
@@ -49,6 +50,7 @@ public:
   std::size_t size() const { return present_; }
 
   doc_set with_prefix(std::string_view prefix) const;
+  doc_set with_keys(const key_ranges& keys) const;
   /// Calls use(doc_id) for each document that is present, in the order of the keys.
   template <class Use>
   void each(Use use) const {

@@ -5,6 +5,7 @@
 
 #include "base/blob.hpp"
 #include "base/file.hpp"
+#include "command/key_ranges.hpp"
 #include "command/search.hpp"
 #include "command/vectors.hpp"
 #include "search/documents/document.hpp"
@@ -93,15 +94,19 @@ public:
   /// limits::search_results_max. The outcome is ok, or bad_request with `part` "q", "filter" or "vector", or
   /// with "mode", "filter" or "facets" when they need an index that this engine lacks. Paging, freshness and
   /// the revisions of the result are up to the caller.
-  search_result search(const search_request& request) const;
+  ///
+  /// With `readable`, here and below, the answer is that of an engine which has only these keys.
+  search_result search(const search_request& request, const key_ranges* readable = nullptr) const;
 
   /// In the order of the text; empty unless the query is plain.
-  std::vector<mistyped_word> mistyped_words(const search_request& request) const;
+  std::vector<mistyped_word> mistyped_words(const search_request& request,
+                                            const key_ranges* readable = nullptr) const;
 
   /// Fills in the highlights of a hit that was found without them: marks the words of the request's query in
   /// the value that the hit holds, even if the engine holds a newer one by now. `bytes_left` is the number of
   /// bytes of texts that may still be read; the call reduces it.
-  void add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left) const;
+  void add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left,
+                      const key_ranges* readable = nullptr) const;
 
   struct sizes {
     std::uint64_t documents = 0;

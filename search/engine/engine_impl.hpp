@@ -28,15 +28,15 @@ struct engine::impl {
   };
   /// A request with its parsed query and filter.
   struct plan {
-    explicit plan(const search_request& asked) : request(asked) {
-      for (auto& f : asked.fields)
-        fields.push_back(read_weighted_field(f));
-    }
+    plan(const impl& engine, const search_request& asked, const key_ranges* readable);
 
     const search_request& request;
+    bool restricted = false;                 ///< the caller may not read all keys
+    std::shared_ptr<const index_view> view;  ///< of those that it may; null: all, or there is no text index
+    const synonyms* synonym_rules = nullptr; ///< null: there are none that the caller may read
     std::vector<weighted_field> fields;
     std::optional<query_node> query; ///< text and hybrid; semantic if the query can be parsed
-    std::optional<doc_set> within;   ///< documents that pass filter and prefix; none: all
+    std::optional<doc_set> within;   ///< readable documents that pass filter and prefix; none: all
     std::optional<doc_set> near;     ///< found by meaning; none: all that have a vector
     std::optional<query_node> whole; ///< plain: finds values of which a text is the query itself
     std::vector<search_correction> corrections;
@@ -59,13 +59,13 @@ struct engine::impl {
   std::optional<search_result> problem_with(const search_request& request) const;
   std::optional<search_result> parse(plan& p) const;
   /// Reads a query of the query language, and adds synonyms to it.
-  std::variant<query_node, query_problem> read_query(std::string_view query) const;
+  std::variant<query_node, query_problem> read_query(const plan& p) const;
 
   // engine_plain.cpp
   plain_query typed_words(plan& p) const;
-  void split_names(plain_query& typed, std::string_view text_typed) const;
+  void split_names(plain_query& typed, const plan& p) const;
   void correct_typos(plain_query& typed, plan& p) const;
-  std::vector<query_node> telling(std::vector<query_node> words) const;
+  std::vector<query_node> telling(std::vector<query_node> words, const plan& p) const;
   /// Sets the query so that its words are marked in hits that were found otherwise.
   void mark_typed_words(plan& p) const;
   /// Sets what a plain query has to match. Call when `within` is known.
@@ -101,6 +101,7 @@ struct engine::impl {
     search_syntax syntax;
     bool typos;
     bool as_you_type;
+    std::optional<key_ranges> readable;
     std::optional<query_node> query;
 
     friend bool operator==(const marked_query& a, const search_request& b) {

@@ -44,12 +44,12 @@ query_node prefer(query_node found, const query_node& preferred) {
 void engine::impl::correct_typos(plain_query& typed, plan& p) const {
   for (std::size_t i = 0; i < typed.words.size(); ++i) {
     auto& word = typed.words[i];
-    if (word.tag != type::word || text->contains(word.text)) continue;
+    if (word.tag != type::word || text->contains(word.text, p.view.get())) continue;
     const auto& spelling = typed.spellings[i];
     const bool unfinished = p.request.as_you_type && typed.ends_with_word && i + 1 == typed.words.size();
-    if (unfinished && text->contains_beginning(spelling)) continue;
+    if (unfinished && text->contains_beginning(spelling, p.view.get())) continue;
     if (p.corrections.size() == corrections_max) return;
-    auto near = text->nearest(spelling, meant_max);
+    auto near = text->nearest(spelling, meant_max, p.view.get());
     if (near.words.empty()) continue;
     std::vector<query_node> meant;
     for (const auto& each : near.words) {
@@ -65,12 +65,13 @@ void engine::impl::correct_typos(plain_query& typed, plan& p) const {
 }
 
 /// Replaces names that no document has by their parts, as "report_2024.pdf".
-void engine::impl::split_names(plain_query& typed, std::string_view text_typed) const {
+void engine::impl::split_names(plain_query& typed, const plan& p) const {
+  const std::string_view text_typed = p.request.query;
   plain_query out;
   for (std::size_t i = 0; i < typed.words.size(); ++i) {
     auto& word = typed.words[i];
     const auto known = out.words.size();
-    if (word.tag == type::word && !text->contains(word.text)) {
+    if (word.tag == type::word && !text->contains(word.text, p.view.get())) {
       const auto name = cut_utf8(text_typed.substr(word.begin, word.end - word.begin), term_bytes_max);
       each_part(name, [&](std::size_t begin, std::size_t end) {
         auto spelling = text->words().fold(name.substr(begin, end - begin));
@@ -98,8 +99,8 @@ void engine::impl::split_names(plain_query& typed, std::string_view text_typed) 
 plain_query engine::impl::typed_words(plan& p) const {
   auto typed = read_plain(p.request.query, text->words());
   if (typed.words.empty()) return typed;
-  if (synonym_rules) synonym_rules->add_to(typed.words);
-  split_names(typed, p.request.query);
+  if (p.synonym_rules) p.synonym_rules->add_to(typed.words);
+  split_names(typed, p);
   if (p.request.typos) correct_typos(typed, p);
   auto& last = typed.words.back();
   const bool is_word = last.tag == type::word || (last.tag == type::synonyms && !last.text.empty());
@@ -113,12 +114,13 @@ void engine::impl::mark_typed_words(plan& p) const {
   if (!typed.words.empty()) p.query = group(type::any_of, std::move(typed.words));
 }
 
-std::vector<mistyped_word> engine::mistyped_words(const search_request& request) const {
+std::vector<mistyped_word> engine::mistyped_words(const search_request& request,
+                                                  const key_ranges* readable) const {
   auto& i = *impl_;
   if (!i.text || !request.typos || request.syntax != search_syntax::plain) return {};
-  impl::plan p{request};
+  impl::plan p{i, request, readable};
   auto typed = read_plain(request.query, i.text->words());
-  if (i.synonym_rules) i.synonym_rules->add_to(typed.words);
+  if (p.synonym_rules) p.synonym_rules->add_to(typed.words);
   i.correct_typos(typed, p);
   std::vector<mistyped_word> out;
   for (std::size_t w = 0; w < typed.words.size() && out.size() < p.corrections.size(); ++w)
@@ -128,8 +130,10 @@ std::vector<mistyped_word> engine::mistyped_words(const search_request& request)
 }
 
 /// Without the words and synonyms that most values have: they say nothing about one of them.
-std::vector<query_node> engine::impl::telling(std::vector<query_node> words) const {
-  const auto is_common = [&](const query_node& n) { return n.tag == type::word && text->is_common(n.text); };
+std::vector<query_node> engine::impl::telling(std::vector<query_node> words, const plan& p) const {
+  const auto is_common = [&](const query_node& n) {
+    return n.tag == type::word && text->is_common(n.text, p.view.get());
+  };
   const auto typed = [](const query_node& n) -> auto& {
     return n.tag == type::synonyms ? n.children.front() : n;
   };
@@ -160,11 +164,12 @@ void engine::impl::find_typed_words(plan& p) const {
   ask.query = &all;
   ask.within = p.allowed();
   ask.fields = &p.fields;
+  ask.view = p.view.get();
   if (text->matches_at_least(ask, enough_matches)) {
     p.query = prefer(std::move(all), whole);
     return;
   }
-  auto some = telling(typed.words);
+  auto some = telling(typed.words, p);
   const auto matches = [&](const query_node& n) {
     auto one = ask;
     one.query = &n;

@@ -23,6 +23,17 @@ search_result bad_syntax(std::string part, const query_problem& what) {
 
 } // namespace
 
+engine::impl::plan::plan(const impl& engine, const search_request& asked, const key_ranges* readable)
+    : request(asked), restricted(readable && !readable->all()) {
+  for (auto& f : asked.fields)
+    fields.push_back(read_weighted_field(f));
+  if (engine.synonym_rules && (!restricted || readable->contains(engine.settings.scope.synonyms_key)))
+    synonym_rules = &*engine.synonym_rules;
+  if (!restricted) return;
+  within = engine.docs.with_keys(*readable);
+  if (engine.text) view = engine.text->view_of(*within);
+}
+
 /// Marks the words of the query in the document, in the fields that the request names.
 std::vector<search_snippet> engine::impl::marked_words(const document& d, const search_request& request,
                                                        const query_node& query,
@@ -54,9 +65,9 @@ std::optional<search_result> engine::impl::problem_with(const search_request& re
   return std::nullopt;
 }
 
-std::variant<query_node, query_problem> engine::impl::read_query(std::string_view query) const {
-  auto read = parse_query(query, text->words());
-  if (auto* tree = std::get_if<query_node>(&read); tree && synonym_rules) synonym_rules->add_to(*tree);
+std::variant<query_node, query_problem> engine::impl::read_query(const plan& p) const {
+  auto read = parse_query(p.request.query, text->words());
+  if (auto* tree = std::get_if<query_node>(&read); tree && p.synonym_rules) p.synonym_rules->add_to(*tree);
   return read;
 }
 
@@ -66,19 +77,24 @@ std::optional<search_result> engine::impl::parse(plan& p) const {
   const bool is_plain = request.syntax == search_syntax::plain;
   // In semantic mode the query is free text. If it is also a valid query, its words are marked in the hits.
   if (text && !is_plain && (wants_text(request) || !request.query.empty())) {
-    auto query = read_query(request.query);
+    auto query = read_query(p);
     if (auto node = std::get_if<query_node>(&query))
       p.query = std::move(*node);
     else if (wants_text(request))
       return bad_syntax("q", std::get<query_problem>(query));
   }
-  if (!request.prefix.empty()) p.within = docs.with_prefix(request.prefix);
+  if (!request.prefix.empty()) {
+    auto found = docs.with_prefix(request.prefix);
+    if (p.within) found.intersect(*p.within);
+    p.within = std::move(found);
+  }
   if (!request.filter.empty()) {
     auto filter = parse_filter(request.filter, text->words());
     if (auto wrong = std::get_if<query_problem>(&filter)) return bad_syntax("filter", *wrong);
     text_request filtered;
     filtered.query = &std::get<query_node>(filter);
     filtered.within = p.allowed();
+    filtered.view = p.view.get();
     p.within = text->matches(filtered);
   }
   if (!text || !is_plain || request.query.empty()) return std::nullopt;
@@ -97,6 +113,7 @@ text_request engine::impl::text_part(const plan& p, std::size_t hits_max) const 
   ask.hits_max = hits_max;
   ask.key_of = corpus::key_of;
   ask.keys = &docs;
+  ask.view = p.view.get();
   return ask;
 }
 
@@ -150,7 +167,9 @@ std::vector<engine::impl::ranked> engine::impl::sorted_hits(const plan& p, std::
 
 /// The nearest documents, best first. With a least similarity it also sets `near`.
 result<std::vector<engine::impl::ranked>> engine::impl::vector_hits(plan& p, std::size_t depth) const {
-  auto found = vectors->search(p.request.vector, depth, p.allowed());
+  // What a walk through the graph misses depends on all vectors in it.
+  auto found = p.restricted ? vectors->search_exactly(p.request.vector, depth, p.allowed())
+                            : vectors->search(p.request.vector, depth, p.allowed());
   if (!found) return found.error();
   if (const auto least = p.request.min_similarity) {
     std::erase_if(*found, [&](const vector_hit& hit) { return hit.score < *least; });
@@ -296,10 +315,10 @@ void engine::impl::explain(const plan& p, std::span<const ranked> ranks,
   }
 }
 
-search_result engine::search(const search_request& request) const {
+search_result engine::search(const search_request& request, const key_ranges* readable) const {
   auto& i = *impl_;
   if (auto wrong = i.problem_with(request)) return std::move(*wrong);
-  impl::plan p{request};
+  impl::plan p{i, request, readable};
   if (auto wrong = i.parse(p)) return std::move(*wrong);
   search_result out;
   auto depth = p.depth();
@@ -327,16 +346,19 @@ search_result engine::search(const search_request& request) const {
   return out;
 }
 
-void engine::add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left) const {
+void engine::add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left,
+                            const key_ranges* readable) const {
   if (!impl_->text || request.query.empty()) return;
   auto& last = impl_->last_marked;
-  if (!last || *last != request) {
-    impl::plan p{request};
+  if (!last || *last != request || (readable ? last->readable != *readable : last->readable.has_value())) {
+    impl::plan p{*impl_, request, readable};
     if (request.syntax == search_syntax::plain)
       impl_->mark_typed_words(p);
-    else if (auto query = impl_->read_query(request.query); query.index() == 0)
+    else if (auto query = impl_->read_query(p); query.index() == 0)
       p.query = std::move(std::get<query_node>(query));
-    last = {request.query, request.syntax, request.typos, request.as_you_type, std::move(p.query)};
+    last = {request.query,       request.syntax, request.typos,
+            request.as_you_type, std::nullopt,   std::move(p.query)};
+    if (readable) last->readable = *readable;
   }
   if (last->query)
     hit.highlights = impl_->marked_words({hit.key, hit.value.view(), hit.type, hit.mod_revision}, request,

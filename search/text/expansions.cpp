@@ -18,39 +18,39 @@ std::vector<expansion> each_once(std::vector<expansion> found) {
 
 /// Calls use(word, distance) for the words in documents that are near enough.
 template <class Use>
-void each_near(const inverted_index& index, std::string_view word, unsigned distance, Use use) {
+void each_near(const index_view& view, std::string_view word, unsigned distance, Use use) {
   edit_distances distances{word, distance};
-  index.words().each_until([&](term_id w) -> std::size_t {
-    const auto apart = distances.to(index.words().text(w));
+  view.index().words().each_until([&](term_id w) -> std::size_t {
+    const auto apart = distances.to(view.index().words().text(w));
     if (apart > distance) return distances.hopeless_bytes();
-    if (index.documents_with(w) > 0) use(w, apart);
+    if (view.term_of(w) != no_term) use(w, apart);
     return 0;
   });
 }
 
 } // namespace
 
-std::vector<expansion> expand_prefix(const inverted_index& index, std::string_view front) {
+std::vector<expansion> expand_prefix(const index_view& view, std::string_view front) {
   std::vector<expansion> found;
-  index.words().each_with_prefix(front, [&](term_id w) {
-    if (const auto t = index.term_of(w); t != no_term) found.push_back({t, 0});
+  view.index().words().each_with_prefix(front, [&](term_id w) {
+    if (const auto t = view.term_of(w); t != no_term) found.push_back({t, 0});
   });
   return each_once(std::move(found));
 }
 
-std::vector<expansion> expand_fuzzy(const inverted_index& index, std::string_view word, unsigned distance) {
+std::vector<expansion> expand_fuzzy(const index_view& view, std::string_view word, unsigned distance) {
   std::vector<expansion> found;
-  each_near(index, word, distance, [&](term_id w, unsigned apart) {
-    found.push_back({index.term_of(w), apart});
+  each_near(view, word, distance, [&](term_id w, unsigned apart) {
+    found.push_back({view.index().term_of(w), apart});
   });
   return each_once(std::move(found));
 }
 
-std::vector<std::pair<std::uint64_t, std::string_view>> words_near(const inverted_index& index,
+std::vector<std::pair<std::uint64_t, std::string_view>> words_near(const index_view& view,
                                                                    std::string_view word, unsigned distance) {
   std::vector<std::pair<std::uint64_t, std::string_view>> found;
-  each_near(index, word, distance, [&](term_id w, unsigned) {
-    found.emplace_back(index.slots().documents() - index.documents_with(w), index.words().text(w));
+  each_near(view, word, distance, [&](term_id w, unsigned) {
+    found.emplace_back(view.documents() - view.documents_with(w), view.index().words().text(w));
   });
   return found;
 }

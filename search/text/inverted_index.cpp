@@ -188,6 +188,15 @@ void inverted_index::append(term_number t, slot_t s, std::uint32_t count,
   list_bytes_ += list.append(slots_, s, count, places);
 }
 
+bool inverted_index::has_word(slot_t s, term_id word) const {
+  const auto skip = [](auto...) {};
+  const auto* columns = read_fields(slots_.record(s), skip);
+  const auto* short_text_hashes = each_ascending(columns, skip);
+  bool found = false;
+  each_ascending(each_ascending(short_text_hashes, skip), [&](term_id w) { found = found || w == word; });
+  return found;
+}
+
 void inverted_index::erase(doc_id d) {
   if (auto s = slots_.slot_of(d)) delete_slot(*s);
 }

@@ -72,6 +72,8 @@ public:
 
   /// How many documents contain a word, in this form.
   std::uint32_t documents_with(term_id word) const { return infos_[word].documents; }
+  /// Whether this document does. Reads all its words.
+  bool has_word(slot_t s, term_id word) const;
   const slot_table& slots() const { return slots_; }
   /// Words and terms.
   const term_dictionary& words() const { return words_; }

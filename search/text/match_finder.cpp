@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
 namespace troupe::search {
 
@@ -102,7 +103,8 @@ slot_t align(std::vector<phrase_term>& terms, slot_t target) {
 } // namespace
 
 field_choice::field_choice(std::vector<weighted> fields) : everywhere_(false), fields_(std::move(fields)) {
-  std::sort(fields_.begin(), fields_.end(), [](auto& a, auto& b) { return a.field < b.field; });
+  // Of a field that is named twice the first weight counts, whichever other fields exist.
+  std::stable_sort(fields_.begin(), fields_.end(), [](auto& a, auto& b) { return a.field < b.field; });
 }
 
 double field_choice::weight(field_number f) const {
@@ -120,11 +122,13 @@ double field_choice::length(const inverted_index& index, slot_t s) const {
   return sum;
 }
 
-double field_choice::average_length(const inverted_index& index) const {
-  double sum = 0;
+double field_choice::average_length(const index_view& view) const {
+  std::vector<double> parts;
   for (auto& w : fields_)
-    sum += w.weight * index.average_words(w.field);
-  return sum;
+    parts.push_back(w.weight * view.average_words(w.field));
+  // The order of the fields, and with it the rounding of the sum, depends on documents that the view hides.
+  std::ranges::sort(parts);
+  return std::accumulate(parts.begin(), parts.end(), 0.0);
 }
 
 std::vector<found_match> find_any(const inverted_index& index, std::span<const expansion> terms,

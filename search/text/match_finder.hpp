@@ -3,7 +3,7 @@
 // Computes complete lists of matches: for phrases, for words in certain fields, and for the terms that a
 // prefix or a fuzzy word expands to.
 
-#include "search/text/inverted_index.hpp"
+#include "search/text/index_view.hpp"
 #include "search/text/match_cursor.hpp"
 
 #include <span>
@@ -31,7 +31,7 @@ public:
   /// Words of a document in these fields, and those of an average one, by the weights: "Simple BM25 extension
   /// to multiple weighted fields" (Robertson, Zaragoza and Taylor, CIKM 2004).
   double length(const inverted_index& index, slot_t s) const;
-  double average_length(const inverted_index& index) const;
+  double average_length(const index_view& view) const;
 
 private:
   bool everywhere_ = true;
@@ -45,13 +45,13 @@ struct expansion {
 };
 
 /// The terms of all words in documents that begin with `front`, in no particular order.
-std::vector<expansion> expand_prefix(const inverted_index& index, std::string_view front);
+std::vector<expansion> expand_prefix(const index_view& view, std::string_view front);
 /// The terms of all words in documents within this edit distance of `word`, in no particular order.
-std::vector<expansion> expand_fuzzy(const inverted_index& index, std::string_view word, unsigned distance);
+std::vector<expansion> expand_fuzzy(const index_view& view, std::string_view word, unsigned distance);
 
 /// The words in documents at most so many edits from `word`: how many documents do not have each (so that the
 /// most frequent ones are the smallest), and the word. The views are valid until the index changes.
-std::vector<std::pair<std::uint64_t, std::string_view>> words_near(const inverted_index& index,
+std::vector<std::pair<std::uint64_t, std::string_view>> words_near(const index_view& view,
                                                                    std::string_view word, unsigned distance);
 
 /// Documents with any of the terms. When terms of several distances occur in one document, the smallest

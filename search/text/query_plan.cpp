@@ -15,7 +15,7 @@ using type = query_node::type;
 class planner {
 public:
   planner(const inverted_index& index, const bm25& rank, const text_request& ask)
-      : index_(index), rank_(rank), ask_(ask) {}
+      : index_(index), all_(index), view_(ask.view ? *ask.view : all_), rank_(rank), ask_(ask) {}
 
   cursor_ptr whole() {
     std::vector<cursor_ptr> wanted;
@@ -24,6 +24,7 @@ public:
     if (ask_.filter != nullptr && ask_.filter->tag != type::everything)
       unscored.push_back(node(*ask_.filter));
     if (ask_.within != nullptr) unscored.push_back(set_matches(slots_within()));
+    if (view_.visible()) unscored.push_back(set_matches(*view_.visible()));
     if (wanted.empty() && unscored.empty()) return set_matches(everything());
     return make_conjunction(std::move(wanted), {}, std::move(unscored));
   }
@@ -40,7 +41,7 @@ private:
     case type::whole: return whole(n);
     case type::word: return word(n);
     case type::phrase: return phrase(n);
-    case type::prefix: return expanded(n, expand_prefix(index_, n.text), n.text + "*");
+    case type::prefix: return expanded(n, expand_prefix(view_, n.text), n.text + "*");
     case type::fuzzy: return fuzzy(n);
     case type::number:
     case type::time:
@@ -80,13 +81,14 @@ private:
     std::uint64_t hash = 0;
     std::string name;
     for (auto& term : n.terms) {
-      const auto id = index_.find_term(term);
+      const auto id = view_.find_term(term);
       if (id == no_term) return nothing();
       hash = short_texts::add_term(hash, id);
       name += (name.empty() ? "" : " ") + term;
     }
     auto found = index_.whole_texts().find(index_.slots(), static_cast<std::uint32_t>(hash));
-    const auto idf = bm25::idf(index_.slots().documents(), found.size());
+    std::erase_if(found, [this](slot_t s) { return view_.hides(s); });
+    const auto idf = bm25::idf(view_.documents(), found.size());
     return equal_matches(std::move(found), idf, rank_, {"whole text: " + name, {}});
   }
 
@@ -103,7 +105,7 @@ private:
         lists.push_back(find_phrase(index_, child.terms, child.positions, choice(child)));
         for (auto& match : lists.back())
           match.distance = is_typed ? 0 : 1;
-      } else if (const auto id = index_.find_term(child.text); id != no_term) {
+      } else if (const auto id = view_.find_term(child.text); id != no_term) {
         words.push_back({id, is_typed ? 0U : 1U});
       }
     }
@@ -120,10 +122,10 @@ private:
   }
 
   cursor_ptr word(const query_node& n) {
-    const auto id = index_.find_term(n.text);
+    const auto id = view_.find_term(n.text);
     if (id == no_term) return nothing();
     const auto fields = choice(n);
-    if (fields.everywhere())
+    if (fields.everywhere() && !view_.visible())
       return word_matches(index_.postings(id), index_.slots(), rank_, {n.text, label_of(n)});
     const expansion one{id, 0};
     return listed(find_any(index_, {&one, 1}, fields), n, n.text);
@@ -140,21 +142,22 @@ private:
   }
   cursor_ptr fuzzy(const query_node& n) {
     const unsigned distance = std::min<unsigned>(n.distance, std::size(fuzzy_scores) - 1);
-    return expanded(n, expand_fuzzy(index_, n.text, distance), n.text + "~" + std::to_string(distance));
+    return expanded(n, expand_fuzzy(view_, n.text, distance), n.text + "~" + std::to_string(distance));
   }
   cursor_ptr expanded(const query_node& n, const std::vector<expansion>& terms, std::string name) {
     return listed(find_any(index_, terms, choice(n)), n, std::move(name));
   }
   cursor_ptr listed(std::vector<found_match> found, const query_node& n, std::string name) {
+    if (view_.visible()) std::erase_if(found, [this](auto& match) { return view_.hides(match.slot); });
     if (found.size() <= listed_max - listed_) {
       listed_ += found.size();
       auto fields = choice(n);
       auto rank = rank_;
-      if (!fields.everywhere()) rank.average_length = fields.average_length(index_);
+      if (!fields.everywhere()) rank.average_length = fields.average_length(view_);
       auto length_of = [this_index = &index_, fields = std::move(fields)](slot_t s) {
         return fields.length(*this_index, s);
       };
-      return listed_matches(std::move(found), index_.slots().documents(), std::move(length_of), rank,
+      return listed_matches(std::move(found), view_.documents(), std::move(length_of), rank,
                             {std::move(name), label_of(n)}, n.tag == type::fuzzy || n.tag == type::synonyms);
     }
     slot_set set(index_.slots().end());
@@ -168,6 +171,8 @@ private:
     if (n.field.empty() && !fields_asked()) return {};
     std::vector<field_choice::weighted> chosen;
     auto add = [&](std::string_view name, double weight) {
+      // With few binary places, lengths add up without rounding: see field_choice::average_length().
+      weight = std::max(std::floor(weight * 0x1p20), 1.0) / 0x1p20;
       if (auto f = index_.fields().find(name)) chosen.push_back({*f, weight});
     };
     if (!n.field.empty())
@@ -209,6 +214,8 @@ private:
   }
 
   const inverted_index& index_;
+  const index_view all_;
+  const index_view& view_;
   const bm25& rank_;
   const text_request& ask_;
   std::size_t listed_ = 0; ///< at most listed_max

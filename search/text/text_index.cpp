@@ -86,24 +86,33 @@ bool text_index::matches_at_least(const text_request& ask, std::size_t count) co
   return has_matches(impl_->index, impl_->settings, ask, count);
 }
 
-bool text_index::contains(std::string_view term) const {
-  return impl_->index.find_term(term) != no_term;
+std::shared_ptr<const index_view> text_index::view_of(const doc_set& visible) const {
+  return std::make_shared<index_view>(impl_->index, visible);
 }
 
-bool text_index::contains_beginning(std::string_view beginning) const {
-  return !expand_prefix(impl_->index, beginning).empty();
+bool text_index::contains(std::string_view term, const index_view* view) const {
+  return (view ? view->find_term(term) : impl_->index.find_term(term)) != no_term;
 }
 
-bool text_index::is_common(std::string_view term) const {
-  const auto id = impl_->index.find_term(term);
-  return id != no_term && std::uint64_t{impl_->index.postings(id).live()} * 2 > documents();
+bool text_index::contains_beginning(std::string_view beginning, const index_view* view) const {
+  const index_view all{impl_->index};
+  return !expand_prefix(view ? *view : all, beginning).empty();
 }
 
-similar_words text_index::nearest(std::string_view word, std::size_t words_max) const {
+bool text_index::is_common(std::string_view term, const index_view* view) const {
+  const index_view all{impl_->index};
+  if (!view) view = &all;
+  const auto id = view->find_term(term);
+  return id != no_term && view->documents_with_term(id) * 2 > view->documents();
+}
+
+similar_words text_index::nearest(std::string_view word, std::size_t words_max,
+                                  const index_view* view) const {
+  const index_view all{impl_->index};
   const auto letters = letters_in(word);
   if (letters < one_edit_letters) return {};
   for (std::uint8_t distance = 1; distance <= (letters < two_edits_letters ? 1 : 2); ++distance) {
-    auto found = words_near(impl_->index, word, distance);
+    auto found = words_near(view ? *view : all, word, distance);
     if (found.empty()) continue;
     const auto shown = found.begin() + static_cast<std::ptrdiff_t>(std::min(words_max, found.size()));
     std::partial_sort(found.begin(), shown, found.end());

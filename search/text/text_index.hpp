@@ -18,6 +18,8 @@
 
 namespace troupe::search {
 
+class index_view;
+
 struct text_settings {
   analyzer_settings words;
   double k1 = 1.2;
@@ -45,6 +47,8 @@ struct text_request {
   /// Returns the key of a document, which orders documents of equal score.
   std::string_view (*key_of)(const void* keys, doc_id d) = nullptr;
   const void* keys = nullptr;
+  /// Unlike with `within`, other documents do not count for the scores either. Null: all.
+  const index_view* view = nullptr;
 };
 
 /// An order by the values of a field.
@@ -76,18 +80,21 @@ public:
   /// about `work` postings. Returns whether more work is left. Search results do not change.
   bool reclaim_some(std::size_t work);
 
+  /// For searches that must tell nothing about other documents. Valid until the index changes.
+  std::shared_ptr<const index_view> view_of(const doc_set& visible) const;
+
   text_answer search(const text_request& ask) const;
   /// All matching documents, without ranking.
   doc_set matches(const text_request& ask) const;
   /// Whether so many documents match.
   bool matches_at_least(const text_request& ask, std::size_t count) const;
   /// Whether a document has this term, or a word that begins so.
-  bool contains(std::string_view term) const;
-  bool contains_beginning(std::string_view beginning) const;
+  bool contains(std::string_view term, const index_view* view = nullptr) const;
+  bool contains_beginning(std::string_view beginning, const index_view* view = nullptr) const;
   /// Whether more than half of the documents have this term.
-  bool is_common(std::string_view term) const;
+  bool is_common(std::string_view term, const index_view* view = nullptr) const;
   /// The words of documents that are most similar to one that no document has.
-  similar_words nearest(std::string_view word, std::size_t words_max) const;
+  similar_words nearest(std::string_view word, std::size_t words_max, const index_view* view = nullptr) const;
   /// Counts the values of a field within a set of documents: most frequent first, at most `limit`; ties by
   /// type (numbers, booleans, strings) and value.
   std::vector<facet_value> facets(std::string_view field, const doc_set& over, std::size_t limit) const;

@@ -1,5 +1,6 @@
 #include "search/text/text_search.hpp"
 
+#include "search/text/index_view.hpp"
 #include "search/text/query_plan.hpp"
 
 #include <algorithm>
@@ -8,11 +9,12 @@ namespace troupe::search {
 
 namespace {
 
-bm25 ranking(const inverted_index& index, const text_settings& settings) {
+bm25 ranking(const inverted_index& index, const text_settings& settings, const text_request& ask) {
   bm25 rank{settings.k1, settings.b, 0};
-  auto& slots = index.slots();
-  if (slots.documents() > 0)
-    rank.average_length = static_cast<double>(slots.total_length()) / static_cast<double>(slots.documents());
+  const index_view all{index};
+  const auto& view = ask.view ? *ask.view : all;
+  if (view.documents() > 0)
+    rank.average_length = static_cast<double>(view.total_length()) / static_cast<double>(view.documents());
   return rank;
 }
 
@@ -73,7 +75,7 @@ private:
 } // namespace
 
 text_answer find_best(const inverted_index& index, const text_settings& settings, const text_request& ask) {
-  const auto rank = ranking(index, settings);
+  const auto rank = ranking(index, settings, ask);
   auto matches = plan(index, rank, ask);
   const auto known = size_of(*matches, index.slots());
   text_answer answer;
@@ -98,7 +100,7 @@ text_answer find_best(const inverted_index& index, const text_settings& settings
 }
 
 doc_set find_all(const inverted_index& index, const text_settings& settings, const text_request& ask) {
-  const auto rank = ranking(index, settings);
+  const auto rank = ranking(index, settings, ask);
   doc_set all;
   for (auto matches = plan(index, rank, ask); matches->slot() != no_slot; matches->next())
     all.insert(index.slots().doc(matches->slot()));
@@ -107,7 +109,7 @@ doc_set find_all(const inverted_index& index, const text_settings& settings, con
 
 bool has_matches(const inverted_index& index, const text_settings& settings, const text_request& ask,
                  std::size_t count) {
-  const auto matches = plan(index, ranking(index, settings), ask);
+  const auto matches = plan(index, ranking(index, settings, ask), ask);
   for (; count > 0 && matches->slot() != no_slot; --count)
     matches->next();
   return count == 0;
@@ -121,7 +123,7 @@ std::vector<std::vector<score_addend>> explain_scores(const inverted_index& inde
   for (std::size_t i = 0; i < docs.size(); ++i)
     if (const auto s = index.slots().slot_of(docs[i])) order.emplace_back(*s, i);
   std::ranges::sort(order);
-  const auto rank = ranking(index, settings);
+  const auto rank = ranking(index, settings, ask);
   const auto matches = plan(index, rank, ask);
   for (const auto& [slot, i] : order) {
     matches->seek(slot);

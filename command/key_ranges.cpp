@@ -1,0 +1,49 @@
+#include "command/key_ranges.hpp"
+
+#include "command/query.hpp"
+
+#include <algorithm>
+
+namespace troupe {
+
+key_ranges::key_ranges(std::vector<std::string> prefixes) {
+  std::ranges::sort(prefixes);
+  for (auto& prefix : prefixes) {
+    if (contains(prefix)) continue; // it continues an earlier prefix
+    auto end = prefix_end(prefix);
+    if (!empty() && ranges_.back().end == prefix)
+      ranges_.back().end = std::move(end);
+    else
+      ranges_.push_back({std::move(prefix), std::move(end)});
+  }
+}
+
+const key_ranges::range* key_ranges::range_of(std::string_view key) const {
+  const auto after = std::ranges::partition_point(ranges_, [key](const range& r) { return r.start <= key; });
+  if (after == ranges_.begin()) return nullptr;
+  const auto& last = *std::prev(after);
+  return last.end.empty() || key < last.end ? &last : nullptr;
+}
+
+bool key_ranges::covers(std::string_view start, std::string_view end) const {
+  if (!end.empty() && start >= end) return true;
+  const auto* found = range_of(start);
+  return found && (found->end.empty() || (!end.empty() && end <= found->end));
+}
+
+std::string quoted_key(std::string_view key, std::size_t bytes_max) {
+  static constexpr char digits[] = "0123456789abcdef";
+  std::string out = "\"";
+  for (unsigned char c : key.substr(0, bytes_max)) {
+    if (c >= 0x20 && c < 0x7f && c != '"' && c != '\\') {
+      out.push_back(static_cast<char>(c));
+    } else {
+      out += "\\x";
+      out.push_back(digits[c >> 4]);
+      out.push_back(digits[c & 15]);
+    }
+  }
+  return out + (key.size() > bytes_max ? "\"..." : "\"");
+}
+
+} // namespace troupe

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace troupe {
+
+/// The keys that begin with one of some prefixes. Questions take logarithmic time.
+class key_ranges {
+public:
+  /// The keys k with start <= k < end (empty end: no upper bound).
+  struct range {
+    std::string start;
+    std::string end;
+    friend bool operator==(const range&, const range&) = default;
+  };
+
+  /// No keys.
+  key_ranges() = default;
+  explicit key_ranges(std::vector<std::string> prefixes);
+
+  bool contains(std::string_view key) const { return range_of(key) != nullptr; }
+  /// Whether it contains every key of this range.
+  bool covers(std::string_view start, std::string_view end) const;
+  bool empty() const { return ranges_.empty(); }
+  bool all() const { return !empty() && ranges_.front().start.empty(); }
+  /// Ascending; they neither overlap nor touch.
+  const std::vector<range>& ranges() const { return ranges_; }
+
+  friend bool operator==(const key_ranges&, const key_ranges&) = default;
+
+private:
+  const range* range_of(std::string_view key) const;
+
+  std::vector<range> ranges_;
+};
+
+/// A key for a message, in quotes: printable ASCII unchanged, other bytes as \xNN, cut after `bytes_max`.
+std::string quoted_key(std::string_view key, std::size_t bytes_max = 64);
+
+} // namespace troupe

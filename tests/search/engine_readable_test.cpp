@@ -1,0 +1,126 @@
+// A search for somebody who may read only some keys tells nothing about the others.
+
+#include "engine_support.hpp"
+
+#include <cstdlib>
+#include <iostream>
+#include <random>
+
+namespace troupe::search {
+namespace {
+
+class engine_readable : public ::testing::Test {
+protected:
+  void SetUp() override {
+    const char* given = std::getenv("TROUPE_SEED");
+    const auto seed = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
+    std::cout << "TROUPE_SEED=" << seed << "\n";
+    random.seed(seed);
+    put_text(mixed, "synonyms", "merger, walk", 1);
+    put_json(mixed, "b/first", R"({"z":"the order","y":"of the","x":"fields"})", 1);
+    for (std::uint64_t revision = 2; revision < 900; ++revision) {
+      const auto key = pick({"a/", "b/", "b/", "b/", "c/"}) + std::to_string(random() % 40);
+      const bool secret = !readable.contains(key);
+      const auto value = "{\"x\":\"" + text(secret) + "\",\"y\":\"" + text(secret) + "\",\"" +
+                         (secret ? pick({"z", "hidden"}) : "z") + "\":\"" + text(secret) + "\"}";
+      const auto meaning = vector();
+      for (auto* e : {&mixed, &alone}) {
+        if (secret && e == &alone) continue;
+        put_json(*e, key, value, revision);
+        put_embedding(*e, key, revision, meaning);
+        if (revision % 7 == 0) e->erase(key);
+        e->merge_some();
+      }
+    }
+  }
+
+  static engine_settings settings() {
+    auto s = plain_settings();
+    s.text->words.language = "english";
+    s.scope.synonyms_key = "synonyms";
+    s.vectors->scan_below = 0;
+    return s;
+  }
+  std::string pick(const std::vector<std::string>& of) { return of[random() % of.size()]; }
+  /// Secret words are spelt like open ones, have their stems, or their parts.
+  std::string word(bool secret) {
+    if (secret && random() % 2) return pick({"merger", "walking", "horses", "houze", "blue_house", "marker"});
+    return pick(
+        {"walk", "walks", "house", "horse", "mouse", "blue", "market", "merged", "tree", "river", "sun"});
+  }
+  std::string text(bool secret) {
+    auto out = word(secret);
+    while (random() % 3 == 0)
+      out += " " + word(secret);
+    return out;
+  }
+  std::vector<float> vector() {
+    std::normal_distribution<float> number;
+    return {number(random), number(random), number(random), number(random)};
+  }
+  search_request any_request() {
+    search_request r;
+    r.query = pick({text(true), text(true) + " " + word(true).substr(0, 5), "hoose"});
+    r.as_you_type = random() % 2;
+    if (random() % 2)
+      r = text_ask_of(
+          pick({word(true).substr(0, 5) + "*", pick({"houze", "walkin"}) + "~1", '"' + text(true) + '"',
+                "* -" + word(true), word(true) + " OR hidden:" + word(true), "has:hidden OR sun"}));
+    r.mode = static_cast<search_mode>(random() % 3);
+    if (r.mode != search_mode::text) r.vector = vector();
+    if (random() % 3 == 0) r.fields = {"x^0.3", "y^1.7", "z^2.1", "hidden"};
+    if (!r.fields.empty() && random() % 2)
+      while (r.fields.size() < 17)
+        r.fields.push_back("x^" + std::to_string(r.fields.size()));
+    if (random() % 4 == 0) r.filter = pick({"walki*", "has:x", "x:house"});
+    if (random() % 4 == 0) r.prefix = pick({"a/", "b/"});
+    if (r.mode == search_mode::text && random() % 4 == 0) r.sort = pick({"x", "hidden"});
+    r.facets = {{"x", 5}, {"hidden", 5}};
+    r.explain = true;
+    return r;
+  }
+
+  std::mt19937_64 random;
+  const key_ranges readable{{"a/", "c/"}};
+  engine mixed = make_engine(settings());
+  engine alone = make_engine(settings());
+};
+
+TEST_F(engine_readable, answers_are_bit_for_bit_those_without_the_other_keys) {
+  for (int round = 0; round < 1'000; ++round) {
+    const auto r = any_request();
+    auto found = mixed.search(r, &readable);
+    ASSERT_EQ(found.code, search_outcome::ok) << r.query << ": " << found.detail;
+    ASSERT_TRUE(found == alone.search(r, &readable)) << r.query;
+    ASSERT_EQ(mixed.mistyped_words(r, &readable).size(), alone.mistyped_words(r).size()) << r.query;
+    if (found.hits.empty()) continue;
+    // Later pages, after somebody who may read more has asked the same.
+    auto hit = found.hits.front(), expected = hit;
+    auto bytes = highlight_bytes_max;
+    mixed.add_highlights(r, hit, bytes);
+    mixed.add_highlights(r, hit, bytes, &readable);
+    alone.add_highlights(r, expected, bytes);
+    ASSERT_TRUE(hit == expected) << r.query;
+  }
+}
+
+TEST_F(engine_readable, ranks_as_an_index_of_these_keys_does) {
+  for (int round = 0; round < 500; ++round) {
+    const auto r = any_request();
+    if (r.mode != search_mode::text) continue;
+    const auto found = mixed.search(r, &readable), expected = alone.search(r);
+    ASSERT_EQ(found.total, expected.total) << r.query;
+    ASSERT_TRUE(found.corrections == expected.corrections) << r.query;
+    for (std::size_t i = 0; i < found.hits.size(); ++i)
+      ASSERT_NEAR(found.hits[i].score, expected.hits[i].score, 1e-9) << r.query;
+  }
+}
+
+TEST_F(engine_readable, a_prefix_alone_would_tell) {
+  auto r = text_ask_of("house OR tree OR river");
+  r.prefix = "a/";
+  EXPECT_NE(mixed.search(r).hits.at(0).score, alone.search(r).hits.at(0).score);
+}
+
+} // namespace
+} // namespace troupe::search

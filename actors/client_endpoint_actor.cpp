@@ -1,5 +1,6 @@
 #include "actors/client_endpoint_actor.hpp"
 
+#include "command/access_archive.hpp"
 #include "config/member.hpp"
 
 #include <spdlog/spdlog.h>
@@ -30,6 +31,7 @@ std::optional<refusal> check_names(const request& r) {
 
 /// None: the request may be passed on to the Raft actor.
 std::optional<refusal> check(const client_endpoint_options& o, const request& r) {
+  if (r.from == credentials{}) return refusal{refusal_kind::unauthenticated, 0, "this port needs a token"};
   if (auto bad = check_names(r)) return bad;
   auto* write = std::get_if<write_request>(&r.body);
   if (!write) return std::nullopt;
@@ -37,6 +39,12 @@ std::optional<refusal> check(const client_endpoint_options& o, const request& r)
   if (!decoded) return invalid(decoded.error());
   if (auto valid = validate(*decoded, o.bounds); !valid) return invalid(valid.error());
   return std::nullopt;
+}
+
+/// Anonymous: the client is refused.
+credentials sender_of(const client_endpoint_options& o, std::optional<std::string_view> token) {
+  if (token) return o.identify ? o.identify(*token) : credentials{};
+  return {o.needs_token ? anonymous_caller : member_caller};
 }
 
 using client = client_endpoint_state::client;
@@ -52,6 +60,8 @@ std::size_t bytes_of(const answer& a) {
     bytes += read->leases.size() * sizeof(lease_status);
     for (auto& item : read->items)
       bytes += item.key.size() + item.value.size() + 64;
+  } else if (auto* listing = std::get_if<access_listing>(&a.body)) {
+    bytes += encode(*listing).size();
   } else if (auto* part = std::get_if<backup_part>(&a.body)) {
     bytes += part->bytes.size();
   } else if (auto* seen = std::get_if<watch_result>(&a.body); seen && seen->events) {
@@ -117,14 +127,42 @@ void limit_page(const client_endpoint_options& o, request& r) {
   range->bytes_max = std::min(range->bytes_max, o.range_bytes_max);
 }
 
+/// Forgets the client that has been here longest without being served, so that clients without a valid token
+/// cannot take all places. False if there is none.
+bool evict_unproven(client_endpoint_pointer self) {
+  auto& s = self->state;
+  const auto oldest = std::ranges::min_element(
+      s.clients, {}, [](auto& c) { return c.second.unproven != 0 ? c.second.unproven : UINT64_MAX; });
+  if (oldest == s.clients.end() || oldest->second.unproven == 0) return false;
+  if (oldest->second.open != 0)
+    std::erase_if(s.open, [&](auto& r) { return r.second.client == oldest->first; });
+  self->demonitor(oldest->first);
+  s.clients.erase(oldest);
+  return true;
+}
+
+bool make_room(client_endpoint_pointer self, const caf::node_id& process) {
+  auto& s = self->state;
+  const bool full = s.clients.size() >= s.options.clients_max;
+  if (!s.options.needs_token) return !full;
+  const auto beside = std::ranges::count_if(s.clients, [&](auto& c) { return c.first.node() == process; });
+  return std::cmp_less(beside, s.options.process_clients_max) && (!full || evict_unproven(self));
+}
+
 client* find_or_admit(client_endpoint_pointer self, const caf::strong_actor_ptr& sender) {
   auto& s = self->state;
   auto address = caf::actor_cast<caf::actor_addr>(sender);
   if (auto known = s.clients.find(address); known != s.clients.end()) return &known->second;
-  if (s.clients.size() >= s.options.clients_max) return nullptr;
+  if (!make_room(self, address.node())) {
+    if (!std::exchange(s.refusing, true))
+      spdlog::warn("client: refused, {} clients are connected", s.clients.size());
+    return nullptr;
+  }
+  s.refusing = false;
   self->monitor(address);
   auto& admitted = s.clients[address];
   admitted.handle = caf::actor_cast<client_actor>(sender);
+  admitted.unproven = ++s.arrivals;
   return &admitted;
 }
 
@@ -133,7 +171,7 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
   auto sender = self->current_sender();
   if (!sender) return;
   auto* client = find_or_admit(self, sender);
-  if (!client) return spdlog::warn("client: refused, {} clients are connected", s.clients.size());
+  if (!client) return;
   if (batch.version < client_protocol_version + feature_level_first ||
       batch.payload.size() > client_batch_bytes_max)
     return spdlog::warn("client: dropped a batch of version {} and {} bytes", batch.version,
@@ -146,12 +184,18 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
   if (std::exchange(client->dropping, stuck) != stuck && stuck)
     spdlog::warn("client: it takes no answers, dropping what it asks");
   if (stuck) return;
-  auto requests = decode_requests(batch.payload);
+  std::string_view payload = batch.payload;
+  const auto from = sender_of(s.options, take_token(payload));
+  auto requests = decode_requests(payload);
   if (!requests) return spdlog::warn("client: dropped a batch: {}", requests.error().detail);
 
   request_batch out;
   for (auto& r : *requests) {
+    r.from = from;
     auto why = check(s.options, r);
+    // An older client could not read the answer.
+    if (why && why->kind == refusal_kind::unauthenticated && client->level < 7)
+      why->kind = refusal_kind::invalid;
     if (!why && client->open >= s.options.client_requests_max)
       why = refusal{refusal_kind::overloaded, 100, "too many requests of this client are open"};
     if (why) {
@@ -167,8 +211,9 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
     out.requests.push_back(std::move(r));
   }
   send_held(self, *client);
+  // Not by this actor's scheduler: the endpoint of the client port is in another actor system than `raft`.
   if (!out.requests.empty())
-    self->send(
+    caf::anon_send(
         s.raft, std::move(out),
         answer_sink_actor{caf::actor_cast<answer_sink_actor>(caf::actor_cast<caf::strong_actor_ptr>(self))});
 }
@@ -181,6 +226,7 @@ void pass_answers(client_endpoint_pointer self, answer_batch& batch) {
     if (open == s.open.end()) continue;
     a.id = open->second.id;
     if (auto client = s.clients.find(open->second.client); client != s.clients.end()) {
+      if (!std::holds_alternative<refusal>(a.body)) client->second.unproven = 0;
       hold(client->second, std::move(a), true);
       answered.insert(open->second.client);
     }

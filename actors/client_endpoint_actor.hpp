@@ -1,7 +1,8 @@
 #pragma once
 
 // The actor that a node publishes on its peer port: passes the requests of CAF clients to the Raft actor and
-// the answers back, and connects links of other nodes with this node's links.
+// the answers back, and connects links of other nodes with this node's links. Another one serves the
+// client port (node/client_port.hpp).
 
 #include "actors/client_endpoint_messages.hpp"
 #include "actors/raft/raft_messages.hpp"
@@ -10,6 +11,7 @@
 #include <caf/all.hpp>
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <unordered_map>
 
@@ -18,6 +20,7 @@ namespace troupe {
 struct client_endpoint_options {
   command_bounds bounds;
   std::size_t clients_max = 1'024;
+  std::size_t process_clients_max = 64;    ///< of one actor system, with needs_token
   std::size_t client_requests_max = 4'096; ///< of one client, unanswered
   std::uint32_t timeout_ms_max = 60'000;
   /// Bytes of answers that a client has not acknowledged: sent, and held back here. Beyond held_bytes_max its
@@ -26,6 +29,10 @@ struct client_endpoint_options {
   std::size_t held_bytes_max = 64u << 20;
   std::uint32_t range_items_max = 100'000; ///< of one page, whatever the client asks for
   std::uint32_t range_bytes_max = 64u << 20;
+  /// Otherwise a client without a token counts as a member of the cluster.
+  bool needs_token = false;
+  /// Hashes a token and reads the wall clock. None: tokens are refused.
+  std::function<credentials(std::string_view token)> identify = {};
 };
 
 struct client_endpoint_state {
@@ -51,6 +58,8 @@ struct client_endpoint_state {
     std::deque<std::size_t> unacknowledged;
     std::size_t unacknowledged_bytes = 0;
     bool dropping = false; ///< its requests are dropped
+    /// Its place in the order of arrival, until a request has been served: then 0.
+    std::uint64_t unproven = 0;
   };
 
   client_endpoint_options options;
@@ -59,6 +68,8 @@ struct client_endpoint_state {
   std::map<caf::actor_addr, client> clients;
   std::unordered_map<std::uint64_t, open_request> open; ///< by the id that the Raft actor knows
   std::uint64_t last_id = 0;
+  std::uint64_t arrivals = 0;
+  bool refusing = false; ///< the newest client was refused
 };
 using client_endpoint_pointer = client_endpoint_actor::stateful_pointer<client_endpoint_state>;
 

@@ -43,6 +43,8 @@ using incarnation_t = strong_u64<struct incarnation_tag>;
 using session_id = strong_u64<struct session_tag>;
 /// A lease, on which keys can hang. 0 means "no lease".
 using lease_id = strong_u64<struct lease_tag>;
+/// A user: the log index of the entry that created it, so never reused with its name. 0 means "no user".
+using user_id = strong_u64<struct user_tag>;
 /// A client's number of a request within its session; starts at 1.
 using sequence_t = strong_u64<struct sequence_tag>;
 

@@ -14,12 +14,13 @@ namespace troupe::client {
 /// twice.
 template <class Body>
 concept command_body = std::same_as<Body, transaction> || std::same_as<Body, hold_feature_level> ||
-    std::same_as<Body, grant_lease> || std::same_as<Body, revoke_lease>;
+    std::same_as<Body, grant_lease> || std::same_as<Body, revoke_lease> || std::same_as<Body, access_change>;
 
 /// Status and snapshot concern the node that the client is connected to.
-using call_body = std::variant<transaction, hold_feature_level, grant_lease, revoke_lease, read_request,
-                               status_request, snapshot_now_request, search_request, transfer_request,
-                               member_request, backup_request, renew_leases_request, watch_request>;
+using call_body =
+    std::variant<transaction, hold_feature_level, grant_lease, revoke_lease, read_request, status_request,
+                 snapshot_now_request, search_request, transfer_request, member_request, backup_request,
+                 renew_leases_request, watch_request, access_change, access_request>;
 
 struct call {
   call_body body;
@@ -34,7 +35,8 @@ struct call {
 /// A command_result here has been applied, as its code says; all other outcomes of a command are failures. A
 /// search_result and a watch_result contain their own outcome codes. A watch that has seen nothing in time
 /// has a result, too.
-using call_result = std::variant<command_result, query_result, cluster_status, snapshot_result, search_result,
-                                 transfer_result, member_result, backup_part, watch_result, failure>;
+using call_result =
+    std::variant<command_result, query_result, cluster_status, snapshot_result, search_result,
+                 transfer_result, member_result, backup_part, watch_result, access_listing, failure>;
 
 } // namespace troupe::client

@@ -53,6 +53,13 @@ bool is_certainly_not_applied(refusal_kind kind) {
   return kind != refusal_kind::outcome_unknown && kind != refusal_kind::timed_out;
 }
 
+/// Nothing for refusals that do not concern the token or the user.
+std::optional<failure_kind> denial_of(refusal_kind kind) {
+  if (kind == refusal_kind::unauthenticated) return failure_kind::unauthenticated;
+  if (kind == refusal_kind::forbidden) return failure_kind::forbidden;
+  return std::nullopt;
+}
+
 } // namespace
 
 call_tracker::call_id call_tracker::submit(call c, std::int64_t now_ms) {
@@ -253,6 +260,14 @@ void call_tracker::opened(const answer& a, std::int64_t now_ms) {
                                                     : "the cluster opened no session";
     pause(now_ms + 10 * shortest_pause_ms);
   } else if (auto* refused = std::get_if<refusal>(&a.body)) {
+    if (const auto denial = denial_of(refused->kind)) {
+      while (!waiting_writes_.empty()) {
+        const auto place = calls_.find(*waiting_writes_.begin());
+        fail(place, place->second.unresolved_attempts ? failure_kind::outcome_unknown : *denial,
+             refused->detail);
+      }
+      return;
+    }
     last_error_ = refused->detail;
     node_failed_ = node_failed_ || refused->kind != refusal_kind::overloaded;
     pause(now_ms + std::max<std::int64_t>(shortest_pause_ms, refused->retry_after_ms));
@@ -317,6 +332,14 @@ void call_tracker::on_result(call_map::iterator place, command_result& r, std::i
   case outcome::leases_full:
     return fail(place, failure_kind::unavailable,
                 "the cluster holds as many leases as it may; nothing was applied");
+  case outcome::user_unknown:
+  case outcome::role_unknown:
+  case outcome::token_unknown:
+  case outcome::role_in_use:
+  case outcome::last_administrator:
+  case outcome::access_full:
+    return fail(place, failure_kind::conflict, std::string{describe_access_outcome(r.code)});
+  case outcome::denied:
   case outcome::sessions_full:
   case outcome::idempotency_conflict:
   case outcome::idempotency_full:
@@ -338,6 +361,8 @@ void call_tracker::on_refusal(call_map::iterator place, refusal& r, std::int64_t
   last_error_ = r.detail;
   switch (r.kind) {
   case refusal_kind::invalid: return fail(place, or_unknown(failure_kind::invalid), std::move(r.detail));
+  case refusal_kind::unauthenticated:
+  case refusal_kind::forbidden: return fail(place, or_unknown(*denial_of(r.kind)), std::move(r.detail));
   case refusal_kind::disk_full:
   case refusal_kind::memory_full:
     return fail(place, or_unknown(failure_kind::unavailable), std::move(r.detail));

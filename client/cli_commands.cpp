@@ -58,7 +58,9 @@ exit_code run_put(const cli_options& o) {
   auto done = store.put(o.key, *value, type, condition_of(o), o.embed, end_of(o));
   if (!done) return say(o, done.error());
   if (o.json_output) return show_change(o, put_json(o.key, *done, end_of(o)));
-  return show_change(o, at_revision(done->revision) + (done->created ? ", created\n" : ", replaced\n"));
+  return show_change(o, at_revision(done->revision) + (done->withheld  ? ", written\n"
+                                                       : done->created ? ", created\n"
+                                                                       : ", replaced\n"));
 }
 
 exit_code run_get(const cli_options& o) {

@@ -20,6 +20,7 @@ enum class exit_code : int {
   invalid = 2,     ///< wrong use or wrong input; nothing was changed
   unavailable = 3, ///< no answer; certainly nothing was changed
   unknown = 4,     ///< a write that may or may not have been applied
+  denied = 5,      ///< the token is not valid, or its user may not do this; nothing was changed
   no_reader = 141, ///< the reader of a pipe ended before the output did: as for programs that SIGPIPE ends
 };
 
@@ -55,6 +56,7 @@ struct cli_options {
   bool force = false;              ///< overwrite the file of a backup
   bool replace = false;            ///< overwrite keys that exist
   std::vector<std::string> source; ///< endpoints of the cluster to import from; empty: none
+  std::string source_token;        ///< for that cluster
 
   bool reverse = false;
   range_to_delete range;

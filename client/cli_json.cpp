@@ -258,6 +258,7 @@ media_type guess_media_type(std::string_view value) {
 std::string put_json(const std::string& key, const put_done& done, const key_end& end) {
   auto r = applied(done.revision);
   r.results.emplace_back(put_result{done.created});
+  r.truncated = done.withheld;
   return as_line(net::put_document(key, r, end));
 }
 

@@ -87,6 +87,8 @@ exit_code say(const cli_options& o, const failure& why) {
   case failure_kind::compacted:
   case failure_kind::not_reached:
   case failure_kind::cursor_gone: return exit_code::no;
+  case failure_kind::unauthenticated:
+  case failure_kind::forbidden: return exit_code::denied;
   case failure_kind::invalid: break;
   }
   return exit_code::invalid;

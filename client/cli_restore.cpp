@@ -146,7 +146,10 @@ exit_code import_cluster(const cli_options& o) {
   if (ec)
     return say(o, {failure_kind::invalid, "no folder for temporary files: " + ec.message() + "; set TMPDIR"});
   const auto path = (folder / ("troupe-import-" + std::to_string(::getpid()))).string();
-  client from{o.source, o.client};
+  // The token of this cluster is not for the other one.
+  auto options = o.client;
+  options.token = o.source_token;
+  client from{o.source, options};
   auto copied = copy_snapshot(o, from, path);
   if (!copied) return say(o, copied.error());
   std::optional<temporary_file> copy{path};

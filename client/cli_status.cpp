@@ -36,7 +36,9 @@ result<cluster_status> ask_the_others(const cli_options& o, cluster_status first
     asked.push_back(std::async(std::launch::async, [&] { return ask_only(endpoint, o); }));
   result<cluster_status> best = std::move(first);
   for (auto& one : asked)
-    if (auto status = one.get(); status && status->leader && !best->leader) best = std::move(status);
+    if (auto status = one.get();
+        status && status->leader && (!best->leader || status->leader == status->self))
+      best = std::move(status);
   return best;
 }
 
@@ -47,6 +49,8 @@ result<cluster_status> status_of_leader(const cli_options& o) {
   if (status && !status->leader && o.endpoints.size() > 1) status = ask_the_others(o, *std::move(status));
   if (!status || !status->leader || status->leader == status->self) return status;
   // The leader knows more, in particular the durable index of each member.
+  if (!o.client.token.empty())
+    return ask_the_others(o, *std::move(status)); // its client port is not in the status
   const auto leader = std::find_if(status->members.begin(), status->members.end(),
                                    [&](auto& m) { return m.id == status->leader; });
   if (leader == status->members.end() || !parse_address(leader->peer_address)) return status;

@@ -202,4 +202,12 @@ result<member_result> client::change_members(member_request change) {
   return parts_->ask<member_result>(std::move(change));
 }
 
+result<command_result> client::change_access(access_change change) {
+  return parts_->ask<command_result>(std::move(change));
+}
+
+result<access_listing> client::access(access_request what) {
+  return parts_->ask<access_listing>(std::move(what));
+}
+
 } // namespace troupe::client

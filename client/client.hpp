@@ -102,6 +102,10 @@ public:
   /// Changes the membership. It is safe to repeat the call after a lost answer. A failure of kind conflict
   /// means that this change is not possible now; its detail gives the reason.
   result<member_result> change_members(member_request change);
+  /// Changes a user, role or token. failure_kind::conflict: one that it names does not exist, or the change
+  /// is not possible now.
+  result<command_result> change_access(access_change change);
+  result<access_listing> access(access_request what = {});
 
 private:
   friend class watcher;

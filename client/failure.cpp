@@ -12,6 +12,8 @@ std::string_view to_string(failure_kind kind) {
   case failure_kind::compacted: return "compacted";
   case failure_kind::not_reached: return "not-reached";
   case failure_kind::cursor_gone: return "cursor-gone";
+  case failure_kind::unauthenticated: return "unauthenticated";
+  case failure_kind::forbidden: return "forbidden";
   }
   return "unknown";
 }

@@ -22,6 +22,8 @@ enum class failure_kind : std::uint8_t {
   compacted,       ///< the requested revision has been compacted away
   not_reached,     ///< the requested revision does not exist yet, or is not indexed yet
   cursor_gone,     ///< the node no longer keeps the results that the cursor refers to
+  unauthenticated, ///< the token is missing, unknown, revoked or over; nothing was changed
+  forbidden,       ///< the roles of the user do not allow it; nothing was changed
 };
 
 /// Short stable name of a kind, for logs and messages: "outcome-unknown" and so on.

@@ -193,7 +193,8 @@ void learn(self_pointer self, const cluster_status& status) {
   std::optional<address> leader;
   for (auto& m : status.members) {
     auto where = parse_address(m.peer_address);
-    if (!where) continue;
+    // The status names peer ports, which are not for clients with a token.
+    if (!where || !s.options.token.empty()) continue;
     s.book->learn(*where);
     if (status.leader && m.id == status.leader) leader = *where;
   }
@@ -208,6 +209,8 @@ void learn(self_pointer self, const cluster_status& status) {
 void send_to(self_pointer self, link& to, std::string&& requests) {
   auto& received = self->state.received[to.remote];
   received.unacknowledged_bytes = 0;
+  if (auto& token = self->state.options.token; !token.empty() && !requests.empty())
+    requests = with_token(token, requests);
   self->send(to.handle, client_requests{.payload = std::move(requests), .acknowledged = received.messages});
 }
 
@@ -354,6 +357,8 @@ connection_actor::behavior_type connection(self_pointer self, connection_options
       accept<transfer_request, transfer_result>(self),
       accept<hold_feature_level, command_result>(self),
       accept<member_request, member_result>(self),
+      accept<access_change, command_result>(self),
+      accept<access_request, access_listing>(self),
       [=](caf::close_atom) -> caf::result<caf::ok_atom> {
         auto promise = self->make_response_promise<caf::ok_atom>();
         self->state.closers.push_back(promise);

@@ -33,6 +33,7 @@ struct connection_options {
   std::size_t first_seed = 0;
   bool prefer_leader = true; ///< as in client_options
   std::chrono::milliseconds timeout{10'000};
+  std::string token = {}; ///< as in client_options
 };
 
 /// Spawns an event-based actor, which ends `dialer` when it ends.

@@ -8,8 +8,8 @@
 
 namespace troupe::client {
 
-/// PEM files of the client's certificate and key, signed by the cluster's own authority, and of that
-/// authority.
+/// PEM files of the client's certificate and key, and of the authority that has signed the certificates of
+/// the nodes.
 struct tls_files {
   std::string certificate;
   std::string key;
@@ -25,6 +25,9 @@ struct client_options {
   bool prefer_leader = true;
   /// Try the addresses in the given order instead of starting with a random one.
   bool in_order = false;
+  /// Names the user (docs/security.md). Client ports need one. With a token the client learns of no other
+  /// nodes, so list them all. Without one, the client of a peer port may do everything.
+  std::string token = {};
 };
 
 } // namespace troupe::client

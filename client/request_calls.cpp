@@ -148,8 +148,10 @@ result<call> call_of(call_body r) {
 
 template <>
 result<put_done> done_of(call_result r) {
-  return single<put_result>(std::move(r), [](const put_result& one, revision_t at) {
-    return put_done{at, one.created};
+  const auto* written = std::get_if<command_result>(&r);
+  const bool withheld = written && written->truncated;
+  return single<put_result>(std::move(r), [withheld](const put_result& one, revision_t at) {
+    return put_done{at, one.created, withheld};
   });
 }
 

@@ -32,7 +32,7 @@ template <class Done>
 concept answer_of_read =
     std::same_as<Done, get_done> || std::same_as<Done, query_result> || std::same_as<Done, search_result> ||
     std::same_as<Done, cluster_status> || std::same_as<Done, snapshot_result> ||
-    std::same_as<Done, backup_part> || std::same_as<Done, watch_result>;
+    std::same_as<Done, backup_part> || std::same_as<Done, watch_result> || std::same_as<Done, access_listing>;
 
 /// The failure of a request whose answer is `Done` when its outcome cannot be known.
 template <class Done>

@@ -40,7 +40,8 @@ struct put_request {
 };
 struct put_done {
   revision_t revision;
-  bool created = false; ///< the key was absent before
+  bool created = false;  ///< the key was absent before
+  bool withheld = false; ///< `created` says nothing, because the user may not read the key
 };
 
 struct get_request {

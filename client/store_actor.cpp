@@ -39,6 +39,8 @@ result<connection_options> options_of_connection(const std::vector<std::string>&
     if (!parsed) return parsed.error();
     c.seeds.push_back(*std::move(parsed));
   }
+  if (o.token.size() > UINT8_MAX) return failure{failure_kind::invalid, "this is too long for a token"};
+  c.token = o.token;
   c.prefer_leader = o.prefer_leader;
   c.timeout = std::clamp(o.timeout, std::chrono::milliseconds(1), timeout_max);
   if (!o.in_order) c.first_seed = std::random_device{}() % c.seeds.size();

@@ -71,6 +71,9 @@ using store_actor = caf::typed_actor<
     caf::replies_to<hold_feature_level>::with<command_result>,
     // safe to repeat after a lost answer; failure_kind::conflict: this change is not possible now
     caf::replies_to<member_request>::with<member_result>,
+    // users, roles and tokens (command/access.hpp)
+    caf::replies_to<access_change>::with<command_result>,
+    caf::replies_to<access_request>::with<access_listing>,
     // Ends all requests, closes the session and stops the actor; answered when that is done, at most 0.5 s
     // later. An exit message does the same, except one with the reason `kill`, which leaves the session open.
     caf::replies_to<caf::close_atom>::with<caf::ok_atom>>;
@@ -135,3 +138,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::transfer_result)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::hold_feature_level)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::member_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::member_result)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::access_change)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::access_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::access_listing)

@@ -1,6 +1,7 @@
 // troupe, the command line client. docs/cli.md describes it.
 
 #include "base/process.hpp"
+#include "client/cli_access.hpp"
 #include "client/cli_usage.hpp"
 
 #include <unistd.h>
@@ -22,7 +23,8 @@ using namespace troupe::client;
 constexpr const char* footer =
     "Exit codes: 0 done; 1 not found, or a condition did not hold; 2 wrong use or input, nothing was "
     "changed;\n"
-    "3 unavailable, certainly nothing was changed; 4 a write that may or may not have been applied.";
+    "3 unavailable, certainly nothing was changed; 4 a write that may or may not have been applied;\n"
+    "5 not allowed, nothing was changed.";
 
 const CLI::Validator natural_number{read_natural_number, ""};
 const CLI::Validator whole_number{read_whole_number, ""};
@@ -37,6 +39,8 @@ struct raw_options {
   std::string endpoints = "127.0.0.1:7000";
   std::uint64_t timeout_ms = 10'000;
   tls_files tls;
+  std::string token_file;
+  std::string source_token_file;
   std::string output = "text";
   bool json = false;  ///< for commands that print text by default
   std::string source; ///< empty: not given
@@ -54,7 +58,7 @@ std::vector<std::string> split_at_commas(const std::string& text) {
 }
 
 void add_global(CLI::App& app, raw_options& raw) {
-  app.add_option("--endpoints", raw.endpoints, "peer ports of nodes, tried in this order")
+  app.add_option("--endpoints", raw.endpoints, "peer or client ports of nodes, tried in this order")
       ->type_name("HOST:PORT,...")
       ->envname("TROUPE_ENDPOINTS")
       ->capture_default_str();
@@ -74,6 +78,9 @@ void add_global(CLI::App& app, raw_options& raw) {
   certificate->needs(key)->needs(ca);
   key->needs(certificate)->needs(ca);
   ca->needs(certificate)->needs(key);
+  app.add_option("--token-file", raw.token_file, "act as the user of this token; or set TROUPE_TOKEN")
+      ->check(not_empty)
+      ->type_name("FILE");
   app.add_option("--output", raw.output, "text, or json: one document on a line, errors too")
       ->check(CLI::IsMember({"text", "json"}))
       ->type_name("FORM")
@@ -197,7 +204,7 @@ int run_recover(char* const* argv) {
   return static_cast<int>(exit_code::invalid);
 }
 
-using action = std::function<exit_code(const cli_options&)>;
+using action = cli_action;
 
 void add_lease_commands(CLI::App& app, cli_options& o, std::map<CLI::App*, action>& actions) {
   auto* lease = add_command(app, "lease", "let keys end together, when nobody renews their lease");
@@ -373,8 +380,9 @@ std::map<CLI::App*, action> add_commands(CLI::App& app, cli_options& o, raw_opti
       ->type_name("HOST:PORT,...")
       ->check(not_empty)
       ->excludes(lines);
+  loading->add_option("--from-token-file", raw.source_token_file, "for the other cluster")->check(not_empty);
   add_loading(*loading, o);
-  for (const char* of_cluster : {"--prefix", "--replace"})
+  for (const char* of_cluster : {"--prefix", "--replace", "--from-token-file"})
     loading->get_option(of_cluster)->needs("--from");
   add_wait(*loading, o, "how long the other cluster may take to write its snapshot");
   actions[loading] = run_import;
@@ -403,6 +411,7 @@ std::map<CLI::App*, action> add_commands(CLI::App& app, cli_options& o, raw_opti
   actions[upgrade] = run_upgrade;
 
   add_member_commands(app, o, actions);
+  add_access_commands(app, actions);
 
   auto* help = add_command(app, "help", "show the options of a command");
   help->add_option("COMMAND", o.words, "such as put, or member add");
@@ -456,6 +465,12 @@ int main(int argc, char** argv) {
   // Connecting to the leader does not pay off for a single request.
   o.client.prefer_leader = false;
   o.json_output = raw.json || raw.output == "json";
+  const auto token = read_token(raw.token_file);
+  if (!token) return static_cast<int>(say(o, token.error()));
+  o.client.token = *token;
+  const auto source_token = raw.source_token_file.empty() ? std::string{} : read_token(raw.source_token_file);
+  if (!source_token) return static_cast<int>(say(o, source_token.error()));
+  o.source_token = *source_token;
   auto* chosen = app.get_subcommands().front();
   if (auto nested = chosen->get_subcommands(); !nested.empty()) chosen = nested.front();
   return static_cast<int>(actions.at(chosen)(o));

@@ -10,6 +10,9 @@ namespace troupe {
 
 namespace {
 
+/// No batch begins with this byte.
+constexpr char token_mark = 0;
+
 template <class T>
 std::string encode_batch(const T& batch, feature_level level) {
   std::string out(1, static_cast<char>(batch_format_version + level));
@@ -66,6 +69,7 @@ namespace {
 
 std::uint8_t version_of(const command& c) {
   if (auto* t = std::get_if<transaction>(&c.body)) return version_of(*t);
+  if (std::holds_alternative<access_change>(c.body)) return command_format_version_access;
   if (std::holds_alternative<set_memory_alarm>(c.body)) return command_format_version_alarm;
   if (std::holds_alternative<raise_feature_level>(c.body) ||
       std::holds_alternative<hold_feature_level>(c.body))
@@ -85,17 +89,32 @@ blob encode_command(const command& c) {
   const auto version = version_of(c);
   out.push_back(static_cast<char>(version));
   encode_to(out, c, archive_level(version));
-  return blob{out};
+  return c.author ? with_author(out, c.author) : blob{out};
+}
+
+blob with_author(std::string_view command, caller_id author) {
+  std::string out;
+  out.reserve(author_bytes + command.size());
+  out.push_back(static_cast<char>(command_format_version_author));
+  encode_to(out, author);
+  return blob{out.append(command)};
 }
 
 result<command> decode_command(std::string_view bytes) {
+  caller_id author;
+  if (bytes.starts_with(static_cast<char>(command_format_version_author))) {
+    if (bytes.size() >= author_bytes) std::memcpy(&author.value, bytes.data() + 1, sizeof author.value);
+    if (!author) return error{errc::corrupt, "command: without the author it should have"};
+    bytes.remove_prefix(author_bytes);
+  }
   if (bytes.size() > limits::command_bytes_max) return error{errc::corrupt, "command: too large"};
   if (bytes.empty()) return error{errc::corrupt, "command: empty"};
   auto version = static_cast<std::uint8_t>(bytes[0]);
-  if (version > command_format_version_end) return unknown_version("command", version);
+  if (version > command_format_version_author) return unknown_version("command", version);
   auto c = decode<command>(bytes.substr(1), "command", archive_level(version));
   if (c && version_of(*c) != version)
     return error{errc::corrupt, "command: not of format version " + std::to_string(version)};
+  if (c) c->author = author;
   return c;
 }
 
@@ -117,7 +136,11 @@ feature_level level_needed(std::string_view command) {
   if (version == command_format_version_increment) return 3;
   if (version == command_format_version_delete_range) return 4;
   if (version == command_format_version_end) return 6;
-  if (version > command_format_version_end) return std::numeric_limits<feature_level>::max();
+  // A later version may have written the command behind the author.
+  if (version == command_format_version_author && command.size() > author_bytes)
+    version = std::max(version, static_cast<std::uint8_t>(command[author_bytes]));
+  if (version > command_format_version_author) return std::numeric_limits<feature_level>::max();
+  if (version >= command_format_version_access) return 7;
   return level_raised_to(command).value_or(feature_level_first);
 }
 
@@ -137,6 +160,7 @@ bool needs_level_6(const request& r) {
 }
 
 feature_level level_needed(const request& r) {
+  if (std::holds_alternative<access_request>(r.body)) return 7;
   if (needs_level_6(r)) return 6;
   const auto* search = std::get_if<search_request>(&r.body);
   if (!search) return feature_level_first;
@@ -170,6 +194,17 @@ std::vector<std::string> encode_requests_by_level(std::vector<request> batch) {
 }
 result<std::vector<request>> decode_requests(std::string_view bytes) {
   return decode_batch<std::vector<request>>(bytes, "requests");
+}
+
+std::string with_token(std::string_view token, std::string_view requests) {
+  return std::string{token_mark, static_cast<char>(token.size())}.append(token).append(requests);
+}
+
+std::optional<std::string_view> take_token(std::string_view& requests) {
+  if (requests.size() < 2 || requests[0] != token_mark) return std::nullopt;
+  const auto token = requests.substr(2, static_cast<std::uint8_t>(requests[1]));
+  requests.remove_prefix(2 + token.size());
+  return token;
 }
 
 std::string encode_answers(const std::vector<answer>& batch, feature_level level) {

@@ -14,8 +14,8 @@ namespace troupe {
 
 /// First byte of every encoded command: 2 for a command with stored embeddings or a model, 3 for the memory
 /// alarm, 4 for the feature level, 5 for a transaction with increments, 6 for one that deletes ranges, 7 for
-/// leases and for ends of keys, and 1 for all others; of several the highest. So commands of older versions
-/// keep their bytes, and no command has two encodings.
+/// leases and for ends of keys, 8 for users, roles and tokens, and 1 for all others; of several the highest.
+/// So commands of older versions keep their bytes, and no command has two encodings.
 inline constexpr std::uint8_t command_format_version = 1;
 inline constexpr std::uint8_t command_format_version_embedding = 2;
 inline constexpr std::uint8_t command_format_version_alarm = 3;
@@ -23,12 +23,19 @@ inline constexpr std::uint8_t command_format_version_level = 4;
 inline constexpr std::uint8_t command_format_version_increment = 5;
 inline constexpr std::uint8_t command_format_version_delete_range = 6;
 inline constexpr std::uint8_t command_format_version_end = 7;
+inline constexpr std::uint8_t command_format_version_access = 8;
+/// Of a command with an author. The author follows, and then the command as it is encoded without one.
+inline constexpr std::uint8_t command_format_version_author = 9;
+inline constexpr std::size_t author_bytes = 1 + sizeof(caller_id);
 /// The first byte of every encoded batch of requests or answers is this plus the feature level of its
 /// encoding.
 inline constexpr std::uint8_t batch_format_version = 4;
 
 /// Encodes a command for the log. Does not check limits: validate() does.
 blob encode_command(const command& c);
+/// Adds the author to an encoded command without decoding it. The result may exceed limits::command_bytes_max
+/// by author_bytes. Precondition: the author is not anonymous.
+blob with_author(std::string_view command, caller_id author);
 /// The size of encode_command's result, computed without encoding.
 std::size_t encoded_size(const command& c);
 /// The part of one operation in it, without what the operation says about the end of its key.
@@ -64,6 +71,10 @@ std::string encode_requests(const std::vector<request>& batch, std::optional<fea
 /// only those that it does not know.
 std::vector<std::string> encode_requests_by_level(std::vector<request> batch);
 result<std::vector<request>> decode_requests(std::string_view bytes);
+/// Puts a token, of at most 255 bytes, before an encoded batch of requests.
+std::string with_token(std::string_view token, std::string_view requests);
+/// Removes the token from the front of such bytes, and returns it; nothing if they have none.
+std::optional<std::string_view> take_token(std::string_view& requests);
 std::string encode_answers(const std::vector<answer>& batch, feature_level level = feature_level_newest);
 result<std::vector<answer>> decode_answers(std::string_view bytes);
 

@@ -3,6 +3,7 @@
 // The content of a log entry of kind `command`.
 
 #include "base/feature_level.hpp"
+#include "command/access.hpp"
 #include "command/transaction.hpp"
 
 #include <optional>
@@ -71,8 +72,10 @@ struct command {
   std::optional<session_stamp> session;
   std::optional<idempotency_stamp> idempotency;
   std::variant<transaction, open_session, close_session, compact_history, set_embedding, set_memory_alarm,
-               raise_feature_level, hold_feature_level, grant_lease, revoke_lease, expire_keys>
+               raise_feature_level, hold_feature_level, grant_lease, revoke_lease, expire_keys, access_change>
       body;
+  /// The node that received the command adds it (with_author() in command/codec.hpp), never a client.
+  caller_id author = anonymous_caller;
 
   friend bool operator==(const command&, const command&) = default;
 };

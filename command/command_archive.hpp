@@ -6,6 +6,7 @@
 
 #include "base/archive.hpp"
 #include "base/entry_archive.hpp"
+#include "command/access_archive.hpp"
 #include "command/limits.hpp"
 #include "command/request.hpp"
 #include "command/search_archive.hpp"
@@ -29,13 +30,13 @@ constexpr bool is_valid(compare_op v) {
   return v <= compare_op::greater;
 }
 constexpr bool is_valid(outcome v) {
-  return v <= outcome::leases_full;
+  return v <= outcome::access_full;
 }
 constexpr bool is_valid(query_outcome v) {
   return v <= query_outcome::future;
 }
 constexpr bool is_valid(refusal_kind v) {
-  return v <= refusal_kind::not_ready;
+  return v <= refusal_kind::forbidden;
 }
 constexpr bool is_valid(node_role v) {
   return v <= node_role::learner;

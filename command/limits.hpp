@@ -82,6 +82,17 @@ inline constexpr std::size_t idempotency_key_bytes_max = 255;
 /// revision only, unless they encode to no more than small_result_bytes.
 inline constexpr std::size_t idempotency_results_bytes_max = 256 * 1024 * 1024;
 
+/// Access control. Names are those of users, roles and tokens.
+inline constexpr std::size_t access_name_bytes_max = 64;
+inline constexpr std::size_t roles_max = 1'000;
+/// Prefixes that one role may read, and likewise write.
+inline constexpr std::size_t role_prefixes_max = 64;
+inline constexpr std::size_t role_prefix_bytes_max = 256;
+inline constexpr std::size_t users_max = 1'000;
+inline constexpr std::size_t user_roles_max = 16;
+inline constexpr std::size_t tokens_max = 20'000;
+inline constexpr std::size_t user_tokens_max = 1'000;
+
 /// Floats of one vector.
 inline constexpr std::uint32_t vector_dimension_max = 4'096;
 /// Magnitude of a float in vectors that are compared as they are (inner product, L2): no distance of two such

@@ -27,7 +27,28 @@ enum class outcome : std::uint8_t {
   lease_exists,     ///< the id of a new lease is in use: likewise
   lease_full,       ///< limits::lease_keys_max keys, or their bytes, would hang on one lease: likewise
   leases_full,      ///< limits::leases_max leases exist: likewise
+  // From feature level 7 on. Nothing was applied.
+  denied, ///< the author may not do this; the client gets a refusal that says why
+  user_unknown,
+  role_unknown,
+  token_unknown,
+  role_in_use,
+  last_administrator,
+  access_full,
 };
+
+/// For people: why a change of users, roles or tokens was not applied. Empty for other outcomes.
+constexpr std::string_view describe_access_outcome(outcome code) {
+  switch (code) {
+  case outcome::user_unknown: return "there is no such user";
+  case outcome::role_unknown: return "there is no such role";
+  case outcome::token_unknown: return "there is no token with this id";
+  case outcome::role_in_use: return "users have this role; take it from them first";
+  case outcome::last_administrator: return "no administrator would have a password or a token after this";
+  case outcome::access_full: return "there are as many users, roles or tokens as there may be";
+  default: return {};
+  }
+}
 
 struct put_result {
   bool created = false; ///< the key was absent before
@@ -60,7 +81,8 @@ using operation_result = std::variant<put_result, delete_result, get_result, put
 struct command_result {
   outcome code = outcome::applied;
   bool replayed = false; ///< this is the remembered answer of an earlier application
-  /// `results` were omitted because they are too large to return or, if `replayed`, to remember.
+  /// `results` were omitted because they are too large to return or, if `replayed`, to remember; or
+  /// because they would tell of a key that the caller may only write.
   bool truncated = false;
   bool succeeded = false;                ///< transaction: all compares held
   revision_t revision;                   ///< of the key space right after the (first) application

@@ -93,24 +93,28 @@ struct request {
   std::uint64_t id = 0;              ///< chosen by the client, unique among its open requests
   std::uint32_t timeout_ms = 10'000; ///< counted from its arrival; the node then answers with a refusal
   std::variant<write_request, read_request, status_request, snapshot_now_request, search_request,
-               transfer_request, member_request, backup_request, renew_leases_request, watch_request>
+               transfer_request, member_request, backup_request, renew_leases_request, watch_request,
+               access_request>
       body;
+  credentials from = {};
 
   friend bool operator==(const request&, const request&) = default;
 };
 
 /// The reason why a request has no result.
 enum class refusal_kind : std::uint8_t {
-  no_leader = 0,       ///< certainly not applied
-  overloaded = 1,      ///< certainly not applied; a limit on what is in flight was reached
-  outcome_unknown = 2, ///< a write that may or may not have been, or may yet be, applied
-  timed_out = 3,       ///< a read that got no answer in time
-  stopping = 4,        ///< certainly not applied; the node is shutting down or restarting a part
-  invalid = 5,         ///< certainly not applied; the request itself is wrong
-  disk_full = 6,       ///< certainly not applied; the node refuses writes until there is space
-  not_possible = 7,    ///< certainly not done; the state of the cluster does not allow it
-  memory_full = 8,     ///< certainly not applied; the memory alarm is on and the write may grow the state
-  not_ready = 9,       ///< certainly not applied; this node cannot serve it now, but another may
+  no_leader = 0,        ///< certainly not applied
+  overloaded = 1,       ///< certainly not applied; a limit on what is in flight was reached
+  outcome_unknown = 2,  ///< a write that may or may not have been, or may yet be, applied
+  timed_out = 3,        ///< a read that got no answer in time
+  stopping = 4,         ///< certainly not applied; the node is shutting down or restarting a part
+  invalid = 5,          ///< certainly not applied; the request itself is wrong
+  disk_full = 6,        ///< certainly not applied; the node refuses writes until there is space
+  not_possible = 7,     ///< certainly not done; the state of the cluster does not allow it
+  memory_full = 8,      ///< certainly not applied; the memory alarm is on and the write may grow the state
+  not_ready = 9,        ///< certainly not applied; this node cannot serve it now, but another may
+  unauthenticated = 10, ///< certainly not applied; the request has no valid token
+  forbidden = 11,       ///< certainly not applied; the roles of the user do not allow it
 };
 
 struct refusal {
@@ -214,7 +218,7 @@ struct backup_part {
 struct answer {
   std::uint64_t id = 0;
   std::variant<command_result, query_result, cluster_status, snapshot_result, refusal, search_result,
-               transfer_result, member_result, backup_part, watch_result>
+               transfer_result, member_result, backup_part, watch_result, access_listing>
       body;
 
   friend bool operator==(const answer&, const answer&) = default;

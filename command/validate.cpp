@@ -1,4 +1,6 @@
+#include "command/access_archive.hpp"
 #include "command/codec.hpp"
+#include "command/key_ranges.hpp"
 #include "command/limits.hpp"
 #include "command/vectors.hpp"
 
@@ -9,26 +11,9 @@ namespace troupe {
 
 namespace {
 
-/// A key for a message: printable ASCII unchanged, other bytes as \xNN, cut after 64 bytes.
-std::string printable(std::string_view key) {
-  static constexpr std::size_t shown_max = 64;
-  static constexpr char digits[] = "0123456789abcdef";
-  std::string out = "\"";
-  for (unsigned char c : key.substr(0, shown_max)) {
-    if (c >= 0x20 && c < 0x7f && c != '"' && c != '\\') {
-      out.push_back(static_cast<char>(c));
-    } else {
-      out += "\\x";
-      out.push_back(digits[c >> 4]);
-      out.push_back(digits[c & 15]);
-    }
-  }
-  return out + (key.size() > shown_max ? "\"..." : "\"");
-}
-
 result<void> validate_key_size(std::string_view key, const command_bounds& bounds) {
   if (key.size() > bounds.key_bytes_max)
-    return error{errc::too_large, "key " + printable(key) + " has " + std::to_string(key.size()) +
+    return error{errc::too_large, "key " + quoted_key(key) + " has " + std::to_string(key.size()) +
                                       " bytes, the limit is " + std::to_string(bounds.key_bytes_max)};
   return {};
 }
@@ -40,7 +25,7 @@ result<void> validate_key(std::string_view key, const command_bounds& bounds) {
 
 result<void> validate_value(std::string_view key, const blob& value, const command_bounds& bounds) {
   if (value.size() > bounds.value_bytes_max)
-    return error{errc::too_large, "the value of key " + printable(key) + " has " +
+    return error{errc::too_large, "the value of key " + quoted_key(key) + " has " +
                                       std::to_string(value.size()) + " bytes, the limit is " +
                                       std::to_string(bounds.value_bytes_max)};
   return {};
@@ -51,15 +36,15 @@ result<void> validate_vectors(const put_embedding_operation& a) {
   if (a.outcome != embedding_outcome::embedded) {
     if (a.vectors.empty()) return {};
     return error{errc::invalid_argument,
-                 "the value of key " + printable(a.key) + " was not embedded, so it has no vectors"};
+                 "the value of key " + quoted_key(a.key) + " was not embedded, so it has no vectors"};
   }
   if (a.vectors.size() > limits::vectors_bytes_max)
-    return error{errc::too_large, "the vectors of key " + printable(a.key) + " have " +
+    return error{errc::too_large, "the vectors of key " + quoted_key(a.key) + " have " +
                                       std::to_string(a.vectors.size()) + " bytes, the limit is " +
                                       std::to_string(limits::vectors_bytes_max)};
   if (!valid_vectors(a.vectors.view(), dimension_of(a.vectors.view())))
     return error{errc::invalid_argument,
-                 "the vectors of key " + printable(a.key) + " are not those of 1 to " +
+                 "the vectors of key " + quoted_key(a.key) + " are not those of 1 to " +
                      std::to_string(limits::passages_max) + " passages, of 1 to " +
                      std::to_string(limits::vector_dimension_max) + " finite numbers each"};
   return {};
@@ -218,9 +203,11 @@ std::size_t encoded_size(const operation& op) {
 
 std::size_t encoded_size(const command& c) {
   std::size_t size = 1 + 1 + 1 + 1; // version, two optionals, alternative
+  if (c.author) size += author_bytes;
   if (c.session) size += 3 * 8;
   if (c.idempotency) size += 4 + c.idempotency->key.size() + 2 * 8;
   if (auto* t = std::get_if<transaction>(&c.body)) return size + transaction_size(*t, sets_ends(*t));
+  if (auto* change = std::get_if<access_change>(&c.body)) return size + encode(*change).size();
   if (std::holds_alternative<grant_lease>(c.body)) return size + 8 + 8;
   if (auto* e = std::get_if<expire_keys>(&c.body)) return size + 4 + 8 * e->leases.size() + 8 + 4 + 8;
   if (auto* set = std::get_if<set_embedding>(&c.body)) return size + 1 + 4 + set->model.name.size() + 4 + 1;
@@ -244,6 +231,7 @@ std::size_t encoded_size(const command_result& r) {
 }
 
 result<void> validate(const command& c, const command_bounds& bounds) {
+  if (c.author) return error{errc::invalid_argument, "only a node says who the author of a command is"};
   if (c.session && (c.session->session.value == 0 || c.session->sequence.value == 0))
     return error{errc::invalid_argument, "session and sequence numbers start at 1"};
   if (c.session && c.session->lowest_outstanding > c.session->sequence)
@@ -267,6 +255,8 @@ result<void> validate(const command& c, const command_bounds& bounds) {
   }
   if (auto* revoke = std::get_if<revoke_lease>(&c.body))
     if (auto ok = validate_lease(revoke->id); !ok) return ok;
+  if (auto* change = std::get_if<access_change>(&c.body))
+    if (auto ok = validate(*change); !ok) return ok;
   auto size = encoded_size(c);
   if (size > bounds.command_bytes_max)
     return error{errc::too_large, "the command has " + std::to_string(size) + " bytes, the limit is " +

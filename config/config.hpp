@@ -81,8 +81,8 @@ struct limit_settings {
   friend bool operator==(const limit_settings&, const limit_settings&) = default;
 };
 
-/// [tls] and [http.tls]: PEM files for one port. In a node_config, "{node}" in a path is already replaced by
-/// the node's id.
+/// [tls], [client_tls] and [http.tls]: PEM files for one port. In a node_config, "{node}" in a path is
+/// already replaced by the node's id.
 struct tls_settings {
   std::string certificate;
   std::string key;
@@ -171,7 +171,8 @@ struct settings {
   search_settings search;
   embedding_settings embedding;
   log_settings log;
-  std::optional<tls_settings> tls; ///< absent: no encryption, and all peer addresses are loopback
+  std::optional<tls_settings> tls;        ///< absent: no encryption, and all peer addresses are loopback
+  std::optional<tls_settings> client_tls; ///< likewise, of the client ports
 
   friend bool operator==(const settings&, const settings&) = default;
 };
@@ -217,8 +218,10 @@ struct node_config : settings {
   node_id id;
   address peer; ///< for the other nodes and CAF clients: listening address, and its name in the cluster
   address http; ///< listening address for HTTP; may have a wildcard host
-  std::string data_dir; ///< relative to the working directory of the process
-  bool join = false;    ///< with an empty folder, wait to be added to a cluster instead of founding one
+  std::optional<address> client; ///< listening address for C++ clients with a token; absent: none
+  std::string admin_token_file;  ///< empty: not given
+  std::string data_dir;          ///< relative to the working directory of the process
+  bool join = false; ///< with an empty folder, wait to be added to a cluster instead of founding one
   /// All nodes including this one, sorted by peer address, so that every node of a cluster has the same list.
   std::vector<member> members;
   available_memory memory;

@@ -165,6 +165,11 @@ void check_pair(draft& all, const draft_node& a, const draft_node& b) {
   hold(a.http, b.peer, b.peer_source, "HTTP");
   hold(a.peer, b.http, b.http_source, "peer");
   hold(a.http, b.http, b.http_source, "HTTP");
+  hold(a.peer, b.client, b.client_source, "peer");
+  hold(a.http, b.client, b.client_source, "HTTP");
+  hold(a.client, b.client, b.client_source, "client");
+  hold(a.client, b.peer, b.peer_source, "client");
+  hold(a.client, b.http, b.http_source, "client");
   if (!one_machine || !a.data_dir || !b.data_dir) return;
   const auto path = [](const std::string& dir) {
     return (std::filesystem::path(dir) / "").lexically_normal().string();
@@ -175,6 +180,19 @@ void check_pair(draft& all, const draft_node& a, const draft_node& b) {
   else if (p.starts_with(q) || q.starts_with(p))
     all.problems.add(b.data_dir_source, in_quotes(*b.data_dir) + " lies within the data folder of " +
                                             name_of(a) + ", or that within it");
+}
+
+void check_client_port(draft& all, const draft_node& node) {
+  if (!node.client) return;
+  for (auto* other : {&node.peer, &node.http})
+    if (*other && collide(**other, *node.client, true))
+      all.problems.add(node.client_source,
+                       node.client->to_string() + " is the node's peer or HTTP address too");
+  if (!is_loopback(node.client->host) && !all.set_at.contains("client_tls"))
+    all.problems.add(
+        node.client_source,
+        node.client->to_string() +
+            " can be reached from other machines: that needs [client_tls] with certificate, key and ca");
 }
 
 void check_node(draft& all, const draft_node& node) {
@@ -220,6 +238,7 @@ void cross_check(draft& all) {
   check_embedding(all);
   for (std::size_t i = 0; i < all.nodes.size() && i < cluster_config::nodes_max; ++i) {
     check_node(all, all.nodes[i]);
+    check_client_port(all, all.nodes[i]);
     for (std::size_t j = 0; j < i; ++j)
       check_pair(all, all.nodes[j], all.nodes[i]);
   }

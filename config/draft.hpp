@@ -47,11 +47,13 @@ struct draft_node {
   std::optional<node_id> id; ///< also absent for a peer that was given by its address alone
   std::optional<address> peer;
   std::optional<address> http;
+  std::optional<address> client;       ///< also absent for a node without a client port
   std::optional<std::string> data_dir; ///< also absent for a peer that was given by its address alone
   source_location source;              ///< of the node as a whole
   source_location id_source;
   source_location peer_source;
   source_location http_source;
+  source_location client_source;
   source_location data_dir_source;
 };
 

@@ -51,9 +51,9 @@ std::vector<std::string> notices_about(const node_config& node) {
                       std::to_string(count - 1) + " do; an odd number is the better choice");
   const auto& https = node.gateway.tls;
   if (!is_loopback(node.http.host) && (!https || https->ca.empty()))
-    notices.push_back("HTTP listens on " + node.http.to_string() + " without " +
-                      (https ? "" : "encryption or ") +
-                      "authentication: whoever reaches it reads and writes everything");
+    notices.push_back(
+        "HTTP listens on " + node.http.to_string() + " without " + (https ? "" : "encryption or ") +
+        "client certificates: until access control is on, whoever reaches it reads and writes everything");
   if (https && node.tls && https->ca == node.tls->ca)
     notices.push_back("http.tls.client_ca is the authority of the peers: each HTTP client can also act as a "
                       "member of the cluster");
@@ -71,12 +71,14 @@ node_config build(const draft& all, std::size_t self, const available_memory& me
   out.id = *own.id;
   out.peer = *own.peer;
   out.http = *own.http;
+  out.client = own.client;
   out.data_dir = *own.data_dir;
   for (const auto& node : all.nodes)
     out.members.push_back({node.id, node.peer.value(), node.http.value()});
   std::ranges::sort(out.members, {}, &member::peer);
   if (out.tls) insert_node_id(*out.tls, out.id);
   if (out.gateway.tls) insert_node_id(*out.gateway.tls, out.id);
+  if (out.client_tls) insert_node_id(*out.client_tls, out.id);
   out.memory = memory;
   fit_to_memory(out);
   out.notices = all.notices;
@@ -131,6 +133,9 @@ result<node_config> load_node(const start_arguments& flags, const environment& e
     else
       all.problems.add({"--log-level"}, level.error().detail);
   }
+  if (flags.admin_token_file)
+    if (const auto path = parse_path(*flags.admin_token_file); !path)
+      all.problems.add({"--admin-token-file"}, path.error().detail);
   cross_check(all);
   if (!all.problems.empty()) return all.problems.to_error();
   if (flags.join && all.nodes.size() == 1) {
@@ -139,6 +144,7 @@ result<node_config> load_node(const start_arguments& flags, const environment& e
   }
   auto out = build(all, self.value(), memory);
   out.join = flags.join;
+  out.admin_token_file = flags.admin_token_file.value_or("");
   return out;
 }
 

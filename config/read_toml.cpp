@@ -128,6 +128,7 @@ private:
 
   void read_section(std::string_view section, const toml::table& table) {
     if (section == "tls") return read_tls("tls", table, draft_.shared.tls);
+    if (section == "client_tls") return read_tls("client_tls", table, draft_.shared.client_tls);
     each_known(section, table, [&](std::string_view key, const toml::node& value) {
       const auto name = std::string(section) + "." + std::string(key);
       const auto where = at(line_of(value), name);
@@ -321,8 +322,8 @@ private:
       auto& field = key == "certificate" ? tls.certificate : key == "key" ? tls.key : tls.ca;
       parse_into(text_of(value, where), parse_path, where, field);
     });
-    const auto* rule = section == "tls" ? "certificate, key and ca belong together, all three or none"
-                                        : "certificate and key belong together";
+    const auto* rule = section != "http.tls" ? "certificate, key and ca belong together, all three or none"
+                                             : "certificate and key belong together";
     for (auto key : key_names(section)) {
       if (table.contains(key) || key == "client_ca") continue;
       complete = false;
@@ -365,12 +366,15 @@ private:
         parse_into(text, parse_address, node.peer_source = where, node.peer);
       } else if (key == "http") {
         parse_into(text, parse_address, node.http_source = where, node.http);
+      } else if (key == "client") {
+        parse_into(text, parse_address, node.client_source = where, node.client);
       } else {
         parse_into(text, parse_path, node.data_dir_source = where, node.data_dir);
       }
     });
     for (auto key : key_names("node"))
-      if (!table.contains(key)) draft_.problems.add(node.source, "has no " + std::string(key));
+      if (!table.contains(key) && key != "client")
+        draft_.problems.add(node.source, "has no " + std::string(key));
     draft_.nodes.push_back(std::move(node));
   }
 

@@ -142,10 +142,11 @@ constexpr std::array table{
     entry<&settings::log, &log_settings::slow_request>("log", "slow_request", 0, hour),
 };
 
-constexpr std::array<std::string_view, 10> sections{"cluster", "node",   "raft",      "storage", "limits",
-                                                    "http",    "search", "embedding", "log",     "tls"};
+constexpr std::array<std::string_view, 11> sections{"cluster", "node", "raft",      "storage",
+                                                    "limits",  "http", "search",    "embedding",
+                                                    "log",     "tls",  "client_tls"};
 constexpr std::array<std::string_view, 1> cluster_keys{"name"};
-constexpr std::array<std::string_view, 4> node_keys{"id", "peer", "http", "data_dir"};
+constexpr std::array<std::string_view, 5> node_keys{"id", "peer", "http", "data_dir", "client"};
 constexpr std::array<std::string_view, 2> http_keys{"hosts", "tls"};
 constexpr std::array<std::string_view, 3> http_tls_keys{"certificate", "key", "client_ca"};
 constexpr std::array<std::string_view, 3> tls_keys{"certificate", "key", "ca"};
@@ -209,7 +210,7 @@ std::span<const std::string_view> key_names(std::string_view section) {
   if (section == "search") return search_keys;
   if (section == "embedding") return embedding_keys;
   if (section == "log") return log_keys;
-  if (section == "tls") return tls_keys;
+  if (section == "tls" || section == "client_tls") return tls_keys;
   return {};
 }
 

@@ -117,6 +117,15 @@ groups:
           description: After that clients refuse the node, and it does not start again. Replace the files; no restart is needed.
           runbook: docs/operations.md#https
 
+      # Without [client_tls] there is no such metric.
+      - alert: TroupeClientPortCertificateEnds
+        expr: troupe_client_tls_certificate_expiry_timestamp_seconds - time() < 21 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of the client port of {{ $labels.instance }} ({{ $labels.job }}) ends in {{ $value | humanizeDuration }}"
+          description: After that C++ clients refuse the node, and it does not start again. Replace the files; no restart is needed.
+          runbook: docs/operations.md#certificates
+
       - alert: TroupeDiskFull
         expr: troupe_disk_full == 1
         labels: { severity: critical }
@@ -273,9 +282,9 @@ groups:
           description: Clients notice nothing, but an upgrade is unfinished. `troupe upgrade` names the version of each node.
           runbook: docs/operations.md#upgrading
 
-      # 5 is the newest feature level of this version.
+      # The number is the newest feature level of this version.
       - alert: TroupeFeatureLevelHeld
-        expr: max by (job) (troupe_feature_level) < 6
+        expr: max by (job) (troupe_feature_level) < 7
         for: 3d
         labels: { severity: info }
         annotations:

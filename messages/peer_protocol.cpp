@@ -64,10 +64,11 @@ void serialize(Archive& ar, member_answer& v, unsigned) {
 }
 
 template <class Archive>
-void serialize(Archive& ar, forward_renewal& v, unsigned) {
+void serialize(Archive& ar, forward_renewal& v, unsigned level) {
   ar& v.process;
   ar& v.number;
   serialize_bounded(ar, v.leases, limits::leases_at_once_max);
+  if (level >= 7) ar& v.leases_of;
 }
 template <class Archive>
 void serialize(Archive& ar, renewal_counted& v, unsigned) {

@@ -125,6 +125,7 @@ struct forward_renewal {
   incarnation_t process;    ///< incarnation of the calling process
   std::uint64_t number = 0; ///< chosen by the caller
   std::vector<lease_id> leases;
+  user_id leases_of = {}; ///< those of other users are left out; 0: none is. From feature level 7 on
 };
 
 /// The leader has counted the time of these leases anew. Those that exist after the entry `index` are

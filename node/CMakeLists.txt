@@ -5,7 +5,7 @@ if(TROUPE_DELIBERATE_BUGS)
 endif()
 
 troupe_library(node
-  SOURCES actor_specs.cpp certificate_watch.cpp log_output.cpp node_metrics.cpp node.cpp process_metrics.cpp search_metrics.cpp search_setup.cpp
+  SOURCES actor_specs.cpp admin_token.cpp certificate_watch.cpp client_port.cpp log_output.cpp node_metrics.cpp node.cpp process_metrics.cpp search_metrics.cpp search_setup.cpp
   LINKS troupe::node_data troupe::actors troupe::search troupe::http_embedder troupe::config troupe::http_gateway troupe::middleman spdlog::spdlog prometheus-cpp::core)
 target_compile_definitions(troupe_node PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")
 target_precompile_headers(troupe_node PRIVATE <caf/all.hpp> <spdlog/spdlog.h>)

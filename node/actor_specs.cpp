@@ -6,6 +6,8 @@
 #include "actors/storage/storage_actor.hpp"
 #include "actors/storage/wal_writer_actor.hpp"
 #include "actors/watch/watch_hub_actor.hpp"
+#include "net/secrets/secrets.hpp"
+#include "node/client_port.hpp"
 #include "raft/lease.hpp"
 #include "raft/membership.hpp"
 
@@ -300,17 +302,27 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
                    o.bounds = bounds_of(*p->config);
                    o.range_items_max = static_cast<std::uint32_t>(p->config->limits.range_items);
                    o.range_bytes_max = static_cast<std::uint32_t>(p->config->limits.range_bytes);
+                   o.identify = net::credentials_of;
                    p->endpoint = p->system->spawn(client_endpoint_behavior, o, p->raft);
                    caf::anon_send(p->endpoint, links_ready{{}, p->links});
                    auto& at = p->config->peer;
                    auto bound = net::publish_port(*p->system, p->endpoint, at.host, at.port, p->middleman);
                    if (!bound)
                      caf::anon_send(supervisor, fatal_failure{exit_code::refused, bound.error().detail});
+                   if (p->client_system)
+                     if (auto open = open_client_port(*p->client_system, *p->config->client,
+                                                      p->client_middleman, o, p->raft);
+                         !open)
+                       caf::anon_send(supervisor, fatal_failure{exit_code::refused, open.error().detail});
                    return caf::actor_cast<caf::actor>(p->endpoint);
                  }});
   out.push_back({"http_gateway",
                  [p](const supervisor_actor&) { return p->gateway->start(*p->system, p->raft); },
                  request_handler_restarts_max});
+  if (p->new_admin)
+    out.push_back({"admin_token", [p](const supervisor_actor&) {
+                     return spawn_admin_token(*p->system, *p->new_admin, p->raft);
+                   }});
 }
 
 } // namespace

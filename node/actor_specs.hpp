@@ -12,6 +12,7 @@
 #include "config/config.hpp"
 #include "net/gateway/gateway.hpp"
 #include "net/peers/middleman.hpp"
+#include "node/admin_token.hpp"
 #include "node/node_metrics.hpp"
 #include "node/open_data.hpp"
 #include "node/search_metrics.hpp"
@@ -44,6 +45,9 @@ struct node_parts {
   std::shared_ptr<node_metrics> metrics;
   search_setup search;
   std::shared_ptr<search_metrics> searches;
+  caf::actor_system* client_system = nullptr; ///< null: the node has no client port
+  net::middleman_options client_middleman;
+  std::optional<admin_token> new_admin; ///< for --admin-token-file
 
   raft_workers workers = {};
   raft_actor raft = {};

@@ -14,6 +14,9 @@ namespace {
 constexpr std::int64_t day = 86'400;
 
 prometheus::Gauge& expiry_gauge(prometheus::Registry& metrics, net::tls_port port) {
+  if (port == net::tls_port::client)
+    return net::gauge(metrics, "troupe_client_tls_certificate_expiry_timestamp_seconds",
+                      "Unix time at which the certificate of the client port ends");
   if (port == net::tls_port::http)
     return net::gauge(
         metrics, "troupe_http_tls_certificate_expiry_timestamp_seconds",
@@ -26,13 +29,21 @@ prometheus::Gauge& expiry_gauge(prometheus::Registry& metrics, net::tls_port por
 
 result<certificate_list> read_certificates(const config::settings& config) {
   certificate_list all;
-  for (auto& [files, port] :
-       {std::pair{config.tls, net::tls_port::peer}, {config.gateway.tls, net::tls_port::http}}) {
+  for (auto& [files, port] : {std::pair{config.tls, net::tls_port::peer},
+                              {config.gateway.tls, net::tls_port::http},
+                              {config.client_tls, net::tls_port::client}}) {
     if (!files) continue;
-    auto read = net::tls_credentials::read({files->certificate, files->key, files->ca, port});
+    const auto of_clients = port == net::tls_port::peer && config.client_tls ? config.client_tls->ca : "";
+    auto read = net::tls_credentials::read({files->certificate, files->key, files->ca, port, of_clients});
     if (!read) return read.error();
     all.push_back(std::move(*read));
   }
+  // The authority of the clients must not have signed the certificate for peers either.
+  if (auto& peer = config.tls; peer && config.client_tls)
+    if (auto apart = net::tls_credentials::read(
+            {peer->certificate, peer->key, config.client_tls->ca, net::tls_port::client});
+        !apart)
+      return apart.error();
   return all;
 }
 

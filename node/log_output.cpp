@@ -1,5 +1,7 @@
 #include "node/log_output.hpp"
 
+#include "actors/audit.hpp"
+
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/basic_file_sink.h>
 #include <spdlog/sinks/dist_sink.h>
@@ -42,6 +44,10 @@ result<log_output> log_output::open(const config::log_settings& settings) {
   auto logger = std::make_shared<spdlog::logger>("trouped", sinks);
   logger->set_level(spdlog::level::from_str(std::string(config::to_string(settings.level))));
   logger->flush_on(spdlog::level::info);
+  auto audit_logger = logger->clone(audit_logger_name);
+  audit_logger->set_level(spdlog::level::info);
+  spdlog::drop(audit_logger_name);
+  spdlog::register_logger(std::move(audit_logger));
   spdlog::set_default_logger(std::move(logger));
   return log_output{settings.file, std::move(sinks)};
 }

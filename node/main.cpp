@@ -70,6 +70,9 @@ int main(int argc, char** argv) {
   app.add_option("--log-level", flags.log_level, "trace, debug, info, warn or error");
   app.add_flag("--join", flags.join,
                "with an empty data folder: wait to be added to the cluster of the other nodes");
+  app.add_option(
+      "--admin-token-file", flags.admin_token_file,
+      "unless this file exists: turn access control on, and write a token of the user admin into it");
   app.add_flag("--check-config", check_only, "say what was understood, and end");
   try {
     troupe::client::parse_command_line(app, argc, argv);

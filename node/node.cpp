@@ -147,17 +147,17 @@ std::uint64_t connections_allowed(std::uint64_t wanted) {
   return rest;
 }
 
-/// The exit code and reason, written once by the supervisor, and an event that wakes the main thread.
+/// The exit code and reason, written once, and an event that wakes the main thread.
 struct node_end {
   int event = ::eventfd(0, EFD_CLOEXEC);
-  bool announced = false;
+  std::atomic<bool> announced = false;
   exit_code code = exit_code::clean;
   std::string why;
   bool actors_ended = true; ///< false: the supervisor has left the other actors running
 
   /// Only the first call counts.
   void announce(exit_code c, const std::string& reason, bool all_ended) {
-    if (std::exchange(announced, true)) return;
+    if (announced.exchange(true)) return;
     actors_ended = all_ended;
     code = c;
     why = reason;
@@ -171,6 +171,13 @@ struct node_end {
 void watch(const supervisor_actor& supervisor, node_end& end) {
   supervisor->attach_functor([&end](const caf::error& reason) {
     end.announce(exit_code::internal, "the supervisor ended: " + caf::to_string(reason), false);
+  });
+}
+
+/// A node whose ports no longer answer must not go on as if it were ready.
+void watch(caf::actor_system& system, node_end& end) {
+  net::on_middleman_end(system, [&end](const std::string& why) {
+    end.announce(exit_code::internal, "CAF's network actor ended: " + why, false);
   });
 }
 
@@ -211,6 +218,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
 
   auto registry = std::make_shared<prometheus::Registry>();
   net::middleman_options middleman;
+  net::middleman_options client_middleman;
   auto gateway_options = options_of_gateway(config);
   const auto credentials = read_certificates(config);
   if (!credentials) return report({exit_code::refused, credentials.error().detail});
@@ -219,6 +227,8 @@ exit_code run_node(const config::node_config& config, const char* program) {
     certificates.emplace_back(of_port, *registry);
     if (of_port->port() == net::tls_port::peer)
       middleman.tls = of_port;
+    else if (of_port->port() == net::tls_port::client)
+      client_middleman.tls = of_port;
     else
       gateway_options.tls = of_port;
   }
@@ -228,8 +238,8 @@ exit_code run_node(const config::node_config& config, const char* program) {
   };
   auto gateway = net::http_gateway::bind(std::move(gateway_options), registry);
   if (!gateway) return cannot_listen(gateway.error());
-  if (auto free = net::check_port_free(config.peer.host, config.peer.port); !free)
-    return cannot_listen(free.error());
+  for (auto& port : {config.peer, config.client.value_or(config.peer)})
+    if (auto free = net::check_port_free(port.host, port.port); !free) return cannot_listen(free.error());
   open_data_options data_options;
   data_options.folder = config.data_dir;
   data_options.self = config.id;
@@ -247,12 +257,18 @@ exit_code run_node(const config::node_config& config, const char* program) {
   for (auto& line : opened.recoveries)
     spdlog::warn("THIS FOLDER WAS REBUILT, acknowledged writes may be missing: {}", line);
 
+  const auto new_admin = prepare_admin_token(config.admin_token_file);
+  if (!new_admin) return report({exit_code::refused, new_admin.error().detail});
+
+  caf::actor_system_config client_config;
+  if (config.client) configure(client_config, client_middleman, program);
   caf::actor_system_config system_config;
   configure(system_config, middleman, program);
   const int signals = signals_as_descriptor();
   node_end end;
   {
     caf::actor_system system{system_config};
+    const auto client_system = config.client ? std::make_unique<caf::actor_system>(client_config) : nullptr;
     auto parts =
         std::make_shared<node_parts>(node_parts{.system = &system,
                                                 .config = &config,
@@ -264,7 +280,10 @@ exit_code run_node(const config::node_config& config, const char* program) {
                                                 .gateway = std::move(*gateway),
                                                 .metrics = std::make_shared<node_metrics>(*registry),
                                                 .search = std::move(std::get<search_setup>(search)),
-                                                .searches = std::make_shared<search_metrics>(*registry)});
+                                                .searches = std::make_shared<search_metrics>(*registry),
+                                                .client_system = client_system.get(),
+                                                .client_middleman = client_middleman,
+                                                .new_admin = *new_admin});
     supervisor_options options;
     options.children = actor_specs(parts);
     options.prepare_stop = [parts](const supervisor_actor& supervisor) {
@@ -274,6 +293,8 @@ exit_code run_node(const config::node_config& config, const char* program) {
     {
       auto handle = system.spawn(supervisor_behavior, std::move(options));
       watch(handle, end);
+      watch(system, end);
+      if (client_system) watch(*client_system, end);
       wait_for_end(signals, end, handle, *log, certificates);
     }
     if (end.actors_ended) parts->gateway->join();

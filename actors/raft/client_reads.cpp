@@ -22,7 +22,7 @@ void append(std::vector<T>& to, std::vector<T>&& from) {
 } // namespace
 
 void client_reads::accept(const request& r, const read_request& q, const answer_sink_actor& caller) {
-  routed_query routed{caller, r.id, q.body, ctx_.due_in(r.timeout_ms)};
+  routed_query routed{caller, r.id, q.body, ctx_.due_in(r.timeout_ms), r.from.caller};
   if (q.mode == consistency::stale) {
     stale_.queries.push_back(std::move(routed));
   } else if (queries_ >= ctx_.options.reads_max) {
@@ -34,7 +34,7 @@ void client_reads::accept(const request& r, const read_request& q, const answer_
 }
 
 void client_reads::accept(const request& r, const search_request& s, const answer_sink_actor& caller) {
-  routed_search routed{caller, r.id, s, ctx_.due_in(r.timeout_ms)};
+  routed_search routed{caller, r.id, s, ctx_.due_in(r.timeout_ms), r.from.caller};
   // Later pages show results that were found with the first one, so there is nothing to confirm.
   if (s.freshness == consistency::stale || !s.cursor.empty()) {
     stale_.searches.push_back(std::move(routed));
@@ -53,7 +53,7 @@ void client_reads::accept_backup(const request& r, const answer_sink_actor& call
 }
 
 void client_reads::accept(const request& r, const watch_request& w, const answer_sink_actor& caller) {
-  routed_watch routed{caller, r.id, w, ctx_.due_in(r.timeout_ms)};
+  routed_watch routed{caller, r.id, w, ctx_.due_in(r.timeout_ms), r.from.caller};
   if (w.from && !ctx_.has_leader()) {
     // Cut off from the others this node would say for ever that nothing happens. Another one may know more.
     ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));
@@ -78,8 +78,9 @@ void client_reads::submit() {
 void client_reads::pass_on(index_t index, batch ready) {
   if (!ready.queries.empty())
     ctx_.out.send(query_batch{index, std::move(ready.queries), ctx_.core ? ctx_.core->log_time_ms() : 0});
-  if (!ready.searches.empty()) ctx_.out.send(search_batch{index, std::move(ready.searches)});
-  if (!ready.watches.empty()) ctx_.out.send(watch_batch{index, std::move(ready.watches)});
+  if (!ready.searches.empty())
+    ctx_.out.send(search_batch{index, std::move(ready.searches), ctx_.facts.access});
+  if (!ready.watches.empty()) ctx_.out.send(watch_batch{index, std::move(ready.watches), ctx_.facts.access});
   for (auto& b : ready.backups)
     ctx_.answers.add(b.sink, answer{b.id, backup_part{index, 0, {}}});
 }

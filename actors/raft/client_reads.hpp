@@ -31,8 +31,8 @@ public:
   /// ReadIndex request; without a leader they keep waiting.
   void submit();
 
-  /// Calls `done` once: with the commit index if a majority confirmed after this call that this node leads,
-  /// else with nothing. Precondition: it leads.
+  /// Calls `done` once: with the commit index if a majority confirmed after this call that the leader leads,
+  /// else with nothing. Precondition: a leader is known.
   using leadership_check = std::function<void(std::optional<index_t> confirmed)>;
   void confirm_leadership(leadership_check done);
 

@@ -3,6 +3,7 @@
 #include "actors/raft/admission.hpp"
 #include "actors/raft/refusals.hpp"
 #include "command/codec.hpp"
+#include "storage/state/permissions.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -20,6 +21,18 @@ constexpr std::size_t batch_bytes = 1u << 20;
 /// with it.
 constexpr std::size_t forward_bytes = 16u << 20;
 
+/// Why a command had outcome::denied. The table may have changed since then.
+refusal why_denied(const storage::access_table& table, const pending_write& w) {
+  if (w.of_member)
+    return {refusal_kind::not_ready, 100,
+            "this node did not know yet that access control is on; not applied"};
+  const auto denied = decode_command(w.command.view()).value();
+  if (auto why = authorize(table, denied)) return *std::move(why);
+  return {refusal_kind::forbidden, 0,
+          std::holds_alternative<revoke_lease>(denied.body) ? "the user may not write all keys of the lease"
+                                                            : "the user lacked a permission for this"};
+}
+
 } // namespace
 
 client_writes::client_writes(raft_context& ctx)
@@ -36,7 +49,8 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   pending_write p;
   p.caller = caller;
   p.id = r.id;
-  p.command = w.command;
+  p.command = r.from.caller && level >= 7 ? with_author(w.command.view(), r.from.caller) : w.command;
+  p.of_member = r.from.caller == member_caller;
   p.due = ctx_.due_in(r.timeout_ms);
   p.no_leader = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
   if (auto number = pending_.add(std::move(p), ctx_.core ? ctx_.core->commit() : index_t{}))
@@ -144,6 +158,8 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
     bool copy_refused = result.code == outcome::sessions_full && w->unresolved_attempts > 1;
     if (forgotten || copy_refused)
       ctx_.answers.refuse(w->caller, w->id, outcome_unknown());
+    else if (result.code == outcome::denied)
+      ctx_.answers.refuse(w->caller, w->id, why_denied(ctx_.facts.access, *w));
     else
       ctx_.answers.add(w->caller, answer{w->id, std::move(result)});
   }

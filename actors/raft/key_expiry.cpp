@@ -20,7 +20,10 @@ void key_expiry::accept(const request& r, const renew_leases_request& what, cons
     return ctx_.answers.refuse(caller, r.id, overloaded());
   renewed_leases_ += what.ids.size();
   const auto number = ++last_number_;
-  auto place = renewals_.emplace(number, renewal{caller, r.id, what.ids, ctx_.due_in(r.timeout_ms)}).first;
+  const auto of = ctx_.facts.access.rights_of(r.from.caller)->leases_of();
+  auto place =
+      renewals_.emplace(number, renewal{caller, r.id, what.ids, ctx_.due_in(r.timeout_ms), r.from.caller, of})
+          .first;
   submit(number, place->second);
 }
 
@@ -28,18 +31,18 @@ void key_expiry::accept(const request& r, const renew_leases_request& what, cons
 void key_expiry::submit(std::uint64_t number, renewal& r) {
   if (ctx_.leads()) {
     r.waiting = false;
-    count(r.leases, [this, number](std::optional<index_t> index) { counted(number, index); });
+    count(r.leases, r.leases_of, [this, number](std::optional<index_t> index) { counted(number, index); });
   } else if (auto* leader = ctx_.leader_link()) {
     r.waiting = false;
-    ctx_.send(*leader, forward_renewal{ctx_.options.incarnation, number, r.leases});
+    ctx_.send(*leader, forward_renewal{ctx_.options.incarnation, number, r.leases, r.leases_of});
   }
 }
 
-void key_expiry::count(const std::vector<lease_id>& leases,
+void key_expiry::count(const std::vector<lease_id>& leases, user_id of,
                        std::function<void(std::optional<index_t>)> done) {
   index_t behind;
   for (auto id : leases)
-    behind = std::max(behind, clock_.renewed(id));
+    behind = std::max(behind, clock_.renewed(id, of));
   if (deliberately(bug::renew_without_quorum)) return done(ctx_.core->commit());
   reads_.confirm_leadership([behind, done = std::move(done)](std::optional<index_t> confirmed) {
     done(confirmed ? std::optional{std::max(*confirmed, behind)} : std::nullopt);
@@ -48,10 +51,11 @@ void key_expiry::count(const std::vector<lease_id>& leases,
 
 void key_expiry::accept_forwarded(const node_id& from, const forward_renewal& f) {
   if (!ctx_.leads()) return; // the follower sends it again to the next leader
-  count(f.leases, [this, from, process = f.process, number = f.number](std::optional<index_t> index) {
-    auto* peer = index ? ctx_.peers.find(from) : nullptr;
-    if (peer) ctx_.send(*peer, renewal_counted{process, number, *index});
-  });
+  count(f.leases, f.leases_of,
+        [this, from, process = f.process, number = f.number](std::optional<index_t> index) {
+          auto* peer = index ? ctx_.peers.find(from) : nullptr;
+          if (peer) ctx_.send(*peer, renewal_counted{process, number, *index});
+        });
 }
 
 void key_expiry::leader_answered(const renewal_counted& a) {
@@ -70,7 +74,8 @@ void key_expiry::counted(std::uint64_t number, std::optional<index_t> index) {
   renewed_leases_ -= r.leases.size();
   lease_query which;
   which.ids = std::move(r.leases);
-  ctx_.out.send(query_batch{*index, {routed_query{r.caller, r.id, std::move(which), r.due}}, 0});
+  ctx_.out.send(
+      query_batch{*index, {routed_query{r.caller, r.id, std::move(which), r.due, r.author, r.leases_of}}, 0});
   renewals_.erase(place);
 }
 
@@ -78,7 +83,7 @@ void key_expiry::leases_known(const std::vector<storage::lease_change>& all) {
   if (!ctx_.leads()) return;
   clock_.clear();
   for (auto& l : all)
-    clock_.granted(l.id, deliberately(bug::shorten_leases_of_new_leader) ? 1 : l.ttl_ms);
+    clock_.granted(l.id, deliberately(bug::shorten_leases_of_new_leader) ? 1 : l.ttl_ms, l.owner);
   clock_runs_ = true;
 }
 
@@ -86,7 +91,7 @@ void key_expiry::leases_changed(const std::vector<storage::lease_change>& change
   if (!clock_runs_) return;
   for (auto& l : changes) {
     if (l.ttl_ms != 0)
-      clock_.granted(l.id, l.ttl_ms);
+      clock_.granted(l.id, l.ttl_ms, l.owner);
     else
       clock_.ended(l.id);
   }

@@ -58,6 +58,8 @@ private:
     std::uint64_t id = 0;
     std::vector<lease_id> leases;
     deadline due;
+    caller_id author;
+    user_id leases_of;   ///< as in storage::access_rights
     bool waiting = true; ///< to be counted by a leader
   };
 
@@ -65,7 +67,8 @@ private:
   void submit(std::uint64_t number, renewal& r);
   /// Counts on this leader. Calls `done` with the index behind which the leases that exist are renewed; with
   /// nothing if no majority confirmed the leadership.
-  void count(const std::vector<lease_id>& leases, std::function<void(std::optional<index_t>)> done);
+  void count(const std::vector<lease_id>& leases, user_id of,
+             std::function<void(std::optional<index_t>)> done);
   void counted(std::uint64_t number, std::optional<index_t> index);
 
   raft_context& ctx_;

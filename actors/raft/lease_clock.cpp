@@ -17,9 +17,10 @@ void lease_clock::check_at(std::int64_t ms, lease_id id, lease& l) {
   queue_.emplace_hint(queue_.end(), ms, id);
 }
 
-void lease_clock::granted(lease_id id, std::int64_t ttl_ms) {
+void lease_clock::granted(lease_id id, std::int64_t ttl_ms, user_id owner) {
   auto& l = leases_.try_emplace(leases_.end(), id)->second; // a new leader gets them in order
   l.ttl_ms = ttl_ms;
+  l.owner = owner;
   count_anew(id, l);
 }
 
@@ -27,9 +28,9 @@ void lease_clock::ended(lease_id id) {
   if (auto gone = leases_.extract(id)) queue_.erase({gone.mapped().check_ms, id});
 }
 
-index_t lease_clock::renewed(lease_id id) {
+index_t lease_clock::renewed(lease_id id, user_id of) {
   auto found = leases_.find(id);
-  if (found == leases_.end()) return {};
+  if (found == leases_.end() || (of && of != found->second.owner)) return {};
   count_anew(id, found->second);
   return found->second.ending;
 }

@@ -20,11 +20,11 @@ public:
   void clear();
 
   /// A lease exists from now on. One that is known already is renewed.
-  void granted(lease_id id, std::int64_t ttl_ms);
+  void granted(lease_id id, std::int64_t ttl_ms, user_id owner = {});
   void ended(lease_id id);
   /// Returns the entry of the log that may end this lease, if one was proposed: whether the lease exists is
-  /// certain only behind it.
-  index_t renewed(lease_id id);
+  /// certain only behind it. With `of`, the lease of another user is not renewed.
+  index_t renewed(lease_id id, user_id of = {});
 
   void tick(std::int64_t now_ms);
   /// At most `count` leases whose time is over. Each is returned once, until it is renewed or check_again()
@@ -39,6 +39,7 @@ private:
   struct lease {
     std::int64_t ttl_ms = 0;
     std::int64_t due_ms = 0;
+    user_id owner;
     index_t ending;
     bool fresh = false;           ///< in fresh_
     std::int64_t check_ms = none; ///< its place in queue_

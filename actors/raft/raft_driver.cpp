@@ -1,5 +1,6 @@
 #include "actors/raft/raft_driver.hpp"
 
+#include "actors/audit.hpp"
 #include "actors/raft/admission.hpp"
 #include "actors/raft/status_report.hpp"
 
@@ -26,20 +27,27 @@ bool is_response(const raft::message& m) {
 
 raft_driver::raft_driver(raft_options options, raft_outbox& out, raft_start found)
     : ctx(std::move(options), out, found), snapshots(ctx, found) {
+  if (!found.recovered && ctx.options.join) gate.joins();
   if (found.recovered) start.begin(std::move(*found.recovered));
 }
 
 void raft_driver::accept_requests(request_batch& batch, const answer_sink_actor& caller) {
-  for (auto& r : batch.requests)
-    accept(r, caller);
+  for (auto& r : batch.requests) {
+    if (auto why = refuse_at_once(ctx, stall, r))
+      ctx.answers.refuse(caller, r.id, std::move(*why));
+    else if (gate.admit(r, caller))
+      accept(r, caller);
+  }
+  submit_accepted();
+}
+
+void raft_driver::submit_accepted() {
   writes.submit_accepted();
   reads.submit();
 }
 
 void raft_driver::accept(const request& r, const answer_sink_actor& caller) {
-  if (auto why = refuse_at_once(ctx, stall, r)) {
-    ctx.answers.refuse(caller, r.id, std::move(*why));
-  } else if (auto* write = std::get_if<write_request>(&r.body)) {
+  if (auto* write = std::get_if<write_request>(&r.body)) {
     if (write->embed)
       search.embed(r, caller);
     else
@@ -53,7 +61,11 @@ void raft_driver::accept(const request& r, const answer_sink_actor& caller) {
   } else if (auto* transfer = std::get_if<transfer_request>(&r.body)) {
     transfers.accept(r, *transfer, caller);
   } else if (auto* change = std::get_if<member_request>(&r.body)) {
+    audit("by={} asks to {} the member {}", ctx.facts.access.name_of(r.from.caller),
+          to_string(change->action), change->id.name);
     members.accept(r, *change, caller);
+  } else if (auto* asked = std::get_if<access_request>(&r.body)) {
+    ctx.answers.add(caller, answer{r.id, ctx.facts.access.list(*asked, r.from.caller)});
   } else if (auto* renewal = std::get_if<renew_leases_request>(&r.body)) {
     expiry.accept(r, *renewal, caller);
   } else if (auto* watch = std::get_if<watch_request>(&r.body)) {
@@ -144,6 +156,7 @@ void raft_driver::time_passed(std::int64_t now_ms) {
   if (now_ms >= next_sweep_ms_) {
     next_sweep_ms_ = now_ms + sweep_period_ms;
     submit_waiting();
+    gate.refuse_overdue();
     writes.refuse_overdue();
     reads.refuse_overdue();
     expiry.submit_waiting_and_refuse_overdue();
@@ -174,6 +187,7 @@ void raft_driver::maintain() {
 }
 
 void raft_driver::finish_turn() {
+  if (gate.advance()) submit_accepted();
   ctx.answers.flush(&ctx.out);
   ctx.schedule_ready();
 }

@@ -3,6 +3,7 @@
 // The Raft actor without CAF: its parts, each with its own state, and the events that concern several parts.
 // raft_actor.cpp calls it for each message, and sends the messages of the raft_outbox.
 
+#include "actors/raft/access_gate.hpp"
 #include "actors/raft/client_reads.hpp"
 #include "actors/raft/client_writes.hpp"
 #include "actors/raft/commit_timer.hpp"
@@ -46,6 +47,7 @@ public:
   core_start start{ctx};
   client_writes writes{ctx};
   client_reads reads{ctx};
+  access_gate gate{ctx, reads, [this](auto& r, auto& caller) { accept(r, caller); }};
   key_expiry expiry{ctx, reads};
   leader_transfers transfers{ctx};
   member_changes members{ctx, reads};
@@ -59,6 +61,7 @@ public:
 
 private:
   void accept(const request& r, const answer_sink_actor& caller);
+  void submit_accepted();
   void submit_waiting();
   void maintain();
   // raft_output.cpp

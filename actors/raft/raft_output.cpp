@@ -49,6 +49,10 @@ void raft_driver::process_ready() {
   for (auto out = ready(); !out.empty(); out = ready())
     carry_out(out);
   report_members();
+  if (gate.advance()) {
+    submit_accepted();
+    ctx.schedule_ready();
+  }
   members.advance();
   transfers.advance();
   ctx.answers.flush(&ctx.out);

@@ -39,7 +39,9 @@ void snapshot_schedule::write() {
 }
 
 void snapshot_schedule::maintain() {
-  if (!ctx_.log.disk_full && !running_ && policy_.is_due(ctx_.facts.applied)) write();
+  // After a start, stale reads see the snapshot until there is a leader. It must not be open to everybody.
+  const bool is_open = newest().index < ctx_.facts.access.on_since() && !failed_;
+  if (!ctx_.log.disk_full && !running_ && (is_open || policy_.is_due(ctx_.facts.applied))) write();
   compact_log();
   close_silent_backups();
   if (failed_ && failed_->told_until.passed(ctx_.now_ms)) failed_.reset();

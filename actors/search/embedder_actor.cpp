@@ -32,7 +32,8 @@ void propose(embedder_pointer self, command c) {
   auto& s = self->state;
   s.proposed = ++s.last_request;
   request_batch batch;
-  batch.requests.push_back({s.proposed, proposal_timeout_ms, write_request{encode_command(c)}});
+  batch.requests.push_back(
+      {s.proposed, proposal_timeout_ms, write_request{encode_command(c)}, {member_caller}});
   self->send(raft_of(self), std::move(batch), answer_sink_actor{self});
 }
 

@@ -87,7 +87,8 @@ void propose(embedder_pointer self, const shared_write& w, model_id model,
   if (encoded_size(w->what) > s.options.command_bytes_max)
     return refuse(self, w, refusal_kind::invalid, "with its vectors the command is too large; split it");
   request_batch batch;
-  batch.requests.push_back({w->received.id, w->received.timeout_ms, write_request{encode_command(w->what)}});
+  batch.requests.push_back(
+      {w->received.id, w->received.timeout_ms, write_request{encode_command(w->what)}, w->received.from});
   release(self, w);
   self->send(caf::actor_cast<raft_actor>(s.raft), std::move(batch), w->sink);
 }

@@ -138,6 +138,7 @@ void indexer_driver::ask_position() {
 }
 
 void indexer_driver::follow(storage::change_batch& batch) {
+  if (batch.access.version() > access_.version()) access_ = batch.access;
   if (batch.embedding.id != embedding_.id) use_model(batch.embedding);
   for (auto& item : batch.items)
     put(item);

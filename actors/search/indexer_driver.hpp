@@ -54,13 +54,15 @@ private:
 
   // Answering searches.
   void answer(routed_search& s, search_result r);
+  /// Null: the search is not allowed, and was refused.
+  const storage::access_rights* rights_for(const routed_search& s);
   void run(routed_search s);
   void embed_and_run(routed_search s);
   /// `corrections`: of the text whose vector the request has, for the answer.
   void search_now(routed_search& s, std::vector<search_correction> corrections = {});
-  search_result find(const search_request& r);
-  search_result first_page(const search_request& r);
-  search_result next_page(const search_request& r);
+  search_result find(const search_request& r, const storage::access_rights& rights);
+  search_result first_page(const search_request& r, const storage::access_rights& rights);
+  search_result next_page(const search_request& r, const storage::access_rights& rights);
   void show_page(search_result& out, kept_results::entry& from, std::uint64_t number, std::uint32_t first,
                  std::uint32_t limit);
   bool embeds_queries() const;
@@ -89,8 +91,9 @@ private:
   revision_t vector_revision_;
   std::uint64_t unembedded_ = 0; ///< values that wait for their vector, cluster-wide
   storage::embedding_state embedding_;
-  bool merging_ = false; ///< a merge_index message is under way
-  bool pulling_ = false; ///< storage has not answered the last changes_request
+  storage::access_table access_; ///< while ready_, not older than any document
+  bool merging_ = false;         ///< a merge_index message is under way
+  bool pulling_ = false;         ///< storage has not answered the last changes_request
 
   pending_searches pending_searches_;
   kept_results kept_results_;

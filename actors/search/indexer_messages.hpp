@@ -6,6 +6,7 @@
 #include "base/deadline.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
+#include "storage/state/access_table.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
@@ -21,6 +22,7 @@ struct routed_search {
   std::uint64_t id = 0; ///< the request id that the client chose
   search_request request;
   deadline due;
+  caller_id caller = anonymous_caller;
 };
 
 /// Searches that have to see everything applied up to `index`. The indexer keeps them until its index has
@@ -28,6 +30,7 @@ struct routed_search {
 struct search_batch {
   index_t index;
   std::vector<routed_search> searches;
+  storage::access_table access = {}; ///< that let them in; the index may be behind it
 };
 
 /// From the indexer to itself: do a bounded part of the background work of the indexes.

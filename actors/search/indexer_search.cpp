@@ -4,6 +4,7 @@
 #include "base/deliberate_bug.hpp"
 #include "command/check_search.hpp"
 #include "command/limits.hpp"
+#include "storage/state/permissions.hpp"
 
 #include <chrono>
 
@@ -28,6 +29,7 @@ std::size_t cost(const search_hit& h) {
 } // namespace
 
 void indexer_driver::accept(search_batch& batch) {
+  if (batch.access.version() > access_.version()) access_ = batch.access;
   for (auto& s : batch.searches) {
     if (auto problem = check_search(s.request))
       answer(s, std::move(*problem));
@@ -62,6 +64,13 @@ void indexer_driver::answer(routed_search& s, search_result r) {
   answers_.add(s.sink, troupe::answer{s.id, std::move(r)});
 }
 
+const storage::access_rights* indexer_driver::rights_for(const routed_search& s) {
+  auto why = authorize(access_, s.caller, s.request);
+  if (!why) return access_.rights_of(s.caller);
+  answers_.refuse(s.sink, s.id, *std::move(why));
+  return nullptr;
+}
+
 bool indexer_driver::embeds_queries() const {
   return worker_ && options_.model == embedding_.model;
 }
@@ -92,6 +101,8 @@ void indexer_driver::run(routed_search s) {
 }
 
 void indexer_driver::embed_and_run(routed_search s) {
+  const auto* rights = rights_for(s);
+  if (!rights) return;
   if (embedding_queries_ >= embedding_queries_max)
     return answers_.refuse(s.sink, s.id,
                            {refusal_kind::overloaded, 200, "too many queries wait for their vector"});
@@ -100,7 +111,7 @@ void indexer_driver::embed_and_run(routed_search s) {
   embed_texts asked{{shared->request.query}, shared->due.end_ms(time())};
   // Other models are not asked what they know.
   if (embedding_.model.provider == embedding_provider::builtin)
-    asked.mistyped = engine_->mistyped_words(shared->request);
+    asked.mistyped = engine_->mistyped_words(shared->request, &rights->read);
   auto refuse = [this, shared](std::string why) {
     --embedding_queries_;
     answers_.refuse(shared->sink, shared->id, {refusal_kind::overloaded, 1'000, std::move(why)});
@@ -130,11 +141,13 @@ void indexer_driver::embed_and_run(routed_search s) {
 }
 
 void indexer_driver::search_now(routed_search& s, std::vector<search_correction> corrections) {
+  const auto* rights = rights_for(s);
+  if (!rights) return;
   auto began = std::chrono::steady_clock::now();
   search_result r = !ready_ && s.request.cursor.empty() ? not_yet(progress())
-                    : !s.request.cursor.empty()         ? next_page(s.request)
-                    : s.request.paged                   ? first_page(s.request)
-                                                        : find(s.request);
+                    : !s.request.cursor.empty()         ? next_page(s.request, *rights)
+                    : s.request.paged                   ? first_page(s.request, *rights)
+                                                        : find(s.request, *rights);
   auto took = std::chrono::steady_clock::now() - began;
   r.took_us = microseconds(took);
   if (r.corrections.empty()) r.corrections = std::move(corrections);
@@ -143,8 +156,8 @@ void indexer_driver::search_now(routed_search& s, std::vector<search_correction>
   answer(s, std::move(r));
 }
 
-search_result indexer_driver::find(const search_request& r) {
-  auto out = engine_->search(r);
+search_result indexer_driver::find(const search_request& r, const storage::access_rights& rights) {
+  auto out = engine_->search(r, &rights.read);
   out.indexed_revision = revision_;
   out.vector_revision = vector_revision_;
   std::size_t bytes = 0;
@@ -155,7 +168,7 @@ search_result indexer_driver::find(const search_request& r) {
   return out;
 }
 
-search_result indexer_driver::first_page(const search_request& r) {
+search_result indexer_driver::first_page(const search_request& r, const storage::access_rights& rights) {
   if (r.explain)
     return bad_search("explain", "a search that is paged explains nothing; ask without \"paged\"");
   auto all = r;
@@ -163,21 +176,22 @@ search_result indexer_driver::first_page(const search_request& r) {
   all.offset = 0;
   all.highlights = false;
   all.values = true;
-  auto found = engine_->search(all);
+  auto found = engine_->search(all, &rights.read);
   if (found.code != search_outcome::ok) return found;
   search_result out;
   out.facets = std::move(found.facets);
   out.corrections = std::move(found.corrections);
-  auto number =
-      kept_results_.add({r, std::move(found.hits), found.total, revision_, vector_revision_}, now_ms_);
+  auto number = kept_results_.add(
+      {r, std::move(found.hits), found.total, revision_, vector_revision_, rights.user, rights.read},
+      now_ms_);
   show_page(out, *kept_results_.find(number, now_ms_), number, r.offset, r.limit);
   return out;
 }
 
-search_result indexer_driver::next_page(const search_request& r) {
+search_result indexer_driver::next_page(const search_request& r, const storage::access_rights& rights) {
   auto place = kept_results_.parse(r.cursor);
   auto* kept = place ? kept_results_.find(place->number, now_ms_) : nullptr;
-  if (!kept)
+  if (!kept || kept->user != rights.user || kept->readable != rights.read)
     return failed_search(search_outcome::cursor_gone,
                          "the results of this cursor are not kept any longer, or were another node's");
   search_result out;
@@ -195,7 +209,7 @@ void indexer_driver::show_page(search_result& out, kept_results::entry& from, st
   std::size_t at = first;
   for (; at < from.hits.size() && out.hits.size() < limit; ++at) {
     auto hit = from.hits[at];
-    if (from.request.highlights) engine_->add_highlights(from.request, hit, highlight_bytes);
+    if (from.request.highlights) engine_->add_highlights(from.request, hit, highlight_bytes, &from.readable);
     if (!from.request.values) hit.value = {};
     bytes += cost(hit);
     if (bytes > limits::search_answer_bytes_max && !out.hits.empty()) break;

@@ -5,6 +5,7 @@
 
 #include "base/deadline.hpp"
 #include "base/ids.hpp"
+#include "command/key_ranges.hpp"
 #include "command/search.hpp"
 
 #include <cstdint>
@@ -23,10 +24,12 @@ public:
     search_request request;       ///< as the client sent it
     std::vector<search_hit> hits; ///< all of them, with values and without highlights
     std::uint64_t total = 0;
-    revision_t indexed;     ///< of the text index when the search ran
-    revision_t vectors;     ///< of the vector index
-    std::uint64_t used = 0; ///< the larger, the later it was last used
-    deadline expiry = {};   ///< of results that are not used again
+    revision_t indexed;       ///< of the text index when the search ran
+    revision_t vectors;       ///< of the vector index
+    user_id user = {};        ///< who searched
+    key_ranges readable = {}; ///< for that user then
+    std::uint64_t used = 0;   ///< the larger, the later it was last used
+    deadline expiry = {};     ///< of results that are not used again
     std::size_t bytes = 0;
   };
 

@@ -1,8 +1,11 @@
 #include "actors/storage/storage_actor.hpp"
 
+#include "actors/audit.hpp"
 #include "actors/raft/raft_messages.hpp"
 #include "base/assert.hpp"
 #include "base/deliberate_bug.hpp"
+#include "command/limits.hpp"
+#include "storage/state/permissions.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -16,9 +19,24 @@ std::optional<revision_t> revision_asked(const query& q) {
   return std::visit([](auto& what) { return what.at; }, q);
 }
 
+/// All its keys, not those of one page: where the refusals begin would tell the name of a key.
+bool may_read_lease(const storage::state_machine& m, const storage::access_rights& rights, lease_id lease) {
+  if (rights.read.all()) return true;
+  const auto all = m.run(lease_keys_query{lease, {}, limits::lease_keys_max}, 0, rights.leases_of());
+  return std::ranges::all_of(all.items, [&](auto& item) { return rights.read.contains(item.key); });
+}
+
 void answer_read(storage_pointer self, routed_query q) {
   auto& s = self->state;
-  auto result = s.machine->run(q.request, s.log_time_ms);
+  const auto& access = s.machine->access();
+  if (auto why = authorize(access, q.caller, q.request))
+    return s.answers.refuse(q.sink, q.id, *std::move(why));
+  const auto& rights = *access.rights_of(q.caller);
+  auto result = s.machine->run(q.request, s.log_time_ms, q.leases_of ? q.leases_of : rights.leases_of());
+  if (auto* of = std::get_if<lease_keys_query>(&q.request);
+      of && !may_read_lease(*s.machine, rights, of->lease))
+    return s.answers.refuse(q.sink, q.id,
+                            {refusal_kind::forbidden, 0, "the user may not read all keys of the lease"});
   if (result.code == query_outcome::future) {
     auto revision = *revision_asked(q.request);
     s.waiting.until_revision(revision, std::move(q));
@@ -108,6 +126,7 @@ void apply(storage_pointer self, const apply_batch& batch) {
     if (e.index <= s.machine->applied()) continue;
     if (!s.machine->can_apply(e)) return stop_at(self, e);
     auto result = s.machine->apply(e);
+    if (auto& line = s.machine->audit(); !line.empty()) audit("entry={} {}", e.index.value, line);
     // A repeated proposal was answered when it was first applied.
     bool mine = e.from.number != 0 && e.from.incarnation == s.options.incarnation;
     if (mine && result.code != outcome::repeated)
@@ -215,6 +234,7 @@ storage_facts facts_of(const storage::state_machine& m) {
   facts.proposer_bytes = m.proposer_bytes();
   facts.leases = m.leases().size();
   facts.next_end_ms = m.next_end_ms();
+  facts.access = m.access();
   return facts;
 }
 
@@ -235,7 +255,7 @@ storage_actor::behavior_type storage_behavior(storage_pointer self,
       [=](leases_request) {
         all_leases all;
         for (auto& [id, lease] : self->state.machine->leases())
-          all.leases.push_back({id, lease.ttl_ms});
+          all.leases.push_back({id, lease.ttl_ms, lease.owner});
         return all;
       },
       [=](const events_request& what) {

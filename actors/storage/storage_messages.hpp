@@ -53,6 +53,7 @@ struct storage_facts {
   std::uint64_t proposer_bytes = 0;
   std::uint64_t leases = 0;
   std::optional<std::int64_t> next_end_ms; ///< log time; none: no key ends by itself
+  storage::access_table access = {};
 };
 
 /// Answers an apply_batch with the results of the entries that this process proposed, by proposal_id::number.
@@ -79,6 +80,8 @@ struct routed_query {
   std::uint64_t id = 0; ///< the caller's request id
   query request;
   deadline due;
+  caller_id caller = anonymous_caller;
+  user_id leases_of = {}; ///< of a renewal: whose leases the leader has renewed; 0: those of all users
 };
 
 /// Reads that need a state in which `index` is applied. They wait in the storage actor until it is.

@@ -2,6 +2,7 @@
 
 #include "actors/raft/refusals.hpp"
 #include "base/deliberate_bug.hpp"
+#include "storage/state/permissions.hpp"
 
 #include <utility>
 
@@ -14,6 +15,17 @@ constexpr std::int64_t keep_period_ms = 1'000;
 
 void finish_turn(watch_hub_pointer self);
 
+/// Ends the watches that a newer table does not allow.
+void follow_access(watch_hub_state& s, const storage::access_table& table) {
+  if (table.version() <= s.access.version()) return;
+  s.access = table;
+  s.table->remove_if([&](const watch_selection& what, const waiting_watch& w) {
+    const auto why = authorize_range(table, w.caller, what.start, what.end);
+    if (why) s.answers.refuse(w.sink, w.id, *why);
+    return why.has_value();
+  });
+}
+
 void pull_new(watch_hub_pointer self, revision_t after) {
   auto& s = self->state;
   s.pulls_new = after;
@@ -23,6 +35,7 @@ void pull_new(watch_hub_pointer self, revision_t after) {
         // After a pause of all watches another request has taken its place.
         if (state.pulls_new != after) return;
         state.pulls_new.reset();
+        follow_access(state, batch.access);
         if (state.table->new_events_wanted() == after) state.table->new_events(batch);
         finish_turn(self);
       });
@@ -34,6 +47,7 @@ void pull_past(watch_hub_pointer self, revision_t after) {
   self->request(s.storage, caf::infinite, events_request{after, false, s.options.pull_bytes})
       .then([=](const storage::event_batch& batch) {
         self->state.pulls_past.reset();
+        follow_access(self->state, batch.access);
         self->state.table->past_events(after, batch);
         finish_turn(self);
       });
@@ -56,7 +70,10 @@ void finish_turn(watch_hub_pointer self) {
 }
 
 void add(watch_hub_state& s, const routed_watch& w) {
-  if (!s.table->add(w)) s.answers.refuse(w.sink, w.id, overloaded());
+  if (auto why = authorize_range(s.access, w.caller, w.request.start, w.request.end))
+    s.answers.refuse(w.sink, w.id, *std::move(why));
+  else if (!s.table->add(w))
+    s.answers.refuse(w.sink, w.id, overloaded());
 }
 
 /// A watch that names no revision begins with the one after the newest at this log index.
@@ -74,6 +91,7 @@ void start_when_reached(watch_hub_pointer self, index_t index) {
 
 void accept(watch_hub_pointer self, watch_batch& batch) {
   auto& s = self->state;
+  follow_access(s, batch.access);
   const bool asked = s.starting.contains(batch.index);
   for (auto& w : batch.watches) {
     if (w.request.from)

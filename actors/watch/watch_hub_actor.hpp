@@ -27,6 +27,7 @@ struct watch_hub_state {
   watch_hub_options options;
   storage_actor storage;
   std::optional<watch_table> table;
+  storage::access_table access; ///< allows all watches in `table`, and is not older than any event there
   answer_collector answers;
   std::optional<revision_t> pulls_new;           ///< events after this revision were requested
   std::optional<revision_t> pulls_past;          ///< likewise, of the past

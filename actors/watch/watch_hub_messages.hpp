@@ -5,6 +5,7 @@
 #include "base/deadline.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
+#include "storage/state/access_table.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
@@ -20,12 +21,15 @@ struct routed_watch {
   std::uint64_t id = 0; ///< the request id that the client chose
   watch_request request;
   deadline due;
+  caller_id caller = anonymous_caller;
 };
 
-/// Watches without `from` begin behind this log index.
+/// Watches without `from` begin behind this log index. Sent without watches when the access table has
+/// changed.
 struct watch_batch {
   index_t index;
   std::vector<routed_watch> watches;
+  storage::access_table access = {};
 };
 
 /// The next step for a watch that is behind.

@@ -121,7 +121,7 @@ bool watch_table::add(const routed_watch& w) {
   const auto known = groups_.find(what);
   if (known == groups_.end() && group_bytes_ + bytes_of(what) > limits_.group_bytes_max) return false;
   // The first revision is 1.
-  waiting_watch watch{w.sink, w.id, std::max(*r.from, revision_t{1}), w.due, r.wait};
+  waiting_watch watch{w.sink, w.id, std::max(*r.from, revision_t{1}), w.due, r.wait, w.caller};
   const auto group =
       known == groups_.end() ? make_group(std::move(what)) : result<watch_group*>{&known->second};
   if (!group) {
@@ -279,6 +279,19 @@ void watch_table::past_events(revision_t after, const storage::event_batch& batc
     watch.from = batch.upto + 1;
     place(*group, std::move(watch));
   }
+}
+
+void watch_table::remove_if(const std::function<bool(const watch_selection&, const waiting_watch&)>& ends) {
+  const auto removes = [&](watch_group& group, const waiting_watch& watch) {
+    if (!ends(*group.what, watch)) return false;
+    --size_;
+    --group.watches;
+    return true;
+  };
+  for (auto& entry : groups_)
+    std::erase_if(entry.second.waiting, [&](auto& watch) { return removes(entry.second, watch); });
+  for (auto* queue : {&late_, &behind_})
+    std::erase_if(*queue, [&](auto& late) { return removes(*late.group, late.watch); });
 }
 
 void watch_table::time_passed(std::int64_t now_ms) {

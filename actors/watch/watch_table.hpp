@@ -43,6 +43,7 @@ struct waiting_watch {
   revision_t from; ///< the first revision that was not looked at yet
   deadline due;
   bool wait = true;
+  caller_id caller = anonymous_caller;
 };
 
 /// Watches that want to see the same.
@@ -90,6 +91,9 @@ public:
   /// one of them.
   bool catches_up() const { return !behind_.empty(); }
   void catch_up();
+
+  /// Forgets the watches for which `ends` returns true. It has to answer them itself.
+  void remove_if(const std::function<bool(const watch_selection&, const waiting_watch&)>& ends);
 
   /// Answers the watches whose time is over, without events.
   void time_passed(std::int64_t now_ms);

@@ -45,7 +45,14 @@ http_response render_not_applied(const command_result& result) {
                                          "nothing was applied");
   case outcome::leases_full:
     return unavailable(problems::leases_full, "too many leases exist; nothing was applied", 10'000);
+  case outcome::user_unknown:
+  case outcome::role_unknown:
+  case outcome::token_unknown: return problem(problems::name_not_found, describe_access_outcome(result.code));
+  case outcome::role_in_use:
+  case outcome::last_administrator:
+  case outcome::access_full: return problem(problems::not_possible, describe_access_outcome(result.code));
   case outcome::applied:
+  case outcome::denied:
   case outcome::session_unknown:
   case outcome::sequence_forgotten:
   case outcome::malformed:
@@ -66,6 +73,9 @@ http_response render_refusal(const refusal& why) {
   case refusal_kind::outcome_unknown: return problem(problems::outcome_unknown, why.detail);
   case refusal_kind::timed_out: return problem(problems::timed_out, why.detail);
   case refusal_kind::not_possible: return problem(problems::not_possible, why.detail);
+  case refusal_kind::unauthenticated:
+    return problem(problems::unauthenticated, why.detail, "WWW-Authenticate: Bearer realm=\"troupe\"\r\n");
+  case refusal_kind::forbidden: return problem(problems::forbidden, why.detail);
   case refusal_kind::invalid: break;
   }
   return problem(problems::bad_parameter, why.detail);

@@ -1,7 +1,11 @@
 #include "net/api/api.hpp"
 
+#include "net/api/common.hpp"
 #include "net/api/problems.hpp"
 #include "net/api/routes.hpp"
+#include "net/secrets/secrets.hpp"
+
+#include <strings.h>
 
 #include <algorithm>
 
@@ -50,6 +54,22 @@ parsed<void> check_sender(const http_request& request, route_family family) {
                                              "hosts in [http] of the cluster file");
 }
 
+/// RFC 6750, section 2.1. Other credentials may be meant for a proxy, and count as none.
+credentials read_authorization(std::string_view header) {
+  constexpr std::string_view scheme = "Bearer ";
+  if (header.size() < scheme.size() || ::strncasecmp(header.data(), scheme.data(), scheme.size()) != 0)
+    return {};
+  const auto token = api::trim(header.substr(scheme.size()));
+  return looks_like_token(token) ? credentials_of(token) : credentials{};
+}
+
+translation handled(const route& by, route_request& request) {
+  translation out{by.family, by.handle(request)};
+  if (out.call && request.http.authorization && !out.call->from.caller)
+    out.call->from = read_authorization(*request.http.authorization);
+  return out;
+}
+
 } // namespace
 
 translation http_api::translate(http_request&& request) const {
@@ -65,7 +85,7 @@ translation http_api::translate(http_request&& request) const {
       return {match.family, std::move(allowed).response()};
   if (!match.found) return {match.family, no_route(*target, match)};
   route_request found{options_, request, *target};
-  return {match.family, match.found->handle(found)};
+  return handled(*match.found, found);
 }
 
 } // namespace troupe::net

@@ -2,8 +2,8 @@
 
 // The HTTP interface as a translation: a request becomes a request to the node (command/request.hpp) or an
 // immediate response, and the node's answer becomes a response. Everything here is a function of its
-// arguments, without sockets, actors or state. docs/http.md describes the interface; errors are problem
-// documents (RFC 9457).
+// arguments, without sockets, actors or state; only tokens need the wall clock and random bits. docs/http.md
+// describes the interface; errors are problem documents (RFC 9457).
 
 #include "command/codec.hpp"
 #include "command/request.hpp"
@@ -43,6 +43,15 @@ struct api_options {
   std::function<std::string()> metrics_text;
 };
 
+struct http_call;
+
+/// What follows the first call of a request with a password.
+struct password_step {
+  std::string login; ///< the user whose password is guessed; empty: a new password is set
+  /// Slow, so not for the thread of the gateway. Returns the second call, which has the sender of the first.
+  std::function<parsed<http_call>(const access_listing&)> run;
+};
+
 /// A request to the node. The caller adds an id and keeps the renderer for the answer.
 struct http_call {
   decltype(request::body) body;
@@ -50,6 +59,9 @@ struct http_call {
   answer_renderer renderer;
   /// Of a response that is a stream: the request with which it goes on (net/gateway/watch_streams.hpp).
   std::unique_ptr<const watch_request> stream = nullptr;
+  std::unique_ptr<password_step> password = nullptr;
+  /// From the header Authorization, unless a route that is open to everybody asks as the node itself.
+  credentials from = {};
 };
 
 struct translation {

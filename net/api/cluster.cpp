@@ -177,7 +177,6 @@ constexpr std::string_view post_snapshot_openapi = R"json(
       "description": "Written",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Snapshot"}}}
     },
-    "403": {"$ref": "#/components/responses/ForeignPage"},
 )json";
 
 constexpr route cluster_table[]{

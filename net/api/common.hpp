@@ -18,6 +18,8 @@ namespace troupe::net::api {
 
 inline constexpr std::string_view read_errors_openapi = R"json(
     "400": {"$ref": "#/components/responses/BadRequest"},
+    "401": {"$ref": "#/components/responses/Unauthenticated"},
+    "403": {"$ref": "#/components/responses/Forbidden"},
     "421": {"$ref": "#/components/responses/ForeignHost"},
     "503": {"$ref": "#/components/responses/Unavailable"},
     "504": {"$ref": "#/components/responses/TimedOut"}
@@ -26,7 +28,8 @@ inline constexpr std::string_view read_errors_openapi = R"json(
 )json";
 inline constexpr std::string_view write_errors_openapi = R"json(
     "400": {"$ref": "#/components/responses/BadRequest"},
-    "403": {"$ref": "#/components/responses/ForeignPage"},
+    "401": {"$ref": "#/components/responses/Unauthenticated"},
+    "403": {"$ref": "#/components/responses/Forbidden"},
     "421": {"$ref": "#/components/responses/ForeignHost"},
     "503": {"$ref": "#/components/responses/Unavailable"},
     "504": {"$ref": "#/components/responses/OutcomeUnknown"}
@@ -36,10 +39,11 @@ inline constexpr std::string_view write_errors_openapi = R"json(
 /// Of writes that need a body.
 inline constexpr std::string_view body_write_errors_openapi = R"json(
     "400": {"$ref": "#/components/responses/BadRequest"},
-    "403": {"$ref": "#/components/responses/ForeignPage"},
     "411": {"$ref": "#/components/responses/LengthRequired"},
     "413": {"$ref": "#/components/responses/TooLarge"},
     "415": {"$ref": "#/components/responses/UnsupportedMediaType"},
+    "401": {"$ref": "#/components/responses/Unauthenticated"},
+    "403": {"$ref": "#/components/responses/Forbidden"},
     "421": {"$ref": "#/components/responses/ForeignHost"},
     "503": {"$ref": "#/components/responses/Unavailable"},
     "504": {"$ref": "#/components/responses/OutcomeUnknown"}

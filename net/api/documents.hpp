@@ -50,6 +50,11 @@ struct search_view {
 /// Precondition: the code of `result` is ok.
 std::string search_document(const search_view& view, const search_result& result);
 
+enum class access_view { own, users, roles, tokens };
+std::string access_document(const access_listing& listing, access_view view);
+std::string token_document(std::string_view secret, const add_token& token);
+inline constexpr std::string_view access_changed_document = "{\"applied\":true}";
+
 std::string cluster_document(const cluster_status& status);
 std::string snapshot_document(const snapshot_result& result);
 std::string transfer_document(const transfer_result& result);

@@ -37,6 +37,23 @@ struct ready_answer {
   }
 };
 
+/// The status is asked for because it needs the same permission.
+struct metrics_answer {
+  static constexpr bool writes = false;
+  std::function<std::string()> text;
+
+  http_response render(const cluster_status&) const {
+    return {200, "text/plain; version=0.0.4; charset=utf-8", {}, text()};
+  }
+};
+
+/// Probes have no token, and the answer shows nothing of what was read.
+http_call probe_call(decltype(request::body) probe, const api_options& options) {
+  http_call call{std::move(probe), options.ready_timeout_ms, ready_answer{}};
+  call.from.caller = member_caller;
+  return call;
+}
+
 /// The process runs and its event loop answers.
 parsed<http_call> get_health(route_request& request) {
   if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
@@ -56,16 +73,17 @@ parsed<http_call> get_ready(route_request& request) {
     probe.syntax = search_syntax::query;
     probe.limit = 1;
     probe.values = probe.highlights = false;
-    return http_call{std::move(probe), request.options.ready_timeout_ms, ready_answer{}};
+    return probe_call(std::move(probe), request.options);
   }
   read_request probe{get_query{std::string(1, '\0'), std::nullopt}, consistency::linearizable};
-  return http_call{std::move(probe), request.options.ready_timeout_ms, ready_answer{}};
+  return probe_call(std::move(probe), request.options);
 }
 
 parsed<http_call> get_metrics(route_request& request) {
   if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
   if (!request.options.metrics_text) return problem(problems::no_such_route, "this node collects no metrics");
-  return http_response{200, "text/plain; version=0.0.4; charset=utf-8", {}, request.options.metrics_text()};
+  return http_call{status_request{}, request.options.timeout_ms,
+                   metrics_answer{request.options.metrics_text}};
 }
 
 constexpr std::string_view get_health_openapi = R"json(
@@ -126,6 +144,8 @@ constexpr std::string_view get_metrics_openapi = R"json(
     "200": {"description": "Metrics", "content": {"text/plain": {"schema": {"type": "string"}}}},
     "400": {"$ref": "#/components/responses/BadRequest"},
     "404": {"$ref": "#/components/responses/NotFound"},
+    "401": {"$ref": "#/components/responses/Unauthenticated"},
+    "403": {"$ref": "#/components/responses/Forbidden"},
     "421": {"$ref": "#/components/responses/ForeignHost"}
   }
 }

@@ -244,13 +244,14 @@ constexpr std::string_view put_key_openapi_end = R"json(
     "200": {"$ref": "#/components/responses/Replaced"},
     "201": {"$ref": "#/components/responses/Created"},
     "400": {"$ref": "#/components/responses/BadRequest"},
-    "403": {"$ref": "#/components/responses/ForeignPage"},
     "409": {"$ref": "#/components/responses/NotPossible"},
     "411": {"$ref": "#/components/responses/LengthRequired"},
     "412": {"$ref": "#/components/responses/PreconditionFailed"},
     "413": {"$ref": "#/components/responses/TooLarge"},
     "414": {"$ref": "#/components/responses/UriTooLong"},
     "415": {"$ref": "#/components/responses/UnsupportedMediaType"},
+    "401": {"$ref": "#/components/responses/Unauthenticated"},
+    "403": {"$ref": "#/components/responses/Forbidden"},
     "421": {"$ref": "#/components/responses/ForeignHost"},
     "422": {"$ref": "#/components/responses/IdempotencyConflict"},
     "503": {"$ref": "#/components/responses/Unavailable"},
@@ -287,7 +288,8 @@ std::string put_document(std::string_view key, const command_result& result, con
   append_json_bytes(document, key);
   document += ",\"revision\":";
   append_number(document, result.revision.value);
-  document += put && put->created ? ",\"created\":true" : ",\"created\":false";
+  // A caller that may not read the key is not told.
+  if (!result.truncated) document += put && put->created ? ",\"created\":true" : ",\"created\":false";
   append_end(document, end);
   document += '}';
   return document;

@@ -15,10 +15,13 @@ inline constexpr problem_kind not_utf8{400, "not-utf8", "The text is not valid U
 inline constexpr problem_kind bad_body{400, "bad-body", "The body does not say what it should"};
 inline constexpr problem_kind bad_search{400, "bad-search", "The search does not say what it should"};
 inline constexpr problem_kind search_off{400, "search-off", "This node does not keep that index"};
+inline constexpr problem_kind unauthenticated{401, "unauthenticated", "The request has no valid token"};
+inline constexpr problem_kind forbidden{403, "forbidden", "The user may not do this"};
 inline constexpr problem_kind foreign_page{403, "foreign-page", "A page of another site may not write"};
 inline constexpr problem_kind no_such_route{404, "no-such-route", "There is nothing at this address"};
 inline constexpr problem_kind key_not_found{404, "key-not-found", "The key does not exist"};
 inline constexpr problem_kind lease_not_found{404, "lease-not-found", "The lease does not exist"};
+inline constexpr problem_kind name_not_found{404, "name-not-found", "The user, role or token does not exist"};
 inline constexpr problem_kind method_not_allowed{405, "method-not-allowed", "This method does not work here"};
 inline constexpr problem_kind not_possible{409, "not-possible",
                                            "The state of the cluster does not allow this"};
@@ -38,6 +41,7 @@ inline constexpr problem_kind unsupported_media_type{415, "unsupported-media-typ
 inline constexpr problem_kind foreign_host{421, "foreign-host", "This is not a name of the node"};
 inline constexpr problem_kind idempotency_conflict{422, "idempotency-conflict",
                                                    "The idempotency key was used for another request"};
+inline constexpr problem_kind too_many_guesses{429, "too-many-guesses", "Too many logins have failed"};
 inline constexpr problem_kind internal{500, "internal", "The node made a mistake"};
 inline constexpr problem_kind no_leader{503, "no-leader", "The cluster has no leader at the moment"};
 inline constexpr problem_kind stopping{503, "stopping", "The node is stopping"};

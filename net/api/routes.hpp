@@ -46,6 +46,7 @@ extern const route_table search_routes;
 extern const route_table watch_routes;
 extern const route_table cluster_routes;
 extern const route_table member_routes;
+extern const route_table access_routes;
 extern const route_table health_routes;
 extern const route_table docs_routes;
 

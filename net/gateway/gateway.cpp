@@ -1,9 +1,11 @@
 #include "net/gateway/gateway.hpp"
 
 #include "net/gateway/metrics.hpp"
+#include "net/gateway/password_checks.hpp"
 #include "net/gateway/slow_requests.hpp"
 #include "net/gateway/watch_streams.hpp"
 #include "net/http/problem.hpp"
+#include "net/secrets/secrets.hpp"
 
 #include <caf/actor_companion.hpp>
 #include <caf/scoped_execution_unit.hpp>
@@ -49,6 +51,7 @@ std::size_t bytes_read(const answer_body& body) {
     for (auto& hit : found->hits)
       bytes += hit.key.size() + hit.value.size();
   if (auto* changes = std::get_if<watch_result>(&body)) bytes += bytes_of(*changes);
+  if (auto* listing = std::get_if<access_listing>(&body)) bytes += 256 * listing->tokens.size();
   return bytes;
 }
 
@@ -131,10 +134,14 @@ public:
       return server_->complete(token, std::move(response));
     }
     const auto timeout = call->timeout_ms;
-    const auto id =
-        remember({token, std::move(call->renderer), method, translated.family, now,
-                  now + std::chrono::milliseconds{timeout} + grace, 0, true, std::move(call->stream)});
-    add_to_batch({id, timeout, std::move(call->body)});
+    const auto id = remember({token, std::move(call->renderer), method, translated.family, now,
+                              now + std::chrono::milliseconds{timeout} + grace, 0, true,
+                              std::move(call->stream), call->from});
+    if (call->password)
+      if (auto begun = passwords_.begin(id, std::move(*call->password), server_->client_address(token), now);
+          !begun)
+        return finish(place_of(id), std::move(begun).response());
+    add_to_batch({id, timeout, std::move(call->body), call->from});
   }
 
   void on_stream_taken(std::uint32_t id) override { streams_.on_stream_taken(id, clock::now()); }
@@ -153,10 +160,16 @@ private:
     std::uint32_t generation = 0;
     bool open = false;
     std::unique_ptr<const watch_request> stream = nullptr; ///< of http_call
+    credentials from = {};
   };
+  static std::size_t place_of(std::uint64_t id) { return id & UINT32_MAX; }
+  std::uint64_t id_at(std::size_t place) const {
+    return std::uint64_t{pending_[place].generation} << 32 | place;
+  }
 
-  void ask(std::uint64_t id, std::uint32_t timeout_ms, watch_request&& wanted) override {
-    add_to_batch({id, timeout_ms, std::move(wanted)});
+  void ask(std::uint64_t id, std::uint32_t timeout_ms, watch_request&& wanted,
+           const credentials& from) override {
+    add_to_batch({id, timeout_ms, std::move(wanted), {from.caller, from.token, unix_now_ms()}});
   }
   bool begin_stream(request_token token, http_response&& first, std::uint32_t id) override {
     return server_->begin_stream(token, std::move(first), id);
@@ -177,7 +190,7 @@ private:
     // Open requests ended with their connections. The generations stay, so that late answers match no
     // request.
     for (std::size_t place = 0; place < pending_.size(); ++place)
-      if (std::exchange(pending_[place].open, false)) free_.push_back(static_cast<std::uint32_t>(place));
+      if (pending_[place].open) release(place);
     batch_ = {};
     stopping_ = ended_ = actor_ended_ = false;
     if (auto listening = listen(); !listening)
@@ -238,7 +251,7 @@ private:
     free_.pop_back();
     request.generation = pending_[place].generation + 1;
     pending_[place] = std::move(request);
-    return std::uint64_t{pending_[place].generation} << 32 | place;
+    return id_at(place);
   }
 
   /// All requests that arise in this turn of the event loop leave in one message.
@@ -258,17 +271,26 @@ private:
         streams_.answered(one.id, one.body, clock::now());
         continue;
       }
-      const auto place = static_cast<std::size_t>(one.id & UINT32_MAX);
+      const auto place = place_of(one.id);
       if (place >= pending_.size()) continue;
       auto& request = pending_[place];
       // The gateway may have given up on the request already.
       if (!request.open || request.generation != one.id >> 32) continue;
+      if (auto* users = std::get_if<access_listing>(&one.body); users && passwords_.answered(one.id, *users))
+        continue;
       auto response = render(request.renderer, one.body);
       if (request.stream && response.status == 200)
         begin_stream_of(place, std::get<watch_result>(one.body), std::move(response));
       else
         finish(place, std::move(response));
     }
+  }
+
+  void on_password_hashed(std::uint64_t id, parsed<http_call> call) {
+    if (!call) return finish(place_of(id), std::move(call).response());
+    auto& request = pending_[place_of(id)];
+    request.renderer = std::move(call->renderer);
+    add_to_batch({id, call->timeout_ms, std::move(call->body), request.from});
   }
 
   /// Responses fill the memory when clients read them slowly. Then a read is refused before its response is
@@ -301,6 +323,7 @@ private:
   pending_request& release(std::size_t place) {
     auto& request = pending_[place];
     request.open = false;
+    if (request.family == route_family::access) passwords_.forget(id_at(place));
     free_.push_back(static_cast<std::uint32_t>(place));
     return request;
   }
@@ -314,7 +337,7 @@ private:
   void begin_stream_of(std::size_t place, const watch_result& first, http_response&& head) {
     auto& request = release(place);
     count(request, head);
-    streams_.begin(request.token, std::move(request.stream), first, std::move(head));
+    streams_.begin(request.token, std::move(request.stream), first, std::move(head), request.from);
   }
 
   void give_up(bool stopping, clock::time_point due) {
@@ -345,6 +368,7 @@ private:
       give_up(false, now);
       end_abandoned_watches(now);
       streams_.time_passed(now);
+      passwords_.time_passed(now);
       warn(slow_.time_passed(now));
       sweep();
     });
@@ -408,6 +432,7 @@ private:
   slow_requests slow_{options_.slow_request};
   http_api api_;
   watch_streams streams_{*this};
+  password_checks passwords_{context_, std::bind_front(&impl::on_password_hashed, this)};
   std::unique_ptr<http_server> server_;
   asio::steady_timer sweep_timer_;
   asio::steady_timer stop_timer_;

@@ -17,7 +17,7 @@ std::size_t bytes_of(const watch_result& result) {
 }
 
 void watch_streams::begin(request_token token, std::unique_ptr<const watch_request> wanted,
-                          const watch_result& first, http_response&& head) {
+                          const watch_result& first, http_response&& head, const credentials& from) {
   if (free_.empty()) {
     free_.push_back(static_cast<std::uint32_t>(streams_.size()));
     streams_.emplace_back();
@@ -27,6 +27,7 @@ void watch_streams::begin(request_token token, std::unique_ptr<const watch_reque
   auto& one = streams_[id];
   one.now = state::writing;
   one.token = token;
+  one.from = from;
   one.until = watched_until(wanted->from, first);
   one.wanted = std::move(wanted);
   one.refused_since = {};
@@ -48,7 +49,11 @@ void watch_streams::answered(std::uint64_t request_id, const answer_body& answer
   auto& one = streams_[id];
   // The client may have gone since, or the stream may have given up on this answer.
   if (one.now != state::asking || one.requests != request_id >> 32) return;
-  if (auto* refused = std::get_if<refusal>(&answer)) return pause(one, refused->retry_after_ms, now);
+  if (auto* refused = std::get_if<refusal>(&answer)) {
+    if (refused->kind != refusal_kind::unauthenticated && refused->kind != refusal_kind::forbidden)
+      return pause(one, refused->retry_after_ms, now);
+    return end(one, "event: denied\ndata: " + std::string{api::render_refusal(*refused).body.view()} + "\n");
+  }
   const auto* result = std::get_if<watch_result>(&answer);
   if (!result || result->code == watch_outcome::bad_filter) return end(one);
   if (result->code == watch_outcome::compacted) return end(one, watch_compacted_text(result->revision));
@@ -74,7 +79,8 @@ void watch_streams::ask(stream& one, clock::time_point now) {
   next.wait = true;
   one.now = state::asking;
   one.due = now + silence_max + grace;
-  outlet_.ask(std::uint64_t{++one.requests} << 32 | id_bit | id, silence_max.count(), std::move(next));
+  outlet_.ask(std::uint64_t{++one.requests} << 32 | id_bit | id, silence_max.count(), std::move(next),
+              one.from);
 }
 
 void watch_streams::write(stream& one, const watch_result& result, clock::time_point now) {

@@ -18,7 +18,8 @@ class watch_outlet {
 public:
   virtual ~watch_outlet() = default;
   /// Sends a request to the node, whose answer goes to watch_streams::answered().
-  virtual void ask(std::uint64_t request_id, std::uint32_t timeout_ms, watch_request&& wanted) = 0;
+  virtual void ask(std::uint64_t request_id, std::uint32_t timeout_ms, watch_request&& wanted,
+                   const credentials& from) = 0;
   // As in http_server.
   virtual bool begin_stream(request_token token, http_response&& first, std::uint32_t id) = 0;
   virtual void stream(request_token token, http_body&& part) = 0;
@@ -48,7 +49,7 @@ public:
 
   /// Starts a stream with the answer to its first request. `head` has no body.
   void begin(request_token token, std::unique_ptr<const watch_request> wanted, const watch_result& first,
-             http_response&& head);
+             http_response&& head, const credentials& from = {});
   /// Whether a stream has sent the request with this id. The ids of other requests have a zero in this bit.
   static bool asked(std::uint64_t request_id) { return (request_id & id_bit) != 0; }
   void answered(std::uint64_t request_id, const answer_body& answer, clock::time_point now);
@@ -77,6 +78,7 @@ private:
     std::uint32_t requests = 0; ///< so far, to recognise late answers
     request_token token;
     std::unique_ptr<const watch_request> wanted;
+    credentials from;
     revision_t until;                ///< the client has all changes up to this revision
     clock::time_point due;           ///< asking: the answer is lost; pausing: the next request leaves
     clock::time_point refused_since; ///< the epoch: the node has answered

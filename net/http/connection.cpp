@@ -216,6 +216,18 @@ bool http_connection::client_has_closed() {
   return ::poll(&state, 1, 0) > 0;
 }
 
+std::string http_connection::client_address() const {
+  namespace ip = boost::asio::ip;
+  boost::system::error_code gone;
+  const auto address = socket_.remote_endpoint(gone).address();
+  if (gone) return {};
+  if (address.is_v4()) return address.to_string();
+  if (address.to_v6().is_v4_mapped()) return ip::make_address_v4(ip::v4_mapped, address.to_v6()).to_string();
+  auto bytes = address.to_v6().to_bytes();
+  std::fill(bytes.begin() + 8, bytes.end(), 0);
+  return ip::address_v6{bytes}.to_string() + "/64";
+}
+
 void http_connection::flush_soon() {
   // parse() and on_written() call flush() themselves.
   if (parsing_ || !writable() || writing_ || flush_scheduled_) return;

@@ -59,6 +59,7 @@ public:
   void stream(std::uint64_t sequence, http_body&& part, bool last);
   void flush();
   bool client_has_closed();
+  std::string client_address() const;
   /// Call it after server_shared::hosts has changed.
   void update_host() { host_.update(); }
   /// Closes the connection when a time-out has passed, or answers 408.

@@ -33,8 +33,8 @@ inline constexpr problem_kind overloaded{503, "overloaded", "The node has too mu
 /// are further members of the document, each with a comma before it.
 http_response problem(const problem_kind& kind, std::string_view detail, std::string headers = {},
                       std::string_view members = {});
-/// The same with a Retry-After header, for kinds of status 503 and 507: `retry_after_ms` is rounded up to
-/// whole seconds, at least one.
+/// The same with a Retry-After header, for kinds of status 429, 503 and 507: `retry_after_ms` is rounded up
+/// to whole seconds, at least one.
 http_response unavailable(const problem_kind& kind, std::string_view detail, std::uint32_t retry_after_ms);
 
 } // namespace troupe::net

@@ -81,6 +81,11 @@ public:
     return !connection || connection->client_has_closed();
   }
 
+  std::string client_address(request_token token) const {
+    auto* connection = find(token);
+    return connection ? connection->client_address() : std::string{};
+  }
+
   bool begin_stream(request_token token, http_response&& first, std::uint32_t id) {
     answered(token);
     auto* connection = find(token);
@@ -286,6 +291,9 @@ void http_server::complete(request_token token, http_response&& response) {
 }
 bool http_server::client_has_closed(request_token token) const {
   return impl_->client_has_closed(token);
+}
+std::string http_server::client_address(request_token token) const {
+  return impl_->client_address(token);
 }
 bool http_server::begin_stream(request_token token, http_response&& first, std::uint32_t id) {
   return impl_->begin_stream(token, std::move(first), id);

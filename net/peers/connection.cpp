@@ -200,6 +200,20 @@ public:
     end_silence();
     stream_.start(this);
   }
+  bool consume(caf::execution_unit* unit, const void* bytes, std::size_t size) override {
+    if (!filter) return scribe::consume(unit, bytes, size);
+    if (detached()) return false;
+    switch (filter->received({static_cast<const char*>(bytes), size})) {
+    case client_frames::verdict::pass: return scribe::consume(unit, bytes, size);
+    case client_frames::verdict::skip:
+      stream_.configure_read(caf::io::receive_policy::exactly(filter->next_bytes()));
+      return true;
+    case client_frames::verdict::close: break;
+    }
+    ::shutdown(stream_.fd(), SHUT_RDWR);
+    io_failure(unit, caf::io::network::operation::read);
+    return false;
+  }
   void ack_writes(bool enable) override { stream_.ack_writes(enable); }
   std::vector<char>& wr_buf() override { return stream_.wr_buf(); }
   std::vector<char>& rd_buf() override { return stream_.rd_buf(); }
@@ -218,6 +232,8 @@ public:
   }
   void add_to_loop() override { stream_.activate(this); }
   void remove_from_loop() override { stream_.passivate(); }
+
+  std::optional<client_frames> filter; ///< none: the other side is trusted
 
 private:
   class stream final : public caf::io::network::stream_impl<Policy> {
@@ -265,8 +281,9 @@ std::optional<tls_stream> begin_tls(int socket, bool accepts, const tls_credenti
 
 class peer_doorman final : public caf::io::network::doorman_impl {
 public:
-  peer_doorman(multiplexer& m, int socket, std::shared_ptr<const tls_credentials> credentials)
-      : doorman_impl(m, socket), credentials_(std::move(credentials)) {}
+  peer_doorman(multiplexer& m, int socket, std::shared_ptr<const tls_credentials> credentials,
+               std::optional<client_frames> filter)
+      : doorman_impl(m, socket), credentials_(std::move(credentials)), filter_(std::move(filter)) {}
 
   bool new_connection() override {
     // As in doorman_impl: the multiplexer may not have removed the socket yet.
@@ -281,14 +298,19 @@ public:
 private:
   caf::io::scribe_ptr accept(int socket) {
     auto& m = acceptor_.backend();
-    if (!credentials_) return caf::make_counted<peer_scribe<caf::policy::tcp>>(m, socket, nullptr);
+    const auto filtered = [this](auto scribe) {
+      scribe->filter = filter_;
+      return scribe;
+    };
+    if (!credentials_) return filtered(caf::make_counted<peer_scribe<caf::policy::tcp>>(m, socket, nullptr));
     auto stream = begin_tls(socket, true, *credentials_, nullptr);
     if (!stream) {
       caf::io::network::close_socket(socket);
       return nullptr;
     }
     remember(stream->begun());
-    return caf::make_counted<peer_scribe<tls_stream>>(m, socket, stream->begun(), std::move(*stream));
+    return filtered(
+        caf::make_counted<peer_scribe<tls_stream>>(m, socket, stream->begun(), std::move(*stream)));
   }
   void remember(std::shared_ptr<const handshake> begun) {
     std::erase_if(handshakes_, [](auto& h) { return h->socket < 0; });
@@ -302,6 +324,7 @@ private:
 
   const std::shared_ptr<const tls_credentials> credentials_; ///< null: without TLS
   std::deque<std::shared_ptr<const handshake>> handshakes_;  ///< oldest first
+  const std::optional<client_frames> filter_;
 };
 
 } // namespace
@@ -329,8 +352,10 @@ caf::io::scribe_ptr new_scribe(caf::io::network::multiplexer& backend, int socke
 }
 
 caf::io::doorman_ptr new_doorman(caf::io::network::multiplexer& backend, int socket,
-                                 std::shared_ptr<const tls_credentials> credentials) {
-  return caf::make_counted<peer_doorman>(static_cast<multiplexer&>(backend), socket, std::move(credentials));
+                                 std::shared_ptr<const tls_credentials> credentials,
+                                 std::optional<client_frames> filter) {
+  return caf::make_counted<peer_doorman>(static_cast<multiplexer&>(backend), socket, std::move(credentials),
+                                         std::move(filter));
 }
 
 } // namespace troupe::net

@@ -5,6 +5,7 @@
 // to itself, is busy as long as a client is silent during the handshake, and has one thread that connects to
 // all peers.
 
+#include "net/peers/client_frames.hpp"
 #include "net/tls/credentials.hpp"
 
 #include <caf/io/doorman.hpp>
@@ -13,6 +14,7 @@
 
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 
 namespace troupe::net {
@@ -39,7 +41,9 @@ caf::io::scribe_ptr new_scribe(caf::io::network::multiplexer& backend, int socke
 inline constexpr std::size_t handshakes_max = 64;
 
 /// Accepts connections at this listening socket, which it takes over. `credentials` null: without TLS.
+/// Each connection gets a copy of `filter`.
 caf::io::doorman_ptr new_doorman(caf::io::network::multiplexer& backend, int socket,
-                                 std::shared_ptr<const tls_credentials> credentials);
+                                 std::shared_ptr<const tls_credentials> credentials,
+                                 std::optional<client_frames> filter = {});
 
 } // namespace troupe::net

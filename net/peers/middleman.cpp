@@ -28,16 +28,25 @@ result<std::uint16_t> publish_port(caf::actor_system& system, const node_port_ac
                                    const middleman_options& options) {
   const auto socket = caf::io::network::new_tcp_acceptor_impl(port, host.c_str(), true);
   if (!socket)
-    return error{errc::unavailable, "peer port " + host + ":" + std::to_string(port) +
+    return error{errc::unavailable, (options.client_port ? "client port " : "peer port ") + host + ":" +
+                                        std::to_string(port) +
                                         " cannot be opened: " + system.render(socket.error())};
   limit_unacknowledged(*socket, options.unacknowledged);
-  auto doorman = new_doorman(system.middleman().backend(), *socket, options.tls);
+  std::optional<client_frames> filter;
+  if (options.client_port) filter.emplace(system, system.node(), actor.id());
+  auto doorman = new_doorman(system.middleman().backend(), *socket, options.tls, std::move(filter));
   const auto bound = doorman->port();
   // What caf::io::middleman::publish does, which opens the port itself.
   caf::anon_send(system.middleman().named_broker<caf::io::basp_broker>(caf::atom("BASP")),
                  caf::publish_atom_v, std::move(doorman), bound,
                  caf::actor_cast<caf::strong_actor_ptr>(actor), system.message_types<node_port_actor>());
   return bound;
+}
+
+void on_middleman_end(caf::actor_system& system, std::function<void(const std::string& why)> ended) {
+  system.middleman()
+      .named_broker<caf::io::basp_broker>(caf::atom("BASP"))
+      ->attach_functor([ended = std::move(ended)](const caf::error& why) { ended(to_string(why)); });
 }
 
 } // namespace troupe::net

@@ -14,6 +14,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -29,6 +30,7 @@ struct middleman_options {
   std::chrono::milliseconds unacknowledged{5'000};
   /// Time-out of looking up the name of a peer, and then of connecting to it.
   std::chrono::milliseconds connect{1'000};
+  bool client_port = false; ///< the other side is not trusted (net/peers/client_frames.hpp)
 };
 
 /// Loads the middleman and sets its options. Call it after config.parse() and before the actor system is
@@ -42,5 +44,9 @@ result<std::uint16_t> publish_port(caf::actor_system& system, const node_port_ac
 
 /// Spawns a detached actor, which reads the TLS files for each connection. It waits for no other machine.
 dialer_actor spawn_dialer(caf::actor_system& system, const middleman_options& options);
+
+/// One actor of CAF serves all ports and connections of `system`, and nothing restarts it. Calls `ended`, on
+/// CAF's network thread, when that actor ends.
+void on_middleman_end(caf::actor_system& system, std::function<void(const std::string& why)> ended);
 
 } // namespace troupe::net

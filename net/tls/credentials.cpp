@@ -3,6 +3,7 @@
 #include "base/utc_text.hpp"
 
 #include <openssl/err.h>
+#include <openssl/pem.h>
 #include <openssl/x509.h>
 #include <openssl/x509_vfy.h>
 
@@ -54,6 +55,30 @@ STACK_OF(X509) * chain_of(SSL_CTX* settings, X509_STORE_CTX* v) {
   return ::X509_STORE_CTX_get0_chain(v);
 }
 
+/// Whether the own certificate would be accepted from the other side.
+bool trusts_itself(SSL_CTX* settings) {
+  const std::unique_ptr<X509_STORE_CTX, free_verification> verification{::X509_STORE_CTX_new()};
+  return chain_of(settings, verification.get()) &&
+         ::X509_STORE_CTX_get_error(verification.get()) == X509_V_OK;
+}
+
+/// Whether a certificate in the file is one of the trusted authorities, or was signed by one.
+bool trusts_one_in(SSL_CTX* settings, const std::string& path) {
+  const std::unique_ptr<BIO, decltype(&::BIO_free)> file{::BIO_new_file(path.c_str(), "r"), ::BIO_free};
+  bool trusted = false;
+  while (file && !trusted) {
+    const std::unique_ptr<X509, decltype(&::X509_free)> one{
+        ::PEM_read_bio_X509_AUX(file.get(), nullptr, nullptr, nullptr), ::X509_free};
+    if (!one) break;
+    const std::unique_ptr<X509_STORE_CTX, free_verification> v{::X509_STORE_CTX_new()};
+    trusted = v &&
+              ::X509_STORE_CTX_init(v.get(), ::SSL_CTX_get_cert_store(settings), one.get(), nullptr) == 1 &&
+              ::X509_verify_cert(v.get()) == 1;
+  }
+  ::ERR_clear_error();
+  return trusted;
+}
+
 result<void> use_key(SSL_CTX* settings, const named_file& key) {
   // OpenSSL would ask at the terminal, or read the standard input, and the node would wait for that.
   bool has_pass_phrase = false;
@@ -96,21 +121,21 @@ result<std::int64_t> end_of_chain(SSL_CTX* settings, const named_file& own, cons
 
 result<tls_credentials::content> tls_credentials::read_files(const tls_files& files) {
   const std::string table = table_of(files.port);
-  const bool for_peers = files.port == tls_port::peer;
+  const bool mutual = files.port != tls_port::http;
   const named_file own{table + ".certificate", files.certificate};
-  const named_file authority{table + (for_peers ? ".ca" : ".client_ca"), files.authority};
+  const named_file authority{table + (mutual ? ".ca" : ".client_ca"), files.authority};
   ::ERR_clear_error();
   content out{std::unique_ptr<SSL_CTX, free_ssl>{::SSL_CTX_new(::TLS_method())}};
   auto* settings = out.settings.get();
   if (!settings) return error{errc::invalid_argument, "OpenSSL cannot be used"};
   if (::SSL_CTX_use_certificate_chain_file(settings, own.path.c_str()) != 1) return unusable(own);
   if (auto used = use_key(settings, {table + ".key", files.key}); !used) return used.error();
-  if (for_peers || !authority.path.empty()) {
+  if (mutual || !authority.path.empty()) {
     if (::SSL_CTX_load_verify_locations(settings, authority.path.c_str(), nullptr) != 1)
       return unusable(authority);
     ::SSL_CTX_set_verify(settings, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
     // Browsers and Java choose among their certificates by these names.
-    if (!for_peers) ::SSL_CTX_set_client_CA_list(settings, ::SSL_load_client_CA_file(authority.path.c_str()));
+    if (!mutual) ::SSL_CTX_set_client_CA_list(settings, ::SSL_load_client_CA_file(authority.path.c_str()));
   }
   ::SSL_CTX_set_min_proto_version(settings, TLS1_2_VERSION);
   // For TLS 1.2, what TLS 1.3 always has: forward secrecy and authenticated encryption (RFC 9325,
@@ -123,6 +148,14 @@ result<tls_credentials::content> tls_credentials::read_files(const tls_files& fi
 
   const auto expires = end_of_chain(settings, own, authority);
   if (!expires) return expires.error();
+  if (files.port == tls_port::client && trusts_itself(settings))
+    return unusable(authority,
+                    "it has signed " + own.path +
+                        ", so a client could pose as a node; clients need an authority of their own");
+  if (!files.clients_authority.empty() && trusts_one_in(settings, files.clients_authority))
+    return unusable(authority,
+                    "it trusts " + files.clients_authority +
+                        ", so every client would be a member; clients need an authority of their own");
   out.expires = *expires;
   return out;
 }

@@ -14,8 +14,9 @@
 namespace troupe::net {
 
 enum class tls_port {
-  peer, ///< both sides must have a certificate of the authority
-  http, ///< clients must have one only if there is an authority
+  peer,   ///< both sides must have a certificate of the authority
+  client, ///< as `peer`, with another authority
+  http,   ///< clients must have one only if there is an authority
 };
 
 /// Names of PEM files. Each file may have several certificates: `certificate` those that lead to its
@@ -25,11 +26,12 @@ struct tls_files {
   std::string key;
   std::string authority; ///< of the other side. May be empty for tls_port::http
   tls_port port = tls_port::peer;
+  std::string clients_authority = {}; ///< for tls_port::peer: `authority` must not lead to trusting it
 };
 
 /// The table of the cluster file that names the files, for messages.
 constexpr const char* table_of(tls_port port) {
-  return port == tls_port::peer ? "tls" : "http.tls";
+  return port == tls_port::peer ? "tls" : port == tls_port::client ? "client_tls" : "http.tls";
 }
 
 struct free_ssl {

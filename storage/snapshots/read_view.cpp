@@ -15,9 +15,10 @@ struct read_view::impl {
   impl(const state_parts& m, std::int64_t now_ms)
       : keys(m.keys), floor(keys->open_read_view()), embedding(m.embedding), model(embedding->state()),
         sessions(m.sessions.capture()), idempotency(m.idempotency.capture()),
-        proposers(m.proposers.windows().begin(), m.proposers.windows().end()), opened_at_ms(now_ms) {
+        proposers(m.proposers.windows().begin(), m.proposers.windows().end()), access(m.access),
+        opened_at_ms(now_ms) {
     for (auto& [id, lease] : keys->ends().leases())
-      leases.push_back({id, lease.ttl_ms, lease.granted});
+      leases.push_back({id, lease.ttl_ms, lease.granted, lease.owner});
     state = {.meta = {m.index, m.term, m.members},
              .leader_time_ms = m.time_ms,
              .revision = keys->revision(),
@@ -47,6 +48,7 @@ struct read_view::impl {
   captured_idempotency idempotency;
   std::vector<std::pair<incarnation_t, proposal_window>> proposers;
   std::vector<lease_record> leases;
+  access_table access;
   std::int64_t opened_at_ms = 0;
 
   // Progress of next_chunk.
@@ -57,6 +59,7 @@ struct read_view::impl {
     idempotency,
     embedding,
     leases,
+    access,
     versions,
     end,
     done
@@ -65,6 +68,7 @@ struct read_view::impl {
   std::size_t next_session = 0;
   std::size_t next_idempotency = 0;
   std::size_t next_lease = 0;
+  std::size_t next_access_item = 0;
   history_position history;
   std::string embedded_key; ///< its older versions may have the same embedding, which is written once
   std::uint64_t records = 0;
@@ -85,12 +89,13 @@ struct read_view::impl {
   void write_idempotency(std::string& out, std::size_t bytes_max);
   void write_embedding(std::string& out);
   void write_leases(std::string& out, std::size_t bytes_max);
+  void write_access(std::string& out, std::size_t bytes_max);
   void write_versions(std::string& out, std::size_t bytes_max);
   void write_end(std::string& out);
 
   template <class... Ts>
   void write(std::string& out, snapshot_record kind, const Ts&... values) {
-    output_archive archive{out};
+    output_archive archive{out, state.level};
     archive << kind;
     (archive << ... << values);
     ++records;
@@ -155,6 +160,7 @@ void read_view::impl::write_part(std::string& out, std::size_t bytes_max) {
   case part::idempotency: return write_idempotency(out, bytes_max);
   case part::embedding: return write_embedding(out);
   case part::leases: return write_leases(out, bytes_max);
+  case part::access: return write_access(out, bytes_max);
   case part::versions: return write_versions(out, bytes_max);
   case part::end: return write_end(out);
   case part::done: return;
@@ -184,7 +190,8 @@ void read_view::impl::write_sessions(std::string& out, std::size_t bytes_max) {
   while (next_session < sessions.size() && out.size() < bytes_max) {
     auto& s = sessions[next_session++];
     auto& results = s.state->results;
-    session_record record{s.id, s.last_used_ms, s.state->lowest, static_cast<std::uint32_t>(results.size())};
+    session_record record{s.id, s.last_used_ms, s.state->lowest, static_cast<std::uint32_t>(results.size()),
+                          s.state->owner};
     write(out, snapshot_record::session, record);
     output_archive archive{out};
     for (auto& r : results)
@@ -219,7 +226,15 @@ void read_view::impl::write_leases(std::string& out, std::size_t bytes_max) {
   if (next_lease < leases.size()) return;
   leases = {};
   next_lease = 0;
-  at = part::versions;
+  if (access.version())
+    write(out, snapshot_record::access, access_record{access.version(), access.on_since()});
+  at = part::access;
+}
+
+void read_view::impl::write_access(std::string& out, std::size_t bytes_max) {
+  while (next_access_item < access.items() && out.size() < bytes_max)
+    write(out, snapshot_record::access_item, access.item_at(next_access_item++));
+  if (next_access_item == access.items()) at = part::versions;
 }
 
 namespace {

@@ -31,6 +31,8 @@ struct snapshot_loader::impl {
   /// Set after the newest value of last_key was read: the next record may be its stored embedding; otherwise
   /// the value still waits for the embedder. 0: the last record was something else.
   revision_t fresh_value;
+  access_record access;
+  std::vector<access_table::item> access_items;
 
   void read_record(input_archive& in);
   void read_state(input_archive& in);
@@ -39,6 +41,8 @@ struct snapshot_loader::impl {
   void read_idempotency(input_archive& in);
   void read_embedding(input_archive& in);
   void read_lease(input_archive& in);
+  void read_access(input_archive& in);
+  void read_access_item(input_archive& in);
   void read_version(input_archive& in, snapshot_record kind);
   void read_stored_embedding(input_archive& in);
   void settle_value();
@@ -83,14 +87,16 @@ int place_of(snapshot_record kind) {
   case snapshot_record::idempotency: return static_cast<int>(kind);
   case snapshot_record::embedding: return static_cast<int>(snapshot_record::idempotency) + 1;
   case snapshot_record::lease: return static_cast<int>(snapshot_record::idempotency) + 2;
+  case snapshot_record::access:
+  case snapshot_record::access_item: return static_cast<int>(snapshot_record::idempotency) + 3;
   case snapshot_record::value:
   case snapshot_record::ending_value:
   case snapshot_record::tombstone:
   case snapshot_record::expired_tombstone:
-  case snapshot_record::stored_embedding: return static_cast<int>(snapshot_record::idempotency) + 3;
+  case snapshot_record::stored_embedding: return static_cast<int>(snapshot_record::idempotency) + 4;
   case snapshot_record::end: break;
   }
-  return static_cast<int>(snapshot_record::idempotency) + 4;
+  return static_cast<int>(snapshot_record::idempotency) + 5;
 }
 
 } // namespace
@@ -109,6 +115,8 @@ void snapshot_loader::impl::read_record(input_archive& in) {
   case snapshot_record::idempotency: read_idempotency(in); break;
   case snapshot_record::embedding: read_embedding(in); break;
   case snapshot_record::lease: read_lease(in); break;
+  case snapshot_record::access: read_access(in); break;
+  case snapshot_record::access_item: read_access_item(in); break;
   case snapshot_record::value:
   case snapshot_record::ending_value:
   case snapshot_record::tombstone:
@@ -168,13 +176,13 @@ void snapshot_loader::impl::read_proposer(input_archive& in) {
 
 void snapshot_loader::impl::read_session(input_archive& in) {
   session_record record;
-  in >> record;
+  serialize(in, record, parts->level);
   require(record.id.value <= parts->index.value, "a session of the future");
   require(record.last_used_ms >= 0 && record.last_used_ms <= parts->time_ms &&
               parts->time_ms - record.last_used_ms < limits::session_idle_ms,
           "a session out of its time");
   require(record.results <= limits::session_results_max, "more results than a session remembers");
-  session_state state{record.lowest, {}};
+  session_state state{record.lowest, {}, record.owner};
   for (std::uint32_t i = 0; i < record.results; ++i) {
     auto& r = state.results.emplace_back();
     in >> r.sequence >> r.result;
@@ -197,13 +205,26 @@ void snapshot_loader::impl::read_embedding(input_archive& in) {
 
 void snapshot_loader::impl::read_lease(input_archive& in) {
   lease_record lease;
-  in >> lease;
+  serialize(in, lease, parts->level);
   auto& ends = parts->keys->ends();
   require(parts->level >= 6, "a lease below feature level 6");
   require(ends.leases().empty() || ends.leases().rbegin()->first < lease.id, "leases out of order");
   require(ends.leases().size() < limits::leases_max, "too many leases");
   require(lease.granted <= parts->index, "a lease of the future");
-  ends.grant(lease.id, lease.ttl_ms, lease.granted);
+  ends.grant(lease.id, lease.ttl_ms, lease.granted, lease.owner);
+}
+
+void snapshot_loader::impl::read_access(input_archive& in) {
+  require(parts->level >= 7 && !access.version, "an access table that cannot be there");
+  in >> access;
+  require(access.version && access.version <= parts->index, "an access table of the future");
+}
+
+void snapshot_loader::impl::read_access_item(input_archive& in) {
+  // reset_administrator may add a user and a token to a full table.
+  constexpr auto items_max = limits::roles_max + limits::users_max + limits::tokens_max + 2;
+  require(access.version && access_items.size() < items_max, "a role, user or token too many");
+  in >> access_items.emplace_back();
 }
 
 void snapshot_loader::impl::read_version(input_archive& in, snapshot_record kind) {
@@ -260,6 +281,9 @@ void snapshot_loader::impl::read_end(input_archive& in) {
   for (auto& [id, lease] : parts->keys->ends().leases())
     require(lease.keys <= limits::lease_keys_max && lease.key_bytes <= limits::lease_bytes_max,
             "more keys than a lease holds");
+  auto table = access_table::load(access.version, access.on_since, std::move(access_items));
+  if (!table) throw archive_error(table.error().detail);
+  parts->access = *std::move(table);
   parts->sessions.finish_load();
   parts->keys->ends().drain_changes();
   ended = true;

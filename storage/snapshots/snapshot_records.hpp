@@ -31,24 +31,46 @@ enum class snapshot_record : std::uint8_t {
   embedding = 8,        ///< before the values; absent if no model was ever set
   stored_embedding = 9, ///< of the preceding value, which is the newest version of its key
   // From feature level 6 on.
-  lease = 10,            ///< ascending by id, before the values
-  ending_value = 11,     ///< as `value`, then a u64: storage::end_mark::bits
-  expired_tombstone = 12 ///< as `tombstone`, of a key whose end had come
+  lease = 10,             ///< ascending by id, before the values
+  ending_value = 11,      ///< as `value`, then a u64: storage::end_mark::bits
+  expired_tombstone = 12, ///< as `tombstone`, of a key whose end had come
+  // From feature level 7 on, between the leases and the values.
+  access = 13,     ///< absent if the access table was never changed
+  access_item = 14 ///< access_table::item
 };
 constexpr bool is_valid(snapshot_record v) {
-  return v >= snapshot_record::state && v <= snapshot_record::expired_tombstone;
+  return v >= snapshot_record::state && v <= snapshot_record::access_item;
 }
 
 struct lease_record {
   lease_id id;
   std::int64_t ttl_ms = 0;
   index_t granted;
+  user_id owner = {};
 };
 template <class Archive>
-void serialize(Archive& ar, lease_record& v, unsigned) {
+void serialize(Archive& ar, lease_record& v, unsigned level) {
   serialize_lease(ar, v.id);
   serialize_ttl(ar, v.ttl_ms);
   ar& v.granted;
+  if (level >= 7) ar& v.owner;
+}
+
+struct access_record {
+  index_t version;
+  index_t on_since;
+};
+template <class Archive>
+void serialize(Archive& ar, access_record& v, unsigned) {
+  ar& v.version;
+  ar& v.on_since;
+}
+template <class Archive>
+void serialize(Archive& ar, access_user& v, unsigned) {
+  ar& v.id;
+  ar& v.name;
+  ar& v.roles;
+  ar& v.password;
 }
 
 struct state_record {
@@ -131,13 +153,15 @@ struct session_record {
   std::int64_t last_used_ms = 0;
   sequence_t lowest;
   std::uint32_t results = 0;
+  user_id owner = {};
 };
 template <class Archive>
-void serialize(Archive& ar, session_record& v, unsigned) {
+void serialize(Archive& ar, session_record& v, unsigned level) {
   ar& v.id;
   ar& v.last_used_ms;
   ar& v.lowest;
   ar& v.results;
+  if (level >= 7) ar& v.owner;
 }
 
 template <class Archive>

@@ -8,6 +8,7 @@
 #include "command/embedding.hpp"
 #include "command/transaction.hpp"
 #include "command/watch.hpp"
+#include "storage/state/access_table.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -55,6 +56,7 @@ struct event_batch {
   revision_t upto;        ///< all changes up to this revision are in `events` or were in an earlier batch
   revision_t newest;      ///< of the key space
   std::vector<revision_events> events; ///< with values, and with what was there before
+  access_table access = {};            ///< not older than the events
 };
 
 struct change_batch {
@@ -67,6 +69,7 @@ struct change_batch {
   std::uint64_t pending = 0;  ///< values that wait for the embedder now
   embedding_state embedding;  ///< the current model; a new id invalidates all stored embeddings
   std::vector<key_change> items;
+  access_table access = {}; ///< not older than the items
 };
 
 } // namespace troupe::storage

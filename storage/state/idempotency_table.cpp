@@ -138,7 +138,7 @@ result<void> idempotency_table::load(idempotency_entry e, std::int64_t now_ms) {
   auto corrupt = [](const char* why) { return error{errc::corrupt, why}; };
   now_ms_ = now_ms;
   if (live_ >= keys_max_) return corrupt("more idempotency keys than there can be");
-  if (e.key.empty() || e.key.size() > limits::idempotency_key_bytes_max)
+  if (e.key.empty() || e.key.size() > limits::idempotency_key_bytes_max + sizeof(user_id))
     return corrupt("an idempotency key is empty or too long");
   if (e.time_ms < 0 || e.time_ms > now_ms || expired(e)) return corrupt("an idempotency key out of its time");
   if (!segments_.empty() && e.time_ms < segments_.back()->entries.back().time_ms)

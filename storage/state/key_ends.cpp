@@ -96,11 +96,17 @@ const key_ends::lease* key_ends::find(lease_id id) const {
   return place == leases_.end() ? nullptr : &place->second;
 }
 
-void key_ends::grant(lease_id id, std::int64_t ttl_ms, index_t entry) {
-  const bool granted = leases_.emplace(id, lease{ttl_ms, entry}).second;
+void key_ends::grant(lease_id id, std::int64_t ttl_ms, index_t entry, user_id owner) {
+  const bool granted = leases_.emplace(id, lease{ttl_ms, entry, owner}).second;
   TROUPE_ASSERT(granted, "the ids of leases are unique");
   bytes_ += lease_charge;
-  changes_.push_back({id, ttl_ms});
+  changes_.push_back({id, ttl_ms, owner});
+}
+
+void key_ends::disown(lease_id id) {
+  auto& found = leases_.at(id);
+  found.owner = {};
+  changes_.push_back({id, found.ttl_ms});
 }
 
 void key_ends::end(lease_id id) {

@@ -19,10 +19,11 @@
 
 namespace troupe::storage {
 
-/// A lease that was granted or has ended, for the leader, which counts the time since its last renewal.
+/// A lease that was granted, disowned or ended, for the leader, which counts the time since its last renewal.
 struct lease_change {
   lease_id id;
   std::int64_t ttl_ms = 0; ///< 0: it has ended
+  user_id owner = {};
 };
 
 class key_ends {
@@ -30,8 +31,12 @@ public:
   struct lease {
     std::int64_t ttl_ms = 0;
     index_t granted; ///< by this entry of the log
+    user_id owner;
     std::size_t keys = 0;
     std::size_t key_bytes = 0;
+
+    /// 0 stands for all users.
+    bool belongs_to(user_id user) const { return !user || user == owner; }
   };
   using lease_map = std::map<lease_id, lease>;
 
@@ -54,10 +59,17 @@ public:
 
   const lease_map& leases() const { return leases_; }
   const lease* find(lease_id id) const;
+  /// For a user, the leases of others do not exist.
+  const lease* find(lease_id id, user_id of) const {
+    const auto* found = find(id);
+    return found && found->belongs_to(of) ? found : nullptr;
+  }
   /// Precondition: the id is not in use.
-  void grant(lease_id id, std::int64_t ttl_ms, index_t entry);
+  void grant(lease_id id, std::int64_t ttl_ms, index_t entry, user_id owner = {});
   /// Precondition: the lease exists, and no key hangs on it.
   void end(lease_id id);
+  /// From now on the lease belongs to no user. Precondition: it exists.
+  void disown(lease_id id);
   /// The changes since the last call.
   std::vector<lease_change> drain_changes() { return std::exchange(changes_, {}); }
 

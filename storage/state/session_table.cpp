@@ -25,15 +25,16 @@ void session_table::expire(std::int64_t now_ms) {
     end(sessions_.find(by_use_.front().id));
 }
 
-bool session_table::open(session_id id, std::int64_t now_ms, unsigned level) {
+bool session_table::open(session_id id, std::int64_t now_ms, unsigned level, user_id owner) {
   free_some(1);
   if (sessions_.size() >= limits::sessions_max) {
     if (level < 2) return false;
     end_least_used();
   }
+  auto state = std::make_shared<session_state>();
+  state->owner = owner;
   by_use_.push_back({id, now_ms});
-  sessions_.emplace_hint(sessions_.end(), id,
-                         slot{std::make_shared<session_state>(), std::prev(by_use_.end())});
+  sessions_.emplace_hint(sessions_.end(), id, slot{std::move(state), std::prev(by_use_.end())});
   return true;
 }
 
@@ -46,9 +47,9 @@ void session_table::end_least_used() {
   end(sessions_.find(least->id));
 }
 
-bool session_table::close(session_id id) {
+bool session_table::close(session_id id, user_id user) {
   auto place = sessions_.find(id);
-  if (place == sessions_.end()) return false;
+  if (place == sessions_.end() || place->second.state->owner != user) return false;
   end(place);
   return true;
 }
@@ -67,9 +68,9 @@ session_state& session_table::writable(slot& s) {
   return *s.state;
 }
 
-session_table::admission session_table::admit(const session_stamp& stamp, std::int64_t now_ms) {
+session_table::admission session_table::admit(const session_stamp& stamp, std::int64_t now_ms, user_id user) {
   auto place = sessions_.find(stamp.session);
-  if (place == sessions_.end()) return {outcome::session_unknown};
+  if (place == sessions_.end() || place->second.state->owner != user) return {outcome::session_unknown};
   auto& slot = place->second;
   slot.by_use->last_used_ms = now_ms;
   by_use_.splice(by_use_.end(), by_use_, slot.by_use);

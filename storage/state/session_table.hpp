@@ -25,6 +25,7 @@ struct session_state {
   sequence_t lowest{1}; ///< results of smaller numbers are forgotten
   /// Ordered by sequence, all in [lowest, lowest + limits::session_results_max).
   std::deque<remembered_result> results;
+  user_id owner = {}; ///< for other users the session does not exist
 };
 
 /// One session as a read view sees it. The table copies the state before it changes it.
@@ -42,9 +43,9 @@ public:
 
   /// When limits::sessions_max sessions are open, level 1 returns false; from level 2 on the least recently
   /// used session ends. Precondition: the id is larger than any before.
-  bool open(session_id id, std::int64_t now_ms, unsigned level);
+  bool open(session_id id, std::int64_t now_ms, unsigned level, user_id owner = {});
   /// Returns false if the session does not exist.
-  bool close(session_id id);
+  bool close(session_id id, user_id user = {});
 
   struct admission {
     /// `applied`: the command is new and may be executed. Otherwise the reason for a refusal, unless there is
@@ -54,7 +55,7 @@ public:
     const blob* replay = nullptr;
   };
   /// Always counts as use of the session. Forgets the results that the stamp declares no longer outstanding.
-  admission admit(const session_stamp& stamp, std::int64_t now_ms);
+  admission admit(const session_stamp& stamp, std::int64_t now_ms, user_id user = {});
   /// Remembers the result of an admitted command. Does nothing if the command itself has closed the session.
   void remember_result(const session_stamp& stamp, const command_result& r);
 

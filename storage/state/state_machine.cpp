@@ -67,6 +67,12 @@ std::uint64_t state_machine::proposer_bytes() const {
 const membership& state_machine::members() const {
   return parts_->members;
 }
+const access_table& state_machine::access() const {
+  return parts_->access;
+}
+const std::string& state_machine::audit() const {
+  return parts_->audit;
+}
 std::int64_t state_machine::leader_time_ms() const {
   return parts_->time_ms;
 }
@@ -105,6 +111,7 @@ command_result state_machine::apply(const entry& e) {
   TROUPE_ASSERT(e.term >= parts_->term, "terms never go back in a log");
   parts_->index = e.index;
   parts_->term = e.term;
+  parts_->audit.clear();
   parts_->time_ms = std::max(parts_->time_ms, e.leader_time_ms);
   parts_->sessions.expire(parts_->time_ms);
   parts_->idempotency.expire(parts_->time_ms);
@@ -123,15 +130,15 @@ lease_status status_of(lease_id id, const key_ends::lease& lease) {
   return {id, lease.ttl_ms, lease.keys};
 }
 
-void answer_leases(const lease_query& q, const key_ends& ends, query_result& answer) {
+void answer_leases(const lease_query& q, const key_ends& ends, user_id of, query_result& answer) {
   if (!q.ids.empty()) {
     for (auto id : q.ids)
-      if (auto* lease = ends.find(id)) answer.leases.push_back(status_of(id, *lease));
+      if (auto* lease = ends.find(id, of)) answer.leases.push_back(status_of(id, *lease));
     return;
   }
   auto next = ends.leases().upper_bound(q.after);
   for (; next != ends.leases().end() && answer.leases.size() < limits::leases_at_once_max; ++next)
-    answer.leases.push_back(status_of(next->first, next->second));
+    if (next->second.belongs_to(of)) answer.leases.push_back(status_of(next->first, next->second));
   answer.more = next != ends.leases().end();
 }
 
@@ -160,7 +167,8 @@ void add_ends(const key_space& keys, std::int64_t now_ms, query_result& answer) 
 
 } // namespace
 
-query_result run_query(const key_space& keys, const query& q, revision_t oldest, revision_t newest) {
+query_result run_query(const key_space& keys, const query& q, revision_t oldest, revision_t newest,
+                       user_id leases_of) {
   auto at = std::visit([](auto& one) { return one.at; }, q).value_or(newest);
   query_result refused{.code = query_outcome::ok, .revision = newest, .compacted = oldest, .items = {}};
   if (at > newest) {
@@ -178,20 +186,20 @@ query_result run_query(const key_space& keys, const query& q, revision_t oldest,
   }
   query_result answer{.code = query_outcome::ok, .revision = at, .compacted = oldest, .items = {}};
   if (auto* leases = std::get_if<lease_query>(&q)) {
-    answer_leases(*leases, keys.ends(), answer);
+    answer_leases(*leases, keys.ends(), leases_of, answer);
     return answer;
   }
   if (auto* hanging = std::get_if<lease_keys_query>(&q)) {
-    answer_lease_keys(*hanging, keys, answer);
+    if (keys.ends().find(hanging->lease, leases_of)) answer_lease_keys(*hanging, keys, answer);
     return answer;
   }
   if (auto found = keys.get(std::get<get_query>(q).key, at)) answer.items.push_back(std::move(*found));
   return answer;
 }
 
-query_result state_machine::run(const query& q, std::int64_t now_ms) const {
+query_result state_machine::run(const query& q, std::int64_t now_ms, user_id leases_of) const {
   auto& keys = *parts_->keys;
-  auto answer = run_query(keys, q, keys.compacted(), keys.revision());
+  auto answer = run_query(keys, q, keys.compacted(), keys.revision(), leases_of);
   add_ends(keys, std::max(now_ms, parts_->time_ms), answer);
   const auto is_over = [](auto& end) { return !end.lease && end.left_ms == 0; };
   if (deliberately(bug::expire_by_own_clock) && std::ranges::any_of(answer.ends, is_over))

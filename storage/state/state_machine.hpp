@@ -46,8 +46,8 @@ public:
   command_result apply(const entry& e);
 
   /// Answers from the current state, or from an older revision down to compacted(). `now_ms`: log time, for
-  /// what is left of the time of keys.
-  query_result run(const query& q, std::int64_t now_ms = 0) const;
+  /// what is left of the time of keys. `leases_of`: as in access_rights.
+  query_result run(const query& q, std::int64_t now_ms = 0, user_id leases_of = {}) const;
 
   index_t applied() const;
   term_t applied_term() const;
@@ -77,6 +77,9 @@ public:
   std::uint64_t proposers() const;
   std::uint64_t proposer_bytes() const;
   const membership& members() const;
+  const access_table& access() const;
+  /// One line if the entry that was applied last changed members, users, roles, tokens or the feature level.
+  const std::string& audit() const;
   /// When the next key ends by itself, in log time; nothing if no key does. Leases do not count.
   std::optional<std::int64_t> next_end_ms() const;
   const std::map<lease_id, key_ends::lease>& leases() const;

@@ -5,6 +5,7 @@
 #include "base/entry_archive.hpp"
 #include "command/codec.hpp"
 #include "command/limits.hpp"
+#include "storage/state/permissions.hpp"
 #include "storage/state/state_machine_memory.hpp"
 #include "storage/state/state_machine_parts.hpp"
 
@@ -41,6 +42,19 @@ std::uint64_t number_of(const version* v, compare_target target) {
   case compare_target::value: break;
   }
   return 0;
+}
+
+/// A repetition may name other keys than the first request did, and rights may have ended since.
+command_result recall_for(const access_rights& rights, const blob& remembered) {
+  auto r = recall(remembered);
+  const auto is_hidden = [&](const operation_result& one) {
+    auto* got = std::get_if<get_result>(&one);
+    return got && got->found && !rights.read.contains(got->found->key);
+  };
+  if (std::ranges::none_of(r.results, is_hidden)) return r;
+  r.results.clear();
+  r.truncated = true;
+  return r;
 }
 
 /// The most frequent branch, which cannot be refused.
@@ -236,6 +250,9 @@ command_result state_parts::apply_membership(std::string_view payload) {
   auto decoded = decode<membership>(payload, "membership");
   if (!decoded) return answer(outcome::malformed);
   members = std::move(*decoded);
+  audit = "the members are";
+  for (auto& m : members.members)
+    audit += " " + m.id.name + "=" + m.peer_address + (m.voter ? "" : "(learner)");
   return {};
 }
 
@@ -256,26 +273,32 @@ command_result state_parts::apply_command(const entry& e) {
                   "what only a later version understands is not applied");
     return answer(outcome::malformed);
   }
-  return apply_once(*decoded);
+  // Only the leader's own commands have no proposal id.
+  if (e.from.number == 0 && !decoded->author) decoded->author = member_caller;
+  if (authorize(access, *decoded)) return answer(outcome::denied);
+  return apply_once(*decoded, *access.rights_of(decoded->author));
 }
 
-command_result state_parts::apply_once(command& c) {
-  if (!c.session) return apply_idempotent(c);
-  auto admitted = sessions.admit(*c.session, time_ms);
-  if (admitted.replay && !deliberately(bug::repeat_session_request)) return recall(*admitted.replay);
+/// `rights` must not be used after the command has run, which may replace the access table.
+command_result state_parts::apply_once(command& c, const access_rights& rights) {
+  if (!c.session) return apply_idempotent(c, rights);
+  auto admitted = sessions.admit(*c.session, time_ms, rights.user);
+  if (admitted.replay && !deliberately(bug::repeat_session_request))
+    return recall_for(rights, *admitted.replay);
   if (admitted.code != outcome::applied) return answer(admitted.code);
-  auto r = apply_idempotent(c);
+  auto r = apply_idempotent(c, rights);
   // Refusals are remembered too: a sequence number never gets two different results.
   sessions.remember_result(*c.session, r);
   return r;
 }
 
-command_result state_parts::apply_idempotent(command& c) {
-  if (!c.idempotency) return execute(c);
+command_result state_parts::apply_idempotent(command& c, const access_rights& rights) {
+  if (!c.idempotency) return execute(c, rights);
+  if (rights.user) encode_to(c.idempotency->key, rights.user); // each user has keys of its own
   auto admitted = idempotency.admit(*c.idempotency);
-  if (admitted.replay) return recall(*admitted.replay);
+  if (admitted.replay) return recall_for(rights, *admitted.replay);
   if (admitted.code != outcome::applied) return answer(admitted.code);
-  auto r = execute(c);
+  auto r = execute(c, rights);
   // The refusal of a transaction is remembered too: another copy of the request may be applied later, when a
   // value is a number again or a range is smaller, and must not contradict the answer that the client has.
   // Likewise when a lease with that number has come or gone.
@@ -285,21 +308,35 @@ command_result state_parts::apply_idempotent(command& c) {
   return r;
 }
 
-command_result state_parts::execute(command& c) {
-  if (auto* t = std::get_if<transaction>(&c.body)) return run(*t);
+command_result state_parts::execute(command& c, const access_rights& rights) {
+  if (auto* t = std::get_if<transaction>(&c.body)) return run(*t, rights);
   if (std::holds_alternative<open_session>(c.body)) {
     session_id id{index.value};
-    if (!sessions.open(id, time_ms, rules_of(*this))) return answer(outcome::sessions_full);
+    if (!sessions.open(id, time_ms, rules_of(*this), rights.user)) return answer(outcome::sessions_full);
     auto r = answer(outcome::applied);
     r.session = id;
     return r;
   }
   if (auto* close = std::get_if<close_session>(&c.body))
-    return answer(sessions.close(close->session) ? outcome::applied : outcome::session_unknown);
-  if (auto* grant = std::get_if<grant_lease>(&c.body)) return apply(*grant);
-  if (auto* revoke = std::get_if<revoke_lease>(&c.body)) return apply(*revoke);
+    return answer(sessions.close(close->session, rights.user) ? outcome::applied : outcome::session_unknown);
+  if (auto* grant = std::get_if<grant_lease>(&c.body)) return apply(*grant, rights.user);
+  if (auto* revoke = std::get_if<revoke_lease>(&c.body)) return apply(*revoke, rights);
   if (auto* due = std::get_if<expire_keys>(&c.body)) return apply(*due);
+  if (auto* changed = std::get_if<access_change>(&c.body)) return apply(*changed, c.author);
+  const auto before = std::pair{level, level_held};
   change(c);
+  if (before != std::pair{level, level_held})
+    audit = "by=" + access.name_of(c.author) + " the feature level is " + std::to_string(level) +
+            (level_held ? " and held" : "");
+  return answer(outcome::applied);
+}
+
+command_result state_parts::apply(const access_change& changed, caller_id author) {
+  const auto before = access;
+  if (auto code = access.apply(changed, index); code != outcome::applied) return answer(code);
+  disown_leases(before);
+  audit = "by=" + before.name_of(author) + " " + describe(changed) +
+          (access.on_since() == index ? "; access control is on" : "");
   return answer(outcome::applied);
 }
 
@@ -329,7 +366,7 @@ bool state_parts::holds(const compare& c) const {
   return satisfies(v->value.view() <=> c.value.view(), c.op);
 }
 
-command_result state_parts::run(transaction& t) {
+command_result state_parts::run(transaction& t, const access_rights& rights) {
   bool succeeded = true;
   for (auto& c : t.compares)
     succeeded = succeeded && holds(c);
@@ -337,14 +374,17 @@ command_result state_parts::run(transaction& t) {
   counter_sums sums;
   if (!is_plain_put(operations)) {
     if (!may_delete_ranges(operations, *keys)) return answer(outcome::range_too_large);
-    if (auto code = check_leases(operations); code != outcome::applied) return answer(code);
+    if (auto code = check_leases(operations, rights.leases_of()); code != outcome::applied)
+      return answer(code);
     if (auto code = sums.compute(operations, *keys); code != outcome::applied) return answer(code);
   }
+  const bool hidden = rights.user && hides_results(rights, t);
   branch chosen{*this, sums};
   chosen.run(operations);
   auto r = answer(outcome::applied);
   r.succeeded = succeeded;
-  chosen.answer(r);
+  r.truncated = hidden;
+  if (!hidden) chosen.answer(r);
   return r;
 }
 

@@ -42,6 +42,7 @@ change_batch state_machine::changes_after(index_t after, std::size_t bytes_max) 
   batch.vector_revision = vector_revision();
   batch.pending = pending_vectors();
   batch.embedding = embedding();
+  batch.access = access();
   if (after > applied()) return batch;
   if (bytes_max == 0) {
     batch.upto = applied();

@@ -29,7 +29,7 @@ const std::string& key_of(const operation& op) {
 
 /// Whether the leases that a branch names exist and have room. Checked before the branch runs, by the keys
 /// that exist then; a key that the branch hangs on a lease twice counts twice.
-outcome state_parts::check_leases(const std::vector<operation>& operations) const {
+outcome state_parts::check_leases(const std::vector<operation>& operations, user_id of) const {
   struct use {
     std::size_t keys = 0;
     std::size_t bytes = 0;
@@ -38,7 +38,7 @@ outcome state_parts::check_leases(const std::vector<operation>& operations) cons
   for (auto& op : operations) {
     auto* end = end_of(op);
     if (!end || end->when != key_end::kind::lease) continue;
-    auto* lease = keys->ends().find(end->lease);
+    auto* lease = keys->ends().find(end->lease, of);
     if (!lease) return outcome::lease_unknown;
     auto& key = key_of(op);
     auto* v = keys->find(key);
@@ -66,7 +66,7 @@ end_mark state_parts::mark_of(const key_end& end, const version* before) const {
   return {};
 }
 
-command_result state_parts::apply(const grant_lease& grant) {
+command_result state_parts::apply(const grant_lease& grant, user_id owner) {
   auto& ends = keys->ends();
   if (ends.leases().size() >= limits::leases_max) return answer(outcome::leases_full);
   auto id = grant.id;
@@ -78,7 +78,7 @@ command_result state_parts::apply(const grant_lease& grant) {
   } else if (ends.find(id)) {
     return answer(outcome::lease_exists);
   }
-  ends.grant(id, grant.ttl_ms, index);
+  ends.grant(id, grant.ttl_ms, index, owner);
   auto r = answer(outcome::applied);
   r.results.emplace_back(lease_result{id, 0});
   return r;
@@ -101,13 +101,41 @@ std::size_t state_parts::end_lease(lease_id id) {
   return removed;
 }
 
-command_result state_parts::apply(const revoke_lease& revoke) {
-  if (!keys->ends().find(revoke.id)) return answer(outcome::lease_unknown);
+command_result state_parts::apply(const revoke_lease& revoke, const access_rights& rights) {
+  if (!keys->ends().find(revoke.id, rights.leases_of())) return answer(outcome::lease_unknown);
+  if (!rights.write.all())
+    for (auto& key : keys->ends().keys_of(revoke.id, {}, limits::lease_keys_max))
+      if (!rights.write.contains(key)) return answer(outcome::denied);
   const auto removed = deliberately(bug::revoke_without_effect) ? 0 : end_lease(revoke.id);
   if (removed != 0) keys->commit();
   auto r = answer(outcome::applied);
   r.results.emplace_back(lease_result{revoke.id, removed});
   return r;
+}
+
+/// After a change of rights: a user who has lost a key loses the lease that it hangs on, or renewals would
+/// keep a lock for ever. The lease does not end at once, because its holder relies on the last renewal.
+void state_parts::disown_leases(const access_table& before) {
+  const auto former = before.rights_of_users();
+  auto changed = access.rights_of_users();
+  std::erase_if(changed, [&](auto& now) {
+    const auto then = former.find(now.first);
+    return then == former.end() || then->second == now.second; // tables share what has not changed
+  });
+  if (changed.empty()) return;
+  auto& ends = keys->ends();
+  for (auto& lease : ends.leases()) {
+    const auto owner = changed.find(lease.second.owner);
+    if (owner == changed.end()) continue;
+    const auto is_lost = [&](const std::string& key) {
+      const auto has = [&](auto* rights) {
+        return rights->read.contains(key) && rights->write.contains(key);
+      };
+      return !has(owner->second) && has(former.at(owner->first));
+    };
+    if (std::ranges::any_of(ends.keys_of(lease.first, {}, limits::lease_keys_max), is_lost))
+      ends.disown(lease.first);
+  }
 }
 
 command_result state_parts::apply(const expire_keys& due) {

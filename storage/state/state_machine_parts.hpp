@@ -26,6 +26,8 @@ struct state_parts {
   session_table sessions;
   idempotency_table idempotency;
   membership members;
+  access_table access;
+  std::string audit; ///< of the last entry; not part of the replicated state
   index_t index;
   term_t term;
   std::int64_t time_ms = 0;
@@ -48,18 +50,20 @@ struct state_parts {
 
 private:
   void add_events(revision_t at, std::vector<std::string_view>& changed, event_batch& to, std::size_t& bytes);
-  command_result apply_once(command& c);
-  command_result apply_idempotent(command& c);
-  command_result execute(command& c);
+  command_result apply_once(command& c, const access_rights& rights);
+  command_result apply_idempotent(command& c, const access_rights& rights);
+  command_result execute(command& c, const access_rights& rights);
+  command_result apply(const access_change& change, caller_id author);
   void change(const command& c);
   void raise_to(feature_level next);
-  command_result run(transaction& t);
+  command_result run(transaction& t, const access_rights& rights);
   // state_machine_ends.cpp
-  outcome check_leases(const std::vector<operation>& operations) const;
+  outcome check_leases(const std::vector<operation>& operations, user_id of) const;
   std::size_t remove_ended(end_mark from, end_mark to, std::size_t keys_max, std::size_t bytes_max);
   std::size_t end_lease(lease_id id);
-  command_result apply(const grant_lease& grant);
-  command_result apply(const revoke_lease& revoke);
+  void disown_leases(const access_table& before);
+  command_result apply(const grant_lease& grant, user_id owner);
+  command_result apply(const revoke_lease& revoke, const access_rights& rights);
   command_result apply(const expire_keys& due);
   bool holds(const compare& c) const;
   command_result answer(outcome code) const;
@@ -67,6 +71,7 @@ private:
 
 /// Answers a query from `keys` at revision `newest`, or at the query's revision if that is between `oldest`
 /// and `newest`.
-query_result run_query(const key_space& keys, const query& q, revision_t oldest, revision_t newest);
+query_result run_query(const key_space& keys, const query& q, revision_t oldest, revision_t newest,
+                       user_id leases_of = {});
 
 } // namespace troupe::storage

@@ -78,6 +78,28 @@ TEST_F(client_endpoint_test, answers_reach_the_client_that_asked_under_its_own_n
   EXPECT_TRUE(answers(a).empty()) << "answered twice";
 }
 
+TEST_F(client_endpoint_test, a_client_that_was_never_served_makes_room_on_the_client_port) {
+  client_endpoint_options o;
+  o.clients_max = 2;
+  o.needs_token = true;
+  o.identify = [](std::string_view) { return credentials{anonymous_caller, token_hash{}}; };
+  endpoint = s.spawn(client_endpoint_behavior, o, raft.as<raft_actor>());
+  const auto is_answered = [&](const probe& client, auto with) {
+    client.tell(endpoint,
+                client_requests{spoken, with_token("t", encode_requests({{1, 500, status_request{}}}))});
+    s.run();
+    for (auto& r : passed_on())
+      answer_with({{r.id, with}});
+    return !answers(client).empty();
+  };
+  const probe c{s};
+  EXPECT_TRUE(is_answered(a, command_result{}));
+  EXPECT_TRUE(is_answered(b, refusal{refusal_kind::unauthenticated, 0, "unknown"}));
+  EXPECT_TRUE(is_answered(c, command_result{}));
+  EXPECT_FALSE(is_answered(b, command_result{}));
+  EXPECT_TRUE(is_answered(a, command_result{}));
+}
+
 TEST_F(client_endpoint_test, the_sink_of_a_batch_is_the_endpoint) {
   ask(a, {put_request(1, "k", "1")});
   ASSERT_EQ(raft.log().size(), 1u);

@@ -117,9 +117,15 @@ TEST_F(members_test, a_change_without_a_majority_has_no_known_outcome) {
   auto& old = *leader();
   for (auto& other : nodes)
     if (&other != &old && other.name() != "n4") cut(old, other); // it still hears them
-  auto told = change(old, member_action::add, "n4", 1'000);
+  const member_request add{member_action::add, node_id{"n4"}, {}};
+  const auto of_client = old.ask({0, 1'000, add});
+  auto told = wait_for(old, old.ask({0, 1'000, add, {member_caller}}));
   ASSERT_TRUE(refused(told));
   EXPECT_EQ(refused(told)->kind, refusal_kind::outcome_unknown);
+  told = wait_for(old, of_client);
+  ASSERT_TRUE(refused(told));
+  EXPECT_EQ(refused(told)->kind, refusal_kind::not_ready)
+      << "it waited for the newest rights, and was not begun";
 }
 
 TEST_F(members_test, a_removed_follower_is_told_stops_and_stays_out) {

@@ -169,7 +169,7 @@ TEST(start_line, host_is_where_http_listens) {
   EXPECT_EQ(node.http.to_string(), "0.0.0.0:8000");
   EXPECT_EQ(node.peer.to_string(), "127.0.0.1:7000") << "peers stay on loopback";
   ASSERT_EQ(node.notices.size(), 1u);
-  EXPECT_THAT(node.notices[0], HasSubstr("without encryption or authentication"));
+  EXPECT_THAT(node.notices[0], HasSubstr("until access control is on"));
 }
 
 TEST(start_line, the_peer_port_can_be_given) {

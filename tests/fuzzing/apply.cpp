@@ -3,6 +3,7 @@
 // payload (a stretch).
 
 #include "base/entry_archive.hpp"
+#include "command/codec.hpp"
 #include "storage/snapshots/read_view.hpp"
 #include "storage/snapshots/snapshot_loader.hpp"
 #include "storage/state/state_machine.hpp"
@@ -57,6 +58,10 @@ void run(std::string_view input) {
     if (e.kind == entry_kind::membership && !decode<membership>(e.payload.view(), "membership")) continue;
     // A node also stops before entries that only a later version supports.
     if (!machine.can_apply(e)) continue;
+    // No node proposes leases or users below their feature level, and a snapshot of that level has no place
+    // for them.
+    const auto needed = e.kind == entry_kind::command ? level_needed(e.payload.view()) : feature_level_first;
+    if (needed >= 6 && needed > machine.level() && !raises_level(e.payload.view())) continue;
     machine.apply(e);
   }
   ask(machine);

@@ -29,6 +29,7 @@ feature_level level_of_batch(std::string_view bytes) {
 }
 
 void run_requests(std::string_view bytes) {
+  take_token(bytes);
   auto decoded = decode_requests(bytes);
   if (!decoded) return;
   require(encode_requests(*decoded, level_of_batch(bytes)) == bytes, "nothing has two encodings");

@@ -56,6 +56,13 @@ void make_request_seeds(const seed_sink& keep) {
   ask("lease-delete", "DELETE /v1/leases/7", "Idempotency-Key: abc\r\n", "");
   ask("watch", "GET /v1/watch?prefix=a&from_revision=3&filter=b%3D1&values=false&previous=true&wait=2s",
       "Last-Event-ID: 7\r\n", "");
+  ask("whoami", "GET /v1/whoami", "Authorization: Bearer troupe_0123\r\n", "");
+  ask("role", "PUT /v1/roles/r", json, R"({"read":["a"],"write":[{"base64":"/w=="}],"cluster":["users"]})");
+  ask("user", "PUT /v1/users/ada", json, R"({"roles":["r"],"password":"12345678"})");
+  ask("user-delete", "DELETE /v1/users/ada", "", "");
+  ask("login", "POST /v1/login", json, R"({"user":"ada","password":"12345678","ttl":"1h"})");
+  ask("token", "POST /v1/tokens", json, R"({"user":"ada","name":"shop","ttl":"90d"})");
+  ask("token-delete", "DELETE /v1/tokens/0123456789abcdef", "", "");
   ask("transfer", "POST /v1/cluster/transfer", json, R"({"to":"n2"})");
   ask("members", "POST /v1/cluster/members", json,
       R"({"id":"n4","peer":"127.0.0.1:7003","http":"127.0.0.1:8003"})");

@@ -102,6 +102,13 @@ void make_storage_seeds(const seed_sink& keep) {
   make_snapshot_seeds(keep, "rich", storage::testing::rich_state());
   make_snapshot_seeds(keep, "embedded", storage::testing::embedded_state());
   make_snapshot_seeds(keep, "proposals", storage::testing::proposing_state());
+  storage::testing::driver with_users;
+  with_users.apply({{}, {}, raise_feature_level{7}});
+  with_users.apply({{}, {}, access_change{access_role{"r", {"a"}, {"b"}, {permission::monitor}}}});
+  with_users.apply({{}, {}, access_change{reset_administrator{{{{9}}, "admin", "t", 1, 2}}}});
+  with_users.apply({{}, {}, open_session{}, caller_id{9}});
+  with_users.apply({{}, {}, grant_lease{lease_id{7}, 9}, caller_id{9}});
+  make_snapshot_seeds(keep, "users", std::move(with_users));
   make_snapshot_seeds(keep, "empty", storage::testing::driver{});
   fault_file_system disk;
   require_success(disk.make_folder("data"), "a folder can be made");

@@ -47,6 +47,36 @@ std::string history() {
   return out;
 }
 
+void make_access_seeds(const seed_sink& keep) {
+  const access_role role{"r", {"a"}, {"a", "b"}, {permission::monitor}};
+  const add_token token{{{5, 6, 7, 8}}, "ada", "t", 1, 2, password_hash{}};
+  const auto ada = token.hash.id();
+  const auto leased = changing({put_operation{"b", {}, {}, key_end::with(lease_id{7})}}).body;
+  const command commands[]{
+      {{}, {}, raise_feature_level{7}},
+      {{}, {}, access_change{role}},
+      {{}, {}, access_change{put_user{"ada", std::vector<std::string>{"r"}, password_hash{}}}},
+      {{}, {}, access_change{token}},
+      {{}, {}, access_change{reset_administrator{{{{9}}, "admin", "t", 1, 2}}}, member_caller},
+      {{}, {}, open_session{}, ada},
+      {{}, {}, grant_lease{lease_id{7}, 9}, ada},
+      {{}, idempotency_stamp{"key", 1, 2}, leased, ada},
+      {{}, {}, revoke_lease{lease_id{7}}, ada},
+      {{}, {}, access_change{remove_token{ada}}, ada},
+      {{}, {}, access_change{remove_user{"ada"}}},
+      {{}, {}, access_change{remove_role{"r"}}}};
+  std::string entries;
+  for (auto& c : commands) {
+    const auto name = "access-" + std::to_string(&c - commands);
+    keep("commands", name, '\0' + std::string(encode_command(c).view()));
+    keep("apply", name, entries += entry_of(0, 1, c));
+  }
+  keep("commands", "request-access",
+       '\1' + with_token("troupe_1", encode_requests({{1, 500, access_request{}}})));
+  const access_listing listing{true, {role}, {{"ada", {"r"}, true}}, {{ada, "ada", "t", 1, 2}}};
+  keep("commands", "answer-access", '\2' + encode_answers({{1, listing}}, 7));
+}
+
 } // namespace
 
 void make_value_seeds(const seed_sink& keep) {
@@ -83,6 +113,7 @@ void make_value_seeds(const seed_sink& keep) {
            entry_of(0, 1, {{}, {}, grant_lease{lease_id{7}, 9}}) + entry_of(0, 1, ending) +
            entry_of(100, 1, {{}, {}, expire_keys{{lease_id{7}}, INT64_MAX, 5}}) +
            entry_of(0, 1, {{}, {}, revoke_lease{lease_id{7}}}));
+  make_access_seeds(keep);
   keep("apply", "every-command", every);
   keep("apply", "history", history());
   std::string proposals = entry_of(0, 1, {{}, {}, raise_feature_level{2}});

@@ -7,4 +7,4 @@ troupe_test(net_http_server_test SOURCES http_client.cpp http_server_limits_test
 troupe_test(net_http_gateway_test SOURCES http_browser_test.cpp http_client.cpp http_gateway_test.cpp http_watch_test.cpp slow_requests_test.cpp watch_streams_test.cpp
   LINKS troupe::http_gateway)
 troupe_test(net_http_embedder_test SOURCES http_embedder_test.cpp LINKS troupe::http_embedder)
-troupe_test(net_peers_test SOURCES dialer_test.cpp name_resolver_test.cpp tls_credentials_test.cpp LINKS troupe::middleman)
+troupe_test(net_peers_test SOURCES client_frames_test.cpp dialer_test.cpp name_resolver_test.cpp tls_credentials_test.cpp LINKS troupe::middleman)

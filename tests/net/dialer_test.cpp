@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include <functional>
+#include <future>
 #include <optional>
 #include <thread>
 #include <vector>
@@ -103,6 +104,15 @@ public:
   std::uint16_t port = 0;
   dialer_actor dialer;
 };
+
+TEST(middleman, tells_when_it_has_ended) {
+  std::promise<std::string> ended;
+  process here;
+  on_middleman_end(*here.system, [&](auto& why) { ended.set_value(why); });
+  caf::anon_send_exit(here.system->middleman().named_broker<caf::io::basp_broker>(caf::atom("BASP")),
+                      caf::exit_reason::kill);
+  EXPECT_EQ(ended.get_future().wait_for(20s), std::future_status::ready);
+}
 
 TEST(dialer, an_address_that_does_not_answer_keeps_no_other_one_waiting) {
   const silent_port dead;

@@ -284,8 +284,8 @@ TEST_F(http_api_test, serves_health_and_pages_without_the_node) {
   api_options options;
   options.metrics_text = [] { return std::string{"up 1\n"}; };
   const auto metrics = http_api{options}.translate(get("/metrics")).call;
-  ASSERT_FALSE(metrics);
-  EXPECT_EQ(metrics.response().body.view(), "up 1\n");
+  ASSERT_TRUE(metrics);
+  EXPECT_EQ(metrics->renderer.render(cluster_status{}).body.view(), "up 1\n");
 }
 
 TEST_F(http_api_test, is_ready_when_a_linearizable_read_works) {

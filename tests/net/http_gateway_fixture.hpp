@@ -82,6 +82,8 @@ inline request_handler_actor::behavior_type fake_node(request_handler_actor::poi
           result.items.push_back(found);
         }
         answers.answers.push_back({asked.id, std::move(result)});
+      } else if (std::holds_alternative<status_request>(asked.body)) {
+        answers.answers.push_back({asked.id, cluster_status{}});
       } else {
         answers.answers.push_back({asked.id, refusal{refusal_kind::no_leader, 100, "none"}});
       }

@@ -17,7 +17,7 @@ TEST_F(http_gateway_test, sends_requests_to_the_node_and_returns_its_answers) {
   EXPECT_EQ(client.receive()->body, "hello");
   EXPECT_EQ(client.receive()->status, 404u);
   EXPECT_EQ(client.receive()->status, 200u);
-  EXPECT_EQ(client.receive()->status, 503u);
+  EXPECT_EQ(client.receive()->status, 200u);
   EXPECT_EQ(client.receive()->status, 404u);
   std::lock_guard lock{log->mutex};
   EXPECT_EQ(log->batches, (std::vector<std::size_t>{4}))

@@ -21,7 +21,7 @@ public:
     watch_request wanted;
   };
 
-  void ask(std::uint64_t id, std::uint32_t timeout_ms, watch_request&& wanted) override {
+  void ask(std::uint64_t id, std::uint32_t timeout_ms, watch_request&& wanted, const credentials&) override {
     requests.push_back({id, timeout_ms, std::move(wanted)});
   }
   bool begin_stream(request_token token, http_response&& first, std::uint32_t id) override {

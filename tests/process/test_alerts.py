@@ -89,7 +89,8 @@ def folder(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory, folder):
-    with Cluster(tmp_path_factory.mktemp("alerts"), settings={"tls": tls(folder), "http.tls": https(folder)}) as made:
+    clients = {**https(folder), "ca": f"{certificates(folder / 'clients', 'one')}/ca.pem"}
+    with Cluster(tmp_path_factory.mktemp("alerts"), settings={"tls": tls(folder), "http.tls": https(folder), "client_tls": clients}) as made:
         made.tls = ssl.create_default_context(cafile=folder / "ca.pem")
         yield made.start(timeout=60)
 

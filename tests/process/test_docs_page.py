@@ -11,7 +11,8 @@ from support.quickstart import Checkout
 
 SUCCESS = ("200", "201")
 # Of the examples that cannot succeed: a replacement costs the cluster a member, so this one names a node that is not there.
-REFUSED = {"replaceMember": ("409",)}
+# The id of a token is random.
+REFUSED = {"replaceMember": ("409",), "deleteToken": ("404",)}
 
 
 @pytest.fixture(scope="module")
@@ -53,9 +54,10 @@ def test_what_a_newcomer_types(node):
 def test_every_example_works_as_it_stands(node):
     paths = http_request(node, "GET", "/openapi.json").json()["paths"].values()
     operations = [operation["operationId"] for path in paths for operation in path.values()]
-    # From the last to the first: what reads comes before what writes. But a lease is granted first and revoked last.
-    leases = [name for name in operations if "Lease" in name]
-    operations = leases + [name for name in reversed(operations) if name not in leases]
+    # From the last to the first: what reads comes before what writes. But a lease is granted first and revoked last,
+    # and likewise a user.
+    first = ["putRole", "putUser"] + [name for name in operations if "Lease" in name]
+    operations = first + [name for name in reversed(operations) if name not in first]
     answers = dict(zip(operations, press_execute(node, *((operation, {}) for operation in operations))))
     wrong = {name: answer for name, answer in answers.items() if answer["status"] not in REFUSED.get(name, SUCCESS)}
     assert not wrong

@@ -9,6 +9,7 @@ troupe_test(storage_session_table_test SOURCES session_table_test.cpp LINKS trou
 troupe_test(storage_snapshot_fault_test SOURCES snapshot_fault_test.cpp LINKS troupe::storage)
 troupe_test(storage_snapshot_file_test SOURCES snapshot_file_test.cpp LINKS troupe::storage)
 troupe_test(storage_snapshot_loader_test SOURCES snapshot_loader_test.cpp LINKS troupe::storage)
+troupe_test(storage_state_access_test SOURCES state_access_test.cpp LINKS troupe::storage)
 troupe_test(storage_state_apply_test SOURCES state_apply_test.cpp LINKS troupe::storage)
 troupe_test(storage_state_counter_test SOURCES state_counter_test.cpp LINKS troupe::storage)
 troupe_test(storage_state_delete_range_test SOURCES state_delete_range_test.cpp LINKS troupe::storage)

@@ -31,6 +31,8 @@ MAY_INCLUDE = {
     "client": ("messages/client_protocol.hpp", "messages/tick.hpp", "messages/type_ids.hpp", "messages/dialer.hpp",
                "net/peers/middleman.hpp", "net/api/api.hpp", "net/api/documents.hpp", "net/http/json.hpp",
                "net/http/text.hpp",
+               # It draws tokens and hashes passwords itself, so that neither travels.
+               "net/secrets/secrets.hpp",
                # A backup is a snapshot file, which the command line checks, and restores key by key.
                "storage/snapshots/snapshot_file.hpp", "storage/snapshots/read_view.hpp", "config/member.hpp", "config/units.hpp", "command", "base"),
 }
@@ -39,10 +41,11 @@ MAY_INCLUDE = {
 SUBFOLDER_MAY_INCLUDE = {
     # The HTTP server knows no routes, and the routes know no actors. The gateway joins both.
     "net/http": ("net/tls",),
-    "net/api": ("net/http",),
-    "net/gateway": ("net/api", "net/http"),
+    "net/api": ("net/http", "net/secrets"),
+    "net/gateway": ("net/api", "net/http", "net/secrets"),
     "net/embedding": (),
     "net/peers": ("net/tls",),
+    "net/secrets": (),
     "net/tls": (),
     # Snapshots capture and restore the state. The state, the log and the data folder know nothing of each other.
     "storage/folder": (),

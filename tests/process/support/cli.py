@@ -5,7 +5,7 @@ import subprocess
 
 from .cluster import program
 
-OK, NO, INVALID, UNAVAILABLE, UNKNOWN = range(5)
+OK, NO, INVALID, UNAVAILABLE, UNKNOWN, DENIED = range(6)
 NO_READER = 141
 
 

@@ -132,6 +132,8 @@ class Node:
         return self.process.terminate(timeout)
 
     def request(self, method, target, body=None, headers=None, timeout=10.0):
+        """A header whose value is None is left out."""
+        headers = {name: value for name, value in {**self.cluster.headers, **(headers or {})}.items() if value is not None}
         return http_request(self.http_port, method, target, body, headers, timeout, self.cluster.tls)
 
     def status(self):
@@ -186,6 +188,7 @@ class Cluster:
         self.environment = environment or {}
         self.build = build
         self.tls = None  # the ssl.SSLContext for requests, if the settings have [http.tls]
+        self.token = None  # for requests, if access control is on
         self.config_path = self.folder / "cluster.toml"
         self.nodes = [Node(self, f"n{number + 1}", free_port(), free_port()) for number in range(size)]
         self.config_path.write_text(self._config_text(settings or {}), encoding="utf-8")
@@ -226,6 +229,10 @@ class Cluster:
             lambda: "all nodes are ready; their logs:\n" + "\n".join(node.process.log() for node in self.nodes),
         )
         return self
+
+    @property
+    def headers(self):
+        return {"Authorization": f"Bearer {self.token}"} if self.token else {}
 
     @property
     def addresses(self):

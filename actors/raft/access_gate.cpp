@@ -1,0 +1,134 @@
+#include "actors/raft/access_gate.hpp"
+
+#include "actors/raft/refusals.hpp"
+#include "base/utc_text.hpp"
+#include "storage/state/permissions.hpp"
+
+#include <algorithm>
+
+namespace troupe {
+
+namespace {
+
+/// Nothing checks these requests later.
+bool needs_newest_table(const request& r) {
+  if (std::holds_alternative<access_request>(r.body)) return true;
+  if (r.from.caller == member_caller) return false;
+  if (auto* backup = std::get_if<backup_request>(&r.body)) return !backup->covers || backup->offset == 0;
+  return std::holds_alternative<member_request>(r.body) || std::holds_alternative<transfer_request>(r.body);
+}
+
+/// These may wait for later writes, and then show them.
+bool shows_keys(const request& r) {
+  return std::holds_alternative<read_request>(r.body) || std::holds_alternative<search_request>(r.body) ||
+         std::holds_alternative<watch_request>(r.body);
+}
+
+bool needs_no_permission(const request& r) {
+  const auto* asked = std::get_if<access_request>(&r.body);
+  return asked && asked->own;
+}
+
+std::size_t command_bytes_of(const request& r) {
+  const auto* write = std::get_if<write_request>(&r.body);
+  return write ? write->command.size() : 0;
+}
+
+} // namespace
+
+/// By the table that this node has now.
+std::optional<refusal> access_gate::check(request& r) const {
+  const auto& table = ctx_.facts.access;
+  if (const auto& shown = r.from.token) {
+    const auto* token = table.token(shown->id());
+    if (!token || token->hash != *shown) return storage::unauthenticated(shown->id());
+    const auto left_ms = token->expires_s * 1000 - r.from.unix_ms;
+    if (left_ms <= 0)
+      return refusal{refusal_kind::unauthenticated, 0, "the token ended at " + utc_text(token->expires_s)};
+    if (left_ms < r.timeout_ms && shows_keys(r)) r.timeout_ms = static_cast<std::uint32_t>(left_ms);
+    r.from.caller = shown->id();
+  }
+  return storage::authorize(table, r);
+}
+
+bool access_gate::admit(request& r, const answer_sink_actor& caller) {
+  auto why = check(r);
+  const bool too_early = joins_ && shows_keys(r) && r.from.caller != member_caller;
+  if (!why && !too_early && !needs_newest_table(r)) return true;
+  // Access control is never turned off, so a newer table would not help a request without a token.
+  if (why && !r.from.token)
+    ctx_.answers.refuse(caller, r.id, *std::move(why));
+  else
+    wait(std::move(r), caller, why || needs_no_permission(r));
+  return false;
+}
+
+void access_gate::wait(request&& r, const answer_sink_actor& caller, bool doubtful) {
+  std::size_t count = 1;
+  auto bytes = command_bytes_of(r);
+  for (auto& w : waiting_) {
+    if (w.doubtful != doubtful) continue;
+    ++count;
+    bytes += command_bytes_of(w.what);
+  }
+  if (count > waiting_max || bytes > waiting_bytes_max)
+    return ctx_.answers.refuse(caller, r.id, overloaded());
+  const auto due = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
+  waiting_.push_back({std::move(r), caller, due, doubtful, 0, std::nullopt});
+}
+
+void access_gate::ask_read_index() {
+  if (!ctx_.has_leader() || std::ranges::all_of(waiting_, &waiting_request::round)) return;
+  ++rounds_;
+  for (auto& w : waiting_)
+    if (w.round == 0) w.round = rounds_;
+  reads_.confirm_leadership([this, round = rounds_](std::optional<index_t> index) {
+    for (auto& w : waiting_) {
+      if (w.round != round) continue;
+      w.index = index;
+      if (!index) w.round = 0;
+    }
+  });
+}
+
+void access_gate::decide(waiting_request& w) {
+  if (auto why = check(w.what)) return ctx_.answers.refuse(w.caller, w.what.id, *std::move(why));
+  pass_(w.what, w.caller);
+}
+
+void access_gate::end_joining() {
+  if (joined_at_ && *joined_at_ <= ctx_.facts.applied) joins_ = false;
+  if (!ctx_.has_leader() || std::exchange(asked_joined_at_, true)) return;
+  reads_.confirm_leadership([this](std::optional<index_t> index) {
+    joined_at_ = index;
+    asked_joined_at_ = index.has_value();
+  });
+}
+
+bool access_gate::advance() {
+  if (const auto& table = ctx_.facts.access; table.version() != announced_) {
+    announced_ = table.version();
+    ctx_.out.send(watch_batch{{}, {}, table});
+  }
+  if (joins_) end_joining();
+  if (waiting_.empty()) return false;
+  ask_read_index();
+  const auto decided = std::erase_if(waiting_, [this](auto& w) {
+    const bool ready = w.index && *w.index <= ctx_.facts.applied;
+    if (ready) decide(w);
+    return ready;
+  });
+  return decided > 0;
+}
+
+void access_gate::refuse_overdue() {
+  std::erase_if(waiting_, [this](auto& w) {
+    if (!w.due.passed(ctx_.now_ms)) return false;
+    const refusal behind{refusal_kind::not_ready, 1'000,
+                         "this node could not learn the newest permissions in time; ask another node"};
+    ctx_.answers.refuse(w.caller, w.what.id, ctx_.has_leader() ? behind : no_leader_known(ctx_));
+    return true;
+  });
+}
+
+} // namespace troupe

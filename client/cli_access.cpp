@@ -1,0 +1,186 @@
+#include "client/cli_access.hpp"
+
+#include "base/utc_text.hpp"
+#include "client/cli_input.hpp"
+#include "command/key_ranges.hpp"
+#include "net/api/documents.hpp"
+#include "net/secrets/secrets.hpp"
+
+#include <cstdlib>
+
+namespace troupe::client {
+
+namespace {
+
+using net::access_view;
+
+struct access_arguments {
+  std::string name; ///< of the user or role, or the id of a token
+  std::vector<std::string> read;
+  std::vector<std::string> write;
+  bool read_all = false;
+  bool write_all = false;
+  std::vector<std::string> cluster;
+  std::vector<std::string> roles;
+  bool no_roles = false;
+  std::string password_file;
+  std::string token_name = "token";
+  std::int64_t ttl_ms = std::chrono::milliseconds{net::token_ttl_default}.count();
+};
+
+result<std::string> first_line_of(const std::string& file) {
+  auto from = input::open(file, "FILE");
+  if (!from) return from.error();
+  const auto read = from->next_line();
+  if (!read) return read.error();
+  auto line = read->value_or("");
+  if (line.ends_with('\r')) line.pop_back();
+  if (line.empty()) return failure{failure_kind::invalid, "the first line of " + file + " is empty"};
+  return line;
+}
+
+exit_code wrong_argument(const cli_options& o, const error& why) {
+  return say(o, {failure_kind::invalid, why.detail});
+}
+
+exit_code change_access(const cli_options& o, access_change change, const std::string& text = "done",
+                        std::string_view json = net::access_changed_document) {
+  const auto done = client{o.endpoints, o.client}.change_access(std::move(change));
+  if (!done) return say(o, done.error());
+  return show_change(o, (o.json_output ? std::string{json} : text) + "\n");
+}
+
+exit_code run_role_put(const cli_options& o, const access_arguments& a) {
+  access_role role{a.name, a.read, a.write};
+  if (a.read_all) role.read.emplace_back();
+  if (a.write_all) role.write.emplace_back();
+  for (auto& text : a.cluster) {
+    const auto one = parse_permission(text);
+    if (!one) return wrong_argument(o, one.error());
+    role.cluster.push_back(*one);
+  }
+  return change_access(o, {std::move(role)});
+}
+
+exit_code run_user_put(const cli_options& o, const access_arguments& a) {
+  put_user user{a.name};
+  if (a.no_roles || !a.roles.empty()) user.roles = a.roles;
+  if (!a.password_file.empty()) {
+    const auto password = first_line_of(a.password_file);
+    if (!password) return say(o, password.error());
+    if (auto valid = net::validate_password(*password); !valid) return wrong_argument(o, valid.error());
+    const auto hash = net::hash_password(*password);
+    if (!hash) return say(o, {failure_kind::unavailable, hash.error().detail});
+    user.password = *hash;
+  }
+  return change_access(o, {std::move(user)});
+}
+
+template <class Removal>
+exit_code run_removal(const cli_options& o, const access_arguments& a) {
+  return change_access(o, {Removal{a.name}});
+}
+
+exit_code run_token_create(const cli_options& o, const access_arguments& a) {
+  const auto token = net::draw_token(a.name, a.token_name, std::chrono::milliseconds{a.ttl_ms});
+  return change_access(o, {token.command}, token.secret, net::token_document(token.secret, token.command));
+}
+
+exit_code run_token_revoke(const cli_options& o, const access_arguments& a) {
+  const auto id = parse_token_id(a.name);
+  return id ? change_access(o, {remove_token{*id}}) : wrong_argument(o, id.error());
+}
+
+std::string list_column(const char* name, const auto& items, auto text_of) {
+  std::string out;
+  for (auto& item : items)
+    out.append(out.empty() ? std::string{"\t"} + name + "=" : ",").append(text_of(item));
+  return out;
+}
+
+template <access_view view>
+exit_code run_listing(const cli_options& o, const access_arguments&) {
+  constexpr bool own = view == access_view::own;
+  const auto listing = client{o.endpoints, o.client}.access({own});
+  if (!listing) return say(o, listing.error());
+  if (o.json_output) return show(o, net::access_document(*listing, view) + "\n");
+  if (!listing->on) report(o, "note", "access control is off until there is an administrator");
+  const auto whole = [](auto& prefix) { return quoted_key(prefix, prefix.size()); };
+  std::string lines = own && listing->users.empty() ? "a member of the cluster, who may do everything\n" : "";
+  if (own || view == access_view::users)
+    for (auto& user : listing->users)
+      lines += user.name + list_column("roles", user.roles, std::identity{}) +
+               (user.has_password ? "\tpassword\n" : "\n");
+  if (own || view == access_view::roles)
+    for (auto& role : listing->roles)
+      lines += role.name + list_column("read", role.read, whole) + list_column("write", role.write, whole) +
+               list_column("cluster", role.cluster, [](permission p) { return to_string(p); }) + "\n";
+  if (view == access_view::tokens)
+    for (auto& token : listing->tokens)
+      lines += token_id_text(token.id) + "\t" + token.user + "\t" + token.name + "\t" +
+               utc_text(token.expires_s) + "\n";
+  return show(o, lines);
+}
+
+} // namespace
+
+result<std::string> read_token(const std::string& file) {
+  if (!file.empty()) return first_line_of(file);
+  const char* variable = std::getenv("TROUPE_TOKEN");
+  // Without a token the command would have all rights at a peer port.
+  if (variable && *variable == '\0') return failure{failure_kind::invalid, "TROUPE_TOKEN is set, but empty"};
+  return std::string{variable ? variable : ""};
+}
+
+void add_access_commands(CLI::App& app, std::map<CLI::App*, cli_action>& actions) {
+  const auto a = std::make_shared<access_arguments>();
+  const CLI::Validator filled{refuse_empty, ""};
+  const auto group = [&](const char* name, const char* what) {
+    return app.add_subcommand(name, what)->fallthrough()->require_subcommand(1);
+  };
+  using run_function = exit_code (*)(const cli_options&, const access_arguments&);
+  const auto add = [&](CLI::App* to, const char* name, const char* argument, const char* what,
+                       run_function run) {
+    auto* added = to->add_subcommand(name, what)->fallthrough();
+    if (argument) added->add_option(argument, a->name)->required();
+    actions[added] = [a, run](const cli_options& o) { return run(o, *a); };
+    return added;
+  };
+  const auto repeated = [&](CLI::App* to, const char* name, std::vector<std::string>& into,
+                            const char* what) {
+    return to->add_option(name, into, what)->check(filled)->allow_extra_args(false);
+  };
+
+  auto* role = group("role", "say which keys users may read and write");
+  auto* role_put = add(role, "put", "NAME", "create or replace a role", run_role_put);
+  repeated(role_put, "--read", a->read, "may read keys that begin so")->type_name("PREFIX");
+  repeated(role_put, "--write", a->write, "may write keys that begin so")->type_name("PREFIX");
+  role_put->add_flag("--read-all", a->read_all, "may read all keys");
+  role_put->add_flag("--write-all", a->write_all, "may write all keys");
+  repeated(role_put, "--cluster", a->cluster, "monitor, members, snapshots or users")->delimiter(',');
+  add(role, "remove", "NAME", "remove a role that no user has", run_removal<remove_role>);
+  add(role, "list", nullptr, "show all roles", run_listing<access_view::roles>);
+
+  auto* user = group("user", "manage users; the first administrator turns access control on");
+  auto* user_put = add(user, "put", "NAME", "create a user, or change what is given", run_user_put);
+  auto* roles = repeated(user_put, "--roles", a->roles, "in place of those that it has")->delimiter(',');
+  user_put->add_flag("--no-roles", a->no_roles, "take all roles away")->excludes(roles);
+  user_put->add_option("--password-file", a->password_file, "its first line; - is standard input")
+      ->check(filled);
+  add(user, "remove", "NAME", "remove a user and its tokens", run_removal<remove_user>);
+  add(user, "list", nullptr, "show all users", run_listing<access_view::users>);
+
+  auto* token = group("token", "make and revoke the tokens by which users are known");
+  auto* create = add(token, "create", "USER", "print a new token, this once", run_token_create);
+  create->add_option("--name", a->token_name, "what it is for");
+  create->add_option("--ttl", a->ttl_ms, "how long it is valid")
+      ->transform(CLI::Validator{read_time, ""})
+      ->type_name("TIME")
+      ->default_str("30d");
+  add(token, "revoke", "ID", "end a token now", run_token_revoke);
+  add(token, "list", nullptr, "show all tokens: id, user, name, end", run_listing<access_view::tokens>);
+
+  add(&app, "whoami", nullptr, "show the user of the token, and its roles", run_listing<access_view::own>);
+}
+
+} // namespace troupe::client

@@ -1,0 +1,158 @@
+#include "command/access.hpp"
+
+#include "base/utc_text.hpp"
+#include "command/key_ranges.hpp"
+#include "command/limits.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+namespace troupe {
+
+namespace {
+
+constexpr std::array<std::string_view, 4> permission_names{"monitor", "members", "snapshots", "users"};
+constexpr std::size_t token_id_digits = 16;
+/// The end of the year 9999, the last one that RFC 3339 can write.
+constexpr std::int64_t unix_time_max = 253'402'300'799;
+
+error wrong_change(std::string why) {
+  return {errc::invalid_argument, std::move(why)};
+}
+
+result<void> check_change(const remove_role& role) {
+  if (role.name == admin_name) return wrong_change("the role \"admin\" is built in, and cannot be changed");
+  return validate_name(role.name, "a role");
+}
+result<void> check_change(const access_role& role) {
+  const auto is_long = [](auto& prefix) { return prefix.size() > limits::role_prefix_bytes_max; };
+  for (auto* prefixes : {&role.read, &role.write})
+    if (prefixes->size() > limits::role_prefixes_max || std::ranges::any_of(*prefixes, is_long))
+      return wrong_change("a role has at most " + std::to_string(limits::role_prefixes_max) +
+                          " prefixes to read and as many to write, of at most " +
+                          std::to_string(limits::role_prefix_bytes_max) + " bytes");
+  if (role.cluster.size() > permission_names.size()) return wrong_change("a permission is given twice");
+  return check_change(remove_role{role.name});
+}
+result<void> check_change(const put_user& user) {
+  if (user.roles) {
+    if (user.roles->size() > limits::user_roles_max)
+      return wrong_change("a user has at most " + std::to_string(limits::user_roles_max) + " roles");
+    for (auto& role : *user.roles)
+      if (auto ok = validate_name(role, "a role"); !ok) return ok;
+  }
+  return validate_name(user.name, "a user");
+}
+result<void> check_change(const remove_user& user) {
+  return validate_name(user.name, "a user");
+}
+result<void> check_change(const remove_token& token) {
+  if (token.id == anonymous_caller || token.id == member_caller) return wrong_change("no token has this id");
+  return {};
+}
+result<void> check_change(const add_token& token) {
+  if (token.created_s < 0 || token.expires_s <= token.created_s || token.expires_s > unix_time_max ||
+      token.expires_s - token.created_s > limits::ttl_ms_max / 1000)
+    return wrong_change("a token is valid for 1 second to 3650 days");
+  if (auto ok = validate_name(token.user, "a user"); !ok) return ok;
+  if (auto ok = validate_name(token.name, "a token"); !ok) return ok;
+  return check_change(remove_token{token.hash.id()});
+}
+result<void> check_change(const reset_administrator& reset) {
+  if (reset.token.user != admin_name || reset.token.password)
+    return wrong_change("only the user \"admin\" is reset, without a password");
+  return check_change(reset.token);
+}
+
+template <class Items, class Text>
+std::string bracketed_list(const Items& items, Text text_of) {
+  std::string out = "[";
+  for (auto& item : items)
+    out.append(out.size() > 1 ? "," : "").append(text_of(item));
+  return out + "]";
+}
+
+std::string change_text(const access_role& role) {
+  const auto whole = [](auto& prefix) { return quoted_key(prefix, limits::role_prefix_bytes_max); };
+  return "put role " + role.name + " read=" + bracketed_list(role.read, whole) +
+         " write=" + bracketed_list(role.write, whole) +
+         " cluster=" + bracketed_list(role.cluster, [](permission p) { return to_string(p); });
+}
+std::string change_text(const remove_role& role) {
+  return "remove role " + role.name;
+}
+std::string change_text(const put_user& user) {
+  return "put user " + user.name +
+         (user.roles ? " roles=" + bracketed_list(*user.roles, std::identity{}) : "") +
+         (user.password ? " with a new password" : "");
+}
+std::string change_text(const remove_user& user) {
+  return "remove user " + user.name;
+}
+std::string change_text(const add_token& token) {
+  return "add token " + token_id_text(token.hash.id()) + " user=" + token.user + " name=" + token.name +
+         " expires=" + utc_text(token.expires_s) + (token.password ? " after a login" : "");
+}
+std::string change_text(const remove_token& token) {
+  return "remove token " + token_id_text(token.id);
+}
+std::string change_text(const reset_administrator& reset) {
+  return "reset user admin, " + change_text(reset.token);
+}
+
+} // namespace
+
+bool operator==(const token_hash& a, const token_hash& b) {
+  std::uint64_t difference = 0;
+  for (std::size_t i = 0; i < a.words.size(); ++i)
+    difference |= a.words[i] ^ b.words[i];
+  return difference == 0;
+}
+
+std::string token_id_text(caller_id id) {
+  return hex128(id.value, 0).substr(0, token_id_digits);
+}
+
+result<caller_id> parse_token_id(std::string_view text) {
+  caller_id id;
+  const auto* end = text.data() + text.size();
+  if (text.size() != token_id_digits || std::from_chars(text.data(), end, id.value, 16).ptr != end)
+    return wrong_change("the id of a token has 16 hexadecimal digits; it is not the token itself");
+  return id;
+}
+
+std::string_view to_string(permission p) {
+  return permission_names[static_cast<std::size_t>(p)];
+}
+
+result<permission> parse_permission(std::string_view name) {
+  const auto found = std::ranges::find(permission_names, name);
+  if (found == permission_names.end())
+    return wrong_change("a permission for the cluster is monitor, members, snapshots or users");
+  return static_cast<permission>(found - permission_names.begin());
+}
+
+result<void> validate_name(std::string_view name, std::string_view of) {
+  const auto may_begin = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+  };
+  const auto may_follow = [&](char c) {
+    return may_begin(c) || c == '.' || c == '_' || c == '@' || c == '-';
+  };
+  if (!name.empty() && name.size() <= limits::access_name_bytes_max && may_begin(name.front()) &&
+      std::ranges::all_of(name, may_follow))
+    return {};
+  return wrong_change("the name of " + std::string{of} + " has 1 to " +
+                      std::to_string(limits::access_name_bytes_max) +
+                      " letters, digits and ._@- and begins with a letter or digit");
+}
+
+result<void> validate(const access_change& change) {
+  return std::visit([](auto& what) { return check_change(what); }, change.what);
+}
+
+std::string describe(const access_change& change) {
+  return std::visit([](auto& what) { return change_text(what); }, change.what);
+}
+
+} // namespace troupe

@@ -1,0 +1,171 @@
+#pragma once
+
+// Access control: who sends a request, and the commands that change users, roles and tokens. Part of feature
+// level 7. docs/security.md says what is protected; storage/state/permissions.hpp what each request needs.
+
+#include "base/ids.hpp"
+#include "base/result.hpp"
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+namespace troupe {
+
+/// Who asks: the id of a token, or one of the two values below.
+using caller_id = strong_u64<struct caller_tag>;
+/// Has no token. May do everything while access control is off, and nothing afterwards.
+inline constexpr caller_id anonymous_caller{0};
+/// A node itself, or whoever speaks on a peer port. May do everything.
+inline constexpr caller_id member_caller{UINT64_MAX};
+
+/// The SHA-256 of a token. The token itself is neither stored nor logged.
+struct token_hash {
+  std::array<std::uint64_t, 4> words{};
+
+  /// Names the token in lists and in the log. It is no secret.
+  caller_id id() const { return caller_id{words[0]}; }
+  /// In constant time.
+  friend bool operator==(const token_hash& a, const token_hash& b);
+};
+/// 16 hexadecimal digits.
+std::string token_id_text(caller_id id);
+result<caller_id> parse_token_id(std::string_view text);
+
+/// Of argon2id with the costs that docs/formats.md names. Other costs need another feature level.
+struct password_hash {
+  std::array<std::uint8_t, 16> salt{};
+  std::array<std::uint8_t, 32> hash{};
+
+  friend bool operator==(const password_hash&, const password_hash&) = default;
+};
+
+/// What a gateway or client endpoint knows of the sender of a request. Never encoded, so no client can set
+/// it.
+struct credentials {
+  /// With a token, the Raft actor sets it when it has found the token valid.
+  caller_id caller = anonymous_caller;
+  std::optional<token_hash> token = {};
+  std::int64_t unix_ms = 0; ///< with a token: the wall clock when the request arrived
+
+  friend bool operator==(const credentials&, const credentials&) = default;
+};
+
+/// What a role allows beside reading and writing keys.
+enum class permission : std::uint8_t {
+  monitor = 0,   ///< status and metrics. Each of the others includes it
+  members = 1,   ///< change members and the leader, hold the feature level
+  snapshots = 2, ///< write snapshots and copy them, with all keys in them
+  users = 3,     ///< change users, roles and tokens, the own ones too: an administrator
+};
+std::string_view to_string(permission p);
+result<permission> parse_permission(std::string_view name);
+
+/// The role that always exists and allows everything, and the user that reset_administrator makes.
+inline constexpr std::string_view admin_name = "admin";
+
+/// As a command: creates the role, or replaces it.
+struct access_role {
+  std::string name;
+  std::vector<std::string> read = {}; ///< prefixes of keys; an empty one stands for all keys
+  std::vector<std::string> write = {};
+  std::vector<permission> cluster = {};
+
+  friend bool operator==(const access_role&, const access_role&) = default;
+};
+/// Refused while a user has the role.
+struct remove_role {
+  std::string name;
+  friend bool operator==(const remove_role&, const remove_role&) = default;
+};
+
+/// Creates a user, or changes what is given. The first user with permission::users turns access control on.
+struct put_user {
+  std::string name;
+  std::optional<std::vector<std::string>> roles = {};
+  std::optional<password_hash> password = {}; ///< ends the tokens that the former one was exchanged for
+
+  friend bool operator==(const put_user&, const put_user&) = default;
+};
+/// Ends the tokens of the user too.
+struct remove_user {
+  std::string name;
+  friend bool operator==(const remove_user&, const remove_user&) = default;
+};
+
+struct add_token {
+  token_hash hash;
+  std::string user;
+  std::string name;           ///< says what it is for; need not be unique
+  std::int64_t created_s = 0; ///< Unix time. Tokens that have ended by then make room if there is none
+  std::int64_t expires_s = 0;
+  /// Of a login: the password that was checked. Refused if the user has another one by now.
+  std::optional<password_hash> password = {};
+
+  friend bool operator==(const add_token&, const add_token&) = default;
+};
+struct remove_token {
+  caller_id id;
+  friend bool operator==(const remove_token&, const remove_token&) = default;
+};
+
+/// Gives the user "admin" the role "admin", no password, and only this token. For members alone.
+struct reset_administrator {
+  add_token token;
+  friend bool operator==(const reset_administrator&, const reset_administrator&) = default;
+};
+
+struct access_change {
+  std::variant<access_role, remove_role, put_user, remove_user, add_token, remove_token, reset_administrator>
+      what;
+
+  friend bool operator==(const access_change&, const access_change&) = default;
+};
+
+/// errc::invalid_argument unless it has 1 to limits::access_name_bytes_max letters, digits and ._@- and
+/// begins with a letter or digit. `of`: "a user", for the message.
+result<void> validate_name(std::string_view name, std::string_view of);
+/// Checks names, times and the limits of command/limits.hpp; errc::invalid_argument.
+result<void> validate(const access_change& change);
+/// For the audit log: one line, without secrets.
+std::string describe(const access_change& change);
+
+/// Asks for users with their roles and tokens. Linearizable; answered by an access_listing.
+struct access_request {
+  bool own = false;      ///< only the caller's user, which needs no permission
+  std::string user = {}; ///< otherwise only this one; empty: all users and all roles
+
+  friend bool operator==(const access_request&, const access_request&) = default;
+};
+
+struct user_status {
+  std::string name;
+  std::vector<std::string> roles;
+  bool has_password = false;
+  std::optional<password_hash> password = {}; ///< for the node's own check of a login. Never encoded
+
+  friend bool operator==(const user_status&, const user_status&) = default;
+};
+struct token_status {
+  caller_id id;
+  std::string user;
+  std::string name;
+  std::int64_t created_s = 0;
+  std::int64_t expires_s = 0;
+
+  friend bool operator==(const token_status&, const token_status&) = default;
+};
+struct access_listing {
+  bool on = false;                  ///< access control
+  std::vector<access_role> roles;   ///< by name
+  std::vector<user_status> users;   ///< by name
+  std::vector<token_status> tokens; ///< by id
+
+  friend bool operator==(const access_listing&, const access_listing&) = default;
+};
+
+} // namespace troupe

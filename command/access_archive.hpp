@@ -1,0 +1,98 @@
+#pragma once
+
+// The encoding of the values in command/access.hpp. docs/formats.md, "Access control", describes the bytes.
+
+#include "base/archive.hpp"
+#include "command/access.hpp"
+
+namespace troupe {
+
+constexpr bool is_valid(permission v) {
+  return v <= permission::users;
+}
+
+template <class Archive>
+void serialize(Archive& ar, token_hash& v, unsigned) {
+  for (auto& word : v.words)
+    ar& word;
+}
+template <class Archive>
+void serialize(Archive& ar, password_hash& v, unsigned) {
+  for (auto& byte : v.salt)
+    ar& byte;
+  for (auto& byte : v.hash)
+    ar& byte;
+}
+template <class Archive>
+void serialize(Archive& ar, access_role& v, unsigned) {
+  ar& v.name;
+  ar& v.read;
+  ar& v.write;
+  ar& v.cluster;
+}
+template <class Archive>
+void serialize(Archive& ar, remove_role& v, unsigned) {
+  ar& v.name;
+}
+template <class Archive>
+void serialize(Archive& ar, put_user& v, unsigned) {
+  ar& v.name;
+  ar& v.roles;
+  ar& v.password;
+}
+template <class Archive>
+void serialize(Archive& ar, remove_user& v, unsigned) {
+  ar& v.name;
+}
+template <class Archive>
+void serialize(Archive& ar, add_token& v, unsigned) {
+  ar& v.hash;
+  ar& v.user;
+  ar& v.name;
+  ar& v.created_s;
+  ar& v.expires_s;
+  ar& v.password;
+}
+template <class Archive>
+void serialize(Archive& ar, remove_token& v, unsigned) {
+  ar& v.id;
+}
+template <class Archive>
+void serialize(Archive& ar, reset_administrator& v, unsigned) {
+  ar& v.token;
+}
+template <class Archive>
+void serialize(Archive& ar, access_change& v, unsigned) {
+  ar& v.what;
+  if constexpr (Archive::is_loading::value)
+    if (auto valid = validate(v); !valid) throw archive_error(valid.error().detail);
+}
+
+template <class Archive>
+void serialize(Archive& ar, access_request& v, unsigned) {
+  ar& v.own;
+  ar& v.user;
+}
+template <class Archive>
+void serialize(Archive& ar, user_status& v, unsigned) {
+  ar& v.name;
+  ar& v.roles;
+  ar& v.has_password;
+}
+template <class Archive>
+void serialize(Archive& ar, token_status& v, unsigned) {
+  ar& v.id;
+  ar& v.user;
+  ar& v.name;
+  ar& v.created_s;
+  ar& v.expires_s;
+}
+template <class Archive>
+void serialize(Archive& ar, access_listing& v, unsigned) {
+  ar& v.on;
+  ar& v.roles;
+  ar& v.users;
+  ar& v.tokens;
+}
+
+} // namespace troupe

@@ -1,0 +1,370 @@
+// /v1/roles, /v1/users, /v1/tokens, /v1/login and /v1/whoami: who may do what (docs/security.md).
+
+#include "net/api/body.hpp"
+#include "net/api/documents.hpp"
+#include "net/api/ends.hpp"
+#include "net/secrets/secrets.hpp"
+
+namespace troupe::net {
+
+namespace {
+
+using namespace api;
+
+http_response wrong_login() {
+  return render_refusal({refusal_kind::unauthenticated, 0, "the user or the password is wrong"});
+}
+
+struct listing_answer {
+  static constexpr bool writes = false;
+  access_view view;
+
+  http_response render(const access_listing& listing) const {
+    return json_response(200, access_document(listing, view));
+  }
+};
+
+struct access_change_answer {
+  static constexpr bool writes = true;
+  unsigned status = 200;
+  std::string document{access_changed_document};
+  bool login = false;
+
+  http_response render(const command_result&) const { return json_response(status, std::string{document}); }
+  http_response render_not_applied(const command_result& result) const {
+    return login && result.code == outcome::user_unknown ? wrong_login() : api::render_not_applied(result);
+  }
+};
+
+/// Without the Idempotency-Key: its fingerprint would put a fast hash of a password into the log, and the
+/// repetition of a request draws another token.
+parsed<http_call> change_call(access_change change, std::uint32_t timeout_ms,
+                              access_change_answer answer = {}) {
+  if (auto valid = validate(change); !valid) return problem(problems::bad_body, valid.error().detail);
+  return http_call{write_request{encode_command({{}, {}, std::move(change)})}, timeout_ms, std::move(answer)};
+}
+
+parsed<http_call> token_call(const drawn_token& token, std::uint32_t timeout_ms) {
+  return change_call({token.command}, timeout_ms,
+                     {201, token_document(token.secret, token.command), token.command.password.has_value()});
+}
+
+/// The first of the two calls of a request with a password.
+http_call password_call(const std::string& user, std::uint32_t timeout_ms, password_step step) {
+  http_call call{access_request{false, user}, timeout_ms, {}};
+  call.password = std::make_unique<password_step>(std::move(step));
+  return call;
+}
+
+result<std::string> string_in_body(const json_node* node, const std::string& where) {
+  if (!node) return wrong(where, "is missing");
+  if (node->tag != json_node::kind::string) return wrong(where, "must be a string");
+  return node->text;
+}
+
+/// Empty if the member is missing.
+result<std::vector<std::string>> strings_in_body(const json_node* list, const std::string& where) {
+  std::vector<std::string> out;
+  if (!list) return out;
+  if (list->tag != json_node::kind::array) return wrong(where, "must be an array of strings");
+  for (auto& child : list->children) {
+    auto bytes = read_json_bytes(child);
+    if (!bytes) return wrong(where, "must be an array of strings");
+    out.push_back(*std::move(bytes));
+  }
+  return out;
+}
+
+result<access_role> role_in_body(json_node& body, const std::string& name) {
+  const auto found = members(body, std::array<std::string_view, 3>{"read", "write", "cluster"}, "the body");
+  if (!found) return found.error();
+  const auto read = strings_in_body((*found)[0], "read");
+  const auto write = strings_in_body((*found)[1], "write");
+  const auto cluster = strings_in_body((*found)[2], "cluster");
+  for (auto* list : {&read, &write, &cluster})
+    if (!*list) return list->error();
+  access_role role{name, *read, *write};
+  for (auto& text : *cluster) {
+    const auto one = parse_permission(text);
+    if (!one) return one.error();
+    role.cluster.push_back(*one);
+  }
+  return role;
+}
+
+/// `name` and `ttl` of the body, if they are there, replace those that `otherwise` has.
+result<drawn_token> token_in_body(const json_node* user, const json_node* name, const json_node* ttl,
+                                  std::pair<std::string, std::chrono::milliseconds> otherwise) {
+  const auto owner = string_in_body(user, "user");
+  if (!owner) return owner.error();
+  const auto label = name ? string_in_body(name, "name") : otherwise.first;
+  if (!label) return label.error();
+  const auto ttl_ms = ttl ? ttl_in_body(*ttl, "the body") : otherwise.second.count();
+  if (!ttl_ms) return ttl_ms.error();
+  auto token = draw_token(*owner, *label, std::chrono::milliseconds{*ttl_ms});
+  if (auto valid = validate({token.command}); !valid) return valid.error();
+  return token;
+}
+
+template <access_view view>
+parsed<http_call> get_listing(route_request& request) {
+  if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
+  return http_call{access_request{view == access_view::own}, request.options.timeout_ms,
+                   listing_answer{view}};
+}
+
+template <class Removal>
+parsed<http_call> delete_named(route_request& request) {
+  if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
+  return change_call({Removal{request.target.segments.back()}}, request.options.timeout_ms);
+}
+
+parsed<http_call> delete_token(route_request& request) {
+  if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
+  const auto id = parse_token_id(request.target.segments.back());
+  if (!id) return problem(problems::bad_parameter, id.error().detail);
+  return change_call({remove_token{*id}}, request.options.timeout_ms);
+}
+
+parsed<http_call> put_role(route_request& request) {
+  auto body = read_body(request, {});
+  if (!body) return std::move(body).response();
+  auto role = role_in_body(*body, request.target.segments.back());
+  if (!role) return problem(problems::bad_body, role.error().detail);
+  return change_call({*std::move(role)}, request.options.timeout_ms);
+}
+
+parsed<http_call> put_named_user(route_request& request) {
+  auto body = read_body(request, {});
+  if (!body) return std::move(body).response();
+  const auto found = members(*body, std::array<std::string_view, 2>{"roles", "password"}, "the body");
+  if (!found) return problem(problems::bad_body, found.error().detail);
+  const auto [roles, password] = *found;
+  put_user user{request.target.segments.back()};
+  const auto names = strings_in_body(roles, "roles");
+  if (!names) return problem(problems::bad_body, names.error().detail);
+  if (roles) user.roles = *names;
+  const auto timeout_ms = request.options.timeout_ms;
+  if (auto call = change_call({user}, timeout_ms); !call || !password) return call;
+
+  const auto text = string_in_body(password, "password");
+  if (!text) return problem(problems::bad_body, text.error().detail);
+  if (auto valid = validate_password(*text); !valid) return problem(problems::bad_body, valid.error().detail);
+  // The first call fails unless the caller may manage users, so nobody else can have passwords hashed.
+  return password_call(user.name, timeout_ms,
+                       {{}, [=](const access_listing&) -> parsed<http_call> {
+                          const auto hash = hash_password(*text);
+                          if (!hash) return unavailable(problems::overloaded, hash.error().detail, 1'000);
+                          return change_call({put_user{user.name, user.roles, *hash}}, timeout_ms);
+                        }});
+}
+
+parsed<http_call> post_token(route_request& request) {
+  auto body = read_body(request, {});
+  if (!body) return std::move(body).response();
+  const auto found = members(*body, std::array<std::string_view, 3>{"user", "name", "ttl"}, "the body");
+  if (!found) return problem(problems::bad_body, found.error().detail);
+  const auto [user, name, ttl] = *found;
+  const auto token = token_in_body(user, name, ttl, {"token", token_ttl_default});
+  if (!token) return problem(problems::bad_body, token.error().detail);
+  return token_call(*token, request.options.timeout_ms);
+}
+
+parsed<http_call> post_login(route_request& request) {
+  auto body = read_body(request, {});
+  if (!body) return std::move(body).response();
+  const auto found =
+      members(*body, std::array<std::string_view, 4>{"user", "password", "name", "ttl"}, "the body");
+  if (!found) return problem(problems::bad_body, found.error().detail);
+  const auto [user, password, name, ttl] = *found;
+  const auto text = string_in_body(password, "password");
+  if (!text) return problem(problems::bad_body, text.error().detail);
+  if (text->size() > password_bytes_max) return wrong_login();
+  const auto drawn = token_in_body(user, name, ttl, {"login", login_ttl_default});
+  if (!drawn) return problem(problems::bad_body, drawn.error().detail);
+  if (std::chrono::seconds{drawn->command.expires_s - drawn->command.created_s} > login_ttl_max)
+    return problem(problems::bad_body, "ttl: a login lasts at most 30d");
+  const auto timeout_ms = request.options.timeout_ms;
+  const auto check = [=](const access_listing& known) -> parsed<http_call> {
+    auto token = *drawn;
+    if (!known.users.empty()) token.command.password = known.users.front().password;
+    const auto right = verify_password(*text, token.command.password);
+    if (!right) return unavailable(problems::overloaded, right.error().detail, 1'000);
+    if (!*right) return wrong_login();
+    return token_call(token, timeout_ms);
+  };
+  auto call = password_call(drawn->command.user, timeout_ms, {drawn->command.user, check});
+  call.from.caller = member_caller;
+  return call;
+}
+
+constexpr std::string_view put_role_openapi = R"json(
+"put": {
+  "operationId": "putRole", "tags": ["access"], "summary": "Create or replace a role",
+  "description": "A role allows to read and write keys by their prefixes; the empty prefix is that of all
+    keys. The role `admin` is built in.",
+  "parameters": [
+    {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
+     "example": "reader"}
+  ],
+  "requestBody": {
+    "required": true,
+    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/RoleRequest"}}}
+  },
+  "responses": {
+    "200": {"$ref": "#/components/responses/AccessChanged"},
+    "409": {"$ref": "#/components/responses/NotPossible"},
+)json";
+
+constexpr std::string_view delete_role_openapi = R"json(
+"delete": {
+  "operationId": "deleteRole", "tags": ["access"], "summary": "Remove a role",
+  "description": "No user may have it.",
+  "parameters": [
+    {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
+     "example": "reader"}
+  ],
+  "responses": {
+    "200": {"$ref": "#/components/responses/AccessChanged"},
+    "404": {"$ref": "#/components/responses/AccessNotFound"},
+    "409": {"$ref": "#/components/responses/NotPossible"},
+)json";
+
+constexpr std::string_view get_roles_openapi = R"json(
+"get": {
+  "operationId": "getRoles", "tags": ["access"], "summary": "List the roles",
+  "description": "Ascending by name.",
+  "responses": {
+    "200": {"$ref": "#/components/responses/AccessListing"},
+)json";
+
+constexpr std::string_view put_user_openapi = R"json(
+"put": {
+  "operationId": "putUser", "tags": ["access"], "summary": "Create or change a user",
+  "description": "What is left out stays as it is. **The first user with the permission `users`, as with the
+    role `admin`, turns access control on for good.**",
+  "parameters": [
+    {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
+     "example": "ada"}
+  ],
+  "requestBody": {
+    "required": true,
+    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/UserRequest"}}}
+  },
+  "responses": {
+    "200": {"$ref": "#/components/responses/AccessChanged"},
+    "404": {"$ref": "#/components/responses/AccessNotFound"},
+    "409": {"$ref": "#/components/responses/NotPossible"},
+)json";
+
+constexpr std::string_view delete_user_openapi = R"json(
+"delete": {
+  "operationId": "deleteUser", "tags": ["access"], "summary": "Remove a user",
+  "description": "Ends the tokens of the user. The last administrator cannot be removed.",
+  "parameters": [
+    {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
+     "example": "ada"}
+  ],
+  "responses": {
+    "200": {"$ref": "#/components/responses/AccessChanged"},
+    "404": {"$ref": "#/components/responses/AccessNotFound"},
+    "409": {"$ref": "#/components/responses/NotPossible"},
+)json";
+
+constexpr std::string_view get_users_openapi = R"json(
+"get": {
+  "operationId": "getUsers", "tags": ["access"], "summary": "List the users",
+  "description": "Ascending by name.",
+  "responses": {
+    "200": {"$ref": "#/components/responses/AccessListing"},
+)json";
+
+constexpr std::string_view post_login_openapi = R"json(
+"post": {
+  "operationId": "postLogin", "tags": ["access"], "summary": "Exchange a password for a token",
+  "description": "Send the token as `Authorization: Bearer ...`; on this page, press *Authorize*.",
+  "security": [],
+  "requestBody": {
+    "required": true,
+    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/LoginRequest"}}}
+  },
+  "responses": {
+    "201": {"$ref": "#/components/responses/NewToken"},
+    "409": {"$ref": "#/components/responses/NotPossible"},
+    "429": {"$ref": "#/components/responses/TooManyGuesses"},
+)json";
+
+constexpr std::string_view post_token_openapi = R"json(
+"post": {
+  "operationId": "postToken", "tags": ["access"], "summary": "Make a token for a user",
+  "description": "For programs, whose users need no password.",
+  "requestBody": {
+    "required": true,
+    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/TokenRequest"}}}
+  },
+  "responses": {
+    "201": {"$ref": "#/components/responses/NewToken"},
+    "404": {"$ref": "#/components/responses/AccessNotFound"},
+    "409": {"$ref": "#/components/responses/NotPossible"},
+)json";
+
+constexpr std::string_view get_tokens_openapi = R"json(
+"get": {
+  "operationId": "getTokens", "tags": ["access"], "summary": "List the tokens",
+  "description": "Their ids, names and ends. The tokens themselves are not stored.",
+  "responses": {
+    "200": {"$ref": "#/components/responses/AccessListing"},
+)json";
+
+constexpr std::string_view delete_token_openapi = R"json(
+"delete": {
+  "operationId": "deleteToken", "tags": ["access"], "summary": "Revoke a token",
+  "description": "Users may revoke their own. Take the id from the list.",
+  "parameters": [
+    {"name": "id", "in": "path", "required": true, "schema": {"type": "string"},
+     "example": "0123456789abcdef"}
+  ],
+  "responses": {
+    "200": {"$ref": "#/components/responses/AccessChanged"},
+    "404": {"$ref": "#/components/responses/AccessNotFound"},
+    "409": {"$ref": "#/components/responses/NotPossible"},
+)json";
+
+constexpr std::string_view get_whoami_openapi = R"json(
+"get": {
+  "operationId": "getWhoami", "tags": ["access"], "summary": "Show the own user",
+  "description": "With its roles and tokens.",
+  "responses": {
+    "200": {"$ref": "#/components/responses/AccessListing"},
+)json";
+
+constexpr route access_route_rows[]{
+    {http_method::put, "/v1/roles/{name}", route_family::access, put_role, put_role_openapi,
+     body_write_errors_openapi},
+    {http_method::del, "/v1/roles/{name}", route_family::access, delete_named<remove_role>,
+     delete_role_openapi, write_errors_openapi},
+    {http_method::get, "/v1/roles", route_family::access, get_listing<access_view::roles>, get_roles_openapi,
+     read_errors_openapi},
+    {http_method::put, "/v1/users/{name}", route_family::access, put_named_user, put_user_openapi,
+     body_write_errors_openapi},
+    {http_method::del, "/v1/users/{name}", route_family::access, delete_named<remove_user>,
+     delete_user_openapi, write_errors_openapi},
+    {http_method::get, "/v1/users", route_family::access, get_listing<access_view::users>, get_users_openapi,
+     read_errors_openapi},
+    {http_method::post, "/v1/login", route_family::access, post_login, post_login_openapi,
+     body_write_errors_openapi},
+    {http_method::post, "/v1/tokens", route_family::access, post_token, post_token_openapi,
+     body_write_errors_openapi},
+    {http_method::get, "/v1/tokens", route_family::access, get_listing<access_view::tokens>,
+     get_tokens_openapi, read_errors_openapi},
+    {http_method::del, "/v1/tokens/{id}", route_family::access, delete_token, delete_token_openapi,
+     write_errors_openapi},
+    {http_method::get, "/v1/whoami", route_family::access, get_listing<access_view::own>, get_whoami_openapi,
+     read_errors_openapi},
+};
+
+} // namespace
+
+constinit const route_table access_routes{access_route_rows};
+
+} // namespace troupe::net

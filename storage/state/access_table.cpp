@@ -1,0 +1,281 @@
+#include "storage/state/access_table.hpp"
+
+#include "command/limits.hpp"
+
+#include <algorithm>
+
+namespace troupe::storage {
+
+namespace {
+
+const access_role& admin_role() {
+  using enum permission;
+  static const access_role role{std::string{admin_name}, {""}, {""}, {monitor, members, snapshots, users}};
+  return role;
+}
+
+const access_rights& all_rights() {
+  auto& role = admin_role();
+  static const access_rights rights{{}, {}, key_ranges{role.read}, key_ranges{role.write}, role.cluster};
+  return rights;
+}
+
+struct known_user : access_user {
+  access_rights rights;
+  access_rights rights_while_off;
+
+  bool has_role(std::string_view role) const { return std::ranges::find(roles, role) != roles.end(); }
+};
+
+std::string_view row_key(const access_role& role) {
+  return role.name;
+}
+std::string_view row_key(const known_user& user) {
+  return user.name;
+}
+caller_id row_key(const add_token& token) {
+  return token.hash.id();
+}
+
+/// Rows in the order of their keys. A copy shares them.
+template <class Row>
+struct sorted_rows {
+  using key_type = decltype(row_key(std::declval<Row>()));
+  std::vector<std::shared_ptr<const Row>> rows;
+
+  auto place_of(key_type key) const {
+    return std::ranges::lower_bound(rows, key, {}, [](auto& row) { return row_key(*row); });
+  }
+  const Row* find(key_type key) const {
+    const auto place = place_of(key);
+    return place != rows.end() && row_key(**place) == key ? place->get() : nullptr;
+  }
+  void put(Row row) {
+    erase(row_key(row));
+    const auto place = place_of(row_key(row));
+    rows.insert(place, std::make_shared<const Row>(std::move(row)));
+  }
+  bool erase(key_type key) {
+    if (!find(key)) return false;
+    rows.erase(place_of(key));
+    return true;
+  }
+  void erase_if(auto is_it) {
+    std::erase_if(rows, [&](auto& row) { return is_it(*row); });
+  }
+  std::size_t count_if(auto is_it) const {
+    return static_cast<std::size_t>(std::ranges::count_if(rows, [&](auto& row) { return is_it(*row); }));
+  }
+  bool follows_all(key_type key) const { return place_of(key) == rows.end(); }
+};
+
+struct access_rows {
+  sorted_rows<access_role> roles;
+  sorted_rows<known_user> users;
+  sorted_rows<add_token> tokens;
+
+  const access_role* role(std::string_view name) const {
+    return name == admin_name ? &admin_role() : roles.find(name);
+  }
+
+  /// Stores the user with the rights that its roles give now. False if one of them does not exist.
+  bool store(access_user user) {
+    access_role sum;
+    for (auto& name : user.roles) {
+      const auto* one = role(name);
+      if (!one) return false;
+      sum.read.insert(sum.read.end(), one->read.begin(), one->read.end());
+      sum.write.insert(sum.write.end(), one->write.begin(), one->write.end());
+      sum.cluster.insert(sum.cluster.end(), one->cluster.begin(), one->cluster.end());
+    }
+    auto& all = all_rights();
+    users.put({user,
+               {user.id, user.name, key_ranges{sum.read}, key_ranges{sum.write}, sum.cluster},
+               {user.id, user.name, all.read, all.write, all.cluster}});
+    return true;
+  }
+
+  static bool administers(const known_user& user) { return user.rights.has(permission::users); }
+  /// Whether an administrator has a password or a token.
+  bool can_be_administered() const {
+    return users.count_if([](auto& user) { return administers(user) && user.password; }) > 0 ||
+           std::ranges::any_of(tokens.rows,
+                               [&](auto& token) { return administers(*users.find(token->user)); });
+  }
+
+  outcome apply(const access_role& changed, index_t) {
+    roles.put(changed);
+    if (roles.rows.size() > limits::roles_max) return outcome::access_full;
+    for (auto& user : std::vector{users.rows})
+      if (user->has_role(changed.name)) store(*user);
+    return outcome::applied;
+  }
+  outcome apply(const remove_role& gone, index_t) {
+    if (users.count_if([&](auto& user) { return user.has_role(gone.name); }) > 0) return outcome::role_in_use;
+    return roles.erase(gone.name) ? outcome::applied : outcome::role_unknown;
+  }
+
+  access_user user_or_new(const std::string& name, index_t entry) const {
+    const access_user* known = users.find(name);
+    return known ? *known : access_user{user_id{entry.value}, name, {}, {}};
+  }
+  outcome apply(const put_user& changed, index_t entry) {
+    if (!users.find(changed.name) && users.rows.size() >= limits::users_max) return outcome::access_full;
+    auto user = user_or_new(changed.name, entry);
+    if (changed.roles) user.roles = *changed.roles;
+    if (changed.password) {
+      user.password = changed.password;
+      tokens.erase_if([&](auto& token) { return token.user == user.name && token.password; });
+    }
+    return store(std::move(user)) ? outcome::applied : outcome::role_unknown;
+  }
+  outcome apply(const remove_user& gone, index_t) {
+    tokens.erase_if([&](auto& token) { return token.user == gone.name; });
+    return users.erase(gone.name) ? outcome::applied : outcome::user_unknown;
+  }
+
+  outcome apply(const add_token& added, index_t) {
+    const auto* user = users.find(added.user);
+    if (!user || (added.password && added.password != user->password)) return outcome::user_unknown;
+    if (auto* known = tokens.find(added.hash.id()))
+      return *known == added ? outcome::applied : outcome::malformed;
+    // Only when room is needed, so that a node with a wrong clock does not end tokens for good.
+    const auto has_room = [&](std::size_t most, auto counts) {
+      if (tokens.count_if(counts) < most) return true;
+      tokens.erase_if([&](auto& token) { return counts(token) && token.expires_s <= added.created_s; });
+      return tokens.count_if(counts) < most;
+    };
+    if (!has_room(limits::user_tokens_max, [&](auto& token) { return token.user == added.user; }) ||
+        !has_room(limits::tokens_max, [](auto&) { return true; }))
+      return outcome::access_full;
+    tokens.put(added);
+    return outcome::applied;
+  }
+  outcome apply(const remove_token& gone, index_t) {
+    return tokens.erase(gone.id) ? outcome::applied : outcome::token_unknown;
+  }
+
+  /// Works in a full table too, which then has one user and one token more than the limits.
+  outcome apply(const reset_administrator& reset, index_t entry) {
+    const auto& name = reset.token.user;
+    store({user_or_new(name, entry).id, name, {name}, {}});
+    tokens.erase_if([&](auto& token) { return token.user == name; });
+    tokens.put(reset.token);
+    return outcome::applied;
+  }
+
+  bool load(access_role&& one, index_t) {
+    if (!users.rows.empty() || !roles.follows_all(one.name) || !validate({one})) return false;
+    roles.put(std::move(one));
+    return true;
+  }
+  bool load(access_user&& one, index_t version) {
+    return tokens.rows.empty() && users.follows_all(one.name) && one.id && one.id.value <= version.value &&
+           validate({put_user{one.name, one.roles}}) && store(std::move(one));
+  }
+  bool load(add_token&& one, index_t) {
+    if (!tokens.follows_all(one.hash.id()) || !users.find(one.user) || !validate({one})) return false;
+    tokens.put(std::move(one));
+    return true;
+  }
+};
+
+} // namespace
+
+struct access_table::content : access_rows {};
+
+bool access_rights::has(permission p) const {
+  return p == permission::monitor ? !cluster.empty() : std::ranges::find(cluster, p) != cluster.end();
+}
+
+const access_table::content& access_table::now() const {
+  static const content nothing;
+  return content_ ? *content_ : nothing;
+}
+
+const access_rights* access_table::rights_of(caller_id caller) const {
+  if (caller == member_caller || (caller == anonymous_caller && !on_since_)) return &all_rights();
+  const auto* found = token(caller);
+  if (!found) return nullptr;
+  const auto* user = content_->users.find(found->user);
+  return on_since_ ? &user->rights : &user->rights_while_off;
+}
+
+std::map<user_id, const access_rights*> access_table::rights_of_users() const {
+  std::map<user_id, const access_rights*> all;
+  for (auto& user : now().users.rows)
+    all[user->id] = on_since_ ? &user->rights : &user->rights_while_off;
+  return all;
+}
+
+const add_token* access_table::token(caller_id id) const {
+  return content_ ? content_->tokens.find(id) : nullptr;
+}
+
+std::string access_table::name_of(caller_id caller) const {
+  if (auto* found = token(caller)) return found->user + "/" + token_id_text(caller);
+  return caller == member_caller ? "(member)" : "(anonymous)";
+}
+
+access_listing access_table::list(const access_request& asked, caller_id caller) const {
+  auto& c = now();
+  const auto& only = asked.own ? rights_of(caller)->name : asked.user;
+  const bool all = !asked.own && only.empty();
+  const auto* chosen = c.users.find(only);
+  access_listing out;
+  out.on = static_cast<bool>(on_since_);
+  auto roles = c.roles;
+  roles.put(admin_role());
+  for (auto& role : roles.rows)
+    if (all || (chosen && chosen->has_role(role->name))) out.roles.push_back(*role);
+  for (auto& user : c.users.rows) {
+    if (!all && user.get() != chosen) continue;
+    out.users.push_back({user->name, user->roles, user->password.has_value()});
+    if (caller == member_caller) out.users.back().password = user->password;
+  }
+  for (auto& t : c.tokens.rows)
+    if (all || t->user == only)
+      out.tokens.push_back({t->hash.id(), t->user, t->name, t->created_s, t->expires_s});
+  return out;
+}
+
+outcome access_table::apply(const access_change& change, index_t entry) {
+  auto next = std::make_shared<content>(now());
+  const auto code = std::visit([&](auto& what) { return next->apply(what, entry); }, change.what);
+  if (code != outcome::applied) return code;
+  const bool on = on_since_ || next->users.count_if(content::administers) > 0;
+  if (on && !next->can_be_administered()) return outcome::last_administrator;
+  content_ = std::move(next);
+  version_ = entry;
+  if (on && !on_since_) on_since_ = entry;
+  return outcome::applied;
+}
+
+std::size_t access_table::items() const {
+  return now().roles.rows.size() + now().users.rows.size() + now().tokens.rows.size();
+}
+
+access_table::item access_table::item_at(std::size_t place) const {
+  auto& c = now();
+  if (place < c.roles.rows.size()) return *c.roles.rows[place];
+  place -= c.roles.rows.size();
+  if (place < c.users.rows.size()) return static_cast<const access_user&>(*c.users.rows[place]);
+  return *c.tokens.rows[place - c.users.rows.size()];
+}
+
+result<access_table> access_table::load(index_t version, index_t on_since, std::vector<item> items) {
+  auto loaded = std::make_shared<content>();
+  for (auto& one : items)
+    if (!std::visit([&](auto& row) { return loaded->load(std::move(row), version); }, one))
+      return error{errc::corrupt, "a role, user or token that cannot be there"};
+  if (on_since > version ||
+      (on_since ? !loaded->can_be_administered() : loaded->users.count_if(content::administers) > 0))
+    return error{errc::corrupt, "access control does not fit the administrators"};
+  access_table table;
+  table.content_ = std::move(loaded);
+  table.version_ = version;
+  table.on_since_ = on_since;
+  return table;
+}
+
+} // namespace troupe::storage

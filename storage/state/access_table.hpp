@@ -1,0 +1,76 @@
+#pragma once
+
+// Users, roles and tokens: a part of the replicated state that other actors need too. It looks at no clock.
+
+#include "command/access.hpp"
+#include "command/key_ranges.hpp"
+#include "command/outcome.hpp"
+
+#include <map>
+#include <memory>
+
+namespace troupe::storage {
+
+/// What a caller may do: all that the roles of its user allow.
+struct access_rights {
+  user_id user;     ///< 0: a member, or an anonymous caller while access control is off
+  std::string name; ///< of the user
+  key_ranges read;
+  key_ranges write;
+  std::vector<permission> cluster;
+
+  bool has(permission p) const;
+  /// The user whose leases the caller may use. 0: those of all users, since it reads and writes all keys.
+  user_id leases_of() const { return read.all() && write.all() ? user_id{} : user; }
+};
+
+struct access_user {
+  user_id id;
+  std::string name;
+  std::vector<std::string> roles;
+  std::optional<password_hash> password;
+};
+
+/// A value that is cheap to copy: copies share their content, which never changes, so they may go to other
+/// threads. A change takes time in proportion to the size of the table. Pointers that the functions return
+/// are valid until this copy is changed or destroyed.
+class access_table {
+public:
+  /// Access control is off, and there are no users.
+  access_table() = default;
+
+  /// The entry of the log that turned access control on; 0: it is off.
+  index_t on_since() const { return on_since_; }
+  /// The entry of the last change; 0: there was none.
+  index_t version() const { return version_; }
+
+  /// Null: the caller may do nothing. Does not look at the end of a token.
+  const access_rights* rights_of(caller_id caller) const;
+  std::map<user_id, const access_rights*> rights_of_users() const;
+  /// The command that added the token; null if there is none.
+  const add_token* token(caller_id id) const;
+  /// For the audit log: "ada/0123456789abcdef", "(member)" or "(anonymous)".
+  std::string name_of(caller_id caller) const;
+  /// Precondition: `caller` may ask this.
+  access_listing list(const access_request& asked, caller_id caller) const;
+
+  /// Changes nothing unless the outcome is `applied`. Precondition: validate() accepts the change.
+  outcome apply(const access_change& change, index_t entry);
+
+  /// For snapshots: roles, then users, then tokens. Without the built-in role.
+  using item = std::variant<access_role, access_user, add_token>;
+  std::size_t items() const;
+  item item_at(std::size_t place) const;
+  /// errc::corrupt for items that no table has.
+  static result<access_table> load(index_t version, index_t on_since, std::vector<item> items);
+
+private:
+  struct content;
+  const content& now() const;
+
+  std::shared_ptr<const content> content_; ///< null: as at the beginning
+  index_t version_;
+  index_t on_since_;
+};
+
+} // namespace troupe::storage

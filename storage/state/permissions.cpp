@@ -1,0 +1,156 @@
+#include "storage/state/permissions.hpp"
+
+#include "command/codec.hpp"
+
+#include <algorithm>
+#include <concepts>
+
+namespace troupe::storage {
+
+namespace {
+
+template <class T, class... Ts>
+concept is_one_of = (std::same_as<T, Ts> || ...);
+
+/// The rules. Each returns whether the caller may; if not, `missing` continues the sentence "the user ada
+/// ...".
+class permission_check {
+public:
+  permission_check(const access_table& table, const access_rights& rights) : table_(table), rights_(rights) {}
+
+  std::string missing;
+
+  template <class... Ts>
+  bool may(const std::variant<Ts...>& any) {
+    return std::visit([this](auto& one) { return this->may(one); }, any);
+  }
+
+  // Operations. Whether a delete takes a revision shows whether the key was there, so it reads too.
+  bool may(const is_one_of<compare, get_operation, get_query> auto& op) { return reads(op.key); }
+  bool may(const put_embedding_operation& op) { return writes(op.key); }
+  /// A lease shows whether its keys are still there.
+  bool may(const put_operation& op) {
+    return writes(op.key) && (op.end.when != key_end::kind::lease || reads(op.key));
+  }
+  bool may(const is_one_of<delete_operation, increment_operation, touch_operation> auto& op) {
+    return writes(op.key) && reads(op.key);
+  }
+  bool may(const delete_range_operation& op) {
+    return (rights_.write.covers(op.start, op.end) || lacks("may not write all keys of this range")) &&
+           reads(op.start, op.end);
+  }
+
+  // Commands.
+  bool may(const transaction& t) {
+    const auto all = [this](auto& list) {
+      return std::ranges::all_of(list, [this](auto& op) { return this->may(op); });
+    };
+    // One that only reads is an entry of the log too.
+    return all(t.compares) && all(t.success) && all(t.failure) && writes_some();
+  }
+  bool may(const is_one_of<open_session, close_session> auto&) {
+    return rights_.has(permission::members) || rights_.has(permission::users) || writes_some();
+  }
+  bool
+  may(const is_one_of<grant_lease, revoke_lease, renew_leases_request, lease_query, lease_keys_query> auto&) {
+    return writes_some();
+  }
+  bool may(const is_one_of<compact_history, set_embedding, set_memory_alarm, raise_feature_level, expire_keys,
+                           reset_administrator> auto&) {
+    return !rights_.user || lacks("is no member of the cluster");
+  }
+  bool may(const access_change& change) { return may(change.what); }
+  bool may(const is_one_of<access_role, remove_role, put_user, remove_user, add_token> auto&) {
+    return has(permission::users);
+  }
+  bool may(const remove_token& gone) {
+    const auto* token = table_.token(gone.id);
+    return (token && token->user == rights_.name) || has(permission::users);
+  }
+
+  // Requests.
+  bool may(const write_request& write) {
+    if (!rights_.write.empty()) return true;
+    const auto decoded = decode_command(write.command.view());
+    return decoded ? may(decoded->body) : writes_some();
+  }
+  bool may(const read_request& read) { return may(read.body); }
+  bool may(const is_one_of<range_query, watch_request> auto& range) { return reads(range.start, range.end); }
+  bool may(const search_request&) { return !rights_.read.empty() || lacks("may read no key"); }
+  bool may(const status_request&) { return has(permission::monitor); }
+  bool may(const is_one_of<transfer_request, member_request, hold_feature_level> auto&) {
+    return has(permission::members);
+  }
+  bool may(const is_one_of<snapshot_now_request, backup_request> auto&) { return has(permission::snapshots); }
+  bool may(const access_request& asked) { return asked.own || has(permission::users); }
+
+  bool reads(std::string_view start, std::string_view end) {
+    return rights_.read.covers(start, end) ||
+           lacks("may not read all keys of this range; name a prefix that its roles allow");
+  }
+
+private:
+  bool lacks(std::string what) {
+    missing = std::move(what);
+    return false;
+  }
+  bool reads(std::string_view key) {
+    return rights_.read.contains(key) || lacks("may not read the key " + quoted_key(key));
+  }
+  bool writes(std::string_view key) {
+    return rights_.write.contains(key) || lacks("may not write the key " + quoted_key(key));
+  }
+  bool writes_some() { return !rights_.write.empty() || lacks("may write no key"); }
+  bool has(permission p) {
+    return rights_.has(p) || lacks("lacks the permission " + std::string{to_string(p)});
+  }
+
+  const access_table& table_;
+  const access_rights& rights_;
+};
+
+std::optional<refusal> check_caller(const access_table& table, caller_id caller, auto allowed) {
+  const auto* rights = table.rights_of(caller);
+  if (!rights) return unauthenticated(caller);
+  if (!rights->user) return std::nullopt;
+  permission_check check{table, *rights};
+  if (allowed(check)) return std::nullopt;
+  return refusal{refusal_kind::forbidden, 0, "the user " + rights->name + " " + check.missing};
+}
+
+} // namespace
+
+refusal unauthenticated(caller_id caller) {
+  return {refusal_kind::unauthenticated, 0,
+          caller == anonymous_caller ? "access control is on, and the request has no token"
+                                     : "the token is not known, or was revoked"};
+}
+
+std::optional<refusal> authorize(const access_table& table, const request& r) {
+  return check_caller(table, r.from.caller, [&](auto& check) { return check.may(r.body); });
+}
+std::optional<refusal> authorize(const access_table& table, const command& c) {
+  return check_caller(table, c.author, [&](auto& check) { return check.may(c.body); });
+}
+std::optional<refusal> authorize(const access_table& table, caller_id caller, const query& q) {
+  return check_caller(table, caller, [&](auto& check) { return check.may(q); });
+}
+std::optional<refusal> authorize(const access_table& table, caller_id caller, const search_request& s) {
+  return check_caller(table, caller, [&](auto& check) { return check.may(s); });
+}
+std::optional<refusal> authorize_range(const access_table& table, caller_id caller, std::string_view start,
+                                       std::string_view end) {
+  return check_caller(table, caller, [&](auto& check) { return check.reads(start, end); });
+}
+
+bool hides_results(const access_rights& rights, const transaction& t) {
+  const auto is_blind = [&](const operation& op) {
+    if (auto* put = std::get_if<put_operation>(&op)) return !rights.read.contains(put->key);
+    auto* vector = std::get_if<put_embedding_operation>(&op);
+    return vector && !rights.read.contains(vector->key);
+  };
+  return !rights.read.all() &&
+         (std::ranges::any_of(t.success, is_blind) || std::ranges::any_of(t.failure, is_blind));
+}
+
+} // namespace troupe::storage

@@ -1,0 +1,30 @@
+#pragma once
+
+// Which permission each request, command and operation needs; docs/security.md has it as a table. A new kind
+// of any of them does not compile until permissions.cpp has its rule.
+//
+// Each function returns nothing if the caller may, and otherwise a refusal of kind unauthenticated or
+// forbidden. It depends on the request and the table alone, so it tells nothing about stored keys.
+
+#include "command/request.hpp"
+#include "storage/state/access_table.hpp"
+
+namespace troupe::storage {
+
+/// Lets the write of a caller pass who may write any key: the command is checked when it is applied.
+std::optional<refusal> authorize(const access_table& table, const request& r);
+/// For command::author. Both branches of a transaction count.
+std::optional<refusal> authorize(const access_table& table, const command& c);
+std::optional<refusal> authorize(const access_table& table, caller_id caller, const query& q);
+std::optional<refusal> authorize(const access_table& table, caller_id caller, const search_request& s);
+/// For reading or watching all keys from `start` to `end`.
+std::optional<refusal> authorize_range(const access_table& table, caller_id caller, std::string_view start,
+                                       std::string_view end);
+
+/// Whether the results of the operations would tell of a key that the caller may only write.
+bool hides_results(const access_rights& rights, const transaction& t);
+
+/// The refusal of a caller without rights.
+refusal unauthenticated(caller_id caller);
+
+} // namespace troupe::storage

@@ -1,0 +1,89 @@
+#include "net/peers/client_frames.hpp"
+
+#include "messages/type_ids.hpp"
+
+#include <caf/all.hpp>
+#include <caf/io/basp/header.hpp>
+#include <gtest/gtest.h>
+
+namespace troupe::net {
+namespace {
+
+using enum caf::io::basp::message_type;
+using verdict = client_frames::verdict;
+
+class client_frames_test : public ::testing::Test {
+protected:
+  static constexpr caf::actor_id endpoint = 7;
+
+  std::string bytes_of(auto... values) {
+    std::vector<char> out;
+    EXPECT_FALSE((caf::binary_serializer{system, out}(values...)));
+    return {out.begin(), out.end()};
+  }
+  std::string message_of(auto value) {
+    return bytes_of(std::vector<caf::strong_actor_ptr>{}, caf::make_message(value));
+  }
+  verdict send(client_frames& to, caf::io::basp::message_type type, const std::string& payload,
+               caf::actor_id receiver = endpoint) {
+    const caf::io::basp::header header{
+        type, 0,       static_cast<std::uint32_t>(payload.size()), caf::make_message_id().integer_value(),
+        1,    receiver};
+    if (to.received(bytes_of(header)) == verdict::close) return verdict::close;
+    EXPECT_EQ(to.next_bytes(), payload.size());
+    return to.received(payload);
+  }
+  verdict after_handshake(auto... frame) {
+    client_frames frames{system, server, endpoint};
+    EXPECT_EQ(send(frames, client_handshake, bytes_of(client)), verdict::pass);
+    return send(frames, frame...);
+  }
+
+  const caf::node_id server = caf::make_node_id(1, caf::node_id::default_data::host_id_type{1});
+  const caf::node_id client = caf::make_node_id(2, caf::node_id::default_data::host_id_type{2});
+  const caf::node_id other = caf::make_node_id(3, caf::node_id::default_data::host_id_type{3});
+  caf::actor_system_config config;
+  caf::actor_system system{(announce_network_messages(config), config)};
+};
+
+TEST_F(client_frames_test, passes_only_requests_to_the_endpoint) {
+  const auto requests = message_of(client_requests{.payload = "batch"});
+  EXPECT_EQ(after_handshake(direct_message, requests), verdict::pass);
+  EXPECT_EQ(after_handshake(direct_message, requests, endpoint + 1), verdict::skip);
+  EXPECT_EQ(after_handshake(direct_message, message_of(42)), verdict::close);
+  EXPECT_EQ(after_handshake(routed_message, requests), verdict::close);
+}
+
+TEST_F(client_frames_test, a_connection_speaks_for_one_client) {
+  EXPECT_EQ(after_handshake(client_handshake, bytes_of(client)), verdict::pass);
+  EXPECT_EQ(after_handshake(client_handshake, bytes_of(other)), verdict::close);
+  EXPECT_EQ(after_handshake(monitor_message, bytes_of(client, server)), verdict::pass);
+  EXPECT_EQ(after_handshake(monitor_message, bytes_of(other, server)), verdict::close);
+  EXPECT_EQ(after_handshake(monitor_message, bytes_of(client, other)), verdict::close);
+  EXPECT_EQ(after_handshake(down_message, bytes_of(other, server, caf::error{})), verdict::close);
+}
+
+TEST_F(client_frames_test, passes_only_the_forms_that_clients_send) {
+  for (auto& name : {std::string{"node"}, bytes_of(server), bytes_of(client, client)}) {
+    client_frames frames{system, server, endpoint};
+    EXPECT_EQ(send(frames, client_handshake, name), verdict::close);
+  }
+  const auto down = [this](caf::error why) {
+    return after_handshake(down_message, bytes_of(client, server, why));
+  };
+  EXPECT_EQ(down({}), verdict::pass);
+  EXPECT_EQ(down(caf::exit_reason::kill), verdict::pass);
+  EXPECT_EQ(down(caf::make_error(caf::sec::runtime_error, "with a text")), verdict::close);
+}
+
+TEST_F(client_frames_test, bounds_the_length) {
+  const auto with = [this](std::size_t bytes) {
+    return message_of(client_requests{.payload = std::string(bytes, 'x')});
+  };
+  EXPECT_EQ(after_handshake(direct_message, with(client_batch_bytes_max)), verdict::pass);
+  EXPECT_EQ(after_handshake(direct_message, with(client_batch_bytes_max + 1'000)), verdict::close);
+  EXPECT_EQ(after_handshake(direct_message, with(1'000), endpoint + 1), verdict::close);
+}
+
+} // namespace
+} // namespace troupe::net

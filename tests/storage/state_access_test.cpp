@@ -1,0 +1,250 @@
+// Users, roles and tokens in the replicated state, and what each command needs when it is applied.
+
+#include "command/limits.hpp"
+#include "tests/storage/state_driver.hpp"
+
+#include <gtest/gtest.h>
+
+namespace troupe::storage::testing {
+namespace {
+
+using body = decltype(command::body);
+using names = std::vector<std::string>;
+
+add_token token_of(std::string user, std::uint64_t id, std::int64_t created_s = 0) {
+  return {{{id, 1, 2, 3}}, std::move(user), "t", created_s, created_s + 100};
+}
+transaction doing(operation op) {
+  return {{}, {std::move(op)}, {}};
+}
+
+class state_access : public ::testing::Test {
+protected:
+  void SetUp() override { d.apply({{}, {}, raise_feature_level{7}}); }
+  void TearDown() override {
+    const auto copy = copy_of(d.m, 64);
+    ASSERT_TRUE(copy) << copy.error().detail;
+    EXPECT_EQ(digest_of(*copy), digest_of(d.m));
+  }
+
+  command_result send(const command& c) {
+    auto e = d.next(entry_kind::command, encode_command(c));
+    e.from = {incarnation_t{1}, ++proposals};
+    return d.m.apply(e);
+  }
+  outcome as(caller_id who, body what) { return send({{}, {}, std::move(what), who}).code; }
+  outcome change(decltype(access_change::what) what) {
+    return as(member_caller, access_change{std::move(what)});
+  }
+  /// A user with one role and one token, all of the same name.
+  caller_id user_with(const access_role& role) {
+    EXPECT_EQ(change(role), outcome::applied);
+    EXPECT_EQ(change(put_user{role.name, names{role.name}}), outcome::applied);
+    EXPECT_EQ(change(token_of(role.name, ++tokens)), outcome::applied);
+    return caller_id{tokens};
+  }
+  void turn_on() { ASSERT_EQ(change(reset_administrator{token_of("admin", admin.value)}), outcome::applied); }
+  void restart() { d.m = std::move(*copy_of(d.m)); }
+
+  driver d;
+  const caller_id admin{1};
+  std::uint64_t tokens = 1;
+  std::uint64_t proposals = 0;
+};
+
+TEST_F(state_access, is_off_until_an_administrator_can_log_in_and_then_on_for_good) {
+  const auto reader = user_with({"reader", {""}});
+  const auto write = doing(put_of("k", "v"));
+  EXPECT_EQ(change(put_user{"ada", names{"admin"}}), outcome::last_administrator);
+  EXPECT_EQ(as(anonymous_caller, write), outcome::applied);
+  EXPECT_EQ(as(reader, write), outcome::applied);
+
+  EXPECT_EQ(change(put_user{"ada", names{"admin"}, password_hash{}}), outcome::applied);
+  EXPECT_EQ(d.m.audit(), "by=(member) put user ada roles=[admin] with a new password; access control is on");
+  restart();
+  EXPECT_EQ(as(anonymous_caller, write), outcome::denied) << "as from a node that has not heard of it";
+  EXPECT_EQ(as(reader, write), outcome::denied);
+  EXPECT_EQ(change(remove_user{"ada"}), outcome::last_administrator);
+  EXPECT_EQ(change(put_user{"ada", names{}}), outcome::last_administrator);
+  EXPECT_EQ(d.m.audit(), "");
+
+  const auto other = user_with({"other", {}, {}, {permission::users}});
+  EXPECT_EQ(change(remove_user{"ada"}), outcome::applied);
+  EXPECT_EQ(change(access_role{"other"}), outcome::last_administrator);
+  EXPECT_EQ(change(remove_role{"other"}), outcome::role_in_use);
+  EXPECT_EQ(change(remove_token{other}), outcome::last_administrator);
+}
+
+TEST_F(state_access, each_operation_needs_its_permissions_in_both_branches) {
+  struct row {
+    operation op;
+    bool reads;
+    bool writes;
+  };
+  const row table[]{
+      {put_of("a/k", "1"), false, true},        {delete_operation{"a/k"}, true, true},
+      {get_operation{"a/k"}, true, false},      {embedded_as("a/k", 1, 1), false, true},
+      {increment_operation{"a/k"}, true, true}, {delete_range_operation{"a/", "a0"}, true, true},
+      {touch_operation{"a/k", {}}, true, true}};
+  static_assert(std::extent_v<decltype(table)> == std::variant_size_v<operation>,
+                "a new operation needs a row");
+  turn_on();
+  for (bool read : {false, true})
+    for (bool write : {false, true}) {
+      const auto who = user_with({"u", {read ? "a/" : "b/"}, {write ? "a/" : "b/"}});
+      for (auto& [op, reads, writes] : table) {
+        const auto expected = reads <= read && writes <= write ? outcome::applied : outcome::denied;
+        EXPECT_EQ(as(who, doing(op)), expected) << op.index();
+        EXPECT_EQ(as(who, transaction{{}, {}, {op}}), expected) << op.index();
+      }
+      const transaction compares{{{"a/k", compare_target::exists, compare_op::equal, {}, 1}}, {}, {}};
+      EXPECT_EQ(as(who, compares), read ? outcome::applied : outcome::denied);
+      EXPECT_EQ(as(who, doing(delete_range_operation{"a/", "a1"})), outcome::denied);
+    }
+}
+
+TEST_F(state_access, not_even_an_administrator_sends_the_commands_of_nodes) {
+  turn_on();
+  for (auto& what :
+       std::vector<body>{compact_history{}, set_embedding{}, set_memory_alarm{true}, raise_feature_level{7},
+                         expire_keys{}, access_change{reset_administrator{token_of("admin", 1)}}}) {
+    EXPECT_EQ(as(admin, what), outcome::denied) << what.index();
+    EXPECT_EQ(as(member_caller, what), outcome::applied) << what.index();
+  }
+}
+
+TEST_F(state_access, whoever_may_only_write_does_not_learn_whether_a_key_was_there) {
+  turn_on();
+  const auto blind = user_with({"blind", {}, {""}});
+  const auto done = send({{}, {}, doing(put_of("k", "v")), blind});
+  EXPECT_TRUE(done.succeeded && done.truncated && done.results.empty());
+  EXPECT_EQ(d.get("k"), "v");
+}
+
+TEST_F(state_access, sessions_and_idempotency_keys_belong_to_their_user) {
+  turn_on();
+  auto ada = user_with({"ada", {""}, {""}});
+  const auto bob = user_with({"bob", {""}, {""}});
+  const session_stamp stamp{send({{}, {}, open_session{}, ada}).session, sequence_t{1}, sequence_t{1}};
+  const idempotency_stamp key{std::string(limits::idempotency_key_bytes_max, 'k'), 1, 2};
+  const auto write = doing(put_of("k", "v"));
+  send({stamp, key, write, ada});
+  restart();
+  EXPECT_EQ(send({stamp, {}, write, bob}).code, outcome::session_unknown);
+  EXPECT_EQ(as(bob, close_session{stamp.session}), outcome::session_unknown);
+  EXPECT_FALSE(send({{}, key, write, bob}).replayed);
+  ada = user_with({"ada", {""}, {""}});
+  EXPECT_TRUE(send({stamp, {}, write, ada}).replayed) << "with another token";
+  EXPECT_TRUE(send({{}, key, write, ada}).replayed);
+  change(remove_user{"ada"});
+  EXPECT_FALSE(send({{}, key, write, user_with({"ada", {""}, {""}})}).replayed)
+      << "another user of that name";
+}
+
+TEST_F(state_access, a_repetition_shows_no_value_that_may_no_longer_be_read) {
+  turn_on();
+  const auto ada = user_with({"ada", {"a"}, {"a"}});
+  const idempotency_stamp key{"key", 1, 2};
+  send({{}, key, transaction{{}, {put_of("a", "v"), get_operation{"a"}}, {}}, ada});
+  EXPECT_EQ(send({{}, key, transaction{}, ada}).results.size(), 2u);
+  change(access_role{"ada", {}, {"a"}});
+  EXPECT_TRUE(send({{}, key, transaction{}, ada}).results.empty());
+}
+
+TEST_F(state_access, a_lease_belongs_to_its_user_who_needs_to_write_all_its_keys_to_revoke_it) {
+  turn_on();
+  const auto ada = user_with({"ada", {"a"}, {"a"}});
+  const auto bob = user_with({"bob", {"a"}, {"a"}});
+  const lease_id lease{7};
+  const auto hanging = [&](const char* key) {
+    return doing(put_operation{key, {}, {}, key_end::with(lease)});
+  };
+  ASSERT_EQ(as(ada, grant_lease{lease, 1'000}), outcome::applied);
+  restart();
+  EXPECT_EQ(as(bob, hanging("a")), outcome::lease_unknown);
+  EXPECT_EQ(as(bob, revoke_lease{lease}), outcome::lease_unknown);
+  for (auto& q : std::vector<query>{lease_query{}, lease_query{{lease}, {}}, lease_keys_query{lease, {}}})
+    for (auto who : {ada, bob, admin})
+      EXPECT_EQ(d.m.run(q, 0, d.m.access().rights_of(who)->leases_of()).leases.empty(), who == bob);
+  ASSERT_EQ(as(admin, hanging("secret")), outcome::applied);
+  EXPECT_EQ(as(ada, revoke_lease{lease}), outcome::denied);
+  as(admin, doing(delete_operation{"secret"}));
+  EXPECT_EQ(as(ada, revoke_lease{lease}), outcome::applied);
+}
+
+TEST_F(state_access, a_lease_holds_only_keys_that_its_user_may_read_and_write) {
+  turn_on();
+  const auto ada = user_with({"ada", {"a", "b", "c"}, {"a", "b", "c", "d"}});
+  lease_id lease;
+  for (const std::string key : {"a", "b", "c", "d"}) {
+    ASSERT_EQ(as(ada, grant_lease{++lease, 1'000}), outcome::applied);
+    EXPECT_EQ(as(ada, doing(put_operation{key, {}, {}, key_end::with(lease)})),
+              key == "d" ? outcome::denied : outcome::applied);
+  }
+  ASSERT_EQ(change(access_role{"ada", {"a", "b"}, {"a", "c"}}), outcome::applied);
+  std::vector<bool> owned;
+  for (auto& [id, one] : d.m.leases())
+    owned.push_back(static_cast<bool>(one.owner));
+  EXPECT_EQ(owned, (std::vector{true, false, false, true}));
+  EXPECT_EQ(d.m.run(range_query{}).items.size(), 3U) << "the leases run out in their time";
+}
+
+TEST_F(state_access, a_new_password_ends_logins_even_one_that_is_being_checked) {
+  const password_hash old{{1}, {1}};
+  const auto of_program = user_with({"ada"});
+  change(put_user{"ada", {}, old});
+  auto login = token_of("ada", 50);
+  login.password = old;
+  ASSERT_EQ(change(login), outcome::applied);
+  const auto before = d.m.access();
+  change(put_user{"ada", {}, password_hash{{2}, {2}}});
+  EXPECT_FALSE(d.m.access().rights_of(login.hash.id()));
+  EXPECT_EQ(change(login), outcome::user_unknown);
+  EXPECT_TRUE(d.m.access().rights_of(of_program));
+  EXPECT_TRUE(before.rights_of(login.hash.id())) << "copies do not change";
+}
+
+TEST_F(state_access, tokens_that_have_ended_make_room) {
+  change(put_user{"ada"});
+  for (std::uint64_t id = 1; id <= limits::user_tokens_max; ++id)
+    ASSERT_EQ(change(token_of("ada", id, id == 1 ? 0 : 50)), outcome::applied);
+  EXPECT_EQ(change(token_of("ada", 5'000, 99)), outcome::access_full);
+  EXPECT_EQ(change(token_of("ada", 5'000, 100)), outcome::applied);
+  EXPECT_FALSE(d.m.access().token(caller_id{1}));
+  EXPECT_TRUE(d.m.access().token(caller_id{2}));
+}
+
+TEST(command_author, cannot_come_from_a_client_or_stand_twice) {
+  const auto plain = encode_command(putting("k", "v"));
+  const auto stamped = with_author(plain.view(), member_caller);
+  const auto decoded = decode_command(stamped.view()).value();
+  EXPECT_EQ(decoded.author, member_caller);
+  EXPECT_EQ(encoded_size(decoded), stamped.size());
+  EXPECT_EQ(level_needed(stamped.view()), 7u);
+  EXPECT_FALSE(validate(decoded, {100, 100, 100}));
+  EXPECT_EQ(decode_command(with_author(stamped.view(), caller_id{1}).view()).error().code, errc::corrupt);
+}
+
+TEST(key_ranges, agree_with_their_prefixes) {
+  names texts{""};
+  for (std::size_t i = 0; texts[i].size() < 3; ++i)
+    for (char c : {'\0', 'a', 'b', 'c', '\xff'})
+      texts.push_back(texts[i] + c);
+  std::mt19937_64 random{test_seed()};
+  const auto any = [&] { return texts[random() % 31]; }; // of at most two bytes
+  for (int round = 0; round < 2'000; ++round) {
+    const names prefixes{any(), any(), any(), any()};
+    const key_ranges ranges{prefixes};
+    const auto start = any(), end = any();
+    for (auto& key : texts) {
+      const bool allowed = std::ranges::any_of(prefixes, [&](auto& p) { return key.starts_with(p); });
+      ASSERT_EQ(ranges.contains(key), allowed);
+      ASSERT_EQ(ranges.covers(key, key + '\0'), allowed);
+      ASSERT_EQ(ranges.covers(key, prefix_end(key)), allowed);
+      ASSERT_TRUE(allowed || !ranges.covers(start, end) || key < start || (!end.empty() && key >= end));
+    }
+  }
+}
+
+} // namespace
+} // namespace troupe::storage::testing

@@ -1,5 +1,6 @@
 """Client for troupe, a replicated key-value store."""
 
+from .access import Token
 from .async_client import AsyncDatabaseClient
 from .changes import Event
 from .client import DatabaseClient
@@ -8,6 +9,7 @@ from .errors import (
     Compacted,
     Conflict,
     CursorGone,
+    Forbidden,
     IndexBehind,
     InvalidRequest,
     MemoryFull,
@@ -17,6 +19,7 @@ from .errors import (
     ServerError,
     TooLarge,
     TroupeError,
+    Unauthenticated,
     Unavailable,
 )
 from .leasing import LeaseStatus
@@ -37,6 +40,7 @@ __all__ = [
     "DeleteRange",
     "Event",
     "FacetValue",
+    "Forbidden",
     "Get",
     "Highlight",
     "Hit",
@@ -52,10 +56,12 @@ __all__ = [
     "Put",
     "SearchResult",
     "ServerError",
+    "Token",
     "TooLarge",
     "Touch",
     "TroupeError",
     "TxnResult",
+    "Unauthenticated",
     "Unavailable",
     "quoted",
 ]

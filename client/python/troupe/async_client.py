@@ -17,7 +17,8 @@ from typing import (
     Union,
 )
 
-from . import leasing, protocol, search, transactions
+from . import access, leasing, protocol, search, transactions
+from .access import Token
 from .async_lease import AsyncLease
 from .async_lock import AsyncLock
 from .async_transport import AsyncTransport, each
@@ -41,7 +42,7 @@ class AsyncDatabaseClient:
     "https://db.example.com/troupe", where a proxy serves the nodes under that path. ``timeout`` is the time in seconds for
     a call with all its attempts.
 
-    ``token`` is sent as "Authorization: Bearer ..." and ``headers`` with every request, for a proxy that asks for them.
+    ``token`` names the user if the cluster has access control; ``login`` gets one. ``headers`` go with every request.
     ``ssl_context`` is for https with a certificate authority or a client certificate of your own.
 
     A write whose answer is lost is sent again and applied once, because every write has an idempotency key. Without
@@ -392,6 +393,43 @@ class AsyncDatabaseClient:
     async def replace_member(self, node: str, peer: Optional[str] = None) -> bool:
         """Replaces a member by a node with the same id that was started with --join and becomes a learner."""
         return await self._change_members("POST", protocol.member_path(node) + "/replace", {} if peer is None else {"peer": peer})
+
+    async def login(self, user: str, password: str, ttl: Optional[Duration] = None) -> Token:
+        """Exchanges a password for a token, which this client uses from now on. It is valid for 12 hours unless ``ttl`` says so.
+
+        Raises Unauthenticated, or Unavailable after too many wrong passwords.
+        """
+        token = access.token_in(await self._transport.call(access.new_token("/v1/login", ttl, user=user, password=password)))
+        self._settings.headers["Authorization"] = f"Bearer {token.secret}"
+        return token
+
+    async def whoami(self) -> Dict[str, Any]:
+        """The user of this client, with its roles and tokens."""
+        return protocol.json_in(await self._transport.call(Request("GET", "/v1/whoami")))
+
+    async def put_role(self, name: str, read: Sequence[Key] = (), write: Sequence[Key] = (), cluster: Sequence[str] = ()) -> None:
+        """Creates or replaces a role. ``read`` and ``write`` are prefixes of keys; "" is that of all."""
+        protocol.json_in(await self._transport.call(access.put_role(name, read, write, cluster)))
+
+    async def put_user(self, name: str, roles: Optional[Sequence[str]] = None, password: Optional[str] = None) -> None:
+        """Creates a user, or changes what is given. The first administrator turns access control on for good."""
+        protocol.json_in(await self._transport.call(access.put_user(name, roles, password)))
+
+    async def create_token(self, user: str, name: Optional[str] = None, ttl: Optional[Duration] = None) -> Token:
+        """Makes a token for a user, valid for 30 days unless ``ttl`` says so."""
+        return access.token_in(await self._transport.call(access.new_token("/v1/tokens", ttl, user=user, name=name)))
+
+    async def remove_role(self, name: str) -> None:
+        """Raises NotFound, or Conflict while a user has the role."""
+        protocol.json_in(await self._transport.call(access.remove("roles", name)))
+
+    async def remove_user(self, name: str) -> None:
+        """Ends its tokens too. Raises NotFound, or Conflict for the last administrator."""
+        protocol.json_in(await self._transport.call(access.remove("users", name)))
+
+    async def revoke_token(self, id: str) -> None:
+        """Raises NotFound, or Conflict if no administrator could log in afterwards."""
+        protocol.json_in(await self._transport.call(access.remove("tokens", id)))
 
     async def _change_members(self, method: str, target: str, body: Optional[Dict[str, Any]] = None) -> bool:
         answer = await self._transport.call(protocol.change_members(method, target, body))

@@ -107,7 +107,7 @@ class _Node:
 
     def __init__(self, address: Address, settings: Settings):
         self.address = address
-        self._headers = settings.headers_for(address)
+        self._settings = settings  # a login changes their headers
         self._ssl_context = settings.ssl_context if address.tls else None
         self._idle: List[_Connection] = []
 
@@ -117,7 +117,7 @@ class _Node:
         if connection is None:
             connection, reused = await self._connect(attempt.connect_timeout), False
         try:
-            target, headers = self.address.target(request.target), {**self._headers, **attempt.headers}
+            target, headers = self.address.target(request.target), {**self._settings.headers_for(self.address), **attempt.headers}
             arrived = connection.begin(request_head(request.method, target, headers, request.body), request.body)
             await self._wait(arrived, attempt)
             answer, reusable = connection.end()

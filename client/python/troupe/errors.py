@@ -41,6 +41,14 @@ class BadSearch(InvalidRequest):
     position: Optional[Tuple[int, int]] = None
 
 
+class Unauthenticated(InvalidRequest):
+    """The token is missing, unknown, revoked or over, or a login has failed."""
+
+
+class Forbidden(InvalidRequest):
+    """The roles of the user do not allow this."""
+
+
 class TooLarge(InvalidRequest):
     """The key, value or command exceeds the limits of the cluster."""
 
@@ -95,8 +103,8 @@ class ServerError(TroupeError):
 
 _BY_STATUS = {
     400: InvalidRequest,
-    401: InvalidRequest,
-    403: InvalidRequest,
+    401: Unauthenticated,
+    403: Forbidden,
     404: NotFound,
     405: InvalidRequest,
     409: Conflict,
@@ -108,6 +116,7 @@ _BY_STATUS = {
     415: InvalidRequest,
     421: InvalidRequest,
     422: InvalidRequest,
+    429: Unavailable,
     431: TooLarge,
     502: Unavailable,
     503: Unavailable,

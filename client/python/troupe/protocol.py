@@ -101,7 +101,8 @@ def incr(key: Key, by: int, ttl: Optional[Duration], lease: Any) -> Request:
 
 
 def newest_revision() -> Request:
-    return Request("GET", "/v1/kv?limit=1&keys_only=true")
+    """Every user may read an empty range."""
+    return Request("GET", "/v1/kv?start=0&end=0")
 
 
 def revision_in(answer: Answer) -> int:

@@ -78,7 +78,7 @@ class _Node:
 
     def __init__(self, address: Address, settings: Settings):
         self.address = address
-        self._headers = settings.headers_for(address)
+        self._settings = settings  # a login changes their headers
         self._ssl_context = settings.ssl_context
         self._idle: List[socket.socket] = []
         self._lock = threading.Lock()
@@ -108,7 +108,7 @@ class _Node:
         return answer
 
     def _exchange(self, connection: socket.socket, request: Request, attempt: Attempt, deadline: float) -> Tuple[Answer, bool]:
-        head = request_head(request.method, self.address.target(request.target), {**self._headers, **attempt.headers}, request.body)
+        head = request_head(request.method, self.address.target(request.target), {**self._settings.headers_for(self.address), **attempt.headers}, request.body)
         connection.settimeout(max(0.001, deadline - time.monotonic()))
         _send(connection, head, request.body or b"")
         if attempt.may_turn_away:

@@ -1,0 +1,66 @@
+"""The requests for users, roles and tokens."""
+
+from __future__ import annotations
+
+import dataclasses
+from datetime import datetime
+from typing import Any, List, Optional, Sequence
+from urllib.parse import quote
+
+from .ends import Duration, duration
+from .errors import InvalidRequest
+from .http1 import Answer
+from .protocol import field, json_in, post
+from .retries import Request
+from .values import Key, key_in_json
+
+
+@dataclasses.dataclass(frozen=True)
+class Token:
+    """A new token. The cluster keeps only its hash, so nobody can show ``secret`` again."""
+
+    secret: str = dataclasses.field(repr=False)  #: for ``token=`` of a client
+    id: str  #: to revoke it
+    expires: datetime
+
+
+def put_role(name: str, read: Sequence[Key], write: Sequence[Key], cluster: Sequence[str]) -> Request:
+    return _change("PUT", _path("roles", name), read=_prefixes("read", read), write=_prefixes("write", write), cluster=_list("cluster", cluster))
+
+
+def put_user(name: str, roles: Optional[Sequence[str]], password: Optional[str]) -> Request:
+    return _change("PUT", _path("users", name), roles=None if roles is None else _list("roles", roles), password=password)
+
+
+def new_token(target: str, ttl: Optional[Duration], **members: Optional[str]) -> Request:
+    return _change("POST", target, ttl=None if ttl is None else duration(ttl), **members)
+
+
+def remove(kind: str, name: str) -> Request:
+    return Request("DELETE", _path(kind, name), write=True, repeatable=True)
+
+
+def token_in(answer: Answer) -> Token:
+    shown = json_in(answer)
+    return Token(field(shown, "token"), field(shown, "id"), datetime.strptime(field(shown, "expires"), "%Y-%m-%dT%H:%M:%S%z"))
+
+
+def _change(method: str, target: str, **members: Any) -> Request:
+    """It may be sent twice: it describes the desired state, or makes a token that nobody learns."""
+    given = {name: value for name, value in members.items() if value is not None}
+    return dataclasses.replace(post(target, given), method=method, repeatable=True)
+
+
+def _path(kind: str, name: str) -> str:
+    return f"/v1/{kind}/" + quote(name, safe="")
+
+
+def _list(name: str, items: Sequence[Any]) -> List[Any]:
+    # Each character of a str would be a prefix, and allow much more than was meant.
+    if isinstance(items, (str, bytes)):
+        raise InvalidRequest(f"{name} is a list, such as [{items!r}]")
+    return list(items)
+
+
+def _prefixes(name: str, prefixes: Sequence[Key]) -> List[Any]:
+    return ["" if prefix in ("", b"") else key_in_json(prefix) for prefix in _list(name, prefixes)]

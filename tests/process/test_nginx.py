@@ -13,6 +13,7 @@ import subprocess
 import threading
 
 import pytest
+from support.access import new_user, start_with_access_control
 from support.cluster import CHECKOUT, Answer, Cluster, Process, http_request
 from support.deadline import wait_until
 from support.ports import free_port
@@ -58,7 +59,7 @@ def openssl(*arguments):
 class Proxy:
     """nginx with deploy/nginx.conf. The users are ada, who may write, and bob, who may not."""
 
-    def __init__(self, folder, addresses, without=None):
+    def __init__(self, folder, addresses, without=None, passwords=True):
         """`without`: a line that is taken out of the configuration."""
         folder.mkdir()
         self.port, self.plain_port = free_port(), free_port()
@@ -76,6 +77,8 @@ class Proxy:
         }.items():
             assert sample in config
             config = config.replace(sample, own)
+        if not passwords:
+            config = "\n".join(line for line in config.splitlines() if "auth_basic" not in line and "Authorization" not in line)
         (folder / "troupe.conf").write_text(config)
         (folder / "nginx.conf").write_text(AROUND.format(folder=folder, plain_port=self.plain_port))
         nginx = shutil.which("nginx", path=os.environ.get("PATH", "") + ":/usr/sbin")
@@ -241,3 +244,14 @@ def test_a_write_whose_answer_is_lost_is_not_repeated(tmp_path, without, times):
             received.clear()
             assert proxy.request("ada", method, "/v1/kv/k", body, TEXT).status == 502
             assert received == [f"{method} /v1/kv/k HTTP/1.1\r\n".encode()] * times
+
+
+def test_without_its_own_passwords_it_passes_tokens_on(make_cluster, tmp_path):
+    cluster = start_with_access_control(make_cluster(size=1, settings={"http": {"hosts": [NAME]}}))
+    reader = {"Authorization": "Bearer " + new_user(cluster, read=[""])["token"]}
+    passing = Proxy(tmp_path / "proxy", cluster.addresses * 3, passwords=False)
+    try:
+        assert [passing.request(None, "PUT", "/v1/kv/k", "v", headers).status for headers in ({}, reader, cluster.headers)] == [401, 403, 201]
+        assert passing.request(None, "GET", "/v1/kv/k", headers=reader).body == b"v"
+    finally:
+        passing.process.kill()

@@ -57,5 +57,5 @@ def about_the_run(command, checkout, load_before):
         f"* Date: {datetime.date.today().isoformat()}, troupe at commit {revision}",
         f"* Command: `{command}`",
         f"* Machine: {_cpu_model()}, {os.cpu_count()} cores, {memory_gb:.0f} GB, Linux {platform.release()}",
-        f"* Load of the machine before the start (1 minute average, nothing of ours): {load_before:.2f}",
+        f"* Load of the machine before the start (1 minute average): {load_before:.2f}",
     ]

@@ -6,7 +6,7 @@ import subprocess
 from support.certificates import certificates, https
 from support.cluster import Cluster, program
 
-from compare_lib.systems import Troupe
+from compare_lib.systems import Troupe, TroupeWithUsers
 
 
 class Build:
@@ -17,6 +17,11 @@ class Build:
         self._folder = folder
         self._data = data
         self._certificates = None
+        self._system = Troupe
+
+    def use_access_control(self):
+        self._system = TroupeWithUsers
+        self.name += " with a token"
 
     def use_https(self, folder):
         """From now on its nodes speak HTTPS, with certificates that are made in the folder."""
@@ -33,7 +38,7 @@ class Build:
         """Creates a cluster of three nodes without starting it. Settings that this commit does not know are left out."""
         settings = settings if self.knows(settings) else {}
         if not self._certificates:
-            return Troupe(self._data, settings, self._folder)
-        system = Troupe(self._data, {**settings, "http.tls": https(self._certificates)}, self._folder)
+            return self._system(self._data, settings, self._folder)
+        system = self._system(self._data, {**settings, "http.tls": https(self._certificates)}, self._folder)
         system.cluster.tls = ssl.create_default_context(cafile=self._certificates / "ca.pem")
         return system

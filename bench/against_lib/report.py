@@ -24,16 +24,20 @@ def table(results, ours, other, rates):
 
 def document(results, ours, other, options, checkout):
     """The section of bench/against in docs/benchmarks.md."""
+    beside_requests = (
+        f" Memory and starts: {options.memory_keys:,} keys."
+        f" The text index is on only where texts ({len(options.texts):,} glosses of WordNet) are indexed and searched."
+    )
     return "\n".join(
         [
-            f"## {'HTTPS against' if options.https else 'Against'} {other.name}",
+            f"## {'HTTPS against' if options.https else 'Against'} {other.name}{', with access control' * options.access}",
             "",
             *sections.about_the_run(options.command, checkout, options.load_before),
             "",
-            f"Both servers were built and measured on this machine, alternately: {options.rounds} rounds, in changing order, {options.seconds} s for each load.",
+            f"Both servers were built and measured on this machine, alternately: {options.rounds} rounds, in changing order, {options.seconds} s for each load, after a warm-up in which its connections are made.",
             "Each figure is the median of the rounds. The ratio is computed in each round; the table shows its median and its range.",
             f"Three nodes share the machine with wrk, which talks to the leader. Keys have 16 bytes and values 128, {options.keys:,} of them under load; processor time is that of one",
-            f"request. Memory and starts: {options.memory_keys:,} keys. The text index is on only where texts ({len(options.texts):,} glosses of WordNet) are indexed and searched.",
+            "request." + ("" if options.requests else beside_requests),
             "",
             table(results, ours, other, rates=True),
             "",

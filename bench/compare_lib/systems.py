@@ -10,6 +10,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests" / "process"))
 
+from support.access import new_user, start_with_access_control
 from support.cluster import Cluster, Process, http_connection, http_request  # noqa: E402
 from support.deadline import wait_until  # noqa: E402
 from support.ports import free_port  # noqa: E402
@@ -46,11 +47,12 @@ def wait_indexed(node):
 class KeptConnection:
     """Posts JSON over one persistent connection, because loading a million keys takes thousands of requests."""
 
-    def __init__(self, port, tls=None):
+    def __init__(self, port, tls=None, headers=None):
+        self._headers = {"Content-Type": "application/json", **(headers or {})}
         self._connection = http_connection(port, 60, tls)
 
     def post(self, path, body, status=200):
-        self._connection.request("POST", path, json.dumps(body), {"Content-Type": "application/json"})
+        self._connection.request("POST", path, json.dumps(body), self._headers)
         response = self._connection.getresponse()
         answer = response.read()
         if response.status != status:
@@ -61,6 +63,7 @@ class KeptConnection:
 class Troupe:
     name = "troupe"
     batch = 1000
+    token = None  # for the load
 
     def __init__(self, folder, settings=None, build=None, size=3):
         self._folder = Path(folder)
@@ -69,13 +72,16 @@ class Troupe:
 
     def __enter__(self):
         try:
-            self.cluster.start()
+            self._start()
             self.leader = self.cluster.leader()
         except BaseException:
             self.__exit__()
             raise
         self.port = self.leader.http_port
         return self
+
+    def _start(self):
+        self.cluster.start()
 
     def __exit__(self, *_):
         self.cluster.__exit__()
@@ -86,7 +92,7 @@ class Troupe:
 
     def put(self, items):
         """Writes pairs of key and value in batches."""
-        connection, items = KeptConnection(self.port, self.cluster.tls), iter(items)
+        connection, items = KeptConnection(self.port, self.cluster.tls, self.cluster.headers), iter(items)
         while batch := [{"key": key, "value": value} for key, value in itertools.islice(items, self.batch)]:
             connection.post("/v1/bulk", {"items": batch})
 
@@ -189,3 +195,11 @@ class TroupeWithoutSearch(Troupe):
 
     def __init__(self, folder):
         super().__init__(folder, NO_INDEX)
+
+
+class TroupeWithUsers(Troupe):
+    """The load comes from a user who may read and write only the keys of the benchmark."""
+
+    def _start(self):
+        start_with_access_control(self.cluster)
+        self.token = new_user(self.cluster, read=["key-"], write=["key-"])["token"]

@@ -33,7 +33,7 @@ local function prepare(system, operation, key, value)
     if operation == "get" then
       return wrk.format("GET", path)
     end
-    return wrk.format("PUT", path, {["Content-Type"] = "text/plain"}, value)
+    return wrk.format("PUT", path, {["Content-Type"] = "text/plain", Authorization = wrk.headers.Authorization}, value)
   end
   local headers = {["Content-Type"] = "application/json"}
   if operation == "get" then

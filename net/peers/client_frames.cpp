@@ -58,15 +58,20 @@ client_frames::verdict client_frames::header(std::string_view bytes) {
   caf::io::basp::header h{};
   if (caf::binary_deserializer{nullptr, bytes.data(), bytes.size()}(h)) return verdict::close;
   if (h.operation == heartbeat) return h.payload_len == 0 ? verdict::pass : verdict::close;
-  if (h.operation == client_handshake) {
+  if (h.operation == client_handshake && (h.flags == 0 || !node_.empty())) {
     next_ = part::handshake;
   } else if (!node_.empty() && h.operation == direct_message) {
     // After connecting, CAF by itself talks to the built-in actors of the other side, and needs no answer.
     const bool asks =
         h.dest_actor == endpoint_ && h.flags == 0 && caf::make_message_id(h.operation_data).is_async();
     next_ = asks ? part::requests : part::skipped;
-  } else if (!node_.empty() && (h.operation == monitor_message || h.operation == down_message)) {
-    next_ = h.operation == down_message ? part::down : part::monitor;
+    if (asks && senders_.insert(h.source_actor).second && senders_.size() > senders_max)
+      return verdict::close;
+  } else if (!node_.empty() && h.operation == monitor_message) {
+    next_ = h.dest_actor == endpoint_ ? part::monitor : part::skipped;
+  } else if (!node_.empty() && h.operation == down_message) {
+    senders_.erase(h.source_actor);
+    next_ = part::down;
   } else {
     return verdict::close;
   }

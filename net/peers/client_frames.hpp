@@ -3,6 +3,7 @@
 #include <caf/actor_system.hpp>
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -15,6 +16,8 @@ class client_frames {
 public:
   /// Of all frames but those with requests.
   static constexpr std::size_t small_bytes_max = 512;
+  /// Actors that have sent requests and have not ended. CAF keeps a proxy for each.
+  static constexpr std::size_t senders_max = 1'024;
 
   enum class verdict { pass, skip, close };
 
@@ -37,6 +40,7 @@ private:
   std::string no_error_;       ///< encoded
   std::string plain_error_;    ///< one with only a code and a category, encoded
   std::string node_;           ///< the payload of the first handshake, which names the client
+  std::set<caf::actor_id> senders_;
   part next_ = part::header;
   std::size_t payload_bytes_ = 0;
 };

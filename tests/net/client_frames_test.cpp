@@ -27,8 +27,8 @@ protected:
   verdict send(client_frames& to, caf::io::basp::message_type type, const std::string& payload,
                caf::actor_id receiver = endpoint) {
     const caf::io::basp::header header{
-        type, 0,       static_cast<std::uint32_t>(payload.size()), caf::make_message_id().integer_value(),
-        1,    receiver};
+        type,   0,       static_cast<std::uint32_t>(payload.size()), caf::make_message_id().integer_value(),
+        sender, receiver};
     if (to.received(bytes_of(header)) == verdict::close) return verdict::close;
     EXPECT_EQ(to.next_bytes(), payload.size());
     return to.received(payload);
@@ -42,6 +42,7 @@ protected:
   const caf::node_id server = caf::make_node_id(1, caf::node_id::default_data::host_id_type{1});
   const caf::node_id client = caf::make_node_id(2, caf::node_id::default_data::host_id_type{2});
   const caf::node_id other = caf::make_node_id(3, caf::node_id::default_data::host_id_type{3});
+  caf::actor_id sender = 1;
   caf::actor_system_config config;
   caf::actor_system system{(announce_network_messages(config), config)};
 };
@@ -51,6 +52,7 @@ TEST_F(client_frames_test, passes_only_requests_to_the_endpoint) {
   EXPECT_EQ(after_handshake(direct_message, requests), verdict::pass);
   EXPECT_EQ(after_handshake(direct_message, requests, endpoint + 1), verdict::skip);
   EXPECT_EQ(after_handshake(direct_message, message_of(42)), verdict::close);
+  EXPECT_EQ(after_handshake(monitor_message, bytes_of(client, server), endpoint + 1), verdict::skip);
   EXPECT_EQ(after_handshake(routed_message, requests), verdict::close);
 }
 
@@ -74,6 +76,20 @@ TEST_F(client_frames_test, passes_only_the_forms_that_clients_send) {
   EXPECT_EQ(down({}), verdict::pass);
   EXPECT_EQ(down(caf::exit_reason::kill), verdict::pass);
   EXPECT_EQ(down(caf::make_error(caf::sec::runtime_error, "with a text")), verdict::close);
+}
+
+TEST_F(client_frames_test, bounds_the_living_actors_of_a_client) {
+  client_frames frames{system, server, endpoint};
+  send(frames, client_handshake, bytes_of(client));
+  const auto ask_as_new_actor = [&] {
+    ++sender;
+    return send(frames, direct_message, message_of(client_requests{}));
+  };
+  for (std::size_t i = 0; i < client_frames::senders_max; ++i)
+    ASSERT_EQ(ask_as_new_actor(), verdict::pass);
+  send(frames, down_message, bytes_of(client, server, caf::error{}));
+  EXPECT_EQ(ask_as_new_actor(), verdict::pass);
+  EXPECT_EQ(ask_as_new_actor(), verdict::close);
 }
 
 TEST_F(client_frames_test, bounds_the_length) {

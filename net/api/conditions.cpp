@@ -86,7 +86,7 @@ conditional_write make_conditional(const std::string& key, operation write, cons
     return made;
   }
   const auto require = [&](compare_target target, compare_op op, std::uint64_t number) {
-    what.compares.push_back({key, target, op, {}, number});
+    made.what.compares.push_back({key, target, op, {}, number});
   };
   const auto& match = given->if_match;
   const auto& none_match = given->if_none_match;

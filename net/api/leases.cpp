@@ -27,8 +27,7 @@ result<std::vector<lease_id>> read_leases(const json_node* list) {
     leases.push_back(*id);
   }
   std::ranges::sort(leases);
-  const auto repeated = std::ranges::unique(leases);
-  leases.erase(repeated.begin(), repeated.end());
+  leases.erase(std::unique(leases.begin(), leases.end()), leases.end());
   return leases;
 }
 

@@ -31,7 +31,7 @@ doc_id value_filter::document_of(const key_value& value) {
   newest_ = 1 - newest_;
   // Only at every second value: two large ones would drive each other out.
   if (newest_ == 0 && bytes_ > bytes_per_index) {
-    index_ = std::move(text_index::make(settings_).value());
+    index_ = text_index::make(settings_).value();
     documents_ = {};
     bytes_ = 0;
   }

@@ -11,7 +11,9 @@ void run(std::string_view input) {
   memory_bound bound{input.size()};
   auto decoded = decode_peer_messages(input);
   if (!decoded) {
-    require(decoded.error().code == errc::corrupt, "damage is called so");
+    const bool later = !input.empty() && static_cast<std::uint8_t>(input[0]) > feature_level_newest;
+    require(decoded.error().code == (later ? errc::foreign : errc::corrupt),
+            "damage is told from a later feature level");
     return;
   }
   require(encode_peer_messages(*decoded, static_cast<std::uint8_t>(input[0])) == input,

@@ -8,7 +8,7 @@ import time
 import pytest
 from fake_server import FakeServer
 
-from troupe import InvalidRequest, MemoryFull, NotFound, OutcomeUnknown, ServerError, Unavailable
+from troupe import InvalidRequest, MemoryFull, NotFound, OutcomeUnknown, Unavailable
 from troupe.http1 import Answer
 from troupe.retries import Attempts, Memory, Request
 from troupe.settings import settings_of
@@ -185,7 +185,7 @@ def test_a_refusal_after_a_lost_answer_leaves_the_outcome_open(client, server):
         client.set("k", 1)
     assert caught.value.status == 401
     server.script.append(page(429))
-    with pytest.raises(ServerError):
+    with pytest.raises(Unavailable):
         client.set("k", 1)
 
 

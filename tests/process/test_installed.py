@@ -62,12 +62,13 @@ def ready(port):
 def commands():
     """Every command in the table of docs/cli.md, such as "member add"."""
     text = (CHECKOUT / "docs/cli.md").read_text()
-    return set(re.findall(r"(?m)^\| `((?:member |lease )?[a-z][a-z-]*)[^`]*` \|", text[text.index("\n## Commands"):text.index("\n## Deleting")]))
+    return set(re.findall(r"(?m)^\| `((?:member |lease |role |user |token )?[a-z][a-z-]*)[^`]*` \|", text[text.index("\n## Commands"):text.index("\n## Deleting")]))
 
 
 def test_every_command_has_a_manual_page(installed):
     pages = {path.name: gzip.decompress(path.read_bytes()).decode() for path in (installed / "share/man/man1").iterdir()}
-    assert set(pages) == {"troupe.1.gz", "troupe-lease.1.gz", "troupe-member.1.gz"} | {f"troupe-{name.replace(' ', '-')}.1.gz" for name in commands()}
+    groups = {name.split()[0] for name in commands()}
+    assert set(pages) == {"troupe.1.gz"} | {f"troupe-{name.replace(' ', '-')}.1.gz" for name in commands() | groups}
     for name, page in pages.items():
         title = name.removesuffix(".1.gz")
         assert f".TH {title.upper()} " in page and f".SH NAME\n{title} \\- " in page and ".SH OPTIONS" in page, page

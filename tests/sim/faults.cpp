@@ -240,7 +240,8 @@ void cluster::change_members() {
   auto status = l->status();
   auto ask = [&](member_action action, const node_id& id) {
     around_.say("asked of " + asked->name() + ": " + std::string(to_string(action)) + " " + id.name);
-    admin(*asked, {0, 3'000, member_request{action, id, {}}});
+    // As the command line on a peer port. Others wait for a read index, and so never meet a brand-new leader.
+    admin(*asked, {0, 3'000, member_request{action, id, {}}, {member_caller}});
   };
   if (lost_) {
     if (!lost_->runs()) return;

@@ -19,9 +19,9 @@ class Measurement:
     p99_ms: float
 
 
-def run(url, connections, seconds, script_arguments=None, script="requests.lua", token=None):
+def run(url, connections, seconds, script_arguments=None, script="requests.lua"):
     """Runs wrk once with a script from bench/wrk. Raises RuntimeError when a request failed, because the rate is meaningless then."""
-    command = _command(url, connections, seconds, script_arguments, script, token)
+    command = _command(url, connections, seconds, script_arguments, script)
     return _measurement(command, subprocess.run(command, check=True, capture_output=True, text=True).stdout)
 
 
@@ -37,7 +37,7 @@ def running(url, connections, script_arguments, script, token):
         _measurement(command, process.communicate()[0])
 
 
-def _command(url, connections, seconds, script_arguments, script, token):
+def _command(url, connections, seconds, script_arguments, script, token=None):
     threads = 1 if connections == 1 else 2
     command = ["wrk", "--latency", "-t", str(threads), "-c", str(connections), "-d", f"{seconds}s", "--timeout", "10s"]
     if script_arguments:

@@ -1,6 +1,6 @@
 #pragma once
 
-// trouped --admin-token-file: the way in for whoever runs a node, when no administrator can log in.
+// trouped --admin-token-file: gives the operator of a node a token when no administrator can log in.
 
 #include "messages/requests.hpp"
 

@@ -86,6 +86,7 @@ void inverted_index::set_term(term_id word, std::string_view term) {
       number = free_terms_.back();
       free_terms_.pop_back();
     }
+    terms_[number].hash = short_texts::hash_of_term(words_.text(as_word));
   }
   infos_[word].term = number;
 }

@@ -51,7 +51,7 @@ public:
       if (words > 0 && t.position == last) continue; // a part of a word
       last = t.position;
       ++words;
-      hash = short_texts::add_term(hash, infos_[w].term);
+      hash = short_texts::add_term(hash, terms_[infos_[w].term].hash);
     }
     ++parts_;
     length_ += static_cast<std::uint32_t>(words);
@@ -114,6 +114,7 @@ private:
     posting_list postings;
     std::uint32_t counted = 0; ///< turn_ in which the term was last found
     std::uint32_t group = 0;   ///< its number among the terms of the document being added
+    std::uint32_t hash = 0;    ///< short_texts::hash_of_term()
   };
   /// As resize(), but with less room for more: these vectors are a good part of a small index.
   template <class T>

@@ -81,9 +81,8 @@ private:
     std::uint64_t hash = 0;
     std::string name;
     for (auto& term : n.terms) {
-      const auto id = view_.find_term(term);
-      if (id == no_term) return nothing();
-      hash = short_texts::add_term(hash, id);
+      if (view_.find_term(term) == no_term) return nothing();
+      hash = short_texts::add_term(hash, short_texts::hash_of_term(term));
       name += (name.empty() ? "" : " ") + term;
     }
     auto found = index_.whole_texts().find(index_.slots(), static_cast<std::uint32_t>(hash));

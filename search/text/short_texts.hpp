@@ -3,6 +3,7 @@
 // Finds documents by a whole text: those with a title, name or value that consists of certain terms and
 // nothing else.
 
+#include "base/fingerprint.hpp"
 #include "search/text/slot_table.hpp"
 
 #include <cstdint>
@@ -20,7 +21,14 @@ public:
   /// Of one document; further ones are not found.
   static constexpr std::size_t texts_max = 64;
 
-  /// Adds a term to the hash of those before it; it begins with 0.
+  /// Of its bytes. Its number depends on all documents, and equal hashes would show that number to a caller
+  /// who may read only some.
+  static std::uint32_t hash_of_term(std::string_view term) {
+    fingerprint print;
+    print.bytes(term);
+    return static_cast<std::uint32_t>(print.value());
+  }
+  /// Adds hash_of_term() to the hash of the terms before it, which begins with 0.
   static std::uint64_t add_term(std::uint64_t hash, std::uint32_t term) {
     hash = (hash ^ (term + 1U)) * 0x9E3779B97F4A7C15U;
     return hash ^ hash >> 32;

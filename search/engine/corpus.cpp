@@ -48,14 +48,6 @@ std::optional<doc_id> corpus::find(std::string_view key) const {
   return d;
 }
 
-doc_set corpus::with_prefix(std::string_view prefix) const {
-  doc_set found;
-  for (auto at = by_key_.lower_bound(prefix); at != by_key_.end() && entries_[*at].key.starts_with(prefix);
-       ++at)
-    if (entries_[*at].present) found.insert(*at);
-  return found;
-}
-
 doc_set corpus::with_keys(const key_ranges& keys) const {
   doc_set found;
   for (auto& [start, end] : keys.ranges()) {

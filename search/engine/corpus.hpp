@@ -49,7 +49,6 @@ public:
   bool contains(doc_id d) const { return d < entries_.size() && entries_[d].present; }
   std::size_t size() const { return present_; }
 
-  doc_set with_prefix(std::string_view prefix) const;
   doc_set with_keys(const key_ranges& keys) const;
   /// Calls use(doc_id) for each document that is present, in the order of the keys.
   template <class Use>

@@ -4,6 +4,7 @@
 
 #include "search/engine/corpus.hpp"
 #include "search/engine/engine.hpp"
+#include "search/engine/readable_views.hpp"
 #include "search/words/plain_query.hpp"
 #include "search/words/query_tree.hpp"
 
@@ -32,17 +33,20 @@ struct engine::impl {
 
     const search_request& request;
     bool restricted = false;                 ///< the caller may not read all keys
-    std::shared_ptr<const index_view> view;  ///< of those that it may; null: all, or there is no text index
+    const index_view* view = nullptr;        ///< of those that it may; null: all, or there is no text index
     const synonyms* synonym_rules = nullptr; ///< null: there are none that the caller may read
     std::vector<weighted_field> fields;
     std::optional<query_node> query; ///< text and hybrid; semantic if the query can be parsed
-    std::optional<doc_set> within;   ///< readable documents that pass filter and prefix; none: all
-    std::optional<doc_set> near;     ///< found by meaning; none: all that have a vector
+    std::optional<doc_set> within; ///< readable documents that pass filter and prefix; none: all of the view
+    std::optional<doc_set> near;   ///< found by meaning; none: all that have a vector
     std::optional<query_node> whole; ///< plain: finds values of which a text is the query itself
     std::vector<search_correction> corrections;
     mutable std::size_t highlight_bytes = highlight_bytes_max; ///< of texts that may still be read
 
-    const doc_set* allowed() const { return within ? &*within : nullptr; }
+    /// The documents that may be found; null: all.
+    const doc_set* allowed() const { return within ? &*within : view ? view->visible_documents() : nullptr; }
+    /// Asks the text index for those of them that match.
+    text_request matching(const query_node& wanted) const;
     std::size_t depth() const { return std::size_t{request.offset} + request.limit; }
   };
 
@@ -114,6 +118,7 @@ struct engine::impl {
   engine_settings settings;
   corpus docs;
   std::optional<text_index> text;
+  mutable readable_views views; ///< of `text`
   std::optional<vector_index> vectors;
   std::optional<synonyms> synonym_rules;
   revision_t synonyms_revision;

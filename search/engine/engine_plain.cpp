@@ -44,12 +44,12 @@ query_node prefer(query_node found, const query_node& preferred) {
 void engine::impl::correct_typos(plain_query& typed, plan& p) const {
   for (std::size_t i = 0; i < typed.words.size(); ++i) {
     auto& word = typed.words[i];
-    if (word.tag != type::word || text->contains(word.text, p.view.get())) continue;
+    if (word.tag != type::word || text->contains(word.text, p.view)) continue;
     const auto& spelling = typed.spellings[i];
     const bool unfinished = p.request.as_you_type && typed.ends_with_word && i + 1 == typed.words.size();
-    if (unfinished && text->contains_beginning(spelling, p.view.get())) continue;
+    if (unfinished && text->contains_beginning(spelling, p.view)) continue;
     if (p.corrections.size() == corrections_max) return;
-    auto near = text->nearest(spelling, meant_max, p.view.get());
+    auto near = text->nearest(spelling, meant_max, p.view);
     if (near.words.empty()) continue;
     std::vector<query_node> meant;
     for (const auto& each : near.words) {
@@ -71,7 +71,7 @@ void engine::impl::split_names(plain_query& typed, const plan& p) const {
   for (std::size_t i = 0; i < typed.words.size(); ++i) {
     auto& word = typed.words[i];
     const auto known = out.words.size();
-    if (word.tag == type::word && !text->contains(word.text, p.view.get())) {
+    if (word.tag == type::word && !text->contains(word.text, p.view)) {
       const auto name = cut_utf8(text_typed.substr(word.begin, word.end - word.begin), term_bytes_max);
       each_part(name, [&](std::size_t begin, std::size_t end) {
         auto spelling = text->words().fold(name.substr(begin, end - begin));
@@ -132,7 +132,7 @@ std::vector<mistyped_word> engine::mistyped_words(const search_request& request,
 /// Without the words and synonyms that most values have: they say nothing about one of them.
 std::vector<query_node> engine::impl::telling(std::vector<query_node> words, const plan& p) const {
   const auto is_common = [&](const query_node& n) {
-    return n.tag == type::word && text->is_common(n.text, p.view.get());
+    return n.tag == type::word && text->is_common(n.text, p.view);
   };
   const auto typed = [](const query_node& n) -> auto& {
     return n.tag == type::synonyms ? n.children.front() : n;
@@ -160,11 +160,8 @@ void engine::impl::find_typed_words(plan& p) const {
     return;
   }
   auto all = group(type::all_of, typed.words);
-  text_request ask;
-  ask.query = &all;
-  ask.within = p.allowed();
+  auto ask = p.matching(all);
   ask.fields = &p.fields;
-  ask.view = p.view.get();
   if (text->matches_at_least(ask, enough_matches)) {
     p.query = prefer(std::move(all), whole);
     return;

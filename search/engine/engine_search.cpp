@@ -30,8 +30,18 @@ engine::impl::plan::plan(const impl& engine, const search_request& asked, const 
   if (engine.synonym_rules && (!restricted || readable->contains(engine.settings.scope.synonyms_key)))
     synonym_rules = &*engine.synonym_rules;
   if (!restricted) return;
-  within = engine.docs.with_keys(*readable);
-  if (engine.text) view = engine.text->view_of(*within);
+  if (engine.text)
+    view = &engine.views.of(*readable, engine.docs, engine.text->inverted());
+  else
+    within = engine.docs.with_keys(*readable);
+}
+
+text_request engine::impl::plan::matching(const query_node& wanted) const {
+  text_request ask;
+  ask.query = &wanted;
+  ask.within = within ? &*within : nullptr;
+  ask.view = view;
+  return ask;
 }
 
 /// Marks the words of the query in the document, in the fields that the request names.
@@ -84,18 +94,14 @@ std::optional<search_result> engine::impl::parse(plan& p) const {
       return bad_syntax("q", std::get<query_problem>(query));
   }
   if (!request.prefix.empty()) {
-    auto found = docs.with_prefix(request.prefix);
-    if (p.within) found.intersect(*p.within);
+    auto found = docs.with_keys(key_ranges{{request.prefix}});
+    if (const auto* allowed = p.allowed()) found.intersect(*allowed);
     p.within = std::move(found);
   }
   if (!request.filter.empty()) {
     auto filter = parse_filter(request.filter, text->words());
     if (auto wrong = std::get_if<query_problem>(&filter)) return bad_syntax("filter", *wrong);
-    text_request filtered;
-    filtered.query = &std::get<query_node>(filter);
-    filtered.within = p.allowed();
-    filtered.view = p.view.get();
-    p.within = text->matches(filtered);
+    p.within = text->matches(p.matching(std::get<query_node>(filter)));
   }
   if (!text || !is_plain || request.query.empty()) return std::nullopt;
   if (wants_text(request))
@@ -106,14 +112,11 @@ std::optional<search_result> engine::impl::parse(plan& p) const {
 }
 
 text_request engine::impl::text_part(const plan& p, std::size_t hits_max) const {
-  text_request ask;
-  ask.query = &*p.query;
-  ask.within = p.allowed();
+  auto ask = p.matching(*p.query);
   ask.fields = &p.fields;
   ask.hits_max = hits_max;
   ask.key_of = corpus::key_of;
   ask.keys = &docs;
-  ask.view = p.view.get();
   return ask;
 }
 
@@ -259,7 +262,7 @@ doc_set engine::impl::found_by(const plan& p) const {
   if (wants_text(p.request)) found = text->matches(text_part(p, 0));
   if (!wants_vectors(p.request)) return found;
   auto near = p.near ? *p.near : vectors->contained();
-  if (p.within) near.intersect(*p.within);
+  if (const auto* allowed = p.allowed()) near.intersect(*allowed);
   found.unite(near);
   return found;
 }

@@ -5,56 +5,99 @@
 namespace troupe::search {
 
 index_view::index_view(const inverted_index& index, const doc_set& visible)
-    : index_(index), visible_(index.slots().end()) {
+    : index_(index), some_(subset{slot_set(index.slots().end())}) {
   visible.each([&](doc_id d) {
-    const auto s = index.slots().slot_of(d);
-    if (!s) return;
-    visible_->insert(*s);
-    ++documents_;
-    total_length_ += index.slots().length(*s);
+    if (const auto s = index.slots().slot_of(d)) add(*s);
   });
+  note_slot_table();
+}
+
+/// A put takes a new slot and deletes the former one, and a deleted slot keeps its content until the slots
+/// are renumbered. So the slot table shows all changes, and writes need not know of views.
+bool index_view::catch_up(const std::function<bool(doc_id)>& is_visible) {
+  const auto& table = index_.slots();
+  auto& seen = *some_;
+  if (table.renumberings() != seen.renumberings || table.end() - seen.end > documents()) return false;
+  if (table.end() == seen.end && table.documents() == seen.documents) return true;
+  for (std::size_t w = 0; w < seen.slots.words(); ++w)
+    for (auto gone = seen.slots.word(w) & ~table.live_word(w); gone != 0; gone &= gone - 1)
+      remove(static_cast<slot_t>(w * 64 + static_cast<std::size_t>(std::countr_zero(gone))));
+  seen.slots.grow(table.end());
+  for (auto s = seen.end; s < table.end(); ++s)
+    if (table.live(s) && is_visible(table.doc(s))) add(s);
+  note_slot_table();
+  return true;
+}
+
+void index_view::add(slot_t s) {
+  some_->slots.insert(s);
+  some_->docs.insert(index_.slots().doc(s));
+  some_->total_length += index_.slots().length(s);
+  index_.each_field(s, [&](field_number f, std::uint32_t words) { some_->field_totals[f].add(words); });
+  some_->counted_terms.clear();
+}
+
+void index_view::remove(slot_t s) {
+  some_->slots.erase(s);
+  some_->docs.erase(index_.slots().doc(s));
+  some_->total_length -= index_.slots().length(s);
+  index_.each_field(s, [&](field_number f, std::uint32_t words) {
+    auto& total = some_->field_totals[f];
+    total.remove(words);
+    if (total.documents == 0) some_->field_totals.erase(f);
+  });
+  some_->counted_terms.clear();
+}
+
+void index_view::note_slot_table() {
+  some_->end = index_.slots().end();
+  some_->documents = index_.slots().documents();
+  some_->renumberings = index_.slots().renumberings();
 }
 
 /// Visible documents with the term, in the form of `word` if that is given. Stops counting at `most`.
 std::uint64_t index_view::count(term_number t, std::optional<term_id> word, std::uint64_t most) const {
   if (t == no_term) return 0;
   std::uint64_t found = 0;
-  for (posting_cursor at(index_.postings(t), index_.slots()); at.slot() != no_slot && found < most; at.next())
-    if (!hides(at.slot()) && (!word || index_.has_word(at.slot(), *word))) ++found;
+  for (posting_cursor at(index_.postings(t), index_.slots()); at.slot() != no_slot && found < most;) {
+    if (!hides(at.slot())) {
+      if (!word || index_.has_word(at.slot(), *word)) ++found;
+      at.next();
+    } else if (const auto next = some_->slots.next(at.slot()); next != no_slot) {
+      at.seek(next);
+    } else {
+      break;
+    }
+  }
   return found;
 }
 
 std::uint64_t index_view::documents_with_term(term_number t) const {
-  return visible_ ? count(t, {}, UINT64_MAX) : index_.postings(t).live();
+  if (!some_) return index_.postings(t).live();
+  auto& counted = some_->counted_terms;
+  if (const auto known = counted.find(t); known != counted.end()) return known->second;
+  if (counted.size() == counted_terms_max) counted.clear();
+  return counted[t] = count(t, {}, UINT64_MAX);
 }
 
 std::uint64_t index_view::documents_with(term_id word) const {
-  return visible_ ? count(index_.term_of(word), word, UINT64_MAX) : index_.documents_with(word);
+  return some_ ? count(index_.term_of(word), word, UINT64_MAX) : index_.documents_with(word);
 }
 
 term_number index_view::term_of(term_id word) const {
   const auto t = index_.term_of(word);
-  return !visible_ || count(t, word, 1) > 0 ? t : no_term;
+  return !some_ || count(t, word, 1) > 0 ? t : no_term;
 }
 
 term_number index_view::find_term(std::string_view term) const {
   const auto t = index_.find_term(term);
-  return !visible_ || count(t, {}, 1) > 0 ? t : no_term;
+  return !some_ || count(t, {}, 1) > 0 ? t : no_term;
 }
 
 double index_view::average_words(field_number f) const {
-  if (!visible_) return index_.average_words(f);
-  if (field_totals_.empty()) {
-    field_totals_.resize(1);
-    for (auto s = visible_->next(0); s != no_slot; s = visible_->next(s + 1))
-      index_.each_field(s, [&](field_number field, std::uint32_t words) {
-        if (field >= field_totals_.size()) field_totals_.resize(field + std::size_t{1});
-        field_totals_[field].words += words;
-        ++field_totals_[field].documents;
-      });
-  }
-  if (f >= field_totals_.size() || field_totals_[f].documents == 0) return 0;
-  return static_cast<double>(field_totals_[f].words) / static_cast<double>(field_totals_[f].documents);
+  if (!some_) return index_.average_words(f);
+  const auto found = some_->field_totals.find(f);
+  return found == some_->field_totals.end() ? 0 : found->second.average();
 }
 
 } // namespace troupe::search

@@ -3,26 +3,36 @@
 #include "search/text/inverted_index.hpp"
 #include "search/text/slot_set.hpp"
 
+#include <absl/container/flat_hash_map.h>
+
+#include <functional>
+
 namespace troupe::search {
 
 /// The dictionary and the statistics of an index, as they would be if it had only some of its documents. A
-/// search that asks nothing else tells nothing about the other documents, not even by its scores. Valid until
-/// the index changes.
+/// search that asks nothing else tells nothing about the other documents, not even by its scores. The index
+/// must outlive its views.
 class index_view {
 public:
-  /// All documents; costs nothing.
-  explicit index_view(const inverted_index& index)
-      : index_(index), documents_(index.slots().documents()), total_length_(index.slots().total_length()) {}
-  /// Takes time for each visible document. Questions about a word then read its postings.
+  /// All documents, also after the index has changed. Costs nothing, and has no state.
+  explicit index_view(const inverted_index& index) : index_(index) {}
+  /// Takes time for each visible document. Questions about a word then read its postings. After the index
+  /// has changed, call catch_up() first. Not thread-safe, const member functions included.
   index_view(const inverted_index& index, const doc_set& visible);
+
+  /// Follows the changes of the index, with time for each document that was put since the last call. False
+  /// if a new view is needed or takes less time; this one must not be used then. Precondition: the view has
+  /// only some documents.
+  bool catch_up(const std::function<bool(doc_id)>& is_visible);
 
   const inverted_index& index() const { return index_; }
   /// Null: all.
-  const slot_set* visible() const { return visible_ ? &*visible_ : nullptr; }
-  bool hides(slot_t s) const { return visible_ && !visible_->contains(s); }
+  const slot_set* visible() const { return some_ ? &some_->slots : nullptr; }
+  const doc_set* visible_documents() const { return some_ ? &some_->docs : nullptr; }
+  bool hides(slot_t s) const { return some_ && !some_->slots.contains(s); }
 
-  std::uint64_t documents() const { return documents_; }
-  std::uint64_t total_length() const { return total_length_; }
+  std::uint64_t documents() const { return some_ ? some_->docs.size() : index_.slots().documents(); }
+  std::uint64_t total_length() const { return some_ ? some_->total_length : index_.slots().total_length(); }
   std::uint64_t documents_with_term(term_number t) const;
   // As in inverted_index.
   std::uint64_t documents_with(term_id word) const;
@@ -31,18 +41,30 @@ public:
   double average_words(field_number f) const;
 
 private:
-  std::uint64_t count(term_number t, std::optional<term_id> word, std::uint64_t most) const;
+  /// Terms whose number of documents is remembered; then all are forgotten.
+  static constexpr std::size_t counted_terms_max = 4'096;
 
-  struct field_total {
-    std::uint64_t words = 0;
+  struct subset {
+    slot_set slots;
+    doc_set docs = {};
+    std::uint64_t total_length = 0;
+    /// A map, because the other documents may have millions of fields.
+    absl::flat_hash_map<field_number, inverted_index::field_total> field_totals = {};
+    /// Visible documents by term, until one of them changes.
+    mutable absl::flat_hash_map<term_number, std::uint64_t> counted_terms = {};
+    // Of the slot table, when the view last looked at it.
+    slot_t end = 0;
     std::uint64_t documents = 0;
+    std::uint64_t renumberings = 0;
   };
 
+  void add(slot_t s);
+  void remove(slot_t s);
+  void note_slot_table();
+  std::uint64_t count(term_number t, std::optional<term_id> word, std::uint64_t most) const;
+
   const inverted_index& index_;
-  std::optional<slot_set> visible_;
-  std::uint64_t documents_ = 0;
-  std::uint64_t total_length_ = 0;
-  mutable std::vector<field_total> field_totals_; ///< by field number; counted when first needed
+  std::optional<subset> some_; ///< none: all documents
 };
 
 } // namespace troupe::search

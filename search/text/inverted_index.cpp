@@ -65,13 +65,7 @@ field_number inverted_index::begin_part(std::string_view field) {
 
 void inverted_index::count_field(field_number f, std::uint32_t words) {
   if (f >= field_totals_.size()) field_totals_.resize(std::size_t{f} + 1);
-  field_totals_[f].words += words;
-  ++field_totals_[f].documents;
-}
-
-void inverted_index::uncount_field(field_number f, std::uint32_t words) {
-  field_totals_[f].words -= words;
-  --field_totals_[f].documents;
+  field_totals_[f].add(words);
 }
 
 void inverted_index::set_term(term_id word, std::string_view term) {
@@ -205,7 +199,7 @@ void inverted_index::erase(doc_id d) {
 void inverted_index::delete_slot(slot_t s) {
   begin_turn();
   const auto* at = read_fields(slots_.record(s), [&](field_number f, std::uint32_t words) {
-    uncount_field(f, words);
+    field_totals_[f].remove(words);
     fields_.release(f);
   });
   at = each_ascending(at, [&](field_number f) { fields_.release(f); });

@@ -35,6 +35,24 @@ inline constexpr term_number no_term = UINT32_MAX;
 
 class inverted_index {
 public:
+  /// The words of one field, of many documents together.
+  struct field_total {
+    std::uint64_t words = 0;
+    std::uint64_t documents = 0;
+
+    void add(std::uint32_t of_document) {
+      words += of_document;
+      ++documents;
+    }
+    void remove(std::uint32_t of_document) {
+      words -= of_document;
+      --documents;
+    }
+    double average() const {
+      return documents == 0 ? 0 : static_cast<double>(words) / static_cast<double>(documents);
+    }
+  };
+
   /// Adds a document: call add_part() for each of its texts in order, then commit(), which inserts or
   /// replaces it. `term_of` returns the term of a word; it is called once for each word of the dictionary.
   template <class Tokens, class TermOf>
@@ -93,10 +111,7 @@ public:
     read_fields(slots_.record(s), use);
   }
   /// Words that a document with this field has in it, on average.
-  double average_words(field_number f) const {
-    const auto& total = field_totals_[f];
-    return total.documents == 0 ? 0 : static_cast<double>(total.words) / static_cast<double>(total.documents);
-  }
+  double average_words(field_number f) const { return field_totals_[f].average(); }
   const short_texts& whole_texts() const { return whole_texts_; }
   const posting_list& postings(term_number t) const { return terms_[t].postings; }
   std::uint64_t live_terms() const { return live_terms_; }
@@ -143,11 +158,6 @@ private:
     field_number next_column = 0;
   };
 
-  /// The words of one field, of all documents together.
-  struct field_total {
-    std::uint64_t words = 0;
-    std::uint64_t documents = 0;
-  };
   struct part_field {
     field_number field;
     std::uint32_t words;
@@ -174,7 +184,6 @@ private:
     return at;
   }
   void count_field(field_number f, std::uint32_t words);
-  void uncount_field(field_number f, std::uint32_t words);
   void set_term(term_id word, std::string_view term);
   void add_occurrence(term_id word, field_number f, std::uint32_t position);
   void begin_turn();

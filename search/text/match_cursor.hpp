@@ -68,7 +68,7 @@ struct leaf_label {
 /// Matches of one term in any field, read from the packed postings. Skips whole blocks in which no posting
 /// can reach the minimum score (Ding and Suel, "Faster top-k document retrieval using block-max indexes",
 /// SIGIR 2011).
-cursor_ptr word_matches(const posting_list& list, const slot_table& slots, const bm25& rank,
+cursor_ptr word_matches(const posting_list& list, const slot_table& slots, double idf, const bm25& rank,
                         leaf_label label);
 
 /// A match that was computed before the cursor is used.
@@ -110,5 +110,8 @@ cursor_ptr make_disjunction(std::vector<cursor_ptr> children);
 cursor_ptr make_ranked_disjunction(std::vector<cursor_ptr> children, bool all_first);
 /// Matches what the first child does. The others add to the score where they match too.
 cursor_ptr make_preference(std::vector<cursor_ptr> children);
+/// The matches of `all` that are in a set of `count` slots, which must outlive the cursor. Unlike a
+/// conjunction with the set, it lets `all` skip matches of low scores in its own way.
+cursor_ptr make_restriction(cursor_ptr all, const slot_set& to, std::uint64_t count);
 
 } // namespace troupe::search

@@ -9,9 +9,10 @@ namespace {
 
 class word_cursor final : public match_cursor {
 public:
-  word_cursor(const posting_list& list, const slot_table& slots, const bm25& rank, leaf_label label)
+  word_cursor(const posting_list& list, const slot_table& slots, double idf, const bm25& rank,
+              leaf_label label)
       : at_(list, slots), list_(list), slots_(slots), rank_(rank), label_(std::move(label)),
-        live_(list.live()), idf_(bm25::idf(slots.documents(), list.live())), block_bound_(rank.bound(idf_)) {
+        live_(list.live()), idf_(idf), block_bound_(rank.bound(idf_)) {
     slot_ = at_.slot();
   }
 
@@ -204,9 +205,9 @@ private:
 
 } // namespace
 
-cursor_ptr word_matches(const posting_list& list, const slot_table& slots, const bm25& rank,
+cursor_ptr word_matches(const posting_list& list, const slot_table& slots, double idf, const bm25& rank,
                         leaf_label label) {
-  return std::make_unique<word_cursor>(list, slots, rank, std::move(label));
+  return std::make_unique<word_cursor>(list, slots, idf, rank, std::move(label));
 }
 
 cursor_ptr listed_matches(std::vector<found_match> found, std::uint64_t documents,

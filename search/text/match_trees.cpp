@@ -8,6 +8,9 @@ namespace troupe::search {
 
 namespace {
 
+/// To visit a match takes as long as to insert so many slots into a set.
+constexpr std::uint64_t visit_cost = 8;
+
 double sum_of_bounds(const std::vector<cursor_ptr>& cursors) {
   double sum = 0;
   for (auto& c : cursors)
@@ -80,9 +83,6 @@ public:
   }
 
 private:
-  /// To visit a match takes as long as to insert so many slots into a set.
-  static constexpr std::uint64_t visit_cost = 8;
-
   bool excluded(slot_t s) {
     for (auto& c : unwanted_) {
       c->seek(s);
@@ -324,7 +324,56 @@ private:
   }
 };
 
+class restriction_cursor final : public match_cursor {
+public:
+  restriction_cursor(cursor_ptr all, const slot_set& to, std::uint64_t count)
+      : all_(std::move(all)), to_(to), count_(count) {
+    skip_others();
+  }
+
+  void next() override {
+    all_->next();
+    skip_others();
+  }
+  void seek(slot_t target) override {
+    all_->seek(target);
+    skip_others();
+  }
+  void next_competitive(double min_score, slot_t until) override {
+    all_->next_competitive(min_score, until);
+    skip_others();
+  }
+  std::uint64_t cost() const override { return std::min(all_->cost(), count_); }
+  bool insert_all(slot_set& into) const override {
+    if (all_->cost() / visit_cost > count_) return false;
+    slot_set found(into.end());
+    if (!all_->insert_all(found)) return false;
+    found.intersect(to_);
+    into.unite(found);
+    return true;
+  }
+  double bound_of_all() const override { return all_->bound_of_all(); }
+
+  void add_score(double& sum) override { all_->add_score(sum); }
+  double bound() override { return all_->bound(); }
+  void explain(std::vector<score_addend>& out) override { all_->explain(out); }
+
+private:
+  void skip_others() {
+    while ((slot_ = to_.next(all_->slot())) != all_->slot() && slot_ != no_slot)
+      all_->seek(slot_);
+  }
+
+  cursor_ptr all_;
+  const slot_set& to_;
+  std::uint64_t count_;
+};
+
 } // namespace
+
+cursor_ptr make_restriction(cursor_ptr all, const slot_set& to, std::uint64_t count) {
+  return std::make_unique<restriction_cursor>(std::move(all), to, count);
+}
 
 cursor_ptr make_conjunction(std::vector<cursor_ptr> wanted, std::vector<cursor_ptr> unwanted,
                             std::vector<cursor_ptr> unscored) {

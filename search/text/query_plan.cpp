@@ -14,9 +14,10 @@ using type = query_node::type;
 
 class planner {
 public:
-  planner(const inverted_index& index, const bm25& rank, const text_request& ask)
-      : index_(index), all_(index), view_(ask.view ? *ask.view : all_), rank_(rank), ask_(ask) {}
+  planner(const index_view& view, const bm25& rank, const text_request& ask)
+      : index_(view.index()), view_(view), rank_(rank), ask_(ask) {}
 
+  /// May match documents that the view hides, but no score depends on them.
   cursor_ptr whole() {
     std::vector<cursor_ptr> wanted;
     std::vector<cursor_ptr> unscored;
@@ -24,7 +25,6 @@ public:
     if (ask_.filter != nullptr && ask_.filter->tag != type::everything)
       unscored.push_back(node(*ask_.filter));
     if (ask_.within != nullptr) unscored.push_back(set_matches(slots_within()));
-    if (view_.visible()) unscored.push_back(set_matches(*view_.visible()));
     if (wanted.empty() && unscored.empty()) return set_matches(everything());
     return make_conjunction(std::move(wanted), {}, std::move(unscored));
   }
@@ -124,8 +124,10 @@ private:
     const auto id = view_.find_term(n.text);
     if (id == no_term) return nothing();
     const auto fields = choice(n);
-    if (fields.everywhere() && !view_.visible())
-      return word_matches(index_.postings(id), index_.slots(), rank_, {n.text, label_of(n)});
+    if (fields.everywhere()) {
+      const auto idf = bm25::idf(view_.documents(), view_.documents_with_term(id));
+      return word_matches(index_.postings(id), index_.slots(), idf, rank_, {n.text, label_of(n)});
+    }
     const expansion one{id, 0};
     return listed(find_any(index_, {&one, 1}, fields), n, n.text);
   }
@@ -213,7 +215,6 @@ private:
   }
 
   const inverted_index& index_;
-  const index_view all_;
   const index_view& view_;
   const bm25& rank_;
   const text_request& ask_;
@@ -222,8 +223,10 @@ private:
 
 } // namespace
 
-cursor_ptr plan(const inverted_index& index, const bm25& rank, const text_request& ask) {
-  return planner(index, rank, ask).whole();
+cursor_ptr plan(const index_view& view, const bm25& rank, const text_request& ask) {
+  auto matches = planner(view, rank, ask).whole();
+  if (!view.visible()) return matches;
+  return make_restriction(std::move(matches), *view.visible(), view.documents());
 }
 
 } // namespace troupe::search

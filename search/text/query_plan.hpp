@@ -2,7 +2,7 @@
 
 // Turns the tree of a query into the tree of cursors that finds its matches.
 
-#include "search/text/inverted_index.hpp"
+#include "search/text/index_view.hpp"
 #include "search/text/match_cursor.hpp"
 
 namespace troupe::search {
@@ -11,8 +11,8 @@ namespace troupe::search {
 /// are kept as a bitmap: they are found but do not add to the score.
 inline constexpr std::size_t listed_max = 16 * 1024 * 1024;
 
-/// Cursors for query, filter and `within` together. They refer to the index, which must not change while they
-/// are used.
-cursor_ptr plan(const inverted_index& index, const bm25& rank, const text_request& ask);
+/// Cursors for query, filter and `within` together, over the documents of the view. They refer to the view
+/// and its index, which must not change while they are used.
+cursor_ptr plan(const index_view& view, const bm25& rank, const text_request& ask);
 
 } // namespace troupe::search

@@ -15,6 +15,9 @@ public:
   explicit slot_set(slot_t end) : words_((std::size_t{end} + 63) / 64) {}
 
   void insert(slot_t s) { words_[s / 64] |= std::uint64_t{1} << s % 64; }
+  void erase(slot_t s) { words_[s / 64] &= ~(std::uint64_t{1} << s % 64); }
+  /// Makes room for slots below `end`, which is no smaller than before.
+  void grow(slot_t end) { words_.resize((std::size_t{end} + 63) / 64); }
   bool contains(slot_t s) const { return s / 64 < words_.size() && (words_[s / 64] >> s % 64 & 1) != 0; }
   void set_word(std::size_t w, std::uint64_t bits) { words_[w] = bits; }
   std::uint64_t word(std::size_t w) const { return words_[w]; }

@@ -61,6 +61,7 @@ void slot_table::drop_front(slot_t s) {
   pages_.erase(pages_.begin(), pages_.begin() + count);
   base_ += count * page_slots;
   end_ -= count * page_slots;
+  if (count > 0) ++renumberings_;
 }
 
 std::uint64_t slot_table::memory_bytes() const {

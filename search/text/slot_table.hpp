@@ -60,6 +60,8 @@ public:
   /// Frees the whole pages in front of s, to which no posting or column may refer any more. Slots are
   /// renumbered.
   void drop_front(slot_t s);
+  /// How often that has changed the numbers.
+  std::uint64_t renumberings() const { return renumberings_; }
 
   std::uint64_t memory_bytes() const;
 
@@ -79,6 +81,7 @@ private:
   std::uint64_t documents_ = 0;
   std::uint64_t total_length_ = 0;
   std::uint64_t record_bytes_ = 0;
+  std::uint64_t renumberings_ = 0;
 };
 
 } // namespace troupe::search

@@ -36,9 +36,13 @@ std::size_t letters_in(std::string_view word) {
 } // namespace
 
 struct text_index::impl {
+  impl(const text_settings& s, analyzer a) : settings(s), words(std::move(a)) {}
+  const index_view& or_all(const index_view* view) const { return view ? *view : all; }
+
   text_settings settings;
   analyzer words;
   inverted_index index;
+  const index_view all{index};
   std::vector<token> tokens; ///< scratch
 };
 
@@ -49,7 +53,7 @@ result<text_index> text_index::make(const text_settings& settings) {
     return error{errc::invalid_argument, "b has to be a number from 0 to 1"};
   auto words = analyzer::make(settings.words);
   if (!words) return words.error();
-  return text_index(std::make_unique<impl>(impl{settings, std::move(*words), {}, {}}));
+  return text_index(std::make_unique<impl>(settings, std::move(*words)));
 }
 
 text_index::text_index(std::unique_ptr<impl> parts) : impl_(std::move(parts)) {}
@@ -75,44 +79,41 @@ bool text_index::reclaim_some(std::size_t work) {
 }
 
 text_answer text_index::search(const text_request& ask) const {
-  return find_best(impl_->index, impl_->settings, ask);
+  return find_best(impl_->or_all(ask.view), impl_->settings, ask);
 }
 
 doc_set text_index::matches(const text_request& ask) const {
-  return find_all(impl_->index, impl_->settings, ask);
+  return find_all(impl_->or_all(ask.view), impl_->settings, ask);
 }
 
 bool text_index::matches_at_least(const text_request& ask, std::size_t count) const {
-  return has_matches(impl_->index, impl_->settings, ask, count);
+  return has_matches(impl_->or_all(ask.view), impl_->settings, ask, count);
 }
 
-std::shared_ptr<const index_view> text_index::view_of(const doc_set& visible) const {
-  return std::make_shared<index_view>(impl_->index, visible);
+const inverted_index& text_index::inverted() const {
+  return impl_->index;
 }
 
 bool text_index::contains(std::string_view term, const index_view* view) const {
-  return (view ? view->find_term(term) : impl_->index.find_term(term)) != no_term;
+  return impl_->or_all(view).find_term(term) != no_term;
 }
 
 bool text_index::contains_beginning(std::string_view beginning, const index_view* view) const {
-  const index_view all{impl_->index};
-  return !expand_prefix(view ? *view : all, beginning).empty();
+  return !expand_prefix(impl_->or_all(view), beginning).empty();
 }
 
 bool text_index::is_common(std::string_view term, const index_view* view) const {
-  const index_view all{impl_->index};
-  if (!view) view = &all;
-  const auto id = view->find_term(term);
-  return id != no_term && view->documents_with_term(id) * 2 > view->documents();
+  const auto& seen = impl_->or_all(view);
+  const auto id = seen.find_term(term);
+  return id != no_term && seen.documents_with_term(id) * 2 > seen.documents();
 }
 
 similar_words text_index::nearest(std::string_view word, std::size_t words_max,
                                   const index_view* view) const {
-  const index_view all{impl_->index};
   const auto letters = letters_in(word);
   if (letters < one_edit_letters) return {};
   for (std::uint8_t distance = 1; distance <= (letters < two_edits_letters ? 1 : 2); ++distance) {
-    auto found = words_near(view ? *view : all, word, distance);
+    auto found = words_near(impl_->or_all(view), word, distance);
     if (found.empty()) continue;
     const auto shown = found.begin() + static_cast<std::ptrdiff_t>(std::min(words_max, found.size()));
     std::partial_sort(found.begin(), shown, found.end());
@@ -140,7 +141,7 @@ std::vector<doc_id> text_index::in_order(std::string_view field, const doc_set& 
 
 std::vector<std::vector<score_addend>> text_index::explain(const text_request& ask,
                                                            std::span<const doc_id> docs) const {
-  return explain_scores(impl_->index, impl_->settings, ask, docs);
+  return explain_scores(impl_->or_all(ask.view), impl_->settings, ask, docs);
 }
 
 std::uint64_t text_index::documents() const {

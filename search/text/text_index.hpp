@@ -19,6 +19,7 @@
 namespace troupe::search {
 
 class index_view;
+class inverted_index;
 
 struct text_settings {
   analyzer_settings words;
@@ -80,8 +81,9 @@ public:
   /// about `work` postings. Returns whether more work is left. Search results do not change.
   bool reclaim_some(std::size_t work);
 
-  /// For searches that must tell nothing about other documents. Valid until the index changes.
-  std::shared_ptr<const index_view> view_of(const doc_set& visible) const;
+  /// What an index_view is made of, for searches that must tell nothing about other documents. It stays in
+  /// its place when this object is moved.
+  const inverted_index& inverted() const;
 
   text_answer search(const text_request& ask) const;
   /// All matching documents, without ranking.

@@ -1,6 +1,5 @@
 #include "search/text/text_search.hpp"
 
-#include "search/text/index_view.hpp"
 #include "search/text/query_plan.hpp"
 
 #include <algorithm>
@@ -9,10 +8,8 @@ namespace troupe::search {
 
 namespace {
 
-bm25 ranking(const inverted_index& index, const text_settings& settings, const text_request& ask) {
+bm25 ranking(const index_view& view, const text_settings& settings) {
   bm25 rank{settings.k1, settings.b, 0};
-  const index_view all{index};
-  const auto& view = ask.view ? *ask.view : all;
   if (view.documents() > 0)
     rank.average_length = static_cast<double>(view.total_length()) / static_cast<double>(view.documents());
   return rank;
@@ -74,10 +71,10 @@ private:
 
 } // namespace
 
-text_answer find_best(const inverted_index& index, const text_settings& settings, const text_request& ask) {
-  const auto rank = ranking(index, settings, ask);
-  auto matches = plan(index, rank, ask);
-  const auto known = size_of(*matches, index.slots());
+text_answer find_best(const index_view& view, const text_settings& settings, const text_request& ask) {
+  const auto rank = ranking(view, settings);
+  auto matches = plan(view, rank, ask);
+  const auto known = size_of(*matches, view.index().slots());
   text_answer answer;
   answer.total = known.value_or(0);
   if (ask.hits_max == 0 && known) return answer;
@@ -88,7 +85,7 @@ text_answer find_best(const inverted_index& index, const text_settings& settings
     if (ask.hits_max > 0 && !(selects && matches->bound() < best.min_score() * (1 - rounding))) {
       double score = 0;
       matches->add_score(score);
-      best.offer({index.slots().doc(matches->slot()), score});
+      best.offer({view.index().slots().doc(matches->slot()), score});
     }
     if (known && best.full())
       matches->next_competitive(best.min_score(), no_slot);
@@ -99,32 +96,31 @@ text_answer find_best(const inverted_index& index, const text_settings& settings
   return answer;
 }
 
-doc_set find_all(const inverted_index& index, const text_settings& settings, const text_request& ask) {
-  const auto rank = ranking(index, settings, ask);
+doc_set find_all(const index_view& view, const text_settings& settings, const text_request& ask) {
+  const auto rank = ranking(view, settings);
   doc_set all;
-  for (auto matches = plan(index, rank, ask); matches->slot() != no_slot; matches->next())
-    all.insert(index.slots().doc(matches->slot()));
+  for (auto matches = plan(view, rank, ask); matches->slot() != no_slot; matches->next())
+    all.insert(view.index().slots().doc(matches->slot()));
   return all;
 }
 
-bool has_matches(const inverted_index& index, const text_settings& settings, const text_request& ask,
+bool has_matches(const index_view& view, const text_settings& settings, const text_request& ask,
                  std::size_t count) {
-  const auto matches = plan(index, ranking(index, settings, ask), ask);
+  const auto matches = plan(view, ranking(view, settings), ask);
   for (; count > 0 && matches->slot() != no_slot; --count)
     matches->next();
   return count == 0;
 }
 
-std::vector<std::vector<score_addend>> explain_scores(const inverted_index& index,
-                                                      const text_settings& settings, const text_request& ask,
-                                                      std::span<const doc_id> docs) {
+std::vector<std::vector<score_addend>> explain_scores(const index_view& view, const text_settings& settings,
+                                                      const text_request& ask, std::span<const doc_id> docs) {
   std::vector<std::vector<score_addend>> all(docs.size());
   std::vector<std::pair<slot_t, std::size_t>> order; // cursors only go forward
   for (std::size_t i = 0; i < docs.size(); ++i)
-    if (const auto s = index.slots().slot_of(docs[i])) order.emplace_back(*s, i);
+    if (const auto s = view.index().slots().slot_of(docs[i])) order.emplace_back(*s, i);
   std::ranges::sort(order);
-  const auto rank = ranking(index, settings, ask);
-  const auto matches = plan(index, rank, ask);
+  const auto rank = ranking(view, settings);
+  const auto matches = plan(view, rank, ask);
   for (const auto& [slot, i] : order) {
     matches->seek(slot);
     if (matches->slot() == slot) matches->explain(all[i]);

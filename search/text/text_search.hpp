@@ -1,21 +1,20 @@
 #pragma once
 
-// Executes queries on an inverted index: the best documents, all matching documents, and the explanation of a
-// score.
+// Executes queries on a view of an index: the best documents, all matching documents, and the explanation of
+// a score.
 
-#include "search/text/inverted_index.hpp"
+#include "search/text/index_view.hpp"
 #include "search/text/text_index.hpp"
 
 #include <span>
 
 namespace troupe::search {
 
-text_answer find_best(const inverted_index& index, const text_settings& settings, const text_request& ask);
-doc_set find_all(const inverted_index& index, const text_settings& settings, const text_request& ask);
-bool has_matches(const inverted_index& index, const text_settings& settings, const text_request& ask,
+text_answer find_best(const index_view& view, const text_settings& settings, const text_request& ask);
+doc_set find_all(const index_view& view, const text_settings& settings, const text_request& ask);
+bool has_matches(const index_view& view, const text_settings& settings, const text_request& ask,
                  std::size_t count);
-std::vector<std::vector<score_addend>> explain_scores(const inverted_index& index,
-                                                      const text_settings& settings, const text_request& ask,
-                                                      std::span<const doc_id> docs);
+std::vector<std::vector<score_addend>> explain_scores(const index_view& view, const text_settings& settings,
+                                                      const text_request& ask, std::span<const doc_id> docs);
 
 } // namespace troupe::search

@@ -1,6 +1,7 @@
 // A search for somebody who may read only some keys tells nothing about the others.
 
 #include "engine_support.hpp"
+#include "search/text/index_view.hpp"
 
 #include <cstdlib>
 #include <iostream>
@@ -18,7 +19,12 @@ protected:
     random.seed(seed);
     put_text(mixed, "synonyms", "merger, walk", 1);
     put_json(mixed, "b/first", R"({"z":"the order","y":"of the","x":"fields"})", 1);
-    for (std::uint64_t revision = 2; revision < 900; ++revision) {
+    change(900);
+  }
+
+  /// Puts and erases keys in both engines; the secret ones only in `mixed`.
+  void change(std::uint64_t count) {
+    for (const auto last = revision + count; revision < last; ++revision) {
       const auto key = pick({"a/", "b/", "b/", "b/", "c/"}) + std::to_string(random() % 40);
       const bool secret = !readable.contains(key);
       const auto value = "{\"x\":\"" + text(secret) + "\",\"y\":\"" + text(secret) + "\",\"" +
@@ -26,9 +32,11 @@ protected:
       const auto meaning = vector();
       for (auto* e : {&mixed, &alone}) {
         if (secret && e == &alone) continue;
-        put_json(*e, key, value, revision);
-        put_embedding(*e, key, revision, meaning);
-        if (revision % 7 == 0) e->erase(key);
+        if (revision % 5 != 0) {
+          put_json(*e, key, value, revision);
+          put_embedding(*e, key, revision, meaning);
+        }
+        if (revision % 5 == 0 || revision % 7 == 0) e->erase(key);
         e->merge_some();
       }
     }
@@ -81,6 +89,7 @@ protected:
   }
 
   std::mt19937_64 random;
+  std::uint64_t revision = 2;
   const key_ranges readable{{"a/", "c/"}};
   engine mixed = make_engine(settings());
   engine alone = make_engine(settings());
@@ -113,6 +122,59 @@ TEST_F(engine_readable, ranks_as_an_index_of_these_keys_does) {
     ASSERT_TRUE(found.corrections == expected.corrections) << r.query;
     for (std::size_t i = 0; i < found.hits.size(); ++i)
       ASSERT_NEAR(found.hits[i].score, expected.hits[i].score, 1e-9) << r.query;
+  }
+}
+
+/// The engine keeps what it knows of the readable keys from one search to the next. Enough changes for the
+/// index to move documents and renumber its slots, and enough other callers to displace what is kept.
+TEST_F(engine_readable, follows_changes_between_searches) {
+  for (int round = 0; round < 2'000; ++round) {
+    change(random() % 50 == 0 ? 200 : random() % 4);
+    for (auto others = random() % 100 == 0 ? 70 : random() % 2; others > 0; --others) {
+      const key_ranges other{{"b/" + std::to_string(others)}};
+      for (auto& hit : mixed.search(text_ask_of("*"), &other).hits)
+        ASSERT_TRUE(other.contains(hit.key));
+    }
+    const auto r = any_request();
+    const auto found = mixed.search(r, &readable);
+    const key_ranges never_asked{{"a/", "c/", "unused" + std::to_string(round)}};
+    ASSERT_TRUE(found == alone.search(r, &never_asked)) << round << ": " << r.query;
+  }
+}
+
+/// After a renumbering the slots may end where they did, as if nothing had happened.
+TEST(kept_view, is_given_up_when_the_slots_are_renumbered) {
+  inverted_index index;
+  doc_id puts = 0;
+  const auto put = [&] {
+    index.add_part("", std::vector<occurrence>{{"word", 0}});
+    index.commit(puts++ % 10, {});
+    index.reclaim_some(1'000);
+  };
+  while (index.slots().renumberings() == 0 || index.slots().end() < 600)
+    put();
+  doc_set visible;
+  visible.insert(0);
+  index_view view{index, visible};
+  const auto end = index.slots().end();
+  do
+    put();
+  while (index.slots().end() != end && puts < 100'000);
+  ASSERT_EQ(index.slots().end(), end);
+  EXPECT_FALSE(view.catch_up([](doc_id d) { return d == 0; }));
+}
+
+/// A caller can write texts with equal hashes, and sees in the scores whether they are equal.
+TEST(whole_texts, have_hashes_that_do_not_depend_on_other_documents) {
+  const auto hash = short_texts::add_term(0, short_texts::hash_of_term("open"));
+  for (const auto* secret : {"open", "merger"}) {
+    inverted_index index;
+    index.add_part("", std::vector<occurrence>{{secret, 0}, {"plans", 1}});
+    index.commit(0, {});
+    index.add_part("", std::vector<occurrence>{{"open", 0}});
+    index.commit(1, {});
+    EXPECT_EQ(index.whole_texts().find(index.slots(), static_cast<std::uint32_t>(hash)),
+              std::vector<slot_t>{1});
   }
 }
 

@@ -17,6 +17,6 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 7;
+inline constexpr feature_level feature_level_newest = 8;
 
 } // namespace troupe

@@ -69,12 +69,14 @@ void serialize(Archive& ar, forward_renewal& v, unsigned level) {
   ar& v.number;
   serialize_bounded(ar, v.leases, limits::leases_at_once_max);
   if (level >= 7) ar& v.leases_of;
+  if (level >= 8) ar& v.author;
 }
 template <class Archive>
-void serialize(Archive& ar, renewal_counted& v, unsigned) {
+void serialize(Archive& ar, renewal_counted& v, unsigned level) {
   ar& v.process;
   ar& v.number;
   ar& v.index;
+  if (level >= 8) ar& v.rights_differ;
 }
 
 namespace {

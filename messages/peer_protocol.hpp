@@ -126,6 +126,7 @@ struct forward_renewal {
   std::uint64_t number = 0; ///< chosen by the caller
   std::vector<lease_id> leases;
   user_id leases_of = {}; ///< those of other users are left out; 0: none is. From feature level 7 on
+  caller_id author = {};  ///< whose rights the leader checks again. From feature level 8 on
 };
 
 /// The leader has counted the time of these leases anew. Those that exist after the entry `index` are
@@ -134,6 +135,9 @@ struct renewal_counted {
   incarnation_t process;
   std::uint64_t number = 0;
   index_t index;
+  /// Nothing was counted: by the leader's access table, which the entry `index` made, the author has other
+  /// rights. From feature level 8 on.
+  bool rights_differ = false;
 };
 
 using peer_message =

@@ -3,6 +3,7 @@
 #include "actors/raft/refusals.hpp"
 #include "base/deliberate_bug.hpp"
 #include "command/limits.hpp"
+#include "storage/state/permissions.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -19,22 +20,42 @@ void key_expiry::accept(const request& r, const renew_leases_request& what, cons
   if (renewals_.size() >= renewals_max || renewed_leases_ + what.ids.size() > renewed_leases_max)
     return ctx_.answers.refuse(caller, r.id, overloaded());
   renewed_leases_ += what.ids.size();
-  const auto number = ++last_number_;
   const auto of = ctx_.facts.access.rights_of(r.from.caller)->leases_of();
-  auto place =
-      renewals_.emplace(number, renewal{caller, r.id, what.ids, ctx_.due_in(r.timeout_ms), r.from.caller, of})
-          .first;
-  submit(number, place->second);
+  renewal accepted{caller, r.id, what.ids, ctx_.due_in(r.timeout_ms), r.from.caller, of};
+  submit(renewals_.emplace(++last_number_, std::move(accepted)).first);
+}
+
+std::optional<refusal> key_expiry::authorize(caller_id author) const {
+  return storage::authorize(ctx_.facts.access, author, lease_query{});
+}
+
+void key_expiry::refuse(renewal_map::iterator place, refusal why) {
+  auto& r = place->second;
+  ctx_.answers.refuse(r.caller, r.id, std::move(why));
+  renewed_leases_ -= r.leases.size();
+  renewals_.erase(place);
 }
 
 /// Without a leader the renewal keeps waiting. Renewing twice does no harm.
-void key_expiry::submit(std::uint64_t number, renewal& r) {
+void key_expiry::submit(renewal_map::iterator place) {
+  if (ctx_.facts.applied < place->second.not_before) return;
+  const auto author = place->second.author;
+  if (auto why = authorize(author)) return refuse(place, *std::move(why));
+  if (const auto of = ctx_.facts.access.rights_of(author)->leases_of(); of != place->second.leases_of) {
+    // A new number, because the answer to an earlier attempt is about other leases.
+    auto changed = renewals_.extract(place);
+    changed.key() = ++last_number_;
+    changed.mapped().leases_of = of;
+    place = renewals_.insert(std::move(changed)).position;
+  }
+  const auto number = place->first;
+  auto& r = place->second;
   if (ctx_.leads()) {
     r.waiting = false;
     count(r.leases, r.leases_of, [this, number](std::optional<index_t> index) { counted(number, index); });
   } else if (auto* leader = ctx_.leader_link()) {
     r.waiting = false;
-    ctx_.send(*leader, forward_renewal{ctx_.options.incarnation, number, r.leases, r.leases_of});
+    ctx_.send(*leader, forward_renewal{ctx_.options.incarnation, number, r.leases, r.leases_of, r.author});
   }
 }
 
@@ -51,6 +72,13 @@ void key_expiry::count(const std::vector<lease_id>& leases, user_id of,
 
 void key_expiry::accept_forwarded(const node_id& from, const forward_renewal& f) {
   if (!ctx_.leads()) return; // the follower sends it again to the next leader
+  // A follower that does not send at level 8 yet names no author, which then counts as anonymous.
+  const auto& table = ctx_.facts.access;
+  if (ctx_.level >= 8 && (authorize(f.author) || table.rights_of(f.author)->leases_of() != f.leases_of)) {
+    if (auto* peer = ctx_.peers.find(from))
+      ctx_.send(*peer, renewal_counted{f.process, f.number, table.version(), true});
+    return;
+  }
   count(f.leases, f.leases_of,
         [this, from, process = f.process, number = f.number](std::optional<index_t> index) {
           auto* peer = index ? ctx_.peers.find(from) : nullptr;
@@ -59,7 +87,13 @@ void key_expiry::accept_forwarded(const node_id& from, const forward_renewal& f)
 }
 
 void key_expiry::leader_answered(const renewal_counted& a) {
-  if (a.process == ctx_.options.incarnation) counted(a.number, a.index);
+  if (a.process != ctx_.options.incarnation) return;
+  if (!a.rights_differ) return counted(a.number, a.index);
+  // The table of this node decides when it is as new. It may also be the leader's that is behind.
+  if (const auto place = renewals_.find(a.number); place != renewals_.end()) {
+    place->second.not_before = a.index;
+    place->second.waiting = true;
+  }
 }
 
 /// The state behind the index says which of the leases exist.
@@ -147,19 +181,13 @@ void key_expiry::advance() {
 
 void key_expiry::submit_waiting_and_refuse_overdue() {
   for (auto i = renewals_.begin(); i != renewals_.end();) {
-    auto& r = i->second;
-    if (r.due.passed(ctx_.now_ms)) {
-      ctx_.answers.refuse(r.caller, r.id,
-                          ctx_.has_leader()
-                              ? refusal{refusal_kind::timed_out, 0, "the leader did not confirm this in time"}
-                              : no_leader_known(ctx_));
-      renewed_leases_ -= r.leases.size();
-      i = renewals_.erase(i);
-      continue;
-    }
-    const auto number = i->first;
-    ++i;
-    if (r.waiting) submit(number, r);
+    const auto place = i++;
+    if (place->second.due.passed(ctx_.now_ms))
+      refuse(place, ctx_.has_leader()
+                        ? refusal{refusal_kind::timed_out, 0, "the leader did not confirm this in time"}
+                        : no_leader_known(ctx_));
+    else if (place->second.waiting)
+      submit(place);
   }
 }
 

@@ -5,6 +5,9 @@
 //
 // The answer to a renewal comes after a majority has confirmed that the leader who counted it still leads. So
 // a leader that was cut off confirms nothing, and a later leader begins to count after the renewal.
+//
+// Nobody applies a renewal, so the leader checks the rights of its author before it counts. Otherwise a node
+// that is behind would keep the lease of a revoked token alive.
 
 #include "actors/raft/client_reads.hpp"
 #include "actors/raft/lease_clock.hpp"
@@ -59,12 +62,19 @@ private:
     std::vector<lease_id> leases;
     deadline due;
     caller_id author;
-    user_id leases_of;   ///< as in storage::access_rights
-    bool waiting = true; ///< to be counted by a leader
+    user_id leases_of = {};  ///< as in storage::access_rights, when it was last submitted
+    index_t not_before = {}; ///< this node has to apply so much to know the rights that the leader knows
+    bool waiting = true;     ///< to be counted by a leader
   };
 
+  using renewal_map = std::map<std::uint64_t, renewal>;
+
   bool needs_checkpoint() const;
-  void submit(std::uint64_t number, renewal& r);
+  /// By the access table of this node.
+  std::optional<refusal> authorize(caller_id author) const;
+  /// May erase the renewal, as refuse() does.
+  void submit(renewal_map::iterator place);
+  void refuse(renewal_map::iterator place, refusal why);
   /// Counts on this leader. Calls `done` with the index behind which the leases that exist are renewed; with
   /// nothing if no majority confirmed the leadership.
   void count(const std::vector<lease_id>& leases, user_id of,
@@ -79,7 +89,7 @@ private:
   std::vector<lease_id> ending_;   ///< leases that it names. It may have ended only the first of them
   index_t last_entry_;             ///< of the log, at the last tick
   std::int64_t last_entry_ms_ = 0; ///< log time of the tick that first saw it
-  std::map<std::uint64_t, renewal> renewals_;
+  renewal_map renewals_;
   std::size_t renewed_leases_ = 0; ///< in renewals_
   std::uint64_t last_number_ = 0;
 };

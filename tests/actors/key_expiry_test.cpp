@@ -170,6 +170,98 @@ TEST_F(key_expiry_test, a_follower_asks_the_leader_and_its_own_state) {
   EXPECT_TRUE(n1.node.out.drain<query_batch>().empty());
 }
 
+/// n1 is a follower, n2 leads and has the lease `a` for 100 ms.
+class renewal_with_token : public key_expiry_test {
+protected:
+  void SetUp() override {
+    elect(n2);
+    tick_to(n2, 1'000);
+    know_leases(n2, {{a, 100}});
+  }
+  /// From this entry on, it is the only valid token.
+  static void learn_of(part& p, const token_hash& hash, index_t entry) {
+    p.node.ctx.facts.access.apply({reset_administrator{{hash, "admin", "t", 0, 100}}}, entry);
+    p.node.ctx.facts.applied = std::max(p.node.ctx.facts.applied, entry);
+  }
+  void renew_at_follower(std::uint64_t id, caller_id author) {
+    n1.expiry.accept({id, 5'000, renew_leases_request{{a}}, {author}}, {{a}}, {});
+    exchange_messages();
+  }
+  void exchange_messages() {
+    n1.expiry.submit_waiting_and_refuse_overdue();
+    for (auto& sent : n1.node.out.drain<forward_renewal>("n2"))
+      n2.expiry.accept_forwarded(node_id{"n1"}, sent);
+    group.settle();
+    for (auto& answer : n2.node.out.drain<renewal_counted>("n1"))
+      n1.expiry.leader_answered(answer);
+  }
+
+  const token_hash token{{1, 2, 3, 4}};
+  const token_hash other{{5, 6, 7, 8}};
+};
+
+TEST_F(renewal_with_token, a_follower_that_is_behind_keeps_no_lease_alive_for_a_revoked_token) {
+  learn_of(n1, token, index_t{1});
+  learn_of(n2, other, index_t{1'000});
+  for (std::int64_t ms = 1'025; ms <= 1'300; ms += 25) {
+    renew_at_follower(static_cast<std::uint64_t>(ms), token.id());
+    tick_to(n2, ms);
+  }
+  ASSERT_FALSE(expired(n2).empty());
+  EXPECT_EQ(expired(n2)[0].leases, std::vector{a});
+  EXPECT_TRUE(n1.node.out.drain<query_batch>().empty());
+  learn_of(n1, other, index_t{1'000});
+  exchange_messages();
+  EXPECT_EQ(n1.node.refusal_of(1'025), refusal_kind::unauthenticated);
+}
+
+TEST_F(renewal_with_token, a_follower_that_does_not_know_of_access_control_renews_nothing) {
+  learn_of(n2, token, index_t{1});
+  renew_at_follower(5, anonymous_caller);
+  EXPECT_TRUE(n1.node.out.drain<query_batch>().empty());
+}
+
+TEST_F(renewal_with_token, a_leader_that_has_not_applied_a_new_token_is_asked_again) {
+  learn_of(n1, token, index_t{1});
+  renew_at_follower(5, token.id());
+  EXPECT_FALSE(n1.node.answer_to(5));
+  EXPECT_TRUE(n1.node.out.drain<query_batch>().empty()) << "what was not counted must not be confirmed";
+  learn_of(n2, token, index_t{1});
+  exchange_messages();
+  EXPECT_EQ(n1.node.out.drain<query_batch>().size(), 1u);
+}
+
+TEST_F(renewal_with_token, the_answer_for_former_rights_confirms_nothing) {
+  const auto change = [this](access_change what) {
+    for (auto* p : {&n1, &n2})
+      ASSERT_EQ(p->node.ctx.facts.access.apply(what, index_t{1}), outcome::applied);
+  };
+  change({access_role{"shop", {"shop/"}, {"shop/"}}});
+  change({put_user{"ada", std::vector<std::string>{"shop"}}});
+  change({add_token{token, "ada", "t", 0, 100}});
+  change({reset_administrator{{other, "admin", "t", 0, 100}}});
+  n1.expiry.accept({5, 5'000, renew_leases_request{{a}}, {token.id()}}, {{a}}, {});
+  n2.expiry.accept_forwarded(node_id{"n1"}, n1.node.out.drain<forward_renewal>("n2").at(0));
+  group.settle();
+  const auto without_the_lease = n2.node.out.drain<renewal_counted>("n1").at(0);
+  change({put_user{"ada", std::vector<std::string>{"admin"}}});
+  n1.expiry.leader_lost();
+  n1.expiry.submit_waiting_and_refuse_overdue();
+  n1.expiry.leader_answered(without_the_lease);
+  EXPECT_TRUE(n1.node.out.drain<query_batch>().empty());
+  exchange_messages();
+  EXPECT_EQ(n1.node.out.drain<query_batch>().size(), 1u);
+}
+
+TEST_F(renewal_with_token, below_level_8_the_leader_relies_on_the_follower) {
+  learn_of(n1, token, index_t{1});
+  learn_of(n2, token, index_t{1});
+  n2.node.ctx.level = 7;
+  n2.expiry.accept_forwarded(node_id{"n1"}, {incarnation_t{1}, 1, {a}}); // as level 7 carries it
+  group.settle();
+  EXPECT_FALSE(n2.node.out.drain<renewal_counted>("n1").at(0).rights_differ);
+}
+
 TEST_F(key_expiry_test, a_renewal_goes_to_the_next_leader) {
   elect(n2);
   renew(n1, 5, {a});

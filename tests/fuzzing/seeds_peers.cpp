@@ -21,6 +21,10 @@ void make_peer_seeds(const seed_sink& keep) {
   keep("peer_messages", "every_2", encode_peer_messages(every, 2));
   keep("peer_messages", "renewal-of-user",
        encode_peer_messages({forward_renewal{incarnation_t{38}, 39, {lease_id{7}}, user_id{5}}}, 7));
+  keep("peer_messages", "renewal-with-author",
+       encode_peer_messages({forward_renewal{incarnation_t{38}, 39, {lease_id{7}}, user_id{5}, caller_id{6}},
+                             renewal_counted{incarnation_t{38}, 39, index_t{40}, true}},
+                            8));
   keep("peer_messages", "renewals",
        encode_peer_messages({forward_renewal{incarnation_t{38}, 39, {lease_id{7}, lease_id{8}}},
                              renewal_counted{incarnation_t{38}, 39, index_t{40}}},

@@ -58,10 +58,12 @@ bool operator==(const member_answer& a, const member_answer& b) {
   return a.process == b.process && a.number == b.number && a.outcome == b.outcome;
 }
 bool operator==(const forward_renewal& a, const forward_renewal& b) {
-  return a.process == b.process && a.number == b.number && a.leases == b.leases;
+  return a.process == b.process && a.number == b.number && a.leases == b.leases &&
+         a.leases_of == b.leases_of && a.author == b.author;
 }
 bool operator==(const renewal_counted& a, const renewal_counted& b) {
-  return a.process == b.process && a.number == b.number && a.index == b.index;
+  return a.process == b.process && a.number == b.number && a.index == b.index &&
+         a.rights_differ == b.rights_differ;
 }
 
 namespace {
@@ -137,6 +139,17 @@ TEST(peer_codec, fields_of_a_later_level_are_not_sent_below_it) {
   };
   EXPECT_TRUE(sent_at(1) == peer_health{true});
   EXPECT_TRUE((sent_at(2) == peer_health{true, 5}));
+}
+
+TEST(peer_codec, a_renewal_names_its_author_from_level_8_on) {
+  const auto renewal = [](caller_id author, bool rights_differ) {
+    return std::vector<peer_message>{forward_renewal{incarnation_t{1}, 2, {lease_id{3}}, user_id{4}, author},
+                                     renewal_counted{incarnation_t{1}, 2, index_t{6}, rights_differ}};
+  };
+  const auto sent = renewal(caller_id{5}, true);
+  EXPECT_TRUE(decode_peer_messages(encode_peer_messages(sent, 8)).value() == sent);
+  EXPECT_TRUE(decode_peer_messages(encode_peer_messages(sent, 7)).value() ==
+              renewal(anonymous_caller, false));
 }
 
 TEST(peer_codec, a_batch_keeps_its_order) {

@@ -164,7 +164,8 @@ def main(arguments):
     for kind, earlier in steps:
         print(f"\n== {kind.__doc__}", flush=True)
         options.caf_clients = kind is WhileItWorks
-        options.lock_clients = 0  # leases begin with the last feature level
+        options.access = False
+        options.lock_clients = 0  # the earlier version may know no leases
         tag = f"{random.SystemRandom().randrange(1 << 20):05x}"
         try:
             network = Network(tag, [f"n{number + 1}" for number in range(options.nodes)])

@@ -92,6 +92,7 @@ void access_gate::ask_read_index() {
 }
 
 void access_gate::decide(waiting_request& w) {
+  w.what.from.unix_ms += w.due.elapsed_ms(ctx_.now_ms); // the token has aged
   if (auto why = check(w.what)) return ctx_.answers.refuse(w.caller, w.what.id, *std::move(why));
   pass_(w.what, w.caller);
 }

@@ -81,6 +81,20 @@ TEST_F(access_gate_test, the_whole_hash_and_the_end_count) {
   EXPECT_EQ(watch.timeout_ms, 1'000u);
 }
 
+TEST_F(access_gate_test, the_wait_for_the_table_does_not_prolong_a_token) {
+  EXPECT_FALSE(admit({1, 60'000, watch_request{}, with_token}));
+  EXPECT_FALSE(admit({2, 60'000, watch_request{}, {{}, token, 99'500}}));
+  for (auto now : {5'000, 5'600}) { // the first tick of this process, and a later one
+    n2.ctx.now_ms = now;
+    gate.refuse_overdue();
+  }
+  learn_of(token);
+  catch_up();
+  ASSERT_EQ(passed.size(), 1u);
+  EXPECT_EQ(passed[0].timeout_ms, 400u);
+  EXPECT_EQ(n2.refusal_of(2), refusal_kind::unauthenticated);
+}
+
 TEST_F(access_gate_test, wrong_tokens_are_bounded_and_leave_room_for_an_operator) {
   learn_of(token);
   for (std::uint64_t id = 0; id <= access_gate::waiting_max; ++id)

@@ -137,10 +137,10 @@ public:
     const auto id = remember({token, std::move(call->renderer), method, translated.family, now,
                               now + std::chrono::milliseconds{timeout} + grace, 0, true,
                               std::move(call->stream), call->from});
-    if (call->password)
-      if (auto begun = passwords_.begin(id, std::move(*call->password), server_->client_address(token), now);
-          !begun)
-        return finish(place_of(id), std::move(begun).response());
+    if (call->password && call->password->login.empty())
+      pending_[place_of(id)].new_password = std::make_unique<password_step>(std::move(*call->password));
+    else if (call->password && !begin_password(id, std::move(*call->password)))
+      return;
     add_to_batch({id, timeout, std::move(call->body), call->from});
   }
 
@@ -161,6 +161,8 @@ private:
     bool open = false;
     std::unique_ptr<const watch_request> stream = nullptr; ///< of http_call
     credentials from = {};
+    /// Waits here until the node has accepted the token, so that strangers take no place of an administrator.
+    std::unique_ptr<password_step> new_password = nullptr;
   };
   static std::size_t place_of(std::uint64_t id) { return id & UINT32_MAX; }
   std::uint64_t id_at(std::size_t place) const {
@@ -276,14 +278,26 @@ private:
       auto& request = pending_[place];
       // The gateway may have given up on the request already.
       if (!request.open || request.generation != one.id >> 32) continue;
-      if (auto* users = std::get_if<access_listing>(&one.body); users && passwords_.answered(one.id, *users))
-        continue;
+      if (auto* users = std::get_if<access_listing>(&one.body)) {
+        if (auto step = std::move(request.new_password); step && !begin_password(one.id, std::move(*step)))
+          continue;
+        if (passwords_.answered(one.id, *users)) continue;
+      }
       auto response = render(request.renderer, one.body);
       if (request.stream && response.status == 200)
         begin_stream_of(place, std::get<watch_result>(one.body), std::move(response));
       else
         finish(place, std::move(response));
     }
+  }
+
+  /// False: the request was refused, and is finished.
+  bool begin_password(std::uint64_t id, password_step&& step) {
+    const auto address = server_->client_address(pending_[place_of(id)].token);
+    auto begun = passwords_.begin(id, std::move(step), address, clock::now());
+    if (begun) return true;
+    finish(place_of(id), std::move(begun).response());
+    return false;
   }
 
   void on_password_hashed(std::uint64_t id, parsed<http_call> call) {
@@ -323,6 +337,7 @@ private:
   pending_request& release(std::size_t place) {
     auto& request = pending_[place];
     request.open = false;
+    request.new_password.reset();
     if (request.family == route_family::access) passwords_.forget(id_at(place));
     free_.push_back(static_cast<std::uint32_t>(place));
     return request;

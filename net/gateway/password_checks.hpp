@@ -24,7 +24,7 @@ public:
   using done_function = std::function<void(std::uint64_t id, parsed<http_call> next)>;
   password_checks(boost::asio::io_context& loop, done_function done) : loop_(loop), done_(std::move(done)) {}
 
-  /// Before the first call of the request with this id. Refuses with 429 or 503.
+  /// Before answered(); for a login before its first call. Refuses with 429 or 503.
   parsed<void> begin(std::uint64_t id, password_step step, std::string address, clock::time_point now);
   /// Returns whether the request waited for this answer. Then `done` follows, unless forget() comes first.
   bool answered(std::uint64_t id, access_listing& listing);

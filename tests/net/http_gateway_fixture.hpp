@@ -43,10 +43,11 @@ inline std::string key_of(const request& asked) {
   if (auto* read = std::get_if<read_request>(&asked.body))
     if (auto* get = std::get_if<get_query>(&read->body)) return get->key;
   if (auto* watch = std::get_if<watch_request>(&asked.body)) return watch->start;
+  if (auto* access = std::get_if<access_request>(&asked.body)) return access->user;
   if (auto* write = std::get_if<write_request>(&asked.body)) {
     auto decoded = decode_command(write->command.view());
-    auto& first = std::get<transaction>(decoded.value().body).success.at(0);
-    if (auto* put = std::get_if<put_operation>(&first)) return put->key;
+    auto* asks = std::get_if<transaction>(&decoded.value().body);
+    if (auto* put = asks ? std::get_if<put_operation>(&asks->success.at(0)) : nullptr) return put->key;
   }
   return {};
 }
@@ -64,7 +65,7 @@ inline request_handler_actor::behavior_type fake_node(request_handler_actor::poi
       const auto key = key_of(asked);
       if (key.starts_with("hold")) {
         log->held.push_back(std::move(asked));
-      } else if (auto* write = std::get_if<write_request>(&asked.body)) {
+      } else if (auto* write = std::get_if<write_request>(&asked.body); write && !key.empty()) {
         const auto decoded = decode_command(write->command.view());
         const auto& put = std::get<put_operation>(std::get<transaction>(decoded.value().body).success.at(0));
         (*values)[key] = put.value;

@@ -1,5 +1,6 @@
 // The gateway as an actor: batches of requests and answers, lost answers, stop and restart.
 
+#include "net/gateway/password_checks.hpp"
 #include "tests/net/http_gateway_fixture.hpp"
 
 namespace troupe::net {
@@ -66,6 +67,29 @@ TEST_F(http_gateway_test, gives_up_on_lost_answers) {
   caf::anon_send(log->sink, std::move(late));
   client.send(get("/v1/kv/other"));
   EXPECT_EQ(client.receive()->status, 404u);
+}
+
+TEST_F(http_gateway_test, new_passwords_take_no_place_before_their_token_is_accepted) {
+  start();
+  const std::string body = R"({"password":"a long password"})";
+  const auto change = "PUT /v1/users/hold HTTP/1.1\r\nHost: t\r\nContent-Type: application/json\r\n"
+                      "Content-Length: " +
+                      std::to_string(body.size()) + "\r\n\r\n" + body;
+  constexpr auto count = password_checks::open_max + 1;
+  std::vector<std::unique_ptr<http_client>> clients;
+  while (clients.size() < count)
+    clients.emplace_back(std::make_unique<http_client>(gateway->port()))->send(change);
+  const auto held = log->take(count);
+  ASSERT_EQ(held.size(), count);
+  answer_batch accepted;
+  for (auto& one : held)
+    accepted.answers.push_back({one.id, access_listing{}});
+  caf::anon_send(log->sink, std::move(accepted));
+  // The others are hashed, and then refused by the fake node.
+  const auto finds_no_place = [](auto& client) {
+    return client->receive()->body.find("too many passwords") != std::string::npos;
+  };
+  EXPECT_EQ(std::ranges::count_if(clients, finds_no_place), 1);
 }
 
 TEST_F(http_gateway_test, counts_requests) {

@@ -33,17 +33,16 @@ result<certificate_list> read_certificates(const config::settings& config) {
                               {config.gateway.tls, net::tls_port::http},
                               {config.client_tls, net::tls_port::client}}) {
     if (!files) continue;
-    const auto of_clients = port == net::tls_port::peer && config.client_tls ? config.client_tls->ca : "";
-    auto read = net::tls_credentials::read({files->certificate, files->key, files->ca, port, of_clients});
+    net::tls_files named{files->certificate, files->key, files->ca, port};
+    if (const auto& other = port == net::tls_port::peer ? config.client_tls : config.tls;
+        other && port != net::tls_port::http) {
+      named.other_certificate = other->certificate;
+      named.other_authority = other->ca;
+    }
+    auto read = net::tls_credentials::read(std::move(named));
     if (!read) return read.error();
     all.push_back(std::move(*read));
   }
-  // The authority of the clients must not have signed the certificate for peers either.
-  if (auto& peer = config.tls; peer && config.client_tls)
-    if (auto apart = net::tls_credentials::read(
-            {peer->certificate, peer->key, config.client_tls->ca, net::tls_port::client});
-        !apart)
-      return apart.error();
   return all;
 }
 

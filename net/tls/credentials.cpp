@@ -55,29 +55,43 @@ STACK_OF(X509) * chain_of(SSL_CTX* settings, X509_STORE_CTX* v) {
   return ::X509_STORE_CTX_get0_chain(v);
 }
 
-/// Whether the own certificate would be accepted from the other side.
-bool trusts_itself(SSL_CTX* settings) {
-  const std::unique_ptr<X509_STORE_CTX, free_verification> verification{::X509_STORE_CTX_new()};
-  return chain_of(settings, verification.get()) &&
-         ::X509_STORE_CTX_get_error(verification.get()) == X509_V_OK;
-}
-
-/// Whether a certificate in the file is one of the trusted authorities, or was signed by one.
-bool trusts_one_in(SSL_CTX* settings, const std::string& path) {
+/// Whether a certificate in the file `path` is one of those in the file `authorities`, or was signed by one.
+bool trusts_one_in(const std::string& authorities, const std::string& path) {
+  const std::unique_ptr<X509_STORE, decltype(&::X509_STORE_free)> store{::X509_STORE_new(),
+                                                                        ::X509_STORE_free};
   const std::unique_ptr<BIO, decltype(&::BIO_free)> file{::BIO_new_file(path.c_str(), "r"), ::BIO_free};
-  bool trusted = false;
-  while (file && !trusted) {
+  bool trusted = !store;
+  // A file that cannot be read is reported by the port that it belongs to, if there is one.
+  const bool readable = store && file && ::X509_STORE_load_file(store.get(), authorities.c_str()) == 1;
+  while (readable && !trusted) {
     const std::unique_ptr<X509, decltype(&::X509_free)> one{
         ::PEM_read_bio_X509_AUX(file.get(), nullptr, nullptr, nullptr), ::X509_free};
     if (!one) break;
     const std::unique_ptr<X509_STORE_CTX, free_verification> v{::X509_STORE_CTX_new()};
-    const bool begun =
-        v && ::X509_STORE_CTX_init(v.get(), ::SSL_CTX_get_cert_store(settings), one.get(), nullptr) == 1;
+    const bool begun = v && ::X509_STORE_CTX_init(v.get(), store.get(), one.get(), nullptr) == 1;
     if (begun) ::X509_STORE_CTX_set_flags(v.get(), X509_V_FLAG_NO_CHECK_TIME); // it may become valid later
     trusted = !begun || ::X509_verify_cert(v.get()) == 1;
   }
   ::ERR_clear_error();
   return trusted;
+}
+
+/// No client may pose as a node, or be taken for a member.
+/// Both ports check the same, so that neither takes new files that the other one refuses.
+result<void> check_clients_apart(const tls_files& files) {
+  if (files.port == tls_port::http) return {};
+  const bool for_peers = files.port == tls_port::peer;
+  const auto& of_peers = for_peers ? files.authority : files.other_authority;
+  const auto& of_clients = for_peers ? files.other_authority : files.authority;
+  const std::string advice = "; clients need an authority of their own";
+  if (trusts_one_in(of_peers, of_clients))
+    return unusable({"tls.ca", of_peers},
+                    "it trusts " + of_clients + ", so every client would be a member" + advice);
+  for (auto* of_node : {&files.certificate, &files.other_certificate})
+    if (trusts_one_in(of_clients, *of_node))
+      return unusable({"client_tls.ca", of_clients},
+                      "it has signed " + *of_node + ", so a client could pose as a node" + advice);
+  return {};
 }
 
 result<void> use_key(SSL_CTX* settings, const named_file& key) {
@@ -149,14 +163,7 @@ result<tls_credentials::content> tls_credentials::read_files(const tls_files& fi
 
   const auto expires = end_of_chain(settings, own, authority);
   if (!expires) return expires.error();
-  if (files.port == tls_port::client && trusts_itself(settings))
-    return unusable(authority,
-                    "it has signed " + own.path +
-                        ", so a client could pose as a node; clients need an authority of their own");
-  if (!files.clients_authority.empty() && trusts_one_in(settings, files.clients_authority))
-    return unusable(authority,
-                    "it trusts " + files.clients_authority +
-                        ", so every client would be a member; clients need an authority of their own");
+  if (auto apart = check_clients_apart(files); !apart) return apart.error();
   out.expires = *expires;
   return out;
 }

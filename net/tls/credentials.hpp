@@ -26,7 +26,10 @@ struct tls_files {
   std::string key;
   std::string authority; ///< of the other side. May be empty for tls_port::http
   tls_port port = tls_port::peer;
-  std::string clients_authority = {}; ///< for tls_port::peer: `authority` must not lead to trusting it
+  /// Of the client port for tls_port::peer, and the other way round, to keep both apart. Empty: there is
+  /// none.
+  std::string other_certificate = {};
+  std::string other_authority = {};
 };
 
 /// The table of the cluster file that names the files, for messages.

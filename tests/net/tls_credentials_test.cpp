@@ -52,6 +52,33 @@ TEST_F(credential_files, that_do_not_belong_together_are_refused) {
   EXPECT_NE(refusal(), "");
 }
 
+TEST_F(credential_files, that_let_clients_pass_for_nodes_are_refused_also_when_they_are_replaced) {
+  const certificate_folder client_port;
+  const certificate clients{"clients"}, third{"third"};
+  auto for_peers = folder.put(certificate{"n1", &authority}, authority);
+  auto for_clients = client_port.put(certificate{"n1", &third}, clients);
+  for_clients.port = tls_port::client;
+  for (auto [own, other] : {std::pair{&for_peers, &for_clients}, {&for_clients, &for_peers}}) {
+    own->other_certificate = other->certificate;
+    own->other_authority = other->authority;
+  }
+  const auto ports = {tls_credentials::read(for_peers).value(), tls_credentials::read(for_clients).value()};
+  const auto expect_of_both = [&](const std::string& said) {
+    for (auto& port : ports) {
+      const auto read = port->refresh();
+      EXPECT_THAT(read ? "accepted" : read.error().detail, HasSubstr(said)) << table_of(port->port());
+    }
+  };
+  folder.put(certificate{"n1", &clients}, authority);
+  expect_of_both("so a client could pose as a node");
+  folder.put(certificate{"n1", &authority}, authority);
+  expect_of_both("accepted");
+  third.write(for_clients.authority);
+  expect_of_both("so a client could pose as a node");
+  certificate{"clients", &authority, {day, 2 * day}}.write(for_clients.authority); // valid from tomorrow
+  expect_of_both("so every client would be a member");
+}
+
 /// Nobody is there to type it.
 TEST_F(credential_files, with_a_pass_phrase_are_refused) {
   const certificate own{"n1", &authority};

@@ -234,6 +234,7 @@ public:
   void remove_from_loop() override { stream_.passivate(); }
 
   std::optional<client_frames> filter; ///< none: the other side is trusted
+  std::shared_ptr<const void> counted; ///< the doorman counts its connections by these references
 
 private:
   class stream final : public caf::io::network::stream_impl<Policy> {
@@ -298,8 +299,13 @@ public:
 private:
   caf::io::scribe_ptr accept(int socket) {
     auto& m = acceptor_.backend();
+    if (filter_ && static_cast<std::size_t>(counted_.use_count()) > client_connections_max) {
+      caf::io::network::close_socket(socket);
+      return nullptr;
+    }
     const auto filtered = [this](auto scribe) {
       scribe->filter = filter_;
+      scribe->counted = counted_;
       return scribe;
     };
     if (!credentials_) return filtered(caf::make_counted<peer_scribe<caf::policy::tcp>>(m, socket, nullptr));
@@ -325,6 +331,7 @@ private:
   const std::shared_ptr<const tls_credentials> credentials_; ///< null: without TLS
   std::deque<std::shared_ptr<const handshake>> handshakes_;  ///< oldest first
   const std::optional<client_frames> filter_;
+  const std::shared_ptr<const void> counted_ = std::make_shared<char>(); ///< each connection has a copy
 };
 
 } // namespace

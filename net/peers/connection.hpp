@@ -40,6 +40,10 @@ caf::io::scribe_ptr new_scribe(caf::io::network::multiplexer& backend, int socke
 /// strangers cannot use up the file descriptors.
 inline constexpr std::size_t handshakes_max = 64;
 
+/// Of a port with a filter. Further ones are closed at once, so that clients leave file descriptors for the
+/// log.
+inline constexpr std::size_t client_connections_max = 1'024;
+
 /// Accepts connections at this listening socket, which it takes over. `credentials` null: without TLS.
 /// Each connection gets a copy of `filter`.
 caf::io::doorman_ptr new_doorman(caf::io::network::multiplexer& backend, int socket,

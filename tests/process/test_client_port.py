@@ -1,6 +1,8 @@
 """The port for C++ clients with a token, and the commands for users, roles and tokens."""
 
+import contextlib
 import json
+import resource
 import shutil
 import socket
 
@@ -103,6 +105,19 @@ def test_another_protocol_ends_only_its_own_connection(make_cluster):
     with socket.create_connection(made.client_ports[0].split(":"), timeout=10) as stranger:
         stranger.sendall(b"GET / HTTP/1.1\r\n".ljust(32))
         stranger.makefile("rb").read()
+    Cli(made.client_ports, "--token-file", made.folder / "admin-token").ok("put", "k", "v")
+
+
+def test_connections_are_bounded_and_those_that_end_make_room(make_cluster):
+    made = start_with_access_control(add_client_ports(make_cluster(size=1)))
+    _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+    with contextlib.ExitStack() as stack:
+        # Silent connections end after two seconds, so all are opened before the first greeting is read.
+        sockets = [stack.enter_context(socket.create_connection(made.client_ports[0].split(":"), timeout=10)) for _ in range(2_000)]
+        greeted = sum(each.recv(1) != b"" for each in sockets)
+        assert 1_024 <= greeted < 2_000
+        made.write("k", "v")
     Cli(made.client_ports, "--token-file", made.folder / "admin-token").ok("put", "k", "v")
 
 

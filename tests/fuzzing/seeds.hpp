@@ -23,6 +23,6 @@ void make_storage_seeds(const seed_sink& keep); ///< log_files, node_file, snaps
 void make_search_seeds(const seed_sink& keep);  ///< model_file, search_query, search_value, vector_files
 void make_text_seeds(const seed_sink& keep);    ///< cluster_file, start_line
 void make_http_seeds(const seed_sink& keep);    ///< http_request, http_text, embedder_answer
-void make_peer_seeds(const seed_sink& keep);    ///< peer_messages
+void make_peer_seeds(const seed_sink& keep);    ///< client_port, peer_messages
 
 } // namespace troupe::fuzzing

@@ -1,10 +1,30 @@
 #include "messages/peer_protocol.hpp"
 #include "tests/fuzzing/raft_samples.hpp"
 #include "tests/fuzzing/seeds.hpp"
+#include "tests/net/client_frame_bytes.hpp"
 
 namespace troupe::fuzzing {
 
+namespace {
+
+/// A client connects, asks, and ends.
+std::string client_connection() {
+  using enum caf::io::basp::message_type;
+  net::test::client_frame_bytes port;
+  const auto frame = [&](auto type, const std::string& payload,
+                         caf::actor_id to = net::test::client_frame_bytes::endpoint) {
+    return port.header_of(type, payload, to) + payload;
+  };
+  const auto requests = port.message_of(client_requests{client_protocol_version, "batch", 1});
+  return frame(client_handshake, port.bytes_of(port.client)) + frame(direct_message, requests, 1) +
+         frame(monitor_message, port.bytes_of(port.client, port.server)) + frame(direct_message, requests) +
+         frame(heartbeat, {}) + frame(down_message, port.bytes_of(port.client, port.server, caf::error{}));
+}
+
+} // namespace
+
 void make_peer_seeds(const seed_sink& keep) {
+  keep("client_port", "connection", client_connection());
   using namespace raft;
   std::vector<peer_message> every{
       message{pre_vote_request{term_t{1}, index_t{2}, term_t{3}}},

@@ -1,9 +1,5 @@
-#include "net/peers/client_frames.hpp"
+#include "tests/net/client_frame_bytes.hpp"
 
-#include "messages/type_ids.hpp"
-
-#include <caf/all.hpp>
-#include <caf/io/basp/header.hpp>
 #include <gtest/gtest.h>
 
 namespace troupe::net {
@@ -12,39 +8,21 @@ namespace {
 using enum caf::io::basp::message_type;
 using verdict = client_frames::verdict;
 
-class client_frames_test : public ::testing::Test {
+class client_frames_test : public ::testing::Test, public test::client_frame_bytes {
 protected:
-  static constexpr caf::actor_id endpoint = 7;
-
-  std::string bytes_of(auto... values) {
-    std::vector<char> out;
-    EXPECT_FALSE((caf::binary_serializer{system, out}(values...)));
-    return {out.begin(), out.end()};
-  }
-  std::string message_of(auto value) {
-    return bytes_of(std::vector<caf::strong_actor_ptr>{}, caf::make_message(value));
-  }
   verdict send(client_frames& to, caf::io::basp::message_type type, const std::string& payload,
                caf::actor_id receiver = endpoint) {
-    const caf::io::basp::header header{
-        type,   0,       static_cast<std::uint32_t>(payload.size()), caf::make_message_id().integer_value(),
-        sender, receiver};
-    if (to.received(bytes_of(header)) == verdict::close) return verdict::close;
+    if (to.received(header_of(type, payload, receiver)) == verdict::close) return verdict::close;
     EXPECT_EQ(to.next_bytes(), payload.size());
     return to.received(payload);
   }
   verdict after_handshake(auto... frame) {
-    client_frames frames{system, server, endpoint};
+    auto frames = new_filter();
     EXPECT_EQ(send(frames, client_handshake, bytes_of(client)), verdict::pass);
     return send(frames, frame...);
   }
 
-  const caf::node_id server = caf::make_node_id(1, caf::node_id::default_data::host_id_type{1});
-  const caf::node_id client = caf::make_node_id(2, caf::node_id::default_data::host_id_type{2});
   const caf::node_id other = caf::make_node_id(3, caf::node_id::default_data::host_id_type{3});
-  caf::actor_id sender = 1;
-  caf::actor_system_config config;
-  caf::actor_system system{(announce_network_messages(config), config)};
 };
 
 TEST_F(client_frames_test, passes_only_requests_to_the_endpoint) {
@@ -67,7 +45,7 @@ TEST_F(client_frames_test, a_connection_speaks_for_one_client) {
 
 TEST_F(client_frames_test, passes_only_the_forms_that_clients_send) {
   for (auto& name : {std::string{"node"}, bytes_of(server), bytes_of(client, client)}) {
-    client_frames frames{system, server, endpoint};
+    auto frames = new_filter();
     EXPECT_EQ(send(frames, client_handshake, name), verdict::close);
   }
   const auto down = [this](caf::error why) {
@@ -78,8 +56,16 @@ TEST_F(client_frames_test, passes_only_the_forms_that_clients_send) {
   EXPECT_EQ(down(caf::make_error(caf::sec::runtime_error, "with a text")), verdict::close);
 }
 
+TEST_F(client_frames_test, a_first_handshake_has_no_flags_and_requests_name_no_actor) {
+  auto greeted = new_filter(), fresh = new_filter();
+  send(greeted, client_handshake, bytes_of(client));
+  flags = caf::io::basp::header::named_receiver_flag;
+  EXPECT_EQ(send(fresh, client_handshake, bytes_of(client)), verdict::close);
+  EXPECT_EQ(send(greeted, direct_message, message_of(client_requests{})), verdict::skip);
+}
+
 TEST_F(client_frames_test, bounds_the_living_actors_of_a_client) {
-  client_frames frames{system, server, endpoint};
+  auto frames = new_filter();
   send(frames, client_handshake, bytes_of(client));
   const auto ask_as_new_actor = [&] {
     ++sender;

@@ -89,8 +89,7 @@ public:
   /// Binds and listens; start() begins to accept. Port 0 chooses a free port. errc::locked when the address
   /// is in use, errc::unavailable when this machine does not have it yet or the name server does not answer,
   /// errc::invalid_argument for the rest. `context` and `handler` must outlive the server. Any thread may
-  /// call this function before the context runs. With `tls` the server speaks only HTTPS, and the process has
-  /// to ignore SIGPIPE.
+  /// call this function before the context runs. With `tls` the server speaks only HTTPS.
   static result<std::unique_ptr<http_server>> listen(boost::asio::io_context& context, http_handler& handler,
                                                      const std::string& host, std::uint16_t port,
                                                      server_limits limits,

@@ -3,6 +3,8 @@
 #include <boost/asio/post.hpp>
 #include <openssl/err.h>
 
+#include <sys/socket.h>
+
 #include <utility>
 
 namespace troupe::net {
@@ -29,41 +31,68 @@ void tls_session::attempt(Call call, handler done) {
 template <class Call>
 void tls_session::attempt_when(wait_type ready, Call call, handler done) {
   socket_.async_wait(ready, [this, call = std::move(call), done = std::move(done)](error_code ec) mutable {
-    // OpenSSL knows the socket by its number, which another connection may have by now.
     if (!socket_.is_open()) ec = asio::error::operation_aborted;
     if (ec) return done(ec, 0);
     attempt(std::move(call), std::move(done));
   });
 }
 
-/// OpenSSL reads until it has data for its caller or the socket is empty. With one read for each attempt, no
-/// client decides how long the other connections wait.
-void tls_session::limit_reads() {
-  auto* socket = ::SSL_get_rbio(ssl_.get());
-  ::BIO_set_callback_arg(socket, reinterpret_cast<char*>(&may_read_));
-  ::BIO_set_callback_ex(
-      socket,
-      [](BIO* bio, int operation, const char*, std::size_t, int, long, int result, std::size_t*) -> long {
-        if (operation != BIO_CB_READ ||
-            std::exchange(*reinterpret_cast<bool*>(::BIO_get_callback_arg(bio)), false))
-          return result;
-        BIO_clear_retry_flags(bio);
-        BIO_set_retry_read(bio);
-        return -1;
-      });
+/// As the sockets of OpenSSL, but with at most one read for each attempt. OpenSSL would read until it has
+/// data for its caller or the socket is empty, so one client could decide how long the others wait.
+const BIO_METHOD* tls_session::socket_method() {
+  static const BIO_METHOD* const method = [] {
+    auto* made = ::BIO_meth_new(BIO_TYPE_SOURCE_SINK, "socket of an HTTP connection");
+    if (!made) return made;
+    ::BIO_meth_set_read(made, [](BIO* bio, char* into, int size) {
+      return static_cast<tls_session*>(::BIO_get_data(bio))->receive(bio, into, size);
+    });
+    ::BIO_meth_set_write(made, [](BIO* bio, const char* bytes, int size) {
+      return static_cast<tls_session*>(::BIO_get_data(bio))->send(bio, bytes, size);
+    });
+    ::BIO_meth_set_ctrl(made, [](BIO* bio, int what, long, void*) -> long {
+      if (what == BIO_CTRL_EOF) return static_cast<tls_session*>(::BIO_get_data(bio))->client_ended_;
+      return what == BIO_CTRL_FLUSH;
+    });
+    return made;
+  }();
+  return method;
+}
+
+int tls_session::receive(BIO* bio, char* into, int size) {
+  BIO_clear_retry_flags(bio);
+  const bool reads = std::exchange(may_read_, false);
+  const auto bytes = reads ? ::recv(socket_.native_handle(), into, static_cast<std::size_t>(size), 0) : -1;
+  if (bytes < 0 && (!reads || errno == EAGAIN || errno == EINTR)) BIO_set_retry_read(bio);
+  if (bytes == 0) client_ended_ = true;
+  return static_cast<int>(bytes);
+}
+
+int tls_session::send(BIO* bio, const char* bytes, int size) {
+  BIO_clear_retry_flags(bio);
+  const auto sent = ::send(socket_.native_handle(), bytes, static_cast<std::size_t>(size), MSG_NOSIGNAL);
+  if (sent < 0 && (errno == EAGAIN || errno == EINTR)) BIO_set_retry_write(bio);
+  return static_cast<int>(sent);
+}
+
+bool tls_session::attach_socket() {
+  auto* bio = ssl_ && socket_method() ? ::BIO_new(socket_method()) : nullptr;
+  if (!bio) return false;
+  ::BIO_set_data(bio, this);
+  ::BIO_set_init(bio, 1);
+  ::SSL_set_bio(ssl_.get(), bio, bio);
+  return true;
 }
 
 void tls_session::handshake(handler done) {
   auto begin = [this, done = std::move(done)](error_code ec, std::size_t) mutable {
     if (!ec && peeked_ != SSL3_RT_HANDSHAKE) ec = make_error_code(boost::system::errc::wrong_protocol_type);
     if (!ec) socket_.non_blocking(true, ec);
-    if (!ec && (!ssl_ || ::SSL_set_fd(ssl_.get(), socket_.native_handle()) != 1)) ec = asio::error::no_memory;
+    if (!ec && !attach_socket()) ec = asio::error::no_memory;
     if (ec) return done(ec, 0);
     // Many clients close without close_notify. HTTP notices by itself that a request was cut off.
     ::SSL_set_options(ssl_.get(), SSL_OP_IGNORE_UNEXPECTED_EOF);
     ::SSL_set_mode(ssl_.get(), SSL_MODE_RELEASE_BUFFERS);
     ::SSL_set_read_ahead(ssl_.get(), 1); // one system call for a record, instead of two
-    limit_reads();
     attempt([this](std::size_t&) { return ::SSL_accept(ssl_.get()); }, std::move(done));
   };
   socket_.async_receive(asio::buffer(&peeked_, 1), asio::socket_base::message_peek, std::move(begin));

@@ -16,7 +16,7 @@ namespace troupe::net {
 /// For the thread of the socket. One read, one peek and one write may be open at a time. Each calls its
 /// handler once, never before it returns; the handler has to keep session, socket and buffers alive. Errors:
 /// asio::error::eof when the client has ended, operation_aborted after cancel() or close() of the socket,
-/// errc::protocol_error for all others. The process has to ignore SIGPIPE.
+/// errc::protocol_error for all others.
 class tls_session {
 public:
   using error_code = boost::system::error_code;
@@ -25,6 +25,7 @@ public:
   /// With a null `ssl` the handshake fails.
   tls_session(boost::asio::ip::tcp::socket& socket, ssl_pointer ssl)
       : socket_(socket), ssl_(std::move(ssl)) {}
+  tls_session(const tls_session&) = delete; // OpenSSL has its address
 
   /// Comes before all other operations. errc::wrong_protocol_type: the client does not speak TLS, and nothing
   /// was taken from the socket.
@@ -49,13 +50,18 @@ private:
   template <class Call>
   void attempt_with_input(Call call, handler done);
   bool has_input() const;
-  void limit_reads();
+  // How OpenSSL reaches the socket.
+  static const BIO_METHOD* socket_method();
+  bool attach_socket();
+  int receive(BIO* bio, char* into, int size);
+  int send(BIO* bio, const char* bytes, int size);
 
   boost::asio::ip::tcp::socket& socket_;
   ssl_pointer ssl_;
   bool peeking_ = false;  ///< a peek is open, and no read has begun since
   bool failed_ = false;   ///< OpenSSL must not be asked to write after an error
   bool may_read_ = false; ///< this attempt has not read from the socket yet
+  bool client_ended_ = false;
   char peeked_ = 0;
 };
 

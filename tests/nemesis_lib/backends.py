@@ -10,7 +10,7 @@ from urllib.parse import quote, urlencode
 
 from support.programs import program
 
-from .nodes import HTTP_PORT, dies_with_us
+from .nodes import HTTP_PORT, dies_with_us, with_token
 from .records import ABSENT, ANYTHING
 
 NO_EFFECT = {503, 507}
@@ -84,7 +84,7 @@ class HttpBackend:
             connection.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             self._connection = connection
         try:
-            self._connection.request(method, target, body=body, headers=headers or {})
+            self._connection.request(method, target, body=body, headers=with_token(self._nodes[0].cluster.client_token, headers))
             response = self._connection.getresponse()
             return response.status, response.headers, response.read()
         except (OSError, http.client.HTTPException):

@@ -15,6 +15,7 @@ from urllib.parse import urlencode
 
 from support.programs import build_missing, program
 
+from . import access
 from .backends import CafBackend, HttpBackend
 from .faults import FAULTS, World
 from .locks import LockClient, Register, wait_without_leases
@@ -36,6 +37,7 @@ def parse(arguments):
     parser.add_argument("--clients", type=int, default=8, help="a third of them use CAF, the others HTTP")
     parser.add_argument("--pause-ms", type=float, default=5.0, help="average pause of a client between two operations")
     parser.add_argument("--stale-reads", action="store_true", help="negative control: reads over HTTP are stale, and the checkers have to find that")
+    parser.add_argument("--access", action="store_true", help="with access control; a further client makes and revokes tokens")
     parser.add_argument("--keep", action="store_true", help="keep logs and history also when nothing was wrong")
     options = parser.parse_args(arguments)
     options.caf_clients = True
@@ -62,18 +64,22 @@ class Run:
         self.world = World(self.cluster, self.shared, self.random)
         self.clients = []
         self.locks = Register()
+        self.tokens = None
         self.faults = collections.Counter()
         self.problems = []
 
     def go(self):
         self.cluster.start()
+        if self.options.access:
+            access.turn_on(self.cluster)
+            self.tokens = access.TokenClient(self.cluster, self.shared, self.random.getrandbits(64))
         self._open_accounts()
         for number in range(self.options.clients):
             caf = self.options.caf_clients and number % 3 == 2
             backend = CafBackend(self.cluster) if caf else HttpBackend(self.cluster.nodes, number, stale_reads=self.options.stale_reads)
             self.clients.append(Client(self.shared, backend, self.random.getrandbits(64), self.options.pause_ms / 1000))
         holders = [LockClient(self.cluster, self.shared, self.locks, self.random.getrandbits(64)) for _ in range(self.options.lock_clients)]
-        threads = self.clients + holders
+        threads = self.clients + holders + ([self.tokens] if self.tokens else [])
         for client in threads:
             client.start()
         try:
@@ -142,6 +148,8 @@ class Run:
                 differing = sorted(key for key in {**state[0], **first[0]} if state[0].get(key) != first[0].get(key))
                 self.problems.append(f"{name} holds another state: {differing[:10]}")
         self._read_lists()
+        if self.tokens:
+            self.problems += self.tokens.judge()
 
     def _read_lists(self):
         reader = Client(self.shared, HttpBackend(self.cluster.nodes, 0), 0, 0)
@@ -197,6 +205,8 @@ def print_result(run, lost, seconds):
         print(f"  {kind:9}" + "".join(f"{run.recorder.counts[kind, outcome]:9} {outcome}" for outcome in ("ok", "failed", "unknown")))
     if run.options.lock_clients:
         print(f"locks: {len(run.locks.taken)} taken, {len(run.locks.written)} writes under their fencing numbers")
+    if run.tokens:
+        print(f"tokens: {len(run.tokens.revoked)} made, used and revoked")
     print("faults: " + ", ".join(f"{name} {run.faults[name]}" for name in FAULTS if run.faults[name]))
     for fault, gaps in sorted(run.world.gaps.items()):
         print(f"without a leader after {fault} ({len(gaps)} times): p50 {percentile(gaps, 0.5):.2f} s, p99 {percentile(gaps, 0.99):.2f} s, "
@@ -240,7 +250,8 @@ def main(arguments):
     keep = True
     run = None
     try:
-        print(f"tests/nemesis --minutes {options.minutes:g} --seed {options.seed} --faults {','.join(options.faults)} --nodes {options.nodes}", flush=True)
+        print(f"tests/nemesis --minutes {options.minutes:g} --seed {options.seed} --faults {','.join(options.faults)} --nodes {options.nodes}"
+              + " --access" * options.access, flush=True)
         run = Run(options, folder, network)
         run_and_judge(run)
         keep = options.keep or bool(run.problems)

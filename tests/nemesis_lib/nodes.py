@@ -29,6 +29,11 @@ def dies_with_us():
     ctypes.CDLL(None).prctl(1, signal.SIGKILL, 0, 0, 0)
 
 
+def with_token(token, headers):
+    """The headers, and the token if there is one and they name no other."""
+    return {**({"Authorization": f"Bearer {token}"} if token else {}), **(headers or {})}
+
+
 class NodeProcess(Process):
     def __init__(self, arguments, log_path, environment):
         self.arguments = arguments
@@ -119,7 +124,7 @@ class Node:
     def request(self, method, target, body=None, headers=None, timeout=2.0):
         connection = http.client.HTTPConnection(self.host, HTTP_PORT, timeout=timeout)
         try:
-            connection.request(method, target, body=body, headers=headers or {})
+            connection.request(method, target, body=body, headers=with_token(self.cluster.token, headers))
             response = connection.getresponse()
             return response.status, response.read()
         finally:
@@ -150,6 +155,8 @@ class Cluster:
         self.certificates = self.folder / "certificates"
         self.config_path = self.folder / "cluster.toml"
         self.nodes = []
+        self.token = None  # with access control: of an administrator, for Node.request()
+        self.client_token = None  # and for HttpBackend
         try:
             self._make(network.names)
         except BaseException:

@@ -23,6 +23,12 @@ def test_real_faults_leave_no_anomaly(tmp_path):
     assert "anomalies: 0, lost: 0" in done.stdout
 
 
+def test_tokens_begin_and_end_at_once_under_faults(tmp_path):
+    done = nemesis(tmp_path, "--minutes", "0.3", "--access", "--faults", "kill-leader,partition,slow-disk,members,power-off", timeout=300)
+    assert done.returncode == 0, done.stdout[-8000:] + done.stderr[-2000:]
+    assert "made, used and revoked" in done.stdout
+
+
 def test_stale_reads_are_found(tmp_path):
     """Negative control: stale reads while nodes are cut off have to be found."""
     done = nemesis(tmp_path, "--minutes", "0.2", "--faults", "partition", "--stale-reads", timeout=240)

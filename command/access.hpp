@@ -20,7 +20,7 @@ namespace troupe {
 using caller_id = strong_u64<struct caller_tag>;
 /// Has no token. May do everything while access control is off, and nothing afterwards.
 inline constexpr caller_id anonymous_caller{0};
-/// A node itself, or whoever speaks on a peer port. May do everything.
+/// A node itself, or any process on a peer port. May do everything.
 inline constexpr caller_id member_caller{UINT64_MAX};
 
 /// The SHA-256 of a token. The token itself is neither stored nor logged.

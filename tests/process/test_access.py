@@ -95,6 +95,7 @@ def test_two_clusters_that_differ_in_their_secrets_answer_alike(make_cluster):
         made = start_with_access_control(make_cluster(size=1, settings={"embedding": {"provider": "builtin", "model_file": str(MODEL)}}))
         texts = {"open/1": "the market opens", "open/2": "a walk to the market", "open/3": "merged files", "open/4": "blue sky", "open/5": "rain"}
         texts |= {f"secret/{number}": secret for number in range(9)}
+        wait_until(lambda node=made.nodes[0]: node.status()["search"]["model"], 30, "the model is the cluster's")
         manage(made, "POST /v1/bulk?embed=sync", {"items": [{"key": key, "value": {"text": text}} for key, text in texts.items()]})
         token = new_user(made, read=["open/"], write=["open/", "secret/"])
         searches = ["q=market", "q=merger", "q=marker+sky", "q=walki&as_you_type=true", "q=merg*&syntax=query", "q=*&syntax=query&prefix=secret/"]

@@ -44,6 +44,7 @@ def test_a_node_without_a_cluster_file_finds_by_meaning(installed, tmp_path):
     node = Process([installed / "bin" / "trouped", "--port", str(port), "--peer-port", str(free_port()), "--data-dir", tmp_path / "data"], tmp_path / "log")
     try:
         wait_until(lambda: ready(port), 30, lambda: f"the node is ready:\n{node.log()}")
+        wait_until(lambda: http_request(port, "GET", "/v1/cluster").json()["search"]["model"], 30, "the model is the cluster's")
         put = http_request(port, "PUT", "/v1/kv/help?embed=sync", "How do I reset my password?", {"Content-Type": "text/plain"})
         assert put.status == 201, put
         found = http_request(port, "GET", "/v1/search?mode=semantic&q=I+forgot+my+login+credentials").json()

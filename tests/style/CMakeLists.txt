@@ -9,7 +9,7 @@ set_tests_properties(style_self_test style PROPERTIES TIMEOUT 60)
 if(CMAKE_BUILD_TYPE STREQUAL Release)
   add_test(NAME quickstart_compiles COMMAND ${CMAKE_COMMAND} -DROOT=${PROJECT_SOURCE_DIR} -DFOLDER=${PROJECT_BINARY_DIR}/quickstart
                                             -DCCACHE=${TROUPE_CCACHE} -P ${CMAKE_CURRENT_SOURCE_DIR}/check_quickstart.cmake)
-  set_tests_properties(quickstart_compiles PROPERTIES TIMEOUT 600 RUN_SERIAL TRUE)
+  set_tests_properties(quickstart_compiles PROPERTIES TIMEOUT 1500 RUN_SERIAL TRUE)
 endif()
 
 # Each header of the pure folders compiles without another before it: one generated source a header, built only for

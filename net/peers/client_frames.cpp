@@ -40,6 +40,17 @@ bool client_frames::is_node_id(std::string_view bytes) const {
   return bytes.size() == server_.size() && bytes.starts_with(server_.substr(0, sizeof(caf::atom_value)));
 }
 
+/// One value of client_requests, and nothing else. CAF would deliver one that is cut off as an empty message.
+bool client_frames::is_requests(std::string_view bytes) const {
+  if (!bytes.starts_with(requests_begin_)) return false;
+  bytes.remove_prefix(requests_begin_.size());
+  caf::binary_deserializer in{nullptr, bytes.data(), bytes.size()};
+  client_requests value;
+  std::size_t payload_bytes = 0;
+  return !in(value.version) && !in.begin_sequence(payload_bytes) &&
+         in.remaining() == payload_bytes + sizeof value.acknowledged;
+}
+
 /// From, to, and why an actor has ended.
 bool client_frames::is_down(std::string_view bytes) const {
   if (!bytes.starts_with(node_ + server_)) return false;
@@ -88,7 +99,7 @@ client_frames::verdict client_frames::received(std::string_view bytes) {
   case part::handshake:
     if (node_.empty() && is_node_id(bytes) && bytes != server_) node_ = bytes;
     return pass_if(bytes == node_);
-  case part::requests: return pass_if(bytes.starts_with(requests_begin_));
+  case part::requests: return pass_if(is_requests(bytes));
   case part::monitor: return pass_if(bytes == node_ + server_);
   case part::down: return pass_if(is_down(bytes));
   case part::skipped: break;

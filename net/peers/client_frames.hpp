@@ -32,6 +32,7 @@ private:
   enum class part { header, handshake, requests, monitor, down, skipped };
   verdict header(std::string_view bytes);
   bool is_node_id(std::string_view bytes) const;
+  bool is_requests(std::string_view bytes) const;
   bool is_down(std::string_view bytes) const;
 
   caf::actor_id endpoint_;

@@ -34,6 +34,14 @@ TEST_F(client_frames_test, passes_only_requests_to_the_endpoint) {
   EXPECT_EQ(after_handshake(routed_message, requests), verdict::close);
 }
 
+TEST_F(client_frames_test, passes_only_complete_requests) {
+  const auto requests = message_of(client_requests{.payload = std::string(200, 'x')});
+  for (std::size_t size = 1; size < requests.size(); ++size)
+    EXPECT_EQ(after_handshake(direct_message, requests.substr(0, size)), verdict::close) << size;
+  EXPECT_EQ(after_handshake(direct_message, requests), verdict::pass);
+  EXPECT_EQ(after_handshake(direct_message, requests + 'x'), verdict::close);
+}
+
 TEST_F(client_frames_test, a_connection_speaks_for_one_client) {
   EXPECT_EQ(after_handshake(client_handshake, bytes_of(client)), verdict::pass);
   EXPECT_EQ(after_handshake(client_handshake, bytes_of(other)), verdict::close);

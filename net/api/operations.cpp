@@ -146,7 +146,7 @@ result<void> read_operation(json_node& node, const std::string& where, const api
 }
 
 void append_result(std::string& out, const operation_result& one) {
-  if (std::holds_alternative<put_embedding_result>(one)) return;
+  if (std::holds_alternative<put_embedding_result>(one) || std::holds_alternative<lease_result>(one)) return;
   if (out.back() != '[') out += ',';
   if (auto* put = std::get_if<put_result>(&one)) {
     out += put->created ? "{\"put\":{\"created\":true}}" : "{\"put\":{\"created\":false}}";

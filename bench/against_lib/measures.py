@@ -6,6 +6,7 @@ from statistics import mean
 
 from compare_lib import wrk
 from compare_lib.systems import NO_INDEX, TEXT_INDEX, resident_bytes, wait_indexed
+from support.deadline import wait_until
 
 from . import parts, processor
 
@@ -55,6 +56,8 @@ def _load(system, name, connections, seconds, arguments, script="requests.lua"):
         leader = system.cluster.leader()
         term = leader.status()["term"]
         with wrk.running(leader.url, connections, arguments, script, system.token) as client:
+            # wrk prepares the requests of one thread after the other, which can take longer than the warm-up.
+            wait_until(lambda node=leader: node.metrics()["troupe_http_connections"] > connections, 60, "wrk has connected")
             time.sleep(WARM_UP_S + (connections * HANDSHAKE_S if system.cluster.tls else 0))
             first, began = _answered(leader), time.monotonic()
             before, parts_before, client_before = _processor_seconds(system), _seconds_by_part(system), processor.seconds(client)

@@ -221,6 +221,9 @@ void order_search::add_optional() {
     const auto index = static_cast<std::uint32_t>(s - part_.steps.data());
     if (is_before_known_revision() || serves_any(index, first_return)) candidates_.push_back(index);
   }
+  const auto& blocked = part_.steps[events_[furthest_.position].step];
+  std::stable_partition(candidates_.begin() + static_cast<std::ptrdiff_t>(top.end), candidates_.end(),
+                        [&](auto index) { return serves(part_.steps[index], blocked, state_); });
   top.end = candidates_.size();
 }
 

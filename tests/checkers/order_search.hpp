@@ -83,7 +83,8 @@ private:
   /// Opens a frame with the steps that may come next.
   void enter(std::optional<std::uint32_t> last);
   void leave();
-  /// Adds the optional steps to the top frame, which has no other candidates left.
+  /// Adds the optional steps to the top frame, which has no other candidates left. Those that serve the step
+  /// that no order got past come first.
   void add_optional();
   bool serves_any(std::uint32_t index, std::uint32_t first_return) const;
   const step* next_of(const step_class& c, std::int64_t before) const;

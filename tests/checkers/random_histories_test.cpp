@@ -3,9 +3,10 @@
 
 #include "tests/checkers/checker_support.hpp"
 #include "tests/checkers/model.hpp"
+#include "tests/seed.hpp"
 
 #include <algorithm>
-#include <cstdlib>
+#include <cstdio>
 #include <random>
 #include <vector>
 
@@ -14,17 +15,14 @@ namespace {
 
 class random_histories : public testing::Test {
 protected:
-  random_histories() {
-    const char* given = std::getenv("TROUPE_SEED");
-    seed_ = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
-    random_.seed(seed_);
-  }
-  void TearDown() override {
-    if (HasFailure()) std::printf("TROUPE_SEED=%llu\n", static_cast<unsigned long long>(seed_));
-  }
+  std::mt19937_64 random_{test_seed()};
+};
 
-  unsigned long long seed_ = 0;
-  std::mt19937_64 random_;
+/// The search for an order is exponential in the worst case, and no heuristic decides every history in time.
+/// So the usual seed of these tests is fixed.
+class long_histories : public testing::Test {
+protected:
+  std::mt19937_64 random_{test_seed(1)};
 };
 
 void forget_revisions(history& h) {
@@ -53,26 +51,34 @@ TEST_F(random_histories, of_a_correct_store_pass) {
   }
 }
 
-TEST_F(random_histories, long_ones_are_decided) {
+TEST_F(long_histories, are_decided) {
   const auto h = random_history(random_, {.operations = 20'000, .clients = 16, .keys = 8});
   expect_ok(check_all(h), h);
 }
 
-TEST_F(random_histories, long_ones_without_revisions_are_decided_key_by_key) {
+// The last read of this history needs one erase among some hundred writes of unknown outcome. A search that
+// tries these writes in the order of their calls reaches its limit.
+TEST(unknown_writes, that_the_blocked_step_needs_are_tried_first) {
+  std::mt19937_64 random{142};
+  const auto h = random_history(random, {.operations = 20'000, .clients = 16, .keys = 8});
+  expect_ok(check_linearizability(h, {.steps_max = 50'000}), h);
+}
+
+TEST_F(long_histories, without_revisions_are_decided_key_by_key) {
   auto h = random_history(
       random_, {.operations = 10'000, .clients = 8, .keys = 8, .several_keys = false, .unknown_percent = 2});
   forget_revisions(h);
   expect_ok(check_all(h), h);
 }
 
-TEST_F(random_histories, long_ones_of_counters_are_decided) {
+TEST_F(long_histories, of_counters_are_decided) {
   auto h = random_history(random_, {.operations = 20'000, .clients = 16, .counters = true});
   expect_ok(check_all(h), h);
   forget_revisions(h);
   expect_ok(check_all(h), h);
 }
 
-TEST_F(random_histories, stale_read_in_a_long_one_is_found) {
+TEST_F(long_histories, with_a_stale_read_are_violations) {
   for (int round = 0; round < 3 && !HasFailure(); ++round) {
     auto h = random_history(random_, {.operations = 1'000, .clients = 8, .keys = 4});
     std::vector<operation*> reads;

@@ -277,7 +277,7 @@ TEST_F(cluster_test, a_leader_that_is_about_to_stop_transfers_its_leadership_fir
 // Partitions, crashes, snapshots and writes in an order chosen by a seed. Each key is written once, so that
 // every acknowledged key must have its value in the end.
 TEST_F(cluster_test, loses_nothing_in_any_order_of_faults) {
-  std::mt19937_64 random{storage::testing::test_seed()};
+  std::mt19937_64 random{test_seed()};
   struct written {
     std::string key;
     std::size_t node;

@@ -206,7 +206,7 @@ void check_survivors(lone_node& n, const std::map<std::string, std::string>& ack
 class power_cut : public testing::TestWithParam<crash_mode> {};
 
 TEST_P(power_cut, at_any_file_operation_loses_nothing_that_was_acknowledged) {
-  std::mt19937_64 random{storage::testing::test_seed()};
+  std::mt19937_64 random{test_seed()};
   std::uint64_t acknowledged_in_all = 0;
   for (std::uint64_t operations = 0;; ++operations) {
     lone_node n{1 + random() % 1'000'000};

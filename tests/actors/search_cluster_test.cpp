@@ -167,7 +167,7 @@ TEST_F(search_cluster, another_model_in_the_leaders_file_embeds_everything_anew)
 /// Random puts, updates, deletes, crashes, restarts and partitions. The next linearizable search finds every
 /// acknowledged write, and in the end every index equals a new one.
 TEST_F(search_cluster, any_history) {
-  std::mt19937_64 random{storage::testing::test_seed()};
+  std::mt19937_64 random{test_seed()};
   std::map<std::string, std::string>
       expected; // key -> its word; keys whose last write is unknown are not in it
   std::uint64_t checked = 0;

@@ -357,7 +357,7 @@ struct follower {
 };
 
 TEST(watch_table, every_watcher_sees_the_whole_history_once) {
-  std::mt19937_64 random{storage::testing::test_seed()};
+  std::mt19937_64 random{test_seed()};
   auto below = [&](std::uint64_t n) { return random() % n; };
   const std::vector<std::string> keys{"a", "a/1", "a/2", "ab", "b", "b/1", "b/22", "c"};
   watch_limits limits;

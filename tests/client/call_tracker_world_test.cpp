@@ -121,7 +121,7 @@ private:
 };
 
 TEST(call_tracker_world, no_write_is_applied_twice_and_all_results_are_true) {
-  const auto first = storage::testing::test_seed();
+  const auto first = test_seed();
   std::size_t applied = 0;
   std::size_t unknown = 0;
   std::size_t unavailable = 0;

@@ -2,8 +2,8 @@
 
 #include "command/check_search.hpp"
 #include "tests/net/http_api_fixture.hpp"
+#include "tests/seed.hpp"
 
-#include <cstdlib>
 #include <random>
 
 namespace troupe::net {
@@ -37,11 +37,7 @@ private:
 };
 
 TEST_F(http_api_test, refuses_or_translates_mutated_requests) {
-  const char* given = std::getenv("TROUPE_SEED");
-  const std::uint64_t seed = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
-  std::printf("TROUPE_SEED=%llu\n", static_cast<unsigned long long>(seed));
-  SCOPED_TRACE("TROUPE_SEED=" + std::to_string(seed));
-  mutator change{seed};
+  mutator change{test_seed()};
   api_options takes_vectors;
   takes_vectors.vector_dimension = 3;
   const http_api api{takes_vectors};

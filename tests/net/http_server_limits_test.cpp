@@ -1,8 +1,8 @@
 // The server with hostile and slow clients: limits, time-outs, invalid requests.
 
 #include "tests/net/http_server_fixture.hpp"
+#include "tests/seed.hpp"
 
-#include <cstdlib>
 #include <random>
 
 namespace troupe::net {
@@ -212,12 +212,7 @@ TEST_P(http_server_test, refuses_bodies_and_large_responses_while_the_memory_is_
 
 /// After mutated requests the server answers or closes the connection, and continues to serve others.
 TEST_P(http_server_test, survives_random_bytes) {
-  const char* given = std::getenv("TROUPE_SEED");
-  const std::uint64_t seed = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
-  RecordProperty("seed", std::to_string(seed));
-  SCOPED_TRACE("TROUPE_SEED=" + std::to_string(seed));
-  std::printf("TROUPE_SEED=%llu\n", static_cast<unsigned long long>(seed));
-  std::mt19937_64 random{seed};
+  std::mt19937_64 random{test_seed()};
   server_limits limits;
   limits.header_timeout = limits.body_timeout = limits.idle_timeout = limits.linger_timeout = 20ms;
   limits.header_bytes_max = 1'000;

@@ -4,23 +4,19 @@
 #include "net/api/target.hpp"
 #include "net/http/json.hpp"
 #include "net/http/text.hpp"
+#include "tests/seed.hpp"
 
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
 #include <gtest/gtest.h>
 
-#include <cstdio>
-#include <cstdlib>
 #include <random>
 
 namespace troupe::net {
 namespace {
 
 std::mt19937_64 random_numbers() {
-  const char* given = std::getenv("TROUPE_SEED");
-  const std::uint64_t seed = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
-  std::printf("TROUPE_SEED=%llu\n", static_cast<unsigned long long>(seed));
-  return std::mt19937_64{seed};
+  return std::mt19937_64{test_seed()};
 }
 
 TEST(http_text, reads_numbers_strictly) {

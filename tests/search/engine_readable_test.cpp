@@ -2,9 +2,8 @@
 
 #include "engine_support.hpp"
 #include "search/text/index_view.hpp"
+#include "tests/seed.hpp"
 
-#include <cstdlib>
-#include <iostream>
 #include <random>
 
 namespace troupe::search {
@@ -13,10 +12,7 @@ namespace {
 class engine_readable : public ::testing::Test {
 protected:
   void SetUp() override {
-    const char* given = std::getenv("TROUPE_SEED");
-    const auto seed = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
-    std::cout << "TROUPE_SEED=" << seed << "\n";
-    random.seed(seed);
+    random.seed(test_seed());
     put_text(mixed, "synonyms", "merger, walk", 1);
     put_json(mixed, "b/first", R"({"z":"the order","y":"of the","x":"fields"})", 1);
     change(900);

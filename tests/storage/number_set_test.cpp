@@ -26,7 +26,7 @@ TEST(number_set, takes_memory_for_gaps_only) {
 }
 
 TEST(number_set, is_a_set) {
-  std::mt19937_64 random{testing::test_seed()};
+  std::mt19937_64 random{test_seed()};
   for (int round = 0; round < 200; ++round) {
     number_set s;
     std::set<std::uint64_t> model;

@@ -177,7 +177,7 @@ struct first_table {
 };
 
 TEST(proposers_at_level_1, follow_the_original_rule_of_level_1) {
-  std::mt19937_64 random{testing::test_seed()};
+  std::mt19937_64 random{test_seed()};
   log_of_proposals log;
   first_table first;
   std::uint64_t at[4] = {0, window - 100, 3 * window, proposal_number::first(index_t{1'000'000})};
@@ -279,7 +279,7 @@ TEST(proposers_from_level_2, are_kept_after_a_recent_proposal_regardless_of_memo
 /// One node applies the whole log, the other is restored from a snapshot at random entries. Both hold the
 /// same state, and no proposal is applied twice.
 TEST(proposals_of_both_levels, are_the_same_on_every_node) {
-  std::mt19937_64 random{testing::test_seed()};
+  std::mt19937_64 random{test_seed()};
   for (int round = 0; round < 20; ++round) {
     log_of_proposals log{1, proposal_table{20'000}};
     auto other = log;

@@ -39,7 +39,7 @@ TEST(session_table, ends_the_least_recently_used_from_level_2_on) {
 
 /// Log time stands still while no node runs, so many sessions can have the same time.
 TEST(session_table, ends_the_same_one_on_a_node_that_was_restored) {
-  std::mt19937_64 random{testing::test_seed()};
+  std::mt19937_64 random{test_seed()};
   session_table t;
   fill(t, 2);
   std::int64_t now_ms = 1'000;

@@ -9,22 +9,13 @@
 #include "storage/snapshots/read_view.hpp"
 #include "storage/snapshots/snapshot_loader.hpp"
 #include "storage/state/state_machine.hpp"
+#include "tests/seed.hpp"
 
-#include <cstdlib>
-#include <iostream>
 #include <random>
 #include <string>
 #include <vector>
 
 namespace troupe::storage::testing {
-
-/// From TROUPE_SEED, or random. Printed, so that a failure can be repeated.
-inline std::uint64_t test_seed() {
-  const char* given = std::getenv("TROUPE_SEED");
-  std::uint64_t seed = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
-  std::cout << "TROUPE_SEED=" << seed << "\n";
-  return seed;
-}
 
 inline command command_of(transaction t) {
   return {{}, {}, std::move(t)};

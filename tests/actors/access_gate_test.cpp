@@ -3,7 +3,7 @@
 #include "actors/raft/access_gate.hpp"
 #include "tests/actors/raft_group.hpp"
 
-namespace troupe::test {
+namespace troupe::test::access_gate_tests {
 namespace {
 
 class access_gate_test : public testing::Test {
@@ -117,4 +117,4 @@ TEST_F(access_gate_test, a_node_that_is_cut_off_does_not_call_a_token_wrong) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::access_gate_tests

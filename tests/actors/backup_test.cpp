@@ -6,7 +6,7 @@
 #include "tests/actors/raft_group.hpp"
 #include "tests/storage/snapshot_support.hpp"
 
-namespace troupe::test {
+namespace troupe::test::backup_tests {
 namespace {
 
 using troupe::storage::testing::folder;
@@ -185,4 +185,4 @@ TEST_F(backup_request_test, has_its_file_closed_when_it_is_silent) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::backup_tests

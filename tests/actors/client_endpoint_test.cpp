@@ -5,7 +5,7 @@
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
 
-namespace troupe::test {
+namespace troupe::test::client_endpoint_tests {
 namespace {
 
 const std::uint16_t spoken = client_requests{}.version;
@@ -266,4 +266,4 @@ TEST_F(client_endpoint_test, a_link_hello_is_refused_while_the_node_starts) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::client_endpoint_tests

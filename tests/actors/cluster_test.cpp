@@ -4,7 +4,7 @@
 
 #include <random>
 
-namespace troupe::test {
+namespace troupe::test::cluster_tests {
 namespace {
 
 TEST_F(cluster_test, agrees_on_one_leader) {
@@ -340,4 +340,4 @@ TEST_F(cluster_test, loses_nothing_in_any_order_of_faults) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::cluster_tests

@@ -6,7 +6,7 @@
 
 #include <numeric>
 
-namespace troupe::test {
+namespace troupe::test::commit_timer_tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -88,4 +88,4 @@ TEST(commit_timer, is_bounded) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::commit_timer_tests

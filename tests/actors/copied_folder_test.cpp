@@ -2,7 +2,7 @@
 
 #include "tests/actors/peer_identity_stage.hpp"
 
-namespace troupe::test {
+namespace troupe::test::copied_folder_tests {
 namespace {
 
 class copied_folder_test : public peer_identity_test {
@@ -134,4 +134,4 @@ TEST_F(copied_folder_test, a_node_does_not_take_its_own_copy_for_another_member)
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::copied_folder_tests

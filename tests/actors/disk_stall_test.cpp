@@ -3,7 +3,7 @@
 #include "actors/raft/disk_stall.hpp"
 #include "tests/actors/raft_group.hpp"
 
-namespace troupe::test {
+namespace troupe::test::disk_stall_tests {
 namespace {
 
 class disk_stall_test : public testing::Test {
@@ -67,4 +67,4 @@ TEST_F(disk_stall_test, a_disk_that_stores_something_does_not_hang) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::disk_stall_tests

@@ -4,7 +4,7 @@
 #include "tests/actors/actor_stage.hpp"
 #include "tests/actors/fake_model.hpp"
 
-namespace troupe::test {
+namespace troupe::test::embed_worker_tests {
 namespace {
 
 TEST(embed_worker, answers_each_text_in_its_place) {
@@ -128,4 +128,4 @@ TEST(embed_worker, rests_when_the_model_is_away_and_drops_what_is_late) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::embed_worker_tests

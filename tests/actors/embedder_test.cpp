@@ -9,7 +9,7 @@
 #include "tests/actors/fake_model.hpp"
 #include "tests/actors/search_samples.hpp"
 
-namespace troupe::test {
+namespace troupe::test::embedder_tests {
 namespace {
 
 /// An embedder with a real storage actor, and a probe in the place of the Raft actor.
@@ -435,4 +435,4 @@ TEST_F(embedder_sync, what_is_no_transaction_is_refused) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::embedder_tests

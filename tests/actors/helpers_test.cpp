@@ -7,7 +7,7 @@
 #include "base/proposal_number.hpp"
 #include "tests/actors/actor_stage.hpp"
 
-namespace troupe::test {
+namespace troupe::test::helpers_tests {
 namespace {
 
 pending_write write_of(std::size_t bytes) {
@@ -276,4 +276,4 @@ TEST(answer_collector, sends_one_message_to_each_caller) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::helpers_tests

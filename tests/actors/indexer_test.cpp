@@ -12,7 +12,7 @@
 #include "tests/actors/fake_model.hpp"
 #include "tests/actors/search_samples.hpp"
 
-namespace troupe::test {
+namespace troupe::test::indexer_tests {
 namespace {
 
 class indexer_test : public testing::Test {
@@ -446,4 +446,4 @@ TEST_F(indexer_test, the_graph_is_saved_and_adopted) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::indexer_tests

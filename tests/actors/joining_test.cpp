@@ -2,7 +2,7 @@
 
 #include "tests/actors/peer_identity_stage.hpp"
 
-namespace troupe::test {
+namespace troupe::test::joining_tests {
 namespace {
 
 /// Three nodes that have formed a cluster, and a fourth that waits to be added.
@@ -293,4 +293,4 @@ TEST_F(joining_test, of_two_folders_with_one_id_raft_sends_to_the_one_that_the_m
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::joining_tests

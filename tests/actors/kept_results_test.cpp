@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::test {
+namespace troupe::test::kept_results_tests {
 namespace {
 
 kept_results::entry results_of(std::size_t hits, std::size_t value_bytes = 0) {
@@ -83,4 +83,4 @@ TEST(kept_results, bytes_are_bounded_and_the_newest_stays) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::kept_results_tests

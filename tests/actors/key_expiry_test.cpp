@@ -4,7 +4,7 @@
 #include "command/codec.hpp"
 #include "tests/actors/raft_group.hpp"
 
-namespace troupe::test {
+namespace troupe::test::key_expiry_tests {
 namespace {
 
 constexpr lease_id a{1}, b{2};
@@ -338,4 +338,4 @@ TEST_F(key_expiry_test, renewals_name_at_least_one_lease_and_not_too_many) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::key_expiry_tests

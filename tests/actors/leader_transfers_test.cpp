@@ -3,7 +3,7 @@
 #include "actors/raft/leader_transfers.hpp"
 #include "tests/actors/raft_group.hpp"
 
-namespace troupe::test {
+namespace troupe::test::leader_transfers_tests {
 namespace {
 
 class leader_transfers_test : public testing::Test {
@@ -128,4 +128,4 @@ TEST_F(leader_transfers_test, a_follower_stops_at_once) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::leader_transfers_tests

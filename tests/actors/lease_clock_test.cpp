@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::test {
+namespace troupe::test::lease_clock_tests {
 namespace {
 
 constexpr lease_id a{1}, b{2};
@@ -86,4 +86,4 @@ TEST(lease_clock, returns_no_more_than_asked) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::lease_clock_tests

@@ -5,7 +5,7 @@
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
 
-namespace troupe::test {
+namespace troupe::test::link_manager_tests {
 namespace {
 
 /// In place of a link: records the hellos that are delegated to it, and ends when it is told to.
@@ -148,4 +148,4 @@ TEST_F(link_manager_test, links_end_with_their_keeper) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::link_manager_tests

@@ -7,7 +7,7 @@
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
 
-namespace troupe::test {
+namespace troupe::test::log_reader_tests {
 namespace {
 
 class log_reader_test : public testing::Test {
@@ -84,4 +84,4 @@ TEST_F(log_reader_test, a_disk_that_returns_something_else_stops_the_node) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::log_reader_tests

@@ -5,7 +5,7 @@
 #include "tests/actors/cluster_fixture.hpp"
 #include "tests/actors/disk_copy.hpp"
 
-namespace troupe::test {
+namespace troupe::test::lost_log_tests {
 namespace {
 
 class lost_log_test : public cluster_test {
@@ -117,4 +117,4 @@ TEST_F(lost_log_test, nodes_that_come_back_with_what_they_had_are_not_stopped) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::lost_log_tests

@@ -3,7 +3,7 @@
 #include "actors/raft/member_changes.hpp"
 #include "tests/actors/raft_group.hpp"
 
-namespace troupe::test {
+namespace troupe::test::member_changes_tests {
 namespace {
 
 class member_changes_test : public testing::Test {
@@ -208,4 +208,4 @@ TEST_F(member_changes_test, the_leader_answers_the_node_that_forwarded) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::member_changes_tests

@@ -5,7 +5,7 @@
 #include <functional>
 #include <set>
 
-namespace troupe::test {
+namespace troupe::test::members_tests {
 namespace {
 
 class members_test : public cluster_test {
@@ -356,4 +356,4 @@ TEST_F(members_test, answers_of_another_folder_or_of_a_former_process_of_the_sam
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::members_tests

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::test {
+namespace troupe::test::memory_policy_tests {
 namespace {
 
 TEST(memory_policy, raises_at_the_quota_and_clears_well_below_it) {
@@ -36,4 +36,4 @@ TEST(memory_policy, is_exact_for_quotas_of_any_size) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::memory_policy_tests

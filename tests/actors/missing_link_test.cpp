@@ -7,7 +7,7 @@
 
 #include <gmock/gmock.h>
 
-namespace troupe::test {
+namespace troupe::test::missing_link_tests {
 namespace {
 
 using testing::HasSubstr;
@@ -129,4 +129,4 @@ TEST_F(lost_leader, short_elections_are_not_worth_a_line) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::missing_link_tests

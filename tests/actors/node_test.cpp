@@ -4,7 +4,7 @@
 
 #include <random>
 
-namespace troupe::test {
+namespace troupe::test::node_tests {
 namespace {
 
 /// A cluster of one node, and its clock.
@@ -235,4 +235,4 @@ INSTANTIATE_TEST_SUITE_P(every_mode, power_cut,
                                          crash_mode::reorder));
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::node_tests

@@ -3,7 +3,7 @@
 
 #include "tests/actors/peer_identity_stage.hpp"
 
-namespace troupe::test {
+namespace troupe::test::peer_identity_tests {
 namespace {
 
 TEST_F(peer_identity_test, a_single_node_forms_at_once_and_durably) {
@@ -293,4 +293,4 @@ TEST_F(peer_identity_test, a_late_member_is_told_that_the_cluster_has_formed) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::peer_identity_tests

@@ -2,7 +2,7 @@
 
 #include "tests/actors/link_stage.hpp"
 
-namespace troupe::test {
+namespace troupe::test::peer_link_dial_tests {
 namespace {
 
 /// Set in the connection numbers of the side that usually waits.
@@ -239,4 +239,4 @@ TEST_F(waiting, a_dial_of_the_other_side_replaces_its_own_connection) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::peer_link_dial_tests

@@ -2,7 +2,7 @@
 
 #include "tests/actors/link_stage.hpp"
 
-namespace troupe::test {
+namespace troupe::test::peer_link_tests {
 namespace {
 
 class peer_link_test : public link_stage {};
@@ -296,4 +296,4 @@ TEST_F(peer_link_test, when_the_other_side_dies_the_link_is_down_and_drops) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::peer_link_tests

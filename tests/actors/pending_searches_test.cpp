@@ -3,7 +3,7 @@
 #include "actors/search/pending_searches.hpp"
 #include "tests/actors/search_samples.hpp"
 
-namespace troupe::test {
+namespace troupe::test::pending_searches_tests {
 namespace {
 
 class pending_searches_test : public testing::Test {
@@ -82,4 +82,4 @@ TEST(not_yet, says_how_far_each_index_is) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::pending_searches_tests

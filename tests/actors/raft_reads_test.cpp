@@ -3,7 +3,7 @@
 #include "actors/raft/client_reads.hpp"
 #include "tests/actors/raft_group.hpp"
 
-namespace troupe::test {
+namespace troupe::test::raft_reads_tests {
 namespace {
 
 class raft_reads_test : public testing::Test {
@@ -193,4 +193,4 @@ TEST_F(raft_reads_test, a_leader_is_confirmed_by_a_majority_only) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::raft_reads_tests

@@ -3,7 +3,7 @@
 #include "actors/raft/client_writes.hpp"
 #include "tests/actors/raft_group.hpp"
 
-namespace troupe::test {
+namespace troupe::test::raft_writes_tests {
 namespace {
 
 class raft_writes_test : public testing::Test {
@@ -192,4 +192,4 @@ TEST_F(raft_writes_test, a_copy_that_was_refused_says_nothing_of_the_other_copy)
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::raft_writes_tests

@@ -2,7 +2,7 @@
 
 #include "tests/actors/cluster_fixture.hpp"
 
-namespace troupe::test {
+namespace troupe::test::resource_limit_tests {
 namespace {
 
 request delete_request(std::string key) {
@@ -359,4 +359,4 @@ TEST_F(disk_space, an_error_inside_a_segment_still_stops_the_node) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::resource_limit_tests

@@ -6,7 +6,7 @@
 
 #include <random>
 
-namespace troupe::test {
+namespace troupe::test::search_cluster_tests {
 namespace {
 
 class search_cluster : public cluster_test {
@@ -217,4 +217,4 @@ TEST_F(search_cluster, any_history) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::search_cluster_tests

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::test {
+namespace troupe::test::snapshot_policy_tests {
 namespace {
 
 constexpr snapshot_limits small{
@@ -106,4 +106,4 @@ TEST(snapshot_policy, the_disk_comes_before_followers) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::snapshot_policy_tests

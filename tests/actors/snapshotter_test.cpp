@@ -7,7 +7,7 @@
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
 
-namespace troupe::test {
+namespace troupe::test::snapshotter_tests {
 namespace {
 
 const std::string folder = "/data/snapshots";
@@ -329,4 +329,4 @@ TEST_F(snapshotter_test, an_own_snapshot_that_ends_after_a_newer_one_was_install
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::snapshotter_tests

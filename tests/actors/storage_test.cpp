@@ -6,7 +6,7 @@
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
 
-namespace troupe::test {
+namespace troupe::test::storage_tests {
 namespace {
 
 constexpr incarnation_t mine{77};
@@ -265,4 +265,4 @@ TEST_F(storage_actor_test, an_installed_state_answers_what_waited_for_it) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::storage_tests

@@ -5,7 +5,7 @@
 
 #include <system_error>
 
-namespace troupe::test {
+namespace troupe::test::supervisor_tests {
 namespace {
 
 struct recorded_events {
@@ -232,4 +232,4 @@ TEST_F(supervisor_test, ends_itself) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::supervisor_tests

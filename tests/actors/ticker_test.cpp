@@ -26,7 +26,7 @@ extern "C" int clock_gettime(clockid_t id, timespec* now) noexcept {
   return outcome;
 }
 
-namespace troupe::test {
+namespace troupe::test::ticker_tests {
 namespace {
 
 using std::chrono::seconds;
@@ -67,4 +67,4 @@ TEST_F(ticker_test, goes_on_when_the_wall_clock_is_set_back) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::ticker_tests

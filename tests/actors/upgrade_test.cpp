@@ -3,7 +3,7 @@
 
 #include "tests/actors/cluster_fixture.hpp"
 
-namespace troupe::test {
+namespace troupe::test::upgrade_tests {
 namespace {
 
 constexpr feature_level old_level = feature_level_first;
@@ -170,4 +170,4 @@ TEST_F(upgrade_on_full_disks, no_node_ends_and_the_level_is_recorded_later) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::upgrade_tests

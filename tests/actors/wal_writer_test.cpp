@@ -9,7 +9,7 @@
 
 #include <numeric>
 
-namespace troupe::test {
+namespace troupe::test::wal_writer_tests {
 namespace {
 
 class wal_writer_test : public testing::Test {
@@ -425,4 +425,4 @@ TEST_F(wal_writer_test, a_batch_larger_than_one_sync_carries_is_written_in_parts
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::wal_writer_tests

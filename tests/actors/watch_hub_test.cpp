@@ -5,7 +5,7 @@
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
 
-namespace troupe::test {
+namespace troupe::test::watch_hub_tests {
 namespace {
 
 class watch_hub_test : public testing::Test {
@@ -160,4 +160,4 @@ TEST_F(watch_hub_test, a_watch_that_cannot_begin_is_refused_in_time) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::watch_hub_tests

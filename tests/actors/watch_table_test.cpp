@@ -8,7 +8,7 @@
 
 #include <map>
 
-namespace troupe::test {
+namespace troupe::test::watch_table_tests {
 namespace {
 
 using storage::testing::command_of;
@@ -424,4 +424,4 @@ TEST(watch_table, every_watcher_sees_the_whole_history_once) {
 }
 
 } // namespace
-} // namespace troupe::test
+} // namespace troupe::test::watch_table_tests

@@ -12,7 +12,7 @@
 #include <set>
 #include <typeinfo>
 
-namespace troupe::test {
+namespace troupe::test::write_path_tests {
 
 namespace {
 
@@ -214,4 +214,4 @@ TEST_F(write_path_test, is_the_one_of_the_documentation) {
 
 } // namespace
 
-} // namespace troupe::test
+} // namespace troupe::test::write_path_tests

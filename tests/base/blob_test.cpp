@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace troupe {
+namespace troupe::blob_tests {
 namespace {
 
 TEST(blob, copies_share_the_bytes) {
@@ -60,4 +60,4 @@ TEST(blob, is_held_by_several_threads_at_once) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::blob_tests

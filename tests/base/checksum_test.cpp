@@ -5,7 +5,7 @@
 #include <random>
 #include <string>
 
-namespace troupe {
+namespace troupe::checksum_tests {
 namespace {
 
 TEST(crc32c, gives_the_vectors_of_rfc_3720) {
@@ -35,4 +35,4 @@ TEST(crc32c, is_the_same_by_instruction_and_by_table_at_every_length_and_split) 
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::checksum_tests

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe {
+namespace troupe::deadline_tests {
 namespace {
 
 TEST(deadline, counts_from_the_next_tick) {
@@ -45,4 +45,4 @@ TEST(deadline, its_end_is_known_when_it_counts) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::deadline_tests

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe {
+namespace troupe::duration_histogram_tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -46,4 +46,4 @@ TEST(duration_histogram, adds_up) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::duration_histogram_tests

@@ -4,7 +4,7 @@
 
 #include <set>
 
-namespace troupe {
+namespace troupe::fault_file_tests {
 namespace {
 
 std::string read_all(file_system& fs, const std::string& path) {
@@ -207,4 +207,4 @@ TEST(fault_file, behaves_like_files) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::fault_file_tests

@@ -5,7 +5,7 @@
 #include <cmath>
 #include <vector>
 
-namespace troupe {
+namespace troupe::json_number_tests {
 namespace {
 
 std::string rewritten(std::string_view text) {
@@ -74,4 +74,4 @@ TEST(json_number, keeps_its_value_as_a_text) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::json_number_tests

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <unistd.h>
 
-namespace troupe {
+namespace troupe::mapped_file_tests {
 namespace {
 
 class mapped_file_test : public ::testing::Test {
@@ -48,4 +48,4 @@ TEST_F(mapped_file_test, names_the_file_it_cannot_open) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::mapped_file_tests

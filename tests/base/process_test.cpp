@@ -11,7 +11,7 @@
 #include <system_error>
 #include <vector>
 
-namespace troupe {
+namespace troupe::process_tests {
 
 namespace {
 
@@ -58,4 +58,4 @@ TEST(process, no_file_becomes_standard_output) {
 
 } // namespace
 
-} // namespace troupe
+} // namespace troupe::process_tests

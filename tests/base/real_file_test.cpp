@@ -7,7 +7,7 @@
 
 #include <unistd.h>
 
-namespace troupe {
+namespace troupe::real_file_tests {
 namespace {
 
 /// Gives each test a folder of its own and removes it afterwards.
@@ -115,4 +115,4 @@ TEST_F(real_file, locks_once) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::real_file_tests

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe {
+namespace troupe::rfc3339_tests {
 namespace {
 
 TEST(rfc3339, reads_days_and_times) {
@@ -26,4 +26,4 @@ TEST(rfc3339, refuses_what_is_no_time) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::rfc3339_tests

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe {
+namespace troupe::utf8_tests {
 namespace {
 
 TEST(utf8, tells_valid_from_invalid) {
@@ -25,4 +25,4 @@ TEST(utf8, cuts_between_code_points) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::utf8_tests

@@ -1,6 +1,6 @@
 #include "tests/checkers/checker_support.hpp"
 
-namespace troupe::checkers {
+namespace troupe::checkers::accounts_tests {
 namespace {
 
 void good(const history& h) {
@@ -58,4 +58,4 @@ TEST(accounts, final_read) {
 }
 
 } // namespace
-} // namespace troupe::checkers
+} // namespace troupe::checkers::accounts_tests

@@ -1,7 +1,7 @@
 #include "tests/checkers/checker_support.hpp"
 #include "tests/checkers/counters.hpp"
 
-namespace troupe::checkers {
+namespace troupe::checkers::counters_tests {
 namespace {
 
 void good(const history& h) {
@@ -64,4 +64,4 @@ TEST(counters, the_first_called_gets_the_smallest_sum) {
 }
 
 } // namespace
-} // namespace troupe::checkers
+} // namespace troupe::checkers::counters_tests

@@ -1,6 +1,6 @@
 #include "tests/checkers/checker_support.hpp"
 
-namespace troupe::checkers {
+namespace troupe::checkers::final_reads_tests {
 namespace {
 
 void good(const history& h) {
@@ -91,4 +91,4 @@ TEST(recording, refuses_what_no_client_can_have_seen) {
 }
 
 } // namespace
-} // namespace troupe::checkers
+} // namespace troupe::checkers::final_reads_tests

@@ -1,7 +1,7 @@
 #include "tests/checkers/checker_support.hpp"
 #include "tests/checkers/history_text.hpp"
 
-namespace troupe::checkers {
+namespace troupe::checkers::history_text_tests {
 namespace {
 
 history every_kind() {
@@ -115,4 +115,4 @@ TEST(history_text, description_is_short) {
 }
 
 } // namespace
-} // namespace troupe::checkers
+} // namespace troupe::checkers::history_text_tests

@@ -1,6 +1,6 @@
 #include "tests/checkers/checker_support.hpp"
 
-namespace troupe::checkers {
+namespace troupe::checkers::linearizability_tests {
 namespace {
 
 void good(const history& h) {
@@ -213,4 +213,4 @@ TEST(limits, a_search_that_is_cut_short_is_undecided) {
 }
 
 } // namespace
-} // namespace troupe::checkers
+} // namespace troupe::checkers::linearizability_tests

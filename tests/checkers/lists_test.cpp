@@ -1,6 +1,6 @@
 #include "tests/checkers/checker_support.hpp"
 
-namespace troupe::checkers {
+namespace troupe::checkers::lists_tests {
 namespace {
 
 void good(const history& h) {
@@ -81,4 +81,4 @@ TEST(lists, are_apart_from_each_other) {
 }
 
 } // namespace
-} // namespace troupe::checkers
+} // namespace troupe::checkers::lists_tests

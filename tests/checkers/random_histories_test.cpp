@@ -10,7 +10,7 @@
 #include <random>
 #include <vector>
 
-namespace troupe::checkers {
+namespace troupe::checkers::random_histories_tests {
 namespace {
 
 class random_histories : public testing::Test {
@@ -190,4 +190,4 @@ TEST_F(random_histories, lists_of_a_correct_store_pass_and_lies_are_found) {
 }
 
 } // namespace
-} // namespace troupe::checkers
+} // namespace troupe::checkers::random_histories_tests

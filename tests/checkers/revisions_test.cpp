@@ -1,6 +1,6 @@
 #include "tests/checkers/checker_support.hpp"
 
-namespace troupe::checkers {
+namespace troupe::checkers::revisions_tests {
 namespace {
 
 void good(const history& h) {
@@ -80,4 +80,4 @@ TEST(revisions, transaction_that_only_deletes_may_take_none) {
 }
 
 } // namespace
-} // namespace troupe::checkers
+} // namespace troupe::checkers::revisions_tests

@@ -1,6 +1,6 @@
 #include "tests/checkers/checker_support.hpp"
 
-namespace troupe::checkers {
+namespace troupe::checkers::searches_tests {
 namespace {
 
 void good(const history& h) {
@@ -60,4 +60,4 @@ TEST(searches, nothing_is_found_twice) {
 }
 
 } // namespace
-} // namespace troupe::checkers
+} // namespace troupe::checkers::searches_tests

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::client {
+namespace troupe::client::address_book_tests {
 
 namespace {
 
@@ -89,4 +89,4 @@ TEST(address_book, is_bounded) {
 
 } // namespace
 
-} // namespace troupe::client
+} // namespace troupe::client::address_book_tests

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-namespace troupe::client::testing {
+namespace troupe::client::testing::call_tracker_tests {
 
 namespace {
 
@@ -469,4 +469,4 @@ TEST(call_tracker, closing_without_a_session_has_nothing_to_wait_for) {
 
 } // namespace
 
-} // namespace troupe::client::testing
+} // namespace troupe::client::testing::call_tracker_tests

@@ -9,7 +9,7 @@
 #include <random>
 #include <set>
 
-namespace troupe::client::testing {
+namespace troupe::client::testing::call_tracker_world_tests {
 
 namespace {
 
@@ -148,4 +148,4 @@ TEST(call_tracker_world, no_write_is_applied_twice_and_all_results_are_true) {
 
 } // namespace
 
-} // namespace troupe::client::testing
+} // namespace troupe::client::testing::call_tracker_world_tests

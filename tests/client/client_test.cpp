@@ -9,7 +9,7 @@
 #include <chrono>
 #include <thread>
 
-namespace troupe::client::testing {
+namespace troupe::client::testing::client_tests {
 
 namespace {
 
@@ -243,4 +243,4 @@ TEST_F(client_library, refuses_arguments_that_cannot_work) {
 
 } // namespace
 
-} // namespace troupe::client::testing
+} // namespace troupe::client::testing::client_tests

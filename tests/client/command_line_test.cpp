@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace troupe::client {
+namespace troupe::client::command_line_tests {
 namespace {
 
 using ::testing::HasSubstr;
@@ -102,4 +102,4 @@ TEST_F(command_line_test, other_arguments_stay_as_they_are) {
 }
 
 } // namespace
-} // namespace troupe::client
+} // namespace troupe::client::command_line_tests

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-namespace troupe::client::testing {
+namespace troupe::client::testing::fork_tests {
 
 namespace {
 
@@ -95,4 +95,4 @@ TEST_F(client_across_fork, parent_and_child_may_have_the_same_process_id) {
 
 } // namespace
 
-} // namespace troupe::client::testing
+} // namespace troupe::client::testing::fork_tests

@@ -10,7 +10,7 @@
 #include <functional>
 #include <thread>
 
-namespace troupe::client::testing {
+namespace troupe::client::testing::store_actor_tests {
 
 namespace {
 
@@ -146,4 +146,4 @@ TEST_F(store_actor_test, refuses_actor_systems_whose_settings_cannot_work) {
 
 } // namespace
 
-} // namespace troupe::client::testing
+} // namespace troupe::client::testing::store_actor_tests

@@ -5,7 +5,7 @@
 #include "client/watch_chain.hpp"
 #include "tests/client/call_tracker_fixture.hpp"
 
-namespace troupe::client::testing {
+namespace troupe::client::testing::watch_tests {
 
 namespace {
 
@@ -169,4 +169,4 @@ TEST(lease_clock, what_was_lost_does_not_return) {
 
 } // namespace
 
-} // namespace troupe::client::testing
+} // namespace troupe::client::testing::watch_tests

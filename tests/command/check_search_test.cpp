@@ -6,7 +6,7 @@
 
 #include <limits>
 
-namespace troupe {
+namespace troupe::check_search_tests {
 namespace {
 
 search_request asking(search_mode mode, std::string q, std::vector<float> vector = {}) {
@@ -118,4 +118,4 @@ TEST(weighted_field, is_read_from_its_text) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::check_search_tests

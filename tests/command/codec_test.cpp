@@ -10,7 +10,7 @@
 #include <cstdio>
 #include <limits>
 
-namespace troupe {
+namespace troupe::codec_tests {
 namespace {
 
 std::string hex(std::string_view bytes) {
@@ -457,4 +457,4 @@ TEST(command_codec, says_how_long_a_put_takes) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::codec_tests

@@ -5,7 +5,7 @@
 
 #include <limits>
 
-namespace troupe {
+namespace troupe::counter_tests {
 namespace {
 
 constexpr auto largest = std::numeric_limits<std::int64_t>::max();
@@ -51,4 +51,4 @@ TEST(counter, is_a_command_of_version_5_and_level_3) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::counter_tests

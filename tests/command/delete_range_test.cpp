@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe {
+namespace troupe::delete_range_tests {
 namespace {
 
 TEST(delete_range, is_a_command_of_version_6_and_level_4) {
@@ -50,4 +50,4 @@ TEST(delete_range, without_a_bound_has_to_be_asked_for) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::delete_range_tests

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe {
+namespace troupe::facet_text_tests {
 namespace {
 
 using type = facet_value::type;
@@ -25,4 +25,4 @@ TEST(facet_text, quotes_what_the_query_language_would_read_otherwise) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::facet_text_tests

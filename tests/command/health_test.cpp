@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe {
+namespace troupe::health_tests {
 namespace {
 
 struct health_test : testing::Test {
@@ -178,4 +178,4 @@ TEST_F(health_test, the_index_behind_the_revision) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::health_tests

@@ -29,7 +29,7 @@ std::size_t allocated_bytes = 0;
   std::free(memory);
 }
 
-namespace troupe {
+namespace troupe::hostile_tests {
 namespace {
 
 /// The sum of all allocations of one decoding, freed ones included, so growing vectors count several times.
@@ -162,4 +162,4 @@ TEST(hostile_input, many_short_parts_of_searches) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::hostile_tests

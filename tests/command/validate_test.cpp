@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe {
+namespace troupe::validate_tests {
 namespace {
 
 constexpr command_bounds bounds{.key_bytes_max = 8, .value_bytes_max = 16, .command_bytes_max = 256};
@@ -161,4 +161,4 @@ TEST(may_grow, looks_at_both_branches_and_at_vectors) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::validate_tests

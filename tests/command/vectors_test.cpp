@@ -6,7 +6,7 @@
 
 #include <limits>
 
-namespace troupe {
+namespace troupe::vectors_tests {
 namespace {
 
 TEST(vectors, come_back_as_they_were) {
@@ -51,4 +51,4 @@ TEST(vectors, have_to_be_numbers_of_passages) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::vectors_tests

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace troupe::config {
+namespace troupe::config::address_tests {
 namespace {
 
 using ::testing::HasSubstr;
@@ -171,4 +171,4 @@ TEST(address, spelling_does_not_decide_who_dials) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::address_tests

@@ -8,7 +8,7 @@
 
 #include <filesystem>
 
-namespace troupe::config {
+namespace troupe::config::cluster_file_tests {
 namespace {
 
 using ::testing::HasSubstr;
@@ -258,4 +258,4 @@ TEST(cluster_file, is_read_from_disk_whole_or_not_at_all) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::cluster_file_tests

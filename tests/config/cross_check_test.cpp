@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace troupe::config {
+namespace troupe::config::cross_check_tests {
 namespace {
 
 using ::testing::HasSubstr;
@@ -158,4 +158,4 @@ TEST(cross_check, nodes_can_reach_each_other) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::cross_check_tests

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace troupe::config {
+namespace troupe::config::describe_tests {
 namespace {
 
 using ::testing::HasSubstr;
@@ -112,4 +112,4 @@ TEST(describe, prints_the_notices) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::describe_tests

@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <random>
 
-namespace troupe::config {
+namespace troupe::config::hostile_tests {
 namespace {
 
 using testing::checkout_file;
@@ -146,4 +146,4 @@ TEST(hostile_start_line, any_flags_and_variables_have_an_answer) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::hostile_tests

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace troupe::config {
+namespace troupe::config::http_settings_tests {
 namespace {
 
 using ::testing::HasSubstr;
@@ -46,4 +46,4 @@ TEST(http_settings, mistakes_are_named) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::http_settings_tests

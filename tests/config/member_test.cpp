@@ -6,7 +6,7 @@
 
 #include <string>
 
-namespace troupe::config {
+namespace troupe::config::member_tests {
 namespace {
 
 TEST(member_names, are_those_of_a_cluster_file) {
@@ -40,4 +40,4 @@ TEST(member_addresses, of_one_node_do_not_meet) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::member_tests

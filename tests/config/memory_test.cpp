@@ -6,7 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace troupe::config {
+namespace troupe::config::memory_tests {
 namespace {
 
 using ::testing::HasSubstr;
@@ -64,4 +64,4 @@ TEST(memory, is_described) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::memory_tests

@@ -8,7 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace troupe::config {
+namespace troupe::config::samples_tests {
 namespace {
 
 using testing::checkout_file;
@@ -141,4 +141,4 @@ TEST(documentation, names_every_variable_and_flag) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::samples_tests

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace troupe::config {
+namespace troupe::config::search_settings_tests {
 namespace {
 
 using ::testing::HasSubstr;
@@ -131,4 +131,4 @@ TEST(search_settings, a_wrong_provider_is_not_held_against_other_keys) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::search_settings_tests

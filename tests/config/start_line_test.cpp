@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace troupe::config {
+namespace troupe::config::start_line_tests {
 namespace {
 
 using ::testing::ElementsAre;
@@ -423,4 +423,4 @@ TEST(start_from_file, an_even_number_of_nodes_is_worth_a_notice) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::start_line_tests

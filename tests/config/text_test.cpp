@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::config {
+namespace troupe::config::text_tests {
 namespace {
 
 constexpr std::string_view words[] = {"heartbeat", "election_timeout_min", "election_timeout_max", "tick",
@@ -37,4 +37,4 @@ TEST(text, an_error_line_stays_one_line) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::text_tests

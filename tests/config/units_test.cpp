@@ -5,7 +5,7 @@
 
 #include <tuple>
 
-namespace troupe::config {
+namespace troupe::config::units_tests {
 namespace {
 
 using std::chrono::milliseconds;
@@ -110,4 +110,4 @@ TEST(units, writes_what_it_reads) {
 }
 
 } // namespace
-} // namespace troupe::config
+} // namespace troupe::config::units_tests

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::net {
+namespace troupe::net::client_frames_tests {
 namespace {
 
 using enum caf::io::basp::message_type;
@@ -96,4 +96,4 @@ TEST_F(client_frames_test, bounds_the_length) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::client_frames_tests

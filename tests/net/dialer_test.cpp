@@ -19,7 +19,7 @@
 #include <thread>
 #include <vector>
 
-namespace troupe::net::test {
+namespace troupe::net::test::dialer_tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -295,4 +295,4 @@ TEST_F(dialing_with_tls, names_an_expired_certificate) {
 }
 
 } // namespace
-} // namespace troupe::net::test
+} // namespace troupe::net::test::dialer_tests

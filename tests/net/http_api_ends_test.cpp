@@ -3,7 +3,7 @@
 #include "command/limits.hpp"
 #include "tests/net/http_api_fixture.hpp"
 
-namespace troupe::net {
+namespace troupe::net::http_api_ends_tests {
 namespace {
 
 using namespace test;
@@ -279,4 +279,4 @@ TEST_F(http_api_test, says_why_a_lease_refused_a_write) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_api_ends_tests

@@ -6,7 +6,7 @@
 
 #include <random>
 
-namespace troupe::net {
+namespace troupe::net::http_api_fuzz_tests {
 namespace {
 
 using namespace test;
@@ -93,4 +93,4 @@ TEST_F(http_api_test, refuses_or_translates_mutated_requests) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_api_fuzz_tests

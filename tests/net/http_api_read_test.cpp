@@ -2,7 +2,7 @@
 
 #include "tests/net/http_api_fixture.hpp"
 
-namespace troupe::net {
+namespace troupe::net::http_api_read_tests {
 namespace {
 
 using namespace test;
@@ -409,4 +409,4 @@ TEST_F(http_api_test, refuses_ids_and_addresses_that_a_cluster_file_may_not_have
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_api_read_tests

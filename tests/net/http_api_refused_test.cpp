@@ -2,7 +2,7 @@
 
 #include "tests/net/http_api_fixture.hpp"
 
-namespace troupe::net {
+namespace troupe::net::http_api_refused_tests {
 namespace {
 
 using namespace test;
@@ -269,4 +269,4 @@ TEST_F(http_api_test, refuses_bad_headers) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_api_refused_tests

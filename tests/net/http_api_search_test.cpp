@@ -3,7 +3,7 @@
 #include "command/vectors.hpp"
 #include "tests/net/http_api_fixture.hpp"
 
-namespace troupe::net {
+namespace troupe::net::http_api_search_tests {
 namespace {
 
 using namespace test;
@@ -291,4 +291,4 @@ TEST_F(http_api_search_test, the_status_has_the_state_of_the_index) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_api_search_tests

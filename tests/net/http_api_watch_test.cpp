@@ -3,7 +3,7 @@
 #include "net/api/watch_text.hpp"
 #include "tests/net/http_api_fixture.hpp"
 
-namespace troupe::net {
+namespace troupe::net::http_api_watch_tests {
 namespace {
 
 using namespace test;
@@ -167,4 +167,4 @@ TEST_F(http_api_watch_test, each_revision_is_one_server_sent_event) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_api_watch_tests

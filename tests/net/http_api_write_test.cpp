@@ -2,7 +2,7 @@
 
 #include "tests/net/http_api_fixture.hpp"
 
-namespace troupe::net {
+namespace troupe::net::http_api_write_tests {
 namespace {
 
 using namespace test;
@@ -339,4 +339,4 @@ TEST_F(http_api_test, bounds_the_answer_of_a_transaction) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_api_write_tests

@@ -3,7 +3,7 @@
 
 #include "tests/net/http_gateway_fixture.hpp"
 
-namespace troupe::net {
+namespace troupe::net::http_browser_tests {
 namespace {
 
 using ::testing::HasSubstr;
@@ -208,4 +208,4 @@ TEST_F(http_browser_test, accepts_configured_hosts_and_members) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_browser_tests

@@ -15,7 +15,7 @@
 #include <optional>
 #include <thread>
 
-namespace troupe::net {
+namespace troupe::net::http_embedder_tests {
 namespace {
 
 namespace asio = boost::asio;
@@ -308,4 +308,4 @@ TEST_F(http_embedder_test, refuses_invalid_options) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_embedder_tests

@@ -3,7 +3,7 @@
 #include "net/gateway/password_checks.hpp"
 #include "tests/net/http_gateway_fixture.hpp"
 
-namespace troupe::net {
+namespace troupe::net::http_gateway_tests {
 namespace {
 
 using ::testing::HasSubstr;
@@ -188,4 +188,4 @@ TEST_F(http_gateway_test, reports_a_port_in_use) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_gateway_tests

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::net {
+namespace troupe::net::http_hosts_tests {
 namespace {
 
 http_hosts known(std::initializer_list<std::string_view> names) {
@@ -168,4 +168,4 @@ TEST(http_hosts, reads_sec_fetch_site) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_hosts_tests

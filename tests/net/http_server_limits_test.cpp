@@ -5,7 +5,7 @@
 
 #include <random>
 
-namespace troupe::net {
+namespace troupe::net::http_server_limits_tests {
 namespace {
 
 using namespace test;
@@ -258,4 +258,4 @@ TEST_P(http_server_test, survives_random_bytes) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_server_limits_tests

@@ -2,7 +2,7 @@
 
 #include "tests/net/http_server_fixture.hpp"
 
-namespace troupe::net {
+namespace troupe::net::http_server_tests {
 namespace {
 
 using namespace test;
@@ -200,4 +200,4 @@ TEST_P(http_server_test, reports_why_it_cannot_listen) {
 INSTANTIATE_TEST_SUITE_P(, http_server_test, ::testing::Values(scheme::http, scheme::https), scheme_name);
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_server_tests

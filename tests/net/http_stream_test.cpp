@@ -30,7 +30,7 @@ void operator delete(void* gone, std::size_t) noexcept {
   operator delete(gone);
 }
 
-namespace troupe::net {
+namespace troupe::net::http_stream_tests {
 namespace {
 
 using namespace test;
@@ -283,4 +283,4 @@ TEST_P(http_stream_test, a_silent_stream_needs_little_memory) {
 INSTANTIATE_TEST_SUITE_P(, http_stream_test, ::testing::Values(scheme::http, scheme::https), scheme_name);
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_stream_tests

@@ -12,7 +12,7 @@
 
 #include <random>
 
-namespace troupe::net {
+namespace troupe::net::http_text_tests {
 namespace {
 
 std::mt19937_64 random_numbers() {
@@ -127,4 +127,4 @@ TEST(http_cursor, survives_encoding_and_detects_damage) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_text_tests

@@ -2,7 +2,7 @@
 
 #include "tests/net/http_server_fixture.hpp"
 
-namespace troupe::net {
+namespace troupe::net::http_tls_tests {
 namespace {
 
 using namespace test;
@@ -88,4 +88,4 @@ TEST_P(http_tls_test, new_connections_get_a_new_certificate_and_open_ones_go_on)
 INSTANTIATE_TEST_SUITE_P(, http_tls_test, ::testing::Values(scheme::https), scheme_name);
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_tls_tests

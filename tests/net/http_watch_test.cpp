@@ -2,7 +2,7 @@
 
 #include "tests/net/http_gateway_fixture.hpp"
 
-namespace troupe::net {
+namespace troupe::net::http_watch_tests {
 namespace {
 
 using ::testing::HasSubstr;
@@ -159,4 +159,4 @@ TEST_F(http_watch_test, streams_end_when_the_gateway_stops) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::http_watch_tests

@@ -9,7 +9,7 @@
 #include <map>
 #include <mutex>
 
-namespace troupe::net::test {
+namespace troupe::net::test::name_resolver_tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -108,4 +108,4 @@ TEST_F(resolving, threads_and_memory_are_bounded) {
 }
 
 } // namespace
-} // namespace troupe::net::test
+} // namespace troupe::net::test::name_resolver_tests

@@ -11,7 +11,7 @@
 #include <set>
 #include <string>
 
-namespace troupe::net {
+namespace troupe::net::openapi_tests {
 namespace {
 
 namespace json = boost::json;
@@ -122,4 +122,4 @@ TEST(openapi, the_page_loads_only_embedded_files) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::openapi_tests

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace troupe::net {
+namespace troupe::net::slow_requests_tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -60,4 +60,4 @@ TEST(slow_requests, beyond_the_limit_are_counted) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::slow_requests_tests

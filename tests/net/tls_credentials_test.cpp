@@ -7,7 +7,7 @@
 #include <ctime>
 #include <fstream>
 
-namespace troupe::net::test {
+namespace troupe::net::test::tls_credentials_tests {
 namespace {
 
 using testing::HasSubstr;
@@ -102,4 +102,4 @@ TEST_F(credential_files, are_replaced_while_they_are_in_use) {
 }
 
 } // namespace
-} // namespace troupe::net::test
+} // namespace troupe::net::test::tls_credentials_tests

@@ -7,7 +7,7 @@
 
 #include <map>
 
-namespace troupe::net {
+namespace troupe::net::watch_streams_tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -216,4 +216,4 @@ TEST_F(watch_streams_test, forgets_a_client_that_has_gone) {
 }
 
 } // namespace
-} // namespace troupe::net
+} // namespace troupe::net::watch_streams_tests

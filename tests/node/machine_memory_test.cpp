@@ -6,7 +6,7 @@
 
 #include <map>
 
-namespace troupe {
+namespace troupe::machine_memory_tests {
 namespace {
 
 constexpr std::uint64_t GiB = 1ull << 30;
@@ -71,4 +71,4 @@ TEST(machine_memory, of_this_process_is_known) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::machine_memory_tests

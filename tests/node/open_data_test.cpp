@@ -9,7 +9,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe {
+namespace troupe::open_data_tests {
 namespace {
 
 using storage::testing::driver;
@@ -378,4 +378,4 @@ TEST_F(open_data_test, no_space_at_the_first_start_is_no_disk_failure) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::open_data_tests

@@ -9,7 +9,7 @@
 
 #include <string>
 
-namespace troupe {
+namespace troupe::process_stats_tests {
 namespace {
 
 /// /proc/self/stat of a program with this name.
@@ -52,4 +52,4 @@ TEST(process_stats, of_this_process_follow_what_it_does) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::process_stats_tests

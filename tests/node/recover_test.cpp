@@ -14,7 +14,7 @@
 
 #include <limits>
 
-namespace troupe {
+namespace troupe::recover_tests {
 namespace {
 
 using storage::testing::driver;
@@ -456,4 +456,4 @@ TEST_F(recover_test, a_power_cut_at_any_point_does_no_harm) {
 }
 
 } // namespace
-} // namespace troupe
+} // namespace troupe::recover_tests

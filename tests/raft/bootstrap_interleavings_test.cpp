@@ -9,7 +9,7 @@
 #include <set>
 #include <tuple>
 
-namespace troupe::raft {
+namespace troupe::raft::bootstrap_interleavings_tests {
 namespace {
 
 class history {
@@ -134,4 +134,4 @@ TEST(bootstrap_interleavings, wiped_folders_never_make_two_clusters) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::bootstrap_interleavings_tests

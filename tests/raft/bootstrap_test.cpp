@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace troupe::raft {
+namespace troupe::raft::bootstrap_tests {
 namespace {
 
 using testing::HasSubstr;
@@ -322,4 +322,4 @@ TEST(first_entry, is_the_same_on_every_node) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::bootstrap_tests

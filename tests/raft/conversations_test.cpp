@@ -27,7 +27,7 @@
 #include <memory>
 #include <sstream>
 
-namespace troupe::raft {
+namespace troupe::raft::conversations_tests {
 namespace {
 
 class conversation {
@@ -178,4 +178,4 @@ TEST(conversations, go_as_written) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::conversations_tests

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::raft {
+namespace troupe::raft::dissertation_tests {
 namespace {
 
 struct dissertation : testing::Test {
@@ -177,4 +177,4 @@ TEST_F(dissertation, section_10_2_2_appends_are_pipelined_within_the_window) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::dissertation_tests

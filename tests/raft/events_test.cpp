@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-namespace troupe::raft {
+namespace troupe::raft::events_tests {
 namespace {
 
 struct raft_events : testing::Test {
@@ -116,4 +116,4 @@ TEST_F(raft_events, one_output_has_a_bounded_number) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::events_tests

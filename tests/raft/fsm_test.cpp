@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::raft {
+namespace troupe::raft::fsm_tests {
 namespace {
 
 struct core_of_three : testing::Test {
@@ -349,4 +349,4 @@ TEST(core_death, limits_and_recovered_state_are_checked) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::fsm_tests

@@ -8,7 +8,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::raft {
+namespace troupe::raft::hostile_message_tests {
 namespace {
 
 /// Three nodes. n2 sends messages to n1 as the leader of term 2.
@@ -107,4 +107,4 @@ TEST_F(hostile_message, votes_that_were_not_asked_for_do_not_count) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::hostile_message_tests

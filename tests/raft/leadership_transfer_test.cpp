@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::raft {
+namespace troupe::raft::leadership_transfer_tests {
 namespace {
 
 struct section_3_10 : testing::Test {
@@ -168,4 +168,4 @@ TEST_F(section_3_10, section_4_2_3_a_vote_is_asked_for_in_the_leaders_name) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::leadership_transfer_tests

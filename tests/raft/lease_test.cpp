@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <set>
 
-namespace troupe::raft {
+namespace troupe::raft::lease_tests {
 namespace {
 
 struct section_6_4_1 : testing::Test {
@@ -389,4 +389,4 @@ TEST(lease, forgets_the_oldest_rounds_when_none_is_answered) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::lease_tests

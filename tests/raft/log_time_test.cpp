@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <limits>
 
-namespace troupe::raft {
+namespace troupe::raft::log_time_tests {
 namespace {
 
 TEST(log_clock, goes_on_from_the_newest_time_at_the_pace_of_the_own_clock) {
@@ -165,4 +165,4 @@ TEST_F(log_time, does_not_jump_to_that_of_an_entry_that_was_replaced) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::log_time_tests

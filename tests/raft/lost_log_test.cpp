@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-namespace troupe::raft {
+namespace troupe::raft::lost_log_tests {
 namespace {
 
 class lost_log_test : public testing::Test {
@@ -224,4 +224,4 @@ TEST_F(lost_log_test, entries_that_the_leader_has_compacted_are_asked_for_by_the
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::lost_log_tests

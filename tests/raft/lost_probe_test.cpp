@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::raft {
+namespace troupe::raft::lost_probe_tests {
 namespace {
 
 TEST(lost_probe, is_repeated_under_a_stream_of_reads) {
@@ -27,4 +27,4 @@ TEST(lost_probe, is_repeated_under_a_stream_of_reads) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::lost_probe_tests

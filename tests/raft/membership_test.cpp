@@ -8,7 +8,7 @@
 
 #include <algorithm>
 
-namespace troupe::raft {
+namespace troupe::raft::membership_tests {
 namespace {
 
 using terms = std::vector<std::uint64_t>;
@@ -400,4 +400,4 @@ TEST_F(section_4_1, members_do_not_change_by_way_of_a_proposal) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::membership_tests

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::raft {
+namespace troupe::raft::own_identity_tests {
 namespace {
 
 using kind = stop_reason::kind;
@@ -91,4 +91,4 @@ TEST_F(own_identity_test, most_listed_nodes_in_another_cluster_make_the_folder_f
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::own_identity_tests

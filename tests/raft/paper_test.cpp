@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::raft {
+namespace troupe::raft::paper_tests {
 namespace {
 
 using terms = std::vector<std::uint64_t>;
@@ -341,4 +341,4 @@ TEST_F(paper, section_8_a_leader_begins_with_a_noop_of_its_term) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::paper_tests

@@ -11,7 +11,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::raft {
+namespace troupe::raft::parts_tests {
 namespace {
 
 membership members(const std::string& only) {
@@ -324,4 +324,4 @@ TEST(message_archive, every_kind_survives_and_no_damage_passes) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::parts_tests

@@ -6,7 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace troupe::raft {
+namespace troupe::raft::peer_identity_tests {
 namespace {
 
 using testing::HasSubstr;
@@ -125,4 +125,4 @@ TEST_F(check_hello_test, a_node_that_is_no_member_here_may_be_newer_or_removed) 
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::peer_identity_tests

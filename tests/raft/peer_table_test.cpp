@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::raft {
+namespace troupe::raft::peer_table_tests {
 namespace {
 
 struct peer_table_test : testing::Test {
@@ -112,4 +112,4 @@ TEST_F(peer_table_test, a_removed_member_is_admitted_until_its_farewell_is_over)
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::peer_table_tests

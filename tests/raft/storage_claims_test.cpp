@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::raft {
+namespace troupe::raft::storage_claims_tests {
 namespace {
 
 using standing = storage_claims::standing;
@@ -156,4 +156,4 @@ TEST_F(storage_claims_test, other_storages_are_no_concern) {
 }
 
 } // namespace
-} // namespace troupe::raft
+} // namespace troupe::raft::storage_claims_tests

@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 #include <libstemmer.h>
 
-namespace troupe::search {
+namespace troupe::search::analyzer_tests {
 namespace {
 
 using list = std::vector<std::string>;
@@ -190,4 +190,4 @@ TEST(analyzer, survives_any_bytes_and_keeps_order) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::analyzer_tests

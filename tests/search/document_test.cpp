@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::search {
+namespace troupe::search::document_tests {
 namespace {
 
 extracted of_json(std::string_view value) {
@@ -174,4 +174,4 @@ TEST(embeddable_text, joins_the_strings_of_a_value) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::document_tests

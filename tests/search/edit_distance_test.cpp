@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 #include <vector>
 
-namespace troupe::search {
+namespace troupe::search::edit_distance_tests {
 namespace {
 
 unsigned naive_distance(const std::u32string& a, const std::u32string& b) {
@@ -112,4 +112,4 @@ TEST(edit_distance, survives_any_bytes) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::edit_distance_tests

@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-namespace troupe::search {
+namespace troupe::search::engine_model_tests {
 namespace {
 
 constexpr std::uint32_t dimension = 6;
@@ -280,4 +280,4 @@ TEST(engine_model, forgets_what_is_erased_down_to_nothing) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::engine_model_tests

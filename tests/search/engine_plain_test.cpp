@@ -6,7 +6,7 @@
 
 #include <functional>
 
-namespace troupe::search {
+namespace troupe::search::engine_plain_tests {
 namespace {
 
 using testing::ElementsAre;
@@ -257,4 +257,4 @@ TEST_F(plain_queries, of_both_kinds_have_the_thing_itself_first) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::engine_plain_tests

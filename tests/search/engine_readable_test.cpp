@@ -6,7 +6,7 @@
 
 #include <random>
 
-namespace troupe::search {
+namespace troupe::search::engine_readable_tests {
 namespace {
 
 class engine_readable : public ::testing::Test {
@@ -181,4 +181,4 @@ TEST_F(engine_readable, a_prefix_alone_would_tell) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::engine_readable_tests

@@ -3,7 +3,7 @@
 #include "command/facet_text.hpp"
 #include "engine_support.hpp"
 
-namespace troupe::search {
+namespace troupe::search::engine_search_tests {
 namespace {
 
 /// Ten fruits; the vectors turn from (1,0) to (0,1).
@@ -464,4 +464,4 @@ TEST(engine_search, holds_what_its_scope_covers) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::engine_search_tests

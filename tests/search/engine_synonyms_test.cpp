@@ -4,7 +4,7 @@
 
 #include <gmock/gmock.h>
 
-namespace troupe::search {
+namespace troupe::search::engine_synonyms_tests {
 namespace {
 
 using testing::ElementsAre;
@@ -175,4 +175,4 @@ TEST_F(engine_synonyms, that_cannot_be_read_are_counted) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::engine_synonyms_tests

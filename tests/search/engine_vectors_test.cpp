@@ -3,7 +3,7 @@
 #include "base/fault_file.hpp"
 #include "engine_support.hpp"
 
-namespace troupe::search {
+namespace troupe::search::engine_vectors_tests {
 namespace {
 
 constexpr auto path = "data/vectors";
@@ -181,4 +181,4 @@ TEST_F(saved_vectors, that_are_damaged_change_nothing) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::engine_vectors_tests

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <gtest/gtest.h>
 
-namespace troupe::search {
+namespace troupe::search::highlighter_tests {
 namespace {
 
 /// A snippet with its marks in brackets, its field in front.
@@ -199,4 +199,4 @@ TEST_F(highlights, hold_their_promises_on_random_texts) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::highlighter_tests

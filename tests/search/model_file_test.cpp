@@ -5,7 +5,7 @@
 #include <cstring>
 #include <limits>
 
-namespace troupe::search {
+namespace troupe::search::model_file_tests {
 namespace {
 
 template <class T>
@@ -209,4 +209,4 @@ TEST_F(real_model_file_test, is_refused_when_damaged) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::model_file_tests

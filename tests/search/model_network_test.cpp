@@ -3,7 +3,7 @@
 #include <array>
 #include <cmath>
 
-namespace troupe::search {
+namespace troupe::search::model_network_tests {
 namespace {
 
 float dot(std::span<const float> a, std::span<const float> b) {
@@ -167,4 +167,4 @@ TEST_F(use_model_test, embeds_a_long_text_in_passages) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::model_network_tests

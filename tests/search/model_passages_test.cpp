@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string>
 
-namespace troupe::search {
+namespace troupe::search::model_passages_tests {
 namespace {
 
 std::size_t bytes_of(std::string_view part) {
@@ -104,4 +104,4 @@ TEST(passages_test, are_valid_for_random_texts) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::model_passages_tests

@@ -1,6 +1,6 @@
 #include "model_support.hpp"
 
-namespace troupe::search {
+namespace troupe::search::model_tokenizer_tests {
 namespace {
 
 class use_tokenizer_test : public with_model {
@@ -47,4 +47,4 @@ TEST_F(use_tokenizer_test, ids_are_below_the_number_of_pieces) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::model_tokenizer_tests

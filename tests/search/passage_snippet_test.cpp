@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::search {
+namespace troupe::search::passage_snippet_tests {
 namespace {
 
 std::string shown(std::string_view text, std::uint32_t begin, std::uint32_t end,
@@ -36,4 +36,4 @@ TEST(passage_snippet, takes_any_range) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::passage_snippet_tests

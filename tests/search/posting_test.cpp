@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <map>
 
-namespace troupe::search::test {
+namespace troupe::search::test::posting_tests {
 namespace {
 
 TEST(byte_run, stores_bytes_inline_and_on_the_heap) {
@@ -224,4 +224,4 @@ TEST(inverted_index, keeps_slots_terms_and_memory_in_bounds_under_endless_update
 }
 
 } // namespace
-} // namespace troupe::search::test
+} // namespace troupe::search::test::posting_tests

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <gtest/gtest.h>
 
-namespace troupe::search {
+namespace troupe::search::query_parser_tests {
 namespace {
 
 using type = query_node::type;
@@ -334,4 +334,4 @@ TEST(parse_query, survives_garbage) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::query_parser_tests

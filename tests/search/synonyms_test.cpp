@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace troupe::search {
+namespace troupe::search::synonyms_tests {
 namespace {
 
 using testing::ElementsAre;
@@ -183,4 +183,4 @@ TEST_F(synonyms_test, in_the_query_language_belong_to_plain_words) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::synonyms_tests

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::search::test {
+namespace troupe::search::test::text_index_tests {
 namespace {
 
 text_index plain_index() {
@@ -294,4 +294,4 @@ TEST(text_index, needs_little_more_memory_than_the_text) {
 }
 
 } // namespace
-} // namespace troupe::search::test
+} // namespace troupe::search::test::text_index_tests

@@ -11,7 +11,7 @@
 #include <set>
 #include <tuple>
 
-namespace troupe::search::test {
+namespace troupe::search::test::text_model_tests {
 namespace {
 
 using type = query_node::type;
@@ -323,4 +323,4 @@ TEST_F(text_model, results_do_not_depend_on_reclaiming) {
 }
 
 } // namespace
-} // namespace troupe::search::test
+} // namespace troupe::search::test::text_model_tests

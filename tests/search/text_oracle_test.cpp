@@ -9,7 +9,7 @@
 
 #include <map>
 
-namespace troupe::search::test {
+namespace troupe::search::test::text_oracle_tests {
 namespace {
 
 class fts5 {
@@ -219,4 +219,4 @@ TEST_F(text_oracle, skips_blocks_without_losing_the_best_documents) {
 }
 
 } // namespace
-} // namespace troupe::search::test
+} // namespace troupe::search::test::text_oracle_tests

@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::search {
+namespace troupe::search::vector_distance_tests {
 namespace {
 
 TEST(vector_distance, agrees_with_double_precision_at_every_length) {
@@ -40,4 +40,4 @@ TEST(vector_distance, does_not_overflow_on_the_largest_floats_admitted) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::vector_distance_tests

@@ -9,7 +9,7 @@
 
 #include <cstring>
 
-namespace troupe::search {
+namespace troupe::search::vector_file_tests {
 namespace {
 
 constexpr auto path = "data/vectors.index";
@@ -214,4 +214,4 @@ TEST_F(vector_file, may_have_many_blocks) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::vector_file_tests

@@ -6,7 +6,7 @@
 
 #include <limits>
 
-namespace troupe::search {
+namespace troupe::search::vector_index_tests {
 namespace {
 
 vector_settings small(vector_metric m = vector_metric::cosine) {
@@ -262,4 +262,4 @@ TEST(vector_index, reclaims_the_space_of_replaced_vectors) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::vector_index_tests

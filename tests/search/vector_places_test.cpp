@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::search {
+namespace troupe::search::vector_places_tests {
 namespace {
 
 constexpr std::uint32_t dimension = 48;
@@ -226,4 +226,4 @@ TEST(inner_product, recall_does_not_suffer_from_different_lengths) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::vector_places_tests

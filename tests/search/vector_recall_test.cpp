@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::search {
+namespace troupe::search::vector_recall_tests {
 namespace {
 
 constexpr std::size_t k = 10;
@@ -61,4 +61,4 @@ INSTANTIATE_TEST_SUITE_P(metrics, vector_recall,
                                          vector_metric::l2));
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::vector_recall_tests

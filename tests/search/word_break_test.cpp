@@ -10,7 +10,7 @@
 #include <unicode/uscript.h>
 #include <vector>
 
-namespace troupe::search {
+namespace troupe::search::word_break_tests {
 namespace {
 
 std::vector<std::size_t> boundaries(std::string_view text) {
@@ -161,4 +161,4 @@ TEST(word_break, takes_linear_time_on_hostile_texts) {
 }
 
 } // namespace
-} // namespace troupe::search
+} // namespace troupe::search::word_break_tests

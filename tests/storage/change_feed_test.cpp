@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::change_feed_tests {
 namespace {
 
 using names = std::vector<std::string>;
@@ -168,4 +168,4 @@ TEST(change_feed, forgets_the_oldest_when_keys_are_long) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::change_feed_tests

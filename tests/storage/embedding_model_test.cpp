@@ -10,7 +10,7 @@
 #include <map>
 #include <set>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::embedding_model_tests {
 namespace {
 
 struct value_now {
@@ -288,4 +288,4 @@ TEST(embedding_model, a_snapshot_and_the_following_entries_lead_to_the_same_stat
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::embedding_model_tests

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::embedding_tests {
 namespace {
 
 using names = std::vector<std::string>;
@@ -246,4 +246,4 @@ TEST(embedding, a_read_view_has_its_own_values_with_the_newest_vectors) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::embedding_tests

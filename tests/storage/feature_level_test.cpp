@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::feature_level_tests {
 namespace {
 
 command raising(feature_level level) {
@@ -112,4 +112,4 @@ TEST(feature_level, a_snapshot_of_a_later_version_is_not_damaged) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::feature_level_tests

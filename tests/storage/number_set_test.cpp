@@ -5,7 +5,7 @@
 
 #include <set>
 
-namespace troupe::storage {
+namespace troupe::storage::number_set_tests {
 
 namespace {
 
@@ -70,4 +70,4 @@ TEST(number_set, refuses_blocks_that_no_set_has) {
 
 } // namespace
 
-} // namespace troupe::storage
+} // namespace troupe::storage::number_set_tests

@@ -10,7 +10,7 @@
 
 #include <set>
 
-namespace troupe::storage {
+namespace troupe::storage::proposal_table_tests {
 
 namespace {
 
@@ -400,4 +400,4 @@ TEST(state_of_short_lived_processes, accepts_writes_again_when_the_level_rises) 
 
 } // namespace
 
-} // namespace troupe::storage
+} // namespace troupe::storage::proposal_table_tests

@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::storage {
+namespace troupe::storage::session_table_tests {
 
 namespace {
 
@@ -66,4 +66,4 @@ TEST(session_table, ends_the_same_one_on_a_node_that_was_restored) {
 
 } // namespace
 
-} // namespace troupe::storage
+} // namespace troupe::storage::session_table_tests

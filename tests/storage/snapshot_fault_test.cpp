@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::snapshot_fault_tests {
 namespace {
 
 struct run_result {
@@ -129,4 +129,4 @@ TEST(snapshot_faults, received_snapshots_survive_power_loss_once_finished) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::snapshot_fault_tests

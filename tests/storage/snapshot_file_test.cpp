@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::snapshot_file_tests {
 namespace {
 
 struct snapshot_files : ::testing::Test {
@@ -218,4 +218,4 @@ TEST_F(snapshot_files, a_received_one_is_kept_only_if_it_is_the_one_announced) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::snapshot_file_tests

@@ -7,7 +7,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::snapshot_loader_tests {
 namespace {
 
 struct whole_state {
@@ -312,4 +312,4 @@ TEST(snapshot_loader, the_memory_alarm_is_part_of_the_state) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::snapshot_loader_tests

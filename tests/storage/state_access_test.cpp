@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::state_access_tests {
 namespace {
 
 using body = decltype(command::body);
@@ -247,4 +247,4 @@ TEST(key_ranges, agree_with_their_prefixes) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::state_access_tests

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::state_apply_tests {
 namespace {
 
 TEST(state_apply, only_what_changes_keys_takes_a_revision) {
@@ -216,4 +216,4 @@ TEST(state_read_views, skip_many_newer_keys_in_bounded_steps) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::state_apply_tests

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::state_counter_tests {
 namespace {
 
 constexpr auto largest = std::numeric_limits<std::int64_t>::max();
@@ -97,4 +97,4 @@ TEST(state_counter, a_late_copy_does_not_contradict_a_refusal) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::state_counter_tests

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <limits>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::state_delete_range_tests {
 namespace {
 
 command clearing(std::string start, std::string end) {
@@ -194,4 +194,4 @@ TEST(state_delete_range, the_largest_one_is_complete_in_the_feed) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::state_delete_range_tests

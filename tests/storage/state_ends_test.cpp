@@ -7,7 +7,7 @@
 
 #include <limits>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::state_ends_tests {
 namespace {
 
 operation put_ending(std::string key, key_end end) {
@@ -238,4 +238,4 @@ TEST_F(ends, the_number_of_leases_is_limited) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::state_ends_tests

@@ -9,7 +9,7 @@
 
 #include <set>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::state_events_tests {
 namespace {
 
 TEST(version_finder, reads_the_versions_of_a_counter_in_linear_time) {
@@ -97,4 +97,4 @@ TEST(past_events, an_abandoned_walk_is_not_taken_for_one_of_later_changes) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::state_events_tests

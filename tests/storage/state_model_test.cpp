@@ -10,7 +10,7 @@
 #include <map>
 #include <set>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::state_model_tests {
 namespace {
 
 void expect_same_reads(const state_machine& m, const model& expected, generator& random) {
@@ -163,4 +163,4 @@ TEST(state_model, is_the_same_however_it_was_compacted_and_restored) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::state_model_tests

@@ -7,7 +7,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::state_once_tests {
 namespace {
 
 session_id open(driver& d) {
@@ -322,4 +322,4 @@ TEST(at_most_once_bounds, expired_keys_are_freed_by_new_ones) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::state_once_tests

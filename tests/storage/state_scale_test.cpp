@@ -13,7 +13,7 @@
 #include <ctime>
 #include <numeric>
 
-namespace troupe::storage::testing {
+namespace troupe::storage::testing::state_scale_tests {
 namespace {
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
@@ -254,4 +254,4 @@ TEST(state_scale, prints_the_time_of_embedding_operations) {
 }
 
 } // namespace
-} // namespace troupe::storage::testing
+} // namespace troupe::storage::testing::state_scale_tests

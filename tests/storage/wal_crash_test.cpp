@@ -3,7 +3,7 @@
 
 #include "tests/storage/wal_support.hpp"
 
-namespace troupe::storage::test {
+namespace troupe::storage::test::wal_crash_tests {
 namespace {
 
 /// Thrown to end a history at its first error.
@@ -166,4 +166,4 @@ TEST(wal_crash, survives_random_histories) {
 }
 
 } // namespace
-} // namespace troupe::storage::test
+} // namespace troupe::storage::test::wal_crash_tests

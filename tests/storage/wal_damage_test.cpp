@@ -8,7 +8,7 @@
 #include <cstring>
 #include <map>
 
-namespace troupe::storage::test {
+namespace troupe::storage::test::wal_damage_tests {
 namespace {
 
 /// With sanitizers, opening the log takes twenty times as long, so test only some offsets. A prime stride
@@ -213,4 +213,4 @@ TEST_F(damaged_log, whose_records_move_inside_their_segment) {
 }
 
 } // namespace
-} // namespace troupe::storage::test
+} // namespace troupe::storage::test::wal_damage_tests

@@ -6,7 +6,7 @@
 
 #include <cstring>
 
-namespace troupe::storage::test {
+namespace troupe::storage::test::wal_frame_tests {
 namespace {
 
 constexpr std::size_t body_max = 1000;
@@ -133,4 +133,4 @@ TEST(wal_segment, record_bodies_round_trip_and_refuse_every_shortening) {
 }
 
 } // namespace
-} // namespace troupe::storage::test
+} // namespace troupe::storage::test::wal_frame_tests

@@ -5,7 +5,7 @@
 
 #include <functional>
 
-namespace troupe::storage::test {
+namespace troupe::storage::test::wal_head_tests {
 namespace {
 
 /// Opens a log that consists of one new segment with this head.
@@ -64,4 +64,4 @@ TEST(wal_head, an_impossible_one_is_damage) {
 }
 
 } // namespace
-} // namespace troupe::storage::test
+} // namespace troupe::storage::test::wal_head_tests

@@ -8,7 +8,7 @@
 
 #include <gtest/gtest.h>
 
-namespace troupe::storage::test {
+namespace troupe::storage::test::wal_node_id_file_tests {
 namespace {
 
 const node_identity first{storage_id{1, 2}, node_id{"n1"}, ""};
@@ -100,4 +100,4 @@ TEST(data_folder, admits_one_process) {
 }
 
 } // namespace
-} // namespace troupe::storage::test
+} // namespace troupe::storage::test::wal_node_id_file_tests

@@ -8,7 +8,7 @@
 #include <thread>
 #include <utility>
 
-namespace troupe::storage::test {
+namespace troupe::storage::test::wal_reader_tests {
 namespace {
 
 /// Calls a function before the first file is opened.
@@ -218,4 +218,4 @@ TEST_F(reading, runs_beside_a_writer_that_appends_truncates_and_compacts) {
 }
 
 } // namespace
-} // namespace troupe::storage::test
+} // namespace troupe::storage::test::wal_reader_tests

@@ -3,7 +3,7 @@
 #include "storage/log/wal.hpp"
 #include "tests/storage/wal_support.hpp"
 
-namespace troupe::storage::test {
+namespace troupe::storage::test::wal_reserve_tests {
 namespace {
 
 constexpr std::uint64_t reserve = 128u << 10;
@@ -200,4 +200,4 @@ TEST_F(wal_reserve, is_optional) {
 }
 
 } // namespace
-} // namespace troupe::storage::test
+} // namespace troupe::storage::test::wal_reserve_tests

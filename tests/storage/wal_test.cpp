@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-namespace troupe::storage::test {
+namespace troupe::storage::test::wal_tests {
 namespace {
 
 class wal_calls : public testing::Test {
@@ -349,4 +349,4 @@ TEST(wal_open, works_on_real_files) {
 }
 
 } // namespace
-} // namespace troupe::storage::test
+} // namespace troupe::storage::test::wal_tests

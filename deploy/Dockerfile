@@ -16,8 +16,9 @@ FROM debian:12-slim
 RUN groupadd --system --gid 10700 troupe && \
     useradd --system --uid 10700 --gid troupe --no-create-home --home-dir /var/lib/troupe --shell /usr/sbin/nologin troupe
 COPY --from=packages /troupe_*.deb /troupe-model-en_*.deb /packages/
+# ca-certificates: to verify an embedding endpoint with HTTPS.
 RUN apt-get update && \
-    apt-get install --yes --no-install-recommends /packages/*.deb openssl && \
+    apt-get install --yes --no-install-recommends /packages/*.deb ca-certificates openssl && \
     install --directory --owner=troupe --group=troupe /certificates && \
     rm -r /packages /var/lib/apt/lists/*
 USER 10700

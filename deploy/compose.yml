@@ -5,14 +5,12 @@
 #   docker compose --file deploy/compose.yml exec n1 troupe status
 # Nodes that are not on one machine's loopback need certificates. The service `certificates` makes them once, in a volume that
 # all nodes read. That volume also holds the authority's key, so for production make the certificates elsewhere
-# (docs/operations.md, "The peer port").
+# (docs/security.md, "The peer port").
 name: troupe
 
 x-image: &image
   image: troupe
-  build:
-    context: ..
-    dockerfile: deploy/Dockerfile
+  pull_policy: never # built here; an image of this name in a registry is somebody else's
 
 x-node: &node
   <<: *image
@@ -38,6 +36,10 @@ x-node: &node
 services:
   certificates:
     <<: *image
+    # Only this service builds the image: parallel builds of one tag fail with "image already exists".
+    build:
+      context: ..
+      dockerfile: deploy/Dockerfile
     entrypoint: ["bash", "-ec"]
     command:
       - for name in n1 n2 n3 client; do [ -e /certificates/$$name.pem ] || /usr/share/troupe/make-certificates --out /certificates $$name=$$name; done

@@ -1,9 +1,12 @@
 """Builds the server of another commit beside this one, so that the two can be compared or run together.
 
 Its source and build stay in build/commits/<commit>: the next call has nothing to do. Delete that folder to get the space back.
+The environment variable TROUPE_COMMITS_DIR names another place for build/commits, which several checkouts can share.
 """
 
 import contextlib
+import fcntl
+import json
 import os
 import pathlib
 import shutil
@@ -48,21 +51,44 @@ def build_release(source):
     return source / "build" / "release"
 
 
+def build_optimised(source, targets=("trouped",)):
+    """Builds targets of a checkout with the optimised preset that takes the least CPU time; returns the build folder.
+
+    To compare the speed of two commits, build both with this: the preset quickstart inlines across the files of a library.
+    """
+    presets = json.loads((source / "CMakePresets.json").read_text())["configurePresets"]
+    preset = "quickstart" if any(one["name"] == "quickstart" for one in presets) else "release"
+    run(["cmake", "--preset", preset, "-DTROUPE_TESTS=OFF"], source)
+    run(["cmake", "--build", "--preset", preset, "--target", *targets], source)
+    return source / "build" / preset
+
+
+@contextlib.contextmanager
+def _exclusive(name):
+    """The folder of a commit, while no other process unpacks or builds anything beside it."""
+    commits = pathlib.Path(os.environ.get("TROUPE_COMMITS_DIR") or CHECKOUT / "build" / "commits").resolve()
+    commits.mkdir(parents=True, exist_ok=True)
+    with open(commits / "lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield commits / name
+
+
 def sources_of(name):
     """The folder with the files of the commit with this short name, ready to be built."""
-    source = CHECKOUT / "build" / "commits" / name
-    if not source.exists():
-        _unpack(name, source)
-    _lend_docs_ui(source)
+    with _exclusive(name) as source:
+        if not source.exists():
+            _unpack(name, source)
+        _lend_docs_ui(source)
     return source
 
 
-def build_commit(name):
-    """Builds the server of the commit with this short name. Returns the build folder, for Cluster(build=...)."""
-    source = sources_of(name)
-    # The commit may need packages that this checkout no longer lists.
-    run([source / "deploy" / "install-dependencies"], source)
-    return build_release(source)
+def build_commit(name, targets=("trouped",)):
+    """Builds the server, or other targets, of the commit with this short name. Returns the build folder, for Cluster(build=...)."""
+    sources_of(name)
+    with _exclusive(name) as source:
+        # The commit may need packages that this checkout no longer lists.
+        run([source / "deploy" / "install-dependencies"], source)
+        return build_optimised(source, targets)
 
 
 def _unpack(name, source):

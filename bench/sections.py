@@ -5,6 +5,7 @@ import os
 import platform
 import re
 import subprocess
+from statistics import median
 
 TITLE = "# Benchmarks\n\nEach section is written by a command; run it to get the figures of your machine.\n"
 
@@ -30,9 +31,9 @@ def figure(value):
     return f"{value:,.0f}" if value >= 100 else f"{value:.3g}"
 
 
-def goal(reached, text):
-    """The cell of a table that says whether a goal was reached, and which."""
-    return f"{'reached' if reached else 'missed'} ({text})"
+def with_range(values):
+    """The median of the rounds, and their range."""
+    return f"{figure(median(values))} ({figure(min(values))}–{figure(max(values))})"
 
 
 def first_line(*command):
@@ -49,13 +50,9 @@ def _cpu_model():
     return platform.machine()
 
 
-def about_the_run(command, checkout, load_before):
-    """Returns list items with date, command and machine of a measurement."""
+def about_the_run(command, checkout, load_before, *versions):
+    """Returns the lines that name command, commit and machine of a measurement, and the `versions` of other programs."""
     revision = first_line("git", "-C", str(checkout), "rev-parse", "--short", "HEAD")
     memory_gb = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 1e9
-    return [
-        f"* Date: {datetime.date.today().isoformat()}, troupe at commit {revision}",
-        f"* Command: `{command}`",
-        f"* Machine: {_cpu_model()}, {os.cpu_count()} cores, {memory_gb:.0f} GB, Linux {platform.release()}",
-        f"* Load of the machine before the start (1 minute average): {load_before:.2f}",
-    ]
+    machine = f"{_cpu_model()}, {os.cpu_count()} cores, {memory_gb:.0f} GB, Linux {platform.release()}, load average {load_before:.2f}"
+    return [f"`{command}` at commit {revision}, {datetime.date.today().isoformat()}.", "; ".join([machine, *versions]) + "."]

@@ -1,4 +1,4 @@
-"""The report of bench/against, a section of docs/benchmarks.md."""
+"""The report that bench/against prints."""
 
 from statistics import median
 
@@ -23,7 +23,6 @@ def table(results, ours, other, rates):
 
 
 def document(results, ours, other, options, checkout):
-    """The section of bench/against in docs/benchmarks.md."""
     beside_requests = (
         f" Memory and starts: {options.memory_keys:,} keys."
         f" The text index is on only where texts ({len(options.texts):,} glosses of WordNet) are indexed and searched."

@@ -11,7 +11,7 @@ from compare_lib.systems import TEXT_INDEX, Troupe
 from support.deadline import wait_until
 
 HITS = 10
-TEXT, MEANING, HYBRID = "by words", "by meaning", "hybrid"
+TEXT, MEANING, HYBRID = "full-text", "semantic", "hybrid"
 _MODES = {TEXT: "text", MEANING: "semantic", HYBRID: "hybrid"}
 
 

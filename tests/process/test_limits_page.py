@@ -1,0 +1,92 @@
+"""docs/limits.md shows the numbers that the code has. These tests start no node."""
+
+import math
+import pathlib
+import re
+
+CHECKOUT = pathlib.Path(__file__).resolve().parents[2]
+SHARED = "command/limits.hpp"
+UNITS = {None: 1, "KiB": 1 << 10, "MiB": 1 << 20, "days": 86_400_000}
+QUANTITY = r"(\d[\d,]*)(?: ?(KiB|MiB|days))?"
+
+# The first cell of a row, and the constants that its second cell shows, in this order. The default file is SHARED.
+ROWS = {
+    "key": "key_bytes_max",
+    "transaction": "command_bytes_max operations_max",
+    "ranges that a transaction deletes": "range_deletions_max deleted_range_keys_max deleted_range_bytes_max",
+    "results of a transaction": "result_bytes_max",
+    "TTL": "ttl_ms_max",
+    "leases": "leases_max",
+    "keys of a lease": "lease_keys_max lease_bytes_max",
+    "leases in a renewal or page": "leases_at_once_max",
+    "keys that expire in one log entry": "actors/raft/key_expiry.hpp:keys_at_once",
+    "sessions": "sessions_max session_results_max",
+    "idempotency keys": "idempotency_keys_max idempotency_key_bytes_max",
+    "remembered answers": "remembered_result_bytes_max session_results_bytes_max",
+    "remembered proposal ids": "proposals_bytes_max",
+    "members": "raft/membership.hpp:members_max",
+    "requests of a connection": "net/http/server.hpp:unwritten_bytes_max",
+    "waiting watches": "actors/watch/watch_table.hpp:watches_max",
+    "distinct watched keys, prefixes and filters": "actors/watch/watch_table.hpp:group_bytes_max",
+    "recent changes kept for watchers": "actors/watch/watch_table.hpp:recent_bytes_max",
+    "values of one revision for a watcher": "actors/watch/watch_table.hpp:revision_bytes_max",
+    "query or filter": "search_query_bytes_max search/words/query_tree.hpp:query_nodes_max",
+    "facets; values of a facet; fields": "search_facets_max facet_values_max search_fields_max",
+    "hits": "search_limit_max search_answer_bytes_max search_results_max",
+    "synonyms": "search/words/synonyms.hpp:synonyms_bytes_max search/words/synonyms.hpp:synonym_lines_max",
+    "vector dimension": "vector_dimension_max",
+    "passages of a value": "passages_max",
+    "roles; users": "roles_max users_max user_roles_max access_name_bytes_max",
+    "prefixes of a role": "role_prefixes_max role_prefix_bytes_max",
+    "tokens": "tokens_max user_tokens_max",
+    "unanswered writes": "actors/raft/raft_actor.hpp:writes_max actors/raft/raft_actor.hpp:writes_bytes_max",
+    "backups read from a node": "actors/storage/backup_files.hpp:open_max",
+    "read views": "storage/snapshots/read_view.hpp:read_views_max",
+}
+
+
+def page(name):
+    return (CHECKOUT / "docs" / name).read_text()
+
+
+def quantities(text):
+    return [int(m[1].replace(",", "")) * UNITS[m[2]] for m in re.finditer(QUANTITY, text)]
+
+
+def constant(reference):
+    """The value of a C++ constant that is a product of numbers, perhaps shifted."""
+    file, _, name = reference.rpartition(":")
+    definition = re.search(rf"\b{name} = ([^;]+);", (CHECKOUT / (file or SHARED)).read_text())
+    assert definition, f"{reference} is not defined"
+    product, _, shift = re.sub(r"std::\w+|[{}'u]", "", definition[1]).partition("<<")
+    return math.prod(map(int, product.split("*"))) << int(shift or 0)
+
+
+def wrong_rows(text):
+    """Returns {row: the values that it should show}."""
+    cells = dict(re.findall(r"(?m)^\| (.+?) \| (.+?) \|", text))
+    wrong = {}
+    for row, references in ROWS.items():
+        expected = [constant(reference) for reference in references.split()]
+        shown = iter(quantities(cells.get(row, "")))
+        if not all(value in shown for value in expected):  # `in` advances the iterator, so the order counts
+            wrong[row] = expected
+    return wrong
+
+
+def test_constants_are_those_of_the_code():
+    assert wrong_rows(page("limits.md")) == {}
+
+
+def test_a_wrong_number_is_found():
+    text = re.sub(r"(?m)^\| leases \| [\d,]+", "| leases | 7", page("limits.md"))
+    assert wrong_rows(text) == {"leases": [constant("leases_max")]}
+
+
+def test_defaults_are_those_of_the_configuration():
+    """tests/config/samples_test.cpp holds docs/configuration.md against the parser."""
+    settings = re.findall(rf"`(\w+)` ({QUANTITY})", page("limits.md"))
+    assert settings
+    for name, shown, *_ in settings:
+        defaults = re.findall(rf"(?m)^\| `{name}` \| (.+?) \|", page("configuration.md"))
+        assert quantities(shown) in map(quantities, defaults), name

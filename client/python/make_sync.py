@@ -5,7 +5,7 @@ import pathlib
 
 FOLDER = pathlib.Path(__file__).resolve().parent / "troupe"
 #: Each is made of the file with "async_" before its name.
-MADE = ("client.py", "watch.py", "lease.py", "lock.py")
+MADE = ("client.py", "watch.py", "grant.py", "lease.py", "lock.py")
 REPLACED = (
     ("    AsyncIterable,\n", ""),
     ("from .async_transport import AsyncTransport, each", "from .transport import Transport"),

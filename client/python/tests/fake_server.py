@@ -2,6 +2,7 @@
 
 import base64
 import json
+import ssl
 import sys
 import threading
 import time
@@ -143,7 +144,7 @@ class _Server(ThreadingHTTPServer):
         self.fake.closed += 1
 
     def handle_error(self, request, client_address):
-        if not isinstance(sys.exc_info()[1], ConnectionError):  # a client that stopped waiting
+        if not isinstance(sys.exc_info()[1], (ConnectionError, ssl.SSLError)):  # a client that stopped waiting, or trusts no certificate
             super().handle_error(request, client_address)
 
 

@@ -24,8 +24,10 @@ from .async_lock import AsyncLock
 from .async_transport import AsyncTransport, each
 from .async_watch import AsyncWatch
 from .changes import Changes
-from .ends import Duration, end_of
-from .errors import InvalidRequest, TroupeError
+from .deadline import Deadline
+from .ends import Duration, duration, end_of, lease_id
+from .errors import InvalidRequest, OtherCluster, TroupeError, is_from_other_cluster
+from .http1 import Answer
 from .leasing import LeaseStatus
 from .protocol import Item
 from .retries import Request
@@ -69,6 +71,7 @@ class AsyncDatabaseClient:
     ):
         self._settings = settings_of(host, port, nodes, timeout, token, headers, ssl_context, idempotency_keys)
         self._transport = AsyncTransport(self._settings)
+        self._origins = leasing.Origins()
 
     async def __aenter__(self) -> AsyncDatabaseClient:
         return self
@@ -77,8 +80,12 @@ class AsyncDatabaseClient:
         await self.close()
 
     async def close(self) -> None:
-        """Closes the idle connections. The client stays usable."""
+        """Closes the idle connections, and stops repeating releases that got no answer. The client stays usable."""
         await self._transport.close()
+
+    async def _call_with(self, lease: Any, request: Request) -> Answer:
+        """Sends a request that names a lease, or None, only to the cluster that granted it."""
+        return await self._transport.call(request.only_in(self._origins.of(lease)))
 
     async def set(
         self,
@@ -100,7 +107,7 @@ class AsyncDatabaseClient:
         The key is deleted after ``ttl``, a number of seconds, a timedelta or a text such as "30s" or "7d", or together with a
         ``lease``. Without both it lasts, also if it had an end before; with ``ttl="keep"`` it keeps that.
         """
-        answer = await self._transport.call(protocol.put(key, value, if_revision, if_absent, embed, ttl, lease))
+        answer = await self._call_with(lease, protocol.put(key, value, if_revision, if_absent, embed, ttl, lease))
         return int(protocol.field(protocol.json_in(answer), "revision"))
 
     async def get(self, key: Key, default: Any = None, *, revision: Optional[int] = None, stale: bool = False) -> Any:
@@ -114,12 +121,11 @@ class AsyncDatabaseClient:
 
     async def get_item(self, key: Key, *, revision: Optional[int] = None, stale: bool = False) -> Optional[Item]:
         """Returns the value of a key with its revisions, or None. ``mod_revision`` is for ``if_revision`` of a later write."""
-        answer = await self._transport.call(protocol.get(key, revision, stale, with_revisions=True))
-        return None if protocol.is_absent(answer) else protocol.item_of(protocol.json_in(answer))
+        return protocol.item_in(await self._transport.call(protocol.get(key, revision, stale, with_revisions=True)))
 
     async def touch(self, key: Key, *, ttl: Optional[Duration] = None, lease: Union[int, AsyncLease, None] = None) -> bool:
         """Gives a key another end, as ``set`` would, and leaves its value. Returns whether the key exists."""
-        answer = await self._transport.call(protocol.touch(key, ttl, lease))
+        answer = await self._call_with(lease, protocol.touch(key, ttl, lease))
         return not protocol.is_absent(answer) and bool(protocol.field(protocol.json_in(answer), "found"))
 
     async def delete(self, key: Key, *, if_revision: Optional[int] = None) -> bool:
@@ -146,7 +152,7 @@ class AsyncDatabaseClient:
         ``ttl`` and ``lease`` are those of ``set``, but without both the counter keeps the end that it has. Raises Conflict when
         the value is no whole number or the sum does not fit 64 bits.
         """
-        answer = await self._transport.call(protocol.incr(key, by, ttl, lease))
+        answer = await self._call_with(lease, protocol.incr(key, by, ttl, lease))
         return int(protocol.field(protocol.json_in(answer), "value"))
 
     async def bulk_set(
@@ -168,7 +174,7 @@ class AsyncDatabaseClient:
         ``ttl`` and ``lease`` are those of ``set``, for all items.
         """
         bulk = protocol.BulkSet(vectors, embed, batch, end_of(ttl, lease))
-        return await self._write_all(bulk, items.items() if isinstance(items, Mapping) else items)
+        return await self._write_all(bulk, items.items() if isinstance(items, Mapping) else items, lease)
 
     async def bulk_delete(self, keys: Union[Iterable[Key], AsyncIterable[Key]], *, batch: Optional[int] = None) -> int:
         """Deletes all keys at one revision, or none of them; returns the revision. ``batch`` is that of ``bulk_set``."""
@@ -176,14 +182,14 @@ class AsyncDatabaseClient:
             raise InvalidRequest("keys is a list, not one key; delete() deletes one")
         return await self._write_all(protocol.BulkDelete(batch), keys)
 
-    async def _write_all(self, bulk: protocol.Bulk, items: Any) -> int:
+    async def _write_all(self, bulk: protocol.Bulk, items: Any, lease: Any = None) -> int:
         try:
             async for item in each(items):
                 bulk.add(item)
                 if bulk.full():
-                    bulk.written(await self._transport.call(bulk.request()))
+                    bulk.written(await self._call_with(lease, bulk.request()))
             if bulk.finish():
-                bulk.written(await self._transport.call(bulk.request()))
+                bulk.written(await self._call_with(lease, bulk.request()))
         except TroupeError as error:
             error.done = bulk.done
             raise
@@ -201,7 +207,16 @@ class AsyncDatabaseClient:
 
         Operations are Put, Delete, DeleteRange, Get, Incr and Touch; each sees the effects of those before it.
         """
-        return transactions.result_in(await self._transport.call(transactions.request_of(compare, success, failure, embed)))
+        compare, success, failure = list(compare), list(success), list(failure)
+        request = transactions.request_of(compare, success, failure, embed)
+        leases = [getattr(operation, "lease", None) for operation in success + failure]
+        locks = [one.cluster for one in compare if one.cluster is not None]
+        try:
+            return transactions.result_in(await self._transport.call(request.only_in(self._origins.of_all(leases, locks))))
+        except OtherCluster:
+            if not locks:
+                raise
+        return await self.txn(transactions.in_other_cluster(compare), (), failure, embed=embed)
 
     def scan(
         self,
@@ -267,15 +282,23 @@ class AsyncDatabaseClient:
 
     async def grant_lease(self, ttl: Duration, id: Optional[int] = None) -> int:
         """Grants a lease that the caller renews. Returns its number, which the cluster chooses unless ``id`` is given."""
-        return int(protocol.field(protocol.json_in(await self._transport.call(leasing.grant(ttl, id))), "lease"))
+        return self._origins.granted(await self._transport.call(leasing.grant(ttl, id)))
 
     async def renew_leases(self, leases: Iterable[int]) -> List[int]:
         """Gives up to 10,000 leases their full time again. Returns those that do not exist, or no longer."""
-        return list(protocol.field(protocol.json_in(await self._transport.call(leasing.renew(list(leases)))), "gone"))
+        by_cluster: Dict[Optional[str], List[int]] = {}
+        for lease in leases:
+            by_cluster.setdefault(self._origins.of(lease), []).append(lease_id(lease))
+        gone: List[int] = []
+        deadline = Deadline(self._settings.timeout)
+        for cluster, numbers in by_cluster.items() or [(None, [])]:  # the node says what is wrong with an empty list
+            answer = await self._transport.call(leasing.renew(numbers).only_in(cluster), within=deadline.left)
+            gone += numbers if is_from_other_cluster(answer, cluster) else protocol.field(protocol.json_in(answer), "gone")
+        return sorted(set(gone))
 
     async def revoke_lease(self, lease: int) -> int:
         """Ends a lease. Returns how many keys were deleted with it; 0 also if it does not exist."""
-        answer = await self._transport.call(leasing.revoke(lease))
+        answer = await self._call_with(lease, leasing.revoke(lease))
         return 0 if leasing.is_gone(answer) else int(protocol.field(protocol.json_in(answer), "deleted") or 0)
 
     async def leases(self) -> List[LeaseStatus]:
@@ -295,11 +318,11 @@ class AsyncDatabaseClient:
         and its ``token`` and ``held`` protect data from a program that has not noticed. ``value`` is shown to others under
         "lock/NAME/"; by default it is the host and the process.
         """
-        return AsyncLock(self, f"lock/{name}/", value, ttl, timeout, self.lease(ttl))
+        return AsyncLock(self._transport, self._settings, f"lock/{name}/", value, ttl, timeout)
 
     def election(self, name: str, value: Any = None, *, ttl: Duration = 10, timeout: Optional[float] = None) -> AsyncLock:
         """A lock whose holder leads: ``leader`` returns its ``value``, such as the address of this program."""
-        return AsyncLock(self, f"election/{name}/", value, ttl, timeout, self.lease(ttl))
+        return AsyncLock(self._transport, self._settings, f"election/{name}/", value, ttl, timeout)
 
     async def leader(self, name: str) -> Any:
         """Returns the ``value`` with which the present leader of an election stood for it, or None."""
@@ -310,10 +333,15 @@ class AsyncDatabaseClient:
     async def rate_limit(self, name: str, limit: int, per: Duration) -> bool:
         """Whether this is one of the first ``limit`` calls for ``name`` within the time ``per``, which the first one begins.
 
-        The count is the key "rate/NAME", which ends after that time.
+        The count is the key "rate/NAME", which ends after that time. If somebody has written it without a TTL, it gets one.
         """
-        key = f"rate/{name}"
-        counted = await self.txn([Compare(key, "exists", "==", False)], [Incr(key, ttl=per)], [Incr(key)])
+        key, deadline = f"rate/{name}", Deadline(self._settings.timeout)
+        begin = Incr(key, ttl=duration(per))
+        # A transaction can neither compare nor read a TTL.
+        counter = await self.get_item(key)
+        endless = counter is not None and counter.ttl is None and counter.lease is None
+        count = transactions.request_of([Compare(key, "exists", "==", False)], [begin], [begin if endless else Incr(key)], False)
+        counted = transactions.result_in(await self._transport.call(count, within=deadline.left))
         return bool(counted.results[0] <= limit)
 
     async def search(
@@ -368,6 +396,13 @@ class AsyncDatabaseClient:
         )  # fmt: skip
         answer = await self._transport.call(protocol.post("/v1/search", body, write=False, waits=wait))
         return search.result_of(protocol.json_in(answer))
+
+    async def retry_embeddings(self) -> None:
+        """Has the values embedded again that the embedding endpoint refused; ``cluster()["search"]["failed"]`` counts them.
+
+        Raises Conflict until all nodes run a version that knows this.
+        """
+        protocol.json_in(await self._transport.call(protocol.retry_embeddings()))
 
     async def cluster(self) -> Dict[str, Any]:
         """Returns the cluster status of one node: leader, members with their progress, and nodes that wait to join."""

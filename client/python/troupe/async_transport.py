@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import time
-from typing import Any, AsyncIterable, AsyncIterator, Callable, Iterable, List, Optional, Tuple, Union
+from typing import Any, AsyncIterable, AsyncIterator, Callable, Iterable, List, Optional, Tuple, Union, cast
 
+from .background import AsyncRepeater
 from .http1 import Answer, NotHttp, ResponseReader, request_head
-from .retries import SILENCE, Attempt, Attempts, Memory, Request
+from .process import this_process
+from .retries import Attempt, Attempts, Memory, Request, probe
 from .settings import Address, Settings
-from .transport import Lost, NotSent, failure_of, readable, this_process
+from .transport import Lost, NotSent, failure_of, readable
 
 _IDLE_CONNECTIONS_MAX = 16
 
@@ -31,16 +33,17 @@ class _Connection(asyncio.Protocol):
         self._transport: Optional[asyncio.Transport] = None
         self._reader: Optional[ResponseReader] = None
         self._arrived: Optional[asyncio.Future[None]] = None  # done when the answer is complete, or the connection lost
+        self.answering = False  # the answer has begun to arrive
         self.closed = False
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
-        assert isinstance(transport, asyncio.Transport)
-        self._transport = transport
+        self._transport = cast(asyncio.Transport, transport)  # those of uvloop have its methods, but are no subclass
 
     def data_received(self, data: bytes) -> None:
         if self._reader is None:
             self.close()  # nothing was asked
             return
+        self.answering = True
         self._feed(lambda reader: reader.feed(data))
 
     def eof_received(self) -> None:
@@ -78,13 +81,14 @@ class _Connection(asyncio.Protocol):
 
     def begin(self, head: bytes, body: Optional[bytes]) -> asyncio.Future[None]:
         """Sends a request. When the result is there, end() returns the answer."""
-        self._reader = ResponseReader()
+        self._reader, self.answering = ResponseReader(), False
         self._arrived = asyncio.get_running_loop().create_future()
-        if self.closed or self._transport is None:
+        # uvloop raises RuntimeError for a write to a transport that is closing.
+        if self.closed or self._transport is None or self._transport.is_closing():
             self._finish(NotHttp("the connection was closed"))
         else:
             self._transport.write(head)
-            if body:
+            if body and not self._transport.is_closing():
                 self._transport.write(body)
         return self._arrived
 
@@ -102,6 +106,12 @@ class _Connection(asyncio.Protocol):
             self._transport.abort()
 
 
+def _discard(opening: asyncio.Future[Tuple[Any, _Connection]]) -> None:
+    """Closes a connection that was opened although nobody waits for it."""
+    if not opening.cancelled() and opening.exception() is None:
+        opening.result()[1].close()
+
+
 class _Node:
     """One address and its idle connections."""
 
@@ -113,13 +123,15 @@ class _Node:
 
     async def send(self, request: Request, attempt: Attempt) -> Answer:
         """Raises NotSent or Lost if there is no answer."""
+        began = time.monotonic()
         connection, reused = self._take(), True
         if connection is None:
             connection, reused = await self._connect(attempt.connect_timeout), False
         try:
             target, headers = self.address.target(request.target), {**self._settings.headers_for(self.address), **attempt.headers}
             arrived = connection.begin(request_head(request.method, target, headers, request.body), request.body)
-            await self._wait(arrived, attempt)
+            deadline = min(time.monotonic() + attempt.timeout, began + attempt.remaining)
+            await self._wait(connection, arrived, attempt, deadline)
             answer, reusable = connection.end()
         except (OSError, NotHttp) as error:
             connection.close()
@@ -134,25 +146,27 @@ class _Node:
             connection.close()
         return answer
 
-    async def _wait(self, arrived: asyncio.Future[None], attempt: Attempt) -> None:
+    async def _wait(self, connection: _Connection, arrived: asyncio.Future[None], attempt: Attempt, deadline: float) -> None:
         """Waits for the answer. Raises Lost early if the node does not answer anything else either."""
-        deadline = time.monotonic() + attempt.timeout
         silence = attempt.silence if attempt.may_turn_away else attempt.timeout
         while not arrived.done():
             await asyncio.wait({arrived}, timeout=max(0.0, min(silence, deadline - time.monotonic())))
             if arrived.done():
                 break
+            if connection.answering:
+                await asyncio.wait({arrived}, timeout=max(0.0, deadline + attempt.overtime - time.monotonic()))
+                if arrived.done():
+                    break
             if time.monotonic() >= deadline:
                 raise Lost("no answer in time")
-            if attempt.may_turn_away and not await self._alive() and not arrived.done():
+            if attempt.may_turn_away and not await self._alive(deadline) and not connection.answering and not arrived.done():
                 raise Lost("the node does not answer")
             silence *= 2
         arrived.result()
 
-    async def _alive(self) -> bool:
-        attempt = Attempt(node=0, headers={}, connect_timeout=SILENCE, timeout=SILENCE, may_turn_away=False)
+    async def _alive(self, deadline: float) -> bool:
         try:
-            await self.send(Request("GET", "/healthz"), attempt)
+            await self.send(Request("GET", "/healthz"), probe(deadline - time.monotonic()))
         except (NotSent, Lost):
             return False
         return True  # whatever the answer is
@@ -160,16 +174,21 @@ class _Node:
     async def _connect(self, timeout: float) -> _Connection:
         name = self.address.host if self._ssl_context else None
         loop = asyncio.get_running_loop()
-        opening = loop.create_connection(
-            _Connection, self.address.host, self.address.port, ssl=self._ssl_context, server_hostname=name
+        opening = loop.create_task(
+            loop.create_connection(_Connection, self.address.host, self.address.port, ssl=self._ssl_context, server_hostname=name)
         )
         try:
-            _, connection = await asyncio.wait_for(opening, timeout)
-        except asyncio.TimeoutError as error:
-            raise NotSent(TimeoutError("timed out")) from error
-        except (OSError, ValueError) as error:  # ValueError: a host name that cannot be encoded
-            raise NotSent(error) from error
-        return connection
+            # Not wait_for: before Python 3.12 it loses a cancellation that comes together with the result.
+            await asyncio.wait({opening}, timeout=timeout)
+            if not opening.done():
+                raise TimeoutError("timed out")
+            return opening.result()[1]
+        except BaseException as error:
+            opening.cancel()
+            opening.add_done_callback(_discard)
+            if isinstance(error, (OSError, ValueError)):  # ValueError: a host name that cannot be encoded
+                raise NotSent(error) from error
+            raise
 
     def _take(self) -> Optional[_Connection]:
         """An idle connection that the node has not closed."""
@@ -191,7 +210,8 @@ class AsyncTransport:
 
     def __init__(self, settings: Settings):
         self._settings = settings
-        self._memory = Memory()
+        self.memory = Memory()
+        self._repeaters: List[AsyncRepeater] = []
         self._owner: object = None
         self._owned: List[_Node] = []
 
@@ -199,21 +219,29 @@ class AsyncTransport:
         owner = (this_process(), asyncio.get_running_loop())
         if owner != self._owner:
             # The former loop has ended, and with it its connections, or it belongs to the parent process.
-            self._owner = owner
+            self._owner, self._repeaters = owner, []
             self._owned = [_Node(address, self._settings) for address in self._settings.addresses]
         return self._owned
 
     async def close(self) -> None:
         for node in self._nodes():
             node.close()
+        for repeater in self._repeaters:
+            repeater.stop()
         await asyncio.sleep(0)  # the event loop closes the sockets in its next turn
+
+    def until_closed(self, repeater: AsyncRepeater) -> None:
+        """Makes close() stop it."""
+        self._repeaters = [one for one in self._repeaters if one.running] + [repeater]
 
     async def pause(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
 
-    async def call(self, request: Request, memory: Optional[Memory] = None, timeout: Optional[float] = None) -> Answer:
+    async def call(
+        self, request: Request, memory: Optional[Memory] = None, timeout: Optional[float] = None, within: Optional[float] = None
+    ) -> Answer:
         """As Transport.call()."""
-        attempts = Attempts(request, self._settings.within(timeout), memory or self._memory, time.monotonic())
+        attempts = Attempts(request, self._settings.within(timeout), memory or self.memory, time.monotonic(), within)
         while True:
             attempt = attempts.next(time.monotonic())
             if attempt is None:
@@ -226,6 +254,7 @@ class AsyncTransport:
             except Lost as error:
                 attempts.lost(node.address, error, error.stale)
             else:
+                self.memory.heard(answer)
                 if attempts.answered(answer, time.monotonic()):
                     return answer
             pause = attempts.pause(time.monotonic())

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-import time
 from typing import Optional
 
+from . import protocol
 from .async_transport import AsyncTransport
 from .changes import Changes, Event
-from .errors import Unavailable
+from .deadline import Deadline
+from .errors import Compacted, OtherCluster, Unavailable
 from .retries import Memory
 from .settings import Settings
 
@@ -17,20 +18,27 @@ _WAIT = 5.0
 _PAUSE = 0.5
 
 
+def longest_poll(settings: Settings) -> float:
+    """Seconds. A second node can be asked within the timeout of the client."""
+    return min(_WAIT, settings.timeout / 3)
+
+
 class AsyncWatch:
     """The events of the watched keys, in order and without gaps. Made by ``watch`` of the client.
 
     The iteration goes on at any other node when one is lost, and waits while none can be reached. Only the first request
     raises Unavailable, because then the addresses may be wrong. It raises Compacted when the next changes are no longer in
-    the history.
+    the history, or another cluster has replaced the one that was watched.
     """
 
     def __init__(self, transport: AsyncTransport, settings: Settings, changes: Changes, timeout: Optional[float]):
         self._transport = transport
         self._changes = changes
         self._timeout = timeout
-        self._wait = min(_WAIT, settings.timeout / 3)  # a second node can be asked within the timeout
-        self._memory = Memory()
+        self._wait = longest_poll(settings)
+        self._memory = Memory(preferred=transport.memory.preferred)
+        if changes.revision is not None:
+            changes.cluster = transport.memory.cluster  # the caller has its revision from there
         self._connected = False
         self._closed = False
 
@@ -47,25 +55,36 @@ class AsyncWatch:
         return self
 
     async def __anext__(self) -> Event:
-        deadline = None if self._timeout is None else time.monotonic() + self._timeout
+        deadline = Deadline(self._timeout)
         while not self._closed:
             event = self._changes.take()
             if event is not None:
                 return event
-            left = self._wait if deadline is None else max(0.0, min(self._wait, deadline - time.monotonic()))
-            if not await self._ask(left) and deadline is not None and time.monotonic() >= deadline:
+            if not await self._ask(deadline) and deadline.over:
                 break
         raise StopAsyncIteration
 
-    async def _ask(self, wait: float) -> bool:
+    async def _ask(self, deadline: Deadline) -> bool:
         """Whether there are new events."""
+        # A first request that waited at a dead node would leave no time for the others.
+        wait = min(self._wait, deadline.left) if self._connected or self._timeout is None else 0
         try:
-            answer = await self._transport.call(self._changes.request(wait), self._memory)
+            found = await self._poll(wait, deadline)
         except Unavailable:
-            if not self._connected:
+            # A node that loses its leader ends a long poll with a refusal, and that may be the first answer.
+            if not self._connected and not (wait and self.revision is not None and self._memory.reached):
                 raise
-            await self._transport.pause(_PAUSE)
+            await self._transport.pause(min(_PAUSE, deadline.left))
             return False
-        found = self._changes.receive(answer)
         self._connected = True
         return found
+
+    async def _poll(self, wait: float, deadline: Deadline) -> bool:
+        answer = await self._transport.call(self._changes.request(wait), self._memory, within=deadline.for_request(wait))
+        try:
+            return self._changes.receive(answer)
+        except OtherCluster as error:
+            compacted = Compacted(str(error), answer.status)
+        newest = await self._transport.call(protocol.newest_revision(), within=deadline.for_request())
+        compacted.revision = protocol.revision_in(newest)
+        raise compacted

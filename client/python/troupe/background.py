@@ -13,7 +13,12 @@ class Repeater:
     def __init__(self, pause: float, step: Callable[[], Optional[float]]):
         self._stopped = threading.Event()
         # A daemon, so that a program that ends does not wait for it.
-        threading.Thread(target=self._run, args=(pause, step), name="troupe", daemon=True).start()
+        self._thread = threading.Thread(target=self._run, args=(pause, step), name="troupe", daemon=True)
+        self._thread.start()
+
+    @property
+    def running(self) -> bool:
+        return self._thread.is_alive()
 
     def _run(self, pause: Optional[float], step: Callable[[], Optional[float]]) -> None:
         while pause is not None and not self._stopped.wait(pause):
@@ -29,6 +34,10 @@ class AsyncRepeater:
 
     def __init__(self, pause: float, step: Callable[[], Awaitable[Optional[float]]]):
         self._task = asyncio.get_running_loop().create_task(self._run(pause, step))
+
+    @property
+    def running(self) -> bool:
+        return not self._task.done()
 
     async def _run(self, pause: Optional[float], step: Callable[[], Awaitable[Optional[float]]]) -> None:
         while pause is not None:

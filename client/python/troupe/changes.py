@@ -8,7 +8,7 @@ from typing import Any, Deque, Dict, Optional, Tuple
 from urllib.parse import quote, urlencode
 
 from . import values
-from .errors import InvalidRequest
+from .errors import InvalidRequest, OtherCluster, is_from_other_cluster
 from .http1 import Answer
 from .protocol import Item, field, item_of, json_in
 from .retries import Request
@@ -47,6 +47,7 @@ class Changes:
         self._received: Deque[Tuple[Event, bool]] = deque()  # and whether it is the last one of its revision
         self._next = None if from_revision is None else whole_number("from_revision", from_revision)
         self.revision: Optional[int] = None if self._next is None else self._next - 1  #: all events up to it were taken
+        self.cluster: Optional[str] = None  #: whose revisions these are, if known
 
     def request(self, wait: float) -> Request:
         if self._next is None:
@@ -54,11 +55,14 @@ class Changes:
         query = {**self._parameters, "wait": f"{round(wait * 1000)}ms"}
         if self._next is not None:
             query["from_revision"] = self._next
-        return Request("GET", "/v1/watch?" + urlencode(query, quote_via=quote), waits=wait, quiet=True)
+        return Request("GET", "/v1/watch?" + urlencode(query, quote_via=quote), waits=wait, quiet=True).only_in(self.cluster)
 
     def receive(self, answer: Answer) -> bool:
-        """Whether there are events in it. Raises Compacted."""
+        """Whether there are events in it. Raises Compacted or OtherCluster."""
+        if is_from_other_cluster(answer, self.cluster):
+            raise OtherCluster("another cluster has replaced the one that was watched")
         shown = json_in(answer)
+        self.cluster = self.cluster or answer.cluster
         for one in field(shown, "events"):
             revision, changes = int(field(one, "revision")), field(one, "changes")
             self._received.extend((_event(revision, change), change is changes[-1]) for change in changes)

@@ -23,8 +23,10 @@ from .lock import Lock
 from .transport import Transport
 from .watch import Watch
 from .changes import Changes
-from .ends import Duration, end_of
-from .errors import InvalidRequest, TroupeError
+from .deadline import Deadline
+from .ends import Duration, duration, end_of, lease_id
+from .errors import InvalidRequest, OtherCluster, TroupeError, is_from_other_cluster
+from .http1 import Answer
 from .leasing import LeaseStatus
 from .protocol import Item
 from .retries import Request
@@ -68,6 +70,7 @@ class DatabaseClient:
     ):
         self._settings = settings_of(host, port, nodes, timeout, token, headers, ssl_context, idempotency_keys)
         self._transport = Transport(self._settings)
+        self._origins = leasing.Origins()
 
     def __enter__(self) -> DatabaseClient:
         return self
@@ -76,8 +79,12 @@ class DatabaseClient:
         self.close()
 
     def close(self) -> None:
-        """Closes the idle connections. The client stays usable."""
+        """Closes the idle connections, and stops repeating releases that got no answer. The client stays usable."""
         self._transport.close()
+
+    def _call_with(self, lease: Any, request: Request) -> Answer:
+        """Sends a request that names a lease, or None, only to the cluster that granted it."""
+        return self._transport.call(request.only_in(self._origins.of(lease)))
 
     def set(
         self,
@@ -99,7 +106,7 @@ class DatabaseClient:
         The key is deleted after ``ttl``, a number of seconds, a timedelta or a text such as "30s" or "7d", or together with a
         ``lease``. Without both it lasts, also if it had an end before; with ``ttl="keep"`` it keeps that.
         """
-        answer = self._transport.call(protocol.put(key, value, if_revision, if_absent, embed, ttl, lease))
+        answer = self._call_with(lease, protocol.put(key, value, if_revision, if_absent, embed, ttl, lease))
         return int(protocol.field(protocol.json_in(answer), "revision"))
 
     def get(self, key: Key, default: Any = None, *, revision: Optional[int] = None, stale: bool = False) -> Any:
@@ -113,12 +120,11 @@ class DatabaseClient:
 
     def get_item(self, key: Key, *, revision: Optional[int] = None, stale: bool = False) -> Optional[Item]:
         """Returns the value of a key with its revisions, or None. ``mod_revision`` is for ``if_revision`` of a later write."""
-        answer = self._transport.call(protocol.get(key, revision, stale, with_revisions=True))
-        return None if protocol.is_absent(answer) else protocol.item_of(protocol.json_in(answer))
+        return protocol.item_in(self._transport.call(protocol.get(key, revision, stale, with_revisions=True)))
 
     def touch(self, key: Key, *, ttl: Optional[Duration] = None, lease: Union[int, Lease, None] = None) -> bool:
         """Gives a key another end, as ``set`` would, and leaves its value. Returns whether the key exists."""
-        answer = self._transport.call(protocol.touch(key, ttl, lease))
+        answer = self._call_with(lease, protocol.touch(key, ttl, lease))
         return not protocol.is_absent(answer) and bool(protocol.field(protocol.json_in(answer), "found"))
 
     def delete(self, key: Key, *, if_revision: Optional[int] = None) -> bool:
@@ -145,7 +151,7 @@ class DatabaseClient:
         ``ttl`` and ``lease`` are those of ``set``, but without both the counter keeps the end that it has. Raises Conflict when
         the value is no whole number or the sum does not fit 64 bits.
         """
-        answer = self._transport.call(protocol.incr(key, by, ttl, lease))
+        answer = self._call_with(lease, protocol.incr(key, by, ttl, lease))
         return int(protocol.field(protocol.json_in(answer), "value"))
 
     def bulk_set(
@@ -167,7 +173,7 @@ class DatabaseClient:
         ``ttl`` and ``lease`` are those of ``set``, for all items.
         """
         bulk = protocol.BulkSet(vectors, embed, batch, end_of(ttl, lease))
-        return self._write_all(bulk, items.items() if isinstance(items, Mapping) else items)
+        return self._write_all(bulk, items.items() if isinstance(items, Mapping) else items, lease)
 
     def bulk_delete(self, keys: Iterable[Key], *, batch: Optional[int] = None) -> int:
         """Deletes all keys at one revision, or none of them; returns the revision. ``batch`` is that of ``bulk_set``."""
@@ -175,14 +181,14 @@ class DatabaseClient:
             raise InvalidRequest("keys is a list, not one key; delete() deletes one")
         return self._write_all(protocol.BulkDelete(batch), keys)
 
-    def _write_all(self, bulk: protocol.Bulk, items: Any) -> int:
+    def _write_all(self, bulk: protocol.Bulk, items: Any, lease: Any = None) -> int:
         try:
             for item in items:
                 bulk.add(item)
                 if bulk.full():
-                    bulk.written(self._transport.call(bulk.request()))
+                    bulk.written(self._call_with(lease, bulk.request()))
             if bulk.finish():
-                bulk.written(self._transport.call(bulk.request()))
+                bulk.written(self._call_with(lease, bulk.request()))
         except TroupeError as error:
             error.done = bulk.done
             raise
@@ -200,7 +206,16 @@ class DatabaseClient:
 
         Operations are Put, Delete, DeleteRange, Get, Incr and Touch; each sees the effects of those before it.
         """
-        return transactions.result_in(self._transport.call(transactions.request_of(compare, success, failure, embed)))
+        compare, success, failure = list(compare), list(success), list(failure)
+        request = transactions.request_of(compare, success, failure, embed)
+        leases = [getattr(operation, "lease", None) for operation in success + failure]
+        locks = [one.cluster for one in compare if one.cluster is not None]
+        try:
+            return transactions.result_in(self._transport.call(request.only_in(self._origins.of_all(leases, locks))))
+        except OtherCluster:
+            if not locks:
+                raise
+        return self.txn(transactions.in_other_cluster(compare), (), failure, embed=embed)
 
     def scan(
         self,
@@ -266,15 +281,23 @@ class DatabaseClient:
 
     def grant_lease(self, ttl: Duration, id: Optional[int] = None) -> int:
         """Grants a lease that the caller renews. Returns its number, which the cluster chooses unless ``id`` is given."""
-        return int(protocol.field(protocol.json_in(self._transport.call(leasing.grant(ttl, id))), "lease"))
+        return self._origins.granted(self._transport.call(leasing.grant(ttl, id)))
 
     def renew_leases(self, leases: Iterable[int]) -> List[int]:
         """Gives up to 10,000 leases their full time again. Returns those that do not exist, or no longer."""
-        return list(protocol.field(protocol.json_in(self._transport.call(leasing.renew(list(leases)))), "gone"))
+        by_cluster: Dict[Optional[str], List[int]] = {}
+        for lease in leases:
+            by_cluster.setdefault(self._origins.of(lease), []).append(lease_id(lease))
+        gone: List[int] = []
+        deadline = Deadline(self._settings.timeout)
+        for cluster, numbers in by_cluster.items() or [(None, [])]:  # the node says what is wrong with an empty list
+            answer = self._transport.call(leasing.renew(numbers).only_in(cluster), within=deadline.left)
+            gone += numbers if is_from_other_cluster(answer, cluster) else protocol.field(protocol.json_in(answer), "gone")
+        return sorted(set(gone))
 
     def revoke_lease(self, lease: int) -> int:
         """Ends a lease. Returns how many keys were deleted with it; 0 also if it does not exist."""
-        answer = self._transport.call(leasing.revoke(lease))
+        answer = self._call_with(lease, leasing.revoke(lease))
         return 0 if leasing.is_gone(answer) else int(protocol.field(protocol.json_in(answer), "deleted") or 0)
 
     def leases(self) -> List[LeaseStatus]:
@@ -294,11 +317,11 @@ class DatabaseClient:
         and its ``token`` and ``held`` protect data from a program that has not noticed. ``value`` is shown to others under
         "lock/NAME/"; by default it is the host and the process.
         """
-        return Lock(self, f"lock/{name}/", value, ttl, timeout, self.lease(ttl))
+        return Lock(self._transport, self._settings, f"lock/{name}/", value, ttl, timeout)
 
     def election(self, name: str, value: Any = None, *, ttl: Duration = 10, timeout: Optional[float] = None) -> Lock:
         """A lock whose holder leads: ``leader`` returns its ``value``, such as the address of this program."""
-        return Lock(self, f"election/{name}/", value, ttl, timeout, self.lease(ttl))
+        return Lock(self._transport, self._settings, f"election/{name}/", value, ttl, timeout)
 
     def leader(self, name: str) -> Any:
         """Returns the ``value`` with which the present leader of an election stood for it, or None."""
@@ -309,10 +332,15 @@ class DatabaseClient:
     def rate_limit(self, name: str, limit: int, per: Duration) -> bool:
         """Whether this is one of the first ``limit`` calls for ``name`` within the time ``per``, which the first one begins.
 
-        The count is the key "rate/NAME", which ends after that time.
+        The count is the key "rate/NAME", which ends after that time. If somebody has written it without a TTL, it gets one.
         """
-        key = f"rate/{name}"
-        counted = self.txn([Compare(key, "exists", "==", False)], [Incr(key, ttl=per)], [Incr(key)])
+        key, deadline = f"rate/{name}", Deadline(self._settings.timeout)
+        begin = Incr(key, ttl=duration(per))
+        # A transaction can neither compare nor read a TTL.
+        counter = self.get_item(key)
+        endless = counter is not None and counter.ttl is None and counter.lease is None
+        count = transactions.request_of([Compare(key, "exists", "==", False)], [begin], [begin if endless else Incr(key)], False)
+        counted = transactions.result_in(self._transport.call(count, within=deadline.left))
         return bool(counted.results[0] <= limit)
 
     def search(
@@ -367,6 +395,13 @@ class DatabaseClient:
         )  # fmt: skip
         answer = self._transport.call(protocol.post("/v1/search", body, write=False, waits=wait))
         return search.result_of(protocol.json_in(answer))
+
+    def retry_embeddings(self) -> None:
+        """Has the values embedded again that the embedding endpoint refused; ``cluster()["search"]["failed"]`` counts them.
+
+        Raises Conflict until all nodes run a version that knows this.
+        """
+        protocol.json_in(self._transport.call(protocol.retry_embeddings()))
 
     def cluster(self) -> Dict[str, Any]:
         """Returns the cluster status of one node: leader, members with their progress, and nodes that wait to join."""

@@ -61,8 +61,12 @@ class Conflict(TroupeError):
     """A condition of the write did not hold; nothing was applied."""
 
 
+class OtherCluster(Conflict):
+    """The lease or lock that a write names belongs to a cluster that another one has replaced; nothing was applied."""
+
+
 class Compacted(TroupeError):
-    """The requested revision has been compacted away; start the scan again.
+    """The requested revision has been compacted away, or another cluster has replaced its own; start the scan again.
 
     When watching, ``revision`` is the one to list the keys at. Then watch from the next one.
     """
@@ -123,7 +127,20 @@ _BY_STATUS = {
     504: Unavailable,
     507: MemoryFull,
 }
-_BY_PROBLEM = {"bad-search": BadSearch, "cursor-gone": CursorGone, "index-behind": IndexBehind, "outcome-unknown": OutcomeUnknown}
+_BY_PROBLEM = {
+    "bad-search": BadSearch,
+    "cursor-gone": CursorGone,
+    "index-behind": IndexBehind,
+    "other-cluster": OtherCluster,
+    "outcome-unknown": OutcomeUnknown,
+}
+
+
+def is_from_other_cluster(answer: Answer, cluster: Optional[str]) -> bool:
+    """Whether this answers a request for ``cluster``, and comes from another one."""
+    if cluster is not None and answer.cluster not in (None, cluster):
+        return True
+    return answer.status == 409 and isinstance(error_from_answer(answer), OtherCluster)
 
 
 def error_from_answer(answer: Answer) -> TroupeError:

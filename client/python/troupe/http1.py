@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from typing import Callable, Dict, Mapping, Optional
 
 _HEAD_BYTES_MAX = 65536
+_CLUSTER_ID = re.compile(r"[!-~]{1,128}")  # it is sent back in a header
 
 
 class Answer:
@@ -16,6 +18,12 @@ class Answer:
         self.status = status
         self.headers = headers
         self.body = body
+
+    @property
+    def cluster(self) -> Optional[str]:
+        """The id of the cluster that answered. None from a proxy, a node of version 0.2.0, or one that has no cluster yet."""
+        shown = self.headers.get("troupe-cluster-id", "")
+        return shown if _CLUSTER_ID.fullmatch(shown) else None
 
 
 class NotHttp(Exception):

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from typing import Optional
 
-from . import leasing
+from .grant import Grant
 from .transport import Transport
-from .background import Repeater
+from .deadline import Deadline
 from .ends import Duration
-from .errors import InvalidRequest, TroupeError
+from .errors import InvalidRequest
+from .gate import Gate
 
 
 class Lease:
@@ -21,62 +22,54 @@ class Lease:
     def __init__(self, transport: Transport, ttl: Duration):
         self._transport = transport
         self._ttl = ttl
-        self._hold: Optional[leasing.Hold] = None
-        self._repeater: Optional[Repeater] = None
+        self._gate = Gate()
+        self._grant: Optional[Grant] = None
 
     @property
     def id(self) -> int:
         """The number of the lease, for other programs. ``lease=`` takes the object as well."""
-        return self._held().id
+        return self._held().hold.id
+
+    @property
+    def cluster_id(self) -> Optional[str]:
+        """The cluster in which ``id`` means this lease. None with nodes of version 0.2.0."""
+        return self._held().hold.cluster
 
     @property
     def ttl(self) -> float:
         """Seconds that it lives without a renewal."""
-        return self._held().ttl
+        return self._held().hold.ttl
 
     @property
     def left(self) -> float:
         """Seconds for which its keys certainly exist, if nobody deletes them. 0: the lease is lost, and stays so."""
-        return self._held().left(leasing.now())
+        return self._held().left
 
     @property
     def lost(self) -> bool:
-        """Whether the keys may be gone, because no renewal has been confirmed for too long."""
+        """Whether the keys may be gone, because no renewal has been confirmed for too long, or the cluster was replaced."""
         return self.left == 0
 
-    def _held(self) -> leasing.Hold:
-        if self._hold is None:
+    def _held(self) -> Grant:
+        if self._grant is None:
             raise InvalidRequest("a lease is granted at the beginning of its context: use it in a with statement")
-        return self._hold
+        return self._grant
 
     def __enter__(self) -> Lease:
-        if self._repeater is not None:
+        if not self._gate.enter(Deadline(0)):
             raise InvalidRequest("this lease is in use; make another one")
-        sent = leasing.now()
-        self._hold = leasing.Hold(self._transport.call(leasing.grant(self._ttl, None)), sent)
-        self._repeater = Repeater(self._hold.pause(leasing.now()), self._renew)
+        try:
+            self._grant = Grant.ask(self._transport, self._ttl)
+        except BaseException:
+            self._gate.leave()
+            raise
         return self
 
     def __exit__(self, *_: object) -> None:
-        hold, repeater = self._held(), self._repeater
-        if repeater is None:
+        grant = self._held()
+        if grant.released:
             return
-        repeater.stop()
-        self._repeater = None
         try:
-            if not self.lost:
-                self._transport.call(leasing.revoke(hold.id), timeout=self.left)
-        except TroupeError:
-            pass  # it ends by itself
+            grant.release()
         finally:
-            hold.give_up()
-
-    def _renew(self) -> Optional[float]:
-        """Returns the seconds until the next renewal."""
-        hold, sent = self._held(), leasing.now()
-        try:
-            hold.renewed(self._transport.call(leasing.renew([hold.id]), timeout=hold.ttl / 3), sent, leasing.now())
-            pause = hold.pause(leasing.now())
-        except TroupeError:
-            pause = min(1.0, hold.ttl / 20)
-        return None if self.lost else pause
+            self._gate.leave()

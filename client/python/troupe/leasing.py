@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+import dataclasses
 import time
+from collections import OrderedDict
 from dataclasses import dataclass
 from typing import Any, Dict, Iterable, List, Optional, Sequence
 
 from .ends import Duration, duration, lease_id
-from .errors import error_from_answer
+from .errors import OtherCluster, error_from_answer, is_from_other_cluster
 from .http1 import Answer
 from .protocol import Item, field, json_in, post
 from .retries import Request
 from .values import whole_number
+
+# Leases from grant_lease whose cluster a client remembers; the oldest are forgotten first.
+_ORIGINS_MAX = 100_000
 
 
 @dataclass(frozen=True)
@@ -21,6 +26,8 @@ class LeaseStatus:
     id: int
     ttl: float  #: seconds that it lives without a renewal
     keys: int  #: that end with it
+    #: Seconds until it expires without a renewal. None if the node does not say.
+    remaining: Optional[float] = dataclasses.field(default=None, compare=False)
 
 
 def grant(ttl: Duration, id: Optional[int]) -> Request:
@@ -42,12 +49,47 @@ def leases_after(after: Optional[int]) -> Request:
 
 
 def statuses_in(shown: List[Dict[str, Any]]) -> List[LeaseStatus]:
-    return [LeaseStatus(int(field(one, "lease")), field(one, "ttl_ms") / 1000, int(field(one, "keys"))) for one in shown]
+    return [_status_of(one) for one in shown]
+
+
+def _status_of(shown: Dict[str, Any]) -> LeaseStatus:
+    left = shown.get("remaining_ms")
+    remaining = None if left is None else left / 1000
+    return LeaseStatus(int(field(shown, "lease")), field(shown, "ttl_ms") / 1000, int(field(shown, "keys")), remaining)
 
 
 def is_gone(answer: Answer) -> bool:
-    """Whether a node says that a lease does not exist, or no longer."""
-    return answer.status == 404 and error_from_answer(answer).problem == "lease-not-found"
+    """Whether a node says that a lease does not exist, or no longer, or that it belongs to another cluster."""
+    return answer.status in (404, 409) and error_from_answer(answer).problem in ("lease-not-found", "other-cluster")
+
+
+class Origins:
+    """Which cluster granted a lease. A cluster that is created anew uses the same numbers again."""
+
+    def __init__(self) -> None:
+        self._clusters: OrderedDict[int, Optional[str]] = OrderedDict()
+
+    def granted(self, answer: Answer) -> int:
+        """Returns the number of the new lease."""
+        number = int(field(json_in(answer), "lease"))
+        self._clusters.pop(number, None)
+        self._clusters[number] = answer.cluster
+        if len(self._clusters) > _ORIGINS_MAX:
+            self._clusters.popitem(last=False)
+        return number
+
+    def of(self, lease: Any) -> Optional[str]:
+        """For a Lease, a number or None. None: unknown."""
+        if lease is None:
+            return None
+        return lease.cluster_id if hasattr(lease, "cluster_id") else self._clusters.get(lease_id(lease))
+
+    def of_all(self, leases: Iterable[Any], others: Iterable[Optional[str]] = ()) -> Optional[str]:
+        """The one cluster of these leases and of ``others``."""
+        clusters = {*map(self.of, leases), *others} - {None}
+        if len(clusters) > 1:
+            raise OtherCluster("the leases and locks of this request belong to different clusters")
+        return clusters.pop() if clusters else None
 
 
 def queue_of(folder: str, items: Iterable[Item]) -> List[Item]:
@@ -78,21 +120,34 @@ class Hold:
         granted = json_in(answer)
         self.id = int(field(granted, "lease"))
         self.ttl = field(granted, "ttl_ms") / 1000
+        self.cluster = answer.cluster  #: the number means this lease only there
+        self.gone = False  #: a node has said that it does not exist
         self._until = sent + self.ttl
+        self._lost = False  # only ever set, so that a renewal in another thread cannot undo it
 
     def left(self, at: float) -> float:
         """Seconds; 0 if the lease is lost. What is lost once stays lost."""
-        return max(0.0, self._until - at)
+        left = self._until - at
+        if left <= 0:
+            self._lost = True
+        return 0.0 if self._lost else left
 
     def pause(self, at: float) -> float:
         """Seconds until the next renewal: when a third of the lease is over."""
         return max(0.0, self.left(at) - self.ttl * 2 / 3)
 
+    def exists(self, answer: Answer) -> bool:
+        """What the answer to a renewal says. Raises the error of one that says nothing."""
+        if is_from_other_cluster(answer, self.cluster) or field(json_in(answer), "gone"):
+            self.gone = True
+        return not self.gone
+
     def renewed(self, answer: Answer, sent: float, at: float) -> None:
-        if field(json_in(answer), "gone"):
+        if not self.exists(answer):
             self.give_up()
         elif self.left(at) > 0:
             self._until = max(self._until, sent + self.ttl)
+            self.cluster = self.cluster or answer.cluster  # the node was upgraded since the grant
 
     def give_up(self) -> None:
-        self._until = float("-inf")
+        self._lost = True

@@ -9,7 +9,7 @@ from urllib.parse import quote, urlencode
 
 from . import values
 from .ends import Duration, end_of
-from .errors import InvalidRequest, ServerError, error_from_answer
+from .errors import Compacted, InvalidRequest, ServerError, error_from_answer, is_from_other_cluster
 from .http1 import Answer
 from .retries import Request
 from .search import floats
@@ -88,6 +88,10 @@ def get(key: Key, revision: Optional[int], stale: bool, with_revisions: bool = F
 def is_absent(answer: Answer) -> bool:
     """Whether a node says that the key does not exist. Other answers with status 404 come from a wrong address."""
     return answer.status == 404 and error_from_answer(answer).problem == "key-not-found"
+
+
+def item_in(answer: Answer) -> Optional[Item]:
+    return None if is_absent(answer) else item_of(json_in(answer))
 
 
 def value_in(answer: Answer) -> Any:
@@ -215,6 +219,8 @@ class Pages:
         self._whole_items = items
         self._left = limit
         self._may_limit = True
+        self._cluster: Optional[str] = None  # a cursor means nothing to another one
+        self.revision = 0  #: of all pages, once one has arrived
         self.next: Optional[Request] = None
         if limit is not None and whole_number("limit", limit) < 0:
             raise InvalidRequest("limit is not negative")
@@ -225,16 +231,19 @@ class Pages:
         query = dict(self._parameters)
         if self._left is not None and self._left < _PAGE and self._may_limit:
             query["limit"] = self._left
-        self.next = Request("GET", "/v1/kv" + _query(query))
+        self.next = Request("GET", "/v1/kv" + _query(query)).only_in(self._cluster)
 
     def items(self, answer: Answer) -> List[Any]:
         """The pairs, keys or items on the page that answers ``next``."""
+        if is_from_other_cluster(answer, self._cluster):
+            raise Compacted("another cluster has replaced the one in which the scan began")
         if answer.status == 400 and self._may_limit and self._left is not None:
             # The cluster may be configured for smaller pages than this limit. Then the node chooses, or says what else is wrong.
             self._may_limit = False
             self._ask()
             return []
         page = json_in(answer)
+        self._cluster, self.revision = self._cluster or answer.cluster, int(page.get("revision", 0))
         shown = field(page, "items")[: self._left]
         if self._left is not None:
             self._left -= len(shown)
@@ -248,6 +257,13 @@ class Pages:
             return [item_of(item) for item in shown]
         keys = [values.key_from_json(field(item, "key")) for item in shown]
         return keys if self._keys_only else list(zip(keys, map(values.value_of_item, shown)))
+
+
+# Embeddings
+
+
+def retry_embeddings() -> Request:
+    return Request("POST", "/v1/embeddings/retry", write=True)
 
 
 # Members

@@ -3,9 +3,10 @@ the blocking and the asyncio transport both follow it."""
 
 from __future__ import annotations
 
+import math
 import random
 import uuid
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Dict, Mapping, Optional, Set
 
 from .errors import IndexBehind, OutcomeUnknown, TroupeError, Unavailable, error_from_answer
@@ -42,6 +43,10 @@ class Request:
     waits: float = 0  #: seconds that the node has been asked to wait; the client waits a little longer for the node's own error
     quiet: bool = False  #: the node is expected to answer nothing for that time
 
+    def only_in(self, cluster: Optional[str]) -> Request:
+        """The same request, which the nodes of any other cluster refuse. None: of any cluster."""
+        return self if cluster is None else replace(self, headers={**self.headers, "Troupe-Cluster-Id": cluster})
+
 
 @dataclass
 class Memory:
@@ -49,6 +54,12 @@ class Memory:
 
     preferred: int = 0  # index of the node that answered last
     keyless_until: float = 0.0
+    reached: bool = False  # a node has answered, if only with a refusal: the addresses are right
+    cluster: Optional[str] = None  # the id in the last answer that had one
+
+    def heard(self, answer: Answer) -> None:
+        self.reached = self.reached or answer.status < 500 or error_from_answer(answer).problem is not None
+        self.cluster = answer.cluster or self.cluster
 
 
 @dataclass(frozen=True)
@@ -59,6 +70,13 @@ class Attempt:
     timeout: float
     may_turn_away: bool  # whether to leave a node that seems dead before the timeout
     silence: float = SILENCE  # seconds after which it may seem so
+    remaining: float = math.inf  # seconds for connecting and waiting together
+    overtime: float = 0.0  # further seconds for an answer that has begun to arrive
+
+
+def probe(remaining: float) -> Attempt:
+    """For asking a silent node whether it is alive."""
+    return Attempt(0, {}, min(SILENCE, remaining), SILENCE, may_turn_away=False, remaining=remaining)
 
 
 class Attempts:
@@ -69,13 +87,16 @@ class Attempts:
     Times are seconds of any monotonic clock.
     """
 
-    def __init__(self, request: Request, settings: Settings, memory: Memory, now: float):
+    def __init__(self, request: Request, settings: Settings, memory: Memory, now: float, within: Optional[float] = None):
         self._request = request
         self._memory = memory
         self._nodes = len(settings.addresses)
         self._first = memory.preferred
         self._tried = 0
-        self._deadline = now + settings.timeout
+        allowed = settings.timeout if within is None else min(within, settings.timeout)
+        self._deadline = now + allowed
+        # A watch with a short timeout would otherwise never get past a large page of events.
+        self._overtime = settings.timeout - allowed if request.quiet else 0.0
         # A node that hangs leaves time for the others.
         self._limit = max(attempt_limit(settings), request.waits + 1 if request.waits else 0)
         needs_key = request.write and not request.repeatable
@@ -106,6 +127,8 @@ class Attempts:
             timeout=limit,
             may_turn_away=self._nodes > 1 and not self._once,
             silence=SILENCE + (self._request.waits if self._request.quiet else 0),
+            remaining=remaining,
+            overtime=self._overtime,
         )
 
     def pause(self, now: float) -> float:
@@ -141,6 +164,7 @@ class Attempts:
 
     def answered(self, answer: Answer, now: float) -> bool:
         """Whether this is the answer to the call. If not, go on with next()."""
+        self._memory.heard(answer)
         if answer.status not in (502, 503, 504):
             self._memory.preferred = (self._first + self._tried) % self._nodes
             if self._in_doubt and self._concerns_one_attempt(answer):
@@ -166,6 +190,8 @@ class Attempts:
 
     def failure(self) -> TroupeError:
         """The error of the call."""
+        # Short calls would otherwise all spend their time on the same dead node.
+        self._memory.preferred = (self._first + self._tried) % self._nodes
         last = self._last
         if self._in_doubt:
             return OutcomeUnknown(f"the write may or may not have been applied; last: {last}", last.status, last.type)
@@ -188,7 +214,7 @@ class Attempts:
             return False
         if answer.status == 409:
             # Changes of members have no idempotency key: for them not-possible is an answer about the cluster.
-            return not self._request.repeatable and error_from_answer(answer).problem == "not-possible"
+            return not self._request.repeatable and error_from_answer(answer).problem in ("not-possible", "other-cluster")
         return True
 
 

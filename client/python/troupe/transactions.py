@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import dataclasses
 from dataclasses import dataclass
 from typing import Any, Dict, Iterable, List, Optional, Sequence, Tuple, Union
 
@@ -28,6 +29,8 @@ class Compare:
     target: str
     op: str
     value: Any
+    #: Set by ``held`` of a lock: the condition is false in every other cluster, whose revisions are unrelated.
+    cluster: Optional[str] = dataclasses.field(default=None, compare=False, repr=False)
 
 
 @dataclass(frozen=True)
@@ -106,6 +109,11 @@ def request_of(compare: Iterable[Compare], success: Iterable[Operation], failure
     body.update((name, [_operation(one) for one in operations]) for name, operations in branches.items())
     writes = any(not isinstance(one, Get) for operations in branches.values() for one in operations)
     return post("/v1/txn" + embed_query(embed), body, write=writes)
+
+
+def in_other_cluster(compare: Iterable[Compare]) -> List[Compare]:
+    """The same conditions, with one that never holds for each that is about a cluster that is gone."""
+    return [one if one.cluster is None else Compare(one.key, "version", "<", 0) for one in compare]
 
 
 def _compare(one: Compare) -> Dict[str, Any]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import select
 import socket
 import ssl
@@ -10,32 +9,15 @@ import threading
 import time
 from typing import List, Optional, Tuple
 
+from .background import Repeater
+from .dialing import dial
 from .http1 import Answer, NotHttp, ResponseReader, request_head
-from .retries import SILENCE, Attempt, Attempts, Memory, Request
+from .process import this_process
+from .retries import Attempt, Attempts, Memory, Request, probe
 from .settings import Address, Settings
 
 _IDLE_CONNECTIONS_MAX = 16
 _BLOCK_BYTES = 65536
-
-_forks = 0
-
-
-def _count_fork() -> None:
-    global _forks
-    _forks += 1
-
-
-if hasattr(os, "register_at_fork"):  # missing on platforms without fork()
-    os.register_at_fork(after_in_child=_count_fork)
-
-
-def this_process() -> Tuple[int, int]:
-    """Returns a value that differs from that of every parent and child of this process.
-
-    The process id alone is not enough: parent and child can both be process 1 of their own namespaces. Neither is the
-    number of forks: servers that fork in C, such as uWSGI, do not call Python's hooks.
-    """
-    return _forks, os.getpid()
 
 
 class NotSent(Exception):
@@ -85,11 +67,12 @@ class _Node:
 
     def send(self, request: Request, attempt: Attempt) -> Answer:
         """Raises NotSent or Lost if there is no answer."""
+        began = time.monotonic()
         connection, reused = self._take(), True
         if connection is None:
             connection, reused = self._connect(attempt.connect_timeout), False
         try:
-            deadline = time.monotonic() + attempt.timeout
+            deadline = min(time.monotonic() + attempt.timeout, began + attempt.remaining)
             answer, reusable = self._exchange(connection, request, attempt, deadline)
         except (TimeoutError, socket.timeout) as error:
             connection.close()
@@ -114,9 +97,11 @@ class _Node:
         if attempt.may_turn_away:
             self._watch(connection, attempt, deadline)
         reader = ResponseReader()
+        until = deadline
         while reader.answer is None:
-            connection.settimeout(max(0.001, deadline - time.monotonic()))
+            connection.settimeout(max(0.001, until - time.monotonic()))
             data = connection.recv(_BLOCK_BYTES)
+            until = deadline + attempt.overtime
             if data:
                 reader.feed(data)
             else:
@@ -129,21 +114,20 @@ class _Node:
         while not readable(connection, max(0.0, min(silence, deadline - time.monotonic()))):
             if time.monotonic() >= deadline:
                 raise Lost("no answer in time")
-            if not self._alive():
+            if not self._alive(deadline) and not readable(connection, 0):
                 raise Lost("the node does not answer")
             silence *= 2
 
-    def _alive(self) -> bool:
-        attempt = Attempt(node=0, headers={}, connect_timeout=SILENCE, timeout=SILENCE, may_turn_away=False)
+    def _alive(self, deadline: float) -> bool:
         try:
-            self.send(Request("GET", "/healthz"), attempt)
+            self.send(Request("GET", "/healthz"), probe(deadline - time.monotonic()))
         except (NotSent, Lost):
             return False
         return True  # whatever the answer is
 
     def _connect(self, timeout: float) -> socket.socket:
         try:
-            connection = socket.create_connection((self.address.host, self.address.port), timeout=timeout)
+            connection = dial(self.address.host, self.address.port, timeout)
             try:
                 connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
                 if self.address.tls:
@@ -208,7 +192,8 @@ class Transport:
 
     def __init__(self, settings: Settings):
         self._settings = settings
-        self._memory = Memory()
+        self.memory = Memory()
+        self._repeaters: List[Repeater] = []
         self._owner_and_nodes = (this_process(), self._new_nodes())
 
     def _new_nodes(self) -> List[_Node]:
@@ -223,24 +208,34 @@ class Transport:
         # If two threads get here at once, the nodes of one of them are used for a single attempt only.
         for node in nodes:
             node.close_inherited()
-        nodes = self._new_nodes()
+        nodes, self._repeaters = self._new_nodes(), []
         self._owner_and_nodes = (process, nodes)
         return nodes
 
     def close(self) -> None:
         for node in self._nodes():
             node.close()
+        for repeater in self._repeaters:
+            repeater.stop()
+
+    def until_closed(self, repeater: Repeater) -> None:
+        """Makes close() stop it."""
+        self._repeaters = [one for one in self._repeaters if one.running] + [repeater]
 
     def pause(self, seconds: float) -> None:
         time.sleep(seconds)
 
-    def call(self, request: Request, memory: Optional[Memory] = None, timeout: Optional[float] = None) -> Answer:
+    def call(
+        self, request: Request, memory: Optional[Memory] = None, timeout: Optional[float] = None, within: Optional[float] = None
+    ) -> Answer:
         """Returns the first answer with a status other than 502, 503 and 504.
 
         ``memory`` is for callers that choose the first node themselves, and ``timeout`` replaces that of the client if it is
-        shorter. Raises Unavailable when the request was certainly not applied, OutcomeUnknown when a write may have been.
+        shorter. ``within`` ends the call early as well, but does not shorten the share of each node.
+
+        Raises Unavailable when the request was certainly not applied, OutcomeUnknown when a write may have been.
         """
-        attempts = Attempts(request, self._settings.within(timeout), memory or self._memory, time.monotonic())
+        attempts = Attempts(request, self._settings.within(timeout), memory or self.memory, time.monotonic(), within)
         while True:
             attempt = attempts.next(time.monotonic())
             if attempt is None:
@@ -253,6 +248,7 @@ class Transport:
             except Lost as error:
                 attempts.lost(node.address, error, error.stale)
             else:
+                self.memory.heard(answer)
                 if attempts.answered(answer, time.monotonic()):
                     return answer
             pause = attempts.pause(time.monotonic())

@@ -1,0 +1,158 @@
+"""A caller's timeout bounds every request of a call, and a call without one waits through outages."""
+
+import contextlib
+import json
+import socket
+import threading
+import time
+
+import pytest
+from test_client import closed_port, unavailable
+from test_watch import answer as events
+from test_watch import put
+
+from troupe import MemoryFull, NotAcquired, Unavailable
+
+# The clients below have a timeout of 20 s. A call that takes less than this did not wait for it.
+EARLY = 8
+
+
+def answer(document, status=200):
+    return ("answer", status, {"Content-Type": "application/json"}, json.dumps(document).encode())
+
+
+def queue(*leases):
+    """The answer to a scan of the lock x."""
+    items = [put(f"lock/x/{lease:016x}", f"holder {lease}", lease) | {"create_revision": lease} for lease in leases]
+    return answer({"items": items, "revision": 9})
+
+
+GRANTED = answer({"lease": 7, "ttl_ms": 600_000, "revision": 1}, 201)
+WRITTEN = answer({"revision": 7})
+
+
+@contextlib.contextmanager
+def early():
+    began = time.monotonic()
+    yield
+    assert time.monotonic() - began < EARLY
+
+
+@pytest.fixture
+def frozen():
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        yield f"127.0.0.1:{silent.getsockname()[1]}"
+
+
+@pytest.fixture(params=["refusing", "frozen"])
+def dead(request, frozen):
+    return frozen if request.param == "frozen" else f"127.0.0.1:{closed_port()}"
+
+
+def test_a_lock_keeps_its_timeout_with_a_dead_node(connect, dead):
+    with connect(dead, timeout=20) as db, early(), pytest.raises(Unavailable), db.lock("x", timeout=0.2):
+        pass
+
+
+def test_a_watch_keeps_its_timeout_with_a_dead_node(connect, dead):
+    with connect(dead, timeout=20) as db, early(), pytest.raises(Unavailable):
+        list(db.watch("a", timeout=0.2))
+
+
+def test_a_candidate_keeps_its_timeout_when_the_cluster_stops_serving(connect, server):
+    server.script += [GRANTED, WRITTEN, queue(3, 7), *[unavailable("0.1")] * 1000]
+    with connect(server.address, timeout=20) as db, early(), pytest.raises(NotAcquired, match="holder 3"):
+        with db.lock("x", timeout=0.2):
+            pass
+    assert server.requests[-1][:2] == ("DELETE", "/v1/leases/7")
+
+
+def test_a_watch_keeps_its_timeout_when_the_cluster_stops_serving(connect, server):
+    server.script += [events(3), *[unavailable("0.1")] * 1000]
+    with connect(server.address, timeout=20) as db, early():
+        assert list(db.watch("a", timeout=0.2)) == []
+
+
+def test_a_short_timeout_gets_past_a_frozen_node(connect, server, frozen):
+    server.script.append(events(4, (4, [put("a", "x", 4)])))
+    with connect(nodes=[frozen, server.address], timeout=20) as db:
+        assert next(db.watch("a", from_revision=4, timeout=3)).revision == 4
+
+
+def test_a_short_timeout_does_not_cut_off_events_that_are_arriving(connect):
+    body = events(4, (4, [put("a", "x", 4)]))[3]
+
+    def answer_slowly():
+        with listener.accept()[0] as connection:
+            connection.recv(65536)
+            connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % len(body))
+            time.sleep(1.3)
+            connection.sendall(body)
+
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        threading.Thread(target=answer_slowly, daemon=True).start()
+        with connect("127.0.0.1", listener.getsockname()[1], timeout=20) as db:
+            assert next(db.watch("a", from_revision=4, timeout=0)).revision == 4
+
+
+def test_a_resolver_that_hangs_does_not_hold_a_call(connect, monkeypatch):
+    finished = threading.Event()
+
+    def hang(*_, **__):
+        finished.wait(20)
+        raise socket.gaierror("no answer")
+
+    monkeypatch.setattr("socket.getaddrinfo", hang)
+    try:
+        with connect("localhost", closed_port(), timeout=0.2) as db, early(), pytest.raises(Unavailable):
+            db.get("k")
+    finally:
+        finished.set()
+
+
+def test_connecting_counts_towards_the_timeout(connect, server, monkeypatch):
+    """Connecting and answering each fit into the timeout, but not together."""
+    resolve = socket.getaddrinfo
+
+    def slowly(*arguments, **options):
+        time.sleep(0.4)
+        return resolve(*arguments, **options)
+
+    monkeypatch.setattr("socket.getaddrinfo", slowly)
+    server.script.append(("slow", 0.4))
+    with connect("localhost", server.port, timeout=0.6) as db, pytest.raises(Unavailable):
+        db.get("k")
+
+
+def test_a_lock_is_taken_with_a_timeout_of_zero(client, server):
+    server.script += [GRANTED, WRITTEN, queue(7), answer({"deleted": 1})]
+    with client.lock("x", timeout=0) as lock:
+        assert lock.token == 7
+
+
+def test_a_candidate_waits_for_a_cluster_without_a_leader(connect, server):
+    """Each refusal takes up the whole time of one call."""
+    refusal = unavailable("1")
+    server.script += [refusal, GRANTED, refusal, WRITTEN, refusal, queue(7), answer({"deleted": 1})]
+    with connect(server.address, timeout=0.5) as db, db.lock("x") as lock:
+        assert lock.token == 7 and not lock.lost
+
+
+def test_a_candidate_does_not_wait_for_a_wrong_address_or_for_memory(connect, server):
+    with connect("127.0.0.1", closed_port(), timeout=0.2) as db, pytest.raises(Unavailable), db.lock("x"):
+        pass
+    server.script.append(answer({"type": "urn:troupe:problem:memory-full"}, 507))
+    with connect(server.address) as db, pytest.raises(MemoryFull), db.lock("x"):
+        pass
+
+
+def test_a_watch_goes_on_when_its_first_long_poll_ends_in_a_refusal(connect, server):
+    server.script += [unavailable("1"), events(4, (4, [put("a", "x", 4)]))]
+    with connect(server.address, timeout=0.5) as db:
+        assert next(db.watch("a", from_revision=4)).revision == 4
+
+
+def test_progress_without_changes_is_no_event(client, server):
+    server.script += [events(6, (6, [])), events(7, (7, [put("a", "x", 7)]))]
+    assert next(client.watch("a", from_revision=4)).revision == 7
+    assert server.requests[1][1].endswith("from_revision=7")

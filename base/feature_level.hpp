@@ -4,7 +4,7 @@
 //
 // A level names one set of apply rules and encodings. The level in force is part of the replicated state. An
 // entry of the log raises it once every member has reported that it supports the next level
-// (docs/operations.md, "Upgrading"). What a level adds is neither written, sent nor applied below that level,
+// (docs/install.md, "Upgrading"). What a level adds is neither written, sent nor applied below that level,
 // so nodes of two versions hold the same state. In `serialize` functions the level is the third argument:
 //
 //   ar& v.old_member;
@@ -17,6 +17,6 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 8;
+inline constexpr feature_level feature_level_newest = 9;
 
 } // namespace troupe

@@ -63,6 +63,9 @@ result<void> check_change(const reset_administrator& reset) {
     return wrong_change("only the user \"admin\" is reset, without a password");
   return check_change(reset.token);
 }
+result<void> check_change(const initial_administrator& first) {
+  return check_change(reset_administrator{first.token});
+}
 
 template <class Items, class Text>
 std::string bracketed_list(const Items& items, Text text_of) {
@@ -98,6 +101,9 @@ std::string change_text(const remove_token& token) {
 }
 std::string change_text(const reset_administrator& reset) {
   return "reset user admin, " + change_text(reset.token);
+}
+std::string change_text(const initial_administrator& first) {
+  return "create the first administrator, " + change_text(first.token);
 }
 
 } // namespace

@@ -51,6 +51,9 @@ struct credentials {
   caller_id caller = anonymous_caller;
   std::optional<token_hash> token = {};
   std::int64_t unix_ms = 0; ///< with a token: the wall clock when the request arrived
+  /// The token has not the form of drawn ones. Unless the cluster knows it, it may be meant for a proxy.
+  bool maybe_for_proxy = false;
+  bool readiness_probe = false; ///< the request is refused unless the node serves its clients
 
   friend bool operator==(const credentials&, const credentials&) = default;
 };
@@ -119,8 +122,16 @@ struct reset_administrator {
   friend bool operator==(const reset_administrator&, const reset_administrator&) = default;
 };
 
+/// As reset_administrator while access control is off. Afterwards it is applied without effect, so it never
+/// revives a revoked token. Part of feature level 9.
+struct initial_administrator {
+  add_token token;
+  friend bool operator==(const initial_administrator&, const initial_administrator&) = default;
+};
+
 struct access_change {
-  std::variant<access_role, remove_role, put_user, remove_user, add_token, remove_token, reset_administrator>
+  std::variant<access_role, remove_role, put_user, remove_user, add_token, remove_token, reset_administrator,
+               initial_administrator>
       what;
 
   friend bool operator==(const access_change&, const access_change&) = default;

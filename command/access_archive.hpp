@@ -62,6 +62,10 @@ void serialize(Archive& ar, reset_administrator& v, unsigned) {
   ar& v.token;
 }
 template <class Archive>
+void serialize(Archive& ar, initial_administrator& v, unsigned) {
+  ar& v.token;
+}
+template <class Archive>
 void serialize(Archive& ar, access_change& v, unsigned) {
   ar& v.what;
   if constexpr (Archive::is_loading::value)

@@ -54,8 +54,9 @@ std::uint8_t version_of(const transaction& t) {
   return highest;
 }
 
-/// The level given to the archives: it decides whether puts have an end.
+/// The level given to the archives: it decides whether puts have an end, and which members a model has.
 feature_level archive_level(std::uint8_t version) {
+  if (version == command_format_version_level_9) return 9;
   return version == command_format_version_end ? 6 : feature_level_first;
 }
 
@@ -69,7 +70,12 @@ namespace {
 
 std::uint8_t version_of(const command& c) {
   if (auto* t = std::get_if<transaction>(&c.body)) return version_of(*t);
-  if (std::holds_alternative<access_change>(c.body)) return command_format_version_access;
+  if (auto* change = std::get_if<access_change>(&c.body))
+    return std::holds_alternative<initial_administrator>(change->what) ? command_format_version_level_9
+                                                                       : command_format_version_access;
+  if (auto* set = std::get_if<set_embedding>(&c.body))
+    return set->model.has_text_settings() ? command_format_version_level_9 : command_format_version_embedding;
+  if (std::holds_alternative<retry_embeddings>(c.body)) return command_format_version_level_9;
   if (std::holds_alternative<set_memory_alarm>(c.body)) return command_format_version_alarm;
   if (std::holds_alternative<raise_feature_level>(c.body) ||
       std::holds_alternative<hold_feature_level>(c.body))
@@ -77,8 +83,7 @@ std::uint8_t version_of(const command& c) {
   if (std::holds_alternative<grant_lease>(c.body) || std::holds_alternative<revoke_lease>(c.body) ||
       std::holds_alternative<expire_keys>(c.body))
     return command_format_version_end;
-  return std::holds_alternative<set_embedding>(c.body) ? command_format_version_embedding
-                                                       : command_format_version;
+  return command_format_version;
 }
 
 } // namespace
@@ -110,7 +115,7 @@ result<command> decode_command(std::string_view bytes) {
   if (bytes.size() > limits::command_bytes_max) return error{errc::corrupt, "command: too large"};
   if (bytes.empty()) return error{errc::corrupt, "command: empty"};
   auto version = static_cast<std::uint8_t>(bytes[0]);
-  if (version > command_format_version_author) return unknown_version("command", version);
+  if (version > command_format_version_newest) return unknown_version("command", version);
   auto c = decode<command>(bytes.substr(1), "command", archive_level(version));
   if (c && version_of(*c) != version)
     return error{errc::corrupt, "command: not of format version " + std::to_string(version)};
@@ -139,7 +144,8 @@ feature_level level_needed(std::string_view command) {
   // A later version may have written the command behind the author.
   if (version == command_format_version_author && command.size() > author_bytes)
     version = std::max(version, static_cast<std::uint8_t>(command[author_bytes]));
-  if (version > command_format_version_author) return std::numeric_limits<feature_level>::max();
+  if (version > command_format_version_newest) return std::numeric_limits<feature_level>::max();
+  if (version == command_format_version_level_9) return 9;
   if (version >= command_format_version_access) return 7;
   return level_raised_to(command).value_or(feature_level_first);
 }
@@ -159,7 +165,14 @@ bool needs_level_6(const request& r) {
          std::holds_alternative<watch_request>(r.body);
 }
 
+bool asks_for_time_left(const request& r) {
+  const auto* read = std::get_if<read_request>(&r.body);
+  const auto* leases = read ? std::get_if<lease_query>(&read->body) : nullptr;
+  return leases && leases->with_time_left;
+}
+
 feature_level level_needed(const request& r) {
+  if (asks_for_time_left(r)) return 9;
   if (std::holds_alternative<access_request>(r.body)) return 7;
   if (needs_level_6(r)) return 6;
   const auto* search = std::get_if<search_request>(&r.body);

@@ -14,8 +14,9 @@ namespace troupe {
 
 /// First byte of every encoded command: 2 for a command with stored embeddings or a model, 3 for the memory
 /// alarm, 4 for the feature level, 5 for a transaction with increments, 6 for one that deletes ranges, 7 for
-/// leases and for ends of keys, 8 for users, roles and tokens, and 1 for all others; of several the highest.
-/// So commands of older versions keep their bytes, and no command has two encodings.
+/// leases and for ends of keys, 8 for users, roles and tokens, 10 for what feature level 9 adds, and 1 for
+/// all others; of several the highest. So commands of older versions keep their bytes, and no command has two
+/// encodings.
 inline constexpr std::uint8_t command_format_version = 1;
 inline constexpr std::uint8_t command_format_version_embedding = 2;
 inline constexpr std::uint8_t command_format_version_alarm = 3;
@@ -26,6 +27,9 @@ inline constexpr std::uint8_t command_format_version_end = 7;
 inline constexpr std::uint8_t command_format_version_access = 8;
 /// Of a command with an author. The author follows, and then the command as it is encoded without one.
 inline constexpr std::uint8_t command_format_version_author = 9;
+/// Of initial_administrator, retry_embeddings, and a model with prefixes or a passage size.
+inline constexpr std::uint8_t command_format_version_level_9 = 10;
+inline constexpr std::uint8_t command_format_version_newest = command_format_version_level_9;
 inline constexpr std::size_t author_bytes = 1 + sizeof(caller_id);
 /// The first byte of every encoded batch of requests or answers is this plus the feature level of its
 /// encoding.

@@ -72,7 +72,8 @@ struct command {
   std::optional<session_stamp> session;
   std::optional<idempotency_stamp> idempotency;
   std::variant<transaction, open_session, close_session, compact_history, set_embedding, set_memory_alarm,
-               raise_feature_level, hold_feature_level, grant_lease, revoke_lease, expire_keys, access_change>
+               raise_feature_level, hold_feature_level, grant_lease, revoke_lease, expire_keys, access_change,
+               retry_embeddings>
       body;
   /// The node that received the command adds it (with_author() in command/codec.hpp), never a client.
   caller_id author = anonymous_caller;

@@ -160,12 +160,20 @@ void serialize(Archive& ar, compact_history& v, unsigned) {
   ar& v.revision;
 }
 template <class Archive>
-void serialize(Archive& ar, embedding_model& v, unsigned) {
+void serialize(Archive& ar, embedding_model& v, unsigned level) {
   ar& v.provider;
   ar& v.name;
   ar& v.dimension;
   ar& v.metric;
+  if (level >= 9) {
+    ar& v.passage_bytes;
+    ar& v.query_prefix;
+    ar& v.document_prefix;
+  }
   if constexpr (Archive::is_loading::value) {
+    if (v.passage_bytes > limits::model_passage_bytes_max) throw archive_error("passages too long");
+    if (std::max(v.query_prefix.size(), v.document_prefix.size()) > limits::model_prefix_bytes_max)
+      throw archive_error("prefix of a model too long");
     if (v.name.size() > limits::model_name_bytes_max) throw archive_error("name of a model too long");
     if (v.dimension > limits::vector_dimension_max) throw archive_error("dimension too large");
     if ((v.provider == embedding_provider::none) != (v.dimension == 0))
@@ -176,6 +184,8 @@ template <class Archive>
 void serialize(Archive& ar, set_embedding& v, unsigned) {
   ar& v.model;
 }
+template <class Archive>
+void serialize(Archive&, retry_embeddings&, unsigned) {}
 template <class Archive>
 void serialize(Archive& ar, set_memory_alarm& v, unsigned) {
   ar& v.on;
@@ -273,9 +283,10 @@ void serialize(Archive& ar, range_query& v, unsigned) {
   ar& v.at;
 }
 template <class Archive>
-void serialize(Archive& ar, lease_query& v, unsigned) {
+void serialize(Archive& ar, lease_query& v, unsigned level) {
   serialize_bounded(ar, v.ids, limits::leases_at_once_max);
   ar& v.after;
+  if (level >= 9) ar& v.with_time_left;
 }
 template <class Archive>
 void serialize(Archive& ar, lease_keys_query& v, unsigned) {

@@ -28,7 +28,15 @@ struct embedding_model {
   std::string name; ///< with its version, "use-lite-en@0.2.0.1"; at most limits::model_name_bytes_max bytes
   std::uint32_t dimension = 0; ///< 1 to limits::vector_dimension_max; 0 with provider none
   vector_metric metric = vector_metric::cosine;
+  // Part of feature level 9, unless all three have their defaults.
+  std::uint32_t passage_bytes = 0;  ///< at most limits::model_passage_bytes_max; 0: the provider's usual size
+  std::string query_prefix = {};    ///< at most limits::model_prefix_bytes_max bytes
+  std::string document_prefix = {}; ///< likewise
 
+  /// Whether a cluster below feature level 9 cannot have this model.
+  bool has_text_settings() const {
+    return passage_bytes != 0 || !query_prefix.empty() || !document_prefix.empty();
+  }
   /// Whether the nodes make the vectors, and not the clients.
   bool nodes_make_vectors() const {
     return provider == embedding_provider::builtin || provider == embedding_provider::http;
@@ -46,7 +54,7 @@ using model_id = strong_u64<struct model_tag>;
 
 enum class embedding_outcome : std::uint8_t {
   embedded = 0,
-  failed = 1,  ///< the provider could not embed this value and does not try again
+  failed = 1,  ///< the provider could not embed this value and does not try again by itself
   skipped = 2, ///< the value has no text, or the configuration excludes it
 };
 
@@ -70,6 +78,12 @@ struct set_embedding {
   embedding_model model;
 
   friend bool operator==(const set_embedding&, const set_embedding&) = default;
+};
+
+/// Every value whose embedding failed or was skipped waits for the embedder again. Without effect unless the
+/// nodes make the vectors. Part of feature level 9.
+struct retry_embeddings {
+  friend bool operator==(const retry_embeddings&, const retry_embeddings&) = default;
 };
 
 } // namespace troupe

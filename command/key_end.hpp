@@ -3,7 +3,7 @@
 // Keys that end by themselves: after a time, or together with a lease. Part of feature level 6.
 //
 // A key is there until an entry of the log removes it (expire_keys), so reads, compares and searches look at
-// no clock. docs/consistency.md, "Keys that end", says what clients may rely on.
+// no clock. docs/consistency.md, "Key expiry", says what clients may rely on.
 
 #include "base/ids.hpp"
 
@@ -73,6 +73,8 @@ struct lease_status {
   lease_id id;
   std::int64_t ttl_ms = 0;
   std::uint64_t keys = 0; ///< that hang on it
+  /// Until it expires unless it is renewed, at least 0; -1: unknown. Part of feature level 9.
+  std::int64_t left_ms = -1;
 
   friend bool operator==(const lease_status&, const lease_status&) = default;
 };

@@ -99,6 +99,9 @@ inline constexpr std::uint32_t vector_dimension_max = 4'096;
 /// vectors overflows.
 inline constexpr float vector_float_max = 1e16f;
 inline constexpr std::size_t model_name_bytes_max = 128;
+/// Of the text that is put before each query, or each passage, for the model.
+inline constexpr std::size_t model_prefix_bytes_max = 1'024;
+inline constexpr std::uint32_t model_passage_bytes_max = 1024 * 1024;
 /// Passages, and so vectors, of one value. A longer text is embedded by its first passages (docs/search.md).
 inline constexpr std::uint32_t passages_max = 64;
 /// Of put_embedding_operation::vectors: that many passages of the largest dimension.

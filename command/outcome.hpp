@@ -65,7 +65,7 @@ struct get_result {
 struct put_embedding_result {
   /// False: the key has a newer value, the cluster has another model, or the vectors do not fit the model.
   /// True also if the value had an equivalent embedding already: the answer depends on the log alone, while
-  /// snapshots may contain embeddings that are newer than the snapshot (docs/consistency.md, "Derived data:
+  /// snapshots may contain embeddings that are newer than the snapshot (docs/architecture.md, "Derived data:
   /// vectors").
   bool accepted = false;
   friend bool operator==(const put_embedding_result&, const put_embedding_result&) = default;

@@ -34,6 +34,8 @@ struct lease_query {
   /// These; empty: all after `after`, ascending by id, at most limits::leases_at_once_max.
   std::vector<lease_id> ids;
   lease_id after;
+  /// Asks for lease_status::left_ms, which only the leader knows. Part of feature level 9.
+  bool with_time_left = false;
   /// Leases have no history.
   static constexpr std::optional<revision_t> at{};
 

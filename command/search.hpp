@@ -220,6 +220,7 @@ struct search_status {
   std::uint64_t vectors = 0;
   std::uint64_t pending = 0; ///< values without a vector so far, cluster-wide
   std::string model;         ///< name of the cluster's model; empty: none
+  std::uint64_t failed = 0;  ///< values that the provider could not embed. Part of feature level 9
 
   friend bool operator==(const search_status&, const search_status&) = default;
 };

@@ -159,7 +159,7 @@ void serialize(Archive& ar, search_result& v, unsigned level) {
 }
 
 template <class Archive>
-void serialize(Archive& ar, search_status& v, unsigned) {
+void serialize(Archive& ar, search_status& v, unsigned level) {
   ar& v.text_on;
   ar& v.vectors_on;
   ar& v.ready;
@@ -169,6 +169,7 @@ void serialize(Archive& ar, search_status& v, unsigned) {
   ar& v.vectors;
   ar& v.pending;
   ar& v.model;
+  if (level >= 9) ar& v.failed;
 }
 
 } // namespace troupe

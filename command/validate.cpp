@@ -60,7 +60,18 @@ result<void> validate_model(const embedding_model& m) {
       (m.dimension == 0 || m.dimension > limits::vector_dimension_max))
     return error{errc::invalid_argument, "the dimension of an embedding model is 1 to " +
                                              std::to_string(limits::vector_dimension_max)};
+  if (m.passage_bytes > limits::model_passage_bytes_max)
+    return error{errc::too_large,
+                 "a passage has at most " + std::to_string(limits::model_passage_bytes_max) + " bytes"};
+  if (std::max(m.query_prefix.size(), m.document_prefix.size()) > limits::model_prefix_bytes_max)
+    return error{errc::too_large, "a prefix of the embedding model has at most " +
+                                      std::to_string(limits::model_prefix_bytes_max) + " bytes"};
   return {};
+}
+
+std::size_t model_size(const embedding_model& m) {
+  const auto text_settings = 4 + 4 + m.query_prefix.size() + 4 + m.document_prefix.size();
+  return 1 + 4 + m.name.size() + 4 + 1 + (m.has_text_settings() ? text_settings : 0);
 }
 
 result<void> validate_ttl(std::int64_t ttl_ms) {
@@ -210,7 +221,8 @@ std::size_t encoded_size(const command& c) {
   if (auto* change = std::get_if<access_change>(&c.body)) return size + encode(*change).size();
   if (std::holds_alternative<grant_lease>(c.body)) return size + 8 + 8;
   if (auto* e = std::get_if<expire_keys>(&c.body)) return size + 4 + 8 * e->leases.size() + 8 + 4 + 8;
-  if (auto* set = std::get_if<set_embedding>(&c.body)) return size + 1 + 4 + set->model.name.size() + 4 + 1;
+  if (auto* set = std::get_if<set_embedding>(&c.body)) return size + model_size(set->model);
+  if (std::holds_alternative<retry_embeddings>(c.body)) return size;
   if (std::holds_alternative<set_memory_alarm>(c.body) || std::holds_alternative<hold_feature_level>(c.body))
     return size + 1;
   if (std::holds_alternative<raise_feature_level>(c.body)) return size + 4;

@@ -61,10 +61,11 @@ void serialize(Archive& ar, item_end& v, unsigned) {
   ar& v.lease;
 }
 template <class Archive>
-void serialize(Archive& ar, lease_status& v, unsigned) {
+void serialize(Archive& ar, lease_status& v, unsigned level) {
   ar& v.id;
   ar& v.ttl_ms;
   ar& v.keys;
+  if (level >= 9) ar& v.left_ms;
 }
 template <class Archive>
 void serialize(Archive& ar, watch_request& v, unsigned) {

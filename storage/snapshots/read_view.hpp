@@ -10,7 +10,7 @@
 // Stored embeddings are not captured: the view returns the embedding that a value has when it is read. That
 // embedding may come from a later entry than the view, but never from another model. This is harmless: for
 // one value and model a stored embedding only improves, and applying the entries after the view leads to the
-// same embeddings (docs/consistency.md, "Derived data: vectors").
+// same embeddings (docs/architecture.md, "Derived data: vectors").
 
 #include "base/entry.hpp"
 #include "command/query.hpp"

@@ -199,7 +199,7 @@ void snapshot_loader::impl::read_idempotency(input_archive& in) {
 void snapshot_loader::impl::read_embedding(input_archive& in) {
   require(may_embed && last_kind != snapshot_record::embedding, "a model that cannot be there");
   embedding_state state;
-  in >> state;
+  serialize(in, state, parts->level);
   require(parts->embedding->load(std::move(state), parts->index));
 }
 

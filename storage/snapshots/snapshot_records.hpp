@@ -165,9 +165,9 @@ void serialize(Archive& ar, session_record& v, unsigned level) {
 }
 
 template <class Archive>
-void serialize(Archive& ar, embedding_state& v, unsigned) {
+void serialize(Archive& ar, embedding_state& v, unsigned level) {
   ar& v.id;
-  ar& v.model;
+  serialize(ar, v.model, level);
 }
 
 struct end_record {

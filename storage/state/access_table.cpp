@@ -163,6 +163,9 @@ struct access_rows {
     tokens.put(reset.token);
     return outcome::applied;
   }
+  outcome apply(const initial_administrator& first, index_t entry) {
+    return apply(reset_administrator{first.token}, entry);
+  }
 
   bool load(access_role&& one, index_t) {
     if (!users.rows.empty() || !roles.follows_all(one.name) || !validate({one})) return false;

@@ -70,6 +70,7 @@ struct change_batch {
   embedding_state embedding;  ///< the current model; a new id invalidates all stored embeddings
   std::vector<key_change> items;
   access_table access = {}; ///< not older than the items
+  std::uint64_t failed = 0; ///< values that the embedder has given up, now
 };
 
 } // namespace troupe::storage

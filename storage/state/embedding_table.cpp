@@ -61,11 +61,16 @@ bool embedded(embedding_outcome o) {
   return o == embedding_outcome::embedded;
 }
 
+std::uint64_t count_failed(const stored_embedding& e) {
+  return e.outcome == embedding_outcome::failed ? 1 : 0;
+}
+
 } // namespace
 
 struct embedding_table::content {
   absl::btree_set<embedding_slot, compare_embeddings> stored;
   absl::btree_set<pending_slot, compare_pending> pending;
+  std::uint64_t failed = 0; ///< of `stored`
 };
 
 embedding_table::embedding_table() : content_(std::make_unique<content>()) {}
@@ -95,7 +100,8 @@ void embedding_table::set(model_id id, embedding_model model, const key_space& k
 
 bool embedding_table::free_some(std::size_t work) {
   while (!dropped_.empty()) {
-    auto& [stored, pending] = *dropped_.back();
+    auto& stored = dropped_.back()->stored;
+    auto& pending = dropped_.back()->pending;
     for (auto place = stored.begin(); place != stored.end(); place = stored.erase(place)) {
       if (work-- == 0) return true;
       bytes_ -= charge(place->what);
@@ -118,6 +124,7 @@ void embedding_table::forget(std::string_view key, revision_t mod_revision) {
   auto place = content_->stored.find(key_probe{key});
   if (place == content_->stored.end()) return;
   bytes_ -= charge(place->what);
+  content_->failed -= count_failed(place->what);
   content_->stored.erase(place);
 }
 
@@ -145,12 +152,25 @@ bool embedding_table::put_embedding(std::string_view key, revision_t mod_revisio
   if (place == stored.end() || compare_embeddings{}(*place, probe) != 0) {
     if (nodes_make_vectors()) content_->pending.erase(pending_probe{mod_revision, key});
     bytes_ += charge(made);
+    content_->failed += count_failed(made);
     stored.insert(place, embedding_slot{compact_key{key}, std::move(made)});
   } else if (embedded(made.outcome) && !embedded(place->what.outcome)) {
     bytes_ += charge(made) - charge(place->what);
+    content_->failed -= count_failed(place->what);
     place->what = std::move(made);
   }
   return valid;
+}
+
+void embedding_table::retry() {
+  if (!nodes_make_vectors()) return;
+  absl::erase_if(content_->stored, [this](const embedding_slot& slot) {
+    if (embedded(slot.what.outcome)) return false;
+    add_pending(slot.key.view(), slot.what.mod_revision);
+    bytes_ -= charge(slot.what);
+    return true;
+  });
+  content_->failed = 0;
 }
 
 const stored_embedding* embedding_table::find(std::string_view key, revision_t mod_revision) const {
@@ -168,6 +188,10 @@ revision_t embedding_table::vector_revision(revision_t newest) const {
 
 std::uint64_t embedding_table::pending() const {
   return content_->pending.size();
+}
+
+std::uint64_t embedding_table::failed() const {
+  return nodes_make_vectors() ? content_->failed : 0;
 }
 
 void embedding_table::walk_pending(revision_t after, std::string_view key,
@@ -191,6 +215,7 @@ result<void> embedding_table::load(std::string_view key, stored_embedding embedd
   if (!whole) return error{errc::corrupt, "vectors that do not fit the model"};
   auto& stored = content_->stored;
   bytes_ += charge(embedding);
+  content_->failed += count_failed(embedding);
   stored.insert(stored.end(), embedding_slot{compact_key{key}, std::move(embedding)});
   return {};
 }

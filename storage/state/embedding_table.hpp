@@ -6,7 +6,8 @@
 // A stored embedding belongs to one value (key and mod_revision) and one model, and only improves: embedded
 // replaces failed and skipped, and everything else is ignored. Applying the same stored embeddings again in
 // the same order therefore changes nothing, and a read view may read the table while it changes
-// (storage/snapshots/read_view.hpp).
+// (storage/snapshots/read_view.hpp). retry() keeps this true by removing skipped embeddings with the failed
+// ones: which of the two a value had may differ when entries are applied again.
 //
 // Not thread-safe. Never copied.
 
@@ -51,6 +52,9 @@ public:
   /// Precondition: keeps_vectors(), and this is the newest value of the key. Returns false if the vectors do
   /// not have the model's dimension; the value is then stored as failed.
   bool put_embedding(std::string_view key, revision_t mod_revision, embedding_outcome outcome, blob vectors);
+  /// The values that have a stored embedding without vectors wait again, if nodes_make_vectors(). Takes time
+  /// proportional to the number of stored embeddings.
+  void retry();
 
   /// Null if the value with this mod_revision has no embedding. One that was carried over has a later
   /// mod_revision, and is found too: a snapshot needs it for the entry that carries it over. Valid until the
@@ -59,6 +63,8 @@ public:
   /// As state_machine::vector_revision; `newest` is the revision of the key space.
   revision_t vector_revision(revision_t newest) const;
   std::uint64_t pending() const;
+  /// Values that the cluster's embedder has given up.
+  std::uint64_t failed() const;
   /// Visits the waiting values after (after, key), ordered by mod_revision and key, while `visit` returns
   /// true.
   using pending_visitor = std::function<bool(std::string_view key)>;

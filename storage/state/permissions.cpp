@@ -56,7 +56,7 @@ public:
     return writes_some();
   }
   bool may(const is_one_of<compact_history, set_embedding, set_memory_alarm, raise_feature_level, expire_keys,
-                           reset_administrator> auto&) {
+                           reset_administrator, initial_administrator> auto&) {
     return !rights_.user || lacks("is no member of the cluster");
   }
   bool may(const access_change& change) { return may(change.what); }
@@ -78,7 +78,7 @@ public:
   bool may(const is_one_of<range_query, watch_request> auto& range) { return reads(range.start, range.end); }
   bool may(const search_request&) { return !rights_.read.empty() || lacks("may read no key"); }
   bool may(const status_request&) { return has(permission::monitor); }
-  bool may(const is_one_of<transfer_request, member_request, hold_feature_level> auto&) {
+  bool may(const is_one_of<transfer_request, member_request, hold_feature_level, retry_embeddings> auto&) {
     return has(permission::members);
   }
   bool may(const is_one_of<snapshot_now_request, backup_request> auto&) { return has(permission::snapshots); }

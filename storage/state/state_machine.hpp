@@ -8,7 +8,7 @@
 // absent keys, gets, stored embeddings, the model, sessions, compaction, no-ops, membership);
 // command_result::revision is then the current one. docs/consistency.md describes the whole model.
 //
-// Not thread-safe. Memory: docs/consistency.md, "Limits".
+// Not thread-safe. Memory: docs/limits.md, "Memory of a node".
 
 #include "base/entry.hpp"
 #include "base/feature_level.hpp"
@@ -109,9 +109,10 @@ public:
 
   const embedding_state& embedding() const;
   /// Every value up to this revision has been embedded, or recorded as not embeddable. Equal to revision() if
-  /// no value waits for the embedder; decreases only when the model changes.
+  /// no value waits for the embedder; decreases only when the model changes, or by retry_embeddings.
   revision_t vector_revision() const;
   std::uint64_t pending_vectors() const;
+  std::uint64_t failed_vectors() const;
   /// Values that wait for the embedder, ordered by mod_revision and key, after (after, key): about
   /// `bytes_max` bytes, and at least one value if there is one.
   std::vector<key_value> pending_after(revision_t after, std::string_view key, std::size_t bytes_max) const;

@@ -332,6 +332,8 @@ command_result state_parts::execute(command& c, const access_rights& rights) {
 }
 
 command_result state_parts::apply(const access_change& changed, caller_id author) {
+  if (std::holds_alternative<initial_administrator>(changed.what) && access.on_since())
+    return answer(outcome::applied);
   const auto before = access;
   if (auto code = access.apply(changed, index); code != outcome::applied) return answer(code);
   disown_leases(before);
@@ -349,6 +351,8 @@ void state_parts::raise_to(feature_level next) {
 void state_parts::change(const command& c) {
   if (auto* set = std::get_if<set_embedding>(&c.body))
     embedding->set(model_id{index.value}, set->model, *keys);
+  else if (std::holds_alternative<retry_embeddings>(c.body))
+    embedding->retry();
   else if (auto* alarm = std::get_if<set_memory_alarm>(&c.body))
     memory_alarm = alarm->on;
   else if (auto* hold = std::get_if<hold_feature_level>(&c.body))

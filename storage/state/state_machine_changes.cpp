@@ -41,6 +41,7 @@ change_batch state_machine::changes_after(index_t after, std::size_t bytes_max) 
   batch.revision = revision();
   batch.vector_revision = vector_revision();
   batch.pending = pending_vectors();
+  batch.failed = failed_vectors();
   batch.embedding = embedding();
   batch.access = access();
   if (after > applied()) return batch;
@@ -75,6 +76,9 @@ revision_t state_machine::vector_revision() const {
 }
 std::uint64_t state_machine::pending_vectors() const {
   return parts_->embedding->pending();
+}
+std::uint64_t state_machine::failed_vectors() const {
+  return parts_->embedding->failed();
 }
 
 std::vector<key_value> state_machine::pending_after(revision_t after, std::string_view key,

@@ -322,7 +322,7 @@ void cluster::watch_copy() {
   if (e || !copied_->runs()) copy_->kill(crash_mode::drop_unsynced);
 }
 
-/// Copies the newest snapshot file of a node, as docs/operations.md describes.
+/// Copies the newest snapshot file of a node, as docs/recovery.md describes.
 void cluster::back_up() {
   auto* n = any_running();
   if (!n) return;

@@ -22,6 +22,17 @@ struct value_now {
 };
 using value_map = std::map<std::string, value_now>;
 
+bool has_vectors(const value_now& v) {
+  return v.embedding && v.embedding->outcome == embedding_outcome::embedded;
+}
+
+/// A retry tells indexes nothing, because they keep nothing of an embedding without vectors.
+value_map as_indexed(value_map values) {
+  for (auto& [key, v] : values)
+    if (!has_vectors(v)) v.embedding.reset();
+  return values;
+}
+
 /// The simplest possible implementation of the commands that concern embeddings.
 class model {
 public:
@@ -40,6 +51,9 @@ public:
         for (auto& [key, v] : values)
           v.embedding.reset();
       }
+    } else if (std::holds_alternative<retry_embeddings>(c.body)) {
+      for (auto& [key, v] : values)
+        if (embedding.model.nodes_make_vectors() && !has_vectors(v)) v.embedding.reset();
     } else {
       bool wrote = false;
       for (auto& op : std::get<transaction>(c.body).success)
@@ -58,6 +72,13 @@ public:
       if (embedding.model.nodes_make_vectors() && !v.embedding) found.emplace_back(v.mod_revision, key);
     std::sort(found.begin(), found.end());
     return found;
+  }
+
+  std::uint64_t failed() const {
+    if (!embedding.model.nodes_make_vectors()) return 0;
+    return static_cast<std::uint64_t>(std::ranges::count_if(values, [](auto& one) {
+      return one.second.embedding && one.second.embedding->outcome == embedding_outcome::failed;
+    }));
   }
 
 private:
@@ -115,6 +136,7 @@ public:
     if (below(60) == 0)
       return setting(static_cast<embedding_provider>(1 + below(3)), "m@" + std::to_string(below(2)), 1);
     if (below(200) == 0) return setting(embedding_provider::none, "", 0);
+    if (below(30) == 0) return {{}, {}, retry_embeddings{}};
     transaction t;
     for (auto n = 1 + below(4); n > 0; --n)
       t.success.push_back(one(m));
@@ -182,8 +204,9 @@ void pull(follower& f, const state_machine& m, const model& expected, generator&
   f.after = batch.upto;
   ASSERT_EQ(batch.complete, batch.upto == m.applied());
   ASSERT_EQ(batch.embedding, expected.embedding);
+  ASSERT_EQ(batch.failed, expected.failed());
   if (batch.complete) {
-    ASSERT_EQ(f.values, expected.values);
+    ASSERT_EQ(as_indexed(f.values), as_indexed(expected.values));
   }
 }
 
@@ -205,6 +228,7 @@ void follow(follower& f, state_machine& m, const model& expected, generator& ran
 void expect_same_waiting(const state_machine& m, const model& expected) {
   auto due = expected.waiting();
   ASSERT_EQ(m.pending_vectors(), due.size());
+  ASSERT_EQ(m.failed_vectors(), expected.failed());
   ASSERT_EQ(m.vector_revision(), due.empty() ? expected.revision : due.front().first - 1);
   std::vector<std::pair<revision_t, std::string>> found;
   for (auto page = m.pending_after({}, {}, 200); !page.empty();
@@ -256,7 +280,7 @@ void expect_same_after_replay(const snapshot_in_work& s, const std::vector<blob>
     pull(saved, d.m, expected, random);
     if (::testing::Test::HasFatalFailure()) return;
   }
-  ASSERT_EQ(saved.values, expected.values);
+  ASSERT_EQ(as_indexed(saved.values), as_indexed(expected.values));
 }
 
 TEST(embedding_model, a_snapshot_and_the_following_entries_lead_to_the_same_state) {

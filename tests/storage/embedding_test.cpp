@@ -62,6 +62,40 @@ TEST(embedding, values_wait_until_they_have_an_embedding) {
   EXPECT_EQ(d.embedding_of("z"), stored(4, embedding_outcome::failed));
 }
 
+TEST(embedding, a_retry_makes_values_without_vectors_wait_again) {
+  auto d = with_model(embedding_provider::http);
+  for (auto key : {"embedded", "failed", "skipped"})
+    d.apply(putting(key, "v"));
+  d.put_embedding(embedded_as("embedded", 1, 1));
+  const auto bytes = d.m.logical_bytes();
+  d.put_embedding(noted_as("failed", 2, embedding_outcome::failed));
+  d.put_embedding(noted_as("skipped", 3, embedding_outcome::skipped));
+  EXPECT_EQ(d.m.failed_vectors(), 1u);
+  EXPECT_EQ(d.apply({{}, {}, retry_embeddings{}}).code, outcome::applied);
+  EXPECT_EQ(d.m.failed_vectors(), 0u);
+  EXPECT_EQ(d.waiting(), (names{"failed", "skipped"}));
+  EXPECT_EQ(d.m.vector_revision().value, 1u);
+  EXPECT_EQ(d.embedding_of("embedded"), stored(1, 1));
+  EXPECT_EQ(d.m.logical_bytes(), bytes);
+}
+
+TEST(embedding, prefixes_and_passage_size_make_another_model_and_survive_a_snapshot) {
+  driver d;
+  d.apply({{}, {}, raise_feature_level{9}});
+  embedding_model model{embedding_provider::http, "m@1", 2, vector_metric::cosine};
+  d.apply({{}, {}, set_embedding{model}});
+  d.apply(putting("k", "v"));
+  d.put_embedding(embedded_as("k", 1, 1));
+  model.passage_bytes = 500;
+  model.query_prefix = "query: ";
+  model.document_prefix = "passage: ";
+  d.apply({{}, {}, set_embedding{model}});
+  EXPECT_EQ(d.waiting(), names{"k"});
+  const auto copy = copy_of(d.m);
+  ASSERT_TRUE(copy) << copy.error().detail;
+  EXPECT_EQ(copy->embedding().model, model);
+}
+
 TEST(embedding, waiting_values_are_returned_in_pages) {
   auto d = with_model(embedding_provider::http);
   for (auto key : {"c", "b", "a"})

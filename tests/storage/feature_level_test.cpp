@@ -56,7 +56,7 @@ TEST(feature_level, an_entry_of_a_later_version_is_detected_before_it_is_applied
   EXPECT_FALSE(d.m.can_apply(entry_of(d, raising(feature_level_newest + 1))));
   EXPECT_FALSE(state_machine{feature_level_first}.can_apply(entry_of(d, raising(feature_level_first + 1))));
   EXPECT_TRUE(d.m.can_apply(d.next(entry_kind::noop, {})));
-  for (int version = command_format_version_author + 1; version < 256; ++version)
+  for (int version = command_format_version_newest + 1; version < 256; ++version)
     EXPECT_FALSE(d.m.can_apply(
         d.next(entry_kind::command, blob{std::string(1, static_cast<char>(version)) + "something new"})));
   EXPECT_TRUE(d.m.can_apply(d.next(entry_kind::command, blob{"\x01nonsense"})))

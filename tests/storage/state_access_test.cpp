@@ -52,6 +52,32 @@ protected:
   std::uint64_t proposals = 0;
 };
 
+TEST_F(state_access, the_initial_administrator_never_revives_a_revoked_token) {
+  d.apply({{}, {}, raise_feature_level{9}});
+  const initial_administrator first{token_of("admin", admin.value)};
+  const auto write = doing(put_of("k", "v"));
+  EXPECT_EQ(change(first), outcome::applied);
+  EXPECT_EQ(as(anonymous_caller, write), outcome::denied);
+  EXPECT_EQ(as(admin, write), outcome::applied);
+  EXPECT_EQ(as(admin, access_change{first}), outcome::denied) << "only a member may";
+
+  const caller_id second{2};
+  EXPECT_EQ(change(token_of("admin", second.value)), outcome::applied);
+  EXPECT_EQ(change(remove_token{admin}), outcome::applied);
+  restart();
+  EXPECT_EQ(change(first), outcome::applied);
+  EXPECT_EQ(d.m.audit(), "");
+  EXPECT_EQ(as(admin, write), outcome::denied);
+  EXPECT_EQ(as(second, write), outcome::applied);
+}
+
+TEST_F(state_access, a_retry_of_embeddings_needs_the_permission_members) {
+  d.apply({{}, {}, raise_feature_level{9}});
+  turn_on();
+  EXPECT_EQ(as(user_with({"writer", {""}, {""}}), retry_embeddings{}), outcome::denied);
+  EXPECT_EQ(as(user_with({"operator", {}, {}, {permission::members}}), retry_embeddings{}), outcome::applied);
+}
+
 TEST_F(state_access, is_off_until_an_administrator_can_log_in_and_then_on_for_good) {
   const auto reader = user_with({"reader", {""}});
   const auto write = doing(put_of("k", "v"));

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "base/ids.hpp"
+
+#include <atomic>
+
+namespace troupe {
+
+/// The id of the cluster that this process belongs to, for those who put it on answers. It is learned once,
+/// before the first request can be answered, and never changes. One thread sets it; any thread may read it.
+class known_cluster {
+public:
+  /// Without effect once the id is known.
+  void set(cluster_id id) {
+    if (!id || known_.load(std::memory_order_relaxed)) return;
+    id_ = id;
+    known_.store(true, std::memory_order_release);
+  }
+  /// None while the cluster forms.
+  cluster_id get() const { return known_.load(std::memory_order_acquire) ? id_ : cluster_id{}; }
+
+private:
+  cluster_id id_;
+  std::atomic<bool> known_{false};
+};
+
+} // namespace troupe

@@ -1,6 +1,6 @@
-# All dependencies are Debian 12 packages; deploy/install-dependencies installs them.
+# All dependencies are packages of Debian 12 and 13; deploy/install-dependencies installs them.
 find_package(Threads REQUIRED)
-find_package(Boost 1.81 REQUIRED COMPONENTS serialization json url)
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS serialization json url)
 find_package(absl REQUIRED)
 find_package(tomlplusplus REQUIRED)
 find_package(GTest REQUIRED)

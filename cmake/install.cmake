@@ -104,7 +104,7 @@ command is strictly serializable, and a search on any node finds every
 acknowledged write.
 
 The package starts a single node for clients on this machine."
-  DEPENDS adduser RECOMMENDS "openssl" SUGGESTS "troupe-model-en, logrotate"
+  DEPENDS adduser RECOMMENDS "ca-certificates, openssl" SUGGESTS "troupe-model-en, logrotate"
   CONTROL ${control}/conffiles ${control}/postinst ${control}/prerm ${control}/postrm)
 troupe_package(model-en NAME troupe-model-en SECTION database ARCHITECTURE_ALL
   SUMMARY "English model for search by meaning in troupe"
@@ -120,11 +120,12 @@ troupe_package(python NAME python3-troupe SECTION python ARCHITECTURE_ALL
 nothing but the standard library."
   DEPENDS "python3:any (>= 3.9)" CONTROL ${control}/postinst ${control}/prerm)
 
+set(boost ${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR})
 troupe_package(client-dev NAME libtroupe-client-dev SECTION libdevel
   SUMMARY "C++ client for troupe, a replicated key-value store"
   DESCRIPTION
 "Headers and a static library, for CMake (find_package) and pkg-config."
-  DEPENDS "libcaf-dev, libboost1.81-dev, libboost-serialization1.81-dev, libssl-dev")
+  DEPENDS "libcaf-dev, libboost${boost}-dev, libboost-serialization${boost}-dev, libssl-dev")
 
 # What deploy/package builds.
 add_custom_target(packaged DEPENDS trouped troupe troupe-recover troupe_client_package)

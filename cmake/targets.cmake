@@ -2,8 +2,12 @@
 # everywhere.
 
 add_library(troupe_warnings INTERFACE)
-target_compile_options(troupe_warnings INTERFACE -Wall -Wextra -Wpedantic -Werror -Wnon-virtual-dtor -Woverloaded-virtual
-                                                 -Wimplicit-fallthrough)
+target_compile_options(troupe_warnings INTERFACE -Wall -Wextra -Wpedantic -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough)
+# Warnings are errors with the compilers of Debian 12, which the tests use. A newer compiler's must not stop a user's build.
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13
+   OR CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
+  target_compile_options(troupe_warnings INTERFACE -Werror)
+endif()
 # g++ 12 emits false warnings when a variant or optional is moved in inlined code (GCC bugs 80635, 105562).
 # ccache supports gcc's precompiled headers only with -fpch-preprocess, which clang does not have.
 target_compile_options(troupe_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized -fpch-preprocess>)
@@ -25,6 +29,7 @@ function(troupe_library name)
     add_library(troupe_${name} STATIC ${arg_SOURCES})
     target_link_libraries(troupe_${name} PUBLIC ${arg_LINKS} PRIVATE troupe_warnings)
     target_include_directories(troupe_${name} PUBLIC ${PROJECT_SOURCE_DIR})
+    troupe_merge(troupe_${name})
   else()
     add_library(troupe_${name} INTERFACE)
     target_link_libraries(troupe_${name} INTERFACE ${arg_LINKS})
@@ -39,31 +44,5 @@ function(troupe_program name)
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE ${arg_LINKS} troupe_warnings)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
-endfunction()
-
-# The test programs that start threads, which also have the label "threads". In all others the thread sanitizer can find
-# nothing: the pure folders start none.
-add_custom_target(threaded_tests)
-
-# troupe_test(<name> SOURCES ... LINKS ...): a GoogleTest program under <build>/tests, registered in CTest as
-# one test of that name. The environment variable TROUPE_SOURCE_DIR is the path of the checkout; ENVIRONMENT
-# adds further variables.
-function(troupe_test name)
-  cmake_parse_arguments(arg "" "TIMEOUT" "SOURCES;LINKS;ARGS;ENVIRONMENT" ${ARGN})
-  if(NOT arg_TIMEOUT)
-    set(arg_TIMEOUT 120)
-  endif()
-  add_executable(${name} ${arg_SOURCES})
-  target_link_libraries(${name} PRIVATE ${arg_LINKS} troupe_warnings GTest::gtest GTest::gmock GTest::gtest_main)
-  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
-  add_test(NAME ${name} COMMAND ${name} ${arg_ARGS})
-  set_tests_properties(${name} PROPERTIES TIMEOUT ${arg_TIMEOUT} ENVIRONMENT
-    "TROUPE_SOURCE_DIR=${PROJECT_SOURCE_DIR};${arg_ENVIRONMENT}")
-  foreach(source ${arg_SOURCES})
-    file(STRINGS ${source} threads REGEX "^#include <(thread|future|pthread.h)>")
-    if(threads)
-      set_tests_properties(${name} PROPERTIES LABELS threads)
-      add_dependencies(threaded_tests ${name})
-    endif()
-  endforeach()
+  troupe_merge(${name})
 endfunction()

@@ -9,6 +9,8 @@ if(TROUPE_CCACHE)
   set(CMAKE_C_COMPILER_LAUNCHER ${launcher})
   set(CMAKE_CXX_COMPILER_LAUNCHER ${launcher})
 endif()
+# A unity build includes sources by their absolute paths, which must reach neither assertions nor the cache's keys.
+add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 find_program(TROUPE_MOLD mold)
 if(TROUPE_MOLD)
   add_link_options(-fuse-ld=mold)

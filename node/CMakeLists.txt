@@ -1,11 +1,14 @@
 # Apart from the rest, because tests start nodes from a folder without gateway and middleman.
-troupe_library(node_data SOURCES machine_memory.cpp open_data.cpp process_stats.cpp recover.cpp scratch_files.cpp LINKS troupe::actors troupe::config)
+set(data_sources machine_memory.cpp open_data.cpp process_stats.cpp recover.cpp scratch_files.cpp)
+troupe_library(node_data SOURCES ${data_sources} LINKS troupe::actors troupe::config)
 if(TROUPE_DELIBERATE_BUGS)
   return() # no server with bugs in it, whatever is asked for
 endif()
 
-troupe_library(node
-  SOURCES actor_specs.cpp admin_token.cpp certificate_watch.cpp client_port.cpp log_output.cpp node_metrics.cpp node.cpp process_metrics.cpp search_metrics.cpp search_setup.cpp
+set(recover_sources reachable_members.cpp recover_main.cpp)
+file(GLOB server_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
+list(REMOVE_ITEM server_sources ${data_sources} ${recover_sources} main.cpp)
+troupe_library(node SOURCES ${server_sources}
   LINKS troupe::node_data troupe::actors troupe::search troupe::http_embedder troupe::config troupe::http_gateway troupe::middleman spdlog::spdlog prometheus-cpp::core)
 target_compile_definitions(troupe_node PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")
 target_precompile_headers(troupe_node PRIVATE <caf/all.hpp> <spdlog/spdlog.h>)
@@ -19,5 +22,5 @@ endif()
 target_compile_definitions(trouped PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")
 
 # What `troupe recover` runs: it reads data folders, which the command line itself may not know.
-troupe_program(troupe-recover SOURCES reachable_members.cpp recover_main.cpp LINKS troupe::config troupe::middleman troupe::node_data troupe::command_line)
+troupe_program(troupe-recover SOURCES ${recover_sources} LINKS troupe::config troupe::middleman troupe::node_data troupe::command_line)
 target_compile_definitions(troupe-recover PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")

@@ -16,8 +16,8 @@ install(TARGETS troupe_client_package EXPORT troupeTargets
   ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT client-dev
   INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 install(EXPORT troupeTargets NAMESPACE troupe:: DESTINATION ${package_dir} COMPONENT client-dev)
-# Before 1.0.0 a new minor version may change the interface.
-write_basic_package_version_file(troupeConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+# A program written against a release keeps working with every later one.
+write_basic_package_version_file(troupeConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES troupeConfig.cmake ${PROJECT_SOURCE_DIR}/cmake/FindCAF.cmake ${CMAKE_CURRENT_BINARY_DIR}/troupeConfigVersion.cmake
   DESTINATION ${package_dir} COMPONENT client-dev)
 

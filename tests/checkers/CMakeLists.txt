@@ -9,7 +9,4 @@ add_executable(check_history check_history.cpp)
 target_link_libraries(check_history PRIVATE troupe::checkers troupe_warnings)
 set_target_properties(check_history PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
 
-troupe_test(checkers_test
-  SOURCES accounts_test.cpp counters_test.cpp final_reads_test.cpp history_text_test.cpp linearizability_test.cpp lists_test.cpp
-    model.cpp random_histories_test.cpp revisions_test.cpp searches_test.cpp
-  LINKS troupe::checkers)
+troupe_test(checkers_test SOURCES *_test.cpp SUPPORT model.cpp LINKS troupe::checkers)

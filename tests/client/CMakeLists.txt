@@ -1,23 +1,9 @@
-troupe_test(client_call_tracker
-  SOURCES address_book_test.cpp call_tracker_test.cpp watch_test.cpp
-  LINKS troupe::client_core)
-
-troupe_test(client_call_tracker_world
-  SOURCES call_tracker_world_test.cpp
-  LINKS troupe::client_core troupe::storage)
-
-troupe_test(client_library
-  SOURCES client_test.cpp fork_test.cpp store_actor_test.cpp
-  LINKS troupe::client troupe::storage)
+troupe_test(client_test SOURCES *_test.cpp EXCEPT live_test.cpp LINKS troupe::client troupe::command_line troupe::storage WITH_CAF)
 
 # Needs real nodes: test_live.py runs it.
 add_executable(client_live live_test.cpp)
 target_link_libraries(client_live PRIVATE troupe::client troupe_warnings GTest::gtest_main)
 set_target_properties(client_live PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
-
-troupe_test(client_command_line
-  SOURCES command_line_test.cpp
-  LINKS troupe::command_line)
 
 foreach(program reader writer)
   add_executable(client_${program} ${program}.cpp)

@@ -1,11 +1,11 @@
 # Whole clusters of real actors, deterministic: docs/testing.md.
-add_executable(cluster_simulation
-  caller.cpp client_connection.cpp sim_client.cpp cluster.cpp coverage.cpp durable_image.cpp faults.cpp forgetful.cpp key_history.cpp key_holder.cpp main.cpp network.cpp sim_node.cpp node_parts.cpp observer.cpp options.cpp restore.cpp scenario.cpp sim_stage.cpp
-  suite.cpp watcher.cpp workload.cpp world.cpp)
+file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+add_executable(cluster_simulation ${sources})
 target_link_libraries(cluster_simulation PRIVATE troupe::node_data troupe::checkers tomlplusplus::tomlplusplus troupe_warnings)
 target_compile_definitions(cluster_simulation PRIVATE TROUPE_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}")
 target_precompile_headers(cluster_simulation PRIVATE <caf/all.hpp> <caf/scheduler/test_coordinator.hpp>)
 set_target_properties(cluster_simulation PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
+troupe_merge(cluster_simulation)
 # The budget is suite.hpp's.
 add_test(NAME cluster_simulation COMMAND cluster_simulation --budget)
 set_tests_properties(cluster_simulation PROPERTIES TIMEOUT 900)

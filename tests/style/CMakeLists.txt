@@ -7,9 +7,9 @@ set_tests_properties(style_self_test style PROPERTIES TIMEOUT 60)
 
 # What users build, and no other test does.
 if(CMAKE_BUILD_TYPE STREQUAL Release)
-  add_test(NAME quickstart_compiles COMMAND ${CMAKE_COMMAND} -DROOT=${PROJECT_SOURCE_DIR} -DFOLDER=${PROJECT_BINARY_DIR}/quickstart
+  add_test(NAME quickstart_compiles COMMAND ${CMAKE_COMMAND} -DROOT=${PROJECT_SOURCE_DIR} -DFOLDER=${PROJECT_BINARY_DIR}-quickstart
                                             -DCCACHE=${TROUPE_CCACHE} -P ${CMAKE_CURRENT_SOURCE_DIR}/check_quickstart.cmake)
-  set_tests_properties(quickstart_compiles PROPERTIES TIMEOUT 1500 RUN_SERIAL TRUE)
+  set_tests_properties(quickstart_compiles PROPERTIES TIMEOUT 1800 RUN_SERIAL TRUE LABELS compiles)
 endif()
 
 # Each header of the pure folders compiles without another before it: one generated source a header, built only for
@@ -30,5 +30,7 @@ endforeach()
 add_library(troupe_headers OBJECT EXCLUDE_FROM_ALL ${header_sources})
 target_include_directories(troupe_headers PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(troupe_headers PRIVATE ${header_targets} troupe_warnings)
+set_target_properties(troupe_headers PROPERTIES UNITY_BUILD OFF)
+target_compile_options(troupe_headers PRIVATE -O0)
 add_test(NAME headers_compile_alone COMMAND ${CMAKE_COMMAND} --build ${PROJECT_BINARY_DIR} --target troupe_headers)
-set_tests_properties(headers_compile_alone PROPERTIES TIMEOUT 600 RUN_SERIAL TRUE)
+set_tests_properties(headers_compile_alone PROPERTIES TIMEOUT 1800 RUN_SERIAL TRUE LABELS compiles)

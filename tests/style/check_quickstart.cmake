@@ -1,8 +1,8 @@
-# Compiles what deploy/quickstart builds, with optimisation switched off and through the compiler cache. The preset
-# compiles a library as one file, in which names can clash that are fine in separate files.
+# Builds what deploy/quickstart builds, but through the compiler cache. FOLDER lies beside the release build, so that
+# the cache has every object already.
 # Usage: cmake -DROOT=... -DFOLDER=... -DCCACHE=... -P check_quickstart.cmake
 execute_process(
-  COMMAND ${CMAKE_COMMAND} --preset quickstart -B ${FOLDER} -DCMAKE_CXX_FLAGS_RELEASE=-O0 -DTROUPE_CCACHE=${CCACHE}
+  COMMAND ${CMAKE_COMMAND} --preset quickstart -B ${FOLDER} -DTROUPE_CCACHE=${CCACHE}
   WORKING_DIRECTORY ${ROOT} OUTPUT_QUIET COMMAND_ERROR_IS_FATAL ANY)
 execute_process(
   COMMAND ${CMAKE_COMMAND} --build ${FOLDER} --target trouped troupe troupe-recover

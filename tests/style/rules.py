@@ -8,7 +8,7 @@ import re
 PURE = ("base", "command", "raft", "storage", "search", "config")
 ACTOR_SIDE = ("messages", "actors", "net", "node", "client")
 CHECKED_FOLDERS = PURE + ACTOR_SIDE
-OTHER_FOLDERS = ("tests", "bench", "deploy", "cmake", "docs", "console", "findings", ".ci", "examples")
+OTHER_FOLDERS = ("tests", "bench", "deploy", "cmake", "docs", "console", ".ci", "examples")
 
 # A folder may include itself and these. An entry with a slash is one header, not a folder.
 RAFT_VALUES = ("raft/rpc.hpp", "raft/rpc_archive.hpp", "raft/output.hpp", "raft/recovered.hpp",

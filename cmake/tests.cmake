@@ -1,0 +1,78 @@
+# GoogleTest programs.
+
+# The tests that start threads. In all others the thread sanitizer can find nothing: the pure directories start none.
+add_custom_target(threaded_tests)
+
+# troupe_test(<name> SOURCES <patterns> [EXCEPT <files>] [SUPPORT <files>] LINKS ... [WITH_CAF]): a program under
+# <build>/tests, registered in CTest as one test of that name. A file belongs to the first call whose patterns match it.
+# SUPPORT names sources without tests. The environment variable TROUPE_SOURCE_DIR is the path of the checkout.
+#
+# With TROUPE_TEST_PER_FILE each file is a program instead: tests/net/openapi_test.cpp is net_openapi_test.
+function(troupe_test name)
+  cmake_parse_arguments(arg "WITH_CAF" "" "SOURCES;EXCEPT;SUPPORT;LINKS" ${ARGN})
+  file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${arg_SOURCES})
+  get_directory_property(taken TROUPE_TEST_SOURCES)
+  list(REMOVE_ITEM sources ${taken} ${arg_EXCEPT})
+  set_property(DIRECTORY APPEND PROPERTY TROUPE_TEST_SOURCES ${sources})
+  if(TROUPE_SANITIZE STREQUAL thread)
+    troupe_keep_threaded(sources)
+  endif()
+  if(NOT sources)
+    return()
+  endif()
+
+  if(NOT TROUPE_TEST_PER_FILE)
+    troupe_test_program(${name} "${arg_SUPPORT};${sources}" "${arg_LINKS}")
+    return()
+  endif()
+  if(arg_SUPPORT)
+    troupe_library(${name}_support SOURCES ${arg_SUPPORT} LINKS ${arg_LINKS} GTest::gtest)
+    list(APPEND arg_LINKS troupe::${name}_support)
+  endif()
+  cmake_path(GET CMAKE_CURRENT_SOURCE_DIR FILENAME directory)
+  foreach(source ${sources})
+    cmake_path(GET source STEM stem)
+    troupe_test_program(${directory}_${stem} ${source} "${arg_LINKS}")
+    if(arg_WITH_CAF)
+      troupe_precompile_caf(${directory}_${stem})
+    endif()
+  endforeach()
+endfunction()
+
+function(troupe_keep_threaded list)
+  set(threaded)
+  foreach(source ${${list}})
+    file(STRINGS ${source} threads REGEX "^#include <(thread|future|pthread.h)>")
+    if(threads)
+      list(APPEND threaded ${source})
+    endif()
+  endforeach()
+  set(${list} ${threaded} PARENT_SCOPE)
+endfunction()
+
+function(troupe_test_program name sources links)
+  add_executable(${name} ${sources})
+  target_link_libraries(${name} PRIVATE ${links} troupe_warnings GTest::gtest GTest::gmock GTest::gtest_main)
+  troupe_test_tool(${name})
+  troupe_merge(${name} 24) # bounds the compiler's memory
+  add_dependencies(threaded_tests ${name})
+  add_test(NAME ${name} COMMAND ${name})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 900 ENVIRONMENT "TROUPE_SOURCE_DIR=${PROJECT_SOURCE_DIR}")
+endfunction()
+
+# troupe_test_tool(<target>): puts a program of the tests under <build>/tests, and compiles its own sources without
+# optimisation, which would take longer than it saves. The libraries under test stay as the preset builds them.
+function(troupe_test_tool target)
+  set_target_properties(${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
+  target_compile_options(${target} PRIVATE -O0)
+endfunction()
+
+function(troupe_precompile_caf target)
+  if(NOT TARGET caf_test_headers)
+    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/caf_test_headers.cpp CONTENT "int main() {}\n")
+    add_executable(caf_test_headers EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/caf_test_headers.cpp)
+    target_link_libraries(caf_test_headers PRIVATE CAF::io troupe_warnings GTest::gtest)
+    target_precompile_headers(caf_test_headers PRIVATE <caf/all.hpp> <gtest/gtest.h>)
+  endif()
+  target_precompile_headers(${target} REUSE_FROM caf_test_headers)
+endfunction()

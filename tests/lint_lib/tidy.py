@@ -1,0 +1,62 @@
+"""Runs clang-tidy on one merged translation unit for each target, since its time goes into the libraries' headers."""
+
+import collections
+import json
+import os
+import pathlib
+import re
+import shlex
+from concurrent.futures import ThreadPoolExecutor
+
+from . import files
+
+# Lists every source with its flags. Nothing is built there.
+CONFIGURE = ["cmake", "--preset", "debug", "-DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON", "-DTROUPE_CCACHE=OFF", "-B"]
+
+Target = collections.namedtuple("Target", "name flags")
+
+
+def targets_of_sources(database):
+    """{absolute path of a source: Target}"""
+    targets = {}
+    for entry in json.loads(database.read_text(encoding="utf-8")):
+        words = shlex.split(entry["command"])
+        name = re.search(r"CMakeFiles/([^/]+)\.dir/", words[words.index("-o") + 1])[1]
+        flags = [word for before, word in zip(words, words[1:])
+                 if word.startswith(("-D", "-I", "-std", "-isystem")) or before == "-isystem"]
+        targets[pathlib.Path(entry["file"])] = Target(name, tuple(flags))
+    return targets
+
+
+def target_for(path, targets):
+    """That of the file; for a header, or a source that the preset does not build, that of the nearest source."""
+    if path.with_suffix(".cpp") in targets:
+        return targets[path.with_suffix(".cpp")]
+    return targets[max(targets, key=lambda source: (len(os.path.commonprefix([source.parent.parts, path.parts])),
+                                                    len(os.path.commonprefix([source.name, path.name]))))]
+
+
+def check_unit(root, build, target, paths, run):
+    # The static analyzer looks into included sources only if the unit has this name.
+    unit = build / f"UnifiedSource-{target.name}.cpp"
+    unit.write_text("".join(f'#include "{path}" // NOLINT(bugprone-suspicious-include)\n' for path in paths))
+    command = ["clang-tidy", "--quiet", "--warnings-as-errors=*", f"--config-file={root / '.clang-tidy'}",
+               "--header-filter=(" + "|".join(re.escape(path) for path in paths) + ")$"]
+    if all(files.is_test(path) for path in paths):
+        command.append("--checks=-clang-analyzer-*")  # each of GoogleTest's assertions doubles its paths
+    return run(root, [*command, unit, "--", "-w"], target.flags)
+
+
+def complaints_about(root, paths, run):
+    if not paths:
+        return []
+    build = root / "build" / "lint"
+    if failure := run(root, CONFIGURE, [build]):
+        return failure
+    targets = targets_of_sources(build / "compile_commands.json")
+    units = collections.defaultdict(list)
+    for path in paths:
+        units[target_for(root / path, targets)].append(path)
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        found = pool.map(lambda unit: check_unit(root, build, *unit, run), units.items())
+        return [complaint for complaints in found for complaint in complaints]

@@ -1,0 +1,43 @@
+"""Each linter of tests/lint finds a fault in a new file, and accepts the file without it."""
+
+import pathlib
+import sys
+
+import pytest
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+
+from lint_lib import files, linters, tidy  # noqa: E402
+
+
+def complaints(root, name, text):
+    (root / name).parent.mkdir(parents=True, exist_ok=True)
+    (root / name).write_text(text)
+    return "\n".join(linters.complaints_about(root, files.files_with_code(root)))
+
+
+@pytest.mark.parametrize("name, faulty, said, clean", [
+    ("tests/a.py", "import os\n", "F401", "def untyped(x):\n    return x\n"),
+    ("deploy/a", "#!/bin/sh\nrm $1\n", "SC2086", '#!/bin/sh\nrm "$1"\n'),
+    ("bench/a", "#!/usr/bin/python3\ndef f(x):\n    return x\n", "no-untyped-def",
+     "#!/usr/bin/python3\ndef f(x: int) -> int:\n    return x\n"),
+])
+def test_scripts(tmp_path, name, faulty, said, clean):
+    assert said in complaints(tmp_path, name, faulty)
+    assert complaints(tmp_path, name, clean) == ""
+
+
+@pytest.mark.parametrize("faulty, said", [
+    ("int* f() { return 0; }\n", "modernize-use-nullptr"),
+    ("int f() { int* p = nullptr; return *p; }\n", "clang-analyzer-core.NullDereference"),
+])
+def test_cpp_in_a_merged_unit(tmp_path, faulty, said):
+    (tmp_path / ".clang-tidy").write_bytes((files.EXEMPT.parents[2] / ".clang-tidy").read_bytes())
+    (tmp_path / "exempt.hpp").write_text("inline int* old() { return 0; }\n")
+
+    def check(text):
+        (tmp_path / "new.cpp").write_text('#include "exempt.hpp"\n' + text)
+        return "\n".join(tidy.check_unit(tmp_path, tmp_path, tidy.Target("a", ["-I."]), ["new.cpp"], linters.run))
+
+    assert said in check(faulty)
+    assert check("int* f() { return nullptr; }\n") == ""

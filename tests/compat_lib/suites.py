@@ -1,0 +1,125 @@
+"""The tests of an earlier commit, run against the server of this checkout with the clients of either."""
+
+import contextlib
+import dataclasses
+import os
+import pathlib
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import time
+from xml.etree import ElementTree
+
+from support.programs import CHECKOUT
+
+LIMIT_SECONDS = 1800  # of one suite
+# What the earlier tests read of their checkout.
+COPIED = ("client/python", "deploy", "docs", "examples", "tests/client", "tests/crash", "tests/process")
+
+
+@dataclasses.dataclass(frozen=True)
+class Suite:
+    name: str
+    says: str
+    new_clients: bool  # the command line and both libraries are those of this checkout
+    folder: str
+    patterns: tuple
+
+
+SUITES = (
+    Suite("cli", "its command line with the new server", False, "tests/client", ("test_cli*.py",)),
+    Suite("scripts", "its tests of the command line with the new one", True, "tests/client", ("test_cli*.py",)),
+    Suite("examples", "its example programs and C++ library with the new server", False, "tests/client",
+          ("test_examples.py",)),
+    Suite("examples-new-library", "its example programs, built with the new C++ library", True, "tests/client",
+          ("test_examples.py",)),
+    Suite("backup", "its command line with backups and client ports of the new server", False, "tests/process",
+          ("test_backup.py", "test_client_port.py")),
+    Suite("python", "its Python client with the new server", False, "tests/process", ("test_python_*.py",)),
+    Suite("python-new-library", "its Python tests with the new Python client and the new server", True,
+          "tests/process", ("test_python_*.py",)),
+    Suite("python-unit", "its Python unit tests with the new Python client", True, "client/python/tests",
+          ("test_*.py",)),
+)
+
+# Earlier tests that expect a wrong result: (suite, test) -> words of the correction in CHANGELOG.md.
+CORRECTED = {
+}
+
+
+@dataclasses.dataclass
+class Outcome:
+    passed: int
+    failed: int
+    skipped: int
+    report: str
+
+
+class Run:
+    """A suite that runs in a copy of the earlier checkout, made in `folder`."""
+
+    def __init__(self, suite, folder, earlier_build, new_build):
+        self.suite, self.folder = suite, folder
+        self._copy(earlier_build, new_build)
+        files = sorted(str(file.relative_to(folder)) for pattern in suite.patterns
+                       for file in (folder / suite.folder).glob(pattern))
+        if not files:
+            raise ValueError(f"the earlier commit has no {' or '.join(suite.patterns)} in {suite.folder}")
+        self.corrected = [test for name, test in CORRECTED if name == suite.name]
+        self.variables = {"TROUPE_BUILD_DIR": str(folder / "build"), "PYTHONPATH": str(folder / "client/python")}
+        self.pytest = [sys.executable, "-B", "-m", "pytest"]
+        options = ["-q", "--tb=short", "-rfEs", "-p", "no:cacheprovider", "--junitxml=results.xml", "--basetemp=tmp",
+                   *(f"--deselect={suite.folder}/{test}" for test in self.corrected)]
+        self.started = time.monotonic()
+        with open(folder / "log", "wb") as log:
+            self.process = subprocess.Popen([*self.pytest, *options, *files], cwd=folder, stdin=subprocess.DEVNULL,
+                                            stdout=log, stderr=log, env={**os.environ, **self.variables},
+                                            start_new_session=True)
+
+    def _copy(self, earlier_build, new_build):
+        if self.folder.exists():
+            shutil.rmtree(self.folder)
+        for part in COPIED:
+            shutil.copytree(earlier_build.parents[1] / part, self.folder / part)
+        (self.folder / "pytest.ini").touch()  # so that no settings of the surrounding checkout apply
+        clients = new_build if self.suite.new_clients else earlier_build
+        (self.folder / "build/bin").mkdir(parents=True)
+        # The tests of the examples install the C++ library with cmake_install.cmake.
+        for build, file in ((new_build, "bin/trouped"), (clients, "bin/troupe"), (clients, "cmake_install.cmake")):
+            (self.folder / "build" / file).symlink_to(pathlib.Path(build, file).resolve())
+        if self.suite.new_clients:
+            python = self.folder / "client/python"
+            shutil.rmtree(python / "troupe")
+            shutil.copytree(CHECKOUT / "client/python", python, dirs_exist_ok=True,
+                            ignore=shutil.ignore_patterns("tests", "__pycache__"))
+
+    def over(self):
+        return self.process.poll() is not None or time.monotonic() - self.started > LIMIT_SECONDS
+
+    def stop(self):
+        """Ends pytest and the nodes that it has started."""
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.process.pid, signal.SIGKILL)
+        self.process.wait()
+
+    def outcome(self):
+        """Of a run that has been stopped."""
+        results = self.folder / "results.xml"
+        cases = list(ElementTree.parse(results).iter("testcase")) if results.exists() else []
+        failed = sum(case.find("failure") is not None or case.find("error") is not None for case in cases)
+        skipped = sum(case.find("skipped") is not None for case in cases)
+        passed = len(cases) - failed - skipped
+        if self.process.returncode != 0:
+            failed = max(failed, 1)
+        lines = [f"{'FAILED' if failed else 'ok'} {self.suite.name}: {self.suite.says}: {passed} passed, "
+                 f"{failed} failed, {skipped} skipped in {time.monotonic() - self.started:.0f} s"]
+        lines += [f"  left out: {test}, see \"{CORRECTED[self.suite.name, test]}\" in CHANGELOG.md"
+                  for test in self.corrected]
+        if failed:
+            again = [f"{name}={value}" for name, value in self.variables.items()] + self.pytest
+            lines += [(self.folder / "log").read_text(errors="replace")[-12000:],
+                      f"pytest ended with code {self.process.returncode}; all of its output: {self.folder / 'log'}",
+                      f"to repeat a test: cd {shlex.quote(str(self.folder))} && {shlex.join(again)} TEST"]
+        return Outcome(passed, failed, skipped, "\n".join(lines))

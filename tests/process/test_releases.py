@@ -1,0 +1,79 @@
+"""The data of earlier releases opens whole, and their requests get the same answers.
+
+`tests/compat --record COMMIT` has made the recordings in tests/compat_lib/releases.
+"""
+
+import copy
+import sys
+
+import pytest
+from support.programs import CHECKOUT
+
+sys.path.insert(0, str(CHECKOUT / "tests"))
+
+from compat_lib.answers import differences  # noqa: E402
+from compat_lib.recording import CORRECTIONS, OPENINGS, RELEASES, exchanges, opened, replay  # noqa: E402
+
+FIRST = RELEASES / "0.2.0"
+
+
+@pytest.mark.parametrize("opening", OPENINGS)
+@pytest.mark.parametrize("release", sorted(RELEASES.iterdir()), ids=lambda release: release.name)
+def test_the_answers_are_those_of_the_release(release, opening, tmp_path):
+    with opened(release, opening, tmp_path) as ask:
+        found = replay(exchanges(release, opening), ask)
+    assert not found, f"differences from {release / opening}.jsonl:\n" + "\n".join(found)
+
+
+@pytest.mark.parametrize("line", CORRECTIONS)
+def test_the_changelog_lists_the_correction(line):
+    assert CORRECTIONS[line][0] in (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8")
+
+
+def test_control_changed_data_is_found(tmp_path):
+    recorded = [one for one in exchanges(FIRST, "data-directory") if one["request"]["line"] == "GET /v1/kv/log%2Ftext"]
+    with opened(FIRST, "data-directory", tmp_path) as ask:
+        assert replay(recorded, ask) == []
+        assert ask({"line": "PUT /v1/kv/log%2Ftext", "user": "admin", "body": "changed"})["status"] == 200
+        found = replay(recorded, ask)
+    assert any('GET /v1/kv/log%2Ftext: body is "changed"; recorded "Gr' in line for line in found), found
+
+
+def changed(line, change):
+    """The differences that are found when `change` is applied to the recorded answer of a request."""
+    request, recorded = next((one["request"], one["answer"]) for one in exchanges(FIRST, "data-directory")
+                             if one["request"]["line"].startswith(line))
+    got = copy.deepcopy(recorded)
+    change(got)
+    assert got != recorded
+    return differences(request, recorded, got)
+
+
+@pytest.mark.parametrize("line, change, place", [
+    ("GET /v1/kv", lambda got: got.update(status=201), "status"),
+    ("GET /v1/kv", lambda got: got["body"]["items"].pop(), "body.items"),
+    ("GET /v1/kv", lambda got: got["body"]["items"].reverse(), "body.items[0].key"),
+    ("GET /v1/kv", lambda got: got["body"]["items"][0].pop("version"), "body.items[0].version"),
+    ("GET /v1/kv", lambda got: got["body"].update(revision="1"), "body.revision"),
+    ("GET /v1/kv/log", lambda got: got["headers"].pop("etag"), "headers.etag"),
+    ("GET /v1/kv?key=log/json", lambda got: got["body"]["value"].update(added=1), "body.value"),
+    ("GET /v1/kv?key=log/ttl", lambda got: got["body"].update(ttl_ms=86_400_000), "body.ttl_ms"),
+    ("GET /v1/nothing", lambda got: got["body"].update(type="other"), "body.type"),
+    ("GET /v1/search", lambda got: got["body"]["hits"].pop(), "body.hits"),
+    ("POST /v1/search", lambda got: got["body"]["hits"][0].update(score=-7), "body.hits[0].score"),
+    ("GET /v1/cluster", lambda got: got["body"].pop("leader"), "body.leader"),
+    ("GET /metrics", lambda got: got["body"].pop("troupe_feature_level"), "body.troupe_feature_level"),
+])
+def test_control_a_changed_answer_is_found(line, change, place):
+    assert any(found.startswith(f"{place} is ") for found in changed(line, change))
+
+
+@pytest.mark.parametrize("line, change", [
+    ("GET /v1/kv", lambda got: got["body"]["items"][0].update(added=1)),
+    ("GET /v1/kv", lambda got: got["headers"].update(added="1")),
+    ("GET /v1/nothing", lambda got: got["body"].update(detail="other words")),
+    ("GET /v1/search", lambda got: got["body"]["hits"].reverse()),
+    ("GET /v1/search", lambda got: got["body"]["hits"][0].update(score=-7)),
+], ids=["member", "header", "message", "order", "score"])
+def test_new_members_messages_and_ranking_are_no_difference(line, change):
+    assert changed(line, change) == []

@@ -79,6 +79,28 @@ void serialize(Archive& ar, renewal_counted& v, unsigned level) {
   if (level >= 8) ar& v.rights_differ;
 }
 
+template <class Archive>
+void serialize(Archive& ar, lease_times_request& v, unsigned) {
+  ar& v.process;
+  ar& v.number;
+  serialize_bounded(ar, v.leases, limits::leases_at_once_max);
+  ar& v.after;
+  ar& v.leases_of;
+}
+template <class Archive>
+void serialize(Archive& ar, lease_time& v, unsigned) {
+  ar& v.id;
+  ar& v.left_ms;
+}
+template <class Archive>
+void serialize(Archive& ar, lease_times_answer& v, unsigned) {
+  ar& v.process;
+  ar& v.number;
+  ar& v.index;
+  serialize_bounded(ar, v.times.counted, limits::leases_at_once_max);
+  ar& v.times.more;
+}
+
 namespace {
 
 template <class T>

@@ -9,6 +9,7 @@
 #include "base/feature_level.hpp"
 #include "base/result.hpp"
 #include "command/request.hpp"
+#include "messages/lease_times.hpp"
 #include "raft/handshake.hpp"
 #include "raft/output.hpp"
 #include "raft/rpc.hpp"
@@ -34,7 +35,8 @@ struct link_hello {
   std::uint64_t connection = 0; ///< number of this dial, increasing within an incarnation
 };
 
-/// A batch of peer messages, or one handshake message (raft/handshake.hpp).
+/// A batch of peer messages, a slice of one (messages/slices.hpp), or one handshake message
+/// (raft/handshake.hpp).
 struct link_frame {
   std::uint64_t incarnation = 0;  ///< of the sender
   std::uint64_t connection = 0;   ///< number assigned by the dialing side
@@ -140,9 +142,26 @@ struct renewal_counted {
   bool rights_differ = false;
 };
 
-using peer_message =
-    std::variant<raft::message, forward_proposals, forward_refusal, forward_transfer, peer_health,
-                 forward_member, member_answer, forward_renewal, renewal_counted>;
+/// Asks the leader how much time leases have left. Sent from feature level 9 on.
+struct lease_times_request {
+  incarnation_t process;        ///< incarnation of the calling process
+  std::uint64_t number = 0;     ///< chosen by the caller
+  std::vector<lease_id> leases; ///< empty: those after `after`, as in lease_query
+  lease_id after;
+  user_id leases_of = {}; ///< those of other users are left out; 0: none is
+};
+
+/// Answers lease_times_request. `index` is a read index.
+struct lease_times_answer {
+  incarnation_t process;
+  std::uint64_t number = 0;
+  index_t index;
+  lease_times times;
+};
+
+using peer_message = std::variant<raft::message, forward_proposals, forward_refusal, forward_transfer,
+                                  peer_health, forward_member, member_answer, forward_renewal,
+                                  renewal_counted, lease_times_request, lease_times_answer>;
 
 /// Encodes a batch at a feature level that the receiver must know. The first byte is the level.
 std::string encode_peer_messages(const std::vector<peer_message>& batch,

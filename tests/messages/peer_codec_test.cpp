@@ -65,6 +65,13 @@ bool operator==(const renewal_counted& a, const renewal_counted& b) {
   return a.process == b.process && a.number == b.number && a.index == b.index &&
          a.rights_differ == b.rights_differ;
 }
+bool operator==(const lease_times_request& a, const lease_times_request& b) {
+  return a.process == b.process && a.number == b.number && a.leases == b.leases && a.after == b.after &&
+         a.leases_of == b.leases_of;
+}
+bool operator==(const lease_times_answer& a, const lease_times_answer& b) {
+  return a.process == b.process && a.number == b.number && a.index == b.index && a.times == b.times;
+}
 
 namespace {
 
@@ -109,6 +116,8 @@ std::vector<peer_message> one_of_each() {
       member_answer{incarnation_t{42}, 43, troupe::refusal{refusal_kind::not_possible, 44, "it is behind"}},
       forward_renewal{incarnation_t{45}, 46, {lease_id{47}, lease_id{48}}},
       renewal_counted{incarnation_t{49}, 50, index_t{51}},
+      lease_times_request{incarnation_t{52}, 53, {lease_id{54}}, lease_id{55}, user_id{56}},
+      lease_times_answer{incarnation_t{57}, 58, index_t{59}, {{{lease_id{60}, 61}}, true}},
   };
 }
 

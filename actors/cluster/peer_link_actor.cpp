@@ -96,7 +96,8 @@ void go_up(peer_link_pointer self, const link_hello& theirs, caf::strong_actor_p
   auto& s = self->state;
   if (s.up) go_down(self, "replaced by a new connection");
   self->monitor(caf::actor_cast<caf::actor_addr>(remote));
-  s.up.emplace();
+  s.up.emplace(s.options);
+  s.up->queue.time_passed(s.now_ms);
   s.up->remote = std::move(remote);
   s.up->number = theirs.connection;
   s.up->serial = ++s.ups;
@@ -157,29 +158,44 @@ void dial(peer_link_pointer self) {
 }
 
 void advance_window(peer_link_state::connection& c, std::uint64_t taken) {
+  const auto used = c.window_used;
   while (!c.unacknowledged.empty() && c.sent - c.unacknowledged.size() < taken) {
     c.window_used -= c.unacknowledged.front();
     c.unacknowledged.pop_front();
   }
+  if (c.window_used < used) c.queue.acknowledged(taken, used - c.window_used);
+}
+
+void count_dropped(peer_link_state& s) {
+  if (s.up->dropped++ == 0)
+    spdlog::warn("link: window full, dropping what is sent to peer={}", s.options.peer_address);
+}
+
+std::size_t size_in_window(const link_frame& frame) {
+  return frame.payload.size() + 128;
+}
+
+void transmit(peer_link_pointer self, link_frame frame) {
+  auto& s = self->state;
+  auto& c = *s.up;
+  frame.incarnation = s.options.incarnation.value;
+  frame.connection = c.number;
+  frame.number = ++c.sent;
+  frame.acknowledged = c.acknowledged_to = c.received;
+  c.window_used += size_in_window(frame);
+  c.unacknowledged.push_back(size_in_window(frame));
+  self->send(caf::actor_cast<peer_link_actor>(c.remote), std::move(frame));
 }
 
 /// False when the window is full: then nothing is sent.
 bool send_frame(peer_link_pointer self, link_frame frame) {
   auto& s = self->state;
-  auto& c = *s.up;
-  auto bytes = frame.payload.size() + 128;
-  if (c.window_used + bytes > s.options.window_bytes || c.unacknowledged.size() >= s.options.window_frames) {
-    if (c.dropped++ == 0)
-      spdlog::warn("link: window full, dropping what is sent to peer={}", s.options.peer_address);
+  if (s.up->window_used + size_in_window(frame) > s.options.window_bytes ||
+      s.up->unacknowledged.size() >= s.options.window_frames) {
+    count_dropped(s);
     return false;
   }
-  frame.incarnation = s.options.incarnation.value;
-  frame.connection = c.number;
-  frame.number = ++c.sent;
-  frame.acknowledged = c.acknowledged_to = c.received;
-  c.window_used += bytes;
-  c.unacknowledged.push_back(bytes);
-  self->send(caf::actor_cast<peer_link_actor>(c.remote), std::move(frame));
+  transmit(self, std::move(frame));
   return true;
 }
 
@@ -199,46 +215,58 @@ void refuse_proposals(peer_link_pointer self, const std::vector<peer_message>& n
   if (!in.messages.empty()) self->send(s.raft, std::move(in));
 }
 
-std::size_t size_of(const peer_message& m) {
-  std::size_t bytes = 64;
-  if (auto* r = std::get_if<raft::message>(&m)) {
-    if (auto* append = std::get_if<raft::append_request>(r))
-      for (auto& e : append->entries)
-        bytes += e.cost();
-    if (auto* install = std::get_if<raft::install_snapshot>(r)) bytes += install->chunk.size();
-  } else if (auto* forward = std::get_if<forward_proposals>(&m)) {
-    for (auto& p : forward->proposals)
-      bytes += p.payload.size() + 64;
-  } else if (auto* renewal = std::get_if<forward_renewal>(&m)) {
-    bytes += renewal->leases.size() * sizeof(lease_id);
-  }
-  return bytes;
+link_frame addressed_frame(const link_identity& ends, std::string payload) {
+  link_frame frame;
+  frame.cluster_high = ends.cluster.high;
+  frame.cluster_low = ends.cluster.low;
+  frame.from = ends.self.name;
+  frame.to = ends.peer.name;
+  frame.payload = std::move(payload);
+  return frame;
 }
 
-void send_messages(peer_link_pointer self, link_send& out) {
+void send_at_once(peer_link_pointer self, std::vector<peer_message> messages, feature_level level) {
   auto& s = self->state;
-  if (!s.up || !s.identity) return;
   std::vector<peer_message> pack;
   std::size_t bytes = 0;
   auto flush = [&] {
     if (pack.empty()) return;
-    link_frame frame;
-    frame.cluster_high = s.identity->cluster.high;
-    frame.cluster_low = s.identity->cluster.low;
-    frame.from = s.identity->self.name;
-    frame.to = s.identity->peer.name;
-    frame.payload = encode_peer_messages(pack, out.level);
-    if (!send_frame(self, std::move(frame))) refuse_proposals(self, pack);
+    if (!send_frame(self, addressed_frame(*s.identity, encode_peer_messages(pack, level))))
+      refuse_proposals(self, pack);
     pack.clear();
     bytes = 0;
   };
-  for (auto& m : out.messages) {
-    auto size = size_of(m);
+  for (auto& m : messages) {
+    auto size = estimated_size(m);
     if (bytes + size > s.options.frame_bytes) flush();
     bytes += size;
     pack.push_back(std::move(m));
   }
   flush();
+}
+
+/// As many as the pacing window allows. The queue has counted their bytes against window_bytes.
+void send_slices(peer_link_pointer self) {
+  auto& s = self->state;
+  if (!s.up || !s.identity) return;
+  auto& c = *s.up;
+  while (c.unacknowledged.size() < s.options.window_frames) {
+    auto slice = c.queue.next_slice(c.sent + 1, c.window_used);
+    if (!slice) return;
+    transmit(self, addressed_frame(*s.identity, *std::move(slice)));
+  }
+}
+
+void send_messages(peer_link_pointer self, link_send& out) {
+  auto& s = self->state;
+  if (!s.up || !s.identity) return;
+  auto sorted = s.up->queue.add(std::move(out.messages), out.level, s.up->window_used);
+  send_at_once(self, std::move(sorted.at_once), out.level);
+  if (!sorted.refused.empty()) {
+    count_dropped(s);
+    refuse_proposals(self, sorted.refused);
+  }
+  send_slices(self);
 }
 
 /// The other end acknowledges all frames up to `taken`. False: the message is not of this connection.
@@ -275,7 +303,14 @@ void receive_peer_messages(peer_link_pointer self, const link_frame& f) {
       spdlog::warn("link: drops frames that are not of this cluster: {}", whose);
     return;
   }
-  auto messages = decode_peer_messages(f.payload);
+  std::optional<std::string> joined;
+  if (is_slice(f.payload)) {
+    auto added = s.up->slices.add(f.payload, s.options.window_bytes);
+    if (!added) return go_down(self, added.error().detail);
+    joined = std::move(*added);
+    if (!joined) return;
+  }
+  auto messages = decode_peer_messages(joined ? *joined : f.payload);
   if (!messages) return go_down(self, messages.error().detail);
   self->send(s.raft, peer_input{id->peer, id->storage, std::move(*messages), incarnation_t{f.incarnation}});
 }
@@ -301,13 +336,17 @@ void receive(peer_link_pointer self, const link_frame& f) {
     if (!message) return go_down(self, message.error().detail);
     self->send(s.peer_identity, handshake_received{s.options.peer_address, std::move(*message)});
   }
-  if (s.up && s.up->received - s.up->acknowledged_to >= frames_per_acknowledgement) acknowledge(self);
+  send_slices(self);
+  // The other end paces its slices by their acknowledgements.
+  const auto frames_max = is_slice(f.payload) ? 1 : frames_per_acknowledgement;
+  if (s.up && s.up->received - s.up->acknowledged_to >= frames_max) acknowledge(self);
 }
 
 void on_tick(peer_link_pointer self, const tick& t) {
   auto& s = self->state;
   s.now_ms = t.steady_ms;
   if (!std::exchange(s.started, true) && !s.options.dials) s.dial_at_ms = s.now_ms + s.options.patience_ms;
+  if (s.up) s.up->queue.time_passed(s.now_ms);
   if (s.up && s.now_ms - s.up->acknowledged_ms >= s.options.acknowledge_ms) acknowledge(self);
   if (s.up && s.up->silent.passed(s.now_ms)) go_down(self, "the other end is silent");
   if (s.up) return;
@@ -352,7 +391,9 @@ peer_link_actor::behavior_type peer_link_behavior(peer_link_pointer self, peer_l
         return {greeting(s, theirs.connection), caf::actor_cast<caf::strong_actor_ptr>(self)};
       },
       [=](const link_frame& f) { receive(self, f); },
-      [=](const link_ack& a) { acknowledged(self, a.incarnation, a.connection, a.number); },
+      [=](const link_ack& a) {
+        if (acknowledged(self, a.incarnation, a.connection, a.number)) send_slices(self);
+      },
       [=](link_send& out) { send_messages(self, out); },
       [=](const link_send_handshake& out) { send_handshake(self, out); },
       [=](const link_identity& id) {

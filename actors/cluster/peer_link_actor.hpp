@@ -12,14 +12,17 @@
 //
 // Messages are dropped when the link is down or its window is full; the consensus core repeats them.
 // Proposals that do not fit into the window are refused as overloaded, as the leader would refuse them.
+// Large messages wait in a send_queue and travel in slices, so that heartbeats pass them.
 
 #include "actors/cluster/log_pace.hpp"
 #include "actors/cluster/missing_link.hpp"
 #include "actors/cluster/peer_identity_messages.hpp"
+#include "actors/cluster/send_queue.hpp"
 #include "actors/raft/raft_messages.hpp"
 #include "base/deadline.hpp"
 #include "messages/dialer.hpp"
 #include "messages/node_port.hpp"
+#include "messages/slices.hpp"
 
 #include <caf/all.hpp>
 
@@ -43,15 +46,16 @@ struct peer_link_options {
 
   /// Both ends acknowledge at least this often, so that each notices when the other one has closed the link.
   std::int64_t acknowledge_ms = 1'000;
-  /// Without anything from the other end for so long the link is down. A large frame needs its time on a slow
-  /// network, and everything else waits behind it; the middleman closes connections on which no bytes arrive.
+  /// Without anything from the other end for so long the link is down. Below slices_level a large frame
+  /// needs its time on a slow network, and everything else waits behind it; the middleman closes connections
+  /// on which no bytes arrive.
   std::int64_t silence_ms = 60'000;
   /// The same when the other end wants to open another connection, which it does only when it has none.
   std::int64_t doubt_ms = 2'000;
 
   std::int64_t backoff_min_ms = 50;
   std::int64_t backoff_max_ms = 500;
-  /// Limits of what is sent and not acknowledged by the other end; more is dropped.
+  /// Limits of what waits, or is sent and not acknowledged by the other end; more is dropped.
   std::size_t window_bytes = 64u << 20;
   std::size_t window_frames = 4'096;
   /// Messages are packed into frames of about this size.
@@ -77,6 +81,10 @@ struct peer_link_state {
 
   /// Set while the link is up.
   struct connection {
+    explicit connection(const peer_link_options& o) : queue(o.window_bytes, o.window_frames) {}
+
+    send_queue queue;
+    slice_joiner slices; ///< of the other end
     caf::strong_actor_ptr remote;
     std::uint64_t number = 0;
     std::uint64_t serial = 0;

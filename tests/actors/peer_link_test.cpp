@@ -241,6 +241,25 @@ TEST_F(peer_link_test, proposals_without_room_are_refused_in_the_leaders_place) 
   EXPECT_EQ(refusal.why, raft::refusal::overloaded);
 }
 
+TEST_F(peer_link_test, each_slice_is_acknowledged_and_other_frames_pass_between_them) {
+  accept_and_identify();
+  const auto whole = frame(77).payload;
+  auto first = frame(1);
+  first.payload = encode_slice(whole, 0, 5);
+  receive(first);
+  EXPECT_EQ(raft.count<peer_input>(), 0u);
+  EXPECT_EQ(remote.count<link_ack>(), 1u);
+  receive(frame(2));
+  EXPECT_EQ(raft.count<peer_input>(), 1u);
+  auto last = frame(3);
+  last.payload = encode_slice(whole, 5, whole.size() - 5);
+  receive(last);
+  ASSERT_EQ(raft.count<peer_input>(), 2u);
+  EXPECT_EQ(std::get<raft::message>(raft.last<peer_input>().messages.at(0)),
+            (raft::message{raft::vote_response{term_t{77}, true}}));
+  EXPECT_EQ(remote.last<link_ack>().number, 3u);
+}
+
 TEST_F(peer_link_test, frames_that_come_back_acknowledge_too) {
   accept_and_identify();
   for (int i = 0; i < 9; ++i)

@@ -10,7 +10,7 @@ from urllib.parse import quote, urlencode
 
 from support.programs import program
 
-from .nodes import HTTP_PORT, dies_with_us, with_token
+from .nodes import HTTP_PORT, with_token
 from .records import ABSENT, ANYTHING
 
 NO_EFFECT = {503, 507}
@@ -160,39 +160,33 @@ class HttpBackend:
             operation.matched = json.loads(body)["succeeded"]
 
 
-class CafBackend:
-    """One process of nemesis_client, which uses the C++ client library. It carries out one operation at a time."""
+class ClientProcess:
+    """A program that answers each line on its standard input with one line."""
 
-    def __init__(self, cluster, timeout_ms=4000):
-        self._cluster = cluster
-        self._timeout = timeout_ms / 1000
-        files = [str(cluster.certificates / name) for name in ("client.pem", "client-key.pem", "ca.pem")]
-        with open(cluster.folder / "caf-client.log", "ab") as log:
-            self._process = subprocess.Popen([program("nemesis_client", "tests"), str(timeout_ms), *files, *cluster.peers()], stdin=subprocess.PIPE,
-                                             stdout=subprocess.PIPE, stderr=log, preexec_fn=dies_with_us)
+    def __init__(self, name, arguments, log_path, environment=None):
+        self._name = name
+        with open(log_path, "ab") as log:
+            # Not dies_with_us: a function between fork and exec is not safe while other threads start processes.
+            self._process = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log,
+                                             env={**os.environ, **(environment or {})})
         self._rest = b""
 
-    def execute(self, operation):
-        operation.node = ""
-        if operation.kind == "cas":
-            operation.revision = 0
-        self._process.stdin.write(operation.line(0, 0, 0).encode())
+    def ask(self, line, timeout):
+        self._process.stdin.write(line.encode())
         self._process.stdin.flush()
-        answer = self._read_line()
-        if answer.startswith("error"):
-            raise UnexpectedAnswer(f"C++ client: {answer} to {operation}")
-        operation.take_answer(answer)
-
-    def _read_line(self):
         while b"\n" not in self._rest:
-            # The library keeps its time-out to within 0.3 s; a busy machine may need twice that.
-            ready, _, _ = select.select([self._process.stdout], [], [], self._timeout * 2 + 10)
+            ready, _, _ = select.select([self._process.stdout], [], [], timeout)
             chunk = os.read(self._process.stdout.fileno(), 1 << 20) if ready else b""
             if not chunk:
-                raise UnexpectedAnswer("the C++ client " + ("ended" if ready else "hangs"))
+                raise UnexpectedAnswer(f"{self._name} {'ended' if ready else 'hangs'} at {line!r}")
             self._rest += chunk
-        line, _, self._rest = self._rest.partition(b"\n")
-        return line.decode()
+        answer, _, self._rest = self._rest.partition(b"\n")
+        if answer.startswith(b"error"):
+            raise UnexpectedAnswer(f"{self._name}: {answer.decode()} to {line!r}")
+        return answer.decode()
+
+    def send_signal(self, number):
+        self._process.send_signal(number)
 
     def close(self):
         self._process.stdin.close()
@@ -201,3 +195,28 @@ class CafBackend:
         except subprocess.TimeoutExpired:
             self._process.kill()
             self._process.wait(timeout=10)
+        self._process.stdout.close()
+
+
+def caf_client(cluster, timeout_ms):
+    """A process of nemesis_client, which uses the C++ client library."""
+    arguments = [program("nemesis_client", "tests"), str(timeout_ms), *cluster.client_files(), *cluster.peers()]
+    return ClientProcess("the C++ client", arguments, cluster.folder / "caf-client.log")
+
+
+class CafBackend:
+    """Carries out one operation at a time through the C++ client library."""
+
+    def __init__(self, cluster, timeout_ms=4000):
+        self._timeout = timeout_ms / 1000
+        self._process = caf_client(cluster, timeout_ms)
+
+    def execute(self, operation):
+        operation.node = ""
+        if operation.kind == "cas":
+            operation.revision = 0
+        # The library keeps its time-out to within 0.3 s; a busy machine may need twice that.
+        operation.take_answer(self._process.ask(operation.line(0, 0, 0), self._timeout * 2 + 10))
+
+    def close(self):
+        self._process.close()

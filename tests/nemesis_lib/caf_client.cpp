@@ -1,13 +1,17 @@
 // nemesis_client TIMEOUT_MS CERTIFICATE KEY AUTHORITY HOST:PORT...: carries out operations through the C++
 // client library. Each line on standard input is an operation in the format of
 // tests/checkers/history_text.hpp; its outcome, times, revision and reads are ignored. The answer is the same
-// line with those and the sum of an increment filled in, or "error WHY".
+// line with those and the sum of an increment filled in, or "error WHY". A line that begins with "lock" is a
+// step of a lock holder instead; tests/nemesis_lib/locks.py describes the steps.
 
 #include "client/client.hpp"
+#include "client/recipes.hpp"
 #include "tests/checkers/history_text.hpp"
 
 #include <charconv>
 #include <iostream>
+#include <optional>
+#include <sstream>
 #include <string>
 #include <utility>
 #include <variant>
@@ -26,8 +30,7 @@ struct unexpected {
 
 class executor {
 public:
-  executor(const std::vector<std::string>& endpoints, client::client_options options)
-      : store_(endpoints, std::move(options)) {}
+  explicit executor(client::client& store) : store_(store) {}
 
   void run(checkers::operation& op) {
     switch (op.kind) {
@@ -154,7 +157,59 @@ private:
     op.revision = done->revision.value;
   }
 
-  client::client store_;
+  client::client& store_;
+};
+
+/// Holds a lock of client/recipes.hpp.
+class lock_holder {
+public:
+  explicit lock_holder(client::client& store) : store_(store) {}
+
+  std::string answer(const std::string& line) {
+    std::istringstream words{line};
+    std::string step;
+    std::string name;
+    words >> step >> step >> name;
+    if (std::int64_t ttl_ms = 0, wait_ms = 0; step == "take" && words >> ttl_ms >> wait_ms)
+      return take(name,
+                  {.ttl = std::chrono::milliseconds(ttl_ms), .wait = std::chrono::milliseconds(wait_ms)});
+    if (!lock_) return "error the lock is not held";
+    if (step == "check") return lock_->lost() ? "lost" : "holds";
+    if (step == "write") return write(name);
+    if (step != "release") return "error no such step";
+    lock_.reset();
+    return "released";
+  }
+
+private:
+  static std::string failed(const client::failure& f) {
+    switch (f.kind) {
+    case client::failure_kind::unavailable:
+    case client::failure_kind::outcome_unknown:
+    case client::failure_kind::timed_out:
+    case client::failure_kind::conflict: return "failed";
+    default: return "error " + std::string(client::to_string(f.kind)) + ": " + f.detail;
+    }
+  }
+
+  std::string take(const std::string& name, const client::lock_options& options) {
+    auto taken = client::take_lock(store_, name, options);
+    if (!taken) return failed(taken.error());
+    lock_.emplace(*std::move(taken));
+    return "taken " + std::to_string(lock_->token().value);
+  }
+
+  std::string write(const std::string& key) {
+    transaction what;
+    what.compares.push_back(lock_->still_held());
+    what.success.push_back(put_operation{key, blob(std::to_string(lock_->token().value)), media_type::text});
+    const auto done = store_.transact(std::move(what));
+    if (!done) return failed(done.error());
+    return done->succeeded ? "written " + std::to_string(done->revision.value) : "refused";
+  }
+
+  client::client& store_;
+  std::optional<client::held_lock> lock_;
 };
 
 bool carry_out(executor& run, const std::string& line) {
@@ -189,11 +244,17 @@ int main(int argc, char** argv) {
     std::cerr << "nemesis_client: '" << time << "' is no time in milliseconds\n";
     return 2;
   }
-  executor run{{arguments.begin() + 4, arguments.end()},
-               {.timeout = std::chrono::milliseconds(milliseconds),
-                .tls = client::tls_files{arguments[1], arguments[2], arguments[3]}}};
+  client::client store{std::vector<std::string>{arguments.begin() + 4, arguments.end()},
+                       {.timeout = std::chrono::milliseconds(milliseconds),
+                        .tls = client::tls_files{arguments[1], arguments[2], arguments[3]}}};
+  executor run{store};
+  lock_holder holder{store};
   std::string line;
-  while (std::getline(std::cin, line))
-    if (!carry_out(run, line)) return 2;
+  while (std::getline(std::cin, line)) {
+    if (line.starts_with("lock "))
+      std::cout << holder.answer(line) << std::endl;
+    else if (!carry_out(run, line))
+      return 2;
+  }
   return 0;
 }

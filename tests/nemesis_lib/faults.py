@@ -7,6 +7,7 @@ import time
 from support.deadline import wait_until
 
 from .backends import HttpBackend
+from .large_values import LargeValues
 from .nodes import wait_stopped
 from .records import Operation, now
 
@@ -20,6 +21,8 @@ class World:
         self.shared = shared
         self.random = random
         self.gaps = {}  # by fault: seconds without a leader while a majority could talk
+        self.large_values = LargeValues(cluster, random)
+        self.throttled_elections = 0  # terms that began while slow links were the only fault
         self._probes = 0
 
     def hold(self):
@@ -78,6 +81,7 @@ class World:
         self.cluster.heal()
         self.writes_again(self.cluster.nodes)
         self.cluster.wait_caught_up(PROGRESS_SECONDS)
+        self.large_values.check_and_delete()
 
 
 def kill(world):
@@ -135,6 +139,34 @@ def one_way(world):
         world.network.cut(*((other.id, node.id) if deaf else (node.id, other.id)))
     if led and len(victims) == len(others):
         world.measure("one-way", node)
+    world.hold()
+
+
+def throttle_all(world):
+    megabits = world.random.choice((10, 10, 50))
+    for node in world.cluster.nodes:
+        world.network.throttle(node.id, megabits)
+
+
+def throttle(world):
+    """All links are slow while large values are written."""
+    throttle_all(world)
+    term = world.cluster.term()
+    with world.large_values.being_written():
+        world.hold()
+    world.throttled_elections += max(0, world.cluster.term() - term)
+
+
+def throttle_and_break(world):
+    """A node ends or is paused while large values are in transit, and catches up over the slow links."""
+    node = world.leader_or_any()
+    throttle_all(world)
+    with world.large_values.being_written():
+        time.sleep(world.random.uniform(0.1, 1))
+        begin, end = world.random.choice(((node.kill, node.start), (node.stop, node.go_on)))
+        begin()
+        world.hold()
+        end()
     world.hold()
 
 
@@ -222,4 +254,5 @@ FAULTS = {
     "kill": (kill, 1), "kill-leader": (kill_leader, 4), "stop": (stop, 2), "partition": (partition, 2), "one-way": (one_way, 2),
     "isolated-leader": (isolated_leader, 1), "slow-disk": (slow_disk, 1), "full-disk": (full_disk, 1), "clock": (clock, 1),
     "rolling-restart": (rolling_restart, 1), "transfer": (transfer, 1), "members": (members, 1), "power-off": (power_off, 1),
+    "throttle": (throttle, 2), "throttle-and-break": (throttle_and_break, 1),
 }

@@ -1,126 +1,120 @@
-"""Clients that take turns with a lock: each holds it by a lease, and writes under its fencing number to a key that the lock guards."""
+"""Clients that take turns with one lock, by the recipes of the Python and the C++ client. lock_history.py judges them.
+
+Each holder is a process, so that it can be paused and killed. It answers these lines:
+
+    lock take NAME TTL_MS WAIT_MS    taken TOKEN, or failed
+    lock check                       holds, or lost
+    lock write KEY                   written REVISION, refused (the holder's key is gone), or failed
+    lock release                     released
+"""
 
 import json
+import pathlib
 import random
+import signal
+import sys
 import threading
 import time
 
 from support.deadline import wait_until
+from support.programs import CHECKOUT
 
-LOCK = "lock/shared"
+from .backends import ClientProcess, caf_client
+from .lock_history import Tenure
+from .nodes import HTTP_PORT
+
+LEASES_LEVEL = 6  # the feature level that has leases
+LOCK = "shared"
 GUARDED = "lock-guarded"
 LEASE_SECONDS = 2.0
-REQUEST_SECONDS = 0.6
-JSON = {"Content-Type": "application/json"}
+WAIT_SECONDS = 4 * LEASE_SECONDS
+REQUEST_SECONDS = 2.0
+ANSWER_SECONDS = 45  # a holder that takes longer for one step hangs
 
 
-class Register:
-    """What the holders did, to be judged at the end. Thread-safe, because lists are."""
-
-    def __init__(self):
-        self.taken = []  # fencing numbers
-        self.written = []  # (revision of the write, fencing number)
-        self.problems = []
-
-    def judge(self):
-        last = 0
-        for revision, number in sorted(self.written):
-            if number < last:
-                self.problems.append(f"the holder {number} wrote at revision {revision}, after the holder {last}")
-            last = max(last, number)
-        if len(set(self.taken)) != len(self.taken):
-            self.problems.append("two holders had the same fencing number")
-        return self.problems
+def python_client(cluster):
+    arguments = [sys.executable, "-B", pathlib.Path(__file__).with_name("python_holder.py"), str(REQUEST_SECONDS),
+                 *(f"{node.host}:{HTTP_PORT}" for node in cluster.nodes)]
+    environment = {"PYTHONPATH": str(CHECKOUT / "client" / "python"), "NEMESIS_TOKEN": cluster.client_token or ""}
+    return ClientProcess("the Python client", arguments, cluster.folder / "python-client.log", environment)
 
 
 class LockClient(threading.Thread):
-    def __init__(self, cluster, shared, register, seed):
+    """Drives one holder. `ignore_lost` is the control: the holder is always paused, and goes on whatever `lost` says."""
+
+    def __init__(self, language, cluster, shared, history, seed, ignore_lost):
         super().__init__(daemon=True)
+        self._language = language
         self._cluster = cluster
         self._shared = shared
-        self._register = register
+        self._history = history
         self._random = random.Random(seed)
-        self._lease = 0
-        self._safe_until = 0.0
+        self._ignore_lost = ignore_lost
 
     def run(self):
         try:
             while not self._shared.stop.is_set():
-                self._turn()
+                self._holder = python_client(self._cluster) if self._language == "Python" else caf_client(self._cluster, int(REQUEST_SECONDS * 1000))
+                try:
+                    while not self._shared.stop.is_set() and self._turn():
+                        pass
+                finally:
+                    self._holder.close()
         except Exception as error:  # any exception has to be reported and fail the run
             self._shared.errors.append(f"lock client: {type(error).__name__}: {error}")
 
-    def _ask(self, method, target, body=None):
-        """The status and the document of an answer; None without one."""
-        node = self._random.choice(self._cluster.nodes)
-        try:
-            status, answer = node.request(method, target, body and json.dumps(body), JSON, timeout=REQUEST_SECONDS)
-            return status, json.loads(answer)
-        except (OSError, ValueError):
-            return None, {}
-
-    def _renew(self):
-        """False: the lease is gone, although this client had every right to it. Without an answer nothing is known."""
-        sent = time.monotonic()
-        status, answer = self._ask("POST", "/v1/leases/renew", {"leases": [self._lease]})
-        if status != 200:
-            return True
-        if answer["renewed"]:
-            self._safe_until = sent + LEASE_SECONDS
-            return True
-        return not self._lost("the lease is gone")
-
-    def _lost(self, how):
-        """Called when an answer says that the lock is lost. A problem if that came before its time."""
-        early = self._safe_until - time.monotonic()
-        if early > 0:
-            self._register.problems.append(f"lease {self._lease}: {how}, {early:.2f} s before its time")
-        return True
+    def _ask(self, step):
+        return self._holder.ask(f"lock {step}\n", ANSWER_SECONDS).split()
 
     def _turn(self):
-        self._lease = self._random.randrange(1, 1 << 53)
-        self._safe_until = 0.0
-        status, _ = self._ask("POST", "/v1/leases", {"id": self._lease, "ttl": f"{LEASE_SECONDS * 1000:.0f}ms"})
-        if status not in (201, 409):
-            return time.sleep(0.1)
-        self._renew()
-        number = self._take()
-        if number:
-            self._register.taken.append(number)
-            self._hold(number)
-        if self._random.random() < 0.7:
-            self._ask("DELETE", f"/v1/leases/{self._lease}")
-        return None
+        """False: the holder was killed."""
+        answer = self._ask(f"take {LOCK} {LEASE_SECONDS * 1000:.0f} {WAIT_SECONDS * 1000:.0f}")
+        if answer[0] != "taken":
+            self._shared.stop.wait(0.1)
+            return True
+        tenure = Tenure(self._language, int(answer[1]), time.monotonic())
+        self._history.tenures.append(tenure)
+        self._work(tenure, self._random.choice((0.1, 0.1, 1.5)) * self._random.uniform(0, LEASE_SECONDS))
+        fate = 0 if self._ignore_lost else self._random.random()
+        if fate < 0.25:
+            self._pause(tenure)
+            self._work(tenure, 0.2)
+        elif fate < 0.35:
+            tenure.end = "killed"
+            self._holder.send_signal(signal.SIGKILL)
+            return False
+        self._ask("release")
+        return True
 
-    def _take(self):
-        """The fencing number: the revision at which this client took the lock. None: another has it, or nothing is known."""
-        free = {"key": LOCK, "target": "exists", "op": "==", "value": False}
-        put = {"put": {"key": LOCK, "value": str(self._lease), "lease": self._lease}}
-        end = time.monotonic() + 3 * LEASE_SECONDS
-        while time.monotonic() < end and not self._shared.stop.is_set():
-            self._ask("POST", "/v1/txn", {"compare": [free], "success": [put]})
-            status, answer = self._ask("GET", f"/v1/kv?prefix={LOCK}")
-            if status == 200 and answer["items"] and answer["items"][0]["value"] == str(self._lease):
-                return answer["items"][0]["create_revision"]
-            self._renew()
-            time.sleep(self._random.uniform(0.02, 0.1))
-        return None
-
-    def _hold(self, number):
-        end = time.monotonic() + self._random.uniform(0, 2 * LEASE_SECONDS)
-        renew_at = 0.0
-        mine = {"key": LOCK, "target": "create_revision", "op": "==", "value": number}
-        while time.monotonic() < end and not self._shared.stop.is_set():
-            if time.monotonic() >= renew_at:
-                renew_at = time.monotonic() + LEASE_SECONDS / 4
-                self._renew()
-            status, answer = self._ask("POST", "/v1/txn", {"compare": [mine], "success": [{"put": {"key": GUARDED, "value": number}}]})
-            if status == 200 and answer["succeeded"]:
-                self._register.written.append((answer["revision"], number))
-            elif status == 200:
-                self._lost("a write under it was refused")
+    def _work(self, tenure, seconds):
+        """Writes under the lock. One write follows `lost`, like that of a program that was paused right after its check."""
+        end = time.monotonic() + seconds
+        while True:
+            holds = self._check(tenure)
+            answer = self._ask(f"write {GUARDED}")
+            if answer[0] == "written":
+                tenure.revisions.append(int(answer[1]))
+            elif answer[0] == "refused":
+                tenure.refused = min(tenure.refused, time.monotonic())
+            if not holds or time.monotonic() >= end or self._shared.stop.wait(0.02):
+                self._check(tenure)
                 return
-            time.sleep(0.02)
+
+    def _check(self, tenure):
+        asked = time.monotonic()
+        if self._ask("check") == ["holds"] or self._ignore_lost:
+            tenure.confirmed = asked
+            return True
+        tenure.end = "lost"
+        return False
+
+    def _pause(self, tenure):
+        """Ends as soon as another client has the lock: that is when a wrong `lost` shows."""
+        end = time.monotonic() + LEASE_SECONDS * (4 if self._ignore_lost else self._random.choice((0.5, 1, 2, 2)))
+        self._holder.send_signal(signal.SIGSTOP)
+        while time.monotonic() < end and self._history.tenures[-1] is tenure and not self._shared.stop.wait(0.005):
+            pass
+        self._holder.send_signal(signal.SIGCONT)
 
 
 def wait_without_leases(cluster):

@@ -18,7 +18,8 @@ from support.programs import build_missing, program
 from . import access
 from .backends import CafBackend, HttpBackend
 from .faults import FAULTS, World
-from .locks import LockClient, Register, wait_without_leases
+from .lock_history import LockHistory
+from .locks import LEASES_LEVEL, LockClient, wait_without_leases
 from .network import CannotIsolate, Network
 from .nodes import Cluster
 from .records import Operation, Recorder, now
@@ -37,11 +38,12 @@ def parse(arguments):
     parser.add_argument("--clients", type=int, default=8, help="a third of them use CAF, the others HTTP")
     parser.add_argument("--pause-ms", type=float, default=5.0, help="average pause of a client between two operations")
     parser.add_argument("--stale-reads", action="store_true", help="negative control: reads over HTTP are stale, and the checkers have to find that")
+    parser.add_argument("--ignore-lost", action="store_true", help="negative control: holders of the lock are paused and go on although it is lost, "
+                        "and the overlap has to be found")
     parser.add_argument("--access", action="store_true", help="with access control; a further client makes and revokes tokens")
     parser.add_argument("--keep", action="store_true", help="keep logs and history also when nothing was wrong")
     options = parser.parse_args(arguments)
     options.caf_clients = True
-    options.lock_clients = 3
     options.faults = [name for name in options.faults.split(",") if name]
     unknown = set(options.faults) - set(FAULTS)
     if unknown:
@@ -63,13 +65,15 @@ class Run:
         self.cluster = Cluster(network.tag, folder, network)
         self.world = World(self.cluster, self.shared, self.random)
         self.clients = []
-        self.locks = Register()
+        self.holders = []
+        self.locks = LockHistory()
         self.tokens = None
         self.faults = collections.Counter()
         self.problems = []
 
     def go(self):
         self.cluster.start()
+        level = self.cluster.wait_newest_level()
         if self.options.access:
             access.turn_on(self.cluster)
             self.tokens = access.TokenClient(self.cluster, self.shared, self.random.getrandbits(64))
@@ -78,8 +82,10 @@ class Run:
             caf = self.options.caf_clients and number % 3 == 2
             backend = CafBackend(self.cluster) if caf else HttpBackend(self.cluster.nodes, number, stale_reads=self.options.stale_reads)
             self.clients.append(Client(self.shared, backend, self.random.getrandbits(64), self.options.pause_ms / 1000))
-        holders = [LockClient(self.cluster, self.shared, self.locks, self.random.getrandbits(64)) for _ in range(self.options.lock_clients)]
-        threads = self.clients + holders + ([self.tokens] if self.tokens else [])
+        if level >= LEASES_LEVEL:
+            self.holders = [LockClient(language, self.cluster, self.shared, self.locks, self.random.getrandbits(64), self.options.ignore_lost)
+                            for language in ("Python", "C++", "Python", "C++")]
+        threads = self.clients + self.holders + ([self.tokens] if self.tokens else [])
         for client in threads:
             client.start()
         try:
@@ -92,7 +98,7 @@ class Run:
         if hanging:
             self.problems.append(f"{hanging} clients hang")
         self.problems += self.shared.errors + self.locks.judge()
-        if holders and not self.locks.written:
+        if self.holders and not self.locks.writes():
             self.problems.append("nothing was written under a lock, so locks were not tested")
 
     def _open_accounts(self):
@@ -131,7 +137,7 @@ class Run:
     def finish(self):
         """Removes all faults, waits until the nodes are at rest, and records the whole state of each."""
         self.cluster.heal()
-        if self.options.lock_clients:
+        if self.holders:
             wait_without_leases(self.cluster)
         self.cluster.wait_settled(120)
         states = {}
@@ -203,8 +209,12 @@ def print_result(run, lost, seconds):
     print(f"operations: {total}")
     for kind in sorted({kind for kind, _ in run.recorder.counts}):
         print(f"  {kind:9}" + "".join(f"{run.recorder.counts[kind, outcome]:9} {outcome}" for outcome in ("ok", "failed", "unknown")))
-    if run.options.lock_clients:
-        print(f"locks: {len(run.locks.taken)} taken, {len(run.locks.written)} writes under their fencing numbers")
+    if run.holders:
+        print(f"locks: {run.locks.summary()}")
+    if run.world.large_values.sent:
+        print(f"large values: {run.world.large_values.sent} sent, {run.world.large_values.compared} read back from every node")
+    if run.faults["throttle"]:
+        print(f"elections while slow links were the only fault: {run.world.throttled_elections}")
     if run.tokens:
         print(f"tokens: {len(run.tokens.revoked)} made, used and revoked")
     print("faults: " + ", ".join(f"{name} {run.faults[name]}" for name in FAULTS if run.faults[name]))
@@ -251,7 +261,7 @@ def main(arguments):
     run = None
     try:
         print(f"tests/nemesis --minutes {options.minutes:g} --seed {options.seed} --faults {','.join(options.faults)} --nodes {options.nodes}"
-              + " --access" * options.access, flush=True)
+              + " --access" * options.access + " --ignore-lost" * options.ignore_lost, flush=True)
         run = Run(options, folder, network)
         run_and_judge(run)
         keep = options.keep or bool(run.problems)

@@ -2,6 +2,7 @@
 
 A direction between two nodes is cut by telling the sender a link address that nobody has, for good: its packets leave
 and reach no one, and neither side is told. That needs no packet filter, and works for one direction alone.
+A node is throttled by a token bucket on all that it sends, so a leader's followers share the rate.
 """
 
 import random
@@ -42,6 +43,7 @@ class Network:
         self.link_address = link_address
         self._made = []  # commands that remove what was created, in reverse order
         self._cuts = set()
+        self._throttled = set()
         try:
             self._make()
         except BaseException:
@@ -87,7 +89,15 @@ class Network:
         self._inside(sender, "neigh", "replace", self.address(receiver), "lladdr", NOBODY, "nud", "permanent", "dev", "eth0")
         self._cuts.add((sender, receiver))
 
+    def throttle(self, name, megabits):
+        """The node sends at most so many Mbit/s. Up to 400 ms of packets wait for their turn, as in a router with large buffers."""
+        run("tc", "-n", self.namespace(name), "qdisc", "replace", "dev", "eth0", "root", "tbf", "rate", f"{megabits}mbit", "burst", "32kb", "latency", "400ms")
+        self._throttled.add(name)
+
     def heal(self):
+        for name in sorted(self._throttled):
+            run("tc", "-n", self.namespace(name), "qdisc", "del", "dev", "eth0", "root")
+        self._throttled.clear()
         for sender, receiver in sorted(self._cuts):
             self._inside(sender, "neigh", "del", self.address(receiver), "dev", "eth0")
         self._cuts.clear()

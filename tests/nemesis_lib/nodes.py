@@ -64,7 +64,7 @@ class Node:
         clock_path.write_bytes(bytes(8))
         self._clock_file = open(clock_path, "r+b")
         self._clock = mmap.mmap(self._clock_file.fileno(), 8)
-        self._environment = {
+        self._environment = {} if cluster.settings is not None else {
             "LD_PRELOAD": f"{library('slowsync')}:{library('shiftedclock')}",
             "SLOW_SYNC_FILE": str(self.sync_path), "SHIFTED_CLOCK_FILE": str(clock_path),
         }
@@ -148,8 +148,11 @@ class Node:
 
 
 class Cluster:
-    def __init__(self, tag, folder, network):
+    """`settings`: tables of the cluster file, in place of STORAGE and LIMITS. Such a cluster has no faults of disks and clocks."""
+
+    def __init__(self, tag, folder, network, settings=None):
         self.tag = tag
+        self.settings = settings
         self.folder = pathlib.Path(folder)
         self.network = network
         self.certificates = self.folder / "certificates"
@@ -167,7 +170,7 @@ class Cluster:
         subprocess.run([CHECKOUT / "deploy" / "make-certificates", "--out", self.certificates, "client",
                         *(f"{name}={self.network.address(name)}" for name in names)], check=True, capture_output=True, timeout=120)
         for name in names:
-            self.nodes.append(Node(self, name, small_disk=name == names[-1]))
+            self.nodes.append(Node(self, name, small_disk=name == names[-1] and self.settings is None))
         self.config_path.write_text(self._config_text(), encoding="utf-8")
 
     def _config_text(self):
@@ -176,7 +179,8 @@ class Cluster:
             lines += ["[[node]]", f'id = "{node.id}"', f'peer = "{node.host}:{PEER_PORT}"',
                       f'http = "{node.host}:{HTTP_PORT}"', f'data_dir = "{node.data_dir}"', ""]
         files = {"certificate": "{node}.pem", "key": "{node}-key.pem", "ca": "ca.pem"}
-        tables = {"tls": {name: f"{self.certificates}/{file}" for name, file in files.items()}, "storage": STORAGE, "limits": LIMITS}
+        tables = {"tls": {name: f"{self.certificates}/{file}" for name, file in files.items()}}
+        tables.update({"storage": STORAGE, "limits": LIMITS} if self.settings is None else self.settings)
         for table, values in tables.items():
             lines += [f"[{table}]", *(f"{name} = {json.dumps(value)}" for name, value in values.items()), ""]
         return "\n".join(lines)
@@ -193,6 +197,39 @@ class Cluster:
 
     def peers(self):
         return [f"{node.host}:{PEER_PORT}" for node in self.nodes]
+
+    def client_files(self):
+        """The certificate, the key and the authority for a client of the peer ports."""
+        return [str(self.certificates / name) for name in ("client.pem", "client-key.pem", "ca.pem")]
+
+    def command(self, *words):
+        """Runs the command line, which has to succeed, and returns its output."""
+        tls = [word for pair in zip(("--certificate", "--key", "--ca"), self.client_files()) for word in pair]
+        endpoints = ["--endpoints", ",".join(self.peers())]
+        done = subprocess.run([program("troupe"), *words, *endpoints, *tls], capture_output=True, text=True, timeout=120, check=False)
+        assert done.returncode == 0, f"troupe {' '.join(words)}: {done.returncode} {done.stdout}{done.stderr}"
+        return done.stdout
+
+    def term(self):
+        """The newest term that a node knows."""
+        return max((node.status() or {}).get("term", 0) for node in self.nodes)
+
+    def level(self):
+        """The feature level; None while the nodes differ, and with a version that has none."""
+        levels = {(node.status() or {}).get("feature_level") for node in self.nodes}
+        return levels.pop() if len(levels) == 1 else None
+
+    def wait_newest_level(self, timeout=60):
+        """Waits until the newest feature level that all members know is in force, and returns it. 0: their version has no levels."""
+        if "feature_level" not in wait_until(self.nodes[0].status, timeout, "a status"):
+            return 0
+
+        def newest():
+            leader = self.leader_now()
+            known = [member.get("known_feature_level") for member in ((leader and leader.status()) or {}).get("members", [])]
+            return known and all(known) and self.level() == min(known) and min(known)
+
+        return wait_until(newest, timeout, lambda: f"the newest feature level is in force, not {self.level()}")
 
     def leader(self, timeout=30.0):
         """The node that considers itself the leader and that a majority follows."""

@@ -9,7 +9,6 @@ import subprocess
 import tempfile
 import time
 
-from support.deadline import wait_until
 from support.other_commit import build_commit, short_name
 from support.programs import CHECKOUT, build_missing, program
 
@@ -21,14 +20,19 @@ LEVELS_CAME_WITH = "base/feature_level.hpp"
 
 def parse(arguments):
     parser = argparse.ArgumentParser(prog="tests/upgrade", description="Replaces the nodes of an earlier commit by those of this checkout while clients work, goes back, and "
-                                     "forward again; then from the last commit without feature levels, with all nodes stopped. Needs root and the history of git. "
+                                     "forward again; then once more with all nodes stopped. Needs root and the history of git. "
                                      "Exit codes: 0 fine, 1 anomaly, 2 cannot run here.")
-    parser.add_argument("--from", dest="earlier", metavar="COMMIT", help="the earlier commit (default: the oldest from which a running cluster can be upgraded)")
+    parser.add_argument("--from", dest="earlier", metavar="COMMIT", help="the earlier commit (default: the oldest from which a running cluster can be upgraded, "
+                        "and with all nodes stopped the last one without feature levels)")
+    parser.add_argument("--from-build", metavar="FOLDER", help="a build folder with the earlier bin/trouped, in place of --from")
     parser.add_argument("--pause-s", type=float, default=3.0, help="how long clients work after each step")
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))
     options = parser.parse_args(arguments)
     # Options that nemesis_lib.main.Run reads.
     options.nodes, options.clients, options.pause_ms, options.stale_reads, options.minutes, options.faults = 3, 6, 5.0, False, 0, []
+    options.access = options.ignore_lost = False
+    if options.earlier and options.from_build:
+        parser.error("--from and --from-build exclude each other")
     return options
 
 
@@ -42,6 +46,15 @@ def commit_that_added(path):
 def trouped_of(commit):
     print(f"building {commit}", flush=True)
     return str(build_commit(short_name(commit)) / "bin" / "trouped")
+
+
+def upgrades(options):
+    """Each kind of upgrade with the server that it begins with."""
+    if options.earlier or options.from_build:
+        earlier = trouped_of(options.earlier) if options.earlier else program("trouped", build=pathlib.Path(options.from_build).resolve())
+        return [(WhileItWorks, earlier), (WithAStop, earlier)]
+    first = commit_that_added(LEVELS_CAME_WITH)
+    return [(WhileItWorks, trouped_of(first)), (WithAStop, trouped_of(f"{first}^"))]
 
 
 class Upgrade(Run):
@@ -63,7 +76,13 @@ class Upgrade(Run):
         node.program = by
         node.start()
         self.cluster.wait_caught_up(60)
-        time.sleep(self.options.pause_s)
+        self.work()
+
+    def work(self):
+        """Lets the clients work. Large values are among the writes, because the versions may differ in how they send them."""
+        with self.world.large_values.being_written():
+            time.sleep(self.options.pause_s)
+        self.world.large_values.check_and_delete()
 
     def replace_all(self, by, what):
         leader = self.cluster.leader()
@@ -71,35 +90,22 @@ class Upgrade(Run):
             self.replace(node, by)
             self.say(f"{node.id} runs {what}")
 
-    def level(self):
-        levels = {(node.status() or {}).get("feature_level") for node in self.cluster.nodes}
-        return levels.pop() if len(levels) == 1 else None
-
-    def command(self, *words):
-        files = [f"{self.cluster.certificates}/{name}" for name in ("client.pem", "client-key.pem", "ca.pem")]
-        tls = [word for pair in zip(("--certificate", "--key", "--ca"), files) for word in pair]
-        endpoints = ["--endpoints", ",".join(self.cluster.peers())]
-        done = subprocess.run([program("troupe"), *words, *endpoints, *tls], capture_output=True, text=True, timeout=60, check=False)
-        assert done.returncode == 0, f"troupe {' '.join(words)}: {done.returncode} {done.stdout}{done.stderr}"
-        return done.stdout
-
 
 class WhileItWorks(Upgrade):
     """Replaces one node after the other, then back, then forward again. After the feature level has risen the earlier version refuses the folder."""
 
     def _break_things(self):
-        before = self.level()
+        before = self.cluster.level()
         assert before is not None, "the nodes do not agree on a feature level"
-        self.command("upgrade", "--hold")
+        self.cluster.command("upgrade", "--hold")
         self.replace_all(self.this, "this version, the level is held")
-        assert self.level() == before, f"the level rose to {self.level()} though it is held"
+        assert self.cluster.level() == before, f"the level rose to {self.cluster.level()} though it is held"
         self.replace_all(self.earlier, "the earlier version again")
         self.replace_all(self.this, "this version")
-        print(self.command("upgrade", "--release"), end="")
-        newest = min(member["known_feature_level"] for member in self.cluster.leader().status()["members"])
-        wait_until(lambda: self.level() == newest, 30, f"feature level {newest} is in force")
+        print(self.cluster.command("upgrade", "--release"), end="")
+        newest = self.cluster.wait_newest_level()
         self.say(f"feature level {before} -> {newest}")
-        time.sleep(self.options.pause_s)
+        self.work()
         if newest > before:
             self._cannot_go_back(self.cluster.nodes[0])
 
@@ -155,17 +161,14 @@ def main(arguments):
         return 2
     build_missing(*PROGRAMS, "bin/troupe")
     try:
-        first = commit_that_added(LEVELS_CAME_WITH)
-        steps = [(WhileItWorks, trouped_of(options.earlier or first)), (WithAStop, trouped_of(f"{first}^"))]
-    except ValueError as error:
+        steps = upgrades(options)
+    except (ValueError, FileNotFoundError) as error:
         print(f"tests/upgrade: {error}")
         return 2
     fine = True
     for kind, earlier in steps:
         print(f"\n== {kind.__doc__}", flush=True)
         options.caf_clients = kind is WhileItWorks
-        options.access = False
-        options.lock_clients = 0  # the earlier version may know no leases
         tag = f"{random.SystemRandom().randrange(1 << 20):05x}"
         try:
             network = Network(tag, [f"n{number + 1}" for number in range(options.nodes)])

@@ -1,10 +1,14 @@
-"""A short run of tests/nemesis: every kind of fault in about a minute. tests/nemesis --minutes N runs longer."""
+"""A short run of tests/nemesis: about a minute of faults. tests/nemesis --minutes N runs longer."""
 
 import os
 import subprocess
+import sys
 
 import pytest
 from support.cluster import CHECKOUT
+
+sys.path.append(str(CHECKOUT / "tests"))
+from nemesis_lib.lock_history import LockHistory, Tenure  # noqa: E402
 
 
 def nemesis(folder, *arguments, timeout):
@@ -34,6 +38,28 @@ def test_stale_reads_are_found(tmp_path):
     done = nemesis(tmp_path, "--minutes", "0.2", "--faults", "partition", "--stale-reads", timeout=240)
     assert done.returncode == 1, done.stdout[-8000:] + done.stderr[-2000:]
     assert "verdict: violation" in done.stdout
+
+
+def test_a_holder_that_ignores_lost_is_found(tmp_path):
+    """Negative control: a holder that goes on after a pause overlaps with the next one."""
+    done = nemesis(tmp_path, "--minutes", "0.15", "--faults", "", "--clients", "1", "--ignore-lost", timeout=240)
+    assert done.returncode == 1, done.stdout[-8000:] + done.stderr[-2000:]
+    assert "two holders overlap" in done.stdout
+
+
+def test_what_the_lock_history_counts_as_a_violation():
+    def problems(first, second=None):
+        history = LockHistory()
+        history.tenures += [Tenure("C++", **first), Tenure("Python", **{"token": 9, "began": 10.0, **(second or {})})]
+        return " ".join(history.judge())
+
+    first = {"token": 5, "began": 1.0, "confirmed": 9.0}
+    assert problems({**first, "revisions": [6], "refused": 9.5}, {"confirmed": 11.0, "revisions": [12]}) == ""
+    assert "overlap" in problems({**first, "confirmed": 10.5})
+    assert "overlap" in problems({"token": 12, "began": 1.0}, {"confirmed": 11.0}), "the larger token came first"
+    assert "same fencing token" in problems({**first, "token": 9})
+    assert "wrote at revision 13" in problems({**first, "revisions": [13]}, {"revisions": [12]})
+    assert "key was gone" in problems({**first, "refused": 8.0})
 
 
 def test_wrong_use_is_refused(tmp_path):

@@ -24,7 +24,7 @@ groups:
           description: >-
             Writes and linearizable reads fail with 503 on every node; stale reads work where a node answers. Start the
             missing nodes: a leader needs a majority of the voters.
-          runbook: docs/operations.md#lost-quorum
+          runbook: docs/recovery.md#lost-quorum
 
       - alert: TroupeNodeWithoutLeader
         expr: troupe_raft_has_leader == 0 and on (job) max by (job) (troupe_raft_has_leader) == 1
@@ -106,7 +106,7 @@ groups:
           description: >-
             After that the node cannot connect to others, and does not start again. Replace the certificate or, if that is
             what ends, its authority; no restart is needed.
-          runbook: docs/operations.md#certificates
+          runbook: docs/security.md#certificates
 
       # Without [http.tls] there is no such metric.
       - alert: TroupeHttpsCertificateEnds
@@ -115,7 +115,7 @@ groups:
         annotations:
           summary: "The HTTPS certificate of {{ $labels.instance }} ({{ $labels.job }}) ends in {{ $value | humanizeDuration }}"
           description: After that clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-          runbook: docs/operations.md#https
+          runbook: docs/security.md#https
 
       # Without [client_tls] there is no such metric.
       - alert: TroupeClientPortCertificateEnds
@@ -124,7 +124,7 @@ groups:
         annotations:
           summary: "The certificate of the client port of {{ $labels.instance }} ({{ $labels.job }}) ends in {{ $value | humanizeDuration }}"
           description: After that C++ clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-          runbook: docs/operations.md#certificates
+          runbook: docs/security.md#certificates
 
       - alert: TroupeDiskFull
         expr: troupe_disk_full == 1
@@ -243,13 +243,13 @@ groups:
           runbook: docs/operations.md#search
 
       - alert: TroupeEmbeddingFails
-        expr: sum by (job) (increase(troupe_embedding_values_total{outcome="failed"}[15m])) > 0
+        expr: max by (job) (troupe_embedding_failed) > 0
         labels: { severity: warning }
         annotations:
-          summary: "Values in {{ $labels.job }} could not be embedded"
+          summary: "{{ $value }} values in {{ $labels.job }} could not be embedded"
           description: >-
-            Searches by meaning do not find these values until they are written again; searches by words do. The leader's
-            log says why.
+            Searches by meaning do not find these values; searches by words do. The leader's log says why.
+            `troupe embeddings retry` tries them again.
           runbook: docs/operations.md#search
 
       - alert: TroupeSessionsNearLimit
@@ -280,11 +280,11 @@ groups:
         annotations:
           summary: "The nodes of {{ $labels.job }} have run different versions for a day"
           description: Clients notice nothing, but an upgrade is unfinished. `troupe upgrade` names the version of each node.
-          runbook: docs/operations.md#upgrading
+          runbook: docs/install.md#upgrading
 
       # The number is the newest feature level of this version.
       - alert: TroupeFeatureLevelHeld
-        expr: max by (job) (troupe_feature_level) < 8
+        expr: max by (job) (troupe_feature_level) < 9
         for: 3d
         labels: { severity: info }
         annotations:
@@ -292,4 +292,4 @@ groups:
           description: >-
             Clients cannot use what a newer level adds. The level is held, or a member does not know the next one:
             `troupe upgrade` says which, and `troupe upgrade --release` lets the level rise.
-          runbook: docs/operations.md#upgrading
+          runbook: docs/install.md#upgrading

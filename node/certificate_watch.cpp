@@ -70,9 +70,8 @@ void certificate_watch::look(std::int64_t now) {
   if (now > expires)
     spdlog::error("{}: the certificate expired at {}: new connections fail", table, utc_text(expires));
   else
-    spdlog::warn(
-        "{}: the certificate ends in {} days, at {}: renew it (docs/operations.md, \"Certificates\")", table,
-        (expires - now) / day, utc_text(expires));
+    spdlog::warn("{}: the certificate ends in {} days, at {}: renew it (docs/security.md, \"Certificates\")",
+                 table, (expires - now) / day, utc_text(expires));
 }
 
 } // namespace troupe

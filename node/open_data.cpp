@@ -211,7 +211,7 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
     if (empty && *empty)
       return refused(wal_options.folder +
                      " is empty, but this node has had a log: without it the node has forgotten its "
-                     "votes. Restore the folder, or replace the node as docs/operations.md says");
+                     "votes. Restore the folder, or replace the node as docs/recovery.md says");
   }
   if (!log) return start_failure(log.error());
   out.log = std::move(*log);

@@ -28,7 +28,7 @@ tests:
               description: >-
                 Writes and linearizable reads fail with 503 on every node; stale reads work where a node answers. Start
                 the missing nodes: a leader needs a majority of the voters.
-              runbook: docs/operations.md#lost-quorum
+              runbook: docs/recovery.md#lost-quorum
       - { eval_time: 15m, alertname: TroupeNodeWithoutLeader }
 
   - name: n2 applies nothing, and n3 knows no leader
@@ -178,7 +178,7 @@ tests:
             exp_annotations:
               summary: The HTTPS certificate of n1 (troupe) ends in 1d 0h 0m 0s
               description: After that clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-              runbook: docs/operations.md#https
+              runbook: docs/security.md#https
 
   - name: the certificate of the client port of n1 ends in less than 21 days
     interval: 15s
@@ -193,7 +193,7 @@ tests:
             exp_annotations:
               summary: The certificate of the client port of n1 (troupe) ends in 1d 0h 0m 0s
               description: After that C++ clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-              runbook: docs/operations.md#certificates
+              runbook: docs/security.md#certificates
 
   - name: the certificate of n2 ends in less than 21 days
     interval: 15s
@@ -210,4 +210,4 @@ tests:
               description: >-
                 After that the node cannot connect to others, and does not start again. Replace the certificate or, if
                 that is what ends, its authority; no restart is needed.
-              runbook: docs/operations.md#certificates
+              runbook: docs/security.md#certificates

@@ -1,5 +1,6 @@
 #include "actors/client_endpoint_actor.hpp"
 
+#include "actors/client_endpoint_outdated.hpp"
 #include "command/access_archive.hpp"
 #include "config/member.hpp"
 
@@ -84,6 +85,14 @@ void hold(client& c, answer a, bool open) {
   c.held.push_back({std::move(a), bytes, open});
 }
 
+std::string payload_of(const client_endpoint_options& o, const std::vector<answer>& answers,
+                       feature_level level) {
+  auto payload = encode_answers(answers, level);
+  const auto cluster = o.cluster && level >= 9 ? o.cluster->get() : cluster_id{};
+  if (!cluster) return payload;
+  return with_cluster(cluster, payload);
+}
+
 /// Sends the answers that fit into the client's window. When nothing is unacknowledged, one message of any
 /// size is sent.
 void send_held(client_endpoint_pointer self, client& c) {
@@ -103,7 +112,7 @@ void send_held(client_endpoint_pointer self, client& c) {
     ++c.sent;
     c.unacknowledged.push_back(bytes);
     c.unacknowledged_bytes += bytes;
-    self->send(c.handle, client_answers{encode_answers(out, c.level)});
+    self->send(c.handle, client_answers{payload_of(self->state.options, out, c.level)});
   }
 }
 
@@ -166,14 +175,21 @@ client* find_or_admit(client_endpoint_pointer self, const caf::strong_actor_ptr&
   return &admitted;
 }
 
+void refuse_as_outdated(client_endpoint_pointer self, client& c, const std::string& payload) {
+  auto answers = refuse_outdated_client(payload);
+  if (!answers) return spdlog::warn("client: dropped a batch: {}", answers.error().detail);
+  for (auto& a : *answers)
+    hold(c, std::move(a), false);
+  send_held(self, c);
+}
+
 void accept_requests(client_endpoint_pointer self, const client_requests& batch) {
   auto& s = self->state;
   auto sender = self->current_sender();
   if (!sender) return;
   auto* client = find_or_admit(self, sender);
   if (!client) return;
-  if (batch.version < client_protocol_version + feature_level_first ||
-      batch.payload.size() > client_batch_bytes_max)
+  if (batch.version < client_protocol_version || batch.payload.size() > client_batch_bytes_max)
     return spdlog::warn("client: dropped a batch of version {} and {} bytes", batch.version,
                         batch.payload.size());
   client->level = std::min<feature_level>(batch.version - client_protocol_version, feature_level_newest);
@@ -184,6 +200,7 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
   if (std::exchange(client->dropping, stuck) != stuck && stuck)
     spdlog::warn("client: it takes no answers, dropping what it asks");
   if (stuck) return;
+  if (client->level == outdated_client_level) return refuse_as_outdated(self, *client, batch.payload);
   std::string_view payload = batch.payload;
   const auto from = sender_of(s.options, take_token(payload));
   auto requests = decode_requests(payload);

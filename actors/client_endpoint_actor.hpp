@@ -7,12 +7,14 @@
 #include "actors/client_endpoint_messages.hpp"
 #include "actors/raft/raft_messages.hpp"
 #include "command/codec.hpp"
+#include "messages/known_cluster.hpp"
 
 #include <caf/all.hpp>
 
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <unordered_map>
 
 namespace troupe {
@@ -33,6 +35,8 @@ struct client_endpoint_options {
   bool needs_token = false;
   /// Hashes a token and reads the wall clock. None: tokens are refused.
   std::function<credentials(std::string_view token)> identify = {};
+  /// Answers to clients of feature level 9 name it. May be null.
+  std::shared_ptr<const known_cluster> cluster = {};
 };
 
 struct client_endpoint_state {

@@ -5,12 +5,14 @@
 // and CAF only carries a byte string.
 
 #include "base/feature_level.hpp"
+#include "base/ids.hpp"
 
 #include <caf/meta/type_name.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace troupe {
 
@@ -31,10 +33,19 @@ struct client_requests {
   std::uint64_t acknowledged = 0;
 };
 
-/// Answers that became available since the last message, encoded by encode_answers().
+/// Answers that became available since the last message, encoded by encode_answers(). For clients of feature
+/// level 9 the id of the cluster precedes them, once the node knows it.
 struct client_answers {
   std::string payload;
 };
+
+/// Puts the id of a cluster before an encoded batch of answers: the byte 1, then the high and the low half,
+/// each little-endian.
+std::string with_cluster(cluster_id cluster, std::string_view answers);
+/// Removes the id from the front of such bytes, and returns it; none if they have none.
+cluster_id take_cluster(std::string_view& answers);
+/// The newest level that both the node and the client know. Precondition: decode_answers() takes the bytes.
+feature_level level_of_answers(std::string_view answers);
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, client_requests& x) {

@@ -14,13 +14,14 @@ namespace troupe::client {
 /// twice.
 template <class Body>
 concept command_body = std::same_as<Body, transaction> || std::same_as<Body, hold_feature_level> ||
-    std::same_as<Body, grant_lease> || std::same_as<Body, revoke_lease> || std::same_as<Body, access_change>;
+    std::same_as<Body, grant_lease> || std::same_as<Body, revoke_lease> ||
+    std::same_as<Body, access_change> || std::same_as<Body, retry_embeddings>;
 
 /// Status and snapshot concern the node that the client is connected to.
 using call_body =
     std::variant<transaction, hold_feature_level, grant_lease, revoke_lease, read_request, status_request,
                  snapshot_now_request, search_request, transfer_request, member_request, backup_request,
-                 renew_leases_request, watch_request, access_change, access_request>;
+                 renew_leases_request, watch_request, access_change, access_request, retry_embeddings>;
 
 struct call {
   call_body body;
@@ -30,6 +31,8 @@ struct call {
   std::int64_t wait_ms = 60'000;
   /// The answer is of no use after this time, whatever the timeout of the client is.
   std::int64_t timeout_max_ms = INT64_MAX;
+  /// Of a watch: the cluster whose revisions it counts, if known. Another cluster answers it as compacted.
+  cluster_id cluster = {};
 };
 
 /// A command_result here has been applied, as its code says; all other outcomes of a command are failures. A
@@ -38,5 +41,10 @@ struct call {
 using call_result =
     std::variant<command_result, query_result, cluster_status, snapshot_result, search_result,
                  transfer_result, member_result, backup_part, watch_result, access_listing, failure>;
+
+struct call_answer {
+  cluster_id cluster; ///< that the client talks to; none: no node has named it
+  call_result result;
+};
 
 } // namespace troupe::client

@@ -7,9 +7,15 @@
 
 namespace troupe::client {
 
+/// How long the writes in flight may hold up an answer.
+std::int64_t call_tracker::transfer_ms() const {
+  return static_cast<std::int64_t>(window_bytes_ / options_.slow_bytes_per_ms);
+}
+
 void call_tracker::expire(std::int64_t now_ms) {
   for (auto* own : {&open_request_, &status_request_, &close_request_})
-    if (*own && own->deadline_ms + options_.grace_ms <= now_ms) {
+    if (*own && own->deadline_ms + options_.grace_ms + std::min(transfer_ms(), 2 * options_.own_timeout_ms) <=
+                    now_ms) {
       if (own->link == link_) node_failed_ = true;
       last_error_ = "the node does not answer";
       *own = {};
@@ -41,8 +47,15 @@ void call_tracker::give_up(call_map::iterator place, const std::string& why) {
 bool call_tracker::node_too_slow(std::int64_t now_ms) const {
   if (!link_) return false;
   const auto waits_too_long = [&](const open_call& c, std::int64_t sent_ms) {
-    return c.node_timeout_ms > 0 && now_ms - std::max(sent_ms, answered_ms_) >= c.node_timeout_ms;
+    const auto most_ms = c.node_timeout_ms + std::min(transfer_ms(), 2 * c.node_timeout_ms);
+    return c.node_timeout_ms > 0 && now_ms - std::max(sent_ms, answered_ms_) >= most_ms;
   };
+  // Calls that wait for its first answer wait for this node.
+  for (const auto* waiting : {&waiting_others_, &waiting_writes_}) {
+    const auto* oldest = waiting->empty() ? nullptr : &calls_.at(*waiting->begin());
+    if (oldest && status_request_ && must_wait(*oldest) && waits_too_long(*oldest, status_request_.sent_ms))
+      return true;
+  }
   // Writes that wait for the session wait for this node, too.
   if (open_request_ && open_request_.link == link_ && !waiting_writes_.empty() &&
       waits_too_long(calls_.at(*waiting_writes_.begin()), open_request_.sent_ms))

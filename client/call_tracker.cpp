@@ -83,6 +83,7 @@ call_tracker::call_id call_tracker::submit(call c, std::int64_t now_ms) {
   fresh.writes = std::visit([]<class Body>(const Body&) { return command_body<Body>; }, c.body);
   fresh.embed = c.embed;
   fresh.wait_ms = c.wait_ms;
+  fresh.cluster = c.cluster;
   fresh.bytes = *size;
   bytes_ += *size;
   watches_ += fresh.watches;
@@ -102,6 +103,8 @@ void call_tracker::link_up(link_id link, std::int64_t now_ms) {
   link_ = link;
   answered_ms_ = now_ms;
   node_failed_ = false;
+  node_level_ = 0;
+  node_checked_ = false;
   paused_until_ms_ = now_ms;
   // Send these requests again to the new node now. Late answers of the old node are not needed.
   if (status_request_) status_request_ = {};
@@ -134,6 +137,12 @@ request call_tracker::begin_own(own_request& own, decltype(request::body) body, 
 
 /// Adds the tracker's own requests to a batch, before those of calls.
 void call_tracker::add_own_requests(std::vector<request>& out, std::int64_t now_ms) {
+  if (awaits_cluster()) {
+    if (!status_request_ && (status_wanted_ || !idle()))
+      out.push_back(begin_own(status_request_, status_request{}, now_ms));
+    status_wanted_ = false;
+    return;
+  }
   if (closing_ && session_.open()) {
     command c;
     c.body = close_session{session_.session()};
@@ -196,20 +205,26 @@ request call_tracker::request_of(const open_call& c, std::int64_t now_ms) {
         if constexpr (!command_body<Body>) r.body = body;
       },
       c.body);
+  fit_to_node(c, r);
   return r;
 }
 
 /// Moves waiting calls into the batch. Returns whether the batch has room for more.
 bool call_tracker::transmit(std::set<call_id>& waiting, std::vector<request>& out, std::size_t& bytes,
                             std::int64_t now_ms) {
-  while (!waiting.empty()) {
-    const auto id = *waiting.begin();
+  for (auto next = waiting.begin(); next != waiting.end();) {
+    const auto id = *next++;
     auto& c = calls_.at(id);
+    if (must_wait(c)) continue;
+    if (auto result = result_for_former_leases(c)) {
+      finish(calls_.find(id), *std::move(result));
+      continue;
+    }
     if (!c.watches && requests_.size() - sent_watches_ >= options_.window_requests) return false;
     if (window_bytes_ > 0 && window_bytes_ + c.bytes > options_.window_bytes) return false;
     if (bytes > 0 && bytes + c.bytes > options_.batch_bytes) return false;
     if (!prepare(c)) return true;
-    waiting.erase(waiting.begin());
+    waiting.erase(id);
     auto r = request_of(c, now_ms);
     c.request = r.id;
     c.link = link_;
@@ -240,6 +255,7 @@ bool call_tracker::receive_own(answer& a, std::int64_t now_ms) {
     opened(a, now_ms);
   } else if (a.id == status_request_.id) {
     status_request_ = {};
+    learn_cluster(a, now_ms);
     if (auto* status = std::get_if<cluster_status>(&a.body)) {
       // A node that is cut off answers watches, too, and sees no changes.
       if (watches_ > 0 && !status->leader) node_failed_ = true;
@@ -283,6 +299,7 @@ void call_tracker::receive(std::vector<answer> answers, std::int64_t now_ms) {
     const auto sent_ms = place->second.sent_ms;
     if (place->second.link == link_) answered_ms_ = now_ms;
     forget_attempt(place->second);
+    report_replaced_cluster(place->second, a);
     if (auto* refused = std::get_if<refusal>(&a.body)) {
       on_refusal(place, *refused, now_ms);
     } else if (auto* written = std::get_if<command_result>(&a.body)) {
@@ -359,6 +376,10 @@ void call_tracker::on_refusal(call_map::iterator place, refusal& r, std::int64_t
     return c.unresolved_attempts ? failure_kind::outcome_unknown : kind;
   };
   last_error_ = r.detail;
+  if (r.kind == refusal_kind::invalid && c.command && node_level_ != 0 &&
+      level_needed(c.command->command.view()) > node_level_)
+    return fail(place, or_unknown(failure_kind::conflict),
+                "the version of the node is too old for this command; nothing was applied");
   switch (r.kind) {
   case refusal_kind::invalid: return fail(place, or_unknown(failure_kind::invalid), std::move(r.detail));
   case refusal_kind::unauthenticated:
@@ -402,6 +423,7 @@ void call_tracker::finish(call_map::iterator place, call_result result) {
   auto& c = place->second;
   forget_attempt(c);
   if (c.stamp) session_.complete(*c.stamp);
+  leases_.note(c.body, result);
   bytes_ -= c.bytes;
   watches_ -= c.watches;
   waiting_writes_.erase(place->first);

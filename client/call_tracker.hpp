@@ -9,6 +9,7 @@
 // as `outcome_unknown`.
 
 #include "client/call.hpp"
+#include "client/lease_origins.hpp"
 #include "client/session_log.hpp"
 #include "command/limits.hpp"
 
@@ -40,6 +41,9 @@ struct call_tracker_options {
   std::int64_t own_timeout_ms = 3'000;
   /// A session that has been idle for this long is replaced by a new one.
   std::int64_t session_idle_ms = limits::session_idle_ms / 2;
+  /// A node counts as slow only when the writes in flight could have been replicated at this speed. Sending
+  /// them again to another node would add to the load of a slow network.
+  std::size_t slow_bytes_per_ms = 250;
 };
 
 /// Tracks the open calls of one client. All times are milliseconds of one monotonic clock, never negative.
@@ -67,6 +71,12 @@ public:
   /// Returns the next batch of requests, to be sent over link() immediately; empty when there is nothing to
   /// send now.
   std::vector<request> next_batch(std::int64_t now_ms);
+  /// What a batch of answers over link() says about its node; call it before receive(). `cluster` may be
+  /// none. If it differs from cluster(), the session ends, writes that were sent fail, leases count as gone,
+  /// and watches are answered as compacted.
+  void node_answered(feature_level level, cluster_id cluster);
+  /// The last one that a node has named.
+  cluster_id cluster() const { return cluster_; }
   void receive(std::vector<answer> answers, std::int64_t now_ms);
   /// Ends calls and own requests whose deadline has passed.
   void expire(std::int64_t now_ms);
@@ -116,6 +126,7 @@ private:
     bool sent = false;                ///< has been sent at least once
     std::int64_t node_timeout_ms = 0; ///< how long to wait for one node before trying another; 0: until the
                                       ///< deadline
+    cluster_id cluster;               ///< of a watch
     std::optional<session_stamp> stamp;
     unsigned unresolved_attempts = 0; ///< attempts of a change that were sent and not refused as certainly
                                       ///< not applied
@@ -152,9 +163,26 @@ private:
   void fail(call_map::iterator place, failure_kind kind, std::string detail);
   void finish(call_map::iterator place, call_result result);
   void pause(std::int64_t until_ms) { paused_until_ms_ = std::max(paused_until_ms_, until_ms); }
+  std::int64_t transfer_ms() const;
+
+  // call_clusters.cpp
+  /// Whether the node of the current link has yet to say if it is of the same cluster as the one before.
+  bool awaits_cluster() const { return cluster_ && !node_checked_; }
+  bool is_of_former_cluster(const open_call& c) const { return c.cluster && c.cluster != cluster_; }
+  void learn_cluster(const answer& to_status, std::int64_t now_ms);
+  void node_belongs_to(cluster_id cluster);
+  /// Whether the call cannot be sent before more is known about the node.
+  bool must_wait(const open_call& c) const;
+  /// The result of a call that must not be sent, because of the leases that it names.
+  std::optional<call_result> result_for_former_leases(const open_call& c) const;
+  /// Leaves out of a request what the node or its cluster would not understand.
+  void fit_to_node(const open_call& c, request& r) const;
+  void report_replaced_cluster(const open_call& c, answer& a) const;
 
   call_tracker_options options_;
   session_log session_;
+  lease_origins leases_;
+  cluster_id cluster_;
   call_map calls_;
   /// Calls to be sent, oldest first. Stamped writes always precede those without a stamp.
   std::set<call_id> waiting_writes_;
@@ -168,6 +196,8 @@ private:
 
   link_id link_ = 0;             ///< 0: none
   std::int64_t answered_ms_ = 0; ///< when link_ came up or last answered a call
+  feature_level node_level_ = 0; ///< that the node of link_ knows; 0: it has not answered yet
+  bool node_checked_ = false;    ///< the node of link_ has named its cluster, or cannot
   std::int64_t paused_until_ms_ = 0;
   own_request open_request_;
   own_request status_request_;

@@ -1,16 +1,14 @@
 #include "client/client.hpp"
 
-#include "client/clock.hpp"
+#include "client/bounded_calls.hpp"
+#include "client/forks.hpp"
 #include "client/lease_keeper.hpp"
 #include "client/request_calls.hpp"
 #include "client/store_actor.hpp"
 
 #include <caf/all.hpp>
 
-#include <pthread.h>
-
-#include <atomic>
-#include <new>
+#include <algorithm>
 #include <utility>
 
 namespace troupe::client {
@@ -19,16 +17,6 @@ namespace {
 
 /// The actor's own timeout for closing is shorter.
 constexpr auto close_timeout = std::chrono::seconds(2);
-
-/// Counts the forks in the history of this process since the first client was created. A process id would not
-/// distinguish a child from its parent: both may be process 1 of their containers.
-std::atomic<unsigned> forks = 0;
-
-unsigned count_forks() {
-  static const int failed = ::pthread_atfork(nullptr, nullptr, [] { ++forks; });
-  if (failed) throw std::bad_alloc{};
-  return forks;
-}
 
 struct client_config : caf::actor_system_config {
   client_config() {
@@ -57,7 +45,7 @@ struct client::parts {
   }
 
   /// Whether this is the copy in a child process; the threads that would answer exist only in the parent.
-  bool is_fork_copy() const { return made_after_forks != forks; }
+  bool is_fork_copy() const { return made_after_forks != count_forks(); }
 
   /// The actor answers every request in time; `most` is for a caller that does not need the answer.
   template <class Done, class Request>
@@ -134,22 +122,21 @@ watcher client::watch(watch_keys what) {
   return watcher{*this, std::move(what)};
 }
 
-result<watch_result> client::take_step(watch_step step) {
-  return parts_->ask<watch_result>(std::move(step));
+result<call_answer> client::perform(call what) {
+  return parts_->ask<call_answer>(std::move(what));
 }
 
 result<held_lease> client::hold_lease(std::chrono::milliseconds ttl) {
-  const auto sent_ms = now_ms();
-  const auto granted = grant_lease(ttl);
-  if (!granted) return granted.error();
-  auto clock = std::make_shared<lease_clock>(ttl.count(), sent_ms);
-  const auto renews = spawn_lease_keeper(parts_->system, *parts_->store, granted->lease, clock);
-  std::shared_ptr<void> keeper{
-      nullptr, [renews](void*) { caf::anon_send_exit(renews, caf::exit_reason::user_shutdown); }};
-  return held_lease{*this, granted->lease, std::move(clock), std::move(keeper)};
+  return bounded_calls{*this}.hold_lease(ttl);
+}
+
+held_lease client::keep_alive(lease_id lease, const std::shared_ptr<lease_clock>& clock) {
+  return {*this, lease, clock, std::make_unique<lease_keeper>(parts_->system, *parts_->store, lease, clock)};
 }
 
 void client::let_go(lease_id lease, std::chrono::milliseconds most) {
+  // To CAF a timeout of 0 is none.
+  most = std::max(most, std::chrono::milliseconds(1));
   static_cast<void>(parts_->ask<lease_revoked>(troupe::revoke_lease{lease}, caf::duration{most}));
 }
 
@@ -169,7 +156,7 @@ result<lease_revoked> client::revoke_lease(lease_id lease) {
 }
 
 result<std::vector<lease_status>> client::leases(lease_id after) {
-  auto found = parts_->ask<query_result>(lease_query{{}, after});
+  auto found = parts_->ask<query_result>(lease_query{{}, after, true});
   if (!found) return found.error();
   return std::move(found->leases);
 }
@@ -204,6 +191,10 @@ result<member_result> client::change_members(member_request change) {
 
 result<command_result> client::change_access(access_change change) {
   return parts_->ask<command_result>(std::move(change));
+}
+
+result<command_result> client::retry_embeddings() {
+  return parts_->ask<command_result>(troupe::retry_embeddings{});
 }
 
 result<access_listing> client::access(access_request what) {

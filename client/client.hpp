@@ -8,6 +8,7 @@
 //
 // Programs built from CAF actors use client/store_actor.hpp instead, the actor behind this class.
 
+#include "client/call.hpp"
 #include "client/failure.hpp"
 #include "client/held_lease.hpp"
 #include "client/options.hpp"
@@ -68,7 +69,7 @@ public:
   watcher watch(watch_keys what);
 
   /// Grants a lease that renews itself as long as the result exists. It is lost when no renewal was confirmed
-  /// for `ttl`.
+  /// for `ttl`. Its number is random.
   result<held_lease> hold_lease(std::chrono::milliseconds ttl);
   /// Grants a lease that the caller renews. The cluster chooses its number unless `id` is given.
   result<lease_granted> grant_lease(std::chrono::milliseconds ttl, lease_id id = {});
@@ -78,7 +79,8 @@ public:
                                                  std::chrono::milliseconds timeout = renew_request{}.timeout);
   /// Ends a lease, and deletes its keys at one revision. failure_kind::conflict: there is no such lease.
   result<lease_revoked> revoke_lease(lease_id lease);
-  /// The leases after `after`, ascending by number, at most limits::leases_at_once_max.
+  /// The leases after `after`, ascending by number, at most limits::leases_at_once_max. Their `left_ms` is -1
+  /// below feature level 9.
   result<std::vector<lease_status>> leases(lease_id after = {});
 
   /// A successful result has the code ok. Other outcomes are failures: invalid (names the part of the search
@@ -86,6 +88,9 @@ public:
   /// revision), cursor_gone. A cursor is valid only on the node that returned it, so set
   /// client_options::prefer_leader to false when you read several pages.
   result<search_result> search(search_request what);
+  /// Lets the nodes embed again the values that search_status::failed counts. failure_kind::conflict below
+  /// feature level 9.
+  result<command_result> retry_embeddings();
   /// The status as reported by the node that this client is connected to.
   result<cluster_status> status();
   /// Makes the connected node write a snapshot now and compact its log.
@@ -108,9 +113,10 @@ public:
   result<access_listing> access(access_request what = {});
 
 private:
-  friend class watcher;
+  friend class bounded_calls;
   friend class held_lease;
-  result<watch_result> take_step(watch_step step);
+  result<call_answer> perform(call what);
+  held_lease keep_alive(lease_id lease, const std::shared_ptr<lease_clock>& clock);
   void let_go(lease_id lease, std::chrono::milliseconds most);
 
   struct parts;

@@ -48,16 +48,21 @@ struct received_answers {
 /// Who waits for the result of a call, and how the result becomes the answer.
 struct caller {
   caf::response_promise promise;
-  void (*answer)(caf::response_promise& promise, call_result&& r);
+  void (*answer)(caf::response_promise& promise, call_answer&& a);
 };
 
 template <class Done>
-void answer(caf::response_promise& promise, call_result&& r) {
-  auto done = done_of<Done>(std::move(r));
+void answer(caf::response_promise& promise, call_answer&& a) {
+  auto done = done_of<Done>(std::move(a.result));
   if (done)
     promise.deliver(*std::move(done));
   else
     promise.deliver(make_error(std::move(done).error()));
+}
+
+template <>
+void answer<call_answer>(caf::response_promise& promise, call_answer&& a) {
+  promise.deliver(std::move(a));
 }
 
 struct connection_state {
@@ -79,7 +84,7 @@ struct connection_state {
     for (auto& done : tracker.drain_finished()) {
       const auto waiting = callers.find(done.id);
       if (waiting == callers.end()) continue;
-      waiting->second.answer(waiting->second.promise, std::move(done.result));
+      waiting->second.answer(waiting->second.promise, {tracker.cluster(), std::move(done.result)});
       callers.erase(waiting);
     }
   }
@@ -221,6 +226,19 @@ void count_answers(self_pointer self, const client_answers& batch) {
   from->second.unacknowledged_bytes += batch.payload.size();
 }
 
+void take_answers(self_pointer self, std::string_view payload) {
+  auto& s = self->state;
+  const auto cluster = take_cluster(payload);
+  auto answers = decode_answers(payload);
+  // Treat an undecodable batch as lost; the calls end by their deadlines.
+  if (!answers) return;
+  const auto current = s.links.find(s.tracker.link());
+  if (current != s.links.end() &&
+      current->second.remote == caf::actor_cast<caf::actor_addr>(self->current_sender()))
+    s.tracker.node_answered(level_of_answers(payload), cluster);
+  s.tracker.receive(std::move(*answers), now_ms());
+}
+
 void send_batches(self_pointer self) {
   auto& s = self->state;
   while (true) {
@@ -359,6 +377,8 @@ connection_actor::behavior_type connection(self_pointer self, connection_options
       accept<member_request, member_result>(self),
       accept<access_change, command_result>(self),
       accept<access_request, access_listing>(self),
+      accept<retry_embeddings, command_result>(self),
+      accept<call, call_answer>(self),
       [=](caf::close_atom) -> caf::result<caf::ok_atom> {
         auto promise = self->make_response_promise<caf::ok_atom>();
         self->state.closers.push_back(promise);
@@ -367,9 +387,7 @@ connection_actor::behavior_type connection(self_pointer self, connection_options
       },
       [=](const client_answers& batch) {
         count_answers(self, batch);
-        // Treat an undecodable batch as lost; the calls end by their deadlines.
-        if (auto answers = decode_answers(batch.payload))
-          self->state.tracker.receive(std::move(*answers), now_ms());
+        take_answers(self, batch.payload);
         process(self);
       },
       [=](caf::flush_atom) {

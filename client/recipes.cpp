@@ -1,5 +1,6 @@
 #include "client/recipes.hpp"
 
+#include "client/bounded_calls.hpp"
 #include "client/clock.hpp"
 
 #include <unistd.h>
@@ -7,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -32,13 +34,13 @@ struct lock_queue {
   revision_t revision;          ///< that was read
 };
 
-result<lock_queue> read_queue(client& store, const std::string& folder) {
+result<lock_queue> read_queue(bounded_calls& calls, const std::string& folder) {
   lock_queue queue;
   range_query first;
   first.start = folder;
   first.end = prefix_end(folder);
   for (std::optional<range_query> range = first; range;) {
-    auto page = store.scan(*range);
+    auto page = calls.ask<query_result>(scan_request{*range});
     if (!page) return page.error();
     queue.revision = page->revision;
     for (auto& item : page->items)
@@ -55,49 +57,86 @@ result<lock_queue> read_queue(client& store, const std::string& folder) {
 class lock_seeker {
 public:
   lock_seeker(client& store, std::string folder, const lock_options& options)
-      : store_(store), folder_(std::move(folder)), options_(options),
-        until_ms_(options.wait ? now_ms() + options.wait->count() : INT64_MAX) {}
+      : store_(store), folder_(std::move(folder)), options_(options), until_ms_(deadline_after(options.wait)),
+        calls_(store, until_ms_) {}
 
   result<held_lock> take() {
     while (true) {
-      auto lease = store_.hold_lease(options_.ttl);
-      if (!lease) return lease.error();
-      auto key = place_in(folder_, lease->id());
-      const auto value = options_.value.empty() ? this_program() : options_.value;
-      const auto place = store_.put(key, value, media_type::text, {}, false, lease->end());
-      if (!place) return place.error();
-      const auto reached = reach_front(*lease, place->revision);
-      if (!reached) return reached.error();
-      if (*reached) return held_lock{*std::move(lease), std::move(key), place->revision};
-      // A long disturbance has ended the lease, and with it the place in the queue.
-      if (now_ms() >= until_ms_)
-        return failure{failure_kind::conflict, "the lease ended before the lock was taken"};
+      const auto first = reach_front();
+      if (first && *first) return held_lock{*std::move(lease_), std::move(key_), token_};
+      const auto left = std::chrono::milliseconds(until_ms_ - now_ms());
+      if (first) {
+        gone_ = true;
+        if (left.count() <= 0)
+          return failure{failure_kind::conflict, "the lease ended before the lock was taken"};
+      } else if (!is_outage(first.error())) {
+        return first.error();
+      } else if (left <= watch_chain::retry_after || !calls_.reached()) {
+        if (lease_) lease_->release({});
+        return failure{failure_kind::unavailable, first.error().detail};
+      } else {
+        std::this_thread::sleep_for(watch_chain::retry_after);
+      }
     }
   }
 
 private:
-  /// Waits until no older key is left. False: the own one is gone.
-  result<bool> reach_front(const held_lease& lease, revision_t place) {
-    while (!lease.lost()) {
-      const auto queue = read_queue(store_, folder_);
+  static bool is_outage(const failure& why) {
+    return why.kind == failure_kind::unavailable || why.kind == failure_kind::timed_out ||
+           why.kind == failure_kind::outcome_unknown;
+  }
+
+  /// Waits until no older key is left. False: the own one is gone. After a failure it can go on at its place.
+  result<bool> reach_front() {
+    if (const auto held = hold_lease(); !held) return held.error();
+    if (!token_) {
+      put_request place{.key = key_,
+                        .value = blob{options_.value.empty() ? this_program() : options_.value},
+                        .type = media_type::text,
+                        .end = lease_->end()};
+      const auto put = calls_.ask<put_done>(std::move(place));
+      if (!put && put.error().kind == failure_kind::conflict) return false;
+      if (!put) return put.error();
+    }
+    while (!lease_->lost()) {
+      const auto queue = read_queue(calls_, folder_);
       if (!queue) return queue.error();
-      const auto own = std::ranges::find(queue->items, place, &key_value::create_revision);
-      if (own == queue->items.end()) return false;
-      if (own == queue->items.begin()) return !lease.lost();
-      if (const auto waited = wait_for_end(*std::prev(own), queue->revision, lease); !waited)
-        return waited.error();
+      const auto own = std::ranges::find(queue->items, key_, &key_value::key);
+      if (own == queue->items.end() || (token_ && own->create_revision != token_)) return false;
+      token_ = own->create_revision;
+      lease_->depend_on(key_, token_);
+      if (own == queue->items.begin()) return !lease_->lost();
+      if (const auto waited = wait_for_end(*std::prev(own), queue->revision); !waited) return waited.error();
     }
     return false;
   }
 
-  result<void> wait_for_end(const key_value& of, revision_t since, const held_lease& lease) {
+  /// Keeps the lease if it can still be used, and otherwise takes a new one.
+  result<void> hold_lease() {
+    if (lease_ && !gone_ && !lease_->lost()) return {};
+    if (lease_) {
+      // After an outage the cluster gives it its full TTL again, and its key would hold up the queue.
+      const auto revoked = calls_.ask<lease_revoked>(revoke_lease{lease_->id()});
+      if (!revoked && revoked.error().kind != failure_kind::conflict) return revoked.error();
+      lease_.reset();
+    }
+    auto granted = calls_.hold_lease(options_.ttl);
+    if (!granted) return granted.error();
+    lease_.emplace(*std::move(granted));
+    key_ = place_in(folder_, lease_->id());
+    token_ = {};
+    gone_ = false;
+    return {};
+  }
+
+  result<void> wait_for_end(const key_value& of, revision_t since) {
     auto watch = store_.watch({.key = of.key, .from = since + 1, .values = false});
-    while (!lease.lost()) {
+    while (!lease_->lost()) {
       const auto left = std::chrono::milliseconds(until_ms_ - now_ms());
       if (left.count() <= 0)
         return failure{failure_kind::conflict,
                        std::string{of.value.view()} + " has the lock, or waits before this program"};
-      const auto events = watch.next(std::min(left, lease.left()));
+      const auto events = watch.next(std::min(left, lease_->left()));
       if (events && events->changes.front().what != key_event::kind::put) return {};
       if (!events && events.error().kind == failure_kind::compacted) return {}; // the caller looks again
       if (!events && events.error().kind != failure_kind::timed_out) return events.error();
@@ -109,7 +148,25 @@ private:
   std::string folder_;
   const lock_options& options_;
   std::int64_t until_ms_;
+  bounded_calls calls_;
+  std::optional<held_lease> lease_;
+  std::string key_;   ///< of lease_
+  revision_t token_;  ///< at which key_ was created; 0: it has not been seen yet
+  bool gone_ = false; ///< key_ has lost its place in the queue
 };
+
+/// Gives a counter that somebody has written without a TTL its TTL back.
+result<void> ensure_expiry(client& store, const std::string& key, std::chrono::milliseconds ttl) {
+  const auto read = store.get(key);
+  if (!read) return read.error();
+  if (!read->found || read->end) return {};
+  transaction expire;
+  expire.compares.push_back(
+      {key, compare_target::create_revision, compare_op::equal, {}, read->found->create_revision.value});
+  expire.success.emplace_back(touch_operation{key, key_end::after(ttl.count())});
+  if (const auto done = store.transact(std::move(expire)); !done) return done.error();
+  return {};
+}
 
 std::string election_folder(const std::string& name) {
   return "election/" + name + "/";
@@ -132,7 +189,8 @@ result<held_lock> become_leader(client& store, const std::string& name, std::str
 }
 
 result<std::optional<std::string>> leader_of(client& store, const std::string& name) {
-  const auto queue = read_queue(store, election_folder(name));
+  bounded_calls calls{store};
+  const auto queue = read_queue(calls, election_folder(name));
   if (!queue) return queue.error();
   if (queue->items.empty()) return std::optional<std::string>{};
   return std::optional<std::string>{queue->items.front().value.view()};
@@ -141,6 +199,8 @@ result<std::optional<std::string>> leader_of(client& store, const std::string& n
 result<bool> within_rate(client& store, const std::string& name, std::uint64_t limit,
                          std::chrono::milliseconds per) {
   const auto key = "rate/" + name;
+  // First, so that a failure leaves the call uncounted.
+  if (const auto expires = ensure_expiry(store, key, per); !expires) return expires.error();
   transaction count;
   count.compares.push_back({key, compare_target::exists, compare_op::equal, {}, 0});
   count.success.emplace_back(increment_operation{key, 1, key_end::after(per.count())});

@@ -116,7 +116,8 @@ result<call> call_of(lease_query r) {
 }
 
 result<call> call_of(watch_step r) {
-  return call{.body = std::move(r.what), .wait_ms = std::max<std::int64_t>(1, r.wait.count())};
+  return call{
+      .body = std::move(r.what), .wait_ms = std::max<std::int64_t>(1, r.wait.count()), .cluster = r.cluster};
 }
 
 result<call> call_of(bulk_request r) {
@@ -140,6 +141,10 @@ result<call> call_of(scan_request r) {
 result<call> call_of(search_request r) {
   if (auto wrong = check_search(r)) return found(*std::move(wrong)).error();
   return call{.body = std::move(r)};
+}
+
+result<call> call_of(call r) {
+  return r;
 }
 
 result<call> call_of(call_body r) {

@@ -24,6 +24,7 @@ result<call> call_of(bulk_request r);
 result<call> call_of(transaction_request r);
 result<call> call_of(scan_request r);
 result<call> call_of(search_request r);
+result<call> call_of(call r);
 /// The other requests are bodies of calls themselves.
 result<call> call_of(call_body r);
 

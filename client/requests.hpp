@@ -158,6 +158,7 @@ struct renew_request {
 struct watch_step {
   watch_request what;
   std::chrono::milliseconds wait = std::chrono::minutes(1);
+  cluster_id cluster = {}; ///< whose revision `what.from` is; another one answers as compacted
 };
 
 /// The query for the page after `page`, at the same revision; nullopt when it was the last one.

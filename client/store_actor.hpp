@@ -14,6 +14,7 @@
 //
 // docs/cpp.md says what else the actor system needs. Programs without actors use client/client.hpp.
 
+#include "client/call.hpp"
 #include "client/failure.hpp"
 #include "client/options.hpp"
 #include "client/requests.hpp"
@@ -74,6 +75,10 @@ using store_actor = caf::typed_actor<
     // users, roles and tokens (command/access.hpp)
     caf::replies_to<access_change>::with<command_result>,
     caf::replies_to<access_request>::with<access_listing>,
+    // values that could not be embedded wait for the embedder again
+    caf::replies_to<retry_embeddings>::with<command_result>,
+    // any of the above with a shorter timeout (client/request_calls.hpp); a failure is part of the answer
+    caf::replies_to<call>::with<call_answer>,
     // Ends all requests, closes the session and stops the actor; answered when that is done, at most 0.5 s
     // later. An exit message does the same, except one with the reason `kill`, which leaves the session open.
     caf::replies_to<caf::close_atom>::with<caf::ok_atom>>;
@@ -141,3 +146,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::member_result)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::access_change)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::access_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::access_listing)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::retry_embeddings)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::call)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::call_answer)

@@ -20,10 +20,13 @@ watch_chain::watch_chain(watch_keys what) {
   request_.previous = what.previous;
 }
 
-result<watch_result::events_pointer> watch_chain::receive(watch_result answer) {
+result<watch_result::events_pointer> watch_chain::receive(watch_result answer, cluster_id cluster) {
   if (answer.code == watch_outcome::bad_filter)
     return failure{failure_kind::invalid, "filter: " + answer.detail};
   answered_ = request_.wait = true;
+  // The revisions of another cluster may be lower.
+  if (answer.code == watch_outcome::compacted && cluster != cluster_) request_.from.reset();
+  cluster_ = cluster;
   // A node that is behind answers with an older revision.
   request_.from = std::max(request_.from.value_or(revision_t{}), answer.revision + 1);
   if (answer.code == watch_outcome::compacted)

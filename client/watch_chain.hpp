@@ -18,10 +18,12 @@ public:
   explicit watch_chain(watch_keys what);
 
   const watch_request& next() const { return request_; }
-  /// Takes the answer to next(), and returns its events; null: none. failure_kind::compacted: the keys have
-  /// to be read at revision(), and the chain goes on after it. failure_kind::invalid: the filter is wrong,
-  /// and the chain ends.
-  result<watch_result::events_pointer> receive(watch_result answer);
+  /// The cluster whose revisions the chain counts; none before the first answer.
+  cluster_id cluster() const { return cluster_; }
+  /// Takes the answer of `cluster` to next(), and returns its events; null: none. failure_kind::compacted:
+  /// the keys have to be read at revision(), and the chain goes on after it. failure_kind::invalid: the
+  /// filter is wrong, and the chain ends.
+  result<watch_result::events_pointer> receive(watch_result answer, cluster_id cluster = {});
   /// Whether the chain goes on when next() had no answer for this reason. It does once a node has answered:
   /// before that the addresses may be wrong.
   bool outlives(const failure& why) const;
@@ -31,6 +33,7 @@ public:
 
 private:
   watch_request request_;
+  cluster_id cluster_;
   bool answered_ = false;
 };
 

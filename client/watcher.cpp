@@ -1,6 +1,6 @@
 #include "client/watcher.hpp"
 
-#include "client/client.hpp"
+#include "client/bounded_calls.hpp"
 #include "client/clock.hpp"
 
 #include <algorithm>
@@ -9,19 +9,26 @@
 namespace troupe::client {
 
 result<revision_events> watcher::next(std::optional<std::chrono::milliseconds> wait) {
-  const auto until_ms = wait ? now_ms() + wait->count() : INT64_MAX;
+  const auto until_ms = deadline_after(wait);
+  bounded_calls calls{*store_, until_ms};
   while (true) {
     if (events_ && returned_ < events_->size()) return (*events_)[returned_++];
     const auto left = std::chrono::milliseconds(std::max<std::int64_t>(0, until_ms - now_ms()));
-    watch_step step{chain_.next()};
+    watch_step step{.what = chain_.next(), .cluster = chain_.cluster()};
     if (left.count() == 0) step.what.wait = false;
     if (step.what.wait) step.wait = std::min(step.wait, left);
-    auto answer = store_->take_step(std::move(step));
+    auto answer = calls.ask<watch_result>(std::move(step));
     if (!answer) {
-      if (!chain_.outlives(answer.error())) return answer.error();
-      std::this_thread::sleep_for(std::min(left, watch_chain::retry_after));
+      auto why = std::move(answer).error();
+      if (!chain_.outlives(why)) {
+        // With `wait`, timed_out would say that the watch has begun.
+        if (wait && why.kind == failure_kind::timed_out) why.kind = failure_kind::unavailable;
+        return why;
+      }
+      std::this_thread::sleep_for(
+          std::min(std::chrono::milliseconds(until_ms - now_ms()), watch_chain::retry_after));
     } else {
-      auto events = chain_.receive(*std::move(answer));
+      auto events = chain_.receive(*std::move(answer), calls.cluster());
       if (!events) return events.error();
       events_ = *std::move(events);
       returned_ = 0;

@@ -19,9 +19,12 @@ public:
   /// Returns what happened at the next revision with changes, in order and without gaps. Waits for it, also
   /// over changes of nodes and leaders. Failures:
   /// * timed_out: nothing happened for `wait`. Call again to go on.
-  /// * compacted: the next changes are no longer in the history. Read the keys at revision(), and call again.
+  /// * compacted: the next changes are no longer in the history, or the cluster was replaced by another one.
+  ///   Read the keys at revision(), which may be lower than before, and call again.
   /// * invalid: the filter is wrong, or the client cannot be used.
   /// * unavailable, timed_out without `wait`: no node could be reached from the beginning.
+  ///
+  /// `wait` also bounds each request, but leaves it at least a second.
   result<revision_events> next(std::optional<std::chrono::milliseconds> wait = std::nullopt);
 
   /// Everything up to here was returned: another watch goes on with `from` = revision + 1. None at the

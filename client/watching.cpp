@@ -1,5 +1,6 @@
 #include "client/watching.hpp"
 
+#include "client/request_calls.hpp"
 #include "client/watch_chain.hpp"
 
 #include <caf/all.hpp>
@@ -29,9 +30,9 @@ void tell_and_wait(watch_pointer self, const Message& message) {
       .then([=] { take_step(self); }, [=](caf::error& why) { self->quit(std::move(why)); });
 }
 
-void pass_on(watch_pointer self, watch_result&& answer) {
+void pass_on(watch_pointer self, watch_result&& answer, cluster_id cluster) {
   auto& chain = *self->state.chain;
-  auto events = chain.receive(std::move(answer));
+  auto events = chain.receive(std::move(answer), cluster);
   if (!events) {
     if (events.error().kind == failure_kind::compacted)
       return tell_and_wait(self, watch_compacted{*chain.revision()});
@@ -46,13 +47,15 @@ void pass_on(watch_pointer self, watch_result&& answer) {
 
 void take_step(watch_pointer self) {
   auto& s = self->state;
-  self->request(s.store, caf::infinite, watch_step{s.chain->next()})
-      .then([=](watch_result& answer) { pass_on(self, std::move(answer)); },
-            [=](caf::error& error) {
-              const auto why = failure_of(error);
-              if (!why || !self->state.chain->outlives(*why)) return self->quit(std::move(error));
-              self->delayed_send(self, watch_chain::retry_after, caf::tick_atom_v);
-            });
+  self->request(s.store, caf::infinite, call{.body = s.chain->next(), .cluster = s.chain->cluster()})
+      .then(
+          [=](call_answer& a) {
+            auto answer = done_of<watch_result>(std::move(a.result));
+            if (answer) return pass_on(self, *std::move(answer), a.cluster);
+            if (!self->state.chain->outlives(answer.error())) return self->quit(make_error(answer.error()));
+            self->delayed_send(self, watch_chain::retry_after, caf::tick_atom_v);
+          },
+          [=](caf::error& error) { self->quit(std::move(error)); });
 }
 
 caf::behavior watch(watch_pointer self, store_actor store, watch_keys what, caf::actor receiver) {

@@ -13,8 +13,8 @@
 
 namespace troupe::client {
 
-/// The next changes are no longer in the history. The receiver reads its keys at `revision`; then the watch
-/// goes on after it.
+/// The next changes are no longer in the history, or the cluster was replaced by another one, whose revisions
+/// may be lower. The receiver reads its keys at `revision`; then the watch goes on after it.
 struct watch_compacted {
   revision_t revision;
 };

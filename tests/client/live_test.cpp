@@ -10,10 +10,13 @@
 #include <gtest/gtest.h>
 
 #include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include <atomic>
 #include <cstdlib>
 #include <future>
+#include <iostream>
 #include <mutex>
 #include <set>
 #include <sstream>
@@ -38,6 +41,13 @@ range_query range_of(const std::string& prefix) {
   range.start = prefix;
   range.end = prefix_end(prefix);
   return range;
+}
+
+template <class Condition>
+bool eventually(Condition holds) {
+  for (const auto until = now_ms() + 20'000; now_ms() < until; std::this_thread::sleep_for(5ms))
+    if (holds()) return true;
+  return false;
 }
 
 /// Every test has keys of its own.
@@ -263,6 +273,112 @@ TEST_F(live_test, an_election_and_a_rate_limit) {
     allowed.push_back(within_rate(store, folder, 2, 60s).value());
   EXPECT_EQ(allowed, (std::vector{true, true, false, false}));
   store.erase("rate/" + folder);
+}
+
+TEST_F(live_test, a_rate_limit_gives_its_counter_a_missing_ttl) {
+  const auto key = "rate/" + folder;
+  ASSERT_TRUE(store.put(key, "0", media_type::text));
+  EXPECT_TRUE(within_rate(store, folder, 1, 60s).value());
+  ASSERT_TRUE(store.get(key)->end);
+  EXPECT_FALSE(within_rate(store, folder, 1, 1h).value());
+  EXPECT_LE(store.get(key)->end->left_ms, 60'000) << "a TTL that it has stays";
+}
+
+TEST_F(live_test, a_leader_whose_key_is_deleted_has_lost) {
+  const auto term = become_leader(store, folder, "first", {.ttl = 3s});
+  ASSERT_TRUE(term);
+  ASSERT_EQ(store.erase_range({.prefix = "election/" + folder})->deleted, 1U);
+  const auto next = become_leader(store, folder, "second", {.wait = 0s});
+  ASSERT_TRUE(next);
+  EXPECT_TRUE(eventually([&] { return term->lost(); }));
+  EXPECT_FALSE(next->lost());
+}
+
+TEST_F(live_test, a_child_process_neither_holds_nor_releases_the_lock) {
+  std::optional<held_lock> lock{take_lock(store, folder).value()};
+  const auto child = ::fork();
+  if (child == 0) {
+    const bool lost = lock->lost();
+    lock.reset();
+    ::_exit(lost ? 0 : 1);
+  }
+  int status = -1;
+  ::waitpid(child, &status, 0);
+  EXPECT_EQ(status, 0);
+  EXPECT_FALSE(lock->lost());
+  EXPECT_EQ(take_lock(store, folder, {.wait = 0s}).error().kind, failure_kind::conflict);
+}
+
+/// With a cluster of one node, which test_live.py stops, starts and wipes when it is told to.
+class live_faults : public live_test {
+protected:
+  static void let_node(const char* what) {
+    std::cout << "\nnode: " << what << std::endl;
+    std::string done;
+    std::getline(std::cin, done);
+  }
+};
+
+TEST_F(live_faults, a_candidate_waits_through_an_outage) {
+  std::optional<held_lock> leader{become_leader(store, folder, "first", {.ttl = 1min}).value()};
+  client hasty{list_in("TROUPE_TEST_ENDPOINTS"), {.timeout = 1s}};
+  auto candidate =
+      std::async(std::launch::async, [&] { return become_leader(hasty, folder, "second", {.ttl = 2s}); });
+  EXPECT_TRUE(eventually([&] { return store.scan(range_of("election/" + folder))->items.size() == 2; }));
+  let_node("stop");
+  EXPECT_EQ(candidate.wait_for(4s), std::future_status::timeout) << "longer than its TTL and its timeout";
+  let_node("start");
+  leader.reset();
+  const auto term = candidate.get();
+  ASSERT_TRUE(term) << term.error().detail;
+  EXPECT_FALSE(term->lost());
+  EXPECT_EQ(store.scan(range_of("election/" + folder))->items.size(), 1U);
+}
+
+TEST_F(live_faults, a_lock_that_was_lost_in_an_outage_is_released) {
+  std::optional<held_lock> lock{take_lock(store, folder, {.ttl = 4s}).value()};
+  let_node("stop");
+  EXPECT_TRUE(eventually([&] { return lock->lost(); }));
+  let_node("start");
+  auto watch = store.watch({.prefix = "lock/" + folder, .from = lock->token() + 1});
+  ASSERT_TRUE(store.get(folder)) << "connected again";
+  lock.reset();
+  EXPECT_EQ(watch.next(20s).value().changes.at(0).what, key_event::kind::deleted) << "and not expired";
+}
+
+TEST_F(live_faults, the_time_to_wait_bounds_every_request) {
+  client patient{list_in("TROUPE_TEST_ENDPOINTS"), {.timeout = 10min}};
+  auto watch = patient.watch({.prefix = folder});
+  ASSERT_EQ(watch.next(0s).error().kind, failure_kind::timed_out);
+  let_node("stop");
+  EXPECT_EQ(take_lock(patient, folder, {.wait = 1s}).error().kind, failure_kind::unavailable);
+  EXPECT_EQ(watch.next(100ms).error().kind, failure_kind::timed_out);
+  let_node("start");
+}
+
+TEST_F(live_faults, nothing_of_a_wiped_cluster_counts_in_the_next) {
+  const auto lease = store.grant_lease(1min, lease_id{7}).value().lease;
+  std::optional<held_lock> old_term{become_leader(store, folder, "old", {.ttl = 6s}).value()};
+  auto watch = store.watch({.prefix = folder});
+  for (int i = 0; i < 20; ++i)
+    ASSERT_TRUE(store.put(folder + "old", "v"));
+  ASSERT_EQ(watch.next(0s).error().kind, failure_kind::timed_out);
+  let_node("wipe");
+  client other{list_in("TROUPE_TEST_ENDPOINTS")};
+  ASSERT_TRUE(other.grant_lease(1min, lease));
+  ASSERT_TRUE(other.grant_lease(1min, old_term->lease().id()));
+
+  EXPECT_EQ(watch.next(20s).error().kind, failure_kind::compacted);
+  EXPECT_EQ(watch.revision(), other.get(folder)->revision);
+  ASSERT_TRUE(store.put(folder + "new", "v")) << "with a new session";
+  EXPECT_EQ(watch.next(20s).value().changes.at(0).now.key, folder + "new");
+
+  EXPECT_TRUE(eventually([&] { return old_term->lost(); }));
+  old_term.reset();
+  EXPECT_TRUE(store.renew_leases({lease})->empty());
+  EXPECT_EQ(store.revoke_lease(lease).error().kind, failure_kind::conflict);
+  EXPECT_FALSE(store.put(folder + "k", "v", media_type::text, {}, false, key_end::with(lease)));
+  EXPECT_EQ(other.leases()->size(), 2U);
 }
 
 } // namespace

@@ -39,6 +39,19 @@ result<std::string> first_line_of(const std::string& file) {
   return line;
 }
 
+/// Without the byte order mark and the blanks that editors leave, as a node reads its first token.
+result<std::string> token_in(const std::string& file) {
+  const auto line = first_line_of(file);
+  if (!line) return line.error();
+  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
+  constexpr std::string_view blanks = " \t\r";
+  const auto begin =
+      line->find_first_not_of(blanks, line->starts_with(byte_order_mark) ? byte_order_mark.size() : 0);
+  if (begin == std::string::npos)
+    return failure{failure_kind::invalid, "the first line of " + file + " is empty"};
+  return line->substr(begin, line->find_last_not_of(blanks) + 1 - begin);
+}
+
 exit_code wrong_argument(const cli_options& o, const error& why) {
   return say(o, {failure_kind::invalid, why.detail});
 }
@@ -125,7 +138,7 @@ exit_code run_listing(const cli_options& o, const access_arguments&) {
 } // namespace
 
 result<std::string> read_token(const std::string& file) {
-  if (!file.empty()) return first_line_of(file);
+  if (!file.empty()) return token_in(file);
   const char* variable = std::getenv("TROUPE_TOKEN");
   // Without a token the command would have all rights at a peer port.
   if (variable && *variable == '\0') return failure{failure_kind::invalid, "TROUPE_TOKEN is set, but empty"};

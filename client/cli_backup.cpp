@@ -47,7 +47,7 @@ result<backup_part> ask_what_to_cover(client& from, const backup_request& what) 
                  status->self.name + " answers, but not when it is asked for a backup (" +
                      covers.error().detail +
                      "). If its version is older than this program's, copy a file as "
-                     "docs/operations.md, \"Backup\", describes"};
+                     "docs/recovery.md, \"Backup\", describes"};
 }
 
 /// Waits until the node has written the snapshot, and returns its first part.

@@ -181,6 +181,14 @@ exit_code run_status(const cli_options& o) {
   return state == cluster_state::healthy || state == cluster_state::unknown ? exit_code::ok : exit_code::no;
 }
 
+exit_code run_embeddings_retry(const cli_options& o) {
+  client store{o.endpoints, o.client};
+  const auto done = store.retry_embeddings();
+  if (!done) return say(o, done.error());
+  return show_change(o, o.json_output ? retry_embeddings_json(*done)
+                                      : "the values that have failed wait to be embedded again\n");
+}
+
 exit_code run_snapshot(const cli_options& o) {
   client store{o.endpoints, o.client};
   auto done = store.snapshot();

@@ -50,6 +50,7 @@ struct cli_options {
   std::optional<std::uint64_t> lease; ///< of a key; the number of a lease to grant
   std::uint64_t lease_ttl_ms = 0;
   std::vector<std::uint64_t> leases;
+  bool remaining = false; ///< show the time that leases have left
   std::string prefix;
   std::optional<std::uint64_t> limit;
   bool keys_only = false;
@@ -99,6 +100,7 @@ exit_code run_bulk(const cli_options& o);
 exit_code run_txn(const cli_options& o);
 exit_code run_scan(const cli_options& o);
 exit_code run_search(const cli_options& o);
+exit_code run_embeddings_retry(const cli_options& o);
 exit_code run_status(const cli_options& o);
 exit_code run_snapshot(const cli_options& o);
 exit_code run_backup(const cli_options& o);

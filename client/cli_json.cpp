@@ -360,6 +360,9 @@ std::string transaction_json(const command_result& done) {
 std::string search_json(const search_request& asked, const search_result& found) {
   return as_line(net::search_document(net::search_view{asked}, found));
 }
+std::string retry_embeddings_json(const command_result& done) {
+  return as_line(net::retry_embeddings_document(done));
+}
 std::string status_json(const cluster_status& status) {
   return as_line(net::cluster_document(status));
 }

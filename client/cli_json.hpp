@@ -49,6 +49,7 @@ std::string bulk_json(std::size_t count, revision_t revision);
 std::string transaction_json(const command_result& done);
 /// `asked` is what the result answers.
 std::string search_json(const search_request& asked, const search_result& found);
+std::string retry_embeddings_json(const command_result& done);
 std::string status_json(const cluster_status& status);
 std::string snapshot_json(const snapshot_result& done);
 std::string transfer_json(const transfer_result& done);

@@ -8,6 +8,8 @@
 #include "command/limits.hpp"
 #include "config/units.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <charconv>
 #include <thread>
@@ -26,10 +28,15 @@ std::vector<lease_id> leases_of(const cli_options& o) {
   return ids;
 }
 
-std::string lease_line(const lease_status& lease) {
+std::string lease_columns(const lease_status& lease) {
   return std::to_string(lease.id.value) + "\t" +
          config::format_duration(std::chrono::milliseconds(lease.ttl_ms)) + "\t" +
-         std::to_string(lease.keys) + (lease.keys == 1 ? " key\n" : " keys\n");
+         std::to_string(lease.keys) + (lease.keys == 1 ? " key" : " keys");
+}
+
+/// In whole seconds, rounded up; empty if the cluster does not know it.
+std::string time_left_column(const lease_status& lease) {
+  return lease.left_ms < 0 ? std::string{} : "\t" + std::to_string((lease.left_ms + 999) / 1'000) + "s left";
 }
 
 exit_code lease_is_gone(const cli_options& o, lease_id lease) {
@@ -77,7 +84,7 @@ exit_code run_lease_renew(const cli_options& o) {
   if (o.json_output) return show_change(o, renew_json(asked, *renewed), code);
   std::string lines;
   for (auto& lease : *renewed)
-    lines += lease_line(lease);
+    lines += lease_columns(lease) + "\n";
   const auto shown = show_change(o, lines, code);
   for (auto id : asked)
     if (std::ranges::find(*renewed, id, &lease_status::id) == renewed->end()) lease_is_gone(o, id);
@@ -104,9 +111,11 @@ exit_code run_lease_list(const cli_options& o) {
     if (page->size() < limits::leases_at_once_max) break;
   }
   if (o.json_output) return show(o, leases_json(all));
+  // Scripts read three columns.
+  const bool remaining = o.remaining || ::isatty(STDOUT_FILENO) != 0;
   std::string lines;
   for (auto& lease : all)
-    lines += lease_line(lease);
+    lines += lease_columns(lease) + (remaining ? time_left_column(lease) : "") + "\n";
   return show(o, lines);
 }
 

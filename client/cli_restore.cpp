@@ -1,6 +1,7 @@
 // troupe restore FILE, and troupe import: load keys into a running cluster.
 
 #include "base/assert.hpp"
+#include "client/bounded_calls.hpp"
 #include "client/cli_backup.hpp"
 #include "client/cli_input.hpp"
 #include "client/cli_json.hpp"
@@ -63,39 +64,75 @@ result<bool> takes_vectors(const cli_options& o, client& to, const embedding_mod
   return false;
 }
 
+/// Users are not loaded, so keys that only some of them could read would be open to everybody.
+result<void> warn_if_unprotected(const cli_options& o, client& to, const storage::state_machine& backup) {
+  if (!backup.access().on_since()) return {};
+  const auto access = to.access({.own = true});
+  // A conflict: the feature level has no users yet.
+  if (!access && access.error().kind != failure_kind::conflict) return access.error();
+  if (!access || !access->on)
+    report(
+        o, "warning",
+        "these keys come from a cluster with users, and this cluster is open: everybody can read and change "
+        "them. Users, roles and tokens are not loaded; docs/security.md says how to turn access control on");
+  return {};
+}
+
 /// The ends that the keys of a backup get in a running cluster.
 class restored_ends {
 public:
   /// `backup` has to live as long.
   static result<restored_ends> make(const storage::state_machine& backup, client& to) {
     restored_ends ends{backup};
+    bounded_calls calls{to};
     for (lease_id after; !backup.leases().empty();) {
-      const auto page = to.leases(after);
+      const auto page = calls.ask<query_result>(lease_query{{}, after});
       if (!page) return page.error();
-      if (page->empty()) break;
-      for (auto& lease : *page)
+      // In any other cluster a lease of the same number has another holder.
+      ends.same_cluster_ = calls.cluster() && calls.cluster() == backup.members().cluster;
+      if (!ends.same_cluster_ || page->leases.empty()) break;
+      for (auto& lease : page->leases)
         ends.running_.emplace(lease.id, lease.ttl_ms);
-      after = page->back().id;
+      after = page->leases.back().id;
     }
     return ends;
   }
 
-  key_end of(const std::string& key) const {
+  key_end of(const std::string& key) {
     const auto found = backup_->run(get_query{key, {}});
     const auto* end = found.end_of(0);
     if (!end) return {};
     if (!end->lease) return key_end::after(std::max<std::int64_t>(1, end->left_ms));
     // A lease that is granted now has no holder, and could end before its last key is written.
     const auto ttl_ms = backup_->leases().at(end->lease).ttl_ms;
-    return running_.contains({end->lease, ttl_ms}) ? key_end::with(end->lease) : key_end::after(ttl_ms);
+    if (running_.contains({end->lease, ttl_ms})) return key_end::with(end->lease);
+    ++detached_;
+    return key_end::after(ttl_ms);
+  }
+
+  void report_detached(const cli_options& o) const {
+    if (detached_ == 0) return;
+    report(o, "note",
+           std::to_string(detached_) + (detached_ == 1 ? " key" : " keys") + " had a lease " +
+               (same_cluster_ ? "that no longer exists" : "of another cluster") +
+               "; such keys are written without a lease, and expire after its TTL");
   }
 
 private:
   explicit restored_ends(const storage::state_machine& backup) : backup_(&backup) {}
 
   const storage::state_machine* backup_;
+  bool same_cluster_ = false;
   std::set<std::pair<lease_id, std::int64_t>> running_; ///< the leases of the cluster, with their lengths
+  std::uint64_t detached_ = 0;                          ///< keys that of() gave a TTL in place of a lease
 };
+
+/// Through a follower every byte would cross the network once more.
+client_options options_for_loading(const cli_options& o) {
+  auto options = o.client;
+  options.prefer_leader = true;
+  return options;
+}
 
 std::vector<operation> operations_for(storage::key_change& item, key_end end, bool with_vectors) {
   std::vector<operation> out{put_operation{item.key, std::move(item.value), item.type, end}};
@@ -105,8 +142,8 @@ std::vector<operation> operations_for(storage::key_change& item, key_end end, bo
   return out;
 }
 
-result<void> load_keys(const cli_options& o, storage::read_view& from, const restored_ends& ends,
-                       bool with_vectors, std::uint64_t keys, bulk_loader& loader) {
+result<void> load_keys(const cli_options& o, storage::read_view& from, restored_ends& ends, bool with_vectors,
+                       std::uint64_t keys, bulk_loader& loader) {
   progress line{o, "writing", progress::unit::keys};
   while (!from.items_done()) {
     for (auto& item : from.next_items()) {
@@ -122,15 +159,18 @@ result<void> load_keys(const cli_options& o, storage::read_view& from, const res
 exit_code load_state(const cli_options& o, storage::state_machine& state) {
   auto view = storage::open_read_view(state, 0);
   TROUPE_ASSERT(view, "the first read view of a state can be opened");
-  client to{o.endpoints, o.client};
+  client to{o.endpoints, options_for_loading(o)};
   if (!o.replace)
     if (auto empty = check_empty(to, o.prefix); !empty) return say(o, empty.error());
   auto with_vectors = takes_vectors(o, to, view->embedding().model);
   if (!with_vectors) return say(o, with_vectors.error());
-  const auto ends = restored_ends::make(state, to);
+  if (const auto warned = warn_if_unprotected(o, to, state); !warned) return say(o, warned.error());
+  auto ends = restored_ends::make(state, to);
   if (!ends) return say(o, ends.error());
   bulk_loader loader{to, !o.replace};
-  if (auto done = load_keys(o, *view, *ends, *with_vectors, state.keys(), loader); !done)
+  const auto done = load_keys(o, *view, *ends, *with_vectors, state.keys(), loader);
+  if (loader.written() > 0) ends->report_detached(o);
+  if (!done)
     return stopped(
         o, loader, done.error(),
         "With --replace the command writes all of them, also over what clients have written since");
@@ -205,7 +245,7 @@ exit_code run_import(const cli_options& o) {
     if (auto valid = import_lines(o, *from, nullptr); !valid) return say(o, valid.error());
     from->rewind();
   }
-  client to{o.endpoints, o.client};
+  client to{o.endpoints, options_for_loading(o)};
   bulk_loader loader{to, false};
   if (auto done = import_lines(o, *from, &loader); !done)
     return stopped(o, loader, done.error(), "The command may be repeated with the same input");

@@ -108,6 +108,10 @@ std::string status_table(const cluster_status& s) {
          (s.memory_alarm ? ", FULL: only deletes are taken" : "") + "\n";
   if (s.disk_full) out += "disk      FULL: only deletes are taken\n";
   if (well.index_lag > 0) out += "search    " + std::to_string(well.index_lag) + " revisions behind here\n";
+  if (s.search.failed > 0)
+    out += "embedding " + std::to_string(s.search.failed) +
+           (s.search.failed == 1 ? " value has" : " values have") +
+           " failed; troupe embeddings retry tries again\n";
   if (!s.recovered.empty()) out += "REBUILT   " + s.recovered + "\n";
   out += "version   " + s.version + ", feature level " + std::to_string(s.level) +
          (s.level_held ? " (held)" : "") + "\n";

@@ -226,7 +226,9 @@ void add_lease_commands(CLI::App& app, cli_options& o, std::map<CLI::App*, actio
   about_lease("renew", "give leases their full time again", run_lease_renew);
   about_lease("revoke", "end a lease now, and delete its keys", run_lease_revoke)->expected(1);
   about_lease("keep-alive", "renew a lease until interrupted", run_lease_keep_alive)->expected(1);
-  actions[add_command(*lease, "list", "show all leases: number, time, keys")] = run_lease_list;
+  auto* list = add_command(*lease, "list", "show all leases: number, TTL, keys");
+  list->add_flag("--remaining", o.remaining, "also the time that is left; a terminal always shows it");
+  actions[list] = run_lease_list;
 }
 
 CLI::App* add_watch(CLI::App& app, cli_options& o) {
@@ -347,6 +349,11 @@ std::map<CLI::App*, action> add_commands(CLI::App& app, cli_options& o, raw_opti
   actions[add_watch(app, o)] = run_watch;
 
   actions[add_search(app, o, raw)] = run_search;
+
+  auto* embeddings = add_command(app, "embeddings", "the vectors that the nodes make of values");
+  embeddings->require_subcommand(1);
+  actions[add_command(*embeddings, "retry", "embed the values that have failed again")] =
+      run_embeddings_retry;
 
   auto* status = add_command(app, "status", "show the cluster and its nodes");
   status->add_flag("--json", raw.json, "as JSON");

@@ -1,10 +1,11 @@
 // A service that keeps its settings in troupe: the set of features that are switched on. Any number of
-// instances share them. Each reads them at its start, notices changes within half a second, and changes them
+// instances share them. Each reads them at its start, watches them from then on, and changes them
 // by compare-and-set, so that no change of another instance is lost.
 //
 //   settings_service HOST:PORT...    then, on standard input: "on FEATURE" or "off FEATURE"
 
 #include <troupe/client/store_actor.hpp>
+#include <troupe/client/watching.hpp>
 
 #include <caf/all.hpp>
 
@@ -20,7 +21,7 @@ using namespace troupe;
 namespace {
 
 const std::string key = "settings/features";
-constexpr auto poll_interval = 500ms;
+constexpr auto retry_after = 500ms;
 
 using features = std::set<std::string>;
 
@@ -45,9 +46,15 @@ public:
   static caf::behavior start(pointer self, client::store_actor store) {
     auto& s = self->state;
     s.store_ = std::move(store);
-    s.poll();
+    s.load();
+    self->set_down_handler([&s](const caf::down_msg& watch) { s.load_later(watch.reason); });
     return {
-        [&s](caf::tick_atom) { s.poll(); },
+        [&s](caf::tick_atom) { s.load(); },
+        [](const revision_events& events) { use(events.changes.back().now.value.view()); },
+        // Changes were missed, or the cluster was replaced: end the watch, and begin again.
+        [=, &s](const client::watch_compacted&) {
+          self->send_exit(s.watch_, caf::exit_reason::user_shutdown);
+        },
         [=, &s](const std::string& feature, bool on) {
           auto stored = self->make_response_promise();
           s.change(feature, on, stored);
@@ -58,25 +65,27 @@ public:
   explicit settings(pointer self) : self_(self) {}
 
 private:
-  void poll() {
-    const auto again = [this] { self_->delayed_send(self_, poll_interval, caf::tick_atom_v); };
+  /// The watch begins after the revision that was read, so no change is missed.
+  void load() {
     self_->request(store_, caf::infinite, client::get_request{key})
         .then(
-            [=, this](client::get_done& read) {
-              use(read);
-              again();
+            [this](client::get_done& read) {
+              use(read.found ? read.found->value.view() : "");
+              watch_ = client::spawn_watch(self_->system(), store_, {.key = key, .from = read.revision + 1},
+                                           caf::actor_cast<caf::actor>(self_));
+              self_->monitor(watch_);
             },
-            [=, this](caf::error& why) {
-              std::cerr << "the settings stay as they are: " + self_->system().render(why) + "\n";
-              again();
-            });
+            [this](caf::error& why) { load_later(why); });
   }
 
-  /// Answers may overtake each other, so only a newer revision counts.
-  void use(const client::get_done& read) {
-    if (!read.found || read.found->mod_revision <= revision_) return;
-    revision_ = read.found->mod_revision;
-    std::cout << "features: " + print(parse(read.found->value.view())) + "\n" << std::flush;
+  void load_later(const caf::error& why) {
+    if (why != caf::exit_reason::user_shutdown)
+      std::cerr << "the settings stay as they are: " + self_->system().render(why) + "\n";
+    self_->delayed_send(self_, retry_after, caf::tick_atom_v);
+  }
+
+  static void use(std::string_view value) {
+    std::cout << "features: " + print(parse(value)) + "\n" << std::flush;
   }
 
   void change(const std::string& feature, bool on, caf::response_promise stored) {
@@ -107,7 +116,7 @@ private:
 
   pointer self_;
   client::store_actor store_;
-  revision_t revision_; ///< of the settings in use
+  caf::actor watch_;
 };
 
 struct config : caf::actor_system_config {

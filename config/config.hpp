@@ -5,6 +5,7 @@
 
 #include "base/ids.hpp"
 #include "command/embedding.hpp"
+#include "command/search.hpp"
 #include "config/address.hpp"
 
 #include <chrono>
@@ -123,6 +124,7 @@ struct search_settings {
   std::uint64_t hnsw_m = 16;            ///< M of HNSW: links of a vector in the graph
   std::uint64_t hnsw_ef_construction = 200; ///< efConstruction of HNSW: candidates when a vector is linked
   std::uint64_t hnsw_ef = 64;               ///< ef of HNSW: candidates of a search
+  search_syntax default_syntax = search_syntax::plain; ///< of HTTP searches that name none
 
   friend bool operator==(const search_settings&, const search_settings&) = default;
 };
@@ -131,6 +133,8 @@ struct search_settings {
 std::string_view to_string(embedding_provider provider);
 /// "cosine", "inner_product", "l2"
 std::string_view to_string(vector_metric metric);
+/// "plain", "query"
+std::string_view to_string(search_syntax syntax);
 
 /// [embedding]: the cluster's embedding model. If the files of the nodes differ, the leader's counts.
 struct embedding_settings {
@@ -144,6 +148,15 @@ struct embedding_settings {
   milliseconds timeout{10'000};                 ///< http: of one attempt
   std::uint64_t retries = 3;                    ///< http: attempts after the first one
   bool replace = false; ///< may drop vectors of clients for another model, and all vectors for provider none
+  std::uint64_t passage_bytes = 2'000;    ///< http: longer texts are split into passages
+  std::string query_prefix;               ///< http: sent in front of each query
+  std::string document_prefix;            ///< http: sent in front of each passage of a value
+  bool send_dimensions = false;           ///< http: requests have `dimension` as their member "dimensions"
+  std::uint64_t batch_values = 32;        ///< http: the most values in a batch, and passages in a request
+  std::uint64_t concurrent_requests = 32; ///< http: for queries, and as many for writes with embed=sync
+  std::string api_key_header; ///< http: the header that has the bare key; empty: Authorization, as a bearer
+  std::string proxy;          ///< http: its URL; empty: none
+  std::string ca_file;        ///< http: the authorities to trust, as PEM; empty: those of the system
 
   friend bool operator==(const embedding_settings&, const embedding_settings&) = default;
 };
@@ -229,6 +242,7 @@ struct node_config : settings {
   std::vector<std::string> notices; ///< warnings about valid settings, for the log
   /// What environment variables have decided: "HTTP port from TROUPE_PORT".
   std::vector<std::string> variables;
+  std::string initial_admin_token_file; ///< empty: not given; never together with admin_token_file
 
   /// The peer addresses of `members`, in the same order; nodes compare them when the cluster forms.
   std::vector<address> peer_addresses() const;

@@ -112,10 +112,23 @@ void check_embedding(draft& all) {
   const auto& e = all.shared.embedding;
   const std::string_view provider_at = "embedding.provider";
   if (all.problems.blames(all.where(provider_at))) return;
-  const provider_key keys[] = {
-      {"model_file", {builtin}, false},  {"name", {client, http}, true}, {"dimension", {client, http}, true},
-      {"metric", {client, http}, false}, {"url", {http}, true},          {"api_key_file", {http}, false},
-      {"timeout", {http}, false},        {"retries", {http}, false}};
+  const provider_key keys[] = {{"model_file", {builtin}, false},
+                               {"name", {client, http}, true},
+                               {"dimension", {client, http}, true},
+                               {"metric", {client, http}, false},
+                               {"url", {http}, true},
+                               {"api_key_file", {http}, false},
+                               {"timeout", {http}, false},
+                               {"retries", {http}, false},
+                               {"passage_bytes", {http}, false},
+                               {"query_prefix", {http}, false},
+                               {"document_prefix", {http}, false},
+                               {"send_dimensions", {http}, false},
+                               {"batch_values", {http}, false},
+                               {"concurrent_requests", {http}, false},
+                               {"api_key_header", {http}, false},
+                               {"proxy", {http}, false},
+                               {"ca_file", {http}, false}};
   for (const auto& [key, of, needed] : keys) {
     const auto name = "embedding." + std::string(key);
     const bool set = all.set_at.contains(name);
@@ -131,6 +144,8 @@ void check_embedding(draft& all) {
                                             in_quotes(to_string(e.provider)));
     }
   }
+  if (e.provider == http && !e.api_key_header.empty() && !all.set_at.contains("embedding.api_key_file"))
+    all.problems.add(all.where("embedding.api_key_header"), "needs api_key_file");
 }
 
 void check_search(draft& all) {

@@ -44,7 +44,7 @@ std::string toml_list(const std::vector<std::string>& texts) {
 
 std::string words_of(const search_settings& search) {
   return "language = " + toml_text(search.language) + "\nsynonyms_key = " + toml_text(search.synonyms_key) +
-         "\n" +
+         "\ndefault_syntax = " + toml_text(to_string(search.default_syntax)) + "\n" +
          (search.prefixes.empty() ? "# prefixes: all keys\n" : "prefixes = " + toml_list(search.prefixes));
 }
 
@@ -69,6 +69,13 @@ std::string scalars_of(const settings& all) {
   return out;
 }
 
+/// People paste the description into bug reports.
+std::string without_password(const std::string& url) {
+  const auto at = url.rfind('@');
+  const auto colon = url.find(':', url.find("://") + 1);
+  return at == std::string::npos || colon > at ? url : url.substr(0, colon) + ":***" + url.substr(at);
+}
+
 std::string embedding_of(const settings& all) {
   using enum embedding_provider;
   const auto& e = all.embedding;
@@ -79,6 +86,11 @@ std::string embedding_of(const settings& all) {
   if (e.provider == builtin) text("model_file", e.model_file);
   if (e.provider == http) text("url", e.url);
   if (e.provider == http && !e.api_key_file.empty()) text("api_key_file", e.api_key_file);
+  if (!e.api_key_header.empty()) text("api_key_header", e.api_key_header);
+  if (!e.proxy.empty()) text("proxy", without_password(e.proxy));
+  if (!e.ca_file.empty()) text("ca_file", e.ca_file);
+  if (!e.query_prefix.empty()) text("query_prefix", e.query_prefix);
+  if (!e.document_prefix.empty()) text("document_prefix", e.document_prefix);
   if (e.provider == client || e.provider == http) {
     text("name", e.name);
     text("metric", to_string(e.metric));

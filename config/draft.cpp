@@ -3,6 +3,7 @@
 #include "base/assert.hpp"
 #include "command/limits.hpp"
 #include "config/error_text.hpp"
+#include "config/url.hpp"
 
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
@@ -16,6 +17,7 @@ namespace {
 constexpr std::array<std::string_view, 5> level_names{"trace", "debug", "info", "warn", "error"};
 constexpr std::array<std::string_view, 4> provider_names{"none", "builtin", "client", "http"};
 constexpr std::array<std::string_view, 3> metric_names{"cosine", "inner_product", "l2"};
+constexpr std::array<std::string_view, 2> syntax_names{"plain", "query"};
 /// The algorithms of Debian's libstemmer 2.2; "porter" is the older English one.
 constexpr auto languages = std::to_array<std::string_view>(
     {"none",    "arabic",     "armenian", "basque",    "catalan", "danish",     "dutch",      "english",
@@ -57,6 +59,10 @@ std::string_view to_string(embedding_provider provider) {
 
 std::string_view to_string(vector_metric metric) {
   return metric_names.at(static_cast<std::size_t>(metric));
+}
+
+std::string_view to_string(search_syntax syntax) {
+  return syntax_names.at(static_cast<std::size_t>(syntax));
 }
 
 void problem_list::add(const source_location& where, std::string_view what) {
@@ -145,6 +151,50 @@ result<std::string> parse_endpoint(std::string_view text) {
   if (url->has_userinfo()) return bad("has a user name in it, and keys belong in api_key_file");
   if (url->has_fragment()) return bad("has a fragment");
   return std::string(text);
+}
+
+result<std::string> parse_proxy(std::string_view text) {
+  // The text is not quoted: it may have a password.
+  const auto bad = [](std::string_view why) {
+    return invalid(std::string(why) +
+                   "; write the proxy's address, such as \"http://proxy.example.com:3128\"");
+  };
+  constexpr std::array<std::string_view, 4> schemes{"http", "https", "socks5", "socks5h"};
+  const auto url = split_url(text);
+  if (!url || !boost::urls::parse_uri(text)) return bad("is not a URL");
+  if (std::ranges::count(schemes, url->scheme) == 0)
+    return bad("is not an http, https, socks5 or socks5h URL");
+  const auto host = url->authority.substr(url->authority.rfind('@') + 1); // npos + 1 is 0
+  if (host.empty() || host.front() == ':') return bad("has no host");
+  if (!url->rest.empty() && url->rest != "/") return bad("has something behind the host and the port");
+  return std::string(text);
+}
+
+result<std::string> parse_header_name(std::string_view text) {
+  const auto allowed = [](char c) { return is_name_char(c) || c == '-' || c == '_'; };
+  if (text.empty() || text.size() > 64 || !std::ranges::all_of(text, allowed))
+    return invalid(in_quotes(text) +
+                   " is not the name of a header; use 1 to 64 letters, digits, '-' and '_', "
+                   "such as \"api-key\"");
+  constexpr std::array<std::string_view, 7> taken{"accept", "connection", "content-length",   "content-type",
+                                                  "expect", "host",       "transfer-encoding"};
+  std::string lower;
+  for (const char c : text)
+    lower += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  if (std::ranges::count(taken, lower) != 0)
+    return invalid(in_quotes(text) + " has another purpose in a request, and cannot carry the key");
+  return std::string(text);
+}
+
+result<std::string> parse_text_prefix(std::string_view text) {
+  if (text.size() > limits::model_prefix_bytes_max)
+    return invalid(in_quotes(text) + " is longer than " + std::to_string(limits::model_prefix_bytes_max) +
+                   " bytes");
+  return std::string(text);
+}
+
+result<search_syntax> parse_syntax(std::string_view text) {
+  return parse_choice<search_syntax>(text, syntax_names, "a syntax of queries");
 }
 
 result<std::string> parse_http_host(std::string_view text) {

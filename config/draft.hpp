@@ -93,6 +93,13 @@ result<vector_metric> parse_metric(std::string_view text);
 result<std::string> parse_model_name(std::string_view text);
 /// "http://host:port/path" or https; no user name or fragment in it.
 result<std::string> parse_endpoint(std::string_view text);
+/// "http://host:port", or https, socks5 or socks5h; it may have a user name and a password.
+result<std::string> parse_proxy(std::string_view text);
+/// The name of an HTTP header field that a request does not have anyway: 1 to 64 letters, digits, '-', '_'.
+result<std::string> parse_header_name(std::string_view text);
+/// What a model wants in front of its input: at most limits::model_prefix_bytes_max bytes.
+result<std::string> parse_text_prefix(std::string_view text);
+result<search_syntax> parse_syntax(std::string_view text);
 /// "host" or "host:port", as http_settings::hosts has them.
 result<std::string> parse_http_host(std::string_view text);
 /// A key prefix: 1 to limits::key_bytes_max bytes.

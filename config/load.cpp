@@ -136,6 +136,13 @@ result<node_config> load_node(const start_arguments& flags, const environment& e
   if (flags.admin_token_file)
     if (const auto path = parse_path(*flags.admin_token_file); !path)
       all.problems.add({"--admin-token-file"}, path.error().detail);
+  if (flags.initial_admin_token_file)
+    if (const auto path = parse_path(*flags.initial_admin_token_file); !path)
+      all.problems.add({"--initial-admin-token-file"}, path.error().detail);
+  if (flags.admin_token_file && flags.initial_admin_token_file)
+    all.problems.add({"--initial-admin-token-file"},
+                     "cannot be given together with --admin-token-file: this flag reads the first "
+                     "administrator's token from a file, and that one writes a new token to a file");
   cross_check(all);
   if (!all.problems.empty()) return all.problems.to_error();
   if (flags.join && all.nodes.size() == 1) {
@@ -145,6 +152,7 @@ result<node_config> load_node(const start_arguments& flags, const environment& e
   auto out = build(all, self.value(), memory);
   out.join = flags.join;
   out.admin_token_file = flags.admin_token_file.value_or("");
+  out.initial_admin_token_file = flags.initial_admin_token_file.value_or("");
   return out;
 }
 

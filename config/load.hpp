@@ -34,7 +34,8 @@ struct start_arguments {
   std::optional<std::string> data_dir;  ///< --data-dir DIR
   std::optional<std::string> log_level; ///< --log-level LEVEL
   bool join = false;                    ///< --join: with an empty folder, wait to be added to a cluster
-  std::optional<std::string> admin_token_file = {}; ///< --admin-token-file FILE
+  std::optional<std::string> admin_token_file = {};         ///< --admin-token-file FILE
+  std::optional<std::string> initial_admin_token_file = {}; ///< --initial-admin-token-file FILE
 };
 
 /// Returns the value of an environment variable, or nothing if it is not set.

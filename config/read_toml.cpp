@@ -16,7 +16,7 @@ namespace troupe::config {
 namespace {
 
 /// Keys that do not exist on purpose although users may look for them, and the reason.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 8> absent_on_purpose{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 9> absent_on_purpose{{
     {"sync", "an acknowledged write is always synced; there is no such switch"},
     {"fsync", "an acknowledged write is always synced; there is no such switch"},
     {"no_sync", "an acknowledged write is always synced; there is no such switch"},
@@ -28,6 +28,8 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 8> absent_on
      "bounds of sessions are the same on every node and part of the command format, not a setting"},
     {"idempotency_window", "bounds of idempotency keys are part of the command format, not a setting"},
     {"idempotency_keys", "bounds of idempotency keys are part of the command format, not a setting"},
+    {"dimensions",
+     "write dimension, and send_dimensions = true to ask the endpoint for vectors of that length"},
 }};
 
 /// toml++ makes a nested table for each dot of a key, without a limit, and destroys them recursively: a few
@@ -161,6 +163,8 @@ private:
       parse_into(text_of(value, where), parse_language, where, search.language);
     else if (key == "synonyms_key")
       parse_into(text_of(value, where), parse_optional_key, where, search.synonyms_key);
+    else if (key == "default_syntax")
+      parse_into(text_of(value, where), parse_syntax, where, search.default_syntax);
     else if (key == "prefixes")
       read_prefixes(value, where);
     else
@@ -216,6 +220,16 @@ private:
       parse_into(text(), parse_path, where, embedding.api_key_file);
     else if (key == "url")
       parse_into(text(), parse_endpoint, where, embedding.url);
+    else if (key == "api_key_header")
+      parse_into(text(), parse_header_name, where, embedding.api_key_header);
+    else if (key == "proxy")
+      parse_into(text(), parse_proxy, where, embedding.proxy);
+    else if (key == "ca_file")
+      parse_into(text(), parse_path, where, embedding.ca_file);
+    else if (key == "query_prefix")
+      parse_into(text(), parse_text_prefix, where, embedding.query_prefix);
+    else if (key == "document_prefix")
+      parse_into(text(), parse_text_prefix, where, embedding.document_prefix);
     else
       return false;
     return true;

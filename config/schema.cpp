@@ -137,6 +137,10 @@ constexpr std::array table{
     embedding<&e::dimension>("dimension", 1, troupe::limits::vector_dimension_max),
     embedding<&e::timeout>("timeout", 100, 5 * minute),
     embedding<&e::retries>("retries", 0, 100),
+    embedding<&e::passage_bytes>("passage_bytes", 64, 64 * KiB),
+    embedding<&e::send_dimensions>("send_dimensions", 0, 1),
+    embedding<&e::batch_values>("batch_values", 1, 256),
+    embedding<&e::concurrent_requests>("concurrent_requests", 1, 256),
     embedding<&e::replace>("replace", 0, 1),
 
     entry<&settings::log, &log_settings::slow_request>("log", "slow_request", 0, hour),
@@ -152,9 +156,11 @@ constexpr std::array<std::string_view, 3> http_tls_keys{"certificate", "key", "c
 constexpr std::array<std::string_view, 3> tls_keys{"certificate", "key", "ca"};
 
 constexpr std::array<std::string_view, 2> log_words{"level", "file"};
-constexpr std::array<std::string_view, 3> search_words{"prefixes", "language", "synonyms_key"};
-constexpr std::array<std::string_view, 6> embedding_words{"provider", "model_file", "name",
-                                                          "url",      "metric",     "api_key_file"};
+constexpr std::array<std::string_view, 4> search_words{"prefixes", "language", "synonyms_key",
+                                                       "default_syntax"};
+constexpr std::array<std::string_view, 11> embedding_words{
+    "provider",       "model_file", "name",    "url",          "metric",         "api_key_file",
+    "api_key_header", "proxy",      "ca_file", "query_prefix", "document_prefix"};
 
 constexpr std::array<renamed_key, 4> renamed{{{"embedding", "maker", "provider"},
                                               {"search", "hnsw_links", "hnsw_m"},

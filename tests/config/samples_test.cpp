@@ -133,10 +133,27 @@ TEST(documentation, names_every_former_key) {
 
 TEST(documentation, names_every_variable_and_flag) {
   const auto document = checkout_file("docs/configuration.md");
-  for (auto name :
-       {"--config", "--node", "--host", "--port", "--peer-host", "--peer-port", "--node-id", "--peers",
-        "--data-dir", "--log-level", "--check-config", "TROUPE_PORT", "TROUPE_DATA_DIR", "TROUPE_NODE_ID",
-        "TROUPE_PEERS", "DB_PORT", "DB_DATA_DIR", "DB_NODE_ID", "DB_PEERS"})
+  for (auto name : {"--config",
+                    "--node",
+                    "--host",
+                    "--port",
+                    "--peer-host",
+                    "--peer-port",
+                    "--node-id",
+                    "--peers",
+                    "--data-dir",
+                    "--log-level",
+                    "--check-config",
+                    "--admin-token-file",
+                    "--initial-admin-token-file",
+                    "TROUPE_PORT",
+                    "TROUPE_DATA_DIR",
+                    "TROUPE_NODE_ID",
+                    "TROUPE_PEERS",
+                    "DB_PORT",
+                    "DB_DATA_DIR",
+                    "DB_NODE_ID",
+                    "DB_PEERS"})
     EXPECT_THAT(document, HasSubstr("`" + std::string(name)));
 }
 

@@ -62,6 +62,49 @@ TEST(search_settings, each_provider_has_its_keys) {
   EXPECT_EQ(http.retries, 0u);
 }
 
+TEST(search_settings, the_default_syntax_is_plain) {
+  EXPECT_EQ(of("").search.default_syntax, search_syntax::plain);
+  EXPECT_EQ(of("[search]\ndefault_syntax = \"query\"\n").search.default_syntax, search_syntax::query);
+}
+
+TEST(search_settings, those_of_an_endpoint_are_read_and_described) {
+  const std::string text = R"([search]
+default_syntax = "query"
+[embedding]
+provider = "http"
+url = "https://h/v1?version=1"
+name = "m"
+dimension = 8
+api_key_file = "k"
+api_key_header = "api-key"
+proxy = "http://me:secret@proxy:3128"
+ca_file = "ca.pem"
+send_dimensions = true
+passage_bytes = "1KiB"
+query_prefix = "Instruct: \"find\"\nQuery: "
+document_prefix = "passage: "
+batch_values = 10
+concurrent_requests = 4
+)";
+  auto e = of(text).embedding;
+  EXPECT_EQ(e.api_key_header, "api-key");
+  EXPECT_EQ(e.proxy, "http://me:secret@proxy:3128");
+  EXPECT_EQ(e.ca_file, "ca.pem");
+  EXPECT_TRUE(e.send_dimensions);
+  EXPECT_EQ(e.passage_bytes, 1024U);
+  EXPECT_EQ(e.query_prefix, "Instruct: \"find\"\nQuery: ");
+  EXPECT_EQ(e.document_prefix, "passage: ");
+  EXPECT_EQ(e.batch_values, 10U);
+  EXPECT_EQ(e.concurrent_requests, 4U);
+  testing::start start;
+  start.flags.config = "c.toml";
+  start.files["c.toml"] = text;
+  const auto described = of(describe(*start.load()));
+  e.proxy = "http://me:***@proxy:3128";
+  EXPECT_EQ(described.embedding, e);
+  EXPECT_EQ(described.search.default_syntax, search_syntax::query);
+}
+
 TEST(search_settings, mistakes_are_named) {
   const std::pair<std::string, std::string> cases[] = {
       {"[search]\nlanguage = \"englsh\"\n",
@@ -106,6 +149,17 @@ TEST(search_settings, mistakes_are_named) {
       {"[embedding]\nurl = \"http://me:secret@h/\"\n",
        "has a user name in it, and keys belong in api_key_file"},
       {"[embedding]\nurl = \"a b\"\n", "is not a URL"},
+      {"[search]\ndefault_syntax = \"lucene\"\n", "is not a syntax of queries; use plain or query"},
+      {"[embedding]\ndimensions = 256\n", "write dimension, and send_dimensions = true"},
+      {"[embedding]\nproxy = \"proxy:3128\"\n", "embedding.proxy: is not a URL"},
+      {"[embedding]\nproxy = \"ftp://proxy\"\n", "is not an http, https, socks5 or socks5h URL"},
+      {"[embedding]\nproxy = \"http://me@:1\"\n", "embedding.proxy: has no host"},
+      {"[embedding]\nproxy = \"http://proxy/a.pac\"\n", "has something behind the host"},
+      {"[embedding]\napi_key_header = \"a\\r\\nb\"\n", "is not the name of a header"},
+      {"[embedding]\napi_key_header = \"Host\"\n", "cannot carry the key"},
+      {"[embedding]\nprovider = \"http\"\napi_key_header = \"k\"\n", "api_key_header: needs api_key_file"},
+      {"[embedding]\nquery_prefix = \"" + std::string(1'025, 'q') + "\"\n", "is longer than 1024 bytes"},
+      {"[embedding]\nprovider = \"builtin\"\nquery_prefix = \"q\"\n", "belongs to provider = \"http\""},
   };
   for (const auto& [text, problem] : cases)
     EXPECT_THAT(problems_of(text), HasSubstr(problem)) << text;

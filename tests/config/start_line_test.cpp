@@ -422,5 +422,18 @@ TEST(start_from_file, an_even_number_of_nodes_is_worth_a_notice) {
   EXPECT_TRUE(from_file("n1").load().value().notices.empty());
 }
 
+TEST(token_flags, exclude_each_other) {
+  testing::start s;
+  s.flags.initial_admin_token_file = "secret";
+  ASSERT_EQ(s.problems(), "");
+  EXPECT_EQ(s.load()->initial_admin_token_file, "secret");
+  s.flags.admin_token_file = "new";
+  EXPECT_THAT(s.problems(),
+              HasSubstr("--initial-admin-token-file: cannot be given together with --admin-token-file"));
+  s.flags.admin_token_file.reset();
+  s.flags.initial_admin_token_file = "";
+  EXPECT_EQ(s.problems(), "--initial-admin-token-file: is empty");
+}
+
 } // namespace
 } // namespace troupe::config::start_line_tests

@@ -24,6 +24,8 @@ struct search_metrics::families {
         vectors_at(gauge(r, "troupe_search_vector_revision",
                          "Revision up to which every value has its vector or the outcome that it has none")),
         pending(gauge(r, "troupe_embedding_pending", "Values that wait for their vector, cluster-wide")),
+        given_up(gauge(r, "troupe_embedding_failed",
+                       "Values without a vector because the model refused them, cluster-wide")),
         documents(gauge(r, "troupe_search_documents", "Values in the text index")),
         terms(gauge(r, "troupe_search_terms", "Different terms in the text index")),
         text_bytes(gauge(r, "troupe_search_text_bytes", "Memory of the text index")),
@@ -50,6 +52,7 @@ struct search_metrics::families {
   prometheus::Gauge& indexed;
   prometheus::Gauge& vectors_at;
   prometheus::Gauge& pending;
+  prometheus::Gauge& given_up;
   prometheus::Gauge& documents;
   prometheus::Gauge& terms;
   prometheus::Gauge& text_bytes;
@@ -78,6 +81,7 @@ void search_metrics::show(const search_status& s, const search::engine::sizes& s
   set(f.indexed, s.indexed_revision.value);
   set(f.vectors_at, s.vector_revision.value);
   set(f.pending, s.pending);
+  set(f.given_up, s.failed);
   set(f.documents, sizes.documents);
   set(f.terms, sizes.terms);
   set(f.text_bytes, sizes.text_bytes);

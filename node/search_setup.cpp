@@ -1,6 +1,7 @@
 #include "node/search_setup.hpp"
 
 #include "actors/steady_clock.hpp"
+#include "config/read_file.hpp"
 #include "net/embedding/http_embedder.hpp"
 #include "search/model/use_model.hpp"
 
@@ -63,17 +64,33 @@ result<std::string> read_key(const std::string& path) {
   return key;
 }
 
+/// libcurl reads the file only when it connects.
+result<void> check_ca_file(const std::string& path) {
+  const auto text = config::read_file(path);
+  if (!text) return error{text.error().code, "[embedding] ca_file: " + text.error().detail};
+  if (text->find("CERTIFICATE-----") == std::string::npos)
+    return error{errc::invalid_argument, "[embedding] ca_file: " + path + " holds no certificate in PEM"};
+  return {};
+}
+
 result<factory> http_factory(const config::embedding_settings& e) {
   net::http_embedder_options o;
   o.url = e.url;
-  // Accept the full address of the endpoint, too, because users copy it from documentation.
-  constexpr std::string_view path = "/v1/embeddings";
-  if (o.url.ends_with(path)) o.url.resize(o.url.size() - path.size());
   o.model = e.name;
   o.dimension = e.dimension;
   o.timeout = e.timeout;
   o.connect_timeout = std::min<std::chrono::milliseconds>(o.connect_timeout, e.timeout);
   o.tries = static_cast<std::uint32_t>(e.retries) + 1;
+  o.key_header = e.api_key_header;
+  o.proxy = e.proxy;
+  o.ca_file = e.ca_file;
+  o.send_dimensions = e.send_dimensions;
+  o.passage_bytes = e.passage_bytes;
+  o.inputs_max = e.batch_values;
+  o.query_prefix = e.query_prefix;
+  o.document_prefix = e.document_prefix;
+  if (!e.ca_file.empty())
+    if (auto usable = check_ca_file(e.ca_file); !usable) return usable.error();
   if (!e.api_key_file.empty()) {
     auto key = read_key(e.api_key_file);
     if (!key) return key.error();
@@ -100,7 +117,10 @@ embedding_model model_of(const config::embedding_settings& e) {
   case embedding_provider::client:
   case embedding_provider::http: break;
   }
-  return {e.provider, e.name, e.dimension, e.metric};
+  // The default size is 0 in the model, whether the file names it or not.
+  const auto passage_bytes = e.passage_bytes == net::http_embedder_passage_bytes ? 0 : e.passage_bytes;
+  return {e.provider,     e.name,           e.dimension, e.metric, static_cast<std::uint32_t>(passage_bytes),
+          e.query_prefix, e.document_prefix};
 }
 
 std::variant<search_setup, cannot_start> prepare_search(const config::node_config& config) {
@@ -117,16 +137,22 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
     }
   }
   out.background.on_thread = niceness(background_niceness);
-  out.background.worked_ms = thread_worked_ms;
+  out.background.retry_after_ms = 0; // the embedder pauses after an outage
 
   out.embedder.model = out.model;
   out.embedder.replace = config.embedding.replace;
   out.embedder.scope = scope_of(s);
   out.embedder.command_bytes_max = config.limits.command_bytes;
   out.embedder.now_ms = steady_now_ms;
-  // Short batches, so that the embedder can give way between them. An endpoint is asked for many texts at
-  // once.
-  if (out.model.provider == embedding_provider::builtin) out.embedder.batch_bytes = 4 * 1024;
+  if (out.model.provider == embedding_provider::builtin) {
+    // Short batches, so that the embedder can give way between them.
+    out.embedder.batch_bytes = 4 * 1024;
+    out.background.worked_ms = thread_worked_ms;
+  } else {
+    out.embedder.batch_values = config.embedding.batch_values;
+    out.queries.helpers_max = out.writes.helpers_max = config.embedding.concurrent_requests;
+    out.background.helpers_max = 1; // so that the worker can end a long wait when the node stops
+  }
 
   auto& i = out.indexer;
   i.scope = out.embedder.scope;

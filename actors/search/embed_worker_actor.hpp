@@ -1,40 +1,43 @@
 #pragma once
 
-// An actor around one embedding model: receives texts and answers with their vectors. It blocks while the
-// model runs, so it has a thread of its own.
+// An actor around an embedding model: receives texts and answers with their vectors. It blocks while the
+// model runs, so it has a thread of its own. A model that waits for the network is run by helpers instead,
+// each with a thread and a model of its own, so that one request does not wait for another.
 
 #include "actors/search/embedder_messages.hpp"
-#include "search/model/embedder.hpp"
+#include "actors/search/model_runner.hpp"
 
 #include <caf/all.hpp>
 
-#include <functional>
+#include <atomic>
+#include <deque>
 #include <memory>
+#include <vector>
 
 namespace troupe {
-
-struct embed_worker_options {
-  /// Creates the model, on the worker's thread, when the first text arrives. On an error the text is answered
-  /// as unavailable, and the next text tries again.
-  std::function<result<std::unique_ptr<search::embedder>>()> make;
-  /// Called once on the worker's thread before anything else, to set its priority.
-  std::function<void()> on_thread = [] {};
-  /// The node's steady clock in milliseconds; null: deadlines and retry_after_ms are ignored.
-  std::function<std::int64_t()> now_ms = {};
-  /// How long the worker's thread has worked, in milliseconds; null: it never has to rest.
-  std::function<std::int64_t()> worked_ms = {};
-  /// After the model was unavailable, texts are answered as unavailable for this long without trying it.
-  std::int64_t retry_after_ms = 1'000;
-};
 
 struct embed_worker_state {
   static inline const char* name = "embed_worker";
 
+  embed_worker_state() = default;
+  embed_worker_state(const embed_worker_state&) = delete;
+  embed_worker_state& operator=(const embed_worker_state&) = delete;
+  ~embed_worker_state() { *stopping = true; }
+
   embed_worker_options options;
-  bool prepared = false;
-  std::unique_ptr<search::embedder> model;
-  std::int64_t retry_ms = 0; ///< earliest next try of a model that was unavailable
-  std::string why;           ///< the reason why it was unavailable
+  std::shared_ptr<std::atomic<bool>> stopping = std::make_shared<std::atomic<bool>>(false);
+  std::unique_ptr<model_runner> runner; ///< unless there are helpers
+  std::int64_t retry_ms = 0;            ///< earliest next try after an outage
+  std::int64_t wanted_ms = 0;           ///< the time that the provider has named for it
+  std::string outage;
+
+  struct job {
+    embed_texts asked;
+    caf::typed_response_promise<embedded_texts> answer;
+  };
+  std::deque<job> jobs; ///< that wait for a helper; the senders bound their open requests
+  std::vector<embed_worker_actor> idle;
+  std::size_t helpers = 0;
 };
 using embed_worker_pointer = embed_worker_actor::stateful_pointer<embed_worker_state>;
 

@@ -16,6 +16,7 @@ namespace {
 constexpr std::uint32_t proposal_timeout_ms = 30'000;
 /// Bytes of vectors in one proposal; the rest of a batch is embedded again with the next batch.
 constexpr std::size_t proposal_bytes = 4 * 1024 * 1024;
+constexpr feature_level text_settings_level = 9;
 
 raft_actor raft_of(embedder_pointer self) {
   return caf::actor_cast<raft_actor>(self->state.raft);
@@ -37,16 +38,6 @@ void propose(embedder_pointer self, command c) {
   self->send(raft_of(self), std::move(batch), answer_sink_actor{self});
 }
 
-/// Whether a value that was not embedded is marked as failed now. A try counts only if other texts were
-/// embedded since the last one: if nothing can be embedded, the cause is the provider and not this value.
-bool given_up(embedder_state& s, const std::pair<revision_t, std::string>& name) {
-  if (s.failures.size() >= embedder_state::failures_max) s.failures.clear();
-  auto& failure = s.failures[name];
-  if (failure.tries == 0 || s.successes > failure.successes) ++failure.tries;
-  failure.successes = s.successes;
-  return failure.tries >= s.options.tries_max;
-}
-
 /// Logs at most once a minute, since an endpoint may be unavailable for long.
 void warn(embedder_state& s, const std::string& why) {
   if (s.now_ms < s.next_warning_ms) return;
@@ -54,33 +45,40 @@ void warn(embedder_state& s, const std::string& why) {
   spdlog::warn("embedding: values wait for their vectors: {}", why);
 }
 
+/// Whether a value without a vector is marked as failed now. Only its own refusals count.
+bool is_given_up(embedder_state& s, const key_value& value, const embedding_attempt& a, bool outage) {
+  const auto& o = s.options;
+  const auto which = "the value of revision " + std::to_string(value.mod_revision.value);
+  if (a.result == attempt_result::unavailable) {
+    if (!outage) s.suspects.unanswered(value, s.now_ms, o.pause_ms);
+    warn(s, outage ? a.why : which + " gets no answer: " + a.why);
+    return false;
+  }
+  if (s.suspects.refused(value, s.now_ms, o.pause_ms) < o.tries_max) return false;
+  spdlog::error("embedding: {} is given up until `troupe embeddings retry`: {}", which, a.why);
+  return true;
+}
+
 /// The stored embeddings of a batch. Values that were not embedded are left out and tried again later.
-transaction value_embeddings(embedder_pointer self, const std::vector<key_value>& values,
-                             const std::vector<std::optional<embedding_attempt>>& attempts) {
-  auto& s = self->state;
+transaction value_embeddings(embedder_state& s, const std::vector<key_value>& values,
+                             const std::vector<embedding_attempt>& attempts, bool outage) {
   transaction out;
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < values.size() && bytes < proposal_bytes; ++i) {
-    auto a = attempts[i].value_or(embedding_attempt{attempt_result::nothing, {}, {}});
-    std::pair name{values[i].mod_revision, values[i].key};
-    if (a.result == attempt_result::unavailable || a.result == attempt_result::failed) {
-      warn(s, a.why);
-      if (!given_up(s, name)) continue;
-      spdlog::error("embedding: a value of revision {} is given up: {}", name.first.value, a.why);
-      a.result = attempt_result::failed;
-    }
-    s.successes += a.result == attempt_result::embedded;
-    s.failures.erase(name);
+    const auto& a = attempts[i];
+    const bool has_outcome = a.result == attempt_result::embedded || a.result == attempt_result::nothing;
+    if (!has_outcome && !is_given_up(s, values[i], a, outage)) continue;
+    s.suspects.forget(values[i]);
     bytes += a.made.vectors.size() * sizeof(float);
-    out.success.emplace_back(embedding_of(name.second, name.first, s.model, a));
+    out.success.emplace_back(embedding_of(values[i].key, values[i].mod_revision, s.model, a));
   }
   return out;
 }
 
 void on_embedded(embedder_pointer self, const std::vector<key_value>& values,
-                 const std::vector<std::optional<embedding_attempt>>& attempts, double seconds) {
+                 const std::vector<embedding_attempt>& attempts, bool outage, double seconds) {
   auto& s = self->state;
-  auto t = value_embeddings(self, values, attempts);
+  auto t = value_embeddings(s, values, attempts, outage);
   std::uint64_t embedded = 0;
   std::uint64_t failed = 0;
   for (auto& op : t.success) {
@@ -89,28 +87,20 @@ void on_embedded(embedder_pointer self, const std::vector<key_value>& values,
     failed += outcome == embedding_outcome::failed;
   }
   s.options.report(embedded, failed, seconds);
-  // When the whole batch failed, the next batch takes the values after it; the tick later starts over.
-  bool none = t.success.empty();
-  s.skip_to =
-      none ? std::pair{values.back().mod_revision, values.back().key} : std::pair<revision_t, std::string>{};
-  if (none) return pause(self);
+  if (t.success.empty()) {
+    s.busy = false; // the tick asks again
+    return;
+  }
   command c;
   c.body = std::move(t);
   propose(self, std::move(c));
 }
 
-/// A text that every model can embed. A batch begins with it after a value could not be embedded, to find out
-/// whether the provider or the value is the cause.
-constexpr std::string_view probe_text = "hello";
-
 void embed(embedder_pointer self, std::vector<key_value> values) {
   auto& s = self->state;
-  if (values.size() > s.options.batch_values) values.resize(s.options.batch_values);
-  std::vector<std::optional<embedding_attempt>> attempts(values.size());
+  std::vector<embedding_attempt> attempts(values.size(), {attempt_result::nothing, {}, {}});
   std::vector<std::size_t> places;
   embed_texts texts;
-  bool probing = !s.failures.empty();
-  if (probing) texts.texts.emplace_back(probe_text);
   for (std::size_t i = 0; i < values.size(); ++i) {
     auto& v = values[i];
     if (auto text = text_to_embed(s.options.scope, v.key, v.value.view(), v.type)) {
@@ -118,7 +108,7 @@ void embed(embedder_pointer self, std::vector<key_value> values) {
       places.push_back(i);
     }
   }
-  if (places.empty()) return on_embedded(self, values, attempts, 0);
+  if (places.empty()) return on_embedded(self, values, attempts, false, 0);
   auto epoch = s.epoch;
   auto began = std::chrono::steady_clock::now();
   // No time-out: the worker always answers, since embedding each text is bounded in time.
@@ -127,12 +117,13 @@ void embed(embedder_pointer self, std::vector<key_value> values) {
           [=](embedded_texts& made) mutable {
             auto& s = self->state;
             if (s.epoch != epoch) return;
-            if (probing && made.attempts.front().result == attempt_result::embedded) ++s.successes;
             for (std::size_t i = 0; i < places.size(); ++i)
-              attempts[places[i]] = std::move(made.attempts[i + probing]);
+              attempts[places[i]] = std::move(made.attempts[i]);
             s.rest_ms = made.rest_ms;
+            const bool outage = !made.outage.empty();
+            if (outage) s.resume_ms = s.now_ms + std::max(s.options.pause_ms, made.retry_after_ms);
             std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-            on_embedded(self, values, attempts, took.count());
+            on_embedded(self, values, attempts, outage, took.count());
           },
           [=](const caf::error& e) {
             if (self->state.epoch != epoch) return;
@@ -148,11 +139,22 @@ bool would_lose(const embedder_options& o, const embedding_model& now) {
          (now.provider == embedding_provider::client || o.model.provider == embedding_provider::none);
 }
 
+/// Every new cluster passes through the lower levels, so the first line is no warning.
+void say_level_is_missing(embedder_state& s, feature_level level) {
+  if (s.now_ms < s.next_level_notice_ms) return;
+  spdlog::log(s.next_level_notice_ms == 0 ? spdlog::level::info : spdlog::level::warn,
+              "embedding: the model \"{}\" waits for feature level {}, which passage_bytes, query_prefix and "
+              "document_prefix need; the cluster is at level {}, and nothing is embedded until it rises",
+              s.options.model.name, text_settings_level, level);
+  s.next_level_notice_ms = s.now_ms + 60'000;
+}
+
 /// Proposes the model of the leader's cluster file unless the cluster has it. Returns false if it has.
-bool set_model(embedder_pointer self, const storage::embedding_state& now) {
+bool set_model(embedder_pointer self, const storage::embedding_state& now, feature_level level) {
   auto& s = self->state;
-  s.model = now.id;
-  if (now.model == s.options.model) return false;
+  if (std::exchange(s.model, now.id) != now.id) s.suspects.clear();
+  s.has_model = now.model == s.options.model;
+  if (s.has_model) return false;
   // While nodes are upgraded, leaders of both versions would embed everything again and again.
   if (!s.options.replace && is_earlier_version(s.options.model, now.model)) {
     if (s.now_ms >= s.next_warning_ms)
@@ -173,6 +175,11 @@ bool set_model(embedder_pointer self, const storage::embedding_state& now) {
     pause(self);
     return true;
   }
+  if (s.options.model.has_text_settings() && level < text_settings_level) {
+    say_level_is_missing(s, level);
+    pause(self);
+    return true;
+  }
   if (now.model.provider == embedding_provider::none)
     spdlog::info("embedding: the cluster's model is to be \"{}\"", s.options.model.name);
   else
@@ -190,14 +197,15 @@ void next_batch(embedder_pointer self) {
   s.busy = true;
   auto epoch = s.epoch;
   // The first request of an epoch must not wait for values: its answer says which model the cluster has.
-  bool wait = static_cast<bool>(s.model) || s.options.model.provider == embedding_provider::none;
+  // Nor must one whose last answer had another model, which may be proposed again.
+  bool wait = s.has_model || (!s.model && s.options.model.provider == embedding_provider::none);
   self->request(s.storage, caf::infinite,
                 pending_request{s.model, wait, s.options.batch_bytes, s.skip_to.first, s.skip_to.second})
       .then(
           [=](pending_values& p) {
             auto& s = self->state;
             if (s.epoch != epoch) return;
-            if (set_model(self, p.embedding)) return;
+            if (set_model(self, p.embedding, p.level)) return;
             const auto rest_ms = std::exchange(s.rest_ms, 0);
             const bool are_writes = std::exchange(s.written, p.revision) != p.revision;
             if (are_writes && rest_ms > 0) {
@@ -210,7 +218,15 @@ void next_batch(embedder_pointer self) {
               s.skip_to = {};
               return;
             }
-            embed(self, std::move(p.values));
+            std::pair last{p.values.back().mod_revision, p.values.back().key};
+            auto batch = s.suspects.next_batch(std::move(p.values), s.options.batch_values, s.now_ms);
+            if (batch.empty()) {
+              s.busy = false;
+              s.skip_to = std::move(last);
+              return next_batch(self);
+            }
+            s.skip_to = {};
+            embed(self, std::move(batch));
           },
           [=](const caf::error&) {
             if (self->state.epoch == epoch) pause(self);
@@ -236,7 +252,8 @@ void on_leadership(embedder_pointer self, bool leads) {
   s.busy = false;
   s.proposed = 0;
   s.model = {};
-  s.failures.clear();
+  s.has_model = false;
+  s.suspects.clear();
   s.skip_to = {};
   s.resume_ms = 0;
   next_batch(self);

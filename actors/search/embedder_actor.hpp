@@ -7,6 +7,7 @@
 
 #include "actors/answer_collector.hpp"
 #include "actors/search/embedder_messages.hpp"
+#include "actors/search/suspect_values.hpp"
 #include "actors/storage/storage_messages.hpp"
 #include "command/limits.hpp"
 #include "search/engine/engine.hpp"
@@ -27,10 +28,10 @@ struct embedder_options {
   search::index_scope scope; ///< values outside it are skipped
   std::size_t batch_values = 16;
   std::size_t batch_bytes = 256 * 1024; ///< of values in one batch; a single larger value is a batch
-  /// A value that could not be embedded this many times, while other values were, is marked as failed.
+  /// A value that was tried alone and refused this many times is marked as failed.
   unsigned tries_max = 5;
-  std::int64_t pause_ms = 1'000;                 ///< after a batch that was not embedded or not applied
-  std::size_t sync_writes_max = 1'024;           ///< writes that are being embedded before they are proposed
+  std::int64_t pause_ms = 1'000;       ///< after an outage, a refusal, or a batch that was not applied
+  std::size_t sync_writes_max = 1'024; ///< writes that are being embedded before they are proposed
   std::size_t sync_bytes_max = 32 * 1024 * 1024; ///< commands and texts of all these writes
   std::size_t sync_texts_max = 256;              ///< of one such write
   std::size_t command_bytes_max = limits::command_bytes_max;
@@ -53,6 +54,7 @@ struct embedder_state {
   bool leads = false;
   std::uint64_t epoch = 0; ///< counts changes of leadership; answers of an earlier epoch are ignored
   model_id model;          ///< as last seen
+  bool has_model = false;  ///< that was the model of the options
   bool busy = false;       ///< a batch is being embedded or proposed
   std::int64_t now_ms = 0;
   std::int64_t resume_ms = 0; ///< earliest begin of the next batch
@@ -60,18 +62,12 @@ struct embedder_state {
   revision_t written;         ///< the newest write when the last batch began
   std::uint64_t proposed = 0; ///< id of the open request; 0: none
   std::uint64_t last_request = 0;
-  /// A value that could not be embedded so far.
-  struct failure {
-    unsigned tries = 0;
-    std::uint64_t successes = 0; ///< `successes` of the state at its last try
-  };
-  static constexpr std::size_t failures_max = 10'000;
-  std::map<std::pair<revision_t, std::string>, failure> failures; ///< at most failures_max
-  std::uint64_t successes = 0;                                    ///< texts embedded in this process
-  /// The next batch begins after this value. Set when nothing up to it could be embedded; else the batch
-  /// begins with the oldest value.
+  suspect_values suspects;
+  /// The next batch begins after this value. Set when all up to it are suspects in their pause; else the
+  /// batch begins with the oldest value.
   std::pair<revision_t, std::string> skip_to;
   std::int64_t next_warning_ms = 0;
+  std::int64_t next_level_notice_ms = 0; ///< 0: the log has not said yet that the model waits for a level
   std::size_t sync_writes = 0;
   std::size_t sync_bytes = 0;
   answer_collector answers;

@@ -7,11 +7,13 @@
 #include "command/vectors.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
+#include "search/model/embedder.hpp"
 #include "search/words/mistyped_word.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -21,7 +23,7 @@ namespace troupe {
 enum class attempt_result : std::uint8_t {
   embedded,
   nothing,     ///< the text holds nothing to embed
-  failed,      ///< this text cannot be embedded
+  failed,      ///< the model has refused this text
   unavailable, ///< the model or its endpoint does not answer; the text may be tried again
 };
 
@@ -38,6 +40,7 @@ struct embed_texts {
   std::int64_t deadline_ms = 0;
   /// Of a single text. Only what is a mistake to the model is corrected: it knows words that no value has.
   std::vector<search::mistyped_word> mistyped = {};
+  search::text_role role = search::text_role::stored;
 };
 /// Answers embed_texts, in the same order.
 struct embedded_texts {
@@ -45,6 +48,14 @@ struct embedded_texts {
   std::vector<search_correction> corrections; ///< that were made
   /// How long to wait with texts that nobody waits for, because others need the processor.
   std::int64_t rest_ms = 0;
+  /// Why the model takes no text at present. Empty: an unavailable text is late, or is itself the cause.
+  std::string outage = {};
+  std::int64_t retry_after_ms = 0; ///< how long the provider has asked to be left alone
+
+  /// When a caller whose text was unavailable may ask again.
+  std::uint32_t retry_hint_ms() const {
+    return static_cast<std::uint32_t>(std::max<std::int64_t>(retry_after_ms, 1'000));
+  }
 };
 
 using embed_worker_actor = caf::typed_actor<caf::replies_to<embed_texts>::with<embedded_texts>>;

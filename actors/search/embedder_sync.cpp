@@ -35,11 +35,12 @@ void release(embedder_pointer self, const shared_write& w) {
   self->state.sync_bytes -= w->bytes;
 }
 
-void refuse(embedder_pointer self, const shared_write& w, refusal_kind kind, std::string why) {
+void refuse(embedder_pointer self, const shared_write& w, refusal_kind kind, std::string why,
+            std::uint32_t retry_after_ms = 1'000) {
   auto& s = self->state;
   release(self, w);
   s.answers.refuse(w->sink, w->received.id,
-                   {kind, kind == refusal_kind::overloaded ? 1'000u : 0u, std::move(why)});
+                   {kind, kind == refusal_kind::overloaded ? retry_after_ms : 0u, std::move(why)});
   s.answers.flush(static_cast<embedder_actor::base*>(self));
 }
 
@@ -109,15 +110,19 @@ void embed(embedder_pointer self, const shared_write& w, model_id model) {
                   "at most " + std::to_string(s.options.sync_texts_max) +
                       " values are embedded before they are written; split it");
   texts.deadline_ms = w->deadline_ms;
+  texts.role = search::text_role::write;
   self->request(s.foreground, caf::infinite, std::move(texts))
       .then(
           [=](embedded_texts& answer) {
             std::map<const put_operation*, embedding_attempt> made;
             for (std::size_t i = 0; i < puts.size(); ++i) {
               auto& a = answer.attempts[i];
-              if (a.result == attempt_result::unavailable || a.result == attempt_result::failed)
+              if (a.result == attempt_result::failed)
+                return refuse(self, w, refusal_kind::invalid,
+                              "not applied: the embedding model refuses a value: " + a.why);
+              if (a.result == attempt_result::unavailable)
                 return refuse(self, w, refusal_kind::overloaded,
-                              "not applied: no vector could be made: " + a.why);
+                              "not applied: no vector could be made: " + a.why, answer.retry_hint_ms());
               made.emplace(puts[i], std::move(a));
             }
             propose(self, w, model, made);

@@ -21,6 +21,7 @@ search_status indexer_driver::status() const {
   s.indexed_revision = progress().indexed;
   s.vector_revision = progress().vectors;
   s.pending = unembedded_;
+  s.failed = given_up_;
   s.model = embedding_.model.name;
   if (engine_) {
     auto size = engine_->size();

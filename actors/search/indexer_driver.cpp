@@ -145,6 +145,7 @@ void indexer_driver::follow(storage::change_batch& batch) {
   applied_ = batch.upto;
   revision_ = batch.revision;
   unembedded_ = batch.pending;
+  given_up_ = batch.failed;
   if (!batch.complete) return;
   vector_revision_ = batch.vector_revision;
   drop_unadopted();

@@ -90,6 +90,7 @@ private:
   revision_t revision_;
   revision_t vector_revision_;
   std::uint64_t unembedded_ = 0; ///< values that wait for their vector, cluster-wide
+  std::uint64_t given_up_ = 0;   ///< values that are marked as failed, cluster-wide
   storage::embedding_state embedding_;
   storage::access_table access_; ///< while ready_, not older than any document
   bool merging_ = false;         ///< a merge_index message is under way

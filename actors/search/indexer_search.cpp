@@ -109,12 +109,13 @@ void indexer_driver::embed_and_run(routed_search s) {
   ++embedding_queries_;
   auto shared = std::make_shared<routed_search>(std::move(s));
   embed_texts asked{{shared->request.query}, shared->due.end_ms(time())};
+  asked.role = search::text_role::query;
   // Other models are not asked what they know.
   if (embedding_.model.provider == embedding_provider::builtin)
     asked.mistyped = engine_->mistyped_words(shared->request, &rights->read);
-  auto refuse = [this, shared](std::string why) {
+  auto refuse = [this, shared](std::string why, std::uint32_t retry_after_ms = 1'000) {
     --embedding_queries_;
-    answers_.refuse(shared->sink, shared->id, {refusal_kind::overloaded, 1'000, std::move(why)});
+    answers_.refuse(shared->sink, shared->id, {refusal_kind::overloaded, retry_after_ms, std::move(why)});
     answers_.flush(static_cast<indexer_actor::base*>(self_));
   };
   auto model = embedding_.id;
@@ -123,11 +124,14 @@ void indexer_driver::embed_and_run(routed_search s) {
           [this, shared, refuse, model](embedded_texts& made) {
             auto& attempt = made.attempts.front();
             if (model != embedding_.id) return refuse("the cluster's embedding model has just changed");
-            if (attempt.result == attempt_result::unavailable || attempt.result == attempt_result::failed)
-              return refuse("the query could not be embedded: " + attempt.why);
+            if (attempt.result == attempt_result::unavailable)
+              return refuse("the query could not be embedded: " + attempt.why, made.retry_hint_ms());
             --embedding_queries_;
             auto dimension = embedding_.model.dimension;
-            if (attempt.result != attempt_result::embedded || attempt.made.vectors.size() < dimension) {
+            if (attempt.result == attempt_result::failed) {
+              answer(*shared, bad_search("q", "the embedding model refuses the query: " + attempt.why));
+            } else if (attempt.result != attempt_result::embedded ||
+                       attempt.made.vectors.size() < dimension) {
               answer(*shared, bad_search("q", "the query holds nothing that can be embedded"));
             } else {
               // The first passage stands for a query that is longer than one.

@@ -7,9 +7,37 @@
 #include "command/vectors.hpp"
 
 #include <cstdint>
+#include <functional>
+#include <limits>
+#include <span>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace troupe::search {
+
+enum class text_role : std::uint8_t {
+  query,  ///< of a search, which needs the first passage only
+  write,  ///< values of one write whose caller waits, and which needs all of them or none
+  stored, ///< committed values, each with an outcome of its own
+};
+
+struct embed_terms {
+  text_role role = text_role::write;
+  /// Milliseconds for which the vectors are still wanted. May fall to 0 at any time.
+  std::function<std::int64_t()> time_left_ms = [] { return std::numeric_limits<std::int64_t>::max(); };
+};
+
+struct embedded_batch {
+  /// For each text, with the errors of embedder::embed. errc::io_error of a stored text means that it was
+  /// tried alone, and that the model took another text right afterwards.
+  std::vector<result<passage_vectors>> texts;
+  std::string outage;              ///< why the model takes no text at present; empty: it does
+  std::int64_t retry_after_ms = 0; ///< how long the provider has asked to be left alone
+};
+
+/// A text that every model can embed. It shows whether an error is caused by the model or by another text.
+inline constexpr std::string_view probe_text = "hello";
 
 /// A model with its state. Used by one thread at a time.
 class embedder {
@@ -20,6 +48,8 @@ public:
   /// Splits long texts into passages. errc::invalid_argument: there is nothing to embed, and the text counts
   /// as "skipped"; errc::unavailable: try again later; errc::io_error: this text cannot be embedded.
   virtual result<passage_vectors> embed(std::string_view text) = 0;
+  /// By default one text after the other.
+  virtual embedded_batch embed_all(std::span<const std::string> texts, const embed_terms& terms);
   /// In how many pieces of its vocabulary the model reads a text; 0: not known. A mistyped word has more than
   /// the correct one.
   virtual std::size_t pieces(std::string_view /*text*/) { return 0; }

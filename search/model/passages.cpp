@@ -4,6 +4,7 @@
 #include <unicode/utf8.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace troupe::search {
 
@@ -153,6 +154,24 @@ std::vector<passage> split_passages(std::string_view text, const passage_limits&
     return {{0, static_cast<std::uint32_t>(text.size())}};
   // Positions in a passage have 32 bits.
   return splitter{text.substr(0, UINT32_MAX), limits, size_of}.split();
+}
+
+std::vector<passage> halve_passage(std::string_view text, passage whole) {
+  text = text.substr(0, whole.end);
+  const std::size_t quarter = (whole.end - whole.begin) / 4;
+  const std::size_t middle = whole.begin + 2 * quarter;
+  // White space comes first, then the distance from the middle.
+  const auto cost = [&](std::size_t at) {
+    return std::pair{!is_blank(symbol_at(text, at).value), at < middle ? middle - at : at - middle};
+  };
+  std::size_t cut = whole.begin;
+  for (std::size_t at = whole.begin; at <= middle + quarter; at = symbol_at(text, at).end)
+    if (at >= middle - quarter && (cut == whole.begin || cost(at) < cost(cut))) cut = at;
+  std::vector<passage> halves;
+  for (const auto& [begin, end] : {std::pair<std::size_t, std::size_t>{whole.begin, cut}, {cut, whole.end}})
+    if (const auto first = skip_blanks(text, begin); first < end)
+      halves.push_back({static_cast<std::uint32_t>(first), static_cast<std::uint32_t>(end)});
+  return halves;
 }
 
 } // namespace troupe::search

@@ -30,4 +30,9 @@ using passage_measure = std::function<std::size_t(std::string_view)>;
 std::vector<passage> split_passages(std::string_view text, const passage_limits& limits,
                                     const passage_measure& size_of);
 
+/// The two halves of a passage of `text`, split at the white space that is nearest to its middle, or between
+/// code points if its middle half has none. A half that is only white space is left out. Precondition: the
+/// passage has at least 16 bytes.
+std::vector<passage> halve_passage(std::string_view text, passage whole);
+
 } // namespace troupe::search

@@ -24,8 +24,28 @@ TEST(embed_worker, answers_each_text_in_its_place) {
   EXPECT_EQ(a[1].result, attempt_result::nothing);
   EXPECT_EQ(a[2].result, attempt_result::failed);
   EXPECT_EQ(a[2].why, "cannot be embedded");
+  EXPECT_EQ(caller.last<embedded_texts>().outage, "");
   EXPECT_EQ(a[3].result, attempt_result::unavailable);
   EXPECT_EQ(a[4].result, attempt_result::embedded);
+}
+
+TEST(embed_worker, a_model_that_fails_for_every_text_has_an_outage) {
+  struct broken_model : fake_model {
+    using fake_model::fake_model;
+    result<passage_vectors> embed(std::string_view) override { return error{errc::io_error, "not finite"}; }
+  };
+  stage s;
+  probe caller{s};
+  embed_worker_options o;
+  o.make = []() -> result<std::unique_ptr<search::embedder>> {
+    return std::unique_ptr<search::embedder>{std::make_unique<broken_model>(8)};
+  };
+  caller.tell(s.spawn(embed_worker_behavior, o), embed_texts{{"a", "b"}});
+  s.run();
+  const auto made = caller.last<embedded_texts>();
+  EXPECT_EQ(made.outage, "the model embeds no text: not finite");
+  EXPECT_EQ(made.attempts.at(0).result, attempt_result::unavailable);
+  EXPECT_EQ(made.attempts.at(1).result, attempt_result::unavailable);
 }
 
 TEST(embed_worker, corrects_the_words_that_the_model_does_not_know) {
@@ -60,7 +80,7 @@ TEST(embed_worker, rests_after_it_had_to_wait_for_the_processor) {
   o.worked_ms = [&] { return std::exchange(worked, worked + work); };
   auto worker = s.spawn(embed_worker_behavior, o);
   const auto rest_after = [&](std::int64_t took_ms, std::int64_t worked_ms) {
-    took = took_ms / 2; // embedding the text reads the time once more
+    took = took_ms;
     work = worked_ms;
     caller.tell(worker, embed_texts{{"a"}});
     s.run();

@@ -118,7 +118,7 @@ TEST_F(embedder_test, every_value_gets_its_vector_or_the_word_that_it_has_none) 
 
 TEST_F(embedder_test, gives_way_to_writes_between_two_batches) {
   std::int64_t now = 0, worked = 0;
-  worker_options.now_ms = [&] { return now += 20; };
+  worker_options.now_ms = [&] { return now += 40; };
   worker_options.worked_ms = [&] { return worked += 10; };
   auto o = options_of(test_model());
   o.batch_values = 1;
@@ -154,25 +154,41 @@ TEST_F(embedder_test, a_value_outside_the_scope_is_skipped) {
   }
 }
 
-TEST_F(embedder_test, a_value_that_is_the_cause_does_not_stop_the_others_and_is_given_up) {
+TEST_F(embedder_test, only_a_value_that_is_refused_is_given_up) {
+  std::int64_t ms = 2'000;
+  worker_options.now_ms = [&] { return ms; };
   start(options_of(test_model()));
   apply(putting_text("a", "away"));
+  apply(putting_text("aa", "impossible"));
   for (int i = 0; i < 40; ++i)
     apply(putting_text("b" + std::to_string(i), "fine"));
   lead();
-  std::int64_t ms = 2'000;
-  for (; ms < 12'000; ms += 500)
+  settle();
+  EXPECT_EQ(machine->pending_vectors(), 2U) << "the others do not wait for them";
+  for (; ms < 100'000; ms += 500)
     settle(), tick_to(ms);
-  EXPECT_LE(machine->pending_vectors(), 1u);
-  for (; ms < 40'000; ms += 500)
-    settle(), tick_to(ms);
-  EXPECT_EQ(machine->pending_vectors(), 0u);
+  EXPECT_EQ(machine->pending_vectors(), 1U);
+  EXPECT_EQ(machine->changes_after({}, 0).failed, 1U);
+}
+
+TEST_F(embedder_test, a_model_with_prefixes_waits_for_level_9) {
+  auto model = test_model();
+  model.query_prefix = "query: ";
+  start(options_of(model));
+  apply({{}, {}, set_embedding{test_model()}});
+  lead();
+  tick_to(5'000);
+  EXPECT_TRUE(proposed().empty());
+  apply({{}, {}, raise_feature_level{9}});
+  tick_to(7'000);
+  settle();
+  EXPECT_EQ(machine->embedding().model, model);
 }
 
 TEST_F(embedder_test, one_that_is_alone_in_its_batch_does_not_stop_those_behind_it) {
   auto o = options_of(test_model());
   o.batch_values = 1;
-  o.tries_max = 1'000;
+  o.batch_bytes = 1;
   start(o);
   apply(putting_text("a", "away"));
   apply(putting_text("b", "fine"));
@@ -392,11 +408,12 @@ TEST_F(embedder_sync, is_refused_when_no_vector_can_be_had) {
   start(options_of(test_model()));
   lead();
   settle();
-  for (auto* text : {"away", "impossible"}) {
+  for (const auto& [text, kind] :
+       {std::pair{"away", refusal_kind::overloaded}, {"impossible", refusal_kind::invalid}}) {
     write(putting_text("a", text));
     auto r = refused();
     ASSERT_TRUE(r) << text;
-    EXPECT_EQ(r->kind, refusal_kind::overloaded);
+    EXPECT_EQ(r->kind, kind);
     EXPECT_TRUE(proposed().empty());
   }
 }

@@ -251,10 +251,9 @@ TEST_F(indexer_test, a_query_that_cannot_be_embedded) {
   start(with_model());
   set_model(test_model());
   EXPECT_EQ(search(meaning(" , ")).code, search_outcome::bad_request);
-  for (auto* text : {"away", "impossible"}) {
-    ask(meaning(text));
-    EXPECT_EQ(refusal_in(*answered()), refusal_kind::overloaded);
-  }
+  EXPECT_EQ(search(meaning("impossible")).code, search_outcome::bad_request);
+  ask(meaning("away"));
+  EXPECT_EQ(refusal_in(*answered()), refusal_kind::overloaded);
 }
 
 TEST_F(indexer_test, what_is_switched_off_is_said) {

@@ -1,129 +1,16 @@
 #include "net/embedding/http_embedder.hpp"
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/beast/core.hpp>
-#include <boost/beast/http.hpp>
-#include <boost/json.hpp>
+#include "command/limits.hpp"
+#include "net/embedding/endpoint_connection.hpp"
+#include "tests/net/embedding_service.hpp"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <atomic>
-#include <deque>
-#include <functional>
-#include <mutex>
-#include <optional>
-#include <thread>
+#include <algorithm>
 
 namespace troupe::net::http_embedder_tests {
 namespace {
-
-namespace asio = boost::asio;
-namespace beast = boost::beast;
-namespace http = boost::beast::http;
-namespace json = boost::json;
-
-using request = http::request<http::string_body>;
-using response = http::response<http::string_body>;
-
-response answer(unsigned status, std::string body) {
-  response r;
-  r.version(11);
-  r.result(status);
-  r.body() = std::move(body);
-  return r;
-}
-
-/// A response with a vector for each input, in reverse order. Its first number is the length of the input.
-response vectors_for(const request& asked, std::size_t dimension) {
-  json::array data;
-  const auto body = json::parse(asked.body());
-  const auto& inputs = body.at("input").as_array();
-  for (std::size_t i = inputs.size(); i-- > 0;) {
-    json::array vector;
-    for (std::size_t d = 0; d < dimension; ++d)
-      vector.emplace_back(static_cast<double>(inputs[i].as_string().size()) + static_cast<double>(d) / 4);
-    data.push_back({{"object", "embedding"}, {"index", i}, {"embedding", std::move(vector)}});
-  }
-  return answer(200, json::serialize(json::object{{"object", "list"}, {"data", std::move(data)}}));
-}
-
-/// An embedding service on a local port. Each script answers one request, and the last script all further
-/// ones. Each connection serves one request.
-class service {
-public:
-  /// Returns the response. None: the client gets no response until it gives up.
-  using script = std::function<std::optional<response>(const request&)>;
-
-  explicit service(std::deque<script> scripts)
-      : scripts_(std::move(scripts)), acceptor_(context_, {asio::ip::make_address("127.0.0.1"), 0}),
-        port_(acceptor_.local_endpoint().port()), thread_([this] { serve(); }) {}
-
-  ~service() {
-    stopping_ = true;
-    // This connection ends the accept() of the thread.
-    asio::ip::tcp::socket last{context_};
-    boost::system::error_code ignored;
-    last.connect({asio::ip::make_address("127.0.0.1"), port_}, ignored);
-    thread_.join();
-  }
-
-  std::string url() const { return "http://127.0.0.1:" + std::to_string(port_); }
-
-  std::vector<request> requests() const {
-    std::lock_guard lock{mutex_};
-    return requests_;
-  }
-
-private:
-  void serve() {
-    for (;;) {
-      boost::system::error_code failed;
-      auto socket = acceptor_.accept(failed);
-      if (failed || stopping_) return;
-      beast::flat_buffer buffer;
-      request asked;
-      http::read(socket, buffer, asked, failed);
-      if (failed) continue;
-      {
-        std::lock_guard lock{mutex_};
-        requests_.push_back(asked);
-      }
-      const auto now = scripts_.front();
-      if (scripts_.size() > 1) scripts_.pop_front();
-      auto says = now(asked);
-      if (!says) {
-        request none;
-        http::read(socket, buffer, none, failed); // until the client closes the connection
-        continue;
-      }
-      says->keep_alive(false);
-      says->prepare_payload();
-      http::write(socket, *says, failed);
-    }
-  }
-
-  std::deque<script> scripts_;
-  asio::io_context context_;
-  asio::ip::tcp::acceptor acceptor_;
-  unsigned short port_;
-  std::atomic<bool> stopping_ = false;
-  mutable std::mutex mutex_;
-  std::vector<request> requests_;
-  std::thread thread_;
-};
-
-service::script says(unsigned status, const std::string& body) {
-  return [=](const request&) { return answer(status, body); };
-}
-
-service::script gives_vectors(std::size_t dimension) {
-  return [=](const request& asked) { return vectors_for(asked, dimension); };
-}
-
-service::script hangs() {
-  return [](const request&) { return std::optional<response>{}; };
-}
 
 class http_embedder_test : public ::testing::Test {
 protected:
@@ -135,7 +22,11 @@ protected:
     o.tries = 3;
     o.backoff = std::chrono::milliseconds{100};
     o.backoff_max = std::chrono::milliseconds{150};
-    o.wait = [this](std::chrono::milliseconds time) { waits_.push_back(time.count()); };
+    o.wait = [this](std::chrono::milliseconds time) {
+      waits_.push_back(time.count());
+      now_ms_ += time.count();
+    };
+    o.now_ms = [this] { return now_ms_; };
     return o;
   }
 
@@ -146,6 +37,7 @@ protected:
   }
 
   std::vector<std::int64_t> waits_;
+  std::int64_t now_ms_ = 1;
 };
 
 TEST_F(http_embedder_test, sends_a_request_and_reads_the_vectors) {
@@ -173,7 +65,7 @@ TEST_F(http_embedder_test, sends_a_request_and_reads_the_vectors) {
 TEST_F(http_embedder_test, sends_a_long_text_in_passages_and_batches) {
   service s{{gives_vectors(3)}};
   std::string text;
-  while (text.size() < 20 * http_embedder_passage_bytes)
+  while (text.size() < 40 * http_embedder_passage_bytes)
     text += "Some words of a sentence that is not short. ";
   const auto made = embed(s, text);
   ASSERT_TRUE(made) << made.error().detail;
@@ -303,8 +195,204 @@ TEST_F(http_embedder_test, refuses_invalid_options) {
   EXPECT_TRUE(refused([](auto& o) { o.dimension = 0; }));
   EXPECT_TRUE(refused([](auto& o) { o.dimension = http_embedder_dimension_max + 1; }));
   EXPECT_TRUE(refused([](auto& o) { o.key = "a\r\nX-Other: b"; }));
+  EXPECT_TRUE(refused([](auto& o) { o.key_header = "a: b"; }));
+  EXPECT_TRUE(refused([](auto& o) { o.inputs_max = 0; }));
   EXPECT_TRUE(refused([](auto& o) { o.tries = 0; }));
   EXPECT_TRUE(refused([](auto& o) { o.timeout = std::chrono::milliseconds{0}; }));
+}
+
+TEST(embeddings_url, takes_the_addresses_that_providers_document) {
+  for (const std::string query : {"", "?api-version=2024-02-01&path=/v1/"}) {
+    for (const std::string end : {"", "/", "/v1", "/v1/", "/v1/embeddings", "/v1/embeddings/"})
+      for (const std::string base : {"https://h:1", "https://h/proxy", "http://embeddings", "http://v1"})
+        EXPECT_EQ(embeddings_url(base + end + query), base + "/v1/embeddings" + query);
+    EXPECT_EQ(embeddings_url("https://h/deployments/d/embeddings" + query),
+              "https://h/deployments/d/embeddings" + query);
+  }
+}
+
+TEST_F(http_embedder_test, an_error_is_one_line_without_secrets) {
+  service s{{says(401, "wrong key\r\nsecret\xff" + std::string(1'000, 'x'))}};
+  auto o = options(s);
+  o.url += "?key=hidden";
+  o.key = "secret";
+  const auto why = (*http_embedder::make(o))->embed("a").error().detail;
+  EXPECT_THAT(why, ::testing::StartsWith(s.url() + "/v1/embeddings: status 401: wrong key  *** x"));
+  EXPECT_LT(why.size(), 300U);
+}
+
+using strings = std::vector<std::string>;
+
+strings inputs_of(const request& asked) {
+  return json::value_to<strings>(json::parse(asked.body()).at("input"));
+}
+
+/// `bad` answers the requests with an input for which `is_bad` holds.
+service::script unless(const std::function<bool(const std::string&)>& is_bad, const service::script& bad) {
+  return [=](const request& asked) {
+    return std::ranges::any_of(inputs_of(asked), is_bad) ? bad(asked) : vectors_for(asked, 3);
+  };
+}
+
+bool is_poison(const std::string& text) {
+  return text.find("poison") != std::string::npos;
+}
+
+service::script says_later(unsigned status, const std::string& retry_after) {
+  return [=](const request&) {
+    auto r = answer(status, "later");
+    r.set(http::field::retry_after, retry_after);
+    return r;
+  };
+}
+
+class http_embedder_batch : public http_embedder_test {
+protected:
+  /// A sign for each text: embedded (+), refused (x), or to be tried again (?).
+  std::string outcomes(http_embedder& embedder, const strings& texts,
+                       search::text_role role = search::text_role::stored) {
+    batch_ = embedder.embed_all(texts, {.role = role});
+    std::string out;
+    for (const auto& made : batch_.texts)
+      out += made ? '+' : made.error().code == errc::io_error ? 'x' : '?';
+    return out;
+  }
+  std::string outcomes(const http_embedder_options& o, const strings& texts,
+                       search::text_role role = search::text_role::stored) {
+    return outcomes(**http_embedder::make(o), texts, role);
+  }
+
+  search::embedded_batch batch_;
+  const strings poisoned_{"a", "bb", "poison", "dddd", "eeeee"};
+};
+
+TEST_F(http_embedder_batch, only_the_text_that_is_refused_alone_has_failed) {
+  for (const auto& refusal : {says(400, "no"), says(413, "no"), says(422, "no"), says(500, "no"),
+                              says(200, R"({"data":[{"embedding":[0,0,0]}]})")}) {
+    service s{{unless(is_poison, refusal)}};
+    ASSERT_EQ(outcomes(options(s), poisoned_), "++x++");
+    EXPECT_EQ(batch_.outage, "");
+    for (const std::size_t i : {0, 1, 3, 4})
+      EXPECT_EQ(batch_.texts[i]->vectors.at(0), static_cast<float>(i + 1));
+  }
+}
+
+TEST_F(http_embedder_batch, a_text_without_an_answer_has_not_failed_and_holds_up_no_other) {
+  for (const unsigned status : {408, 502, 503, 504}) {
+    service s{{unless(is_poison, says(status, "no"))}};
+    EXPECT_EQ(outcomes(options(s), poisoned_), "++?++") << status;
+    EXPECT_EQ(batch_.outage, "");
+  }
+}
+
+TEST_F(http_embedder_batch, what_meets_every_text_is_an_outage) {
+  for (const unsigned status : {200, 400, 401, 404, 429, 500, 503}) {
+    service s{{says(status, "no")}};
+    EXPECT_EQ(outcomes(options(s), poisoned_), "?????") << status;
+    EXPECT_NE(batch_.outage, "");
+    EXPECT_LE(s.requests().size(), 5U);
+  }
+}
+
+TEST_F(http_embedder_batch, an_outage_at_any_moment_fails_no_healthy_text) {
+  for (std::size_t good = 0; good < 12; ++good) {
+    std::deque<service::script> scripts(good, unless(is_poison, says(500, "no")));
+    scripts.push_back(says(500, "down"));
+    service s{scripts};
+    EXPECT_THAT(outcomes(options(s), poisoned_), ::testing::MatchesRegex("[+?]{2}[x?][+?]{2}")) << good;
+  }
+}
+
+TEST_F(http_embedder_batch, a_refused_passage_is_halved_until_it_is_taken) {
+  service s{{unless([](const std::string& text) { return text.size() > 300; }, says(500, "too large"))}};
+  std::string text;
+  while (text.size() < 60 * http_embedder_passage_bytes)
+    text += "日本";
+  ASSERT_EQ(outcomes(options(s), {text, "short"}), "++");
+  const auto& made = *batch_.texts[0];
+  ASSERT_EQ(made.passages.size(), limits::passages_max);
+  ASSERT_EQ(made.vectors.size(), 3 * made.passages.size());
+  std::uint32_t at = 0;
+  for (std::size_t i = 0; i < made.passages.size(); at = made.passages[i++].end) {
+    EXPECT_EQ(made.passages[i].begin, at);
+    EXPECT_EQ(at % 3, 0U) << "between characters";
+    EXPECT_EQ(made.vectors[3 * i], static_cast<float>(made.passages[i].end - at));
+  }
+}
+
+TEST_F(http_embedder_batch, a_query_is_not_cut_down_to_the_part_that_is_taken) {
+  service s{{unless(is_poison, says(400, "no"))}};
+  EXPECT_EQ(outcomes(options(s), {std::string(100, 'a') + " poison"}, search::text_role::query), "x");
+}
+
+TEST_F(http_embedder_batch, a_server_error_is_not_the_error_of_a_caller) {
+  service s{{unless(is_poison, says(500, "no"))}};
+  EXPECT_EQ(outcomes(options(s), {"poison"}, search::text_role::query), "?");
+  EXPECT_EQ(batch_.outage, "") << "other callers are served";
+}
+
+TEST_F(http_embedder_batch, goes_on_where_a_rate_limit_has_stopped_it) {
+  int count = 0;
+  const auto serves = unless(is_poison, says(400, "no"));
+  service s{{[&](const request& asked) { return count++ % 6 == 0 ? serves(asked) : answer(429, "slowly"); }}};
+  auto o = options(s);
+  o.tries = 1;
+  EXPECT_EQ(outcomes(o, poisoned_), "++x++");
+}
+
+TEST_F(http_embedder_batch, waits_as_long_as_retry_after_says) {
+  service s{{says_later(429, "7"), says_later(503, "3"), gives_vectors(3)}};
+  EXPECT_EQ(outcomes(options(s), {"a"}), "+");
+  EXPECT_THAT(waits_, ::testing::ElementsAre(7'000, 3'000));
+}
+
+TEST_F(http_embedder_batch, a_long_retry_after_holds_back_all_connections) {
+  for (const auto* later : {"999999999", "Fri, 31 Dec 2100 23:59:59 GMT"}) {
+    service s{{says_later(429, later), gives_vectors(3)}};
+    const auto o = options(s);
+    EXPECT_EQ(outcomes(o, {"a"}), "?");
+    EXPECT_EQ(batch_.retry_after_ms, 3'600'000) << later;
+    EXPECT_EQ(outcomes(o, {"a"}, search::text_role::query), "?");
+    EXPECT_EQ(s.requests().size(), 1U);
+    now_ms_ += 3'600'000;
+    EXPECT_EQ(outcomes(o, {"a"}), "+");
+  }
+}
+
+TEST_F(http_embedder_batch, requests_shrink_for_an_endpoint_that_is_too_slow_for_them) {
+  service s{{hangs(), gives_vectors(3)}};
+  auto o = options(s);
+  o.timeout = std::chrono::milliseconds{500};
+  o.tries = 1;
+  o.inputs_max = 4;
+  const auto embedder = http_embedder::make(o);
+  const strings four(4, "a");
+  EXPECT_EQ(outcomes(**embedder, four), "++++");
+  EXPECT_EQ(outcomes(**embedder, four), "++++");
+  EXPECT_EQ(inputs_of(s.requests().back()).size(), 2U);
+  for (unsigned i = 0; i < request_size::quick_answers_to_grow; ++i)
+    outcomes(**embedder, four);
+  EXPECT_EQ(inputs_of(s.requests().back()).size(), 4U);
+}
+
+TEST_F(http_embedder_batch, requests_shrink_for_a_rate_limit_that_never_admits_them) {
+  service s{
+      {[](const request& r) { return inputs_of(r).size() > 2 ? answer(429, "tokens") : vectors_for(r, 3); }}};
+  const auto embedder = http_embedder::make(options(s));
+  EXPECT_EQ(outcomes(**embedder, poisoned_), "?????");
+  now_ms_ += request_size::limited_ms_max;
+  EXPECT_EQ(outcomes(**embedder, poisoned_), "?????");
+  EXPECT_EQ(outcomes(**embedder, poisoned_), "+++++");
+}
+
+TEST_F(http_embedder_batch, the_end_of_a_callers_time_is_no_outage) {
+  service s{{hangs()}};
+  const auto batch =
+      (*http_embedder::make(options(s)))->embed_all(strings{"a"}, {search::text_role::query, [] {
+                                                                     return 50;
+                                                                   }});
+  EXPECT_EQ(batch.texts.at(0).error().code, errc::unavailable);
+  EXPECT_EQ(batch.outage, "");
 }
 
 } // namespace

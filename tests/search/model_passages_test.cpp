@@ -26,6 +26,20 @@ TEST(passages_test, a_text_that_fits_is_whole) {
   EXPECT_EQ(parts_of(" a b. ", {.size_max = 6, .bytes_max = 100}), (strings{" a b. "}));
 }
 
+TEST(passages_test, halves_end_between_words_or_else_between_characters) {
+  const auto halves = [](const std::string& text) {
+    const auto whole = "before " + text + " after";
+    strings parts;
+    for (const auto& p : halve_passage(whole, {7, static_cast<std::uint32_t>(7 + text.size())}))
+      parts.push_back(whole.substr(p.begin, p.end - p.begin));
+    return parts;
+  };
+  EXPECT_EQ(halves("one two three four five six"), (strings{"one two three", "four five six"}));
+  EXPECT_EQ(halves("a bcdefghijklmnopqrs"), (strings{"a bcdefghi", "jklmnopqrs"}));
+  EXPECT_EQ(halves("日本語の文章です"), (strings{"日本語の", "文章です"}));
+  EXPECT_EQ(halves("word                "), (strings{"word      "}));
+}
+
 TEST(passages_test, white_space_has_no_passages) {
   for (const char* text : {"", " ", "\n\t\r \u00A0\u2003\u3000\u2028"})
     EXPECT_TRUE(split_passages(text, {.size_max = 100, .bytes_max = 100}, bytes_of).empty());

@@ -1,0 +1,25 @@
+#pragma once
+
+// Gets the vectors of several texts from an endpoint, in as few requests as it takes.
+//
+// An error does not say which input caused it, or whether any did. So after an error that an input may have
+// caused, a probe is sent. If that fails too, the endpoint has an outage, and no text is blamed. Otherwise
+// the inputs are sent in two halves, and so on, until one passage is alone. A refused passage is halved
+// itself, because the usual cause is a limit of tokens, which cannot be counted here.
+
+#include "net/embedding/endpoint_connection.hpp"
+#include "net/embedding/endpoint_pace.hpp"
+#include "search/model/embedder.hpp"
+
+#include <span>
+#include <string>
+
+namespace troupe::net {
+
+/// Precondition: the options have `now_ms` and `hold`.
+search::embedded_batch embed_at_endpoint(endpoint_connection& connection,
+                                         const http_embedder_options& options, request_size& size,
+                                         std::span<const std::string> texts,
+                                         const search::embed_terms& terms);
+
+} // namespace troupe::net

@@ -89,9 +89,19 @@ void start_when_reached(watch_hub_pointer self, index_t index) {
       });
 }
 
+void refuse_all(watch_hub_state& s, const refusal& why) {
+  s.table->remove_if([&](const watch_selection&, const waiting_watch& w) {
+    s.answers.refuse(w.sink, w.id, why);
+    return true;
+  });
+  for (auto& [index, w] : std::exchange(s.starting, {}))
+    s.answers.refuse(w.sink, w.id, why);
+}
+
 void accept(watch_hub_pointer self, watch_batch& batch) {
   auto& s = self->state;
   follow_access(s, batch.access);
+  if (batch.cut_off) refuse_all(s, *batch.cut_off);
   const bool asked = s.starting.contains(batch.index);
   for (auto& w : batch.watches) {
     if (w.request.from)

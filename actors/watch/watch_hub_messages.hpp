@@ -11,6 +11,7 @@
 #include <caf/typed_actor.hpp>
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace troupe {
@@ -25,11 +26,13 @@ struct routed_watch {
 };
 
 /// Watches without `from` begin behind this log index. Sent without watches when the access table has
-/// changed.
+/// changed, and with `cut_off`.
 struct watch_batch {
   index_t index;
   std::vector<routed_watch> watches;
   storage::access_table access = {};
+  /// Set when this node has stopped learning of new writes: the answer to all watches that wait.
+  std::optional<refusal> cut_off = std::nullopt;
 };
 
 /// The next step for a watch that is behind.

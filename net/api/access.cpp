@@ -260,7 +260,7 @@ constexpr std::string_view put_user_openapi = R"json(
 constexpr std::string_view delete_user_openapi = R"json(
 "delete": {
   "operationId": "deleteUser", "tags": ["access"], "summary": "Remove a user",
-  "description": "Ends the tokens of the user. The last administrator cannot be removed.",
+  "description": "Revokes the tokens of the user. The last administrator cannot be removed.",
   "parameters": [
     {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
      "example": "ada"}
@@ -311,7 +311,7 @@ constexpr std::string_view post_token_openapi = R"json(
 constexpr std::string_view get_tokens_openapi = R"json(
 "get": {
   "operationId": "getTokens", "tags": ["access"], "summary": "List the tokens",
-  "description": "Their ids, names and ends. The tokens themselves are not stored.",
+  "description": "Their ids, names and expiry. The tokens themselves are not stored.",
   "responses": {
     "200": {"$ref": "#/components/responses/AccessListing"},
 )json";

@@ -46,7 +46,7 @@ parsed<void> check_sender(const http_request& request, route_family family) {
                                                "cluster file");
   }
   // A page cannot read the answer to a request that it sends to another site, so reads are harmless.
-  if (request.method == http_method::get || request.method == http_method::head) return {};
+  if (is_safe(request.method)) return {};
   if (request.sender == http_sender::foreign_site)
     return problem(problems::foreign_page, "a browser sent this for a page of another site (Sec-Fetch-Site)");
   return problem(problems::foreign_page, "a browser sent this for a page of " + request.foreign.value_or("") +
@@ -54,13 +54,29 @@ parsed<void> check_sender(const http_request& request, route_family family) {
                                              "hosts in [http] of the cluster file");
 }
 
-/// RFC 6750, section 2.1. Other credentials may be meant for a proxy, and count as none.
+/// Revisions and lease ids mean nothing in another cluster, such as one that was created at the same address.
+parsed<void> check_cluster(std::string_view header, cluster_id own) {
+  cluster_id named;
+  if (!parse_hex128(header, named.high, named.low))
+    return problem(problems::bad_header, "Troupe-Cluster-Id has 32 lower-case hexadecimal digits");
+  // The request must not wait for the cluster to form, which may give it another id.
+  if (!own) return unavailable(problems::not_ready, "this node does not belong to a cluster yet", 1'000);
+  if (named == own) return {};
+  return problem(problems::other_cluster, "this node belongs to the cluster " + own.to_string() +
+                                              ", not to " + named.to_string() + "; nothing was done");
+}
+
+/// RFC 6750, section 2.1. Other credentials may be meant for a proxy, and count as none. So may a token that
+/// no node drew, but that of the first administrator can have any form.
 credentials read_authorization(std::string_view header) {
   constexpr std::string_view scheme = "Bearer ";
   if (header.size() < scheme.size() || ::strncasecmp(header.data(), scheme.data(), scheme.size()) != 0)
     return {};
   const auto token = api::trim(header.substr(scheme.size()));
-  return looks_like_token(token) ? credentials_of(token) : credentials{};
+  if (token.empty()) return {};
+  auto from = credentials_of(token);
+  from.maybe_for_proxy = !looks_like_token(token);
+  return from;
 }
 
 translation handled(const route& by, route_request& request) {
@@ -72,7 +88,7 @@ translation handled(const route& by, route_request& request) {
 
 } // namespace
 
-translation http_api::translate(http_request&& request) const {
+translation http_api::translate(http_request&& request, cluster_id cluster) const {
   if (request.repeated_header)
     return {route_family::unknown,
             problem(problems::bad_header, "a header that may stand only once is repeated")};
@@ -84,6 +100,9 @@ translation http_api::translate(http_request&& request) const {
     if (auto allowed = check_sender(request, match.family); !allowed)
       return {match.family, std::move(allowed).response()};
   if (!match.found) return {match.family, no_route(*target, match)};
+  if (request.cluster)
+    if (auto same = check_cluster(*request.cluster, cluster); !same)
+      return {match.family, std::move(same).response()};
   route_request found{options_, request, *target};
   return handled(*match.found, found);
 }

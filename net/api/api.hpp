@@ -41,6 +41,8 @@ struct api_options {
   bool search_on = false;
   /// The text behind GET /metrics. None: the route answers 404.
   std::function<std::string()> metrics_text;
+  /// Of searches that name no syntax.
+  search_syntax default_syntax = search_syntax::plain;
 };
 
 struct http_call;
@@ -74,7 +76,8 @@ class http_api {
 public:
   explicit http_api(api_options options) : options_(std::move(options)) {}
 
-  translation translate(http_request&& request) const;
+  /// `cluster`: that of this node; none while it forms.
+  translation translate(http_request&& request, cluster_id cluster = {}) const;
   const api_options& options() const { return options_; }
 
 private:

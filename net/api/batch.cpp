@@ -244,6 +244,7 @@ constexpr std::string_view post_bulk_openapi = R"json(
         "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
       }
     },
+    "409": {"$ref": "#/components/responses/NotPossible"},
     "422": {"$ref": "#/components/responses/IdempotencyConflict"},
     "507": {"$ref": "#/components/responses/MemoryFull"},
 )json";
@@ -301,9 +302,9 @@ constexpr std::string_view post_incr_openapi = R"json(
 
 constexpr std::string_view post_touch_openapi = R"json(
 "post": {
-  "operationId": "postTouch", "tags": ["keys"], "summary": "Change when a key ends",
-  "description": "Writes the value that the key has once more, with another end: after the time `ttl`, with
-    a `lease`, or never if neither is given.",
+  "operationId": "postTouch", "tags": ["keys"], "summary": "Change when a key expires",
+  "description": "Writes the value that the key has once more, to expire after `ttl`, with a `lease`, or
+    never if neither is given.",
   "parameters": [{"$ref": "#/components/parameters/idempotencyKey"}],
   "requestBody": {
     "required": true,
@@ -311,7 +312,7 @@ constexpr std::string_view post_touch_openapi = R"json(
   },
   "responses": {
     "200": {
-      "description": "The key has its new end",
+      "description": "The key has its new expiry",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/TouchResult"}}},
       "headers": {
         "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},

@@ -74,6 +74,7 @@ void append_search(std::string& out, const search_status& search) {
   append_field(out, ",\"documents\":", search.documents);
   append_field(out, ",\"vectors\":", search.vectors);
   append_field(out, ",\"pending\":", search.pending);
+  append_field(out, ",\"failed\":", search.failed);
   append_text_or_null(out, ",\"model\":", search.model);
   out += '}';
 }

@@ -175,6 +175,9 @@ parsed<void> check_value(media_type type, std::string_view body, std::size_t dep
 }
 
 parsed<void> check_body_headers(const http_request& request) {
+  // The fragment would replace the whole (RFC 9110, section 14.5). Other methods must ignore the header.
+  if (request.content_range && request.method == http_method::put)
+    return problem(problems::bad_header, "Content-Range is not supported: a PUT carries the whole value");
   if (!request.length_known)
     return problem(problems::length_required,
                    "the request needs a body with Content-Length or chunked encoding");

@@ -74,7 +74,7 @@ parsed<media_type> classify(const std::optional<std::string>& content_type, std:
                             std::size_t depth_max);
 /// Text must be valid UTF-8 and JSON must be valid JSON.
 parsed<void> check_value(media_type type, std::string_view body, std::size_t depth_max);
-/// 411 and 415 for routes that need a body.
+/// 400, 411 and 415 for routes that need a body.
 parsed<void> check_body_headers(const http_request& request);
 /// For routes that accept no body.
 parsed<void> check_no_body(const http_request& request);

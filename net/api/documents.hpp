@@ -49,6 +49,7 @@ struct search_view {
 };
 /// Precondition: the code of `result` is ok.
 std::string search_document(const search_view& view, const search_result& result);
+std::string retry_embeddings_document(const command_result& result);
 
 enum class access_view { own, users, roles, tokens };
 std::string access_document(const access_listing& listing, access_view view);

@@ -51,6 +51,7 @@ struct metrics_answer {
 http_call probe_call(decltype(request::body) probe, const api_options& options) {
   http_call call{std::move(probe), options.ready_timeout_ms, ready_answer{}};
   call.from.caller = member_caller;
+  call.from.readiness_probe = true;
   return call;
 }
 
@@ -146,7 +147,8 @@ constexpr std::string_view get_metrics_openapi = R"json(
     "404": {"$ref": "#/components/responses/NotFound"},
     "401": {"$ref": "#/components/responses/Unauthenticated"},
     "403": {"$ref": "#/components/responses/Forbidden"},
-    "421": {"$ref": "#/components/responses/ForeignHost"}
+    "421": {"$ref": "#/components/responses/ForeignHost"},
+    "504": {"$ref": "#/components/responses/TimedOut"}
   }
 }
 )json";

@@ -184,11 +184,15 @@ constexpr std::string_view get_key_openapi = R"json(
       },
       "content": {
         "text/plain": {"schema": {"type": "string"}},
-        "application/json": {"schema": {"$ref": "#/components/schemas/Envelope"}},
+        "application/json": {
+          "schema": {
+            "anyOf": [{"$ref": "#/components/schemas/Envelope"}, {"$ref": "#/components/schemas/JsonValue"}]
+          }
+        },
         "application/octet-stream": {"schema": {"type": "string", "format": "binary"}}
       }
     },
-    "304": {"description": "The value is still the one that If-None-Match names"},
+    "304": {"$ref": "#/components/responses/NotModified"},
     "404": {"$ref": "#/components/responses/NotFound"},
     "410": {"$ref": "#/components/responses/Compacted"},
     "412": {"$ref": "#/components/responses/PreconditionFailed"},

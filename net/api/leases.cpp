@@ -42,18 +42,23 @@ http_response lease_not_found(lease_id id, std::string&& headers) {
                  std::move(headers));
 }
 
-void append_lease(std::string& out, const lease_status& lease) {
+void append_remaining(std::string& out, const lease_status& lease) {
+  if (lease.left_ms >= 0) append_field(out, ",\"remaining_ms\":", lease.left_ms);
+}
+
+void append_lease(std::string& out, const lease_status& lease, bool with_remaining) {
   append_field(out, "{\"lease\":", lease.id.value);
   append_field(out, ",\"ttl_ms\":", lease.ttl_ms);
   append_field(out, ",\"keys\":", lease.keys);
+  if (with_remaining) append_remaining(out, lease);
   out += '}';
 }
 
-void append_leases(std::string& out, const std::vector<lease_status>& leases) {
+void append_leases(std::string& out, const std::vector<lease_status>& leases, bool with_remaining) {
   out += '[';
   for (auto& lease : leases) {
     if (&lease != &leases.front()) out += ',';
-    append_lease(out, lease);
+    append_lease(out, lease, with_remaining);
   }
   out += ']';
 }
@@ -111,6 +116,7 @@ struct lease_keys_answer {
     std::string document;
     append_field(document, "{\"lease\":", id.value);
     append_field(document, ",\"ttl_ms\":", result.leases.front().ttl_ms);
+    append_remaining(document, result.leases.front());
     document += ",\"keys\":[";
     for (auto& item : result.items) {
       if (&item != &result.items.front()) document += ',';
@@ -156,6 +162,7 @@ parsed<http_call> get_leases(route_request& request) {
   auto mode = read_mode(request.target);
   if (!mode) return std::move(mode).response();
   lease_query query;
+  query.with_time_left = true;
   if (const auto after = request.target.parameter("after")) {
     const auto id = read_lease(*after);
     if (!id) return problem(problems::bad_parameter, "after: " + id.error().detail);
@@ -198,7 +205,7 @@ constexpr std::string_view post_lease_openapi = R"json(
           "type": "object",
           "properties": {
             "ttl": {"type": "string", "description": "`500ms`, `30s`, `5m`, `12h`, `7d`; at most `3650d`"},
-            "id": {"$ref": "#/components/schemas/LeaseId"}
+            "id": {"$ref": "#/components/schemas/LeaseIdInRequest"}
           },
           "required": ["ttl"],
           "additionalProperties": false,
@@ -215,7 +222,8 @@ constexpr std::string_view post_lease_openapi = R"json(
           "schema": {
             "type": "object",
             "properties": {
-              "lease": {"$ref": "#/components/schemas/LeaseId"},
+              "lease": {"type": "integer", "format": "int64", "minimum": 1, "nullable": true,
+                        "description": "null: the answer to a retry was not remembered"},
               "ttl_ms": {"type": "integer", "format": "int64"},
               "revision": {"type": "integer", "format": "int64", "minimum": 0}
             }
@@ -273,7 +281,7 @@ constexpr std::string_view renew_leases_openapi = R"json(
           "properties": {
             "leases": {
               "type": "array",
-              "items": {"$ref": "#/components/schemas/LeaseId"},
+              "items": {"$ref": "#/components/schemas/LeaseIdInRequest"},
               "minItems": 1,
               "maxItems": 10000
             }
@@ -323,6 +331,7 @@ constexpr std::string_view get_lease_openapi = R"json(
             "properties": {
               "lease": {"$ref": "#/components/schemas/LeaseId"},
               "ttl_ms": {"type": "integer", "format": "int64"},
+              "remaining_ms": {"$ref": "#/components/schemas/RemainingMs"},
               "keys": {"type": "array", "items": {"$ref": "#/components/schemas/Key"}},
               "more": {"type": "boolean"}
             }
@@ -336,7 +345,7 @@ constexpr std::string_view get_lease_openapi = R"json(
 
 constexpr std::string_view delete_lease_openapi = R"json(
 "delete": {
-  "operationId": "deleteLease", "tags": ["leases"], "summary": "End a lease now",
+  "operationId": "deleteLease", "tags": ["leases"], "summary": "Revoke a lease",
   "description": "Deletes its keys at one revision.",
   "parameters": [
     {"$ref": "#/components/parameters/leaseId"}, {"$ref": "#/components/parameters/idempotencyKey"}
@@ -350,7 +359,8 @@ constexpr std::string_view delete_lease_openapi = R"json(
             "type": "object",
             "properties": {
               "lease": {"$ref": "#/components/schemas/LeaseId"},
-              "deleted": {"type": "integer", "format": "int64", "minimum": 0, "description": "Keys"},
+              "deleted": {"type": "integer", "format": "int64", "minimum": 0, "nullable": true,
+                          "description": "Keys; null: the answer to a retry was not remembered"},
               "revision": {"type": "integer", "format": "int64", "minimum": 0}
             }
           }
@@ -414,7 +424,7 @@ std::string renew_document(const std::vector<lease_id>& asked, const query_resul
     renewed.push_back(lease.id);
   std::ranges::sort(renewed);
   std::string document = "{\"renewed\":";
-  append_leases(document, result.leases);
+  append_leases(document, result.leases, false); // each has its full TTL
   document += ",\"gone\":[";
   for (auto id : asked) {
     if (std::ranges::binary_search(renewed, id)) continue;
@@ -426,7 +436,7 @@ std::string renew_document(const std::vector<lease_id>& asked, const query_resul
 
 std::string leases_document(const query_result& result) {
   std::string document = "{\"leases\":";
-  append_leases(document, result.leases);
+  append_leases(document, result.leases, true);
   return document + (result.more ? ",\"more\":true}" : ",\"more\":false}");
 }
 

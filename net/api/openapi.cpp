@@ -3,14 +3,18 @@
 #include "net/api/docs_ui_embedded.hpp"
 #include "net/api/routes.hpp"
 
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
 #include <algorithm>
 #include <string>
 #include <utility>
-#include <vector>
 
 namespace troupe::net {
 
 namespace {
+
+namespace json = boost::json;
 
 /// Appends text in which JSON strings may be broken between words: each line break, with the indentation
 /// after it, becomes one blank.
@@ -23,29 +27,48 @@ void append_joined(std::string& out, std::string_view text) {
   }
 }
 
+json::object reference(std::string_view component) {
+  return {{"$ref", "#/components/" + std::string{component}}};
+}
+
+void add_cluster_header(json::object& responses) {
+  for (auto& response : responses)
+    if (auto& members = response.value().as_object(); !members.contains("$ref"))
+      members.emplace("headers", json::object{})
+          .first->value()
+          .as_object()
+          .emplace("Troupe-Cluster-Id", reference("headers/Troupe-Cluster-Id"));
+}
+
+/// What holds for every route: a request may name its cluster, and may be refused for that or for overload.
+void add_common_parts(json::object& operation) {
+  auto& parameters = operation.emplace("parameters", json::array{}).first->value().as_array();
+  parameters.push_back(reference("parameters/clusterId"));
+  auto& responses = operation.at("responses").as_object();
+  responses.emplace("400", reference("responses/BadRequest"));
+  responses.emplace("409", reference("responses/OtherCluster"));
+  responses.emplace("503", reference("responses/Unavailable"));
+  add_cluster_header(responses);
+}
+
 std::string make_document() {
-  std::vector<std::pair<std::string_view, std::string>> items; ///< path and members of its path item
+  json::object paths;
   for (auto* table : routes())
     for (auto& route : *table) {
       if (route.openapi.empty()) continue;
-      auto item = std::ranges::find(items, route.path, [](auto& known) { return known.first; });
-      const bool is_new = item == items.end();
-      auto& members = is_new ? items.emplace_back(route.path, "").second : item->second;
-      if (!is_new) members += ',';
-      append_joined(members, route.openapi);
-      append_joined(members, route.openapi_end);
+      std::string text = "{";
+      append_joined(text, route.openapi);
+      append_joined(text, route.openapi_end);
+      auto described = json::parse(text + '}');
+      auto& method = *described.as_object().begin();
+      add_common_parts(method.value().as_object());
+      auto& item = paths.emplace(route.path, json::object{}).first->value().as_object();
+      item.emplace(method.key(), std::move(method.value()));
     }
-  std::string document{TROUPE_EMBEDDED(openapi)};
-  document.resize(document.rfind('}'));
-  document += ",\"paths\":{";
-  for (auto& [path, members] : items) {
-    if (path != items.front().first) document += ',';
-    document += "\n\"";
-    document += path;
-    document += "\":{" + members + '}';
-  }
-  document += "}}\n";
-  return document;
+  auto document = json::parse(TROUPE_EMBEDDED(openapi));
+  add_cluster_header(document.at("components").at("responses").as_object());
+  document.as_object().emplace("paths", std::move(paths));
+  return json::serialize(document) + '\n';
 }
 
 } // namespace

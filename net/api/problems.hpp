@@ -25,6 +25,7 @@ inline constexpr problem_kind name_not_found{404, "name-not-found", "The user, r
 inline constexpr problem_kind method_not_allowed{405, "method-not-allowed", "This method does not work here"};
 inline constexpr problem_kind not_possible{409, "not-possible",
                                            "The state of the cluster does not allow this"};
+inline constexpr problem_kind other_cluster{409, "other-cluster", "The request is meant for another cluster"};
 inline constexpr problem_kind not_a_number{409, "not-a-number", "The value to count with is no whole number"};
 inline constexpr problem_kind counter_overflow{409, "counter-overflow", "The sum does not fit 64 bits"};
 /// The same type as lease_not_found, for a write of a key that names the lease.

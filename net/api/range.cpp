@@ -165,15 +165,36 @@ constexpr std::string_view get_range_openapi = R"json(
     {"$ref": "#/components/parameters/end"}, {"$ref": "#/components/parameters/limit"},
     {"$ref": "#/components/parameters/cursor"}, {"$ref": "#/components/parameters/keysOnly"},
     {"$ref": "#/components/parameters/reverse"}, {"$ref": "#/components/parameters/consistency"},
-    {"$ref": "#/components/parameters/revision"}
+    {"$ref": "#/components/parameters/revision"},
+    {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"}
   ],
   "responses": {
     "200": {
       "description": "One page; with `key` its value",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Page"}}},
-      "headers": {"Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"}}
+      "content": {
+        "application/json": {
+          "schema": {
+            "anyOf": [
+              {"$ref": "#/components/schemas/Page"}, {"$ref": "#/components/schemas/Envelope"},
+              {"$ref": "#/components/schemas/JsonValue"}
+            ]
+          }
+        },
+        "text/plain": {"schema": {"type": "string"}},
+        "application/octet-stream": {"schema": {"type": "string", "format": "binary"}}
+      },
+      "headers": {
+        "ETag": {"$ref": "#/components/headers/ETag"},
+        "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
+        "Troupe-TTL-Ms": {"$ref": "#/components/headers/Troupe-TTL-Ms"},
+        "Troupe-Lease": {"$ref": "#/components/headers/Troupe-Lease"}
+      }
     },
+    "304": {"$ref": "#/components/responses/NotModified"},
+    "404": {"$ref": "#/components/responses/NotFound"},
     "410": {"$ref": "#/components/responses/Compacted"},
+    "412": {"$ref": "#/components/responses/PreconditionFailed"},
+    "414": {"$ref": "#/components/responses/UriTooLong"},
 )json";
 
 constexpr std::string_view delete_range_openapi = R"json(
@@ -190,12 +211,22 @@ constexpr std::string_view delete_range_openapi = R"json(
     {"$ref": "#/components/parameters/start"}, {"$ref": "#/components/parameters/end"},
     {"name": "all", "in": "query", "description": "The range may be without a bound: all keys",
      "schema": {"type": "boolean"}},
+    {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"},
     {"$ref": "#/components/parameters/idempotencyKey"}
   ],
   "responses": {
     "200": {
       "description": "The keys are absent now; with `key` as for `DELETE /v1/kv/{key}`",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/DeleteRangeResult"}}},
+      "content": {
+        "application/json": {
+          "schema": {
+            "anyOf": [
+              {"$ref": "#/components/schemas/DeleteRangeResult"},
+              {"$ref": "#/components/schemas/DeleteResult"}
+            ]
+          }
+        }
+      },
       "headers": {
         "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
         "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}

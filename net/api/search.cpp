@@ -22,7 +22,11 @@ constexpr std::chrono::milliseconds timeout_max{60'000};
 
 struct search_call {
   search_request search;
-  std::uint32_t timeout_ms = 0;
+  std::uint32_t timeout_ms;
+
+  explicit search_call(const api_options& node) : timeout_ms(node.timeout_ms) {
+    search.syntax = node.default_syntax;
+  }
 };
 
 /// Sets what one parameter says. Returns what is wrong with its text, or nothing.
@@ -265,7 +269,7 @@ parsed<http_call> get_search(route_request& request) {
                    "explain", "paged",  "cursor",     "text_weight", "vector_weight", "min_similarity"});
       !valid)
     return std::move(valid).response();
-  search_call call{{}, request.options.timeout_ms};
+  search_call call{request.options};
   for (auto& one : scalars)
     if (const auto given = target.parameter(one.name))
       if (auto bad = one.set(call, *given); !bad.empty())
@@ -280,7 +284,7 @@ parsed<http_call> get_search(route_request& request) {
 parsed<http_call> post_search(route_request& request) {
   auto root = read_body(request, {});
   if (!root) return std::move(root).response();
-  search_call call{{}, request.options.timeout_ms};
+  search_call call{request.options};
   if (auto read = read_members(*root, call); !read) return problem(problems::bad_body, read.error().detail);
   return make_call(std::move(call));
 }
@@ -296,7 +300,7 @@ constexpr std::string_view get_search_openapi = R"json(
     {
       "name": "q",
       "in": "query",
-      "description": "What to look for, as a person types it: words in any order, and every sign is text.
+      "description": "What to look for, as a person types it: words in any order, no special characters.
         Needed unless there is a `cursor`",
       "schema": {"type": "string", "maxLength": 8192},
       "example": "blue shoes"
@@ -310,8 +314,8 @@ constexpr std::string_view get_search_openapi = R"json(
     {
       "name": "syntax",
       "in": "query",
-      "description": "`plain`, the default, or `query`: words, \"phrases\", prefix*, fuzzy~1, -without, OR,
-        (groups), field:word",
+      "description": "`plain`, or `query`: words, \"phrases\", prefix*, fuzzy~1, -without, OR, (groups),
+        field:word. The default is `plain`, unless the node sets `[search] default_syntax`",
       "schema": {"type": "string", "enum": ["plain", "query"]}
     },
     {

@@ -1,5 +1,7 @@
 // GET /v1/watch: the changes of some keys, as one answer or as a stream of server-sent events.
 
+#include "net/api/watch.hpp"
+
 #include "config/units.hpp"
 #include "net/api/common.hpp"
 #include "net/api/watch_text.hpp"
@@ -145,7 +147,9 @@ constexpr std::string_view get_watch_openapi = R"json(
   "operationId": "getWatch", "tags": ["keys"], "summary": "Watch the changes of keys",
   "description": "With `wait`, one answer: the changes since `from_revision`, as soon as there are any. The
     next request has `from_revision` = `revision` + 1. Without `wait`, a stream of server-sent events that
-    does not end, one event for each revision, for `EventSource` in a browser; this page cannot show it.",
+    does not end, one event for each revision, for `EventSource` in a browser; this page cannot show it.
+    Events of the type `progress` have no changes. A stream that is resumed with `Last-Event-ID` and
+    `Accept: text/event-stream` gets 200 with `retry:` in place of 503 and 504.",
   "parameters": [
     {"name": "key", "in": "query", "description": "Watch this one key; leave `prefix` out then",
      "schema": {"type": "string", "minLength": 1}},
@@ -179,7 +183,7 @@ constexpr std::string_view get_watch_openapi = R"json(
       "headers": {"Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"}}
     },
     "409": {"$ref": "#/components/responses/NotPossible"},
-    "410": {"$ref": "#/components/responses/Compacted"},
+    "410": {"$ref": "#/components/responses/WatchCompacted"},
 )json";
 
 constexpr route watch_table[]{
@@ -188,5 +192,16 @@ constexpr route watch_table[]{
 } // namespace
 
 constinit const route_table watch_routes{watch_table};
+
+std::optional<std::uint64_t> resumed_watch(const http_request& request) {
+  if (request.method != http_method::get || !request.last_event_id || !request.accept) return std::nullopt;
+  bool accepts_stream = false;
+  each_part(*request.accept,
+            [&](std::string_view type) { accepts_stream |= essence(type) == "text/event-stream"; });
+  const auto target = parse_target(request.target);
+  if (!accepts_stream || !target || target->parameter("wait")) return std::nullopt;
+  if (find_route(request.method, target->segments).family != route_family::watch) return std::nullopt;
+  return parse_u64(*request.last_event_id);
+}
 
 } // namespace troupe::net

@@ -93,7 +93,8 @@ std::string watch_events_text(const watch_view& view, const std::vector<revision
 std::string watch_mark_text(revision_t revision) {
   std::string text;
   append_field(text, "id: ", revision.value);
-  return text + "\n\n";
+  append_field(text, "\nevent: progress\ndata: {\"revision\":", revision.value);
+  return text + ",\"changes\":[]}\n\n";
 }
 
 std::string watch_compacted_text(revision_t revision) {

@@ -29,7 +29,8 @@ void append_revision(std::string& out, const watch_view& view, const revision_ev
 
 /// One server-sent event for each revision.
 std::string watch_events_text(const watch_view& view, const std::vector<revision_events>& events);
-/// An event without data, which no page sees. If the connection breaks, the browser goes on after `revision`.
+/// An event of the type `progress`, which `onmessage` does not get. If the connection breaks, the client goes
+/// on after `revision`. It has data because some clients ignore the id of an event without.
 std::string watch_mark_text(revision_t revision);
 /// The last event of a stream whose next changes are gone.
 std::string watch_compacted_text(revision_t revision);

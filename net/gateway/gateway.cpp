@@ -1,5 +1,7 @@
 #include "net/gateway/gateway.hpp"
 
+#include "net/api/watch.hpp"
+#include "net/gateway/answer_size.hpp"
 #include "net/gateway/metrics.hpp"
 #include "net/gateway/password_checks.hpp"
 #include "net/gateway/slow_requests.hpp"
@@ -40,20 +42,6 @@ constexpr auto abandoned_interval = 1'000ms;
 constexpr auto stop_answers = 200ms;
 constexpr auto stop_writes = 100ms;
 constexpr auto stop_poll = 10ms;
-
-/// Bytes of the keys and values in the answer to a read, a search or a watch.
-std::size_t bytes_read(const answer_body& body) {
-  std::size_t bytes = 0;
-  if (auto* read = std::get_if<query_result>(&body))
-    for (auto& item : read->items)
-      bytes += item.key.size() + item.value.size();
-  if (auto* found = std::get_if<search_result>(&body))
-    for (auto& hit : found->hits)
-      bytes += hit.key.size() + hit.value.size();
-  if (auto* changes = std::get_if<watch_result>(&body)) bytes += bytes_of(*changes);
-  if (auto* listing = std::get_if<access_listing>(&body)) bytes += 256 * listing->tokens.size();
-  return bytes;
-}
 
 } // namespace
 
@@ -126,7 +114,7 @@ public:
   void on_request(http_request&& http, request_token token) override {
     const auto now = clock::now();
     const auto method = http.method;
-    auto translated = api_.translate(std::move(http));
+    auto translated = api_.translate(std::move(http), cluster());
     auto& call = translated.call;
     if (!call) {
       auto response = std::move(call).response();
@@ -146,8 +134,18 @@ public:
 
   void on_stream_taken(std::uint32_t id) override { streams_.on_stream_taken(id, clock::now()); }
   void on_stream_ended(std::uint32_t id) override { streams_.on_stream_ended(id); }
+  std::optional<std::uint64_t> resumed_event(const http_request& http) const override {
+    return resumed_watch(http);
+  }
+  std::string_view common_headers() override {
+    if (cluster_header_.empty() && cluster())
+      cluster_header_ = "Troupe-Cluster-Id: " + cluster().to_string() + "\r\n";
+    return cluster_header_;
+  }
 
 private:
+  cluster_id cluster() const { return options_.cluster ? options_.cluster->get() : cluster_id{}; }
+
   /// A request that the node has not answered. Its id consists of its index in pending_ and of the
   /// generation.
   struct pending_request {
@@ -171,7 +169,9 @@ private:
 
   void ask(std::uint64_t id, std::uint32_t timeout_ms, watch_request&& wanted,
            const credentials& from) override {
-    add_to_batch({id, timeout_ms, std::move(wanted), {from.caller, from.token, unix_now_ms()}});
+    auto now = from;
+    now.unix_ms = unix_now_ms();
+    add_to_batch({id, timeout_ms, std::move(wanted), now});
   }
   bool begin_stream(request_token token, http_response&& first, std::uint32_t id) override {
     return server_->begin_stream(token, std::move(first), id);
@@ -443,6 +443,7 @@ private:
   http_gateway_options options_;
   http_hosts hosts_{options_.hosts};
   http_hosts announced_hosts_{options_.hosts}; ///< belongs to the thread that calls set_members()
+  std::string cluster_header_;                 ///< empty until the id is known
   http_metrics metrics_;
   slow_requests slow_{options_.slow_request};
   http_api api_;

@@ -5,6 +5,7 @@
 // the answers in batches.
 
 #include "base/result.hpp"
+#include "messages/known_cluster.hpp"
 #include "messages/requests.hpp"
 #include "net/api/api.hpp"
 #include "net/http/server.hpp"
@@ -36,6 +37,8 @@ struct http_gateway_options {
   std::chrono::milliseconds slow_request{0};
   /// Called before each answer to GET /metrics, on the gateway's thread; must not block.
   std::function<void()> update_metrics = [] {};
+  /// Names the cluster in responses, and checks the one that requests name. Null: it is never known.
+  std::shared_ptr<const known_cluster> cluster = nullptr;
 };
 
 /// Owned by the composition of the node. Its functions may be called from any thread, but only one at a time,

@@ -1,20 +1,11 @@
 #include "net/gateway/watch_streams.hpp"
 
+#include "net/gateway/answer_size.hpp"
+
 #include <algorithm>
 #include <utility>
 
 namespace troupe::net {
-
-std::size_t bytes_of(const watch_result& result) {
-  std::size_t bytes = 0;
-  if (result.events)
-    for (auto& one : *result.events)
-      for (auto& change : one.changes) {
-        bytes += change.now.key.size() + change.now.value.size();
-        if (change.before) bytes += change.before->key.size() + change.before->value.size();
-      }
-  return bytes;
-}
 
 void watch_streams::begin(request_token token, std::unique_ptr<const watch_request> wanted,
                           const watch_result& first, http_response&& head, const credentials& from) {

@@ -28,9 +28,6 @@ public:
   virtual bool can_hold(std::size_t bytes) const = 0;
 };
 
-/// Bytes of the keys and values in an answer.
-std::size_t bytes_of(const watch_result& result);
-
 /// Each stream is a chain of requests to the node. The next one leaves when the client has taken the answer
 /// to the last one, so a client that reads slowly costs nothing but one answer. Streams of the same keys
 /// share their text. Told the time; one owner.

@@ -1,5 +1,6 @@
 #include "net/http/connection.hpp"
 
+#include "net/http/reconnection.hpp"
 #include "net/http/wire.hpp"
 
 #include <boost/asio/write.hpp>
@@ -39,14 +40,14 @@ void http_connection::start() {
   serve();
 }
 
-void http_connection::start_refused(http_response&& response) {
-  refuse(std::move(response));
+void http_connection::start_surplus() {
+  surplus_ = true;
   start();
 }
 
 void http_connection::serve() {
-  read_deadline_ = clock::now() + shared_.limits.idle_timeout;
-  flush();
+  // The form of the refusal depends on the request, but the place is needed for other refusals.
+  read_deadline_ = clock::now() + (surplus_ ? shared_.limits.linger_timeout : shared_.limits.idle_timeout);
   read();
 }
 
@@ -97,6 +98,7 @@ void http_connection::on_read(error_code ec, std::size_t bytes) {
 
 void http_connection::parse() {
   parsing_ = true;
+  if (its_turn()) dispatch();
   while (!closed_ && !read_ended_ && input_.size() > 0 && has_room())
     if (!parse_some()) break;
   parsing_ = false;
@@ -111,7 +113,7 @@ bool http_connection::parse_some() {
     parser_->header_limit(static_cast<std::uint32_t>(limits.header_bytes_max));
     parser_->body_limit(limits.body_bytes_max);
     header_bytes_ = 0;
-    read_deadline_ = clock::now() + limits.header_timeout;
+    if (!surplus_) read_deadline_ = clock::now() + limits.header_timeout;
   }
   const bool header_was_done = parser_->is_header_done();
   error_code ec;
@@ -129,8 +131,13 @@ bool http_connection::parse_some() {
       refuse_parse_error(http::error::header_limit);
     return false;
   }
+  if (surplus_) {
+    refuse_surplus();
+    return false;
+  }
   if (!header_was_done) on_header();
   if (parser_->is_done()) {
+    if (!its_turn()) return false;
     dispatch();
     return true;
   }
@@ -155,6 +162,7 @@ void http_connection::dispatch() {
   slot next;
   next.head = parser_->request().method == http_method::head;
   next.http10 = parser_->http10();
+  next.resumed_event = resumed_event();
   if (!parser_->keep_alive()) read_ended_ = true;
   auto request = std::move(parser_->request());
   const request_token token{index_, generation_, front_sequence_ + pipeline_.size(),
@@ -166,24 +174,42 @@ void http_connection::dispatch() {
   const bool overloaded = counters.in_flight >= shared_.limits.in_flight_max;
   if (overloaded) {
     ++counters.overloaded;
-    next.ready = true;
-    next.response = unavailable(problems::overloaded,
-                                "too many requests are open on this node; nothing was applied", 1'000);
+    respond(next, unavailable(problems::overloaded,
+                              "too many requests are open on this node; nothing was applied", 1'000));
     shared_.memory.used -= token.charge;
   }
   pipeline_.push_back(std::move(next));
   if (overloaded) return;
   ++counters.in_flight;
+  ++running_;
+  unsafe_runs_ = !is_safe(request.method);
   shared_.handler.on_request(std::move(request), token);
+}
+
+std::optional<std::uint64_t> http_connection::resumed_event() const {
+  if (!parser_ || !parser_->request().last_event_id) return std::nullopt;
+  return shared_.handler.resumed_event(parser_->request());
+}
+
+void http_connection::respond(slot& to, http_response&& response) {
+  to.ready = true;
+  if (to.resumed_event && is_temporary_refusal(response))
+    to.response = reconnect_later(response, *to.resumed_event);
+  else
+    to.response = std::move(response);
+}
+
+void http_connection::refuse_surplus() {
+  refuse(unavailable(problems::overloaded, "too many connections are open on this node", 1'000));
 }
 
 void http_connection::refuse(http_response&& response) {
   ++shared_.counters.bad;
+  slot last;
+  last.resumed_event = resumed_event();
+  respond(last, std::move(response));
   parser_.reset();
   read_ended_ = true;
-  slot last;
-  last.ready = true;
-  last.response = std::move(response);
   pipeline_.push_back(std::move(last));
 }
 
@@ -204,8 +230,9 @@ void http_connection::refuse_parse_error(error_code ec) {
 
 void http_connection::complete(std::uint64_t sequence, http_response&& response) {
   auto& done = slot_of(sequence);
-  done.response = std::move(response);
-  done.ready = done.counted = true;
+  --running_;
+  respond(done, std::move(response));
+  done.counted = true;
   count_unwritten(done.response.body.size());
   flush_soon();
 }
@@ -230,7 +257,8 @@ std::string http_connection::client_address() const {
 
 void http_connection::flush_soon() {
   // parse() and on_written() call flush() themselves.
-  if (parsing_ || !writable() || writing_ || flush_scheduled_) return;
+  if (parsing_ || flush_scheduled_) return;
+  if ((!writable() || writing_) && !its_turn()) return;
   flush_scheduled_ = true;
   shared_.flush_later(shared_from_this());
 }
@@ -245,8 +273,13 @@ void http_connection::discount_unwritten(std::size_t bytes) {
   shared_.memory.used -= bytes;
 }
 
-void http_connection::flush() {
+void http_connection::proceed() {
   flush_scheduled_ = false;
+  if (its_turn()) return parse();
+  flush();
+}
+
+void http_connection::flush() {
   if (closed_ || writing_ || lingering_ || !writable()) return;
   gather();
   write();
@@ -288,7 +321,7 @@ void http_connection::append_head_of(const slot& next, body_framing framing) {
   const auto header = last || framing == body_framing::connection ? connection_header::close
                       : next.http10                               ? connection_header::keep_alive
                                                                   : connection_header::none;
-  append_head(text_, next.response, header, shared_.date_header, framing);
+  append_head(text_, next.response, header, shared_.date_header, framing, shared_.handler.common_headers());
 }
 
 /// Appends the rest of text_ and then `body` to what is written next, without a copy.
@@ -355,6 +388,10 @@ void http_connection::check_deadlines(clock::time_point now) {
   }
   if (!reading_ || now < read_deadline_) return;
   if (lingering_) return close();
+  if (surplus_ && !read_ended_) {
+    refuse_surplus();
+    return flush();
+  }
   if (parser_) {
     ++shared_.counters.timed_out;
     refuse(problem(problems::request_timeout, "the rest of the request did not come in time"));

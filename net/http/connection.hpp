@@ -2,6 +2,8 @@
 
 // One connection. It reads ahead until the pipeline is full, answers in order, and writes all responses that
 // are ready in one call. A response that is a stream stays at the front of the pipeline until it ends.
+// Only requests with safe methods run in parallel (RFC 9112, section 9.3.2): any other waits for the
+// responses to those before it, and those behind it wait for its own.
 // Includes Asio, so only the sources in net/http may include this header.
 
 #include "net/http/parser.hpp"
@@ -35,7 +37,7 @@ struct server_shared {
   std::string date_header; ///< "Date: ...\r\n", updated by the sweep timer
   http_hosts hosts;
 
-  /// Schedules flush() for the end of this turn of the event loop.
+  /// Schedules proceed() for the end of this turn of the event loop.
   std::function<void(std::shared_ptr<http_connection>)> flush_later;
   /// Removes the connection from the table.
   std::function<void(std::uint32_t index)> remove;
@@ -51,13 +53,14 @@ public:
                   std::uint32_t generation);
 
   void start();
-  /// Starts by sending `response`, reads no request, and closes the connection.
-  void start_refused(http_response&& response);
+  /// For a connection beyond the limit: refuses its first request, and closes it.
+  void start_surplus();
   void complete(std::uint64_t sequence, http_response&& response);
   /// As http_server::begin_stream.
   bool begin_stream(std::uint64_t sequence, http_response&& first, std::uint32_t id);
   void stream(std::uint64_t sequence, http_body&& part, bool last);
-  void flush();
+  /// Starts the request whose turn has come, and writes what is ready.
+  void proceed();
   bool client_has_closed();
   std::string client_address() const;
   /// Call it after server_shared::hosts has changed.
@@ -87,7 +90,8 @@ private:
     bool open = false;  ///< a stream to which the handler can still write
     bool begun = false; ///< a stream whose head has been written, but not its end
     std::uint32_t stream_id = 0;
-    http_response response; ///< of a stream: the body is the next part
+    std::optional<std::uint64_t> resumed_event; ///< http_handler::resumed_event
+    http_response response;                     ///< of a stream: the body is the next part
   };
   /// Part of the current write: a range of text_, then a body that is too large to copy.
   struct segment {
@@ -106,7 +110,17 @@ private:
   /// Runs one step of the parser. False when it needs more bytes or reading has ended.
   bool parse_some();
   void on_header();
+  /// Whether a whole request has been read, and waits for the responses to earlier ones.
+  bool request_waits() const { return parser_ && parser_->is_done(); }
+  /// Whether such a request may start.
+  bool its_turn() const {
+    return request_waits() && !read_ended_ &&
+           (running_ == 0 || (!unsafe_runs_ && is_safe(parser_->request().method)));
+  }
   void dispatch();
+  std::optional<std::uint64_t> resumed_event() const;
+  void respond(slot& to, http_response&& response);
+  void refuse_surplus();
   /// Answers a request that cannot be parsed, and reads no more: the start of the next request is unknown.
   void refuse(http_response&& response);
   void refuse_parse_error(error_code ec);
@@ -115,6 +129,7 @@ private:
     return pipeline_[static_cast<std::size_t>(sequence - front_sequence_)];
   }
   void flush_soon();
+  void flush();
   void gather();
   void gather_response(slot& next);
   void gather_part(slot& next);
@@ -132,7 +147,7 @@ private:
   bool streaming() const { return !pipeline_.empty() && pipeline_.front().begun; }
   /// Whether another request may be read.
   bool has_room() const {
-    return !streaming() && pipeline_.size() < shared_.limits.pipeline_max &&
+    return !streaming() && !request_waits() && pipeline_.size() < shared_.limits.pipeline_max &&
            unwritten_bytes_ < shared_.limits.unwritten_bytes_max;
   }
   void count_unwritten(std::size_t bytes);
@@ -151,6 +166,8 @@ private:
   std::size_t header_bytes_ = 0;         ///< of this request, parsed so far
   std::deque<slot> pipeline_;
   std::uint64_t front_sequence_ = 0; ///< of pipeline_.front()
+  std::size_t running_ = 0;          ///< requests that the handler has not answered
+  bool unsafe_runs_ = false;         ///< the newest of them has an unsafe method, and so is the only one
 
   std::size_t unwritten_bytes_ = 0; ///< response bodies in the pipeline and in the current write
   std::size_t writing_bytes_ = 0;   ///< response bodies in the current write
@@ -162,6 +179,7 @@ private:
 
   clock::time_point read_deadline_;
   clock::time_point write_deadline_;
+  bool surplus_ = false; ///< beyond server_limits::connections_max
   bool handshaking_ = false;
   bool reading_ = false;
   bool paused_ = false; ///< reading waits until has_room()

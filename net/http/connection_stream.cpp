@@ -8,6 +8,7 @@ namespace asio = boost::asio;
 
 bool http_connection::begin_stream(std::uint64_t sequence, http_response&& first, std::uint32_t id) {
   auto& begins = slot_of(sequence);
+  --running_;
   begins.response = std::move(first);
   begins.stream = begins.ready = true;
   begins.stream_id = id;

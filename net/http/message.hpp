@@ -25,6 +25,11 @@ constexpr std::string_view to_string(http_method method) {
   return names[static_cast<std::size_t>(method)];
 }
 
+/// Whether a request with this method changes nothing (RFC 9110, section 9.2.1).
+constexpr bool is_safe(http_method method) {
+  return method == http_method::get || method == http_method::head;
+}
+
 /// Which page sent a request, according to the headers of the browser (net/http/hosts.hpp).
 enum class http_sender : std::uint8_t {
   own,            ///< a page of this node, or no browser
@@ -46,8 +51,10 @@ struct http_request {
   std::optional<std::string> if_none_match;
   std::optional<std::string> idempotency_key;
   std::optional<std::string> last_event_id;
-  bool length_known = false;    ///< has a Content-Length or chunks; otherwise there is no body
-  bool repeated_header = false; ///< a header occurs more than once that must not
+  std::optional<std::string> cluster; ///< Troupe-Cluster-Id
+  bool content_range = false;         ///< the body is said to be a part of something
+  bool length_known = false;          ///< has a Content-Length or chunks; otherwise there is no body
+  bool repeated_header = false;       ///< a header occurs more than once that must not
   http_sender sender = http_sender::own;
   std::optional<std::string> foreign; ///< the Host or Origin that decided about `sender`
   std::string body;                   ///< at most server_limits::body_bytes_max

@@ -76,6 +76,7 @@ void request_parser::on_field_impl(field field_id, string_view name, string_view
   case field::if_match: return join(request_.if_match, value);
   case field::if_none_match: return join(request_.if_none_match, value);
   case field::content_length: request_.length_known = true; return;
+  case field::content_range: request_.content_range = true; return;
   case field::host:
     ++host_headers_;
     if (!host_set_) set_host(value); // a host in the target takes precedence
@@ -101,6 +102,7 @@ void request_parser::on_field_impl(field field_id, string_view name, string_view
     // Boost.Beast has no constants for these fields.
     if (boost::beast::iequals(name, "Idempotency-Key")) return once(request_.idempotency_key, value);
     if (boost::beast::iequals(name, "Last-Event-ID")) return once(request_.last_event_id, value);
+    if (boost::beast::iequals(name, "Troupe-Cluster-Id")) return once(request_.cluster, value);
   }
 }
 

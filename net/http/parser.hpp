@@ -35,6 +35,7 @@ public:
   ~request_parser() override { budget_.used -= charge_; }
 
   http_request& request() { return request_; }
+  const http_request& request() const { return request_; }
   bool http10() const { return version_ < 11; }
   bool expects_continue() const { return expects_continue_; }
   const problem_kind* refusal() const { return refusal_; }

@@ -190,8 +190,7 @@ private:
     entry.connection = connection;
     ++counters.connections;
     if (full)
-      connection->start_refused(
-          unavailable(problems::overloaded, "too many connections are open on this node", 1'000));
+      connection->start_surplus();
     else
       connection->start();
   }
@@ -208,7 +207,7 @@ private:
     asio::post(context_, [this, self = shared_from_this()] {
       flushing_.swap(to_flush_);
       for (auto& waiting : flushing_)
-        waiting->flush();
+        waiting->proceed();
       flushing_.clear();
     });
   }

@@ -11,7 +11,9 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 
 namespace boost::asio {
 class io_context;
@@ -60,7 +62,7 @@ class http_handler {
 public:
   virtual ~http_handler() = default;
   /// The handler must call complete(token, ...) or begin_stream(token, ...) exactly once, during this call or
-  /// later, even if the connection has ended.
+  /// later, even if the connection has ended. Of one connection, only GET and HEAD are open at the same time.
   virtual void on_request(http_request&& request, request_token token) = 0;
   /// The system has taken all that was written to the stream. The handler calls stream() or end_stream()
   /// once, now or later.
@@ -68,6 +70,11 @@ public:
   /// The stream is over without end_stream(), because its connection has ended or the server drains. Must not
   /// call the server.
   virtual void on_stream_ended(std::uint32_t /*id*/) {}
+  /// The last event that the client has, if the request resumes a stream of server-sent events. Temporary
+  /// refusals of such a request are sent as net/http/reconnection.hpp says. Sees no body.
+  virtual std::optional<std::uint64_t> resumed_event(const http_request&) const { return std::nullopt; }
+  /// Header lines for every response, each ended by CRLF. Valid until the next call.
+  virtual std::string_view common_headers() { return {}; }
 };
 
 /// Counters and gauges for the metrics.

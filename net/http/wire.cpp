@@ -26,7 +26,7 @@ std::string_view cache_header(cache_control caching) {
 } // namespace
 
 void append_head(std::string& out, const http_response& response, connection_header connection,
-                 std::string_view date, body_framing framing) {
+                 std::string_view date, body_framing framing, std::string_view common) {
   out += "HTTP/1.1 ";
   append_number(out, std::uint64_t{response.status});
   out += ' ';
@@ -40,6 +40,7 @@ void append_head(std::string& out, const http_response& response, connection_hea
     out += "\r\n";
   }
   out += cache_header(response.caching);
+  out += common;
   out += response.headers;
   // A 304 has no body. Its Content-Length would have to be that of the 200 response (RFC 9110 §8.6).
   if (framing == body_framing::chunks) {

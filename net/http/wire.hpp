@@ -19,9 +19,10 @@ enum class body_framing : std::uint8_t {
 };
 
 /// Appends the status line, the headers and the empty line after them. `date` is a whole header line, or
-/// empty.
+/// empty; `common` has any number of them.
 void append_head(std::string& out, const http_response& response, connection_header connection,
-                 std::string_view date, body_framing framing = body_framing::length);
+                 std::string_view date, body_framing framing = body_framing::length,
+                 std::string_view common = {});
 /// Appends the line before the bytes of a chunk, which a CRLF follows.
 void append_chunk_size(std::string& out, std::size_t bytes);
 /// The end of a body in chunks.

@@ -59,6 +59,24 @@ protected:
   watch_hub_actor hub;
 };
 
+TEST_F(watch_hub_test, a_node_that_is_cut_off_refuses_the_watches_that_wait) {
+  put(1, "a");
+  watch(1, 2);
+  watch(2, {}, 2);
+  const refusal why{refusal_kind::no_leader, 1'000, "none"};
+  raft.tell(hub, watch_batch{{}, {}, {}, why});
+  s.run();
+  const auto refused = sink.take<answer_batch>().at(0).answers;
+  ASSERT_EQ(refused.size(), 2u);
+  for (auto& one : refused)
+    EXPECT_EQ(std::get<refusal>(one.body), why);
+  put(2, "b");
+  put(3, "c");
+  EXPECT_FALSE(answer()) << "each is answered once";
+  watch(3, 3);
+  EXPECT_TRUE(answer());
+}
+
 TEST_F(watch_hub_test, a_watch_without_a_revision_begins_behind_its_read_index) {
   put(1, "a");
   watch(1, {}, 2); // the entry 2 is committed and not applied here

@@ -7,11 +7,9 @@
 //             as the page has it
 // Prints the answers that the page shows, as JSON: [{"status": "200", "body": "..."}, ...].
 
-import { chromium } from "playwright-core";
+import { launch } from "./chromium.mjs";
 
 const [executablePath, address, presses] = process.argv.slice(2);
-// Without them Chromium asks for updates and more on the internet.
-const quiet = ["--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"];
 
 async function press(page, operationId, texts) {
   const operation = page.locator(`.opblock[id$="-${operationId}"]`);
@@ -29,7 +27,7 @@ async function press(page, operationId, texts) {
   return { status, body };
 }
 
-const browser = await chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic", ...quiet] });
+const browser = await launch(executablePath);
 try {
   const page = await browser.newPage();
   page.setDefaultTimeout(120_000); // for one step, on a busy machine

@@ -213,9 +213,9 @@ TEST_F(http_api_test, renews_leases) {
 
 TEST_F(http_api_test, lists_leases) {
   const auto asked = [&](std::string target) { return std::get<read_request>(accepted(get(target)).body); };
-  EXPECT_EQ(asked("/v1/leases"), (read_request{lease_query{}, consistency::linearizable}));
+  EXPECT_EQ(asked("/v1/leases"), (read_request{lease_query{{}, {}, true}, consistency::linearizable}));
   EXPECT_EQ(asked("/v1/leases?after=7&consistency=stale"),
-            (read_request{lease_query{{}, lease_id{7}}, consistency::stale}));
+            (read_request{lease_query{{}, lease_id{7}, true}, consistency::stale}));
   for (const char* query : {"after=0", "after=x", "limit=1", "revision=1"})
     expect_problem(refused(get("/v1/leases?" + std::string{query})), 400, "bad-parameter");
   const auto call = accepted(get("/v1/leases"));
@@ -244,6 +244,13 @@ TEST_F(http_api_test, lists_the_keys_of_a_lease) {
   EXPECT_EQ(text_of(call.renderer.render(leases({{lease_id{7}, 1, 0}}))),
             "{\"lease\":7,\"ttl_ms\":1,\"keys\":[],\"more\":false}\n");
   expect_problem(call.renderer.render(leases({})), 404, "lease-not-found");
+}
+
+TEST_F(http_api_test, shows_the_remaining_time_of_a_lease) {
+  for (const char* target : {"/v1/leases", "/v1/leases/7"})
+    for (const std::int64_t left_ms : {0, 1'234})
+      EXPECT_THAT(text_of(accepted(get(target)).renderer.render(leases({{lease_id{7}, 10'000, 0, left_ms}}))),
+                  HasSubstr("\"remaining_ms\":" + std::to_string(left_ms)));
 }
 
 TEST_F(http_api_test, revokes_a_lease) {

@@ -287,7 +287,28 @@ TEST_F(http_api_search_test, the_status_has_the_state_of_the_index) {
   EXPECT_EQ(
       document.at("search"),
       json::parse(R"({"text_on":true,"vectors_on":true,"ready":false,"indexed_revision":5,"vector_revision":4,
-              "documents":10,"vectors":20,"pending":3,"model":"m@1"})"));
+              "documents":10,"vectors":20,"pending":3,"failed":0,"model":"m@1"})"));
+}
+
+TEST_F(http_api_search_test, the_default_syntax_applies_where_a_request_names_none) {
+  EXPECT_EQ(asked(get("/v1/search?q=a")).syntax, search_syntax::plain);
+  api_options options;
+  options.default_syntax = search_syntax::query;
+  api = http_api{options};
+  EXPECT_EQ(asked(get("/v1/search?q=a")).syntax, search_syntax::query);
+  EXPECT_EQ(asked(post("/v1/search", R"({"q":"a"})")).syntax, search_syntax::query);
+  EXPECT_EQ(asked(get("/v1/search?q=a&syntax=plain")).syntax, search_syntax::plain);
+  EXPECT_EQ(asked(post("/v1/search", R"({"q":"a","syntax":"plain"})")).syntax, search_syntax::plain);
+}
+
+TEST_F(http_api_search_test, retries_failed_embeddings) {
+  const auto call = accepted(make(http_method::post, "/v1/embeddings/retry"));
+  EXPECT_TRUE(std::holds_alternative<retry_embeddings>(written(call).body));
+  command_result applied;
+  applied.revision = revision_t{5};
+  EXPECT_EQ(call.renderer.render(applied).body.view(), "{\"applied\":true,\"revision\":5}\n");
+  expect_problem(refused(post("/v1/embeddings/retry", R"({"key":"a"})")), 400, "bad-body");
+  expect_problem(refused(make(http_method::post, "/v1/embeddings/retry?prefix=a")), 400, "bad-parameter");
 }
 
 } // namespace

@@ -162,7 +162,8 @@ TEST_F(http_api_watch_test, each_revision_is_one_server_sent_event) {
             R"(data: {"revision":8,"changes":[{"kind":"put","key":"b","value":"x\ny",)"
             R"("media_type":"text/plain","create_revision":3,"mod_revision":7,"version":2}]})"
             "\n\n");
-  EXPECT_EQ(watch_mark_text(revision_t{9}), "id: 9\n\n");
+  EXPECT_EQ(watch_mark_text(revision_t{9}),
+            "id: 9\nevent: progress\ndata: {\"revision\":9,\"changes\":[]}\n\n");
   EXPECT_EQ(watch_compacted_text(revision_t{9}), "event: compacted\ndata: {\"revision\":9}\n\n");
 }
 

@@ -101,6 +101,8 @@ protected:
     options.port = 0;
     options.api = std::move(api);
     options.hosts = std::move(hosts);
+    options.limits = limits;
+    options.cluster = cluster;
     auto bound = http_gateway::bind(std::move(options), std::make_shared<prometheus::Registry>());
     ASSERT_TRUE(bound) << bound.error().detail;
     gateway = std::move(*bound);
@@ -136,6 +138,8 @@ protected:
            std::string{body};
   }
 
+  server_limits limits; ///< for start()
+  std::shared_ptr<known_cluster> cluster = std::make_shared<known_cluster>();
   caf::actor_system_config config;
   caf::actor_system system{config};
   std::shared_ptr<node_log> log = std::make_shared<node_log>();

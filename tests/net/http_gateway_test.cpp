@@ -21,8 +21,8 @@ TEST_F(http_gateway_test, sends_requests_to_the_node_and_returns_its_answers) {
   EXPECT_EQ(client.receive()->status, 200u);
   EXPECT_EQ(client.receive()->status, 404u);
   std::lock_guard lock{log->mutex};
-  EXPECT_EQ(log->batches, (std::vector<std::size_t>{4}))
-      << "requests that are parsed in one turn leave in one message";
+  EXPECT_EQ(log->batches, (std::vector<std::size_t>{1, 3}))
+      << "reads that are parsed in one turn leave in one message, after the write before them";
 }
 
 TEST_F(http_gateway_test, serves_many_clients_at_once) {
@@ -90,6 +90,35 @@ TEST_F(http_gateway_test, new_passwords_take_no_place_before_their_token_is_acce
     return client->receive()->body.find("too many passwords") != std::string::npos;
   };
   EXPECT_EQ(std::ranges::count_if(clients, finds_no_place), 1);
+}
+
+TEST_F(http_gateway_test, names_its_cluster_and_refuses_requests_for_another) {
+  start();
+  http_client client{gateway->port()};
+  const auto put_for = [&](const std::string& id) {
+    client.send("PUT /v1/kv/a HTTP/1.1\r\nHost: t\r\nTroupe-Cluster-Id: " + id +
+                "\r\nContent-Length: 0\r\n\r\n");
+    return client.receive().value();
+  };
+  const cluster_id own{1, 2};
+  const auto forming = put_for(own.to_string());
+  EXPECT_EQ(forming.status, 503u);
+  EXPECT_THAT(forming.head, ::testing::Not(HasSubstr("Troupe-Cluster-Id")));
+  cluster->set(own);
+  const auto other = put_for(cluster_id{1, 3}.to_string());
+  EXPECT_EQ(other.status, 409u);
+  EXPECT_THAT(other.body, HasSubstr("urn:troupe:problem:other-cluster"));
+  EXPECT_EQ(put_for("").status, 400u);
+  EXPECT_EQ(put_for(own.to_string() + "0").status, 400u);
+  {
+    std::lock_guard lock{log->mutex};
+    EXPECT_TRUE(log->batches.empty());
+  }
+  const auto done = put_for(own.to_string());
+  EXPECT_EQ(done.status, 201u);
+  client.send("rubbish\r\n\r\n");
+  for (const auto& response : {other, done, client.receive().value()})
+    EXPECT_THAT(response.head, HasSubstr("\r\nTroupe-Cluster-Id: " + own.to_string() + "\r\n"));
 }
 
 TEST_F(http_gateway_test, counts_requests) {

@@ -143,7 +143,7 @@ TEST_P(http_server_test, refuses_requests_beyond_the_limits) {
   limits.memory_bytes_max = 10'000;
   start(limits);
   http_client client{address()};
-  client.send(get("/hold/1") + get("/hold/2") + get("/3") + put("/4", "x"));
+  client.send(get("/hold/1") + get("/hold/2") + get("/3") + get("/4"));
   auto held = handler.take(2);
   answer(held[0]);
   answer(held[1]);

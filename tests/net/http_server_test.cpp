@@ -26,7 +26,7 @@ TEST_P(http_server_test, serves_many_requests_on_one_connection) {
 TEST_P(http_server_test, answers_pipelined_requests_in_order) {
   start();
   http_client client{address()};
-  client.send(get("/hold/1") + get("/fast") + get("/hold/2") + put("/hold/3", "x"));
+  client.send(get("/hold/1") + get("/fast") + get("/hold/2") + get("/hold/3"));
   auto held = handler.take(3);
   ASSERT_EQ(held.size(), 3u);
   answer(held[2]);
@@ -34,6 +34,55 @@ TEST_P(http_server_test, answers_pipelined_requests_in_order) {
   answer(held[0]);
   for (auto expected : {"/hold/1", "/fast ", "/hold/2", "/hold/3"})
     EXPECT_EQ(client.receive()->body, expected);
+}
+
+TEST_P(http_server_test, runs_only_safe_requests_in_parallel) {
+  start();
+  http_client client{address()};
+  const auto other = [](std::string line, std::string headers = {}) {
+    return line + " HTTP/1.1\r\nHost: t\r\n" + headers + "\r\n";
+  };
+  client.send(get("/hold/1") + get("/hold/2") + put("/hold/3", "x") + other("POST /hold/4") + get("/hold/5") +
+              get("/hold/6") + other("DELETE /hold/7", "Connection: close\r\n"));
+  client.finish_sending();
+  for (const std::size_t together : {2, 1, 1, 2, 1}) {
+    auto held = handler.take(together);
+    ASSERT_EQ(held.size(), together);
+    for (; !held.empty(); held.pop_back()) {
+      EXPECT_EQ(counters().in_flight, held.size());
+      answer(held.back());
+    }
+  }
+  for (int i = 1; i <= 7; ++i)
+    EXPECT_EQ(client.receive()->body, "/hold/" + std::to_string(i));
+  EXPECT_TRUE(client.ended());
+}
+
+TEST_P(http_server_test, a_request_that_waits_for_its_turn_is_not_late) {
+  server_limits limits;
+  limits.header_timeout = limits.body_timeout = limits.idle_timeout = 200ms;
+  start(limits);
+  http_client client{address()};
+  client.send(get("/hold/1") + put("/a", "x"));
+  const auto held = handler.take(1);
+  EXPECT_TRUE(http_client{address()}.ended()) << "the time-outs have passed";
+  answer(held[0]);
+  EXPECT_EQ(client.receive()->body, "/hold/1");
+  EXPECT_EQ(client.receive()->body, "/a x");
+}
+
+TEST_P(http_server_test, a_request_that_waits_for_its_turn_is_dropped_by_a_drain) {
+  start();
+  http_client client{address()};
+  client.send(get("/hold/1") + put("/hold/2", "x"));
+  const auto held = handler.take(1);
+  ASSERT_TRUE(eventually([](const server_counters& now) { return now.memory_bytes == 1; }));
+  on_server([this] { server->drain(); });
+  answer(held[0]);
+  EXPECT_THAT(client.receive()->head, HasSubstr("Connection: close\r\n"));
+  EXPECT_TRUE(client.ended());
+  EXPECT_EQ(counters().in_flight, 0u);
+  EXPECT_EQ(counters().memory_bytes, 0u);
 }
 
 TEST_P(http_server_test, stops_reading_when_the_pipeline_is_full) {

@@ -1,5 +1,6 @@
 // GET /v1/watch through the gateway: streams that a client opens, reads slowly and resumes.
 
+#include "net/api/watch_text.hpp"
 #include "tests/net/http_gateway_fixture.hpp"
 
 namespace troupe::net::http_watch_tests {
@@ -38,12 +39,25 @@ protected:
             std::make_shared<const std::vector<revision_events>>(std::move(events)),
             {}};
   }
+  static std::string
+  reconnection(std::string_view to = target,
+               std::string_view headers = "Accept: text/event-stream\r\nLast-Event-ID: 41") {
+    return "GET " + std::string{to} + " HTTP/1.1\r\nHost: t\r\n" + std::string{headers} + "\r\n\r\n";
+  }
+  static void expect_retry(http_client& client, std::string_view after_ms, std::string_view why) {
+    const auto response = client.receive().value();
+    EXPECT_EQ(response.status, 200u);
+    EXPECT_THAT(response.head, HasSubstr("\r\nContent-Type: text/event-stream\r\n"));
+    EXPECT_THAT(response.body, testing::MatchesRegex("retry: " + std::string{after_ms} +
+                                                     "\nid: 41\n: [^\n]*" + std::string{why} + "[^\n]*\n\n"));
+    EXPECT_TRUE(client.ended());
+  }
   /// Opens a stream, and returns the request that waits for its first change.
   request open(http_client& client) {
     client.send(get(target));
     answer(asked(), quiet(10));
     EXPECT_EQ(client.receive()->status, 200u);
-    EXPECT_EQ(client.receive_chunk(), "id: 10\n\n");
+    EXPECT_EQ(client.receive_chunk(), watch_mark_text(revision_t{10}));
     return asked();
   }
 };
@@ -59,7 +73,7 @@ TEST_F(http_watch_test, streams_changes) {
   for (auto line : {"Content-Type: text/event-stream", "Cache-Control: no-store", "X-Accel-Buffering: no",
                     "Transfer-Encoding: chunked"})
     EXPECT_THAT(head->head, HasSubstr(std::string("\r\n") + line + "\r\n"));
-  EXPECT_EQ(client.receive_chunk(), "id: 10\n\n");
+  EXPECT_EQ(client.receive_chunk(), watch_mark_text(revision_t{10}));
   const auto next = asked();
   EXPECT_TRUE(wanted(next).wait);
   EXPECT_EQ(wanted(next).from, revision_t{11});
@@ -115,6 +129,51 @@ TEST_F(http_watch_test, refuses_before_the_stream_begins) {
   answer(asked(), quiet(10));
   EXPECT_EQ(client.receive(true)->status, 200u);
   EXPECT_EQ(client.receive()->status, 200u);
+}
+
+TEST_F(http_watch_test, a_reconnection_that_is_refused_for_now_is_told_to_retry) {
+  start();
+  using enum refusal_kind;
+  for (const auto kind : {no_leader, overloaded, stopping, not_ready, timed_out}) {
+    http_client client{gateway->port()};
+    client.send(reconnection());
+    answer(asked(), refusal{kind, 2'500, "two\nlines"});
+    expect_retry(client, kind == timed_out ? "1000" : "3000", "lines");
+  }
+}
+
+TEST_F(http_watch_test, a_reconnection_beyond_the_limits_is_told_to_retry) {
+  limits.connections_max = 2;
+  limits.in_flight_max = 1;
+  limits.linger_timeout = 10s;
+  start();
+  http_client busy{gateway->port()};
+  busy.send(get("/v1/kv/hold"));
+  asked();
+  http_client second{gateway->port()};
+  http_client third{gateway->port()};
+  third.send(reconnection());
+  expect_retry(third, "1000", "too many connections");
+  second.send(reconnection());
+  expect_retry(second, "1000", "too many requests");
+}
+
+TEST_F(http_watch_test, other_requests_and_lasting_refusals_keep_their_status) {
+  start();
+  http_client client{gateway->port()};
+  for (const auto& other :
+       {reconnection(target, "Last-Event-ID: 41"), reconnection(target, "Accept: text/event-stream"),
+        reconnection("/v1/watch?prefix=hold&wait=1s"), reconnection("/v1/kv/hold")}) {
+    client.send(other);
+    answer(asked(), refusal{refusal_kind::no_leader, 100, "none"});
+    EXPECT_EQ(client.receive()->status, 503u) << other;
+  }
+  client.send(reconnection());
+  answer(asked(), refusal{refusal_kind::forbidden, 0, "no"});
+  EXPECT_EQ(client.receive()->status, 403u);
+  client.send(reconnection());
+  answer(asked(), watch_result{watch_outcome::compacted, revision_t{50}, nullptr, {}});
+  EXPECT_EQ(client.receive()->status, 410u);
 }
 
 TEST_F(http_watch_test, a_client_that_goes_costs_no_further_request) {

@@ -95,7 +95,7 @@ TEST_F(watch_streams_test, asks_again_when_the_client_has_taken_the_answer) {
   wanted.previous = true;
   wanted.wait = false;
   begin(1, quiet(10), wanted);
-  EXPECT_EQ(last(1), "id: 10\n\n");
+  EXPECT_EQ(last(1), watch_mark_text(revision_t{10}));
   pass(1h);
   EXPECT_TRUE(out.requests.empty()) << "the client has not read the head";
   taken(1);
@@ -114,7 +114,7 @@ TEST_F(watch_streams_test, asks_again_when_the_client_has_taken_the_answer) {
   asked = out.take();
   EXPECT_EQ(asked.wanted.from, revision_t{13});
   answer(asked.id, quiet(20));
-  EXPECT_EQ(last(1), "id: 20\n\n");
+  EXPECT_EQ(last(1), watch_mark_text(revision_t{20}));
   EXPECT_EQ(streams.events_sent(), 1u);
 }
 
@@ -140,12 +140,12 @@ TEST_F(watch_streams_test, a_watcher_of_the_future_does_not_go_back) {
   watch_request wanted;
   wanted.from = revision_t{100};
   begin(1, quiet(10), wanted);
-  EXPECT_EQ(last(1), "id: 99\n\n");
+  EXPECT_EQ(last(1), watch_mark_text(revision_t{99}));
   taken(1);
   auto asked = out.take();
   EXPECT_EQ(asked.wanted.from, revision_t{100});
   answer(asked.id, quiet(11));
-  EXPECT_EQ(last(1), "id: 99\n\n");
+  EXPECT_EQ(last(1), watch_mark_text(revision_t{99}));
 }
 
 TEST_F(watch_streams_test, ends_when_the_changes_are_gone) {

@@ -1,6 +1,7 @@
 """Bad requests get the right status and a problem document, and change nothing."""
 
 import json
+import re
 import socket
 
 import pytest
@@ -244,3 +245,23 @@ def test_pipelined_requests_are_answered_in_order(node):
             received += part
     positions = [received.index(b"value%d." % number) for number in range(20)]
     assert positions == sorted(positions)
+
+
+def test_pipelined_requests_take_effect_in_their_order(node):
+    end = b" /v1/kv/ordered HTTP/1.1\r\nHost: x\r\n"
+    get = b"GET" + end + b"\r\n"
+    rounds = (b"PUT" + end + b"Content-Length: 9\r\n\r\nvalue%03d." % n + get + b"DELETE" + end + b"\r\n" + get for n in range(25))
+    with socket.create_connection(("127.0.0.1", node.http_port), timeout=30) as connection:
+        connection.sendall(b"".join(rounds))
+        connection.shutdown(socket.SHUT_WR)
+        received = connection.makefile("rb").read()
+    assert re.findall(rb"HTTP/1.1 (\d+)", received) == [b"201", b"200", b"200", b"404"] * 25
+    assert re.findall(rb"value(\d+)\.", received) == [b"%03d" % n for n in range(25)]
+
+
+@pytest.mark.parametrize("target", ["/v1/kv/whole", "/v1/kv?key=whole", "/v1/roles/whole", "/v1/users/whole"])
+def test_a_put_of_a_fragment_is_refused(node, target):
+    node.request("PUT", "/v1/kv/whole", b"the whole value", TEXT)
+    answer = node.request("PUT", target, b"{}", {**JSON, "Content-Range": "bytes 4-5/15"})
+    assert answer.status == 400 and "Content-Range" in answer.json()["detail"], answer
+    assert node.request("GET", "/v1/kv/whole").body == b"the whole value"

@@ -1,0 +1,21 @@
+#pragma once
+
+// A client of server-sent events (EventSource) connects again after a stream has ended, but gives up for good
+// on any status other than 200 (HTML standard, section 9.2.3). So a refusal that will pass is sent to it as a
+// stream that ends at once.
+
+#include "net/http/message.hpp"
+
+#include <cstdint>
+
+namespace troupe::net {
+
+/// Whether the same request may succeed later.
+inline bool is_temporary_refusal(const http_response& response) {
+  return response.status == 503 || response.status == 504;
+}
+
+/// A stream without events that says when to connect again, and has the problem document as a comment.
+http_response reconnect_later(const http_response& refusal, std::uint64_t last_event_id);
+
+} // namespace troupe::net

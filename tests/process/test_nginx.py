@@ -4,6 +4,8 @@ import base64
 import contextlib
 import gzip
 import http.client
+import itertools
+import json
 import os
 import shutil
 import socket
@@ -11,6 +13,7 @@ import socketserver
 import ssl
 import subprocess
 import threading
+from urllib.parse import urlencode
 
 import pytest
 from support.access import new_user, start_with_access_control
@@ -219,6 +222,47 @@ def test_reads_find_the_node_that_is_left(node, tmp_path):
     proxy = Proxy(tmp_path / "proxy", [f"127.0.0.1:{free_port()}", node.address, f"127.0.0.1:{free_port()}"])
     try:
         assert [proxy.request("bob", "GET", "/readyz").status for _ in range(6)] == [200] * 6
+    finally:
+        proxy.process.kill()
+
+
+@pytest.mark.parametrize("without", [None, "hash $troupe_pages;"], ids=["sample", "control"])
+def test_the_pages_of_a_search_go_to_one_node(make_cluster, tmp_path, without):
+    cluster = make_cluster(settings={"http": {"hosts": [NAME]}}).start()
+    for number in range(4):
+        cluster.write(f"k{number}", "words")
+    proxy = Proxy(tmp_path / "proxy", cluster.addresses, without)
+
+    def search(form, parameters):
+        if form == "query":
+            return proxy.request("bob", "GET", "/v1/search?" + urlencode(parameters).replace("True", "true"))
+        return proxy.request("bob", "POST", "/v1/search", json.dumps(parameters, indent=1) + form, JSON)
+
+    def searches():
+        return [node.metrics()['troupe_http_requests_total{code="2xx",route="search"}'] for node in cluster.nodes]
+
+    try:
+        for form in ("query", "") * 3:
+            assert search(form, {"q": "words"}).status == 200
+        assert searches() == [2, 2, 2], "without pages the nodes take turns"
+        forms = ("query", "", " " * 100_000)  # nginx keeps the last body in a file
+        for first, second in itertools.product(forms, forms):
+            cursor = search(first, {"q": "words", "paged": True, "limit": 2}).json()["cursor"]
+            assert search(second, {"cursor": cursor}).status == (410 if without else 200)
+    finally:
+        proxy.process.kill()
+
+
+def test_an_event_source_is_told_to_retry_while_no_node_answers(tmp_path):
+    proxy = Proxy(tmp_path / "proxy", [f"127.0.0.1:{free_port()}" for _ in range(3)])
+    again = {"Last-Event-ID": "41", "Accept": "text/event-stream"}
+    try:
+        answer = proxy.request("bob", "GET", "/v1/watch?prefix=", headers=again)
+        assert (answer.status, answer.headers["Content-Type"]) == (200, "text/event-stream")
+        assert answer.body == b"retry: 1000\nid: 41\n\n"
+        assert proxy.request(None, "GET", "/v1/watch?prefix=", headers=again).status == 401
+        assert proxy.request("bob", "GET", "/v1/watch?prefix=&wait=1s", headers=again).status == 502
+        assert proxy.request("bob", "GET", "/v1/watch?prefix=", headers={"Accept": "text/event-stream"}).status == 502
     finally:
         proxy.process.kill()
 

@@ -29,8 +29,8 @@ struct supervisor_options {
   std::vector<child_spec> children;
   /// A child that has not ended this long after its exit message is killed.
   std::int64_t child_end_ms = 500;
-  /// Has this node transfer its leadership before it stops; ready_to_stop answers. Empty: the node stops at
-  /// once.
+  /// Has this node record log time and transfer its leadership before it stops; ready_to_stop answers. Empty:
+  /// the node stops at once.
   std::function<void(const supervisor_actor& supervisor)> prepare_stop = {};
   /// How long to wait for ready_to_stop.
   std::int64_t prepare_stop_ms = 300;

@@ -39,7 +39,7 @@ struct fatal_failure {
 /// Sent on SIGTERM or SIGINT. The second one stops the node without waiting for ready_to_stop.
 struct stop_node {};
 
-/// Answers prepare_stop: another node leads, or no leadership transfer is possible.
+/// Answers prepare_stop: log time is recorded and another node leads, as far as that is possible.
 struct ready_to_stop {};
 
 /// The child at this position was told to end and has had supervisor_options::child_end_ms for it.

@@ -80,6 +80,8 @@ raft_options options_of_raft(node_parts& p) {
   o.history.keep_revisions = c.storage.history_keep_revisions;
   o.history.keep_bytes = c.storage.history_keep_bytes;
   o.memory_quota_bytes = c.limits.memory_quota_bytes;
+  o.cluster = p.cluster;
+  o.initial_token = p.initial_token;
   o.report = [metrics = p.metrics, gateway = p.gateway](const raft_report& now) {
     metrics->show(now);
     gateway->set_members(now.status.members);
@@ -303,6 +305,7 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
                    o.range_items_max = static_cast<std::uint32_t>(p->config->limits.range_items);
                    o.range_bytes_max = static_cast<std::uint32_t>(p->config->limits.range_bytes);
                    o.identify = net::credentials_of;
+                   o.cluster = p->cluster;
                    p->endpoint = p->system->spawn(client_endpoint_behavior, o, p->raft);
                    caf::anon_send(p->endpoint, links_ready{{}, p->links});
                    auto& at = p->config->peer;
@@ -322,6 +325,10 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
   if (p->new_admin)
     out.push_back({"admin_token", [p](const supervisor_actor&) {
                      return spawn_admin_token(*p->system, *p->new_admin, p->raft);
+                   }});
+  else if (const auto& file = p->config->admin_token_file; !file.empty())
+    out.push_back({"admin_token", [p, file](const supervisor_actor&) {
+                     return spawn_open_cluster_warning(*p->system, file, p->raft);
                    }});
 }
 

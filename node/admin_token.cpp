@@ -53,6 +53,28 @@ caf::behavior admin_token_behavior(caf::event_based_actor* self, admin_token tok
   };
 }
 
+caf::behavior open_cluster_warning_behavior(caf::event_based_actor* self, const std::string& file,
+                                            const request_handler_actor& raft) {
+  const request question{.id = 1, .body = access_request{.own = true}, .from = {member_caller}};
+  self->send(self, caf::tick_atom_v);
+  return {
+      [=](caf::tick_atom) {
+        caf::anon_send(raft, request_batch{{question}}, caf::actor_cast<answer_sink_actor>(self));
+      },
+      [=](answer_batch& batch) {
+        const auto* access = std::get_if<access_listing>(&batch.answers.front().body);
+        if (!access)
+          self->delayed_send(self, admin_token_pause, caf::tick_atom_v);
+        else if (!access->on)
+          spdlog::warn(
+              "--admin-token-file: {} exists and is not read, and access control is off: EVERYBODY MAY "
+              "READ AND WRITE. To make its token the first administrator's, use "
+              "--initial-admin-token-file",
+              file);
+      },
+  };
+}
+
 } // namespace
 
 result<std::optional<admin_token>> prepare_admin_token(const std::string& file) {
@@ -77,6 +99,11 @@ result<std::optional<admin_token>> prepare_admin_token(const std::string& file) 
 
 caf::actor spawn_admin_token(caf::actor_system& system, admin_token token, request_handler_actor raft) {
   return system.spawn(admin_token_behavior, std::move(token), std::move(raft));
+}
+
+caf::actor spawn_open_cluster_warning(caf::actor_system& system, std::string file,
+                                      request_handler_actor raft) {
+  return system.spawn(open_cluster_warning_behavior, std::move(file), std::move(raft));
 }
 
 } // namespace troupe

@@ -20,4 +20,9 @@ result<std::optional<admin_token>> prepare_admin_token(const std::string& file);
 /// An actor that proposes the command until it is applied, and then gives the file its name.
 caf::actor spawn_admin_token(caf::actor_system& system, admin_token token, request_handler_actor raft);
 
+/// For a `file` that exists: an actor that warns once if access control is off. Its operator probably expects
+/// the token in the file to protect the cluster.
+caf::actor spawn_open_cluster_warning(caf::actor_system& system, std::string file,
+                                      request_handler_actor raft);
+
 } // namespace troupe

@@ -6,6 +6,7 @@
 #include "config/load.hpp"
 #include "config/read_file.hpp"
 #include "node/certificate_watch.hpp"
+#include "node/initial_token.hpp"
 #include "node/machine_memory.hpp"
 #include "node/node.hpp"
 
@@ -34,6 +35,10 @@ troupe::exit_code check(const troupe::config::node_config& config) {
   const auto certificates = troupe::read_certificates(config);
   if (!certificates) {
     std::fprintf(stderr, "trouped: %s\n", certificates.error().detail.c_str());
+    return troupe::exit_code::refused;
+  }
+  if (const auto token = troupe::read_initial_token(config.initial_admin_token_file); !token) {
+    std::fprintf(stderr, "trouped: %s\n", token.error().detail.c_str());
     return troupe::exit_code::refused;
   }
   std::cout << troupe::config::describe(config);
@@ -73,6 +78,10 @@ int main(int argc, char** argv) {
   app.add_option(
       "--admin-token-file", flags.admin_token_file,
       "unless this file exists: turn access control on, and write a token of the user admin into it");
+  app.add_option(
+      "--initial-admin-token-file", flags.initial_admin_token_file,
+      "unless the cluster has an administrator: turn access control on, with the token in this file "
+      "for the user admin, valid for 30 days; until then serve only the probes");
   app.add_flag("--check-config", check_only, "say what was understood, and end");
   try {
     troupe::client::parse_command_line(app, argc, argv);

@@ -5,6 +5,7 @@
 #include "net/peers/tcp.hpp"
 #include "node/actor_specs.hpp"
 #include "node/certificate_watch.hpp"
+#include "node/initial_token.hpp"
 #include "node/log_output.hpp"
 #include "node/process_metrics.hpp"
 
@@ -90,6 +91,7 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
     o.api.vector_dimension = config.embedding.dimension;
   o.api.vectors_by_direction = config.embedding.metric == vector_metric::cosine;
   o.api.search_on = true;
+  o.api.default_syntax = config.search.default_syntax;
   o.slow_request = config.log.slow_request;
   return o;
 }
@@ -215,11 +217,15 @@ exit_code run_node(const config::node_config& config, const char* program) {
   if (!log) return report({exit_code::refused, log.error().detail});
   log_start(config);
   auto random = seeded();
+  const auto initial_token = read_initial_token(config.initial_admin_token_file);
+  if (!initial_token) return report({exit_code::refused, initial_token.error().detail});
 
   auto registry = std::make_shared<prometheus::Registry>();
   net::middleman_options middleman;
   net::middleman_options client_middleman;
+  const auto cluster = std::make_shared<known_cluster>();
   auto gateway_options = options_of_gateway(config);
+  gateway_options.cluster = cluster;
   const auto credentials = read_certificates(config);
   if (!credentials) return report({exit_code::refused, credentials.error().detail});
   std::vector<certificate_watch> certificates;
@@ -253,6 +259,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
   if (auto* refused = std::get_if<cannot_start>(&data)) return report(*refused);
 
   auto& opened = std::get<opened_data>(data);
+  if (const auto& known = opened.record.bootstrap; known.formed) cluster->set(known.accepted->cluster);
   if (!opened.notes.empty()) spdlog::warn("recovery: {}", opened.notes);
   for (auto& line : opened.recoveries)
     spdlog::warn("THIS FOLDER WAS REBUILT, acknowledged writes may be missing: {}", line);
@@ -283,7 +290,9 @@ exit_code run_node(const config::node_config& config, const char* program) {
                                                 .searches = std::make_shared<search_metrics>(*registry),
                                                 .client_system = client_system.get(),
                                                 .client_middleman = client_middleman,
-                                                .new_admin = *new_admin});
+                                                .new_admin = *new_admin,
+                                                .initial_token = *initial_token,
+                                                .cluster = cluster});
     supervisor_options options;
     options.children = actor_specs(parts);
     options.prepare_stop = [parts](const supervisor_actor& supervisor) {

@@ -24,6 +24,13 @@ bool shows_keys(const request& r) {
          std::holds_alternative<watch_request>(r.body);
 }
 
+bool works_without_leader(const request& r) {
+  if (const auto* read = std::get_if<read_request>(&r.body)) return read->mode == consistency::stale;
+  if (const auto* search = std::get_if<search_request>(&r.body))
+    return search->freshness == consistency::stale;
+  return std::holds_alternative<status_request>(r.body);
+}
+
 bool needs_no_permission(const request& r) {
   const auto* asked = std::get_if<access_request>(&r.body);
   return asked && asked->own;
@@ -39,6 +46,7 @@ std::size_t command_bytes_of(const request& r) {
 /// By the table that this node has now.
 std::optional<refusal> access_gate::check(request& r) const {
   const auto& table = ctx_.facts.access;
+  if (r.from.maybe_for_proxy && !table.on_since()) r.from.token.reset();
   if (const auto& shown = r.from.token) {
     const auto* token = table.token(shown->id());
     if (!token || token->hash != *shown) return storage::unauthenticated(shown->id());
@@ -52,11 +60,18 @@ std::optional<refusal> access_gate::check(request& r) const {
 }
 
 bool access_gate::admit(request& r, const answer_sink_actor& caller) {
+  // After a start the table may be one from before access control, by which the token would be ignored.
+  if (r.from.maybe_for_proxy && !ctx_.facts.access.on_since() &&
+      (joins_ || (!caught_up_ && !works_without_leader(r)))) {
+    wait(std::move(r), caller, true);
+    return false;
+  }
   auto why = check(r);
   const bool too_early = joins_ && shows_keys(r) && r.from.caller != member_caller;
   if (!why && !too_early && !needs_newest_table(r)) return true;
-  // Access control is never turned off, so a newer table would not help a request without a token.
-  if (why && !r.from.token)
+  // Access control is never turned off, so a newer table would not help a request without a token. The
+  // only token that does not look like one came with the entry that turned it on.
+  if (why && (!r.from.token || r.from.maybe_for_proxy))
     ctx_.answers.refuse(caller, r.id, *std::move(why));
   else
     wait(std::move(r), caller, why || needs_no_permission(r));
@@ -92,6 +107,7 @@ void access_gate::ask_read_index() {
 }
 
 void access_gate::decide(waiting_request& w) {
+  caught_up_ = true;
   w.what.from.unix_ms += w.due.elapsed_ms(ctx_.now_ms); // the token has aged
   if (auto why = check(w.what)) return ctx_.answers.refuse(w.caller, w.what.id, *std::move(why));
   pass_(w.what, w.caller);

@@ -58,6 +58,7 @@ private:
   pass_function pass_;
   std::vector<waiting_request> waiting_;
   std::uint64_t rounds_ = 0;
+  bool caught_up_ = false; ///< the table has been the newest at some time since the start
   bool joins_ = false;
   bool asked_joined_at_ = false;
   std::optional<index_t> joined_at_; ///< a read index

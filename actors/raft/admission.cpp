@@ -1,5 +1,6 @@
 #include "actors/raft/admission.hpp"
 
+#include "actors/raft/readiness.hpp"
 #include "actors/raft/refusals.hpp"
 #include "command/codec.hpp"
 
@@ -36,10 +37,11 @@ bool needs_newest_state(const request& r) {
 } // namespace
 
 std::optional<refusal> refuse_at_once(const raft_context& ctx, const disk_stall& stall, const request& r) {
-  if (std::holds_alternative<status_request>(r.body)) return std::nullopt;
+  if (std::holds_alternative<status_request>(r.body)) return refuse_until_ready(ctx, r);
   auto& self = ctx.options.self.name;
   if (!ctx.core && ctx.options.join)
     return refusal{refusal_kind::not_ready, 1'000, self + " is not a member of a cluster yet; ask a member"};
+  if (auto why = refuse_until_ready(ctx, r)) return why;
   if (is_stuck_on_disk(ctx) && needs_newest_state(r))
     return refusal{refusal_kind::not_ready, 1'000,
                    "the disk of " + self + " is full, and it takes nothing new; ask another node"};
@@ -48,6 +50,12 @@ std::optional<refusal> refuse_at_once(const raft_context& ctx, const disk_stall&
     return refusal{refusal_kind::not_ready, 1'000, "the disk of " + self + " hangs; ask another node"};
   auto* write = ctx.facts.memory_alarm ? std::get_if<write_request>(&r.body) : nullptr;
   if (write && could_grow(write->command)) return refused_for(resource_limit::memory);
+  return std::nullopt;
+}
+
+std::optional<refusal> refuse_watches(const raft_context& ctx, const disk_stall& stall) {
+  if (auto why = refuse_at_once(ctx, stall, request{0, 0, watch_request{}})) return why;
+  if (!ctx.has_leader()) return no_leader_known(ctx);
   return std::nullopt;
 }
 

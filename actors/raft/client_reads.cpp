@@ -80,7 +80,10 @@ void client_reads::pass_on(index_t index, batch ready) {
     ctx_.out.send(query_batch{index, std::move(ready.queries), ctx_.core ? ctx_.core->log_time_ms() : 0});
   if (!ready.searches.empty())
     ctx_.out.send(search_batch{index, std::move(ready.searches), ctx_.facts.access});
-  if (!ready.watches.empty()) ctx_.out.send(watch_batch{index, std::move(ready.watches), ctx_.facts.access});
+  if (!ready.watches.empty()) {
+    hub_may_wait_ = true;
+    ctx_.out.send(watch_batch{index, std::move(ready.watches), ctx_.facts.access});
+  }
   for (auto& b : ready.backups)
     ctx_.answers.add(b.sink, answer{b.id, backup_part{index, 0, {}}});
 }
@@ -136,14 +139,25 @@ void client_reads::refuse_overdue() {
     if (auto* reads = std::get_if<batch>(&who)) refuse_overdue(*reads);
 }
 
+void client_reads::end_watches(const std::optional<refusal>& why) {
+  if (!why) return cut_off_.reset();
+  const auto patience_ms = ctx_.options.no_leader_wait_ms;
+  if (!cut_off_) cut_off_ = ctx_.due_in(patience_ms);
+  if (!cut_off_->passed(ctx_.now_ms)) return;
+  if (std::exchange(hub_may_wait_, false)) ctx_.out.send(watch_batch{{}, {}, ctx_.facts.access, why});
+  // A long poll without a revision would wait for a read index as long as for a change.
+  queries_ -= std::erase_if(accepted_.watches, [&](const routed_watch& w) {
+    const bool ends = w.request.wait && w.due.elapsed_ms(ctx_.now_ms) >= patience_ms;
+    if (ends) ctx_.answers.refuse(w.sink, w.id, *why);
+    return ends;
+  });
+}
+
 void client_reads::refuse_overdue(batch& from) {
   auto refuse = [this](auto& reads) {
     return std::erase_if(reads, [this](auto& q) {
       if (!q.due.passed(ctx_.now_ms)) return false;
-      ctx_.answers.refuse(
-          q.sink, q.id,
-          ctx_.has_leader() ? refusal{refusal_kind::timed_out, 0, "no majority confirmed the leader in time"}
-                            : no_leader_known(ctx_));
+      ctx_.answers.refuse(q.sink, q.id, read_not_confirmed(ctx_));
       return true;
     });
   };

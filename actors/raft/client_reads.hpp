@@ -40,6 +40,9 @@ public:
   void process(const raft::output& out);
   /// Refuses the reads and searches whose deadline has passed.
   void refuse_overdue();
+  /// To be called several times a second, with refuse_watches(). Ends the waiting watches when there has been
+  /// a reason for `options.no_leader_wait_ms`, which is longer than an ordinary election.
+  void end_watches(const std::optional<refusal>& why);
 
 private:
   struct waiting_backup {
@@ -66,8 +69,10 @@ private:
   batch accepted_;                           ///< linearizable ones without a ReadIndex request
   std::map<std::uint64_t, waiting> waiting_; ///< by the id of the ReadIndex request
   std::uint64_t last_id_ = 0;
-  std::size_t queries_ = 0;  ///< with backups and watches, in accepted_ and waiting_
-  std::size_t searches_ = 0; ///< likewise
+  std::size_t queries_ = 0;         ///< with backups and watches, in accepted_ and waiting_
+  std::size_t searches_ = 0;        ///< likewise
+  std::optional<deadline> cut_off_; ///< while there is a reason to end the watches
+  bool hub_may_wait_ = false;       ///< it has got watches since they were last ended
 };
 
 } // namespace troupe

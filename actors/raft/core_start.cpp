@@ -28,6 +28,7 @@ void core_start::begin(raft::recovered found) {
 
 void core_start::formed(const cluster_formed& f) {
   ctx_.formed = true;
+  if (ctx_.options.cluster) ctx_.options.cluster->set(f.members.cluster);
   ctx_.peers.set_self(f.self);
   if (ctx_.core || founding_) return;
   if (f.joined) {

@@ -108,8 +108,9 @@ void key_expiry::counted(std::uint64_t number, std::optional<index_t> index) {
   renewed_leases_ -= r.leases.size();
   lease_query which;
   which.ids = std::move(r.leases);
-  ctx_.out.send(
-      query_batch{*index, {routed_query{r.caller, r.id, std::move(which), r.due, r.author, r.leases_of}}, 0});
+  routed_query read{r.caller, r.id, std::move(which), r.due, r.author, r.leases_of};
+  read.times = std::make_shared<const lease_times>(); // all have their whole TTL
+  ctx_.out.send(query_batch{*index, {std::move(read)}, 0});
   renewals_.erase(place);
 }
 

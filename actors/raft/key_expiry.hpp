@@ -55,6 +55,9 @@ public:
   /// Sends renewals again that wait for a leader, and refuses those whose deadline has passed.
   void submit_waiting_and_refuse_overdue();
 
+  /// Of the leader. Empty until it knows the leases, which then have their whole TTL.
+  const lease_clock& clock() const { return clock_; }
+
 private:
   struct renewal {
     answer_sink_actor caller;

@@ -65,22 +65,8 @@ void leader_transfers::accept_forwarded(const node_id& from, const forward_trans
   spdlog::info("raft: transferring the leadership to {}, as {} requested", core.transferee().name, from.name);
 }
 
-void leader_transfers::prepare_stop() {
-  if (!ctx_.core || ctx_.core->transfer_leadership({}) != raft::transfer_outcome::begun)
-    return ctx_.out.send(ready_to_stop{});
-  spdlog::info("raft: transferring the leadership to {} before this node stops",
-               ctx_.core->transferee().name);
-  stopping_ = true;
-}
-
 void leader_transfers::advance() {
   std::erase_if(requests_, [this](auto& t) { return answer_if_ended(t); });
-  if (!stopping_) return;
-  // Until the next leader is known the transferee may still need this node's vote.
-  bool waits = ctx_.leads() ? static_cast<bool>(ctx_.core->transferee()) : !ctx_.has_leader();
-  if (waits) return;
-  stopping_ = false;
-  ctx_.out.send(ready_to_stop{});
 }
 
 bool leader_transfers::answer_if_ended(const transfer& t) {

@@ -1,7 +1,6 @@
 #pragma once
 
-// Leadership transfers on request of this node's callers, of other nodes, and of the supervisor before it
-// stops this node.
+// Leadership transfers on request of this node's callers and of other nodes.
 
 #include "actors/raft/raft_context.hpp"
 
@@ -21,9 +20,6 @@ public:
   /// A request that a follower has forwarded. There is no answer: the follower sees whether the leader
   /// changes.
   void accept_forwarded(const node_id& from, const forward_transfer& f);
-  /// Transfers the leadership if this node has it. Sends ready_to_stop when another node leads, or at once if
-  /// no transfer can begin.
-  void prepare_stop();
 
   /// Answers the requests whose transfer has ended. Call after the core's output was processed.
   void advance();
@@ -45,7 +41,6 @@ private:
 
   raft_context& ctx_;
   std::vector<transfer> requests_; ///< at most requests_max
-  bool stopping_ = false;          ///< the supervisor waits for ready_to_stop
 };
 
 } // namespace troupe

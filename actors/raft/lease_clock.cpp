@@ -1,5 +1,9 @@
 #include "actors/raft/lease_clock.hpp"
 
+#include "command/limits.hpp"
+
+#include <algorithm>
+
 namespace troupe {
 
 void lease_clock::clear() {
@@ -73,6 +77,22 @@ void lease_clock::check_again(const std::vector<lease_id>& ids) {
 void lease_clock::ending(const std::vector<lease_id>& ids, index_t index) {
   for (auto id : ids)
     if (auto found = leases_.find(id); found != leases_.end()) found->second.ending = index;
+}
+
+lease_times lease_clock::times(std::vector<lease_id> ids, lease_id after, user_id of) const {
+  lease_times out;
+  const auto add = [&](lease_id id, const lease& l) {
+    if (!of || of == l.owner) out.counted.push_back({id, l.fresh ? l.ttl_ms : l.due_ms - now_ms_});
+  };
+  std::ranges::sort(ids);
+  for (auto id : ids)
+    if (auto found = leases_.find(id); found != leases_.end()) add(id, found->second);
+  if (!ids.empty()) return out;
+  auto next = leases_.upper_bound(after);
+  for (; next != leases_.end() && out.counted.size() < limits::leases_at_once_max; ++next)
+    add(next->first, next->second);
+  out.more = next != leases_.end();
+  return out;
 }
 
 } // namespace troupe

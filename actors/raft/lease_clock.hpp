@@ -4,6 +4,7 @@
 // new leader begins anew, and gives every lease its full length.
 
 #include "base/ids.hpp"
+#include "messages/lease_times.hpp"
 
 #include <cstdint>
 #include <map>
@@ -34,6 +35,10 @@ public:
   void ending(const std::vector<lease_id>& ids, index_t index);
   /// Those of the leases that still exist have not ended as they should.
   void check_again(const std::vector<lease_id>& ids);
+
+  /// As of the last tick. Of these leases; without `ids`, of a page of those after `after` that belong to
+  /// `of`, as lease_query lists them.
+  lease_times times(std::vector<lease_id> ids, lease_id after, user_id of) const;
 
 private:
   struct lease {

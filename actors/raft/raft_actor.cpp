@@ -112,7 +112,7 @@ raft_actor::behavior_type raft_behavior(raft_pointer self, raft_options options,
       [=](const watch_hub_ready& hub) { out->watches = hub.hub; },
       [=](const prepare_stop& p) {
         out->supervisor = p.supervisor;
-        d->transfers.prepare_stop();
+        d->stop.begin();
         d->finish_turn();
       },
       [=](const search_report& r) { d->search.reported(r.status); },
@@ -179,7 +179,10 @@ raft_actor::behavior_type raft_behavior(raft_pointer self, raft_options options,
         d->memory.state_replaced();
         d->finish_turn();
       },
-      [=](process_ready) { d->process_ready(); },
+      [=](process_ready) {
+        d->process_ready();
+        d->stop.advance();
+      },
       [=](const tick& t) {
         d->time_passed(t.steady_ms);
         d->finish_turn();

@@ -6,6 +6,7 @@
 #include "actors/raft/raft_messages.hpp"
 #include "actors/raft/snapshot_policy.hpp"
 #include "actors/steady_clock.hpp"
+#include "messages/known_cluster.hpp"
 #include "raft/recovered.hpp"
 #include "raft/settings.hpp"
 
@@ -52,9 +53,12 @@ struct raft_options {
   /// Logical bytes of the state. Above it writes that could grow the state are refused.
   std::uint64_t memory_quota_bytes = std::uint64_t{8} << 30;
 
-  build_info build;      ///< of this node
-  bool join = false;     ///< with an empty folder, this node waits to be added to a cluster
-  std::string recovered; ///< cluster_status::recovered
+  build_info build;                       ///< of this node
+  bool join = false;                      ///< with an empty folder, this node waits to be added to a cluster
+  std::string recovered;                  ///< cluster_status::recovered
+  std::shared_ptr<known_cluster> cluster; ///< is set when the cluster has formed; may be null
+  /// Makes the token for the first administrator, valid from the call on. Empty: the node waits for none.
+  std::function<add_token()> initial_token;
 
   /// Called about once a second, on the Raft actor's thread; must not block.
   std::function<void(const raft_report&)> report = [](const raft_report&) {};

@@ -30,6 +30,14 @@ std::optional<index_t> raft_context::propose(const command& c) {
   return core->last_index();
 }
 
+bool raft_context::propose_at_leader(const command& c) {
+  if (leads()) return propose(c).has_value();
+  const auto* leader = leader_link();
+  if (!leader) return false;
+  send(*leader, forward_proposals{core->term(), {{entry_kind::command, proposal_id{}, encode_command(c)}}});
+  return true;
+}
+
 void raft_context::schedule_ready() {
   if (!std::exchange(ready_scheduled, true)) out.send(process_ready{});
 }

@@ -63,6 +63,8 @@ struct raft_context {
   /// Proposes a command of the leader itself, such as a compaction. Returns the index of its entry. None: the
   /// proposal was refused, and the caller tries again later.
   std::optional<index_t> propose(const command& c);
+  /// As propose(), on any node. False: no leader got it. A leader may still drop what a follower sends.
+  bool propose_at_leader(const command& c);
   /// Call after each event for the core. Its output is processed when all messages that are already in the
   /// mailbox have been handled, so that they share one output.
   void schedule_ready();

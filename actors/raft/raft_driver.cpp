@@ -53,7 +53,7 @@ void raft_driver::accept(const request& r, const answer_sink_actor& caller) {
     else
       writes.accept(r, *write, caller);
   } else if (auto* read = std::get_if<read_request>(&r.body)) {
-    reads.accept(r, *read, caller);
+    if (!leases.accept(r, *read, caller)) reads.accept(r, *read, caller);
   } else if (auto* what = std::get_if<search_request>(&r.body)) {
     if (search.accepts_search(r, caller)) reads.accept(r, *what, caller);
   } else if (std::holds_alternative<status_request>(r.body)) {
@@ -120,6 +120,10 @@ void raft_driver::received(peer_input& in) {
       expiry.accept_forwarded(in.from, *renewal);
     } else if (auto* counted = std::get_if<renewal_counted>(&m)) {
       expiry.leader_answered(*counted);
+    } else if (auto* asked = std::get_if<lease_times_request>(&m)) {
+      leases.accept_forwarded(in.from, *asked);
+    } else if (auto* times = std::get_if<lease_times_answer>(&m)) {
+      leases.leader_answered(*times);
     } else if (auto* health = std::get_if<peer_health>(&m)) {
       if (health->memory_quota != 0) memory.peer_reported(in.from, health->memory_quota);
       disk.peer_reported(in.from, health->disk_full);
@@ -159,6 +163,9 @@ void raft_driver::time_passed(std::int64_t now_ms) {
     gate.refuse_overdue();
     writes.refuse_overdue();
     reads.refuse_overdue();
+    reads.end_watches(refuse_watches(ctx, stall));
+    leases.ask_again_and_refuse_overdue();
+    first_admin.advance();
     expiry.submit_waiting_and_refuse_overdue();
     snapshots.refuse_overdue();
     transfers.refuse_overdue();

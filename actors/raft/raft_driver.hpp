@@ -4,15 +4,18 @@
 // raft_actor.cpp calls it for each message, and sends the messages of the raft_outbox.
 
 #include "actors/raft/access_gate.hpp"
+#include "actors/raft/clean_stop.hpp"
 #include "actors/raft/client_reads.hpp"
 #include "actors/raft/client_writes.hpp"
 #include "actors/raft/commit_timer.hpp"
 #include "actors/raft/core_start.hpp"
 #include "actors/raft/disk_space.hpp"
 #include "actors/raft/disk_stall.hpp"
+#include "actors/raft/first_administrator.hpp"
 #include "actors/raft/key_expiry.hpp"
 #include "actors/raft/leader_loss.hpp"
 #include "actors/raft/leader_transfers.hpp"
+#include "actors/raft/lease_reads.hpp"
 #include "actors/raft/level_upgrade.hpp"
 #include "actors/raft/member_changes.hpp"
 #include "actors/raft/memory_space.hpp"
@@ -49,7 +52,10 @@ public:
   client_reads reads{ctx};
   access_gate gate{ctx, reads, [this](auto& r, auto& caller) { accept(r, caller); }};
   key_expiry expiry{ctx, reads};
+  lease_reads leases{ctx, reads, expiry};
+  first_administrator first_admin{ctx, reads};
   leader_transfers transfers{ctx};
+  clean_stop stop{ctx};
   member_changes members{ctx, reads};
   snapshot_schedule snapshots;
   disk_space disk{ctx, snapshots};

@@ -69,8 +69,7 @@ struct peer_input {
   incarnation_t process = {}; ///< that sent them: a response of an earlier process does not count
 };
 
-/// The node is about to stop: transfer the leadership if this node has it. Answered with ready_to_stop when
-/// another node leads, or at once when no transfer can begin.
+/// The node is about to stop (clean_stop.hpp). Answered with ready_to_stop.
 struct prepare_stop {
   supervisor_actor supervisor;
 };

@@ -19,6 +19,11 @@ refusal no_leader_known(const raft_context& ctx) {
   return {refusal_kind::no_leader, 500, why + "; the request was not applied"};
 }
 
+refusal read_not_confirmed(const raft_context& ctx) {
+  if (!ctx.has_leader()) return no_leader_known(ctx);
+  return {refusal_kind::timed_out, 0, "no majority confirmed the leader in time"};
+}
+
 refusal overloaded() {
   return {refusal_kind::overloaded, 200, "too much is in flight; the request was not applied"};
 }

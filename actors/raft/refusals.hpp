@@ -13,6 +13,8 @@ namespace troupe {
 refusal outcome_unknown();
 /// The request certainly had no effect. This holds for all refusals below, too.
 refusal no_leader_known(const raft_context& ctx);
+/// A linearizable read got no read index until its deadline.
+refusal read_not_confirmed(const raft_context& ctx);
 refusal overloaded();
 /// The state of the cluster does not allow it.
 refusal not_possible(std::string why);

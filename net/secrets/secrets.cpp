@@ -24,6 +24,17 @@ void draw_bytes(std::array<T, N>& into) {
   TROUPE_ASSERT(::getentropy(into.data(), sizeof into) == 0, "the kernel gives random bytes");
 }
 
+result<password_hash> with_salt_of(password_hash out, std::string_view password) {
+  const int code =
+      ::argon2id_hash_raw(argon2_passes, argon2_kib, argon2_lanes, password.data(), password.size(),
+                          out.salt.data(), out.salt.size(), out.hash.data(), out.hash.size());
+  if (code != ARGON2_OK)
+    return error{errc::unavailable, std::string{"argon2: "} + ::argon2_error_message(code)};
+  return out;
+}
+
+} // namespace
+
 // Every request is hashed. EVP_Digest, which OpenSSL 3 prefers, allocates a context each time, and took 7 %
 // of the time of the HTTP thread.
 #pragma GCC diagnostic push
@@ -38,28 +49,22 @@ token_hash hash_of_token(std::string_view token) {
 }
 #pragma GCC diagnostic pop
 
-result<password_hash> with_salt_of(password_hash out, std::string_view password) {
-  const int code =
-      ::argon2id_hash_raw(argon2_passes, argon2_kib, argon2_lanes, password.data(), password.size(),
-                          out.salt.data(), out.salt.size(), out.hash.data(), out.hash.size());
-  if (code != ARGON2_OK)
-    return error{errc::unavailable, std::string{"argon2: "} + ::argon2_error_message(code)};
-  return out;
-}
-
-} // namespace
-
 std::int64_t unix_now_ms() {
   return std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds{1};
+}
+
+add_token token_from_now(const token_hash& hash, std::string user, std::string name,
+                         std::chrono::milliseconds ttl) {
+  const auto now_s = unix_now_ms() / 1000;
+  const auto expires_s = now_s + std::chrono::ceil<std::chrono::seconds>(ttl).count();
+  return {hash, std::move(user), std::move(name), now_s, expires_s};
 }
 
 drawn_token draw_token(std::string user, std::string name, std::chrono::milliseconds ttl) {
   std::array<std::uint64_t, 4> bits;
   draw_bytes(bits);
   const auto secret = std::string{token_beginning} + hex128(bits[0], bits[1]) + hex128(bits[2], bits[3]);
-  const auto now_s = unix_now_ms() / 1000;
-  const auto expires_s = now_s + std::chrono::ceil<std::chrono::seconds>(ttl).count();
-  return {secret, {hash_of_token(secret), std::move(user), std::move(name), now_s, expires_s}};
+  return {secret, token_from_now(hash_of_token(secret), std::move(user), std::move(name), ttl)};
 }
 
 bool looks_like_token(std::string_view text) {

@@ -13,14 +13,19 @@ inline constexpr std::chrono::days token_ttl_default{30};
 inline constexpr std::chrono::hours login_ttl_default{12};
 inline constexpr std::chrono::days login_ttl_max{30};
 
+token_hash hash_of_token(std::string_view token);
+/// Valid from now on, by the wall clock; `ttl` is rounded up to seconds.
+add_token token_from_now(const token_hash& hash, std::string user, std::string name,
+                         std::chrono::milliseconds ttl);
+
 struct drawn_token {
   std::string secret; ///< "troupe_" and 256 random bits as 64 hexadecimal digits
   add_token command;
 };
-/// Valid from now on, by the wall clock; `ttl` is rounded up to seconds.
+/// Valid as by token_from_now().
 drawn_token draw_token(std::string user, std::string name, std::chrono::milliseconds ttl);
 
-/// Whether the text begins like a token. Other text in a header may be meant for a proxy.
+/// Whether the text begins like a drawn token. Other text in a header may be meant for a proxy.
 bool looks_like_token(std::string_view text);
 /// The sender of a request that arrives now with this token.
 credentials credentials_of(std::string_view token);

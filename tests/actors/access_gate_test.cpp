@@ -116,5 +116,27 @@ TEST_F(access_gate_test, a_node_that_is_cut_off_does_not_call_a_token_wrong) {
   EXPECT_EQ(n2.refusal_of(1), refusal_kind::not_ready);
 }
 
+TEST_F(access_gate_test, a_token_of_another_form_is_not_ignored_by_a_table_of_the_past) {
+  auto chosen = with_token;
+  chosen.maybe_for_proxy = true;
+  EXPECT_FALSE(admit({1, 5'000, read_request{get_query{"k", std::nullopt}}, chosen}));
+  learn_of(token);
+  catch_up();
+  ASSERT_EQ(passed.size(), 1u);
+  EXPECT_EQ(passed[0].from.caller, token.id());
+}
+
+TEST_F(access_gate_test, an_open_cluster_ignores_the_token_of_a_proxy) {
+  auto foreign = with_token;
+  foreign.maybe_for_proxy = true;
+  const read_request read{get_query{"k", std::nullopt}};
+  EXPECT_TRUE(admit({1, 5'000, read_request{read.body, consistency::stale}, foreign}));
+  EXPECT_FALSE(admit({2, 5'000, read, foreign}));
+  catch_up();
+  ASSERT_EQ(passed.size(), 1u);
+  EXPECT_EQ(passed[0].from.caller, anonymous_caller);
+  EXPECT_TRUE(admit({3, 5'000, read, foreign})) << "only the first requests wait";
+}
+
 } // namespace
 } // namespace troupe::test::access_gate_tests

@@ -1,6 +1,7 @@
 // Ends of keys and renewals of leases, on leaders and followers whose cores exchange messages in memory.
 
 #include "actors/raft/key_expiry.hpp"
+#include "actors/raft/lease_reads.hpp"
 #include "command/codec.hpp"
 #include "tests/actors/raft_group.hpp"
 
@@ -22,6 +23,7 @@ protected:
     group_node& node;
     client_reads reads{node.ctx};
     key_expiry expiry{node.ctx, reads};
+    lease_reads leases{node.ctx, reads, expiry};
   };
 
   void elect(part& leader) {
@@ -335,6 +337,40 @@ TEST_F(key_expiry_test, renewals_name_at_least_one_lease_and_not_too_many) {
   group.settle();
   renew(n1, 3, {a});
   EXPECT_FALSE(n1.node.refusal_of(3));
+}
+
+TEST_F(key_expiry_test, a_follower_asks_the_leader_for_the_time_left_until_it_is_answered) {
+  elect(n1);
+  know_leases(n1, {{a, 500}});
+  tick_to(n1, 1'000);
+  tick_to(n1, 1'100);
+  const read_request read{lease_keys_query{a, {}}};
+  ASSERT_TRUE(n2.leases.accept({1, 5'000, read}, read, {}));
+  EXPECT_EQ(n2.node.out.drain<lease_times_request>("n1").size(), 1u) << "this one is lost";
+  for (const auto ms : {std::int64_t{1}, 1 + lease_reads::ask_again_ms}) {
+    n2.node.ctx.now_ms = ms;
+    n2.leases.ask_again_and_refuse_overdue();
+  }
+  const auto asked = n2.node.out.drain<lease_times_request>("n1");
+  ASSERT_EQ(asked.size(), 1u);
+  n1.leases.accept_forwarded(node_id{"n2"}, asked[0]);
+  EXPECT_TRUE(n1.node.out.drain<lease_times_answer>("n2").empty()) << "no majority has confirmed the leader";
+  group.settle();
+  auto answers = n1.node.out.drain<lease_times_answer>("n2");
+  ASSERT_EQ(answers.size(), 1u);
+  n2.leases.leader_answered(answers[0]);
+  const auto reads = n2.node.out.drain<query_batch>();
+  ASSERT_EQ(reads.size(), 1u);
+  EXPECT_EQ(reads[0].index, n1.node.ctx.core->commit());
+  EXPECT_EQ(*reads[0].queries.at(0).times, (lease_times{{{a, 400}}}));
+}
+
+TEST_F(key_expiry_test, a_leader_of_an_older_version_is_not_asked_for_the_time_left) {
+  elect(n1);
+  n2.node.ctx.level = n2.node.ctx.facts.level = 8;
+  const read_request read{lease_keys_query{a, {}}};
+  EXPECT_FALSE(n2.leases.accept({1, 5'000, read}, read, {}));
+  EXPECT_TRUE(n2.node.out.to_peers.empty());
 }
 
 } // namespace

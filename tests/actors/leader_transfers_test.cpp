@@ -1,5 +1,7 @@
 // Requests for another leader, and the stop of a node.
 
+#include "actors/raft/clean_stop.hpp"
+#include "actors/raft/client_writes.hpp"
 #include "actors/raft/leader_transfers.hpp"
 #include "tests/actors/raft_group.hpp"
 
@@ -15,6 +17,7 @@ protected:
   void settle() {
     group.settle();
     transfers.advance();
+    stop.advance();
   }
   std::optional<transfer_result> result_of(std::uint64_t id) {
     auto a = n1.answer_to(id);
@@ -30,6 +33,7 @@ protected:
   raft_group group{"n1", "n2", "n3"};
   group_node& n1 = group.at("n1");
   leader_transfers transfers{n1.ctx};
+  clean_stop stop{n1.ctx};
 };
 
 TEST_F(leader_transfers_test, the_caller_is_told_when_the_named_node_leads) {
@@ -111,8 +115,8 @@ TEST_F(leader_transfers_test, the_number_of_requests_is_bounded) {
 
 TEST_F(leader_transfers_test, a_leader_stops_when_another_node_leads) {
   group.elect("n1");
-  transfers.prepare_stop();
-  transfers.advance();
+  stop.begin();
+  stop.advance();
   EXPECT_TRUE(n1.out.drain<ready_to_stop>().empty());
   settle();
   EXPECT_FALSE(n1.ctx.leads());
@@ -123,7 +127,45 @@ TEST_F(leader_transfers_test, a_leader_stops_when_another_node_leads) {
 
 TEST_F(leader_transfers_test, a_follower_stops_at_once) {
   group.elect("n2");
-  transfers.prepare_stop();
+  stop.begin();
+  EXPECT_EQ(n1.out.drain<ready_to_stop>().size(), 1u);
+}
+
+TEST_F(leader_transfers_test, a_leader_records_log_time_before_it_stops_also_without_a_quorum) {
+  group.elect("n1");
+  n1.ctx.facts.next_end_ms = 5'000;
+  group.isolate("n1");
+  group.hang_disk("n1");
+  const auto last = n1.ctx.core->last_index();
+  stop.begin();
+  EXPECT_EQ(n1.ctx.core->last_index(), last + 1);
+  group.pass(100);
+  settle();
+  EXPECT_TRUE(n1.out.drain<ready_to_stop>().empty()) << "the entry is not durable";
+  group.mend_disk("n1");
+  settle();
+  EXPECT_EQ(n1.out.drain<ready_to_stop>().size(), 1u);
+}
+
+TEST_F(leader_transfers_test, a_follower_has_log_time_recorded_before_it_stops) {
+  group.elect("n2");
+  n1.ctx.facts.next_end_ms = 5'000;
+  stop.begin();
+  settle();
+  EXPECT_TRUE(n1.out.drain<ready_to_stop>().empty());
+  auto asked = n1.out.drain<forward_proposals>("n2");
+  ASSERT_EQ(asked.size(), 1u);
+  propose_forwarded(group.at("n2").ctx, node_id{"n1"}, asked[0]);
+  settle();
+  EXPECT_EQ(n1.out.drain<ready_to_stop>().size(), 1u);
+}
+
+TEST_F(leader_transfers_test, a_follower_does_not_wait_for_a_leader_that_has_gone) {
+  group.elect("n2");
+  n1.ctx.facts.next_end_ms = 5'000;
+  stop.begin();
+  n1.ctx.peers.disconnect(node_id{"n2"}, true);
+  settle();
   EXPECT_EQ(n1.out.drain<ready_to_stop>().size(), 1u);
 }
 

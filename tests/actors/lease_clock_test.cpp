@@ -1,6 +1,7 @@
 // How a leader counts the time since leases were renewed.
 
 #include "actors/raft/lease_clock.hpp"
+#include "command/limits.hpp"
 
 #include <gtest/gtest.h>
 
@@ -83,6 +84,47 @@ TEST(lease_clock, returns_no_more_than_asked) {
   c.tick(1'010);
   EXPECT_EQ(c.over(3).size(), 3u);
   EXPECT_EQ(c.over(3).size(), 2u);
+}
+
+/// What a read of these leases, each with a TTL of 100, shows as their time left.
+std::vector<std::int64_t> shown(const lease_times& times, const ids& read) {
+  std::vector<lease_status> leases;
+  for (auto id : read)
+    leases.push_back({id, 100});
+  times.fill(leases);
+  std::vector<std::int64_t> out;
+  for (auto& lease : leases)
+    out.push_back(lease.left_ms);
+  return out;
+}
+
+TEST(lease_clock, tells_the_time_that_leases_have_left) {
+  using ms = std::vector<std::int64_t>;
+  lease_clock c;
+  c.granted(a, 100);
+  c.granted(b, 100);
+  c.tick(1'000);
+  c.tick(1'030);
+  c.renewed(b);
+  const ids all{b, a, lease_id{3}};
+  EXPECT_EQ(shown(c.times(all, {}, {}), all), (ms{100, 70, 100})) << "the third was granted since";
+  c.tick(1'040);
+  c.tick(1'120);
+  EXPECT_EQ(shown(c.times({}, {}, {}), all), (ms{20, 0, 100}));
+}
+
+TEST(lease_clock, knows_nothing_of_leases_behind_a_full_page) {
+  const user_id owner{5};
+  const lease_id last{limits::leases_at_once_max + 2};
+  lease_clock c;
+  c.granted(a, 100);
+  for (auto id = b.value; id <= last.value; ++id)
+    c.granted(lease_id{id}, 100, owner);
+  c.tick(1'000);
+  c.tick(1'030);
+  EXPECT_EQ(shown(c.times({}, {}, owner), {lease_id{last.value - 1}, last}),
+            (std::vector<std::int64_t>{70, -1}));
+  EXPECT_EQ(shown(c.times({}, b, owner), {last}), std::vector<std::int64_t>{70});
 }
 
 } // namespace

@@ -1,7 +1,10 @@
 """The feature level, as operators read and change it."""
 
 import subprocess
+import time
 
+import pytest
+from support.access import ask
 from support.cluster import program
 from support.deadline import wait_until
 
@@ -29,3 +32,16 @@ def test_a_new_cluster_rises_to_the_newest_level_and_can_be_held(make_cluster):
 
     wait_until(lambda: f"\ntroupe_feature_level {newest}\n" in metrics(), 10, "the level among the metrics")
     assert f'troupe_build_info{{version="{node.status()["version"]}"}} 1' in metrics()
+
+
+@pytest.mark.parametrize("size", [1, 1, 1, 3, 3])
+def test_counters_and_ttls_work_as_soon_as_a_new_node_is_ready(make_cluster, size):
+    cluster = make_cluster(size=size)
+    for node in cluster.nodes:
+        node.start()
+    # Without a pause between the probes: the level rises a moment after the election.
+    deadline = time.monotonic() + 60
+    while not node.ready():
+        assert node.alive_or_fail() and time.monotonic() < deadline, node.process.log()
+    ask(node, None, "POST /v1/incr", {"key": "n"}, 200)
+    ask(node, None, "PUT /v1/kv/k?ttl=1h", 1, 201)

@@ -1,0 +1,73 @@
+// When a node of a new cluster begins to serve: its feature level, and its first administrator.
+
+#include "actors/raft/readiness.hpp"
+#include "tests/actors/raft_group.hpp"
+
+namespace troupe::test::readiness_tests {
+namespace {
+
+class readiness_test : public testing::Test {
+protected:
+  /// Empty: the request is let in.
+  static std::string why_not(const raft_context& ctx, credentials from) {
+    const auto why = refuse_until_ready(ctx, {1, 5'000, read_request{get_query{"k", std::nullopt}}, from});
+    return why ? why->detail : "";
+  }
+  bool is_ready() const { return why_not(ctx, probe).empty(); }
+  void connect_n3(feature_level known) {
+    const node_id n3{"n3"};
+    ctx.peers.connect({n3, {}, true, *ctx.core->members().find(n3), {known, "other"}, incarnation_t{2}});
+  }
+
+  const credentials probe{.caller = member_caller, .readiness_probe = true};
+  raft_group group{"n1", "n2", "n3"};
+  raft_context& ctx = group.at("n2").ctx;
+};
+
+TEST_F(readiness_test, a_new_cluster_is_ready_when_counters_and_ttls_work) {
+  EXPECT_FALSE(is_ready());
+  group.elect("n1");
+  EXPECT_FALSE(is_ready());
+  EXPECT_EQ(why_not(ctx, {}), "") << "clients are served meanwhile";
+  ctx.peers.disconnect(node_id{"n3"}, true);
+  EXPECT_TRUE(why_not(ctx, probe).ends_with("not connected: n3"));
+  ctx.facts.level = feature_level_newest;
+  EXPECT_TRUE(is_ready());
+}
+
+TEST_F(readiness_test, a_held_level_or_an_older_member_is_no_reason_to_wait) {
+  group.elect("n1");
+  ctx.facts.level_held = true;
+  EXPECT_TRUE(is_ready());
+  ctx.facts.level_held = false;
+  connect_n3(ready_level - 1);
+  EXPECT_TRUE(is_ready());
+  ctx.facts.level = ready_level - 1;
+  ctx.peers.disconnect(node_id{"n3"}, true);
+  EXPECT_TRUE(is_ready()) << "while the older member is being upgraded";
+}
+
+TEST_F(readiness_test, an_upgrade_takes_no_node_out_of_service) {
+  group.elect("n1");
+  ctx.facts.level = feature_level_newest - 1;
+  EXPECT_TRUE(is_ready());
+}
+
+TEST_F(readiness_test, with_a_held_level_only_members_are_served_before_the_first_administrator) {
+  const add_token token{{{1, 2, 3, 4}}, "admin", "t", 0, 100};
+  auto options = ctx.options;
+  options.initial_token = [token] { return token; };
+  raft_context waiting{options, group.at("n2").out, {}};
+  group.elect("n1");
+  waiting.core.emplace(std::move(*ctx.core));
+  waiting.facts.level = 8;
+  waiting.facts.level_held = true;
+  EXPECT_TRUE(why_not(waiting, {}).ends_with("(troupe upgrade --release)"));
+  EXPECT_NE(why_not(waiting, probe), "");
+  EXPECT_EQ(why_not(waiting, {member_caller}), "");
+  waiting.facts.access.apply({reset_administrator{token}}, index_t{1});
+  EXPECT_EQ(why_not(waiting, probe), "") << "an administrator of any origin will do, at any level";
+}
+
+} // namespace
+} // namespace troupe::test::readiness_tests

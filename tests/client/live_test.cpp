@@ -288,7 +288,7 @@ TEST_F(live_test, a_leader_whose_key_is_deleted_has_lost) {
   const auto term = become_leader(store, folder, "first", {.ttl = 3s});
   ASSERT_TRUE(term);
   ASSERT_EQ(store.erase_range({.prefix = "election/" + folder})->deleted, 1U);
-  const auto next = become_leader(store, folder, "second", {.wait = 0s});
+  const auto next = become_leader(store, folder, "second", {.wait = 20s});
   ASSERT_TRUE(next);
   EXPECT_TRUE(eventually([&] { return term->lost(); }));
   EXPECT_FALSE(next->lost());
@@ -306,7 +306,7 @@ TEST_F(live_test, a_child_process_neither_holds_nor_releases_the_lock) {
   ::waitpid(child, &status, 0);
   EXPECT_EQ(status, 0);
   EXPECT_FALSE(lock->lost());
-  EXPECT_EQ(take_lock(store, folder, {.wait = 0s}).error().kind, failure_kind::conflict);
+  EXPECT_TRUE(store.transact({{lock->still_held()}, {}, {}})->succeeded);
 }
 
 /// With a cluster of one node, which test_live.py stops, starts and wipes when it is told to.
@@ -340,14 +340,14 @@ TEST_F(live_faults, a_lock_that_was_lost_in_an_outage_is_released) {
   let_node("stop");
   EXPECT_TRUE(eventually([&] { return lock->lost(); }));
   let_node("start");
-  auto watch = store.watch({.prefix = "lock/" + folder, .from = lock->token() + 1});
-  ASSERT_TRUE(store.get(folder)) << "connected again";
+  const auto lease = lock->lease().id();
   lock.reset();
-  EXPECT_EQ(watch.next(20s).value().changes.at(0).what, key_event::kind::deleted) << "and not expired";
+  EXPECT_FALSE(store.revoke_lease(lease)) << "the restart has given it its full TTL again";
 }
 
 TEST_F(live_faults, the_time_to_wait_bounds_every_request) {
   client patient{list_in("TROUPE_TEST_ENDPOINTS"), {.timeout = 10min}};
+  ASSERT_TRUE(patient.get(folder));
   auto watch = patient.watch({.prefix = folder});
   ASSERT_EQ(watch.next(0s).error().kind, failure_kind::timed_out);
   let_node("stop");

@@ -205,7 +205,8 @@ def test_keys_that_end_do_so_after_a_restore_or_an_import(make_cluster, tmp_path
     file, dump = str(tmp_path / "backup.snap"), source.ok("scan", "--json")
     source.ok("backup", file)
     assert "lease does not exist" in other.refused("import", stdin=dump, code=NO)
-    other.ok("restore", file)
+    code, _, note = other("restore", file)
+    assert code == OK and "1 key had a lease of another cluster" in note
     assert ends(other) == {"code": 3600, "lock": 500, "plain": None}
     for command in (["restore", file, "--replace"], ["import"]):
         source.ok(*command, stdin=dump)

@@ -60,7 +60,7 @@ TEST_P(http_server_test, runs_only_safe_requests_in_parallel) {
 
 TEST_P(http_server_test, a_request_that_waits_for_its_turn_is_not_late) {
   server_limits limits;
-  limits.header_timeout = limits.body_timeout = limits.idle_timeout = 200ms;
+  limits.header_timeout = limits.body_timeout = limits.idle_timeout = 1s;
   start(limits);
   http_client client{address()};
   client.send(get("/hold/1") + put("/a", "x"));

@@ -44,8 +44,11 @@ def test_watches_and_scans_report_compacted(cluster, db, other):
     scan = iter(db.scan("old/"))
     next(scan)
     wipe(cluster)
+    with pytest.raises(Compacted) as caught:
+        list(watch)
+    assert list(db.scan(revision=caught.value.revision)) == [], "the new cluster has no write yet"
     newest = [other.set(f"new/{number}", number) for number in range(3)][-1]
-    for stale in (watch, later, watch):
+    for stale in (watch, later):
         with pytest.raises(Compacted) as caught:
             list(stale)
         assert caught.value.revision == newest

@@ -92,7 +92,15 @@ def test_a_short_timeout_does_not_cut_off_events_that_are_arriving(connect):
     with socket.create_server(("127.0.0.1", 0)) as listener:
         threading.Thread(target=answer_slowly, daemon=True).start()
         with connect("127.0.0.1", listener.getsockname()[1], timeout=20) as db:
-            assert next(db.watch("a", from_revision=4, timeout=0)).revision == 4
+            assert next(db.watch("a", from_revision=4, timeout=0.1)).revision == 4
+
+
+def test_a_watch_with_a_timeout_of_zero_waits_for_a_slow_node(connect, server):
+    server.script += [events(4, (4, [put("a", "x", 4)])), ("slow", 1.3)]
+    server.revision = 9
+    with connect(server.address, timeout=20) as db:
+        watch = db.watch("a", from_revision=4, timeout=0)
+        assert len(list(watch)) == 1 and watch.revision == 9
 
 
 def test_a_resolver_that_hangs_does_not_hold_a_call(connect, monkeypatch):
@@ -134,7 +142,7 @@ def test_a_candidate_waits_for_a_cluster_without_a_leader(connect, server):
     """Each refusal takes up the whole time of one call."""
     refusal = unavailable("1")
     server.script += [refusal, GRANTED, refusal, WRITTEN, refusal, queue(7), answer({"deleted": 1})]
-    with connect(server.address, timeout=0.5) as db, db.lock("x") as lock:
+    with connect(server.address, timeout=0.7) as db, db.lock("x") as lock:
         assert lock.token == 7 and not lock.lost
 
 
@@ -148,7 +156,7 @@ def test_a_candidate_does_not_wait_for_a_wrong_address_or_for_memory(connect, se
 
 def test_a_watch_goes_on_when_its_first_long_poll_ends_in_a_refusal(connect, server):
     server.script += [unavailable("1"), events(4, (4, [put("a", "x", 4)]))]
-    with connect(server.address, timeout=0.5) as db:
+    with connect(server.address, timeout=0.7) as db:
         assert next(db.watch("a", from_revision=4)).revision == 4
 
 

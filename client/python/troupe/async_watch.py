@@ -80,11 +80,13 @@ class AsyncWatch:
         return found
 
     async def _poll(self, wait: float, deadline: Deadline) -> bool:
-        answer = await self._transport.call(self._changes.request(wait), self._memory, within=deadline.for_request(wait))
+        # timeout=0 asks for all that has happened so far, so a slow answer must not end the iteration.
+        within = None if self._timeout == 0 else deadline.for_request(wait)
+        answer = await self._transport.call(self._changes.request(wait), self._memory, within=within)
         try:
             return self._changes.receive(answer)
         except OtherCluster as error:
             compacted = Compacted(str(error), answer.status)
-        newest = await self._transport.call(protocol.newest_revision(), within=deadline.for_request())
+        newest = await self._transport.call(protocol.newest_revision(), within=within and deadline.for_request())
         compacted.revision = protocol.revision_in(newest)
         raise compacted

@@ -224,7 +224,8 @@ class Pages:
         self.next: Optional[Request] = None
         if limit is not None and whole_number("limit", limit) < 0:
             raise InvalidRequest("limit is not negative")
-        if limit != 0:
+        # Revision 0, that of a cluster without a write, has no keys. Nodes take revisions from 1 on.
+        if limit != 0 and revision != 0:
             self._ask()
 
     def _ask(self) -> None:

@@ -17,6 +17,13 @@ from support.programs import CHECKOUT
 LIMIT_SECONDS = 1800  # of one suite
 # What the earlier tests read of their checkout.
 COPIED = ("client/python", "deploy", "docs", "examples", "tests/client", "tests/crash", "tests/process")
+# A command line reads snapshots itself, and refuses those of a feature level that it does not know.
+RESTORING = """#!/bin/sh
+for word; do
+  case $word in restore | --from) exec {new} "$@" ;; esac
+done
+exec {earlier} "$@"
+"""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -26,6 +33,7 @@ class Suite:
     new_clients: bool  # the command line and both libraries are those of this checkout
     folder: str
     patterns: tuple
+    new_restore: bool = False  # RESTORING is the command line
 
 
 SUITES = (
@@ -35,8 +43,8 @@ SUITES = (
           ("test_examples.py",)),
     Suite("examples-new-library", "its example programs, built with the new C++ library", True, "tests/client",
           ("test_examples.py",)),
-    Suite("backup", "its command line with backups and client ports of the new server", False, "tests/process",
-          ("test_backup.py", "test_client_port.py")),
+    Suite("backup", "its command line with backups and client ports of the new server (the new one restores)", False,
+          "tests/process", ("test_backup.py", "test_client_port.py"), new_restore=True),
     Suite("python", "its Python client with the new server", False, "tests/process", ("test_python_*.py",)),
     Suite("python-new-library", "its Python tests with the new Python client and the new server", True,
           "tests/process", ("test_python_*.py",)),
@@ -44,8 +52,10 @@ SUITES = (
           ("test_*.py",)),
 )
 
-# Earlier tests that expect a wrong result: (suite, test) -> words of the correction in CHANGELOG.md.
+# Earlier tests that expect a wrong result: (suite, test) -> the correction, which CHANGELOG.md lists.
 CORRECTED = {
+    ("backup", "test_backup.py::test_keys_that_end_do_so_after_a_restore_or_an_import"):
+        "a restore says what became of the keys of another cluster's leases",
 }
 
 
@@ -89,6 +99,12 @@ class Run:
         # The tests of the examples install the C++ library with cmake_install.cmake.
         for build, file in ((new_build, "bin/trouped"), (clients, "bin/troupe"), (clients, "cmake_install.cmake")):
             (self.folder / "build" / file).symlink_to(pathlib.Path(build, file).resolve())
+        if self.suite.new_restore:
+            new, earlier = (shlex.quote(str(build.resolve() / "bin/troupe")) for build in (new_build, earlier_build))
+            script = self.folder / "build/bin/troupe"
+            script.unlink()
+            script.write_text(RESTORING.format(new=new, earlier=earlier))
+            script.chmod(0o755)
         if self.suite.new_clients:
             python = self.folder / "client/python"
             shutil.rmtree(python / "troupe")
@@ -115,8 +131,7 @@ class Run:
             failed = max(failed, 1)
         lines = [f"{'FAILED' if failed else 'ok'} {self.suite.name}: {self.suite.says}: {passed} passed, "
                  f"{failed} failed, {skipped} skipped in {time.monotonic() - self.started:.0f} s"]
-        lines += [f"  left out: {test}, see \"{CORRECTED[self.suite.name, test]}\" in CHANGELOG.md"
-                  for test in self.corrected]
+        lines += [f"  left out: {test}: {CORRECTED[self.suite.name, test]}" for test in self.corrected]
         if failed:
             again = [f"{name}={value}" for name, value in self.variables.items()] + self.pytest
             lines += [(self.folder / "log").read_text(errors="replace")[-12000:],

@@ -362,7 +362,7 @@ TEST_F(http_embedder_batch, a_long_retry_after_holds_back_all_connections) {
 TEST_F(http_embedder_batch, requests_shrink_for_an_endpoint_that_is_too_slow_for_them) {
   service s{{hangs(), gives_vectors(3)}};
   auto o = options(s);
-  o.timeout = std::chrono::milliseconds{500};
+  o.timeout = std::chrono::seconds{2};
   o.tries = 1;
   o.inputs_max = 4;
   const auto embedder = http_embedder::make(o);

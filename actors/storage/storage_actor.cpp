@@ -42,6 +42,7 @@ void answer_read(storage_pointer self, routed_query q) {
     s.waiting.until_revision(revision, std::move(q));
     return;
   }
+  if (q.times) q.times->fill(result.leases);
   s.answers.add(q.sink, answer{q.id, std::move(result)});
 }
 
@@ -60,7 +61,7 @@ bool has_changes(const storage_state& s, const changes_request& what) {
 
 pending_values pending_now(const storage_state& s, const pending_request& what) {
   return {s.machine->embedding(), s.machine->revision(),
-          s.machine->pending_after(what.after, what.key, what.bytes_max)};
+          s.machine->pending_after(what.after, what.key, what.bytes_max), s.machine->level()};
 }
 bool has_pending(const storage_state& s, const pending_request& what) {
   return s.machine->pending_vectors() != 0 || s.machine->embedding().id != what.model;

@@ -4,6 +4,7 @@
 
 #include "base/deadline.hpp"
 #include "base/feature_level.hpp"
+#include "messages/lease_times.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
 #include "storage/state/change.hpp"
@@ -82,6 +83,7 @@ struct routed_query {
   deadline due;
   caller_id caller = anonymous_caller;
   user_id leases_of = {}; ///< of a renewal: whose leases the leader has renewed; 0: those of all users
+  std::shared_ptr<const lease_times> times = {}; ///< for the leases of the answer; null: unknown
 };
 
 /// Reads that need a state in which `index` is applied. They wait in the storage actor until it is.
@@ -140,6 +142,7 @@ struct pending_values {
   revision_t revision; ///< of the newest write
   /// Oldest first. An empty answer to a waiting request means that the model has changed.
   std::vector<key_value> values;
+  feature_level level = feature_level_first; ///< the level in force
 };
 
 /// Requests what happened after a revision, for watchers.

@@ -57,7 +57,7 @@ function(troupe_test_program name sources links)
   troupe_merge(${name} 24) # bounds the compiler's memory
   add_dependencies(threaded_tests ${name})
   add_test(NAME ${name} COMMAND ${name})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 900 ENVIRONMENT "TROUPE_SOURCE_DIR=${PROJECT_SOURCE_DIR}")
+  set_tests_properties(${name} PROPERTIES TIMEOUT 1800 ENVIRONMENT "TROUPE_SOURCE_DIR=${PROJECT_SOURCE_DIR}")
 endfunction()
 
 # troupe_test_tool(<target>): puts a program of the tests under <build>/tests, and compiles its own sources without

@@ -12,6 +12,7 @@
 
 namespace troupe::fuzzing {
 
+namespace apply_target {
 namespace {
 
 using storage::state_machine;
@@ -79,7 +80,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace apply_target
 
-constinit const target apply{"apply", run};
+constinit const target apply{"apply", apply_target::run};
 
 } // namespace troupe::fuzzing

@@ -8,6 +8,7 @@
 
 namespace troupe::fuzzing {
 
+namespace bootstrap_target {
 namespace {
 
 const std::vector<std::string>& addresses() {
@@ -66,7 +67,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace bootstrap_target
 
-constinit const target bootstrap{"bootstrap", run};
+constinit const target bootstrap{"bootstrap", bootstrap_target::run};
 
 } // namespace troupe::fuzzing

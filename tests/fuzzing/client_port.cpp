@@ -6,6 +6,7 @@
 
 namespace troupe::fuzzing {
 
+namespace client_port_target {
 namespace {
 
 using enum caf::io::basp::message_type;
@@ -80,7 +81,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace client_port_target
 
-constinit const target client_port{"client_port", run};
+constinit const target client_port{"client_port", client_port_target::run};
 
 } // namespace troupe::fuzzing

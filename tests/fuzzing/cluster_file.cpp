@@ -8,6 +8,7 @@
 
 namespace troupe::fuzzing {
 
+namespace cluster_file_target {
 namespace {
 
 void check_lines(const std::string& detail) {
@@ -40,7 +41,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace cluster_file_target
 
-constinit const target cluster_file{"cluster_file", run};
+constinit const target cluster_file{"cluster_file", cluster_file_target::run};
 
 } // namespace troupe::fuzzing

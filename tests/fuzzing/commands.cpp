@@ -10,6 +10,7 @@
 
 namespace troupe::fuzzing {
 
+namespace commands_target {
 namespace {
 
 constexpr command_bounds usual_bounds{4 * 1024, 8 * 1024 * 1024, 16 * 1024 * 1024};
@@ -78,7 +79,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace commands_target
 
-constinit const target commands{"commands", run};
+constinit const target commands{"commands", commands_target::run};
 
 } // namespace troupe::fuzzing

@@ -11,6 +11,7 @@
 
 namespace troupe::fuzzing {
 
+namespace embedder_answer_target {
 namespace {
 
 void run(std::string_view input) {
@@ -37,7 +38,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace embedder_answer_target
 
-constinit const target embedder_answer{"embedder_answer", run};
+constinit const target embedder_answer{"embedder_answer", embedder_answer_target::run};
 
 } // namespace troupe::fuzzing

@@ -8,6 +8,7 @@
 
 namespace troupe::fuzzing {
 
+namespace http_answer_target {
 namespace {
 
 net::http_request request_of(std::uint8_t which) {
@@ -86,7 +87,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace http_answer_target
 
-constinit const target http_answer{"http_answer", run};
+constinit const target http_answer{"http_answer", http_answer_target::run};
 
 } // namespace troupe::fuzzing

@@ -13,6 +13,7 @@
 
 namespace troupe::fuzzing {
 
+namespace http_request_target {
 namespace {
 
 namespace http = boost::beast::http;
@@ -101,7 +102,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace http_request_target
 
-constinit const target http_request{"http_request", run};
+constinit const target http_request{"http_request", http_request_target::run};
 
 } // namespace troupe::fuzzing

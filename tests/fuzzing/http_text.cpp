@@ -11,6 +11,7 @@
 
 namespace troupe::fuzzing {
 
+namespace http_text_target {
 namespace {
 
 class ignoring_listener final : public search::json_listener {
@@ -86,7 +87,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace http_text_target
 
-constinit const target http_text{"http_text", run};
+constinit const target http_text{"http_text", http_text_target::run};
 
 } // namespace troupe::fuzzing

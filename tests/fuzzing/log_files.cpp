@@ -12,6 +12,7 @@
 
 namespace troupe::fuzzing {
 
+namespace log_files_target {
 namespace {
 
 using namespace storage;
@@ -137,7 +138,8 @@ void repair(std::string& input) {
 }
 
 } // namespace
+} // namespace log_files_target
 
-constinit const target log_files{"log_files", run, repair};
+constinit const target log_files{"log_files", log_files_target::run, log_files_target::repair};
 
 } // namespace troupe::fuzzing

@@ -10,6 +10,7 @@
 
 namespace troupe::fuzzing {
 
+namespace model_file_target {
 namespace {
 
 void run(std::string_view input) {
@@ -51,7 +52,8 @@ void repair(std::string& input) {
 }
 
 } // namespace
+} // namespace model_file_target
 
-constinit const target model_file{"model_file", run, repair};
+constinit const target model_file{"model_file", model_file_target::run, model_file_target::repair};
 
 } // namespace troupe::fuzzing

@@ -10,6 +10,7 @@
 
 namespace troupe::fuzzing {
 
+namespace node_file_target {
 namespace {
 
 constexpr std::size_t version_at = 8;
@@ -46,7 +47,8 @@ void repair(std::string& input) {
 }
 
 } // namespace
+} // namespace node_file_target
 
-constinit const target node_file{"node_file", run, repair};
+constinit const target node_file{"node_file", node_file_target::run, node_file_target::repair};
 
 } // namespace troupe::fuzzing

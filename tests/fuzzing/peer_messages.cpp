@@ -1,13 +1,27 @@
 // The body of a frame between two nodes.
 
 #include "messages/peer_protocol.hpp"
+#include "messages/slices.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
+#include "tests/fuzzing/pieces.hpp"
 
 namespace troupe::fuzzing {
 
+namespace peer_messages_target {
 namespace {
 
+/// The input after its first byte is a series of slices.
+void join_slices(std::string_view input) {
+  constexpr std::size_t bytes_max = 4'096;
+  slice_joiner joiner;
+  for (pieces in{input.substr(1)}; !in.done();) {
+    const auto joined = joiner.add(in.stretch(), bytes_max);
+    require(!joined || !*joined || (*joined)->size() <= bytes_max, "a joined batch is within its limit");
+  }
+}
+
 void run(std::string_view input) {
+  if (is_slice(input)) return join_slices(input);
   memory_bound bound{input.size()};
   auto decoded = decode_peer_messages(input);
   if (!decoded) {
@@ -21,7 +35,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace peer_messages_target
 
-constinit const target peer_messages{"peer_messages", run};
+constinit const target peer_messages{"peer_messages", peer_messages_target::run};
 
 } // namespace troupe::fuzzing

@@ -44,6 +44,7 @@ void assertion_failed(const char* condition, const char* why, const char* file, 
 
 namespace fuzzing {
 
+namespace raft_core_target {
 namespace {
 
 using namespace raft;
@@ -222,8 +223,9 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace raft_core_target
 
-constinit const target raft_core{"raft_core", run};
+constinit const target raft_core{"raft_core", raft_core_target::run};
 
 } // namespace fuzzing
 

@@ -9,6 +9,7 @@
 
 namespace troupe::fuzzing {
 
+namespace search_query_target {
 namespace {
 
 using namespace search;
@@ -101,7 +102,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace search_query_target
 
-constinit const target search_query{"search_query", run};
+constinit const target search_query{"search_query", search_query_target::run};
 
 } // namespace troupe::fuzzing

@@ -12,6 +12,7 @@
 
 namespace troupe::fuzzing {
 
+namespace search_value_target {
 namespace {
 
 using namespace search;
@@ -108,7 +109,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace search_value_target
 
-constinit const target search_value{"search_value", run};
+constinit const target search_value{"search_value", search_value_target::run};
 
 } // namespace troupe::fuzzing

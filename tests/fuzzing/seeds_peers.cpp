@@ -1,4 +1,6 @@
 #include "messages/peer_protocol.hpp"
+#include "messages/slices.hpp"
+#include "tests/fuzzing/pieces.hpp"
 #include "tests/fuzzing/raft_samples.hpp"
 #include "tests/fuzzing/seeds.hpp"
 #include "tests/net/client_frame_bytes.hpp"
@@ -49,6 +51,15 @@ void make_peer_seeds(const seed_sink& keep) {
        encode_peer_messages({forward_renewal{incarnation_t{38}, 39, {lease_id{7}, lease_id{8}}},
                              renewal_counted{incarnation_t{38}, 39, index_t{40}}},
                             6));
+  const auto times = encode_peer_messages(
+      {lease_times_request{incarnation_t{38}, 39, {lease_id{7}}, {}, user_id{5}},
+       lease_times_answer{incarnation_t{38}, 39, index_t{40}, {{{lease_id{7}, 500}}, false}}},
+      9);
+  keep("peer_messages", "lease-times", times);
+  std::string slices = "\xff";
+  append_stretch(slices, encode_slice(times, 0, 10));
+  append_stretch(slices, encode_slice(times, 10, times.size() - 10));
+  keep("peer_messages", "slices", slices);
   for (std::size_t i = 0; i < every.size(); ++i)
     keep("peer_messages", std::to_string(i), encode_peer_messages({every[i]}));
 }

@@ -47,6 +47,23 @@ std::string history() {
   return out;
 }
 
+void make_level_9_seeds(const seed_sink& keep) {
+  const embedding_model model{embedding_provider::http, "m", 2, vector_metric::cosine, 500, "q: ", "d: "};
+  const command commands[]{
+      {{}, {}, raise_feature_level{9}},
+      {{}, {}, set_embedding{model}},
+      {{}, {}, retry_embeddings{}},
+      {{}, {}, access_change{initial_administrator{{{{9}}, "admin", "t", 1, 2}}}, member_caller}};
+  std::string entries;
+  for (auto& c : commands) {
+    const auto name = "level-9-" + std::to_string(&c - commands);
+    keep("commands", name, '\0' + std::string(encode_command(c).view()));
+    keep("apply", name, entries += entry_of(0, 1, c));
+  }
+  keep("commands", "request-time-left",
+       '\1' + encode_requests({{1, 500, read_request{lease_query{{}, {}, true}}}}));
+}
+
 void make_access_seeds(const seed_sink& keep) {
   const access_role role{"r", {"a"}, {"a", "b"}, {permission::monitor}};
   const add_token token{{{5, 6, 7, 8}}, "ada", "t", 1, 2, password_hash{}};
@@ -114,6 +131,7 @@ void make_value_seeds(const seed_sink& keep) {
            entry_of(100, 1, {{}, {}, expire_keys{{lease_id{7}}, INT64_MAX, 5}}) +
            entry_of(0, 1, {{}, {}, revoke_lease{lease_id{7}}}));
   make_access_seeds(keep);
+  make_level_9_seeds(keep);
   keep("apply", "every-command", every);
   keep("apply", "history", history());
   std::string proposals = entry_of(0, 1, {{}, {}, raise_feature_level{2}});

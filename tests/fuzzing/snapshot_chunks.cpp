@@ -8,6 +8,7 @@
 
 namespace troupe::fuzzing {
 
+namespace snapshot_chunks_target {
 namespace {
 
 /// The meta in the first record; the head of the file would contain the same.
@@ -38,7 +39,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace snapshot_chunks_target
 
-constinit const target snapshot_chunks{"snapshot_chunks", run};
+constinit const target snapshot_chunks{"snapshot_chunks", snapshot_chunks_target::run};
 
 } // namespace troupe::fuzzing

@@ -11,6 +11,7 @@
 
 namespace troupe::fuzzing {
 
+namespace snapshot_file_target {
 namespace {
 
 using namespace storage;
@@ -84,7 +85,9 @@ void repair(std::string& input) {
 }
 
 } // namespace
+} // namespace snapshot_file_target
 
-constinit const target snapshot_file{"snapshot_file", run, repair};
+constinit const target snapshot_file{"snapshot_file", snapshot_file_target::run,
+                                     snapshot_file_target::repair};
 
 } // namespace troupe::fuzzing

@@ -14,6 +14,7 @@
 
 namespace troupe::fuzzing {
 
+namespace start_line_target {
 namespace {
 
 void run_units(std::string_view time, std::string_view size, std::string_view place) {
@@ -67,7 +68,8 @@ void run(std::string_view input) {
 }
 
 } // namespace
+} // namespace start_line_target
 
-constinit const target start_line{"start_line", run};
+constinit const target start_line{"start_line", start_line_target::run};
 
 } // namespace troupe::fuzzing

@@ -11,6 +11,7 @@
 
 namespace troupe::fuzzing {
 
+namespace vector_files_target {
 namespace {
 
 using namespace search;
@@ -113,7 +114,8 @@ void repair(std::string& input) {
 }
 
 } // namespace
+} // namespace vector_files_target
 
-constinit const target vector_files{"vector_files", run, repair};
+constinit const target vector_files{"vector_files", vector_files_target::run, vector_files_target::repair};
 
 } // namespace troupe::fuzzing

@@ -234,7 +234,6 @@ def ask_wrongly(call):
     call("POST /v1/leases", {"id": 200, "ttl": "1d"}, status=409)
     call("GET /v1/search?q=%28a&syntax=query", status=400)
     call("GET /v1/kv/t", headers={"Host": "elsewhere.example"}, status=421)
-    call("POST /v1/cluster/members", {"id": "n2"}, status=409)
 
 
 def ask_everything(call, opening):

@@ -13,6 +13,7 @@ namespace {
 
 /// A window holds several slices, so that the network has work while an acknowledgement returns.
 constexpr std::size_t slices_per_window = 4;
+constexpr std::size_t slice_bytes_min = pacing_window::bytes_min / 2;
 constexpr std::size_t slice_bytes_max = std::size_t{1} << 20;
 /// Messages about thousands of leases are larger, and wait like proposals.
 constexpr std::size_t passing_bytes_max = pacing_window::bytes_min / 2;
@@ -177,9 +178,11 @@ std::optional<std::string> send_queue::next_slice(std::uint64_t frame, std::size
     first.encoded = encode_peer_messages(batch, first.level);
   }
   const auto bytes =
-      std::min({first.encoded.size() - first.sent, window_.bytes() / slices_per_window, slice_bytes_max});
+      std::min(first.encoded.size() - first.sent,
+               std::clamp(window_.bytes() / slices_per_window, slice_bytes_min, slice_bytes_max));
   // Without a slice in flight no acknowledgement may come for a while, so one slice always leaves.
-  if (last_slice_ != 0 && in_flight + bytes > window_.bytes()) return std::nullopt;
+  // Otherwise the window is rounded to whole slices.
+  if (last_slice_ != 0 && in_flight + bytes / 2 > window_.bytes()) return std::nullopt;
   auto payload = encode_slice(first.encoded, first.sent, bytes);
   first.sent += bytes;
   last_slice_ = frame;

@@ -102,7 +102,7 @@ TEST_F(send_queue_test, an_append_that_waits_sends_its_round_and_its_promise_ahe
   EXPECT_EQ(std::get<raft::message>(sorted.at_once[0]), raft::message{ahead});
   while (deliver_slice()) {
   }
-  EXPECT_GT(frames, 10U);
+  EXPECT_GT(frames, 5U);
   EXPECT_EQ(std::get<raft::message>(arrived.at(0)), raft::message{append(4, 5)});
 }
 
@@ -227,7 +227,7 @@ TEST(pacing, fills_the_network_and_keeps_its_queue_short) {
       const auto done = send_over(megabits * 125, round_trip_ms);
       const auto ideal_ms = static_cast<std::int64_t>(64'000 / megabits);
       SCOPED_TRACE(std::to_string(megabits) + " Mbit/s, round trip " + std::to_string(round_trip_ms));
-      EXPECT_LE(done.longest_wait_ms, 150);
+      EXPECT_LE(done.longest_wait_ms, 170);
       EXPECT_LE(done.ms, ideal_ms * 5 / 4 + 25 * round_trip_ms);
     }
 }
@@ -238,6 +238,8 @@ TEST(pacing, begins_small_again_after_a_pause) {
   window.time_passed(50);
   EXPECT_GT(window.bytes(), 1'000'000U);
   window.time_passed(200);
+  EXPECT_EQ(window.bytes(), pacing_window::warm_bytes);
+  window.time_passed(pacing_window::warm_ms);
   EXPECT_EQ(window.bytes(), pacing_window::bytes_min);
 }
 

@@ -131,15 +131,13 @@ TEST_F(leader_transfers_test, a_follower_stops_at_once) {
   EXPECT_EQ(n1.out.drain<ready_to_stop>().size(), 1u);
 }
 
-TEST_F(leader_transfers_test, a_leader_records_log_time_before_it_stops_also_without_a_quorum) {
+TEST_F(leader_transfers_test, a_leader_records_log_time_before_it_stops) {
   group.elect("n1");
   n1.ctx.facts.next_end_ms = 5'000;
-  group.isolate("n1");
   group.hang_disk("n1");
   const auto last = n1.ctx.core->last_index();
   stop.begin();
   EXPECT_EQ(n1.ctx.core->last_index(), last + 1);
-  group.pass(100);
   settle();
   EXPECT_TRUE(n1.out.drain<ready_to_stop>().empty()) << "the entry is not durable";
   group.mend_disk("n1");

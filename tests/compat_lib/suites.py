@@ -15,6 +15,7 @@ from xml.etree import ElementTree
 from support.programs import CHECKOUT
 
 LIMIT_SECONDS = 1800  # of one suite
+GRACE_SECONDS = 1
 # What the earlier tests read of their checkout.
 COPIED = ("client/python", "deploy", "docs", "examples", "tests/client", "tests/crash", "tests/process")
 # A command line reads snapshots itself, and refuses those of a feature level that it does not know.
@@ -117,6 +118,8 @@ class Run:
     def stop(self):
         """Ends pytest and the nodes that it has started."""
         with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.process.pid, signal.SIGTERM)  # ninja passes it on to its compilers
+            time.sleep(GRACE_SECONDS)
             os.killpg(self.process.pid, signal.SIGKILL)
         self.process.wait()
 

@@ -122,6 +122,9 @@ void embed(embedder_pointer self, std::vector<key_value> values) {
             s.rest_ms = made.rest_ms;
             const bool outage = !made.outage.empty();
             if (outage) s.resume_ms = s.now_ms + std::max(s.options.pause_ms, made.retry_after_ms);
+            // One of these texts may be what brings the endpoint down, so the later values go first.
+            if (outage && made.retry_after_ms == 0)
+              s.skip_to = {values.back().mod_revision, values.back().key};
             std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
             on_embedded(self, values, attempts, outage, took.count());
           },

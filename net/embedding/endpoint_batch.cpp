@@ -130,8 +130,9 @@ private:
   bool inputs_are_the_cause(const group& inputs, const endpoint_reply& reply) {
     const auto what = reply.what;
     const bool alone = inputs.size() == 1;
-    if (what == kind::limited || what == kind::unreachable || what == kind::denied || what == kind::late)
-      return stop(reply);
+    if (what == kind::limited || what == kind::unreachable || what == kind::late) return stop(reply);
+    // A firewall may deny one text for its content, which must not hold up the other stored values.
+    if (what == kind::denied && !is_stored()) return stop(reply);
     // A caller who waits is told what the endpoint has said; only stored values are given up for good.
     if (!is_stored() && what == kind::refused) return true;
     if (!is_stored() && alone && what != kind::failed) return stop(reply);

@@ -99,6 +99,24 @@ def test_a_refused_value_is_counted_and_can_be_retried(start, endpoint):
     assert node.status()["search"]["failed"] == 0
 
 
+def test_a_text_that_a_firewall_denies_holds_up_no_other_value(start, endpoint):
+    endpoint.decide = refusing("suspicious", 403)
+    node = start()
+    put_all(node, {"a-denied": "suspicious", **healthy(40)})
+    wait_until(lambda: node.status()["search"]["vectors"] == 40, 30, node.process.log)
+
+
+def test_a_text_that_brings_the_endpoint_down_holds_up_no_later_batch(start, endpoint):
+    def crash(request):
+        if "fatal" in request.inputs:
+            raise ConnectionAbortedError  # the server closes the connection without an answer
+
+    endpoint.decide = crash
+    node = start(retries=0, batch_values=4)
+    put_all(node, {"a-fatal": "fatal", **healthy(11)})
+    wait_until(lambda: node.status()["search"]["vectors"] >= 8, 30, node.process.log)
+
+
 def test_a_rate_limit_is_waited_out_and_costs_no_value_its_vector(start, endpoint):
     def three_at_a_time(_):
         return Refusal(429, headers={"Retry-After": "2"}) if len(endpoint.requests) % 4 == 0 else None

@@ -102,8 +102,13 @@ void http_connection::parse() {
   while (!closed_ && !read_ended_ && input_.size() > 0 && has_room())
     if (!parse_some()) break;
   parsing_ = false;
+  // Whole requests may be left in the input. They are parsed after the write, before anything more is read.
+  const bool stalled = !has_room();
   flush();
-  read();
+  if (stalled)
+    paused_ = true;
+  else
+    read();
 }
 
 bool http_connection::parse_some() {

@@ -43,7 +43,7 @@ void check_call(const net::http_call& call) {
 
 void handle(const net::http_api& api, net::http_request&& request) {
   const bool foreign = request.sender != net::http_sender::own;
-  const auto call = api.translate(std::move(request)).call;
+  const auto call = api.translate(std::move(request), cluster_id{1, 2}).call;
   if (!call) return check_response(call.response());
   check_call(*call);
   if (foreign)

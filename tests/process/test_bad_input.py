@@ -259,6 +259,16 @@ def test_pipelined_requests_take_effect_in_their_order(node):
     assert re.findall(rb"value(\d+)\.", received) == [b"%03d" % n for n in range(25)]
 
 
+def test_writes_behind_a_full_pipeline_survive_the_end_of_the_input(node):
+    probes = b"GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n" * 64
+    put = b"PUT /v1/kv/behind HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nv"
+    with socket.create_connection(("127.0.0.1", node.http_port), timeout=30) as connection:
+        connection.sendall(probes + put * 2)
+        connection.shutdown(socket.SHUT_WR)
+        received = connection.makefile("rb").read()
+    assert re.findall(rb"HTTP/1.1 (\d+)", received) == [b"200"] * 64 + [b"201", b"200"]
+
+
 @pytest.mark.parametrize("target", ["/v1/kv/whole", "/v1/kv?key=whole", "/v1/roles/whole", "/v1/users/whole"])
 def test_a_put_of_a_fragment_is_refused(node, target):
     node.request("PUT", "/v1/kv/whole", b"the whole value", TEXT)

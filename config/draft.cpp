@@ -141,7 +141,7 @@ result<std::string> parse_model_name(std::string_view text) {
 
 result<std::string> parse_endpoint(std::string_view text) {
   const auto bad = [&](std::string_view why) {
-    return invalid(in_quotes(text) + " " + std::string(why) +
+    return invalid(in_quotes(without_query(text)) + " " + std::string(why) +
                    "; write the address that takes texts, such as \"http://localhost:11434/v1/embeddings\"");
   };
   const auto url = boost::urls::parse_uri(text);

@@ -19,4 +19,9 @@ std::optional<url_parts> split_url(std::string_view text) {
   return parts;
 }
 
+std::string without_query(std::string_view url) {
+  const auto mark = url.find('?');
+  return std::string{url.substr(0, mark)} + (mark == std::string_view::npos ? "" : "?***");
+}
+
 } // namespace troupe::config

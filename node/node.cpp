@@ -129,11 +129,16 @@ int signals_as_descriptor() {
 }
 
 /// File descriptors reserved for C++ clients, peers, files and the actor system.
-constexpr std::uint64_t reserved_descriptors = 1'024 + 256;
+std::uint64_t descriptors_to_reserve(const config::embedding_settings& embedding) {
+  // libcurl keeps a socket and a pair for wake-ups for each request to an embedding endpoint.
+  const auto requests =
+      embedding.provider == embedding_provider::http ? 2 * embedding.concurrent_requests + 1 : 0;
+  return 1'024 + 256 + 3 * requests;
+}
 
 /// Raises the soft limit of file descriptors, which is usually far below what the cluster file allows.
 /// Returns how many client connections can be served so that enough descriptors remain for the log.
-std::uint64_t connections_allowed(std::uint64_t wanted) {
+std::uint64_t connections_allowed(std::uint64_t wanted, std::uint64_t reserved_descriptors) {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return wanted;
   const auto all = std::min<rlim_t>(wanted + reserved_descriptors, limit.rlim_max);
@@ -238,7 +243,8 @@ exit_code run_node(const config::node_config& config, const char* program) {
     else
       gateway_options.tls = of_port;
   }
-  gateway_options.limits.connections_max = connections_allowed(config.limits.connections);
+  gateway_options.limits.connections_max =
+      connections_allowed(config.limits.connections, descriptors_to_reserve(config.embedding));
   gateway_options.update_metrics = [process = std::make_shared<process_metrics>(*registry)] {
     process->update();
   };

@@ -62,7 +62,8 @@ std::optional<refusal> access_gate::check(request& r) const {
 bool access_gate::admit(request& r, const answer_sink_actor& caller) {
   // After a start the table may be one from before access control, by which the token would be ignored.
   if (r.from.maybe_for_proxy && !ctx_.facts.access.on_since() &&
-      (joins_ || (!caught_up_ && !works_without_leader(r)))) {
+      ((joins_ && !std::holds_alternative<status_request>(r.body)) ||
+       (!caught_up_ && !works_without_leader(r)))) {
     wait(std::move(r), caller, true);
     return false;
   }

@@ -35,7 +35,7 @@ std::size_t leases_at_most(const lease_times_request& question) {
 
 bool lease_reads::accept(const request& r, const read_request& read, const answer_sink_actor& caller) {
   auto question = read.mode == consistency::linearizable ? question_of(read.body) : std::nullopt;
-  if (!question || ctx_.cluster_level() < lease_times_level) return false;
+  if (!question || ctx_.level < lease_times_level) return false;
   const auto leases = leases_at_most(*question);
   if (waiting_.size() >= waiting_max || waiting_leases_ + leases > waiting_leases_max) return false;
   waiting_leases_ += leases;
@@ -51,7 +51,7 @@ bool lease_reads::accept(const request& r, const read_request& read, const answe
 void lease_reads::ask(waiting_read& w) {
   if (ctx_.leads())
     count(w.question, [this](lease_times_answer& a) { leader_answered(a); });
-  else if (const auto* leader = ctx_.leader_link(); leader && ctx_.level >= lease_times_level)
+  else if (const auto* leader = ctx_.leader_link())
     ctx_.send(*leader, w.question);
   else
     return w.again.reset();

@@ -82,6 +82,7 @@ public:
 
 private:
   static bool is_outage(const failure& why) {
+    if (why.detail.starts_with(no_room_prefix)) return false;
     return why.kind == failure_kind::unavailable || why.kind == failure_kind::timed_out ||
            why.kind == failure_kind::outcome_unknown;
   }
@@ -121,6 +122,9 @@ private:
       lease_.reset();
     }
     auto granted = calls_.hold_lease(options_.ttl);
+    // A cluster that has replaced the one of the last lease refuses leases until its feature level has risen.
+    if (!granted && granted.error().kind == failure_kind::conflict && !key_.empty())
+      return failure{failure_kind::unavailable, granted.error().detail};
     if (!granted) return granted.error();
     lease_.emplace(*std::move(granted));
     key_ = place_in(folder_, lease_->id());

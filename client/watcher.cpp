@@ -20,7 +20,11 @@ result<revision_events> watcher::next(std::optional<std::chrono::milliseconds> w
     auto answer = calls.ask<watch_result>(std::move(step));
     if (!answer) {
       auto why = std::move(answer).error();
-      if (!chain_.outlives(why)) {
+      // A watch from a given revision misses nothing by beginning later.
+      const bool begins_later =
+          wait && calls.reached() && chain_.revision() &&
+          (why.kind == failure_kind::unavailable || why.kind == failure_kind::timed_out);
+      if (!begins_later && !chain_.outlives(why)) {
         // With `wait`, timed_out would say that the watch has begun.
         if (wait && why.kind == failure_kind::timed_out) why.kind = failure_kind::unavailable;
         return why;

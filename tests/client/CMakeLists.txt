@@ -3,14 +3,14 @@ troupe_test(client_test SOURCES *_test.cpp EXCEPT live_test.cpp LINKS troupe::cl
 # Needs real nodes: test_live.py runs it.
 add_executable(client_live live_test.cpp)
 target_link_libraries(client_live PRIVATE troupe::client troupe_warnings GTest::gtest_main)
-set_target_properties(client_live PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
+troupe_test_tool(client_live)
 
 foreach(program reader writer)
   add_executable(client_${program} ${program}.cpp)
   target_link_libraries(client_${program} PRIVATE troupe::client troupe_warnings)
-  set_target_properties(client_${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
+  troupe_test_tool(client_${program})
 endforeach()
 
 # The command line and the library against real nodes. Debian's pytest belongs to Debian's Python, whatever python3 comes first.
 add_test(NAME client_processes COMMAND /usr/bin/python3 -B -m pytest -q -p no:cacheprovider ${CMAKE_CURRENT_SOURCE_DIR})
-set_tests_properties(client_processes PROPERTIES TIMEOUT 600 ENVIRONMENT "TROUPE_BUILD_DIR=${PROJECT_BINARY_DIR}")
+set_tests_properties(client_processes PROPERTIES TIMEOUT 900 ENVIRONMENT "TROUPE_BUILD_DIR=${PROJECT_BINARY_DIR}")

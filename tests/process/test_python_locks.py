@@ -127,11 +127,17 @@ def parent_checks(child):
     assert os.waitpid(child, 0)[1] == 0
     print(len(list(db.scan("lock/forked/"))), db.get("leased"), flush=True)
 
+def fork(lock, lease):
+    if child := os.fork():
+        parent_checks(child)
+        assert not lock.lost and not lease.lost
+    else:
+        assert lock.lost and lease.lost and lease.left == 0, "the parent may release them at any time"
+
 def blocking():
-    with db.lock("forked"), db.lease() as lease:
+    with db.lock("forked") as lock, db.lease() as lease:
         db.set("leased", "there", lease=lease)
-        if child := os.fork():
-            parent_checks(child)
+        fork(lock, lease)
 
 async def asynchronous():
     other = AsyncDatabaseClient(sys.argv[1])
@@ -147,14 +153,13 @@ if sys.argv[2] == "blocking":
     blocking()
 else:
     held = asyncio.run(asynchronous())
-    if child := os.fork():
-        parent_checks(child)
+    fork(*held)
     asyncio.run(leave(*held))
 """
 
 
 @pytest.mark.parametrize("kind", ["blocking", "asyncio"])
-def test_only_the_process_that_got_a_lock_or_lease_releases_it(cluster, kind):
+def test_only_the_process_that_got_a_lock_or_lease_holds_and_releases_it(cluster, kind):
     environment = {**os.environ, "PYTHONPATH": str(pathlib.Path(troupe.__file__).parents[1])}
     command = [sys.executable, "-B", "-c", FORKING, cluster.addresses[0], kind]
     done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=60)

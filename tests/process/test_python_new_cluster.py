@@ -7,7 +7,7 @@ import pytest
 from blocking import BlockingAsyncClient
 from support.deadline import wait_until
 
-from troupe import Compacted, Conflict, DatabaseClient, Get, Put
+from troupe import Compacted, Conflict, DatabaseClient, Get, OtherCluster, Put
 
 
 @pytest.fixture
@@ -81,6 +81,35 @@ def test_the_leases_of_the_new_cluster_are_left_alone(cluster, db, other):
         assert db.revoke_lease(number) == 0
     assert [one.id for one in other.leases()] == [*numbers, own]
     assert dict(other.scan()) == {place.key: "new holder"}
+
+
+def test_the_number_of_a_lease_object_belongs_to_its_cluster(cluster, db, other):
+    reused = db.grant_lease(600)
+    with db.lease(600) as old:
+        wipe(cluster)
+        with db.lease(600) as new:
+            assert new.id == reused
+            db.set("own", 1, lease=new.id)
+            other.set("stranger", 1, lease=other.grant_lease(600, id=old.id))
+            with pytest.raises(OtherCluster):
+                db.set("written", 1, lease=old.id)
+            assert db.renew_leases([old.id, new.id]) == [old.id]
+            assert db.revoke_lease(old.id) == 0
+            assert dict(other.scan()) == {"own": 1, "stranger": 1}
+
+
+def test_a_transaction_takes_its_failure_branch_for_an_old_lock_but_not_for_an_old_lease(cluster, db):
+    with db.lock("old", ttl=600) as old_lock, db.lease(600) as old_lease:
+        wipe(cluster)
+        with db.lock("new", ttl=600) as lock, db.lease(600) as lease:
+            for guards in ([lock.held], []):
+                with pytest.raises(OtherCluster):
+                    db.txn(guards, [Put("t/success", 1, lease=old_lease)], [Put("t/failure", 1, lease=lease)])
+            assert list(db.scan("t/")) == []
+            for guards in ([old_lock.held], [old_lock.held, lock.held]):
+                for named in (None, old_lease, lease):
+                    assert not db.txn(guards, [Put("t/success", 1, lease=named)], [Put("t/failure", 1)])
+                    assert db.delete("t/failure") and list(db.scan("t/")) == []
 
 
 def test_holders_lose_and_a_standby_goes_on(cluster, db, other, monkeypatch):

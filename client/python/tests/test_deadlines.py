@@ -73,6 +73,26 @@ def test_a_watch_keeps_its_timeout_when_the_cluster_stops_serving(connect, serve
         assert list(db.watch("a", timeout=0.2)) == []
 
 
+def test_a_watch_that_begins_in_an_outage_times_out_and_can_go_on(connect, server):
+    with connect(server.address, timeout=20) as db, early():
+        revision = db.set("a", "x")
+        server.script += [("drop",)] * 1000
+        watch = db.watch("a", from_revision=revision, timeout=0.2)
+        assert list(watch) == []
+        # More than one: an abandoned request may still arrive.
+        server.script.extendleft([events(revision, (revision, [put("a", "x", revision)]))] * 20)
+        assert next(watch).revision == revision
+
+
+@pytest.mark.parametrize("options", [{"timeout": 0.2}, {"from_revision": 1, "timeout": 0}])
+def test_a_watch_reports_an_outage_that_would_hide_events(connect, server, options):
+    with connect(server.address, timeout=0.5) as db:
+        db.set("a", "x")
+        server.script += [("drop",)] * 1000
+        with pytest.raises(Unavailable):
+            list(db.watch("a", **options))
+
+
 def test_a_short_timeout_gets_past_a_frozen_node(connect, server, frozen):
     server.script.append(events(4, (4, [put("a", "x", 4)])))
     with connect(nodes=[frozen, server.address], timeout=20) as db:
@@ -144,6 +164,19 @@ def test_a_candidate_waits_for_a_cluster_without_a_leader(connect, server):
     server.script += [refusal, GRANTED, refusal, WRITTEN, refusal, queue(7), answer({"deleted": 1})]
     with connect(server.address, timeout=0.7) as db, db.lock("x") as lock:
         assert lock.token == 7 and not lock.lost
+
+
+def test_a_candidate_gives_up_its_place_in_a_replaced_cluster_at_once(client, server):
+    def of(cluster, step):
+        return (*step[:2], {**step[2], "Troupe-Cluster-Id": cluster}, step[3])
+
+    refusal = answer({"type": "urn:troupe:problem:other-cluster"}, 409)
+    server.script += [of("old", GRANTED), of("old", WRITTEN)]
+    revoked = answer({"deleted": 1})
+    server.script += [of("new", step) for step in (refusal, refusal, GRANTED, WRITTEN, queue(7), revoked)]
+    with client.lock("x", timeout=EARLY) as lock:
+        assert lock.cluster_id == "new"
+    assert [method for method, _, _ in server.requests[2:5]] == ["GET", "DELETE", "POST"]
 
 
 def test_a_candidate_does_not_wait_for_a_wrong_address_or_for_memory(connect, server):

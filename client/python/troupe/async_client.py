@@ -210,13 +210,30 @@ class AsyncDatabaseClient:
         compare, success, failure = list(compare), list(success), list(failure)
         request = transactions.request_of(compare, success, failure, embed)
         leases = [getattr(operation, "lease", None) for operation in success + failure]
-        locks = [one.cluster for one in compare if one.cluster is not None]
+        locks = [one for one in compare if one.cluster is not None]
         try:
-            return transactions.result_in(await self._transport.call(request.only_in(self._origins.of_all(leases, locks))))
+            cluster = self._origins.of_all(leases, [one.cluster for one in locks])
         except OtherCluster:
-            if not locks:
-                raise
+            if await self._of_this_cluster(locks):
+                raise  # so a lease is the outdated one
+        else:
+            try:
+                return transactions.result_in(await self._transport.call(request.only_in(cluster)))
+            except OtherCluster:
+                if not locks:
+                    raise
         return await self.txn(transactions.in_other_cluster(compare), (), failure, embed=embed)
+
+    async def _of_this_cluster(self, locks: List[Compare]) -> bool:
+        """Whether the cluster that answers gave all these locks. Writes nothing."""
+        clusters = {one.cluster for one in locks}
+        if len(clusters) != 1:
+            return not clusters
+        try:
+            protocol.json_in(await self._transport.call(transactions.request_of(locks, (), (), False).only_in(clusters.pop())))
+        except OtherCluster:
+            return False
+        return True
 
     def scan(
         self,
@@ -278,7 +295,7 @@ class AsyncDatabaseClient:
 
         They also are when the program crashes or is cut off from the cluster, after ``ttl``.
         """
-        return AsyncLease(self._transport, ttl)
+        return AsyncLease(self._transport, ttl, self._origins)
 
     async def grant_lease(self, ttl: Duration, id: Optional[int] = None) -> int:
         """Grants a lease that the caller renews. Returns its number, which the cluster chooses unless ``id`` is given."""

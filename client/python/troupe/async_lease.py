@@ -10,6 +10,7 @@ from .deadline import Deadline
 from .ends import Duration
 from .errors import InvalidRequest
 from .gate import AsyncGate
+from .leasing import Origins
 
 
 class AsyncLease:
@@ -19,9 +20,10 @@ class AsyncLease:
     the lease lives. So ``lost`` may become true at any time. Made by ``lease`` of the client.
     """
 
-    def __init__(self, transport: AsyncTransport, ttl: Duration):
+    def __init__(self, transport: AsyncTransport, ttl: Duration, origins: Origins):
         self._transport = transport
         self._ttl = ttl
+        self._origins = origins
         self._gate = AsyncGate()
         self._grant: Optional[AsyncGrant] = None
 
@@ -63,6 +65,7 @@ class AsyncLease:
         except BaseException:
             self._gate.leave()
             raise
+        self._origins.record(self.id, self.cluster_id)
         return self
 
     async def __aexit__(self, *_: object) -> None:

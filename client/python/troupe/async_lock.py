@@ -16,7 +16,17 @@ from .async_watch import longest_poll
 from .changes import Changes
 from .deadline import GRACE, Deadline
 from .ends import Duration
-from .errors import Compacted, Conflict, InvalidRequest, MemoryFull, NotAcquired, OtherCluster, OutcomeUnknown, Unavailable
+from .errors import (
+    Compacted,
+    Conflict,
+    InvalidRequest,
+    MemoryFull,
+    NotAcquired,
+    OtherCluster,
+    OutcomeUnknown,
+    Unavailable,
+    is_from_other_cluster,
+)
 from .gate import AsyncGate
 from .http1 import Answer
 from .protocol import Item
@@ -215,5 +225,9 @@ class _Candidate:
         return False
 
     async def _call(self, request: Request) -> Answer:
-        within = self._deadline.for_request(request.waits)
-        return await self._transport.call(request.only_in(self.grant.hold.cluster), within=within)
+        """Raises OtherCluster, which the pages of a scan would report as Compacted."""
+        cluster = self.grant.hold.cluster
+        answer = await self._transport.call(request.only_in(cluster), within=self._deadline.for_request(request.waits))
+        if is_from_other_cluster(answer, cluster):
+            raise OtherCluster("another cluster has replaced the one that granted the lease")
+        return answer

@@ -71,13 +71,22 @@ class AsyncWatch:
         try:
             found = await self._poll(wait, deadline)
         except Unavailable:
-            # A node that loses its leader ends a long poll with a refusal, and that may be the first answer.
-            if not self._connected and not (wait and self.revision is not None and self._memory.reached):
+            if not self._connected and not self._may_begin_later():
                 raise
             await self._transport.pause(min(_PAUSE, deadline.left))
             return False
         self._connected = True
         return found
+
+    def _may_begin_later(self) -> bool:
+        """Whether the watch goes on although its first request failed."""
+        if self.revision is None or self._timeout == 0:
+            return False  # the caller would miss events without noticing
+        if self._timeout is None:
+            # A node that loses its leader ends a long poll with a refusal, and that may be the first answer.
+            return self._memory.reached
+        # The timeout may be shorter than an election, so any answer to this client shows that the addresses are right.
+        return self._transport.memory.reached
 
     async def _poll(self, wait: float, deadline: Deadline) -> bool:
         # timeout=0 asks for all that has happened so far, so a slow answer must not end the iteration.

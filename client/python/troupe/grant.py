@@ -38,7 +38,8 @@ class Grant:
 
     @property
     def left(self) -> float:
-        return self.hold.left(leasing.now())
+        """0 in a forked child, which does not learn when its parent releases the lease."""
+        return self.hold.left(leasing.now()) if self._process == this_process() else 0.0
 
     @property
     def lost(self) -> bool:

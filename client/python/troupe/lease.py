@@ -10,6 +10,7 @@ from .deadline import Deadline
 from .ends import Duration
 from .errors import InvalidRequest
 from .gate import Gate
+from .leasing import Origins
 
 
 class Lease:
@@ -19,9 +20,10 @@ class Lease:
     the lease lives. So ``lost`` may become true at any time. Made by ``lease`` of the client.
     """
 
-    def __init__(self, transport: Transport, ttl: Duration):
+    def __init__(self, transport: Transport, ttl: Duration, origins: Origins):
         self._transport = transport
         self._ttl = ttl
+        self._origins = origins
         self._gate = Gate()
         self._grant: Optional[Grant] = None
 
@@ -63,6 +65,7 @@ class Lease:
         except BaseException:
             self._gate.leave()
             raise
+        self._origins.record(self.id, self.cluster_id)
         return self
 
     def __exit__(self, *_: object) -> None:

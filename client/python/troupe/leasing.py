@@ -15,7 +15,7 @@ from .protocol import Item, field, json_in, post
 from .retries import Request
 from .values import whole_number
 
-# Leases from grant_lease whose cluster a client remembers; the oldest are forgotten first.
+# Leases from grant_lease and lease whose cluster a client remembers; the oldest are forgotten first.
 _ORIGINS_MAX = 100_000
 
 
@@ -72,11 +72,14 @@ class Origins:
     def granted(self, answer: Answer) -> int:
         """Returns the number of the new lease."""
         number = int(field(json_in(answer), "lease"))
+        self.record(number, answer.cluster)
+        return number
+
+    def record(self, number: int, cluster: Optional[str]) -> None:
         self._clusters.pop(number, None)
-        self._clusters[number] = answer.cluster
+        self._clusters[number] = cluster
         if len(self._clusters) > _ORIGINS_MAX:
             self._clusters.popitem(last=False)
-        return number
 
     def of(self, lease: Any) -> Optional[str]:
         """For a Lease, a number or None. None: unknown."""

@@ -14,7 +14,7 @@ namespace {
 using ::testing::HasSubstr;
 
 /// A program with a command, both with options.
-class command_line_test : public testing::Test {
+class command_line_test : public ::testing::Test {
 protected:
   command_line_test() {
     app.add_option("--folder", folder, "a text");

@@ -5,6 +5,7 @@
 // and one that contradicts what this node knows to be agreed stops it by an assertion. Those are listed here;
 // any other end of the program is a find.
 
+#include "base/assert.hpp"
 #include "base/entry_archive.hpp"
 #include "raft/fsm.hpp"
 #include "raft/rpc_archive.hpp"

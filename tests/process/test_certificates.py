@@ -37,7 +37,7 @@ def test_the_end_of_a_certificate_is_announced(single):
     certificates(single.certificates, "--days", "10", "n1")
     single.start().wait_ready()
     # 10 days, if the node started within the same second.
-    assert re.search("tls: the certificate ends in (9|10) days, at ", single.process.log())
+    wait_until(lambda: re.search("tls: the certificate ends in (9|10) days, at ", single.process.log()), 20, single.process.log)
     end = subprocess.run(["openssl", "x509", "-in", single.certificates / "n1.pem", "-noout", "-enddate", "-dateopt", "iso_8601"],
                          capture_output=True, text=True, timeout=20, check=True).stdout.strip().removeprefix("notAfter=").replace(" ", "T")
     assert f"valid until {end}" in single.process.log()

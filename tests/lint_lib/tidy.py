@@ -13,6 +13,9 @@ from . import files
 # Lists every source with its flags. Nothing is built there.
 CONFIGURE = ["cmake", "--preset", "debug", "-DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON", "-DTROUPE_CCACHE=OFF", "-B"]
 
+# By default the static analyzer spends minutes on paths through CAF and the standard library.
+SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=20000"]
+
 Target = collections.namedtuple("Target", "name flags")
 
 
@@ -44,7 +47,7 @@ def check_unit(root, build, target, paths, run):
                "--header-filter=(" + "|".join(re.escape(path) for path in paths) + ")$"]
     if all(files.is_test(path) for path in paths):
         command.append("--checks=-clang-analyzer-*")  # each of GoogleTest's assertions doubles its paths
-    return run(root, [*command, unit, "--", "-w"], target.flags)
+    return run(root, [*command, unit, "--", "-w", *SHALLOW], target.flags)
 
 
 def complaints_about(root, paths, run):

@@ -44,7 +44,7 @@ bool level_is_kept_below(const raft_context& ctx, feature_level level) {
 }
 
 std::string why_no_administrator(const raft_context& ctx) {
-  const std::string waits = "this node serves no clients until the first administrator exists";
+  std::string waits = "this node serves no clients until the first administrator exists";
   if (!ctx.has_leader()) return waits + "; " + no_leader_known(ctx).detail;
   if (ctx.cluster_level() >= first_administrator::level) return waits;
   return waits + ", which needs " + level_not_reached(ctx, first_administrator::level);

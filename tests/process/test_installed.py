@@ -63,7 +63,7 @@ def ready(port):
 def commands():
     """Every command in the table of docs/cli.md, such as "member add"."""
     text = (CHECKOUT / "docs/cli.md").read_text()
-    return set(re.findall(r"(?m)^\| `((?:member |lease |role |user |token )?[a-z][a-z-]*)[^`]*` \|", text[text.index("\n## Commands"):text.index("\n## Deleting")]))
+    return set(re.findall(r"(?m)^\| `((?:embeddings |member |lease |role |user |token )?[a-z][a-z-]*)[^`]*` \|", text[text.index("\n## Commands"):text.index("\n## Deleting")]))
 
 
 def test_every_command_has_a_manual_page(installed):

@@ -2,9 +2,9 @@
 # troupe::command_line (how all programs read their arguments).
 
 set(core_sources address_book.cpp call_tracker.cpp call_clusters.cpp call_deadlines.cpp failure.cpp lease_origins.cpp request_calls.cpp session_log.cpp watch_chain.cpp)
-file(GLOB cli_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} cli_*.cpp)
+file(GLOB cli_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} cli/*.cpp)
 file(GLOB library_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
-list(REMOVE_ITEM library_sources ${core_sources} ${cli_sources} command_line.cpp troupe_main.cpp)
+list(REMOVE_ITEM library_sources ${core_sources} command_line.cpp)
 
 troupe_library(client_core SOURCES ${core_sources} LINKS troupe::command)
 
@@ -14,6 +14,6 @@ target_precompile_headers(troupe_client PRIVATE <caf/all.hpp>)
 troupe_library(command_line SOURCES command_line.cpp LINKS troupe::config CLI11::CLI11)
 
 troupe_program(troupe
-  SOURCES ${cli_sources} troupe_main.cpp
+  SOURCES ${cli_sources}
   LINKS troupe::client troupe::command_line troupe::config troupe::http troupe::storage)
 target_compile_definitions(troupe PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")

@@ -18,7 +18,7 @@ set_source_files_properties(
 
 troupe_library(tls FOLDERS tls LINKS troupe::base OpenSSL::SSL)
 
-troupe_library(http FOLDERS api http secrets SOURCES ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp
+troupe_library(http FOLDERS api http json secrets SOURCES ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp
   LINKS troupe::command troupe::config troupe::tls Boost::headers Boost::json Boost::url absl::strings OpenSSL::Crypto ${ARGON2_LIBRARY})
 
 troupe_library(http_gateway FOLDERS gateway LINKS troupe::http troupe::messages prometheus-cpp::core spdlog::spdlog)

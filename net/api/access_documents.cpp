@@ -2,7 +2,7 @@
 
 #include "base/utc_text.hpp"
 #include "net/api/documents.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 namespace troupe::net {
 

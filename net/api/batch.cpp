@@ -2,7 +2,7 @@
 
 #include "net/api/documents.hpp"
 #include "net/api/operations.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 #include <algorithm>
 #include <array>

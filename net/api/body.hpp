@@ -3,7 +3,7 @@
 // JSON bodies of requests. For the .cpp files of net/api only.
 
 #include "net/api/common.hpp"
-#include "net/http/json.hpp"
+#include "net/json/json.hpp"
 
 #include <algorithm>
 #include <array>

@@ -3,7 +3,7 @@
 #include "command/health.hpp"
 #include "net/api/body.hpp"
 #include "net/api/documents.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 namespace troupe::net {
 

@@ -2,8 +2,8 @@
 
 #include "command/limits.hpp"
 #include "net/api/ends.hpp"
-#include "net/http/json.hpp"
-#include "net/http/text.hpp"
+#include "net/json/json.hpp"
+#include "net/json/text.hpp"
 
 #include <openssl/evp.h>
 

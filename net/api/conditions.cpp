@@ -1,7 +1,7 @@
 #include "net/api/conditions.hpp"
 
 #include "net/api/common.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 #include <algorithm>
 #include <utility>

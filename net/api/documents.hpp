@@ -1,6 +1,6 @@
 #pragma once
 
-// JSON documents that the HTTP interface and the command line (client/cli_json.cpp) both show. Each function
+// JSON documents that the HTTP interface and the command line (client/cli/json.cpp) both show. Each function
 // is defined beside the route that answers with the document. None ends its document with a line feed.
 
 #include "command/request.hpp"

@@ -2,7 +2,7 @@
 
 #include "net/api/common.hpp"
 #include "net/api/documents.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 namespace troupe::net {
 

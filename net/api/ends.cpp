@@ -3,7 +3,7 @@
 #include "command/limits.hpp"
 #include "config/units.hpp"
 #include "net/api/body.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 namespace troupe::net::api {
 

@@ -6,7 +6,7 @@
 #include "command/query.hpp"
 #include "net/api/parsed.hpp"
 #include "net/api/target.hpp"
-#include "net/http/json.hpp"
+#include "net/json/json.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // GET /healthz, GET /readyz, GET /metrics
 
 #include "net/api/common.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 namespace troupe::net {
 

@@ -4,7 +4,7 @@
 #include "net/api/conditions.hpp"
 #include "net/api/documents.hpp"
 #include "net/api/ends.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 namespace troupe::net {
 

@@ -4,7 +4,7 @@
 #include "net/api/body.hpp"
 #include "net/api/documents.hpp"
 #include "net/api/ends.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 #include <algorithm>
 

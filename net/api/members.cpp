@@ -4,7 +4,7 @@
 #include "config/member.hpp"
 #include "net/api/body.hpp"
 #include "net/api/documents.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 namespace troupe::net {
 

@@ -3,7 +3,7 @@
 #include "command/limits.hpp"
 #include "command/vectors.hpp"
 #include "net/api/ends.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 #include <algorithm>
 #include <array>

@@ -3,7 +3,7 @@
 #include "net/api/body.hpp"
 #include "net/api/cursor.hpp"
 #include "net/api/documents.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 #include <algorithm>
 

@@ -6,7 +6,7 @@
 #include "net/api/body.hpp"
 #include "net/api/documents.hpp"
 #include "net/api/search_render.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 #include <charconv>
 #include <chrono>

@@ -3,7 +3,7 @@
 #include "command/facet_text.hpp"
 #include "net/api/documents.hpp"
 #include "net/api/problems.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 #include <utility>
 

@@ -5,7 +5,7 @@
 #include "config/units.hpp"
 #include "net/api/common.hpp"
 #include "net/api/watch_text.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,6 +1,6 @@
 #include "net/gateway/slow_requests.hpp"
 
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "net/http/problem.hpp"
 
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "net/http/reconnection.hpp"
 
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 namespace troupe::net {
 

@@ -1,6 +1,6 @@
 #include "net/http/wire.hpp"
 
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 #include <ostream> // boost/beast/http/status.hpp needs it, but does not include it
 

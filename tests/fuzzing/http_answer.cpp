@@ -2,7 +2,7 @@
 
 #include "command/codec.hpp"
 #include "net/api/api.hpp"
-#include "net/http/json.hpp"
+#include "net/json/json.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"
 

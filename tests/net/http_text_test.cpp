@@ -2,8 +2,8 @@
 
 #include "net/api/cursor.hpp"
 #include "net/api/target.hpp"
-#include "net/http/json.hpp"
-#include "net/http/text.hpp"
+#include "net/json/json.hpp"
+#include "net/json/text.hpp"
 #include "tests/seed.hpp"
 
 #include <boost/url/parse.hpp>

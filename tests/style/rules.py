@@ -29,8 +29,8 @@ MAY_INCLUDE = {
     # A client actor announces the same message types as a node and dials as carefully (net/peers/middleman.hpp); the command
     # line reads and writes the JSON of the HTTP interface, by the same code.
     "client": ("messages/client_protocol.hpp", "messages/tick.hpp", "messages/type_ids.hpp", "messages/dialer.hpp",
-               "net/peers/middleman.hpp", "net/api/api.hpp", "net/api/documents.hpp", "net/http/json.hpp",
-               "net/http/text.hpp",
+               "net/peers/middleman.hpp", "net/api/api.hpp", "net/api/documents.hpp", "net/json/json.hpp",
+               "net/json/text.hpp",
                # It draws tokens and hashes passwords itself, so that neither travels.
                "net/secrets/secrets.hpp",
                # A backup is a snapshot file, which the command line checks, and restores key by key.
@@ -40,9 +40,10 @@ MAY_INCLUDE = {
 # The layers within a folder: a subfolder listed here may include itself and these of its folder, and nothing else of it.
 SUBFOLDER_MAY_INCLUDE = {
     # The HTTP server knows no routes, and the routes know no actors. The gateway joins both.
-    "net/http": ("net/tls",),
-    "net/api": ("net/http", "net/secrets"),
-    "net/gateway": ("net/api", "net/http", "net/secrets"),
+    "net/json": (),
+    "net/http": ("net/json", "net/tls"),
+    "net/api": ("net/http", "net/json", "net/secrets"),
+    "net/gateway": ("net/api", "net/http", "net/json", "net/secrets"),
     "net/embedding": (),
     "net/peers": ("net/tls",),
     "net/secrets": (),

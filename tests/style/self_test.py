@@ -82,7 +82,7 @@ class includes(unittest.TestCase):
     def test_layers_within_a_folder(self):
         for path, name in (("net/http/a.cpp", "net/api/api.hpp"), ("net/http/a.hpp", "net/gateway/gateway.hpp"),
                            ("net/api/a.cpp", "net/gateway/metrics.hpp"), ("net/api/a.cpp", "net/peers/tcp.hpp"),
-                           ("net/gateway/a.cpp", "net/peers/tcp.hpp"), ("net/peers/a.cpp", "net/http/text.hpp")):
+                           ("net/gateway/a.cpp", "net/peers/tcp.hpp"), ("net/peers/a.cpp", "net/json/text.hpp")):
             self.assert_refused(path, f'#include "{name}"')
         for path, name in (("net/api/a.cpp", "net/http/message.hpp"), ("net/gateway/a.cpp", "net/api/api.hpp"),
                            ("net/gateway/a.cpp", "net/http/server.hpp"), ("net/http/a.cpp", "net/http/wire.hpp"),

@@ -1,4 +1,4 @@
-#include "client/cli_input.hpp"
+#include "client/cli/input.hpp"
 
 #include <sys/stat.h>
 #include <unistd.h>

@@ -1,11 +1,11 @@
-#include "client/cli_json.hpp"
+#include "client/cli/json.hpp"
 
 #include "command/codec.hpp"
 #include "command/limits.hpp"
 #include "net/api/api.hpp"
 #include "net/api/documents.hpp"
-#include "net/http/json.hpp"
-#include "net/http/text.hpp"
+#include "net/json/json.hpp"
+#include "net/json/text.hpp"
 
 #include <boost/json.hpp>
 

@@ -1,4 +1,4 @@
-#include "client/cli_interrupt.hpp"
+#include "client/cli/interrupt.hpp"
 
 #include <signal.h>
 #include <unistd.h>

@@ -1,6 +1,6 @@
-#include "client/cli_progress.hpp"
+#include "client/cli/progress.hpp"
 
-#include "client/cli_table.hpp"
+#include "client/cli/table.hpp"
 
 #include <unistd.h>
 

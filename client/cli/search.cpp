@@ -1,8 +1,8 @@
-#include "client/cli_commands.hpp"
+#include "client/cli/commands.hpp"
 
-#include "client/cli_json.hpp"
-#include "client/cli_table.hpp"
-#include "net/http/text.hpp"
+#include "client/cli/json.hpp"
+#include "client/cli/table.hpp"
+#include "net/json/text.hpp"
 
 #include <unistd.h>
 

@@ -2,11 +2,11 @@
 
 #include "base/assert.hpp"
 #include "client/bounded_calls.hpp"
-#include "client/cli_backup.hpp"
-#include "client/cli_input.hpp"
-#include "client/cli_json.hpp"
-#include "client/cli_loader.hpp"
-#include "client/cli_progress.hpp"
+#include "client/cli/backup.hpp"
+#include "client/cli/input.hpp"
+#include "client/cli/json.hpp"
+#include "client/cli/loader.hpp"
+#include "client/cli/progress.hpp"
 #include "storage/snapshots/read_view.hpp"
 
 #include <unistd.h>

@@ -1,8 +1,8 @@
 // troupe touch and troupe lease: when keys end.
 
-#include "client/cli_commands.hpp"
-#include "client/cli_interrupt.hpp"
-#include "client/cli_json.hpp"
+#include "client/cli/commands.hpp"
+#include "client/cli/interrupt.hpp"
+#include "client/cli/json.hpp"
 #include "client/clock.hpp"
 #include "client/lease_clock.hpp"
 #include "command/limits.hpp"

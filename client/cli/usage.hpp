@@ -2,7 +2,7 @@
 
 // A wrong command line gets an explanation.
 
-#include "client/cli_commands.hpp"
+#include "client/cli/commands.hpp"
 #include "client/command_line.hpp"
 
 #include <string>

@@ -2,7 +2,7 @@
 
 // troupe user, role, token and whoami.
 
-#include "client/cli_commands.hpp"
+#include "client/cli/commands.hpp"
 #include "client/command_line.hpp"
 
 #include <functional>

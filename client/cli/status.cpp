@@ -1,7 +1,7 @@
 // Chooses the node from which to read the cluster status.
 
 #include "client/address_book.hpp"
-#include "client/cli_commands.hpp"
+#include "client/cli/commands.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,8 +1,8 @@
-#include "client/cli_backup.hpp"
+#include "client/cli/backup.hpp"
 
-#include "client/cli_json.hpp"
-#include "client/cli_progress.hpp"
-#include "client/cli_table.hpp"
+#include "client/cli/json.hpp"
+#include "client/cli/progress.hpp"
+#include "client/cli/table.hpp"
 
 #include <unistd.h>
 

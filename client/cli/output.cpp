@@ -1,8 +1,8 @@
 // Standard output and standard error of the command line: terminals, pipes whose reader is gone, and JSON.
 
 #include "base/utf8.hpp"
-#include "client/cli_commands.hpp"
-#include "client/cli_json.hpp"
+#include "client/cli/commands.hpp"
+#include "client/cli/json.hpp"
 
 #include <unistd.h>
 

@@ -2,7 +2,7 @@
 
 // The progress of a long command, on one line of a terminal that the next command overwrites.
 
-#include "client/cli_commands.hpp"
+#include "client/cli/commands.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -1,8 +1,8 @@
 // troupe, the command line client. docs/cli.md describes it.
 
 #include "base/process.hpp"
-#include "client/cli_access.hpp"
-#include "client/cli_usage.hpp"
+#include "client/cli/access.hpp"
+#include "client/cli/usage.hpp"
 
 #include <unistd.h>
 

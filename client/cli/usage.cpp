@@ -1,4 +1,4 @@
-#include "client/cli_usage.hpp"
+#include "client/cli/usage.hpp"
 
 #include <array>
 #include <string_view>

@@ -2,7 +2,7 @@
 
 // Copies a snapshot file from a node, for `troupe backup` and for imports from another cluster.
 
-#include "client/cli_commands.hpp"
+#include "client/cli/commands.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
 
 #include <string>

@@ -1,4 +1,4 @@
-#include "client/cli_table.hpp"
+#include "client/cli/table.hpp"
 
 #include "command/facet_text.hpp"
 

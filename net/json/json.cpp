@@ -1,8 +1,8 @@
-#include "net/http/json.hpp"
+#include "net/json/json.hpp"
 
 #include "base/utf8.hpp"
 #include "command/limits.hpp"
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
 #include <absl/strings/numbers.h>
 #include <boost/json/basic_parser_impl.hpp>

@@ -1,8 +1,8 @@
-#include "client/cli_commands.hpp"
+#include "client/cli/commands.hpp"
 
-#include "client/cli_input.hpp"
-#include "client/cli_json.hpp"
-#include "client/cli_table.hpp"
+#include "client/cli/input.hpp"
+#include "client/cli/json.hpp"
+#include "client/cli/table.hpp"
 #include "command/health.hpp"
 #include "config/member.hpp"
 

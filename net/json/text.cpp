@@ -1,6 +1,6 @@
-#include "net/http/text.hpp"
+#include "net/json/text.hpp"
 
-#include "net/http/json.hpp"
+#include "net/json/json.hpp"
 
 #include <absl/strings/escaping.h>
 

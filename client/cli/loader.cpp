@@ -1,4 +1,4 @@
-#include "client/cli_loader.hpp"
+#include "client/cli/loader.hpp"
 
 #include "command/codec.hpp"
 

@@ -1,8 +1,8 @@
 // troupe watch: prints what happens to keys, or runs a command for it.
 
-#include "client/cli_commands.hpp"
-#include "client/cli_interrupt.hpp"
-#include "client/cli_json.hpp"
+#include "client/cli/commands.hpp"
+#include "client/cli/interrupt.hpp"
+#include "client/cli/json.hpp"
 #include "command/limits.hpp"
 
 #include <spawn.h>

@@ -1,8 +1,8 @@
 // troupe member: add, remove, promote, replace and list the members of a cluster.
 
-#include "client/cli_commands.hpp"
-#include "client/cli_json.hpp"
-#include "client/cli_table.hpp"
+#include "client/cli/commands.hpp"
+#include "client/cli/json.hpp"
+#include "client/cli/table.hpp"
 #include "config/member.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
-#include "client/cli_access.hpp"
+#include "client/cli/access.hpp"
 
 #include "base/utc_text.hpp"
-#include "client/cli_input.hpp"
+#include "client/cli/input.hpp"
 #include "command/key_ranges.hpp"
 #include "net/api/documents.hpp"
 #include "net/secrets/secrets.hpp"

@@ -88,7 +88,7 @@ void hold(client& c, answer a, bool open) {
 std::string payload_of(const client_endpoint_options& o, const std::vector<answer>& answers,
                        feature_level level) {
   auto payload = encode_answers(answers, level);
-  const auto cluster = o.cluster && level >= 9 ? o.cluster->get() : cluster_id{};
+  const auto cluster = o.cluster && level >= levels::cluster_id_in_answers ? o.cluster->get() : cluster_id{};
   if (!cluster) return payload;
   return with_cluster(cluster, payload);
 }
@@ -211,7 +211,7 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
     r.from = from;
     auto why = check(s.options, r);
     // An older client could not read the answer.
-    if (why && why->kind == refusal_kind::unauthenticated && client->level < 7)
+    if (why && why->kind == refusal_kind::unauthenticated && client->level < levels::access_control)
       why->kind = refusal_kind::invalid;
     if (!why && client->open >= s.options.client_requests_max)
       why = refusal{refusal_kind::overloaded, 100, "too many requests of this client are open"};

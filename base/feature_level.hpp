@@ -8,7 +8,7 @@
 // so nodes of two versions hold the same state. In `serialize` functions the level is the third argument:
 //
 //   ar& v.old_member;
-//   if (level >= 2) ar& v.new_member;
+//   if (level >= levels::expiry) ar& v.new_member;
 
 namespace troupe {
 
@@ -17,6 +17,32 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 9;
+inline constexpr feature_level feature_level_newest = 10;
+
+/// The level that brought each feature. Features that came together share a number.
+namespace levels {
+
+inline constexpr feature_level lost_log_detection = 2;
+inline constexpr feature_level shared_memory_quota = 2;
+inline constexpr feature_level eviction = 2; ///< of old sessions and proposers
+inline constexpr feature_level leader_leases = 2;
+inline constexpr feature_level counters = 3;
+inline constexpr feature_level range_deletion = 4;
+inline constexpr feature_level plain_search = 4; ///< syntax, typos, sorting, corrections
+inline constexpr feature_level min_similarity = 5;
+inline constexpr feature_level expiry = 6; ///< TTLs and leases
+inline constexpr feature_level access_control = 7;
+inline constexpr feature_level checked_renewals = 8;
+inline constexpr feature_level initial_administrator = 9;
+inline constexpr feature_level embedding_settings = 9; ///< prefixes, passage size, retries
+inline constexpr feature_level lease_time_left = 9;
+inline constexpr feature_level cluster_id_in_answers = 9;
+inline constexpr feature_level slices = 9;
+inline constexpr feature_level search_warnings = 10;   ///< and browsing, and several sort keys
+inline constexpr feature_level rich_transactions = 10; ///< range reads, nesting, previous values
+inline constexpr feature_level range_count = 10;
+inline constexpr feature_level merge_patch = 10;
+
+} // namespace levels
 
 } // namespace troupe

@@ -11,8 +11,6 @@ namespace troupe::client {
 
 namespace {
 
-/// The first level whose nodes name their cluster in answers, and know the time that a lease has left.
-constexpr feature_level level_naming_cluster = 9;
 /// Before a node that has named no cluster is asked again.
 constexpr std::int64_t ask_cluster_again_ms = 200;
 
@@ -34,7 +32,7 @@ void call_tracker::learn_cluster(const answer& to_status, std::int64_t now_ms) {
   if (status && status->cluster) node_belongs_to(status->cluster);
   // An older node names its cluster only in its status, which not every user may read.
   const auto* refused = std::get_if<refusal>(&to_status.body);
-  if (refused && node_level_ < level_naming_cluster &&
+  if (refused && node_level_ < levels::cluster_id_in_answers &&
       (refused->kind == refusal_kind::forbidden || refused->kind == refusal_kind::unauthenticated))
     node_checked_ = true;
   if (!awaits_cluster()) return;
@@ -84,7 +82,7 @@ std::optional<call_result> call_tracker::result_for_former_leases(const open_cal
 
 void call_tracker::fit_to_node(const open_call& c, request& r) const {
   if (auto* renew = std::get_if<renew_leases_request>(&r.body)) *renew = leases_.without_former(*renew);
-  if (auto* leases = lease_query_in(r.body); leases && node_level_ < level_naming_cluster)
+  if (auto* leases = lease_query_in(r.body); leases && node_level_ < levels::lease_time_left)
     leases->with_time_left = false;
   if (auto* watch = std::get_if<watch_request>(&r.body); watch && is_of_former_cluster(c)) {
     watch->from.reset();

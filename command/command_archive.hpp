@@ -85,7 +85,7 @@ void serialize(Archive& ar, put_operation& v, unsigned level) {
   serialize_key(ar, v.key);
   ar& v.value;
   ar& v.type;
-  if (level >= 6) ar& v.end;
+  if (level >= levels::expiry) ar& v.end;
 }
 template <class Archive>
 void serialize(Archive& ar, delete_operation& v, unsigned) {
@@ -112,7 +112,7 @@ template <class Archive>
 void serialize(Archive& ar, increment_operation& v, unsigned level) {
   serialize_key(ar, v.key);
   ar& v.by;
-  if (level >= 6) ar& v.end;
+  if (level >= levels::expiry) ar& v.end;
 }
 template <class Archive>
 void serialize(Archive& ar, touch_operation& v, unsigned) {
@@ -165,7 +165,7 @@ void serialize(Archive& ar, embedding_model& v, unsigned level) {
   ar& v.name;
   ar& v.dimension;
   ar& v.metric;
-  if (level >= 9) {
+  if (level >= levels::embedding_settings) {
     ar& v.passage_bytes;
     ar& v.query_prefix;
     ar& v.document_prefix;
@@ -286,7 +286,7 @@ template <class Archive>
 void serialize(Archive& ar, lease_query& v, unsigned level) {
   serialize_bounded(ar, v.ids, limits::leases_at_once_max);
   ar& v.after;
-  if (level >= 9) ar& v.with_time_left;
+  if (level >= levels::lease_time_left) ar& v.with_time_left;
 }
 template <class Archive>
 void serialize(Archive& ar, lease_keys_query& v, unsigned) {
@@ -301,7 +301,7 @@ void serialize(Archive& ar, query_result& v, unsigned level) {
   ar& v.compacted;
   ar& v.items;
   ar& v.more;
-  if (level < 6) return;
+  if (level < levels::expiry) return;
   ar& v.ends;
   ar& v.leases;
 }
@@ -369,7 +369,7 @@ void serialize(Archive& ar, member_status& v, unsigned level) {
   ar& v.disk_full;
   ar& v.version;
   ar& v.known_level;
-  if (level >= 2) ar& v.lost_log;
+  if (level >= levels::lost_log_detection) ar& v.lost_log;
 }
 template <class Archive>
 void serialize(Archive& ar, cluster_status& v, unsigned) {

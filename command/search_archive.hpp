@@ -77,7 +77,7 @@ void serialize(Archive& ar, search_request& v, unsigned level) {
   ar& v.freshness;
   ar& v.min_revision;
   ar& v.wait_vectors;
-  if (level >= 4) {
+  if (level >= levels::plain_search) {
     ar& v.syntax;
     ar& v.typos;
     ar& v.as_you_type;
@@ -86,7 +86,7 @@ void serialize(Archive& ar, search_request& v, unsigned level) {
   } else if constexpr (Archive::is_loading::value) {
     v.syntax = search_syntax::query; // the only one there was
   }
-  if (level >= 5) ar& v.min_similarity;
+  if (level >= levels::min_similarity) ar& v.min_similarity;
 }
 
 template <class Archive>
@@ -129,7 +129,7 @@ template <class Archive>
 void serialize(Archive& ar, facet_value& v, unsigned level) {
   ar& v.value;
   ar& v.count;
-  if (level >= 4) ar& v.tag;
+  if (level >= levels::plain_search) ar& v.tag;
 }
 template <class Archive>
 void serialize(Archive& ar, search_correction& v, unsigned) {
@@ -155,7 +155,7 @@ void serialize(Archive& ar, search_result& v, unsigned level) {
   ar& v.detail;
   ar& v.begin;
   ar& v.end;
-  if (level >= 4) ar& v.corrections;
+  if (level >= levels::plain_search) ar& v.corrections;
 }
 
 template <class Archive>
@@ -169,7 +169,7 @@ void serialize(Archive& ar, search_status& v, unsigned level) {
   ar& v.vectors;
   ar& v.pending;
   ar& v.model;
-  if (level >= 9) ar& v.failed;
+  if (level >= levels::embedding_settings) ar& v.failed;
 }
 
 } // namespace troupe

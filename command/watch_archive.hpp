@@ -65,7 +65,7 @@ void serialize(Archive& ar, lease_status& v, unsigned level) {
   ar& v.id;
   ar& v.ttl_ms;
   ar& v.keys;
-  if (level >= 9) ar& v.left_ms;
+  if (level >= levels::lease_time_left) ar& v.left_ms;
 }
 template <class Archive>
 void serialize(Archive& ar, watch_request& v, unsigned) {

@@ -40,7 +40,7 @@ void serialize(Archive& ar, forward_refusal& v, unsigned) {
 template <class Archive>
 void serialize(Archive& ar, peer_health& v, unsigned level) {
   ar& v.disk_full;
-  if (level >= 2) ar& v.memory_quota;
+  if (level >= levels::shared_memory_quota) ar& v.memory_quota;
 }
 
 template <class Archive>
@@ -68,15 +68,15 @@ void serialize(Archive& ar, forward_renewal& v, unsigned level) {
   ar& v.process;
   ar& v.number;
   serialize_bounded(ar, v.leases, limits::leases_at_once_max);
-  if (level >= 7) ar& v.leases_of;
-  if (level >= 8) ar& v.author;
+  if (level >= levels::access_control) ar& v.leases_of;
+  if (level >= levels::checked_renewals) ar& v.author;
 }
 template <class Archive>
 void serialize(Archive& ar, renewal_counted& v, unsigned level) {
   ar& v.process;
   ar& v.number;
   ar& v.index;
-  if (level >= 8) ar& v.rights_differ;
+  if (level >= levels::checked_renewals) ar& v.rights_differ;
 }
 
 template <class Archive>

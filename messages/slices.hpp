@@ -14,9 +14,6 @@
 
 namespace troupe {
 
-/// Slices are sent from this feature level on.
-inline constexpr feature_level slices_level = 9;
-
 /// The payload of a frame with `bytes` bytes of `whole` from `offset` on. `whole` is shorter than 4 GiB.
 std::string encode_slice(std::string_view whole, std::size_t offset, std::size_t bytes);
 bool is_slice(std::string_view payload);

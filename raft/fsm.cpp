@@ -256,7 +256,9 @@ void fsm::set_level(feature_level level) {
 /// 0: no lease. Below feature level 2 there is none, because followers use the promise of their own
 /// configuration.
 std::int64_t fsm::lease_us() const {
-  return level_ < 2 ? 0 : lease_length_us(limits_.lease_promise_us, limits_.lease_drift_permille);
+  return level_ < levels::leader_leases
+             ? 0
+             : lease_length_us(limits_.lease_promise_us, limits_.lease_drift_permille);
 }
 
 output fsm::ready(std::int64_t clock_us) {

@@ -71,7 +71,8 @@ hello_check check_hello(const known_members& known, const hello& greeting, featu
 hello_check refuse_lost_log(const known_members& known, const hello& greeting) {
   // Builds that know only feature level 1 have no verdict for a lost log. They stop on replaced_storage as
   // well.
-  auto verdict = greeting.known_level < 2 ? hello_verdict::replaced_storage : hello_verdict::lost_log;
+  auto verdict = greeting.known_level < levels::lost_log_detection ? hello_verdict::replaced_storage
+                                                                   : hello_verdict::lost_log;
   return refuse(verdict, identity_error::lost_log(greeting.self, known.newest), known.newest);
 }
 

@@ -44,7 +44,7 @@ void serialize(Archive& ar, append_request& v, unsigned level) {
   ar& v.read_round;
   ar& v.acknowledge;
   ar& v.entries;
-  if (level >= 2) {
+  if (level >= levels::leader_leases) {
     ar& v.lease_promise_us;
   } else {
     bool promise = v.lease_promise_us != 0;

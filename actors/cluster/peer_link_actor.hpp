@@ -46,7 +46,7 @@ struct peer_link_options {
 
   /// Both ends acknowledge at least this often, so that each notices when the other one has closed the link.
   std::int64_t acknowledge_ms = 1'000;
-  /// Without anything from the other end for so long the link is down. Below slices_level a large frame
+  /// Without anything from the other end for so long the link is down. Below levels::slices a large frame
   /// needs its time on a slow network, and everything else waits behind it; the middleman closes connections
   /// on which no bytes arrive.
   std::int64_t silence_ms = 60'000;

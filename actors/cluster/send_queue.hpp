@@ -44,7 +44,7 @@ public:
     std::vector<peer_message> at_once; ///< to be sent before the next slice
     std::vector<peer_message> refused; ///< the queue is full
   };
-  /// Keeps the messages that have to wait. Below slices_level none does.
+  /// Keeps the messages that have to wait. Below levels::slices none does.
   sorted add(std::vector<peer_message> messages, feature_level level, std::size_t in_flight);
 
   /// The payload for the frame with this number, which the caller has to send. None: nothing waits, or the

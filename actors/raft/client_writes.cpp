@@ -49,7 +49,8 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   pending_write p;
   p.caller = caller;
   p.id = r.id;
-  p.command = r.from.caller && level >= 7 ? with_author(w.command.view(), r.from.caller) : w.command;
+  p.command = r.from.caller && level >= levels::access_control ? with_author(w.command.view(), r.from.caller)
+                                                               : w.command;
   p.of_member = r.from.caller == member_caller;
   p.due = ctx_.due_in(r.timeout_ms);
   p.no_leader = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));

@@ -28,7 +28,7 @@ public:
 
 private:
   /// Nodes of feature level 1 are told only while the disk is full.
-  bool states_health() const { return ctx_.log.disk_full || ctx_.level >= 2; }
+  bool states_health() const { return ctx_.log.disk_full || ctx_.level >= levels::shared_memory_quota; }
   void state_health(const connected_peer& to);
   void free_space();
   void transfer_leadership();

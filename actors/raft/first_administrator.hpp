@@ -13,7 +13,7 @@ namespace troupe {
 class first_administrator {
 public:
   /// Of the command initial_administrator.
-  static constexpr feature_level level = 9;
+  static constexpr feature_level level = levels::initial_administrator;
   /// A proposal may be lost.
   static constexpr std::int64_t propose_again_ms = 500;
 

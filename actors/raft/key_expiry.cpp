@@ -11,7 +11,7 @@
 namespace troupe {
 
 void key_expiry::accept(const request& r, const renew_leases_request& what, const answer_sink_actor& caller) {
-  if (ctx_.cluster_level() < 6)
+  if (ctx_.cluster_level() < levels::expiry)
     return ctx_.answers.refuse(caller, r.id, not_possible("the cluster's feature level knows no leases yet"));
   // A lease_query without ids would list all leases.
   if (what.ids.empty())
@@ -74,7 +74,8 @@ void key_expiry::accept_forwarded(const node_id& from, const forward_renewal& f)
   if (!ctx_.leads()) return; // the follower sends it again to the next leader
   // A follower that does not send at level 8 yet names no author, which then counts as anonymous.
   const auto& table = ctx_.facts.access;
-  if (ctx_.level >= 8 && (authorize(f.author) || table.rights_of(f.author)->leases_of() != f.leases_of)) {
+  if (ctx_.level >= levels::checked_renewals &&
+      (authorize(f.author) || table.rights_of(f.author)->leases_of() != f.leases_of)) {
     if (auto* peer = ctx_.peers.find(from))
       ctx_.send(*peer, renewal_counted{f.process, f.number, table.version(), true});
     return;

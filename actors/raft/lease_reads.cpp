@@ -10,9 +10,6 @@ namespace troupe {
 
 namespace {
 
-/// Leaders of lower levels cannot be asked.
-constexpr feature_level lease_times_level = 9;
-
 /// The leases whose time the query wants to know.
 std::optional<lease_times_request> question_of(const query& q) {
   lease_times_request question;
@@ -35,7 +32,8 @@ std::size_t leases_at_most(const lease_times_request& question) {
 
 bool lease_reads::accept(const request& r, const read_request& read, const answer_sink_actor& caller) {
   auto question = read.mode == consistency::linearizable ? question_of(read.body) : std::nullopt;
-  if (!question || ctx_.level < lease_times_level) return false;
+  // Leaders of lower levels cannot be asked.
+  if (!question || ctx_.level < levels::lease_time_left) return false;
   const auto leases = leases_at_most(*question);
   if (waiting_.size() >= waiting_max || waiting_leases_ + leases > waiting_leases_max) return false;
   waiting_leases_ += leases;

@@ -12,7 +12,7 @@ namespace troupe {
 
 /// Counters and TTLs work from this feature level on. A node does not wait for later levels, or an upgrade
 /// would take all nodes out of service at once.
-inline constexpr feature_level ready_level = 6;
+inline constexpr feature_level ready_level = levels::expiry;
 
 /// Whether it takes an operator to reach this level: the level is held, or a member runs an older version.
 bool level_is_kept_below(const raft_context& ctx, feature_level level);

@@ -16,7 +16,6 @@ namespace {
 constexpr std::uint32_t proposal_timeout_ms = 30'000;
 /// Bytes of vectors in one proposal; the rest of a batch is embedded again with the next batch.
 constexpr std::size_t proposal_bytes = 4 * 1024 * 1024;
-constexpr feature_level text_settings_level = 9;
 
 raft_actor raft_of(embedder_pointer self) {
   return caf::actor_cast<raft_actor>(self->state.raft);
@@ -148,7 +147,7 @@ void say_level_is_missing(embedder_state& s, feature_level level) {
   spdlog::log(s.next_level_notice_ms == 0 ? spdlog::level::info : spdlog::level::warn,
               "embedding: the model \"{}\" waits for feature level {}, which passage_bytes, query_prefix and "
               "document_prefix need; the cluster is at level {}, and nothing is embedded until it rises",
-              s.options.model.name, text_settings_level, level);
+              s.options.model.name, levels::embedding_settings, level);
   s.next_level_notice_ms = s.now_ms + 60'000;
 }
 
@@ -178,7 +177,7 @@ bool set_model(embedder_pointer self, const storage::embedding_state& now, featu
     pause(self);
     return true;
   }
-  if (s.options.model.has_text_settings() && level < text_settings_level) {
+  if (s.options.model.has_text_settings() && level < levels::embedding_settings) {
     say_level_is_missing(s, level);
     pause(self);
     return true;

@@ -175,7 +175,7 @@ void read_view::impl::write_state(std::string& out) {
 void read_view::impl::write_proposers(std::string& out, std::size_t bytes_max) {
   while (next_proposer < proposers.size() && out.size() < bytes_max) {
     auto& [who, window] = proposers[next_proposer++];
-    if (state.level < 2)
+    if (state.level < levels::eviction)
       write(out, snapshot_record::proposer,
             proposer_record{who, window.last_used_ms, window.highest, ring_of(window)});
     else

@@ -155,7 +155,7 @@ void snapshot_loader::impl::read_state(input_archive& in) {
 void snapshot_loader::impl::read_proposer(input_archive& in) {
   incarnation_t who;
   proposal_window window;
-  if (parts->level < 2) {
+  if (parts->level < levels::eviction) {
     proposer_record record;
     in >> record;
     auto numbers = numbers_in(record.ring, record.highest);
@@ -207,7 +207,7 @@ void snapshot_loader::impl::read_lease(input_archive& in) {
   lease_record lease;
   serialize(in, lease, parts->level);
   auto& ends = parts->keys->ends();
-  require(parts->level >= 6, "a lease below feature level 6");
+  require(parts->level >= levels::expiry, "a lease below feature level 6");
   require(ends.leases().empty() || ends.leases().rbegin()->first < lease.id, "leases out of order");
   require(ends.leases().size() < limits::leases_max, "too many leases");
   require(lease.granted <= parts->index, "a lease of the future");
@@ -215,7 +215,7 @@ void snapshot_loader::impl::read_lease(input_archive& in) {
 }
 
 void snapshot_loader::impl::read_access(input_archive& in) {
-  require(parts->level >= 7 && !access.version, "an access table that cannot be there");
+  require(parts->level >= levels::access_control && !access.version, "an access table that cannot be there");
   in >> access;
   require(access.version && access.version <= parts->index, "an access table of the future");
 }
@@ -230,7 +230,7 @@ void snapshot_loader::impl::read_access_item(input_archive& in) {
 void snapshot_loader::impl::read_version(input_archive& in, snapshot_record kind) {
   const bool expired = kind == snapshot_record::expired_tombstone;
   const bool tombstone = expired || kind == snapshot_record::tombstone;
-  require(parts->level >= 6 || (!expired && kind != snapshot_record::ending_value),
+  require(parts->level >= levels::expiry || (!expired && kind != snapshot_record::ending_value),
           "the end of a key below feature level 6");
   std::string key;
   version v;

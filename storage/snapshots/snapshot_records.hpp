@@ -53,7 +53,7 @@ void serialize(Archive& ar, lease_record& v, unsigned level) {
   serialize_lease(ar, v.id);
   serialize_ttl(ar, v.ttl_ms);
   ar& v.granted;
-  if (level >= 7) ar& v.owner;
+  if (level >= levels::access_control) ar& v.owner;
 }
 
 struct access_record {
@@ -102,7 +102,7 @@ void serialize(Archive& ar, state_record& v, unsigned) {
     ar& v.level;
     ar& v.level_held;
     ar& v.memory_alarm;
-    if (v.level >= 2) ar& v.proposals_forgotten;
+    if (v.level >= levels::eviction) ar& v.proposals_forgotten;
   } else if constexpr (Archive::is_loading::value) {
     v.memory_alarm = v.version == snapshot_state_version_alarm;
   }
@@ -161,7 +161,7 @@ void serialize(Archive& ar, session_record& v, unsigned level) {
   ar& v.last_used_ms;
   ar& v.lowest;
   ar& v.results;
-  if (level >= 7) ar& v.owner;
+  if (level >= levels::access_control) ar& v.owner;
 }
 
 template <class Archive>

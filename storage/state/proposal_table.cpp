@@ -68,18 +68,18 @@ proposal_verdict proposal_table::note(const proposal_id& from, index_t index, st
                                       unsigned level) {
   auto known = windows_.find(from.incarnation);
   if (known == windows_.end()) {
-    if (level >= 2 && proposal_number::index_before(from.number) < forgotten_) {
+    if (level >= levels::eviction && proposal_number::index_before(from.number) < forgotten_) {
       TROUPE_MARK(proposer_was_forgotten);
       return proposal_verdict::forgotten;
     }
-    if (level < 2 && !has_room(now_ms)) return proposal_verdict::full;
+    if (level < levels::eviction && !has_room(now_ms)) return proposal_verdict::full;
     known = windows_.try_emplace(from.incarnation).first;
     known->second.since = forgotten_;
     known->second.last_used = index;
-    if (level >= 2) make_room(index);
+    if (level >= levels::eviction) make_room(index);
   }
   auto& w = known->second;
-  if (level >= 2) {
+  if (level >= levels::eviction) {
     if (proposal_number::index_before(from.number) < w.since) {
       TROUPE_MARK(proposal_from_before_it_was_forgotten);
       return proposal_verdict::forgotten;
@@ -126,7 +126,8 @@ result<void> proposal_table::load(incarnation_t who, proposal_window window, ind
                                   std::int64_t now_ms, unsigned level) {
   auto corrupt = [](const char* why) { return error{errc::corrupt, why}; };
   if (!windows_.empty() && windows_.rbegin()->first >= who) return corrupt("proposers out of order");
-  if (level < 2 && windows_.size() >= limits::proposers_max) return corrupt("too many proposers");
+  if (level < levels::eviction && windows_.size() >= limits::proposers_max)
+    return corrupt("too many proposers");
   auto& blocks = window.applied.blocks();
   if (window.highest == 0 || !window.applied.contains(window.highest) ||
       (blocks.back().end() - 1) * 64 + 63 - static_cast<unsigned>(std::countl_zero(blocks.back().bits)) !=

@@ -28,7 +28,7 @@ void session_table::expire(std::int64_t now_ms) {
 bool session_table::open(session_id id, std::int64_t now_ms, unsigned level, user_id owner) {
   free_some(1);
   if (sessions_.size() >= limits::sessions_max) {
-    if (level < 2) return false;
+    if (level < levels::eviction) return false;
     end_least_used();
   }
   auto state = std::make_shared<session_state>();

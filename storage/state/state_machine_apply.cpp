@@ -343,7 +343,7 @@ command_result state_parts::apply(const access_change& changed, caller_id author
 }
 
 void state_parts::raise_to(feature_level next) {
-  if (level < 2 && next >= 2) proposers.begin_level_2(index);
+  if (level < levels::eviction && next >= levels::eviction) proposers.begin_level_2(index);
   level = next;
 }
 

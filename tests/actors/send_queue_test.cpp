@@ -54,7 +54,7 @@ texts texts_of(const std::vector<peer_message>& messages) {
 class send_queue_test : public testing::Test {
 protected:
   /// Returns what leaves at once.
-  texts add(peer_message m) { return texts_of(queue.add({std::move(m)}, slices_level, 0).at_once); }
+  texts add(peer_message m) { return texts_of(queue.add({std::move(m)}, levels::slices, 0).at_once); }
   /// False: nothing waits.
   bool deliver_slice() {
     const auto slice = queue.next_slice(frames + 1, 0);
@@ -78,7 +78,7 @@ protected:
 };
 
 TEST_F(send_queue_test, nothing_waits_below_the_level_of_slices) {
-  EXPECT_EQ(texts_of(queue.add({append(4, 5)}, slices_level - 1, 0).at_once), texts{"after 4: 1"});
+  EXPECT_EQ(texts_of(queue.add({append(4, 5)}, levels::slices - 1, 0).at_once), texts{"after 4: 1"});
   EXPECT_EQ(drain(), texts{});
 }
 
@@ -90,13 +90,13 @@ TEST_F(send_queue_test, small_messages_leave_at_once_and_unchanged) {
 }
 
 TEST_F(send_queue_test, many_small_messages_wait_like_a_large_one) {
-  const auto sorted = queue.add({proposal(100)}, slices_level, pacing_window::bytes_min);
+  const auto sorted = queue.add({proposal(100)}, levels::slices, pacing_window::bytes_min);
   EXPECT_TRUE(sorted.at_once.empty());
   EXPECT_EQ(drain(), texts{"proposals"});
 }
 
 TEST_F(send_queue_test, an_append_that_waits_sends_its_round_and_its_promise_ahead) {
-  const auto sorted = queue.add({append(4, 5)}, slices_level, 0);
+  const auto sorted = queue.add({append(4, 5)}, levels::slices, 0);
   ASSERT_EQ(sorted.at_once.size(), 1U);
   const raft::append_request ahead{term_t{2}, {}, {}, index_t{3}, 7, true, {}, 300'000};
   EXPECT_EQ(std::get<raft::message>(sorted.at_once[0]), raft::message{ahead});
@@ -179,11 +179,11 @@ TEST_F(send_queue_test, a_new_term_drops_entries_and_keeps_proposals) {
 TEST_F(send_queue_test, a_full_queue_refuses_and_still_sends_heartbeats) {
   queue = send_queue{large * 3 / 2, 2};
   add(append(4, 5));
-  const auto sorted = queue.add({append(5, 6), proposal(1), proposal(2)}, slices_level, 0);
+  const auto sorted = queue.add({append(5, 6), proposal(1), proposal(2)}, levels::slices, 0);
   EXPECT_EQ(texts_of(sorted.at_once), texts{"after 0: 0"});
   EXPECT_EQ(texts_of(sorted.refused), (texts{"after 5: 1", "proposals"}));
   EXPECT_EQ(drain(), (texts{"after 4: 1", "proposals"}));
-  EXPECT_TRUE(queue.add({append(5, 6)}, slices_level, 0).refused.empty());
+  EXPECT_TRUE(queue.add({append(5, 6)}, levels::slices, 0).refused.empty());
 }
 
 struct transfer {
@@ -199,7 +199,7 @@ transfer send_over(std::size_t bytes_per_ms, std::int64_t round_trip_ms) {
     std::int64_t acknowledged_ms;
   };
   send_queue queue{limit, 100};
-  queue.add({proposal(8'000'000)}, slices_level, 0);
+  queue.add({proposal(8'000'000)}, levels::slices, 0);
   std::deque<frame> frames;
   std::uint64_t sent = 0;
   std::size_t in_flight = 0;

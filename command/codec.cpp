@@ -177,6 +177,10 @@ feature_level level_needed(const request& r) {
   if (needs_level_6(r)) return 6;
   const auto* search = std::get_if<search_request>(&r.body);
   if (!search) return feature_level_first;
+  // An older node would order by the first key alone, and find nothing for a plain *.
+  if (!search->then_by.empty() || search->literal_sort ||
+      (search->syntax == search_syntax::plain && search->query == "*"))
+    return levels::search_warnings;
   if (search->min_similarity) return 5;
   const bool has_weights =
       std::ranges::any_of(search->fields, [](auto& f) { return f.find('^') != std::string::npos; });

@@ -118,6 +118,7 @@ inline constexpr std::size_t search_fields_max = 64;
 /// Of a field of a search.
 inline constexpr double field_weight_max = 1'000;
 inline constexpr std::size_t search_facets_max = 16;
+inline constexpr std::size_t sort_keys_max = 4;
 /// Values that one facet lists.
 inline constexpr std::uint32_t facet_values_max = 1'000;
 /// Bytes of keys, values and snippets in one answer. A page that would be larger ends early; its cursor

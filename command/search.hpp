@@ -23,6 +23,8 @@ enum class consistency : std::uint8_t {
 
 /// search_request::sort for the order in which values were written.
 inline constexpr std::string_view sort_by_revision = "@revision";
+/// search_request::sort for the score, which is useful with further keys.
+inline constexpr std::string_view sort_by_score = "@score";
 
 enum class search_mode : std::uint8_t { text = 0, semantic = 1, hybrid = 2 };
 
@@ -50,10 +52,17 @@ struct facet_request {
   friend bool operator==(const facet_request&, const facet_request&) = default;
 };
 
+struct sort_key {
+  std::string field; ///< or sort_by_revision, or sort_by_score
+  bool descending = false;
+
+  friend bool operator==(const sort_key&, const sort_key&) = default;
+};
+
 /// Every node answers from its own index.
 struct search_request {
   search_mode mode = search_mode::text;
-  std::string query; ///< empty only with a vector in semantic mode, or with a cursor
+  std::string query; ///< empty in text mode: all values that pass filter and prefix
   search_syntax syntax = search_syntax::plain;
   bool typos = true;         ///< plain: a word that no value has stands for the most similar ones
   bool as_you_type = false;  ///< plain: the last word may be the beginning of one
@@ -82,6 +91,11 @@ struct search_request {
   consistency freshness = consistency::linearizable;
   revision_t min_revision;   ///< the index must have reached this revision
   bool wait_vectors = false; ///< the vector index must be as fresh as the text index
+  /// Orders hits that `sort` finds equal. With `sort` at most limits::sort_keys_max keys.
+  std::vector<sort_key> then_by = {};
+  /// Set by read_sort() where its text may also be the name of one field, such as "short desc". If a readable
+  /// value has that field, this key replaces all others.
+  std::optional<sort_key> literal_sort = {};
 
   friend bool operator==(const search_request&, const search_request&) = default;
 };
@@ -186,6 +200,8 @@ struct search_result {
   std::string detail;
   std::uint32_t begin = 0; ///< bytes of that part at fault
   std::uint32_t end = 0;
+  /// One sentence for each field that the request names and no readable value has.
+  std::vector<std::string> warnings = {};
 
   friend bool operator==(const search_result&, const search_result&) = default;
 };

@@ -57,6 +57,11 @@ void serialize(Archive& ar, facet_request& v, unsigned) {
   ar& v.limit;
 }
 template <class Archive>
+void serialize(Archive& ar, sort_key& v, unsigned) {
+  ar& v.field;
+  ar& v.descending;
+}
+template <class Archive>
 void serialize(Archive& ar, search_request& v, unsigned level) {
   ar& v.mode;
   ar& v.query;
@@ -87,6 +92,10 @@ void serialize(Archive& ar, search_request& v, unsigned level) {
     v.syntax = search_syntax::query; // the only one there was
   }
   if (level >= levels::min_similarity) ar& v.min_similarity;
+  if (level >= levels::search_warnings) {
+    ar& v.then_by;
+    ar& v.literal_sort;
+  }
 }
 
 template <class Archive>
@@ -156,6 +165,7 @@ void serialize(Archive& ar, search_result& v, unsigned level) {
   ar& v.begin;
   ar& v.end;
   if (level >= levels::plain_search) ar& v.corrections;
+  if (level >= levels::search_warnings) ar& v.warnings;
 }
 
 template <class Archive>

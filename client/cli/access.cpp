@@ -2,6 +2,7 @@
 
 #include "base/utc_text.hpp"
 #include "client/cli/input.hpp"
+#include "client/cli/options.hpp"
 #include "command/key_ranges.hpp"
 #include "net/api/documents.hpp"
 #include "net/secrets/secrets.hpp"
@@ -145,7 +146,7 @@ result<std::string> read_token(const std::string& file) {
   return std::string{variable ? variable : ""};
 }
 
-void add_access_commands(CLI::App& app, std::map<CLI::App*, cli_action>& actions) {
+void add_access_commands(CLI::App& app, cli_actions& actions) {
   const auto a = std::make_shared<access_arguments>();
   const CLI::Validator filled{refuse_empty, ""};
   const auto group = [&](const char* name, const char* what) {

@@ -1,6 +1,7 @@
 #include "client/cli/backup.hpp"
 
 #include "client/cli/json.hpp"
+#include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
 #include "client/cli/table.hpp"
 
@@ -144,6 +145,16 @@ exit_code run_backup(const cli_options& o) {
   if (!copied) return say(o, copied.error());
   const snapshot_result done{copied->meta.index, copied->meta.term, copied->bytes};
   return show(o, o.json_output ? snapshot_json(done) : snapshot_text(done));
+}
+
+void add_backup_command(CLI::App& app, cli_options& o, cli_actions& actions) {
+  auto* backup = add_command(app, "backup", "copy the whole state from a node into a file on this machine");
+  backup->add_option("FILE", o.file, "gets its name when it is complete and checked")
+      ->required()
+      ->check(not_empty);
+  backup->add_flag("--force", o.force, "replace FILE if it exists");
+  add_wait(*backup, o, "how long the node may take to write its snapshot");
+  actions[backup] = run_backup;
 }
 
 } // namespace troupe::client

@@ -2,9 +2,7 @@
 
 #include "client/cli/input.hpp"
 #include "client/cli/json.hpp"
-#include "client/cli/table.hpp"
-#include "command/health.hpp"
-#include "config/member.hpp"
+#include "client/cli/options.hpp"
 
 #include <unistd.h>
 
@@ -42,6 +40,25 @@ condition condition_of(const cli_options& o) {
 
 consistency mode_of(const cli_options& o) {
   return o.stale ? consistency::stale : consistency::linearizable;
+}
+
+void add_conditions(CLI::App& command, cli_options& o) {
+  command.add_option("--if-revision", o.if_revision, "only if the key was last written at this revision")
+      ->transform(natural_number);
+}
+
+CLI::App* add_del(CLI::App& app, cli_options& o) {
+  auto* del = add_command(app, "del", "delete a key, or all keys of a range at one revision");
+  auto* key = del->add_option("KEY", o.key);
+  add_conditions(*del, o);
+  auto* prefix = del->add_option("--prefix", o.range.prefix, "all keys that begin so");
+  auto* start = del->add_option("--start", o.range.start, "all keys from this one on");
+  auto* end = del->add_option("--end", o.range.end, "all keys before this one");
+  auto* all = del->add_flag("--all", o.range.all, "all keys; or --prefix, --start and --end may be empty");
+  prefix->excludes(start)->excludes(end);
+  for (auto* of_range : {prefix, start, end, all})
+    of_range->excludes(key)->excludes("--if-revision");
+  return del;
 }
 
 } // namespace
@@ -165,66 +182,64 @@ exit_code run_scan(const cli_options& o) {
   return exit_code::ok;
 }
 
-result<node_id> node_of(const cli_options& o) {
-  auto id = config::parse_node_id(o.node);
-  if (!id) return failure{failure_kind::invalid, id.error().detail};
-  return *std::move(id);
+void add_key_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
+  auto* put = add_command(app, "put", "store a value");
+  put->add_option("KEY", o.key)->required();
+  auto* value =
+      put->add_option("VALUE", o.value, "the value; standard input if it is -, or missing and piped in");
+  put->add_option("--file", o.file, "take the value from this file")->check(not_empty)->excludes(value);
+  auto* json = put->add_flag("--json", o.value_is_json, "the value is JSON, and must parse");
+  put->add_flag("--bytes", o.value_is_bytes, "the value is bytes; else it is text if it is UTF-8")
+      ->excludes(json);
+  add_conditions(*put, o);
+  add_end(*put, o, "the key ends after this time; or keep: when it would have ended");
+  add_embed(*put, o);
+  put->add_flag("--if-absent", o.if_absent, "only if the key does not exist")->excludes("--if-revision");
+  actions[put] = run_put;
+
+  auto* get = add_command(app, "get", "print a value, exactly as it was put");
+  get->add_option("KEY", o.key)->required();
+  add_read_options(*get, o);
+  get->add_flag("--json", raw.json, "with revisions and media type, as JSON");
+  actions[get] = run_get;
+
+  actions[add_del(app, o)] = run_del;
+
+  auto* incr = add_command(app, "incr", "add to the whole number in a value, and print the sum");
+  incr->add_option("KEY", o.key)->required();
+  incr->add_option("BY", o.by, "what to add; may be negative")
+      ->transform(whole_number)
+      ->capture_default_str();
+  add_end(*incr, o, "the key ends after this time; otherwise as before");
+  actions[incr] = run_incr;
 }
 
-exit_code run_status(const cli_options& o) {
-  auto status = status_of_leader(o);
-  if (!status) return say(o, status.error());
-  auto shown = show(o, o.json_output ? status_json(*status) : status_table(*status));
-  if (shown != exit_code::ok) return shown;
-  // A follower does not know everything; an unknown state must not raise an alarm.
-  auto state = assess(*status).state;
-  return state == cluster_state::healthy || state == cluster_state::unknown ? exit_code::ok : exit_code::no;
+void add_batch_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
+  auto* bulk = add_command(app, "bulk",
+                           "write many keys at one revision, all or nothing:\n"
+                           "lines of {\"key\":..,\"value\":..} and {\"delete\":\"key\"}, or one\n"
+                           "{\"items\":[..],\"delete\":[..]}");
+  bulk->add_option("FILE", o.file, "standard input if it is -, or missing and piped in")->check(not_empty);
+  add_embed(*bulk, o);
+  actions[bulk] = run_bulk;
+
+  auto* txn = add_command(app, "txn",
+                          "run a transaction:\n"
+                          "{\"compare\":[..],\"success\":[..],\"failure\":[..]}");
+  txn->add_option("FILE", o.file, "standard input if it is -, or missing and piped in")->check(not_empty);
+  add_embed(*txn, o);
+  actions[txn] = run_txn;
 }
 
-exit_code run_embeddings_retry(const cli_options& o) {
-  client store{o.endpoints, o.client};
-  const auto done = store.retry_embeddings();
-  if (!done) return say(o, done.error());
-  return show_change(o, o.json_output ? retry_embeddings_json(*done)
-                                      : "the values that have failed wait to be embedded again\n");
-}
-
-exit_code run_snapshot(const cli_options& o) {
-  client store{o.endpoints, o.client};
-  auto done = store.snapshot();
-  if (!done) return say(o, done.error());
-  return show(o, o.json_output ? snapshot_json(*done) : snapshot_text(*done));
-}
-
-exit_code run_transfer(const cli_options& o) {
-  node_id to;
-  if (!o.node.empty()) {
-    auto named = node_of(o);
-    if (!named) return say(o, named.error());
-    to = *std::move(named);
-  }
-  client store{o.endpoints, o.client};
-  auto done = store.transfer(std::move(to));
-  if (!done) return say(o, done.error());
-  if (o.json_output) return show_change(o, transfer_json(*done));
-  return show_change(o, done->leader.name + " leads, in term " + std::to_string(done->term.value) + "\n");
-}
-
-exit_code run_upgrade(const cli_options& o) {
-  auto status = status_of_leader(o);
-  if (!status) return say(o, status.error());
-  const auto before = status->level;
-  if (o.hold_level) {
-    client store{o.endpoints, o.client};
-    if (auto done = store.hold_level(*o.hold_level); !done) return say(o, done.error());
-    status = status_of_leader(o);
-    if (!status) return say(o, status.error());
-  }
-  if (o.hold_level == true && status->level > before)
-    return say(o, {failure_kind::conflict, "the feature level rose to " + std::to_string(status->level) +
-                                               " just before it was held: there is no way back"});
-  const auto text = o.json_output ? status_json(*status) : upgrade_table(*status);
-  return o.hold_level ? show_change(o, text) : show(o, text);
+void add_scan_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
+  auto* scan = add_command(app, "scan", "list keys in order, key<TAB>value on a line");
+  scan->add_option("PREFIX", o.prefix, "only keys that begin so");
+  scan->add_option("--limit", o.limit, "at most so many")->transform(natural_number);
+  scan->add_flag("--keys-only", o.keys_only, "without values");
+  scan->add_flag("--reverse", o.reverse, "from the last key down");
+  add_read_options(*scan, o);
+  scan->add_flag("--json", raw.json, "a JSON document on each line");
+  actions[scan] = run_scan;
 }
 
 } // namespace troupe::client

@@ -3,6 +3,7 @@
 #include "client/cli/commands.hpp"
 #include "client/cli/interrupt.hpp"
 #include "client/cli/json.hpp"
+#include "client/cli/options.hpp"
 #include "client/clock.hpp"
 #include "client/lease_clock.hpp"
 #include "command/limits.hpp"
@@ -137,6 +138,36 @@ exit_code run_lease_keep_alive(const cli_options& o) {
     const auto pause_ms = renewed ? clock->pause_ms(now_ms()) : clock->ttl_ms() / 20;
     std::this_thread::sleep_for(std::chrono::milliseconds(pause_ms));
   }
+}
+
+void add_lease_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
+  auto* touch = add_command(app, "touch", "let a key end at another time, or, without options, never");
+  touch->add_option("KEY", o.key)->required();
+  add_end(*touch, o, "the key ends after this time");
+  actions[touch] = run_touch;
+
+  auto* lease = add_command(app, "lease", "let keys end together, when nobody renews their lease");
+  lease->require_subcommand(1);
+  auto* grant = add_command(*lease, "grant", "create a lease, and print its number");
+  grant->add_option("TTL", o.lease_ttl_ms, "how long it lives without a renewal, such as 30s")
+      ->transform(time_with_unit)
+      ->required();
+  grant->add_option("--id", o.lease, "its number; the cluster chooses one otherwise")
+      ->transform(natural_number);
+  actions[grant] = run_lease_grant;
+  const auto about_lease = [&](const char* name, const char* what, cli_action run) {
+    auto* command = add_command(*lease, name, what);
+    actions[command] = std::move(run);
+    return command->add_option("ID", o.leases, "the number of the lease")
+        ->transform(natural_number)
+        ->required();
+  };
+  about_lease("renew", "give leases their full time again", run_lease_renew);
+  about_lease("revoke", "end a lease now, and delete its keys", run_lease_revoke)->expected(1);
+  about_lease("keep-alive", "renew a lease until interrupted", run_lease_keep_alive)->expected(1);
+  auto* list = add_command(*lease, "list", "show all leases: number, TTL, keys");
+  list->add_flag("--remaining", o.remaining, "also the time that is left; a terminal always shows it");
+  actions[list] = run_lease_list;
 }
 
 } // namespace troupe::client

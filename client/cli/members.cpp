@@ -2,6 +2,7 @@
 
 #include "client/cli/commands.hpp"
 #include "client/cli/json.hpp"
+#include "client/cli/options.hpp"
 #include "client/cli/table.hpp"
 #include "config/member.hpp"
 
@@ -141,6 +142,30 @@ exit_code run_member_list(const cli_options& o) {
   auto status = status_of_leader(o);
   if (!status) return say(o, status.error());
   return show(o, o.json_output ? status_json(*status) : member_table(*status));
+}
+
+void add_member_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
+  auto* member = add_command(app, "member", "add, remove and list the members of the cluster");
+  member->require_subcommand(1);
+  const auto about_node = [&](const char* name, const char* what, cli_action run) {
+    auto* command = add_command(*member, name, what);
+    command->add_option("NODE", o.node, "its id")->required();
+    actions[command] = std::move(run);
+    return command;
+  };
+  const auto brings_in = [&](CLI::App* command) {
+    command->add_option("--peer", o.peer, "only the node at this peer address")
+        ->check(not_empty)
+        ->type_name("HOST:PORT");
+    command->add_flag("--learner", o.as_learner, "do not wait for it to catch up and vote");
+    add_wait(*command, o, "how long it may take to catch up, such as 10m");
+  };
+  brings_in(about_node("add", "add the node that was started with --join", run_member_add));
+  brings_in(about_node("replace", "put the node that was started with --join in the place of a lost one",
+                       run_member_replace));
+  about_node("promote", "let a learner vote", run_member_promote);
+  about_node("remove", "take a node out; it stops by itself", run_member_remove);
+  actions[add_command(*member, "list", "show the members, and who waits to be added")] = run_member_list;
 }
 
 } // namespace troupe::client

@@ -6,6 +6,7 @@
 #include "client/cli/input.hpp"
 #include "client/cli/json.hpp"
 #include "client/cli/loader.hpp"
+#include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
 #include "storage/snapshots/read_view.hpp"
 
@@ -250,6 +251,34 @@ exit_code run_import(const cli_options& o) {
   if (auto done = import_lines(o, *from, &loader); !done)
     return stopped(o, loader, done.error(), "The command may be repeated with the same input");
   return show_written(o, loader);
+}
+
+void add_restore_command(CLI::App& app, cli_options& o, cli_actions& actions) {
+  auto* restore = add_command(app, "restore",
+                              "load a backup into the running cluster, which has to be empty;\n"
+                              "or, with --snapshot and --new-dir, make a data folder out of it\n"
+                              "(troupe restore --new-dir --help shows how)");
+  restore->add_option("FILE", o.file, "made by troupe backup")->required()->check(not_empty);
+  add_loading(*restore, o);
+  actions[restore] = run_restore;
+}
+
+void add_import_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
+  auto* loading = add_command(app, "import",
+                              "write lines of {\"key\":..,\"value\":..}, as scan --json prints them,\n"
+                              "of any number; or the keys of another cluster");
+  auto* lines = loading->add_option("FILE", o.file, "standard input if it is -, or missing and piped in");
+  lines->check(not_empty);
+  loading->add_option("--from", raw.source, "peer ports of the other cluster, as it is at one revision")
+      ->type_name("HOST:PORT,...")
+      ->check(not_empty)
+      ->excludes(lines);
+  loading->add_option("--from-token-file", raw.source_token_file, "for the other cluster")->check(not_empty);
+  add_loading(*loading, o);
+  for (const char* of_cluster : {"--prefix", "--replace", "--from-token-file"})
+    loading->get_option(of_cluster)->needs("--from");
+  add_wait(*loading, o, "how long the other cluster may take to write its snapshot");
+  actions[loading] = run_import;
 }
 
 } // namespace troupe::client

@@ -1,6 +1,7 @@
 #include "client/cli/commands.hpp"
 
 #include "client/cli/json.hpp"
+#include "client/cli/options.hpp"
 #include "client/cli/table.hpp"
 #include "net/json/text.hpp"
 
@@ -90,6 +91,48 @@ exit_code run_search(const cli_options& o) {
   const auto code = found->hits.empty() ? exit_code::no : exit_code::ok;
   if (o.json_output) return show(o, search_json(*asked, *found), code);
   return show_as_is(o, search_table(*found, ::isatty(STDOUT_FILENO) != 0), code);
+}
+
+void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
+  auto* search = add_command(app, "search", "find values by words, by meaning, or by both");
+  auto* query = search->add_option("QUERY", o.query, "what to look for; every sign is text");
+  auto* cursor =
+      search->add_option("--cursor", o.cursor, "go on in the results of an earlier search, on the same node");
+  cursor->excludes(query);
+  search->add_option("--mode", o.mode, "text, semantic or hybrid")
+      ->check(CLI::IsMember({"text", "semantic", "hybrid"}));
+  search
+      ->add_option("--syntax", o.syntax,
+                   "plain, or query: \"phrases\", prefix*, fuzzy~1, -without, OR, field:word")
+      ->type_name("NAME");
+  search->add_flag("--exact", o.exact,
+                   "look only for the words as they are, without correcting typing mistakes");
+  search
+      ->add_option("--sort", o.sort,
+                   "by a field and not by score: price, price:desc; @revision:desc is newest first")
+      ->type_name("FIELD");
+  search
+      ->add_option("--min-similarity", o.min_similarity,
+                   "of the meaning, in the scale of the scores of --mode semantic")
+      ->type_name("NUMBER");
+  search->add_option("--limit", o.limit, "at most so many")->transform(natural_number)->default_str("10");
+  search->add_option("--offset", o.offset, "leave out the first so many")->transform(natural_number);
+  search->add_option("--prefix", o.prefix, "only keys that begin so");
+  search->add_option("--filter", o.filter, "also has to match, and does not rank: 'price<20 tags=blue'");
+  search->add_option("--fields", o.fields, "words without a field look only in these")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  search->add_option("--facet", o.facets, "count the values of this field")
+      ->type_name("FIELD[:LIMIT]")
+      ->allow_extra_args(false);
+  search->add_flag("--stale", o.stale, "whatever the node that is asked has indexed");
+  search->add_option("--min-revision", o.min_revision, "the index has to hold this revision")
+      ->transform(natural_number);
+  search->add_flag("--wait-vectors", o.wait_vectors, "the vectors have to be as fresh as the words");
+  search->add_flag("--explain", o.explain, "show the parts of each score");
+  search->add_flag("--paged", o.paged, "end with a cursor while there is more");
+  search->add_flag("--json", raw.json, "as JSON");
+  actions[search] = run_search;
 }
 
 } // namespace troupe::client

@@ -3,6 +3,7 @@
 #include "client/cli/commands.hpp"
 #include "client/cli/interrupt.hpp"
 #include "client/cli/json.hpp"
+#include "client/cli/options.hpp"
 #include "command/limits.hpp"
 
 #include <spawn.h>
@@ -109,6 +110,23 @@ exit_code run_watch(const cli_options& o) {
     const std::lock_guard hold{work};
     if (const auto code = handle(o, asked, *now); code != exit_code::ok) return code;
   }
+}
+
+void add_watch_command(CLI::App& app, cli_options& o, cli_actions& actions) {
+  auto* watch = add_command(app, "watch", "print what happens to keys, a JSON document on each line");
+  auto* prefix = watch->add_option("PREFIX", o.prefix, "only keys that begin so");
+  watch->add_option("--only", o.key, "this key alone")->check(not_empty)->type_name("KEY")->excludes(prefix);
+  watch->add_option("--from", o.from, "begin with the changes of this revision")->transform(natural_number);
+  watch->add_option("--filter", o.filter,
+                    "only values that match before or after the change: 'price<20 tags=blue'");
+  watch->add_flag("--previous", o.previous, "also what the key was before");
+  watch->add_flag("--keys-only", o.keys_only, "without values");
+  // take_command() removes what follows it.
+  watch
+      ->add_option("--exec", o.exec,
+                   "the last option: run this command for each revision, with the JSON as its input")
+      ->type_name("COMMAND");
+  actions[watch] = run_watch;
 }
 
 } // namespace troupe::client

@@ -1,0 +1,106 @@
+// troupe status, snapshot, embeddings, transfer and upgrade.
+
+#include "client/cli/commands.hpp"
+#include "client/cli/json.hpp"
+#include "client/cli/options.hpp"
+#include "client/cli/table.hpp"
+#include "command/health.hpp"
+#include "config/member.hpp"
+
+namespace troupe::client {
+
+result<node_id> node_of(const cli_options& o) {
+  auto id = config::parse_node_id(o.node);
+  if (!id) return failure{failure_kind::invalid, id.error().detail};
+  return *std::move(id);
+}
+
+exit_code run_status(const cli_options& o) {
+  auto status = status_of_leader(o);
+  if (!status) return say(o, status.error());
+  auto shown = show(o, o.json_output ? status_json(*status) : status_table(*status));
+  if (shown != exit_code::ok) return shown;
+  // A follower does not know everything; an unknown state must not raise an alarm.
+  auto state = assess(*status).state;
+  return state == cluster_state::healthy || state == cluster_state::unknown ? exit_code::ok : exit_code::no;
+}
+
+exit_code run_embeddings_retry(const cli_options& o) {
+  client store{o.endpoints, o.client};
+  const auto done = store.retry_embeddings();
+  if (!done) return say(o, done.error());
+  return show_change(o, o.json_output ? retry_embeddings_json(*done)
+                                      : "the values that have failed wait to be embedded again\n");
+}
+
+exit_code run_snapshot(const cli_options& o) {
+  client store{o.endpoints, o.client};
+  auto done = store.snapshot();
+  if (!done) return say(o, done.error());
+  return show(o, o.json_output ? snapshot_json(*done) : snapshot_text(*done));
+}
+
+exit_code run_transfer(const cli_options& o) {
+  node_id to;
+  if (!o.node.empty()) {
+    auto named = node_of(o);
+    if (!named) return say(o, named.error());
+    to = *std::move(named);
+  }
+  client store{o.endpoints, o.client};
+  auto done = store.transfer(std::move(to));
+  if (!done) return say(o, done.error());
+  if (o.json_output) return show_change(o, transfer_json(*done));
+  return show_change(o, done->leader.name + " leads, in term " + std::to_string(done->term.value) + "\n");
+}
+
+exit_code run_upgrade(const cli_options& o) {
+  auto status = status_of_leader(o);
+  if (!status) return say(o, status.error());
+  const auto before = status->level;
+  if (o.hold_level) {
+    client store{o.endpoints, o.client};
+    if (auto done = store.hold_level(*o.hold_level); !done) return say(o, done.error());
+    status = status_of_leader(o);
+    if (!status) return say(o, status.error());
+  }
+  if (o.hold_level == true && status->level > before)
+    return say(o, {failure_kind::conflict, "the feature level rose to " + std::to_string(status->level) +
+                                               " just before it was held: there is no way back"});
+  const auto text = o.json_output ? status_json(*status) : upgrade_table(*status);
+  return o.hold_level ? show_change(o, text) : show(o, text);
+}
+
+void add_status_commands(CLI::App& app, raw_options& raw, cli_actions& actions) {
+  auto* embeddings = add_command(app, "embeddings", "the vectors that the nodes make of values");
+  embeddings->require_subcommand(1);
+  actions[add_command(*embeddings, "retry", "embed the values that have failed again")] =
+      run_embeddings_retry;
+
+  auto* status = add_command(app, "status", "show the cluster and its nodes");
+  status->add_flag("--json", raw.json, "as JSON");
+  actions[status] = run_status;
+
+  actions[add_command(app, "snapshot", "make the first node that answers write a snapshot now")] =
+      run_snapshot;
+}
+
+void add_maintenance_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
+  auto* transfer = add_command(app, "transfer", "hand the leadership to another node");
+  transfer->add_option("NODE", o.node, "its id; if missing, the voter that holds most of the log")
+      ->check(not_empty);
+  actions[transfer] = run_transfer;
+
+  auto* upgrade =
+      add_command(app, "upgrade", "show versions and the feature level, and hold it during an upgrade");
+  auto* hold = upgrade->add_flag_callback(
+      "--hold", [&o] { o.hold_level = true; },
+      "keep the level: every node can go back to the version before");
+  upgrade
+      ->add_flag_callback(
+          "--release", [&o] { o.hold_level = false; }, "let it rise when every member knows the next")
+      ->excludes(hold);
+  actions[upgrade] = run_upgrade;
+}
+
+} // namespace troupe::client

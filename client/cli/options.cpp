@@ -1,0 +1,43 @@
+#include "client/cli/options.hpp"
+
+namespace troupe::client {
+
+CLI::App* add_command(CLI::App& app, const char* name, const char* what) {
+  auto* command = app.add_subcommand(name, what);
+  command->fallthrough();
+  return command;
+}
+
+void add_read_options(CLI::App& command, cli_options& o) {
+  command.add_option("--revision", o.revision, "as it was at this revision")
+      ->check(CLI::PositiveNumber)
+      ->transform(natural_number);
+  command.add_flag("--stale", o.stale, "whatever the node that is asked has; faster, perhaps old");
+}
+
+void add_embed(CLI::App& command, cli_options& o) {
+  command.add_flag("--embed", o.embed, "answer when a search by meaning finds it");
+}
+
+void add_wait(CLI::App& command, cli_options& o, const char* what) {
+  command.add_option("--wait", o.wait_ms, what)
+      ->transform(time_with_unit)
+      ->type_name("TIME")
+      ->default_str("10m");
+}
+
+void add_end(CLI::App& command, cli_options& o, const char* otherwise) {
+  auto* ttl = command.add_option("--ttl", o.ttl, otherwise)->transform(time_or_keep)->type_name("TIME");
+  command.add_option("--lease", o.lease, "the key ends with this lease")
+      ->transform(natural_number)
+      ->type_name("ID")
+      ->excludes(ttl);
+}
+
+void add_loading(CLI::App& command, cli_options& o) {
+  command.add_option("--prefix", o.prefix, "of a backup or another cluster: only keys that begin so")
+      ->check(not_empty);
+  command.add_flag("--replace", o.replace, "of a backup or another cluster: overwrite keys that exist");
+}
+
+} // namespace troupe::client

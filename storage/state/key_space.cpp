@@ -2,9 +2,7 @@
 
 #include "base/assert.hpp"
 #include "base/deliberate_bug.hpp"
-#include "storage/state/key_space_key.hpp"
-
-#include <absl/container/btree_set.h>
+#include "storage/state/key_counts.hpp"
 
 #include <algorithm>
 
@@ -47,9 +45,8 @@ key_value as_key_value(std::string_view key, const version& v, bool with_value) 
 } // namespace
 
 struct key_space::index {
-  using key_set = absl::btree_set<key_slot, compare_keys>;
-
   key_set keys;
+  key_counts counts{keys};
 
   /// The places of the keys k with start <= k < end (empty end: no upper bound).
   std::pair<key_set::const_iterator, key_set::const_iterator> range(std::string_view start,
@@ -115,6 +112,14 @@ query_result key_space::range(const range_query& q, revision_t at) const {
       if (!add(first->key.view(), first->newest)) break;
   }
   return answer;
+}
+
+std::uint64_t key_space::count(std::string_view start, std::string_view end) const {
+  return index_->counts.tally(start, end).existing;
+}
+
+const key_counts& key_space::counts() const {
+  return index_->counts;
 }
 
 bool key_space::fits(std::string_view start, std::string_view end, std::size_t& keys_left,
@@ -193,6 +198,7 @@ bool key_space::put(std::string_view key, blob value, media_type type, end_mark 
   if (end) ends_.add(end, key);
   newest_bytes_ += cost_of(key, *v);
   keys_ += created ? 1 : 0;
+  if (created) index_->counts.changed(probe, before ? 0 : 1, 1, next);
   return created;
 }
 
@@ -202,7 +208,9 @@ bool key_space::bury(std::string_view key, version*& newest, bool expired) {
   --keys_;
   newest_bytes_ -= cost_of(key, *newest);
   if (newest->end()) ends_.remove(newest->end(), key);
-  if (newest->mod_revision == revision_ + 1 && !newest->older) {
+  const bool vanishes = newest->mod_revision == revision_ + 1 && !newest->older;
+  index_->counts.changed(key_probe{key}, vanishes ? -1 : 0, -1, revision_ + 1);
+  if (vanishes) {
     drop(newest);
     bytes_ -= key.size();
     return false;
@@ -276,6 +284,7 @@ void key_space::forget(version* tombstone) {
   if (place->newest != tombstone) return;
   bytes_ -= tombstone->value.size();
   index_->keys.erase(place);
+  index_->counts.changed(key_probe{tombstone->value.view()}, -1, 0, revision_);
   drop(tombstone);
 }
 
@@ -399,6 +408,7 @@ result<void> key_space::load(std::string_view key, const version& v, end_mark en
     replacing_.push_back(last_loaded_);
   } else {
     index_->keys.emplace_hint(index_->keys.end(), key_slot{compact_key{key}, loaded});
+    index_->counts.loaded(key_probe{key}, !loaded->tombstone(), revision_);
     bytes_ += key.size();
     if (!loaded->tombstone()) {
       ++keys_;

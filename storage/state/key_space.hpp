@@ -27,6 +27,8 @@
 
 namespace troupe::storage {
 
+class key_counts;
+
 /// Progress of a walk() through the kept versions.
 struct history_position {
   std::string key;               ///< the last visited key
@@ -61,6 +63,10 @@ public:
   std::optional<key_value> get(std::string_view key, revision_t at) const;
   end_mark end_at(std::string_view key, revision_t at) const;
   query_result range(const range_query& q, revision_t at) const;
+  /// The keys of a range that exist now, with the writes that are not committed yet. It visits at most about
+  /// two thousand. For older revisions: storage/state/range_count.hpp.
+  std::uint64_t count(std::string_view start, std::string_view end) const;
+  const key_counts& counts() const;
   /// Subtracts the existing keys of a range, as erase_range() would delete them, and their bytes from what is
   /// left. Returns false, as soon as that is known, if there are more.
   bool fits(std::string_view start, std::string_view end, std::size_t& keys_left,

@@ -1,0 +1,96 @@
+#include "storage/state/key_counts.hpp"
+
+#include "storage/state/key_space_version.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+namespace troupe::storage {
+
+namespace {
+
+key_tally tally_of(const key_slot& slot) {
+  return {1, slot.newest->tombstone() ? 0U : 1U};
+}
+
+/// The shortest prefix of `above` that is larger than `below`, so that long keys are seldom copied whole.
+std::string_view separator_of(std::string_view below, std::string_view above) {
+  const auto differs = std::mismatch(below.begin(), below.end(), above.begin(), above.end()).second;
+  return {above.begin(), differs + 1};
+}
+
+} // namespace
+
+key_counts::key_counts(const key_set& keys) : keys_(keys) {
+  partitions_.push_back({compact_key{""}, {}});
+}
+
+void key_counts::changed(const key_probe& key, int slots, int existing, revision_t at) {
+  adjust(key, slots, existing);
+  if (existing != 0) log_.add(at, key.bytes, existing > 0, keys_.size());
+}
+
+void key_counts::loaded(const key_probe& key, bool exists, revision_t at) {
+  adjust(key, 1, exists ? 1 : 0);
+  log_.begin_after(at);
+}
+
+std::size_t key_counts::partition_of(const key_probe& key) const {
+  const auto after =
+      std::partition_point(partitions_.begin() + 1, partitions_.end(),
+                           [&](const partition& p) { return compare_keys{}(p.from, key) <= 0; });
+  return static_cast<std::size_t>(after - partitions_.begin()) - 1;
+}
+
+void key_counts::adjust(const key_probe& key, int slots, int existing) {
+  const auto place = partition_of(key);
+  auto& tally = partitions_[place].tally;
+  tally += {static_cast<std::uint64_t>(slots), static_cast<std::uint64_t>(existing)}; // -1 wraps around
+  if (tally.slots > partition_slots_max) split(place);
+  if (slots >= 0) return;
+  merge_with_next(place);
+  if (place > 0) merge_with_next(place - 1);
+}
+
+void key_counts::split(std::size_t place) {
+  auto& whole = partitions_[place];
+  key_tally lower;
+  auto slot = keys_.lower_bound(key_probe{whole.from.view()});
+  for (; lower.slots < partition_slots_max / 2; ++slot)
+    lower += tally_of(*slot);
+  partition upper{compact_key{separator_of(std::prev(slot)->key.view(), slot->key.view())},
+                  {whole.tally.slots - lower.slots, whole.tally.existing - lower.existing}};
+  whole.tally = lower;
+  partitions_.insert(partitions_.begin() + static_cast<std::ptrdiff_t>(place + 1), std::move(upper));
+}
+
+/// Only up to half the limit, so that a key which comes and goes does not split and merge by turns.
+void key_counts::merge_with_next(std::size_t place) {
+  if (place + 1 == partitions_.size()) return;
+  auto& lower = partitions_[place].tally;
+  const auto& upper = partitions_[place + 1].tally;
+  if (lower.slots + upper.slots > partition_slots_max / 2) return;
+  lower += upper;
+  partitions_.erase(partitions_.begin() + static_cast<std::ptrdiff_t>(place + 1));
+}
+
+key_tally key_counts::walk(std::string_view start, std::string_view end) const {
+  key_tally sum;
+  const auto last = end.empty() ? keys_.end() : keys_.lower_bound(key_probe{end});
+  for (auto slot = keys_.lower_bound(key_probe{start}); slot != last; ++slot)
+    sum += tally_of(*slot);
+  return sum;
+}
+
+key_tally key_counts::tally(std::string_view start, std::string_view end) const {
+  if (!end.empty() && start >= end) return {};
+  const auto first = partition_of(key_probe{start});
+  const auto last = end.empty() ? partitions_.size() - 1 : partition_of(key_probe{end});
+  if (first == last) return walk(start, end);
+  auto sum = walk(start, partitions_[first + 1].from.view());
+  for (auto inner = first + 1; inner < last; ++inner)
+    sum += partitions_[inner].tally;
+  return sum += walk(partitions_[last].from.view(), end);
+}
+
+} // namespace troupe::storage

@@ -1,0 +1,72 @@
+#pragma once
+
+// Counts the keys of a range without visiting them all: a coarse order-statistic index beside the ordered
+// map, whose B-tree has no subtree sizes.
+//
+// The map is divided into partitions of adjacent slots, and each knows how many of its keys exist. A count
+// adds up the partitions inside the range, and walks the two at its edges. Overwriting a key costs nothing
+// here. Not part of the replicated state. Not thread-safe.
+
+#include "storage/state/existence_log.hpp"
+#include "storage/state/key_space_key.hpp"
+
+#include <absl/container/btree_set.h>
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+namespace troupe::storage {
+
+using key_set = absl::btree_set<key_slot, compare_keys>;
+
+struct key_tally {
+  std::uint64_t slots = 0; ///< also those of deleted keys that are still in the history
+  std::uint64_t existing = 0;
+
+  key_tally& operator+=(const key_tally& other) {
+    slots += other.slots;
+    existing += other.existing;
+    return *this;
+  }
+};
+
+class key_counts {
+public:
+  static constexpr std::size_t partition_slots_max = 1024;
+
+  /// `keys` is empty, and outlives this.
+  explicit key_counts(const key_set& keys);
+
+  /// To be called for every change of the map but an overwrite, with +1, 0 or -1: whether the key's slot is
+  /// inserted or erased, and whether revision `at` creates or deletes the key. The opposite call undoes it.
+  /// An insertion may read the map, so its slot must be there and have its version.
+  void changed(const key_probe& key, int slots, int existing, revision_t at);
+  /// The same for a slot from a snapshot of revision `at`.
+  void loaded(const key_probe& key, bool exists, revision_t at);
+
+  /// The keys k with start <= k < end (empty end: no upper bound), by their newest versions.
+  key_tally tally(std::string_view start, std::string_view end) const;
+
+  const key_set& keys() const { return keys_; }
+  const existence_log& log() const { return log_; }
+  std::size_t partitions() const { return partitions_.size(); }
+
+private:
+  struct partition {
+    compact_key from; ///< it reaches to the next partition's
+    key_tally tally;
+  };
+
+  std::size_t partition_of(const key_probe& key) const;
+  key_tally walk(std::string_view start, std::string_view end) const;
+  void adjust(const key_probe& key, int slots, int existing);
+  void split(std::size_t place);
+  void merge_with_next(std::size_t place);
+
+  const key_set& keys_;
+  std::vector<partition> partitions_; ///< ascending; the first is from the empty key
+  existence_log log_;
+};
+
+} // namespace troupe::storage

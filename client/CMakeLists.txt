@@ -11,9 +11,13 @@ troupe_library(client_core SOURCES ${core_sources} LINKS troupe::command)
 troupe_library(client SOURCES ${library_sources} LINKS troupe::client_core troupe::messages troupe::middleman)
 target_precompile_headers(troupe_client PRIVATE <caf/all.hpp>)
 
+# Text files as people save them. Nodes read theirs with it too.
+find_package(ICU REQUIRED COMPONENTS uc)
+troupe_library(files FOLDERS files LINKS troupe::base ICU::uc)
+
 troupe_library(command_line SOURCES command_line.cpp LINKS troupe::config CLI11::CLI11)
 
 troupe_program(troupe
   SOURCES ${cli_sources}
-  LINKS troupe::client troupe::command_line troupe::config troupe::http troupe::storage)
+  LINKS troupe::client troupe::command_line troupe::config troupe::files troupe::http troupe::storage)
 target_compile_definitions(troupe PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")

@@ -2,6 +2,7 @@
 
 #include "base/utf8.hpp"
 #include "command/limits.hpp"
+#include "net/json/mistake.hpp"
 #include "net/json/text.hpp"
 
 #include <absl/strings/numbers.h>
@@ -97,6 +98,7 @@ public:
     return text_[at_];
   }
   void skip() { ++at_; }
+  std::size_t offset() const { return at_; }
   /// Whether nothing but blanks is left.
   bool at_end() {
     while (at_ < text_.size() && is_blank(text_[at_]))
@@ -198,13 +200,18 @@ public:
   }
 
   const std::string& failure() const { return failure_; }
+  /// Of the first byte that was not read.
+  std::size_t offset() const { return cursor_.offset(); }
 
 private:
   bool fail(std::string why) {
     failure_ = std::move(why);
     return false;
   }
-  bool count() { return ++nodes_ <= json_nodes_max || fail("the body has too many elements"); }
+  bool count() {
+    return ++nodes_ <= json_nodes_max ||
+           fail("the body has more than " + std::to_string(json_nodes_max) + " elements");
+  }
 
   bool read_object(json_node& node) {
     node.tag = json_node::kind::object;
@@ -277,38 +284,40 @@ private:
   std::string failure_;
 };
 
-template <class Handler>
-result<void> parse(json::basic_parser<Handler>& parser, std::string_view text) {
-  error_code ec;
-  const auto used = parser.write_some(false, text.data(), text.size(), ec);
-  if (ec)
-    return error{errc::invalid_argument,
-                 "not valid JSON at byte " + std::to_string(used) + ": " + ec.message()};
-  if (used < text.size())
-    return error{errc::invalid_argument,
-                 "not valid JSON: more text after the document, at byte " + std::to_string(used)};
-  return {};
-}
-
-json::parse_options options(std::size_t depth_max) {
-  json::parse_options options;
-  options.max_depth = depth_max;
-  return options;
-}
-
 } // namespace
 
-result<void> check_json(std::string_view text, std::size_t depth_max) {
-  json::basic_parser<checker> parser{options(depth_max)};
-  return parse(parser, text);
+std::string describe_position(std::string_view text, std::size_t offset, text_position start) {
+  auto place = start;
+  for (const char c : text.substr(0, offset)) {
+    if (c == '\n')
+      place = {place.line + 1, 1};
+    else if ((c & 0xC0) != 0x80)
+      ++place.column;
+  }
+  return "line " + std::to_string(place.line) + ", column " + std::to_string(place.column);
 }
 
-result<json_node> read_json(std::string_view text, std::size_t depth_max) {
-  if (auto valid = check_json(text, depth_max); !valid) return valid.error();
+result<void> check_json(std::string_view text, std::size_t depth_max, text_position start) {
+  json::parse_options options;
+  options.max_depth = depth_max;
+  json::basic_parser<checker> parser{options};
+  error_code ec;
+  const auto used = parser.write_some(false, text.data(), text.size(), ec);
+  if (!ec && used == text.size()) return {};
+  // The parser has limits of its own, such as that on exponents.
+  const auto mistake = find_json_mistake(text, depth_max).value_or(json_mistake{used, ec.message()});
+  return error{errc::invalid_argument,
+               "not valid JSON at " + describe_position(text, mistake.offset, start) + ": " + mistake.cause};
+}
+
+result<json_node> read_json(std::string_view text, std::size_t depth_max, text_position start) {
+  text = without_byte_order_mark(text);
+  if (auto valid = check_json(text, depth_max, start); !valid) return valid.error();
   tree_reader reader{text};
   json_node root;
-  if (!reader.read(root)) return error{errc::invalid_argument, reader.failure()};
-  return root;
+  if (reader.read(root)) return root;
+  return error{errc::invalid_argument,
+               reader.failure() + " (before " + describe_position(text, reader.offset(), start) + ")"};
 }
 
 std::string compact_json(std::string_view text) {

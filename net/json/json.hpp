@@ -10,6 +10,7 @@
 #include "command/transaction.hpp"
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,9 +21,23 @@ namespace troupe::net {
 /// No stored value is nested deeper. For checks of responses.
 inline constexpr std::size_t json_depth_any = 1'024;
 
-/// Checks that `text` is one valid JSON document in UTF-8, nested at most depth_max deep.
-/// errc::invalid_argument if not.
-result<void> check_json(std::string_view text, std::size_t depth_max);
+/// A place in a file. Both count from 1; columns are characters.
+struct text_position {
+  std::uint64_t line = 1;
+  std::uint64_t column = 1;
+};
+/// The place of the byte at `offset` in a text that begins at `start`, as in "line 4, column 23".
+std::string describe_position(std::string_view text, std::size_t offset, text_position start = {});
+
+/// Without the UTF-8 byte order mark that editors on Windows put first.
+constexpr std::string_view without_byte_order_mark(std::string_view text) {
+  return text.starts_with("\xEF\xBB\xBF") ? text.substr(3) : text;
+}
+
+/// Checks that `text` is one valid JSON document in UTF-8, nested at most depth_max deep. If not,
+/// errc::invalid_argument names line, column and cause. `start`: where the text begins in its file. A byte
+/// order mark is refused, so that what passes can be part of another document.
+result<void> check_json(std::string_view text, std::size_t depth_max, text_position start = {});
 
 /// Part of a request body.
 struct json_node {
@@ -50,9 +65,9 @@ inline constexpr std::size_t json_nodes_max = 600'000;
 
 /// Parses a request body. A member "value" becomes one node: text for a string, bytes for an object with only
 /// the member "base64", JSON for anything else, without the blanks before and after it. A member "vector"
-/// that is an array becomes floats and must contain only numbers. errc::invalid_argument says what is wrong
-/// and, if the text is not JSON, at which byte.
-result<json_node> read_json(std::string_view text, std::size_t depth_max);
+/// that is an array becomes floats and must contain only numbers. A byte order mark is skipped. Errors as in
+/// check_json().
+result<json_node> read_json(std::string_view text, std::size_t depth_max, text_position start = {});
 /// The same document without blanks between its tokens, and with the fewest escapes. Precondition:
 /// check_json() accepts it.
 std::string compact_json(std::string_view text);

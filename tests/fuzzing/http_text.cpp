@@ -4,6 +4,7 @@
 #include "net/api/cursor.hpp"
 #include "net/api/target.hpp"
 #include "net/json/json.hpp"
+#include "net/json/mistake.hpp"
 #include "net/json/text.hpp"
 #include "search/documents/json_scanner.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
@@ -28,7 +29,10 @@ void run_json(std::string_view text) {
   // The reverse is not true: the gateway refuses an exponent of ten digits, which is valid JSON.
   if (checked) require(scanned, "the index can read all JSON that the gateway accepts");
   auto tree = net::read_json(text, 128);
-  if (tree) require(bool(checked), "only valid JSON becomes a tree");
+  if (checked) require(!net::find_json_mistake(text, net::json_depth_any), "valid JSON has no mistake");
+  if (tree)
+    require_success(net::check_json(net::without_byte_order_mark(text), 128),
+                    "only valid JSON becomes a tree");
 }
 
 void run_values(std::string_view text) {

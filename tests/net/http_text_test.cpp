@@ -42,7 +42,7 @@ TEST(http_json, bounds_depth_and_size) {
     many += "0,";
   const auto read = read_json(many + "0]", 128);
   ASSERT_FALSE(read);
-  EXPECT_EQ(read.error().detail, "the body has too many elements");
+  EXPECT_TRUE(read.error().detail.starts_with("the body has more than 600000 elements"));
 }
 
 TEST(http_json, accepts_exactly_the_documents_of_rfc_8259) {

@@ -4,7 +4,7 @@
 #include "client/cli/input.hpp"
 #include "client/cli/options.hpp"
 #include "command/key_ranges.hpp"
-#include "net/api/documents.hpp"
+#include "net/json/documents.hpp"
 #include "net/secrets/secrets.hpp"
 
 #include <cstdlib>

@@ -3,6 +3,7 @@
 #include "client/cli/input.hpp"
 #include "client/cli/json.hpp"
 #include "client/cli/options.hpp"
+#include "net/json/transaction.hpp"
 
 #include <unistd.h>
 
@@ -130,12 +131,9 @@ exit_code run_incr(const cli_options& o) {
 exit_code run_bulk(const cli_options& o) {
   auto text = read_input(o.file, "FILE");
   if (!text) return say(o, text.error());
-  auto write = bulk_from_json(std::move(*text));
+  auto write = bulk_from_json(*text);
   if (!write) return say(o, write.error());
-  const auto is_item = [](const operation& one) {
-    return !std::holds_alternative<put_embedding_operation>(one);
-  };
-  const auto count = static_cast<std::size_t>(std::ranges::count_if(write->success, is_item));
+  const auto count = net::count_items(*write);
   client store{o.endpoints, o.client};
   auto done = store.transact(std::move(*write), o.embed);
   if (!done) return say(o, done.error());
@@ -146,7 +144,7 @@ exit_code run_bulk(const cli_options& o) {
 exit_code run_txn(const cli_options& o) {
   auto text = read_input(o.file, "FILE");
   if (!text) return say(o, text.error());
-  auto write = transaction_from_json(std::move(*text));
+  auto write = transaction_from_json(*text);
   if (!write) return say(o, write.error());
   client store{o.endpoints, o.client};
   auto done = store.transact(std::move(*write), o.embed);

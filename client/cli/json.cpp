@@ -2,12 +2,11 @@
 
 #include "command/codec.hpp"
 #include "command/limits.hpp"
-#include "net/api/api.hpp"
-#include "net/api/documents.hpp"
+#include "net/json/documents.hpp"
 #include "net/json/json.hpp"
+#include "net/json/search_call.hpp"
 #include "net/json/text.hpp"
-
-#include <boost/json.hpp>
+#include "net/json/transaction.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -19,53 +18,31 @@ namespace troupe::client {
 
 namespace {
 
-/// Maximum nesting depth, the default of nodes.
-constexpr std::size_t json_depth_max = 128;
 /// A line of `troupe scan --json` with the deepest value.
 constexpr std::size_t line_depth_max = net::json_depth_any + 1;
 
+/// The defaults of nodes. Only they know the dimension of their vectors.
+constexpr net::json_options json_defaults{.vector_dimension = net::json_options::any_dimension};
+constexpr std::size_t json_depth_max = json_defaults.json_depth_max;
+
+failure invalid_json(const error& why) {
+  return {failure_kind::invalid, why.detail};
+}
+
+using transaction_reader = troupe::result<transaction> (*)(net::json_node&, const net::json_options&);
+
 /// Uses the hard limits of the formats; a node checks its own limits, which may be lower.
-const net::http_api& translator() {
-  static const net::http_api api = [] {
-    net::api_options o;
-    o.bounds = {limits::key_bytes_max, limits::command_bytes_max, limits::command_bytes_max};
-    o.json_depth_max = json_depth_max;
-    o.vector_dimension = net::api_options::any_dimension;
-    return net::http_api{o};
-  }();
-  return api;
-}
-
-/// The detail of a problem document.
-std::string detail_of(const net::http_response& problem) {
-  boost::system::error_code ec;
-  const auto body = problem.body.view();
-  const auto document = boost::json::parse({body.data(), body.size()}, ec);
-  const auto* object = ec ? nullptr : document.if_object();
-  const auto* detail = object ? object->if_contains("detail") : nullptr;
-  const auto* text = detail ? detail->if_string() : nullptr;
-  return text ? std::string{text->begin(), text->end()} : std::string{body};
-}
-
-result<net::http_call> translate(const char* target, std::string body) {
-  net::http_request request;
-  request.method = net::http_method::post;
-  request.target = target;
-  request.content_type = "application/json";
-  request.length_known = true;
-  request.body = std::move(body);
-  auto translated = translator().translate(std::move(request));
-  if (!translated.call)
-    return failure{failure_kind::invalid, detail_of(std::move(translated.call).response())};
-  return *std::move(translated.call);
-}
-
-result<transaction> translate_write(const char* target, std::string body) {
-  auto asked = translate(target, std::move(body));
-  if (!asked) return asked.error();
-  auto decoded = decode_command(std::get<write_request>(asked->body).command.view());
-  if (!decoded) return failure{failure_kind::invalid, decoded.error().detail};
-  return std::move(std::get<transaction>(decoded->body));
+result<transaction> read_write(transaction_reader read, std::string_view body) {
+  auto root = net::read_json(body, json_depth_max);
+  if (!root) return invalid_json(root.error());
+  auto write = read(*root, json_defaults);
+  if (!write) return invalid_json(write.error());
+  command proposed;
+  proposed.body = *std::move(write);
+  constexpr command_bounds bounds{limits::key_bytes_max, limits::command_bytes_max,
+                                  limits::command_bytes_max};
+  if (auto valid = validate(proposed, bounds); !valid) return invalid_json(valid.error());
+  return std::get<transaction>(std::move(proposed.body));
 }
 
 /// Stored JSON may have line ends between its tokens, where blanks mean the same. Strings have none in JSON.
@@ -194,8 +171,8 @@ result<put_operation> put_again(const scan_line& line) {
 
 } // namespace
 
-result<transaction> transaction_from_json(std::string body) {
-  return translate_write("/v1/txn", std::move(body));
+result<transaction> transaction_from_json(std::string_view body) {
+  return read_write(net::read_txn, body);
 }
 
 result<std::vector<operation>> operations_from_line(std::string_view line) {
@@ -209,7 +186,7 @@ result<std::vector<operation>> operations_from_line(std::string_view line) {
     if (!put) return put.error();
     return std::vector<operation>{*std::move(put)};
   }
-  auto write = translate_write("/v1/bulk", "{\"items\":[" + std::string{line} + "]}");
+  auto write = read_write(net::read_bulk, "{\"items\":[" + std::string{line} + "]}");
   if (write) return std::move(write->success);
   constexpr std::string_view place = "items[0]: ";
   const auto& detail = write.error().detail;
@@ -220,8 +197,8 @@ bool is_blank(std::string_view line) {
   return line.find_first_not_of(" \t\r") == std::string_view::npos;
 }
 
-result<transaction> bulk_from_json(std::string text) {
-  if (is_bulk_body(text)) return translate_write("/v1/bulk", std::move(text));
+result<transaction> bulk_from_json(std::string_view text) {
+  if (is_bulk_body(text)) return read_write(net::read_bulk, text);
   transaction write;
   std::vector<operation> deletes;
   std::size_t number = 0;
@@ -239,10 +216,14 @@ result<transaction> bulk_from_json(std::string text) {
   return write;
 }
 
-result<search_request> search_from_json(std::string body) {
-  auto asked = translate("/v1/search", std::move(body));
-  if (!asked) return asked.error();
-  return std::get<search_request>(std::move(asked->body));
+result<search_request> search_from_json(std::string_view body) {
+  auto root = net::read_json(body, json_depth_max);
+  if (!root) return invalid_json(root.error());
+  net::search_call call;
+  if (auto read = net::read_search(*root, call); !read) return invalid_json(read.error());
+  if (const auto bad = net::check_json_search(call.search))
+    return failure{failure_kind::invalid, net::refusal_text(*bad)};
+  return std::move(call.search);
 }
 
 result<void> check_json_value(std::string_view text) {
@@ -263,11 +244,7 @@ std::string put_json(const std::string& key, const put_done& done, const key_end
 }
 
 std::string touch_json(const std::string& key, const touch_done& done) {
-  std::string line = "{\"key\":";
-  net::append_json_bytes(line, key);
-  line += ",\"revision\":";
-  net::append_number(line, done.revision.value);
-  return line + (done.found ? ",\"found\":true}\n" : ",\"found\":false}\n");
+  return as_line(net::touch_document(key, done.revision, done.found));
 }
 
 std::string grant_json(std::int64_t ttl_ms, const lease_granted& done) {
@@ -355,7 +332,7 @@ std::string bulk_json(std::size_t count, revision_t revision) {
 }
 
 std::string transaction_json(const command_result& done) {
-  return as_line(net::txn_document(done, translator().options().txn_answer_bytes_max));
+  return as_line(net::txn_document(done, json_defaults.txn_answer_bytes_max));
 }
 std::string search_json(const search_request& asked, const search_result& found) {
   return as_line(net::search_document(net::search_view{asked}, found));

@@ -1,7 +1,7 @@
 #pragma once
 
 // JSON of the command line: the same as in the HTTP interface (docs/http.md), parsed and written by the
-// gateway's code, so that both always agree.
+// same code (net/json/), so that both always agree.
 
 #include "client/client.hpp"
 
@@ -13,16 +13,16 @@
 namespace troupe::client {
 
 /// Parses the body of POST /v1/txn.
-result<transaction> transaction_from_json(std::string body);
+result<transaction> transaction_from_json(std::string_view body);
 /// Parses the body of POST /v1/bulk, or JSON lines: {"key":..,"value":..} puts, {"delete":"key"} deletes, and
 /// a line of scan_item_json() puts the same bytes with the same media type and end.
-result<transaction> bulk_from_json(std::string text);
+result<transaction> bulk_from_json(std::string_view text);
 /// Parses one JSON line: a delete, or a put, perhaps with its vector.
 result<std::vector<operation>> operations_from_line(std::string_view line);
 /// Whether a line has nothing but blanks.
 bool is_blank(std::string_view line);
 /// Parses the body of POST /v1/search.
-result<search_request> search_from_json(std::string body);
+result<search_request> search_from_json(std::string_view body);
 /// Checks that the text is exactly one JSON document.
 result<void> check_json_value(std::string_view text);
 /// The media type of a value for which none was given: text if it is valid UTF-8, otherwise bytes.

@@ -1,8 +1,8 @@
 // /v1/roles, /v1/users, /v1/tokens, /v1/login and /v1/whoami: who may do what (docs/security.md).
 
 #include "net/api/body.hpp"
-#include "net/api/documents.hpp"
 #include "net/api/ends.hpp"
+#include "net/json/documents.hpp"
 #include "net/secrets/secrets.hpp"
 
 namespace troupe::net {

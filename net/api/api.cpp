@@ -72,7 +72,7 @@ credentials read_authorization(std::string_view header) {
   constexpr std::string_view scheme = "Bearer ";
   if (header.size() < scheme.size() || ::strncasecmp(header.data(), scheme.data(), scheme.size()) != 0)
     return {};
-  const auto token = api::trim(header.substr(scheme.size()));
+  const auto token = trim(header.substr(scheme.size()));
   if (token.empty()) return {};
   auto from = credentials_of(token);
   from.maybe_for_proxy = !looks_like_token(token);

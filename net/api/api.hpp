@@ -11,6 +11,7 @@
 #include "net/api/parsed.hpp"
 #include "net/api/route_family.hpp"
 #include "net/http/message.hpp"
+#include "net/json/options.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -19,7 +20,7 @@
 
 namespace troupe::net {
 
-struct api_options {
+struct api_options : json_options {
   command_bounds bounds{4 * 1024, 8 * 1024 * 1024, 16 * 1024 * 1024};
   std::uint32_t timeout_ms = 10'000;          ///< of reads and writes
   std::uint32_t ready_timeout_ms = 1'000;     ///< of the read behind GET /readyz
@@ -27,16 +28,6 @@ struct api_options {
   std::uint32_t range_limit_default = 1'000;  ///< items on one page
   std::uint32_t range_limit_max = 10'000;
   std::uint32_t range_bytes_max = 1024 * 1024; ///< of keys and values on one page
-  std::size_t json_depth_max = 128;            ///< nested arrays and objects, in values and in request bodies
-  /// Bytes of keys and values in the answer to one transaction. A larger answer has no results and says
-  /// "truncated".
-  std::size_t txn_answer_bytes_max = 32 * 1024 * 1024;
-  /// Dimension of the vectors that clients send with their values. 0: the cluster accepts none.
-  /// any_dimension: it is not checked here.
-  std::uint32_t vector_dimension = 0;
-  static constexpr std::uint32_t any_dimension = UINT32_MAX;
-  /// Vectors are compared by direction, so a vector of numbers that are all close to 0 is refused.
-  bool vectors_by_direction = false;
   /// This node has a text index, and GET /readyz waits for it.
   bool search_on = false;
   /// The text behind GET /metrics. None: the route answers 404.

@@ -1,7 +1,6 @@
 #include "net/api/common.hpp"
 
 #include "command/limits.hpp"
-#include "net/api/ends.hpp"
 #include "net/json/json.hpp"
 #include "net/json/text.hpp"
 
@@ -124,23 +123,6 @@ parsed<http_call> write_call(route_request& request, decltype(command::body)&& w
                    std::move(renderer)};
 }
 
-std::string_view trim(std::string_view text) {
-  const auto blank = " \t";
-  const auto begin = text.find_first_not_of(blank);
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(blank) - begin + 1);
-}
-
-std::string essence(std::string_view value, std::string_view* parameters) {
-  const auto semicolon = value.find(';');
-  if (parameters)
-    *parameters = semicolon == std::string_view::npos ? std::string_view{} : value.substr(semicolon + 1);
-  std::string name{trim(value.substr(0, semicolon))};
-  for (auto& c : name)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  return name;
-}
-
 parsed<media_type> classify(const std::optional<std::string>& content_type, std::string_view body,
                             std::size_t depth_max) {
   if (!content_type) return looks_like_text(body) ? media_type::text : media_type::bytes;
@@ -166,11 +148,9 @@ parsed<media_type> classify(const std::optional<std::string>& content_type, std:
 }
 
 parsed<void> check_value(media_type type, std::string_view body, std::size_t depth_max) {
-  if (type == media_type::text && !is_utf8(body))
-    return problem(problems::not_utf8, "a text value must be valid UTF-8");
-  if (type == media_type::json)
-    if (auto valid = check_json(body, depth_max); !valid)
-      return problem(problems::malformed_json, valid.error().detail);
+  if (auto valid = validate_value(type, body, depth_max); !valid)
+    return problem(type == media_type::text ? problems::not_utf8 : problems::malformed_json,
+                   valid.error().detail);
   return {};
 }
 
@@ -189,25 +169,6 @@ parsed<void> check_body_headers(const http_request& request) {
 parsed<void> check_no_body(const http_request& request) {
   if (!request.body.empty()) return problem(problems::bad_body, "this request takes no body");
   return {};
-}
-
-void append_envelope(std::string& out, const key_value& item, bool keys_only, const item_end* end) {
-  out += "{\"key\":";
-  append_json_bytes(out, item.key);
-  if (!keys_only) {
-    out += ",\"value\":";
-    append_json_value(out, item.value.view(), item.type);
-  }
-  out += ",\"media_type\":\"";
-  out += media_type_name(item.type);
-  out += "\",\"create_revision\":";
-  append_number(out, item.create_revision.value);
-  out += ",\"mod_revision\":";
-  append_number(out, item.mod_revision.value);
-  out += ",\"version\":";
-  append_number(out, item.version);
-  if (end) append_end(out, *end);
-  out += '}';
 }
 
 http_response json_response(unsigned status, std::string&& body, std::string&& headers) {

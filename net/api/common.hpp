@@ -5,6 +5,7 @@
 
 #include "net/api/problems.hpp"
 #include "net/api/routes.hpp"
+#include "net/json/media_types.hpp"
 
 #include <initializer_list>
 #include <optional>
@@ -78,31 +79,9 @@ parsed<void> check_value(media_type type, std::string_view body, std::size_t dep
 parsed<void> check_body_headers(const http_request& request);
 /// For routes that accept no body.
 parsed<void> check_no_body(const http_request& request);
-/// Without the blanks at both ends.
-std::string_view trim(std::string_view text);
-/// Calls use(part) for each part of a list with commas between.
-template <class Use>
-void each_part(std::string_view list, Use use) {
-  for (;;) {
-    const auto comma = list.find(',');
-    use(list.substr(0, comma));
-    if (comma == std::string_view::npos) return;
-    list.remove_prefix(comma + 1);
-  }
-}
-/// The type and subtype of a Content-Type or of one element of Accept, in lower case. What follows the first
-/// semicolon goes to `parameters`.
-std::string essence(std::string_view value, std::string_view* parameters = nullptr);
 
-/// Appends {"key":..,"value":..,...}, without "value" when `keys_only`, and with its end unless that is null.
-void append_envelope(std::string& out, const key_value& item, bool keys_only, const item_end* end = nullptr);
 /// A response with a JSON document; adds the final line feed.
 http_response json_response(unsigned status, std::string&& body, std::string&& headers = {});
-/// The result of the first operation; null if results are missing or it is of another kind.
-template <class Result>
-const Result* first_result(const command_result& result) {
-  return result.results.empty() ? nullptr : std::get_if<Result>(&result.results.front());
-}
 /// The header line "Troupe-Revision: ...".
 std::string revision_header(revision_t revision);
 /// Appends "Idempotent-Replayed: true" when the result is that of an earlier request with the same key.

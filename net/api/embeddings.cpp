@@ -1,8 +1,7 @@
 // POST /v1/embeddings/retry
 
 #include "net/api/common.hpp"
-#include "net/api/documents.hpp"
-#include "net/json/text.hpp"
+#include "net/json/documents.hpp"
 
 namespace troupe::net {
 
@@ -49,11 +48,5 @@ constexpr route embedding_route_rows[]{{http_method::post, "/v1/embeddings/retry
 } // namespace
 
 constinit const route_table embedding_routes{embedding_route_rows};
-
-std::string retry_embeddings_document(const command_result& result) {
-  std::string document;
-  append_field(document, "{\"applied\":true,\"revision\":", result.revision.value);
-  return document + "}";
-}
 
 } // namespace troupe::net

@@ -2,8 +2,8 @@
 
 #include "net/api/common.hpp"
 #include "net/api/conditions.hpp"
-#include "net/api/documents.hpp"
 #include "net/api/ends.hpp"
+#include "net/json/documents.hpp"
 #include "net/json/text.hpp"
 
 namespace troupe::net {
@@ -279,35 +279,5 @@ constexpr route kv_table[]{
 } // namespace
 
 constinit const route_table kv_routes{kv_table};
-
-std::string value_document(const key_value& item, const item_end* end) {
-  std::string document;
-  append_envelope(document, item, false, end);
-  return document;
-}
-
-std::string put_document(std::string_view key, const command_result& result, const key_end& end) {
-  const auto* put = first_result<put_result>(result);
-  std::string document = "{\"key\":";
-  append_json_bytes(document, key);
-  document += ",\"revision\":";
-  append_number(document, result.revision.value);
-  // A caller that may not read the key is not told.
-  if (!result.truncated) document += put && put->created ? ",\"created\":true" : ",\"created\":false";
-  append_end(document, end);
-  document += '}';
-  return document;
-}
-
-std::string delete_document(std::string_view key, const command_result& result) {
-  const auto* gone = first_result<delete_result>(result);
-  std::string document = "{\"key\":";
-  append_json_bytes(document, key);
-  document += gone && gone->deleted ? ",\"deleted\":true" : ",\"deleted\":false";
-  document += ",\"revision\":";
-  append_number(document, result.revision.value);
-  document += '}';
-  return document;
-}
 
 } // namespace troupe::net

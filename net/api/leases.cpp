@@ -2,9 +2,8 @@
 
 #include "command/limits.hpp"
 #include "net/api/body.hpp"
-#include "net/api/documents.hpp"
-#include "net/api/ends.hpp"
-#include "net/json/text.hpp"
+#include "net/json/documents.hpp"
+#include "net/json/ends.hpp"
 
 #include <algorithm>
 
@@ -40,27 +39,6 @@ parsed<lease_id> lease_in_path(const route_request& request) {
 http_response lease_not_found(lease_id id, std::string&& headers) {
   return problem(problems::lease_not_found, "the lease " + std::to_string(id.value) + " does not exist",
                  std::move(headers));
-}
-
-void append_remaining(std::string& out, const lease_status& lease) {
-  if (lease.left_ms >= 0) append_field(out, ",\"remaining_ms\":", lease.left_ms);
-}
-
-void append_lease(std::string& out, const lease_status& lease, bool with_remaining) {
-  append_field(out, "{\"lease\":", lease.id.value);
-  append_field(out, ",\"ttl_ms\":", lease.ttl_ms);
-  append_field(out, ",\"keys\":", lease.keys);
-  if (with_remaining) append_remaining(out, lease);
-  out += '}';
-}
-
-void append_leases(std::string& out, const std::vector<lease_status>& leases, bool with_remaining) {
-  out += '[';
-  for (auto& lease : leases) {
-    if (&lease != &leases.front()) out += ',';
-    append_lease(out, lease, with_remaining);
-  }
-  out += ']';
 }
 
 struct grant_answer {
@@ -113,17 +91,7 @@ struct lease_keys_answer {
   http_response render(const query_result& result) const {
     if (result.code != query_outcome::ok) return render_query_refused(result);
     if (result.leases.empty()) return lease_not_found(id, revision_header(result.revision));
-    std::string document;
-    append_field(document, "{\"lease\":", id.value);
-    append_field(document, ",\"ttl_ms\":", result.leases.front().ttl_ms);
-    append_remaining(document, result.leases.front());
-    document += ",\"keys\":[";
-    for (auto& item : result.items) {
-      if (&item != &result.items.front()) document += ',';
-      append_json_bytes(document, item.key);
-    }
-    document += result.more ? "],\"more\":true}" : "],\"more\":false}";
-    return json_response(200, std::move(document), revision_header(result.revision));
+    return json_response(200, lease_keys_document(id, result), revision_header(result.revision));
   }
 };
 
@@ -392,52 +360,5 @@ constexpr route lease_table[]{
 } // namespace
 
 constinit const route_table lease_routes{lease_table};
-
-std::string grant_document(std::int64_t ttl_ms, const command_result& result) {
-  const auto* granted = first_result<lease_result>(result);
-  std::string document = "{\"lease\":";
-  if (granted)
-    append_number(document, granted->id.value);
-  else
-    document += "null"; // the result was not remembered for this retry
-  append_field(document, ",\"ttl_ms\":", ttl_ms);
-  append_field(document, ",\"revision\":", result.revision.value);
-  return document + "}";
-}
-
-std::string revoke_document(lease_id lease, const command_result& result) {
-  const auto* revoked = first_result<lease_result>(result);
-  std::string document;
-  append_field(document, "{\"lease\":", lease.value);
-  document += ",\"deleted\":";
-  if (revoked)
-    append_number(document, revoked->keys);
-  else
-    document += "null"; // the result was not remembered for this retry
-  append_field(document, ",\"revision\":", result.revision.value);
-  return document + "}";
-}
-
-std::string renew_document(const std::vector<lease_id>& asked, const query_result& result) {
-  std::vector<lease_id> renewed;
-  for (auto& lease : result.leases)
-    renewed.push_back(lease.id);
-  std::ranges::sort(renewed);
-  std::string document = "{\"renewed\":";
-  append_leases(document, result.leases, false); // each has its full TTL
-  document += ",\"gone\":[";
-  for (auto id : asked) {
-    if (std::ranges::binary_search(renewed, id)) continue;
-    if (document.back() != '[') document += ',';
-    append_number(document, id.value);
-  }
-  return document + "]}";
-}
-
-std::string leases_document(const query_result& result) {
-  std::string document = "{\"leases\":";
-  append_leases(document, result.leases, true);
-  return document + (result.more ? ",\"more\":true}" : ",\"more\":false}");
-}
 
 } // namespace troupe::net

@@ -3,8 +3,7 @@
 
 #include "config/member.hpp"
 #include "net/api/body.hpp"
-#include "net/api/documents.hpp"
-#include "net/json/text.hpp"
+#include "net/json/documents.hpp"
 
 namespace troupe::net {
 
@@ -207,19 +206,5 @@ constexpr route member_table[]{
 } // namespace
 
 constinit const route_table member_routes{member_table};
-
-std::string member_document(std::string_view id, const member_result& result) {
-  std::string document = "{\"id\":";
-  append_json_text(document, id);
-  document += result.changed ? ",\"changed\":true" : ",\"changed\":false";
-  document += ",\"index\":";
-  append_number(document, result.index.value);
-  document += ",\"voters\":";
-  append_number(document, std::uint64_t{result.voters});
-  document += ",\"learners\":";
-  append_number(document, std::uint64_t{result.learners});
-  document += '}';
-  return document;
-}
 
 } // namespace troupe::net

@@ -1,8 +1,8 @@
 // GET /v1/kv: pages of a range of keys, all at one revision. DELETE /v1/kv: deletes a range at one revision.
 
-#include "net/api/body.hpp"
+#include "net/api/common.hpp"
 #include "net/api/cursor.hpp"
-#include "net/api/documents.hpp"
+#include "net/json/documents.hpp"
 #include "net/json/text.hpp"
 
 #include <algorithm>
@@ -245,41 +245,6 @@ constexpr route range_table[]{
      write_errors_openapi}};
 
 } // namespace
-
-result<delete_range_operation> api::read_range_deletion(json_node& node, const std::string& where) {
-  auto found = members(node, std::array<std::string_view, 4>{"prefix", "start", "end", "all"}, where);
-  if (!found) return found.error();
-  range_to_delete range;
-  const std::pair<json_node*, std::optional<std::string>*> bounds[]{
-      {(*found)[0], &range.prefix}, {(*found)[1], &range.start}, {(*found)[2], &range.end}};
-  for (auto& [given, bound] : bounds) {
-    if (!given) continue;
-    *bound = read_json_bytes(*given);
-    if (!*bound)
-      return wrong(where,
-                   "\"prefix\", \"start\" and \"end\" must be strings, or objects with only \"base64\"");
-  }
-  if (const auto* all = (*found)[3]) {
-    if (all->tag != json_node::kind::boolean) return wrong(where, "\"all\" must be true or false");
-    range.all = all->truth;
-  }
-  auto deletion = deletion_of(std::move(range));
-  if (!deletion) return wrong(where, deletion.error().detail);
-  return deletion;
-}
-
-std::string delete_range_document(const command_result& result) {
-  const auto* gone = api::first_result<delete_range_result>(result);
-  std::string document = "{\"deleted\":";
-  if (gone)
-    append_number(document, gone->deleted);
-  else
-    document += "null"; // the result was not remembered for this retry
-  document += ",\"revision\":";
-  append_number(document, result.revision.value);
-  document += '}';
-  return document;
-}
 
 constinit const route_table range_routes{range_table};
 

@@ -15,6 +15,17 @@ namespace troupe::net {
 /// A decimal number of 64 bits. None when there is anything else, such as a sign or blanks.
 std::optional<std::uint64_t> parse_u64(std::string_view text);
 
+/// Calls use(part) for each part of a list with commas between.
+template <class Use>
+void each_part(std::string_view list, Use use) {
+  for (;;) {
+    const auto comma = list.find(',');
+    use(list.substr(0, comma));
+    if (comma == std::string_view::npos) return;
+    list.remove_prefix(comma + 1);
+  }
+}
+
 /// The standard alphabet (RFC 4648 §4), for values in JSON.
 std::string to_base64(std::string_view bytes);
 std::optional<std::string> from_base64(std::string_view text);

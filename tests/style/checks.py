@@ -28,7 +28,7 @@ def _check_own(folder, line, name):
         yield line, f'"{name}": project headers are included from the root, as "folder/file.hpp"'
     elif target not in rules.CHECKED_FOLDERS:
         yield line, f'"{name}": {folder}/ may not include from {target}/'
-    elif target != folder and target not in rules.MAY_INCLUDE[folder] and name not in rules.MAY_INCLUDE[folder]:
+    elif target != folder and not {target, name, name.rpartition("/")[0] + "/"} & set(rules.MAY_INCLUDE[folder]):
         yield line, f'"{name}": {folder}/ may not include this'
 
 

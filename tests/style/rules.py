@@ -10,7 +10,7 @@ ACTOR_SIDE = ("messages", "actors", "net", "node", "client")
 CHECKED_FOLDERS = PURE + ACTOR_SIDE
 OTHER_FOLDERS = ("tests", "bench", "deploy", "cmake", "docs", "console", ".ci", "examples")
 
-# A folder may include itself and these. An entry with a slash is one header, not a folder.
+# A folder may include itself and these. An entry with a slash is one header, or a directory if it ends with one.
 RAFT_VALUES = ("raft/rpc.hpp", "raft/rpc_archive.hpp", "raft/output.hpp", "raft/recovered.hpp",
                "raft/handshake.hpp", "raft/handshake_archive.hpp")
 MAY_INCLUDE = {
@@ -29,8 +29,7 @@ MAY_INCLUDE = {
     # A client actor announces the same message types as a node and dials as carefully (net/peers/middleman.hpp); the command
     # line reads and writes the JSON of the HTTP interface, by the same code.
     "client": ("messages/client_protocol.hpp", "messages/tick.hpp", "messages/type_ids.hpp", "messages/dialer.hpp",
-               "net/peers/middleman.hpp", "net/api/api.hpp", "net/api/documents.hpp", "net/json/json.hpp",
-               "net/json/text.hpp",
+               "net/peers/middleman.hpp", "net/json/",
                # It draws tokens and hashes passwords itself, so that neither travels.
                "net/secrets/secrets.hpp",
                # A backup is a snapshot file, which the command line checks, and restores key by key.

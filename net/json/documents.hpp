@@ -1,7 +1,7 @@
 #pragma once
 
-// JSON documents that the HTTP interface and the command line (client/cli/json.cpp) both show. Each function
-// is defined beside the route that answers with the document. None ends its document with a line feed.
+// JSON documents that the HTTP interface and the command line (client/cli/json.cpp) both show. None
+// ends its document with a line feed.
 
 #include "command/request.hpp"
 
@@ -12,12 +12,21 @@
 
 namespace troupe::net {
 
+/// The result of the first operation; null if results are missing or it is of another kind.
+template <class Result>
+const Result* first_result(const command_result& result) {
+  return result.results.empty() ? nullptr : std::get_if<Result>(&result.results.front());
+}
+
+/// Appends {"key":..,"value":..,...}, without "value" when `keys_only`, and with its end unless that is null.
+void append_envelope(std::string& out, const key_value& item, bool keys_only, const item_end* end = nullptr);
 /// One key with its value: {"key":..,"value":..,"media_type":..,...}. `end` may be null.
 std::string value_document(const key_value& item, const item_end* end = nullptr);
 /// `end` is what the write said about the end of the key.
 std::string put_document(std::string_view key, const command_result& result, const key_end& end = {});
 std::string delete_document(std::string_view key, const command_result& result);
 std::string increment_document(std::string_view key, const command_result& result);
+std::string touch_document(std::string_view key, revision_t revision, bool found);
 std::string delete_range_document(const command_result& result);
 /// `count` items were put or deleted at `revision`.
 std::string bulk_document(std::size_t count, revision_t revision);
@@ -30,6 +39,8 @@ std::string revoke_document(lease_id lease, const command_result& result);
 /// `asked` ascending; those that are not among the renewed ones are gone.
 std::string renew_document(const std::vector<lease_id>& asked, const query_result& result);
 std::string leases_document(const query_result& result);
+/// Precondition: `result` has the lease.
+std::string lease_keys_document(lease_id id, const query_result& result);
 
 /// What happened at one revision: {"revision":..,"changes":[..]}. Has the members that `asked` wants.
 std::string revision_document(const watch_request& asked, const revision_events& events);
@@ -49,6 +60,8 @@ struct search_view {
 };
 /// Precondition: the code of `result` is ok.
 std::string search_document(const search_view& view, const search_result& result);
+/// The members "indexed_revision" and "vector_revision", each after a comma.
+std::string revisions_of(const search_result& result);
 std::string retry_embeddings_document(const command_result& result);
 
 enum class access_view { own, users, roles, tokens };

@@ -1,30 +1,32 @@
 #pragma once
 
-// The operations of a transaction as JSON, and their results. For the .cpp files of net/api only.
+// The operations of a transaction as JSON, and their results. A new operation needs a row in
+// `operation_forms` and an overload of append_result_of(), both in operations.cpp.
 
 #include "command/outcome.hpp"
-#include "net/api/body.hpp"
+#include "net/json/json.hpp"
+#include "net/json/options.hpp"
 
 #include <string>
 #include <vector>
 
-namespace troupe::net::api {
+namespace troupe::net {
 
 result<std::string> read_key(json_node* node, const std::string& where);
 /// Reads {"key", "value", "media_type"?, "vector"?, "ttl"? or "lease"?}, an item of a bulk or a put of a
 /// transaction. With a media type, JSON and text can be given as base64.
-result<void> read_put(json_node& node, const std::string& where, const api_options& options,
+result<void> read_put(json_node& node, const std::string& where, const json_options& options,
                       std::vector<operation>& into);
 /// Reads {"key", "by"?, "ttl"? or "lease"?}.
 result<increment_operation> read_increment(json_node& node, const std::string& where);
 /// Reads {"key", "ttl"? or "lease"?}.
 result<touch_operation> read_touch(json_node& node, const std::string& where);
 /// Reads an object with one operation, like {"put":{...}}.
-result<void> read_operation(json_node& node, const std::string& where, const api_options& options,
+result<void> read_operation(json_node& node, const std::string& where, const json_options& options,
                             std::vector<operation>& into);
 
 /// Appends the result of an operation to a list. Leaves out stored embeddings: the node or read_put() added
 /// them, so they match no operation of the client.
 void append_result(std::string& out, const operation_result& one);
 
-} // namespace troupe::net::api
+} // namespace troupe::net

@@ -1,7 +1,7 @@
 // Users, roles and tokens as JSON.
 
 #include "base/utc_text.hpp"
-#include "net/api/documents.hpp"
+#include "net/json/documents.hpp"
 #include "net/json/text.hpp"
 
 namespace troupe::net {

@@ -1,0 +1,102 @@
+// Keys, and what writes did to them, as JSON.
+
+#include "net/json/documents.hpp"
+#include "net/json/ends.hpp"
+#include "net/json/text.hpp"
+
+namespace troupe::net {
+
+void append_envelope(std::string& out, const key_value& item, bool keys_only, const item_end* end) {
+  out += "{\"key\":";
+  append_json_bytes(out, item.key);
+  if (!keys_only) {
+    out += ",\"value\":";
+    append_json_value(out, item.value.view(), item.type);
+  }
+  out += ",\"media_type\":\"";
+  out += media_type_name(item.type);
+  out += "\",\"create_revision\":";
+  append_number(out, item.create_revision.value);
+  out += ",\"mod_revision\":";
+  append_number(out, item.mod_revision.value);
+  out += ",\"version\":";
+  append_number(out, item.version);
+  if (end) append_end(out, *end);
+  out += '}';
+}
+
+std::string value_document(const key_value& item, const item_end* end) {
+  std::string document;
+  append_envelope(document, item, false, end);
+  return document;
+}
+
+std::string put_document(std::string_view key, const command_result& result, const key_end& end) {
+  const auto* put = first_result<put_result>(result);
+  std::string document = "{\"key\":";
+  append_json_bytes(document, key);
+  document += ",\"revision\":";
+  append_number(document, result.revision.value);
+  // A caller that may not read the key is not told.
+  if (!result.truncated) document += put && put->created ? ",\"created\":true" : ",\"created\":false";
+  append_end(document, end);
+  document += '}';
+  return document;
+}
+
+std::string delete_document(std::string_view key, const command_result& result) {
+  const auto* gone = first_result<delete_result>(result);
+  std::string document = "{\"key\":";
+  append_json_bytes(document, key);
+  document += gone && gone->deleted ? ",\"deleted\":true" : ",\"deleted\":false";
+  document += ",\"revision\":";
+  append_number(document, result.revision.value);
+  document += '}';
+  return document;
+}
+
+std::string delete_range_document(const command_result& result) {
+  const auto* gone = first_result<delete_range_result>(result);
+  std::string document = "{\"deleted\":";
+  if (gone)
+    append_number(document, gone->deleted);
+  else
+    document += "null"; // the result was not remembered for this retry
+  document += ",\"revision\":";
+  append_number(document, result.revision.value);
+  document += '}';
+  return document;
+}
+
+std::string bulk_document(std::size_t count, revision_t revision) {
+  std::string document = "{\"revision\":";
+  append_number(document, revision.value);
+  document += ",\"count\":";
+  append_number(document, std::uint64_t{count});
+  document += '}';
+  return document;
+}
+
+std::string increment_document(std::string_view key, const command_result& result) {
+  const auto* sum = first_result<increment_result>(result);
+  std::string document = "{\"key\":";
+  append_json_bytes(document, key);
+  document += ",\"value\":";
+  if (sum)
+    append_number(document, sum->value);
+  else
+    document += "null"; // the result was not remembered for this retry
+  document += ",\"revision\":";
+  append_number(document, result.revision.value);
+  document += '}';
+  return document;
+}
+
+std::string touch_document(std::string_view key, revision_t revision, bool found) {
+  std::string document = "{\"key\":";
+  append_json_bytes(document, key);
+  append_field(document, ",\"revision\":", revision.value);
+  return document + (found ? ",\"found\":true}" : ",\"found\":false}");
+}
+
+} // namespace troupe::net

@@ -1,0 +1,252 @@
+#include "net/json/operations.hpp"
+
+#include "command/limits.hpp"
+#include "command/vectors.hpp"
+#include "net/json/documents.hpp"
+#include "net/json/ends.hpp"
+#include "net/json/media_types.hpp"
+#include "net/json/members.hpp"
+#include "net/json/text.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <utility>
+
+namespace troupe::net {
+
+namespace {
+
+using kind = json_node::kind;
+
+/// Whether the vector index can compare `v` with other vectors. If not, the value would be stored and never
+/// found.
+bool comparable(const std::vector<float>& v, bool by_direction) {
+  constexpr float least = 1e-15f;
+  auto size = [](float x) { return std::abs(x); };
+  return std::ranges::all_of(v, [&](float x) { return size(x) <= limits::vector_float_max; }) &&
+         (!by_direction || std::ranges::any_of(v, [&](float x) { return size(x) >= least; }));
+}
+
+/// The vector that a client sends with a value becomes an embedding that the same transaction stores.
+result<put_embedding_operation> read_vector(json_node& node, std::string key, const std::string& where,
+                                            const json_options& options) {
+  const auto dimension = options.vector_dimension;
+  if (node.tag != kind::vector) return wrong(where, "\"vector\" must be an array of numbers");
+  if (dimension == 0)
+    return wrong(where, "\"vector\" has no use: this cluster takes no vectors from clients");
+  if (dimension != json_options::any_dimension && node.numbers.size() != dimension)
+    return wrong(where, "\"vector\" has " + std::to_string(node.numbers.size()) +
+                            " numbers, and the vectors of this cluster have " + std::to_string(dimension));
+  if (!comparable(node.numbers, options.vectors_by_direction))
+    return wrong(where, "\"vector\" has a number beyond 1e16, or only zeros where directions are compared");
+  put_embedding_operation embedding;
+  embedding.key = std::move(key);
+  embedding.vectors = encode_vectors({{{0, 0}}, std::move(node.numbers)});
+  return embedding;
+}
+
+/// Appends an operation that was read, or returns why it could not be.
+template <class Operation>
+result<void> append(result<Operation>&& read, std::vector<operation>& into) {
+  if (!read) return read.error();
+  into.emplace_back(*std::move(read));
+  return {};
+}
+
+result<delete_range_operation> read_range_deletion(json_node& node, const std::string& where) {
+  auto found = members(node, std::array<std::string_view, 4>{"prefix", "start", "end", "all"}, where);
+  if (!found) return found.error();
+  range_to_delete range;
+  const std::pair<json_node*, std::optional<std::string>*> bounds[]{
+      {(*found)[0], &range.prefix}, {(*found)[1], &range.start}, {(*found)[2], &range.end}};
+  for (auto& [given, bound] : bounds) {
+    if (!given) continue;
+    *bound = read_json_bytes(*given);
+    if (!*bound)
+      return wrong(where,
+                   "\"prefix\", \"start\" and \"end\" must be strings, or objects with only \"base64\"");
+  }
+  if (const auto* all = (*found)[3]) {
+    if (all->tag != json_node::kind::boolean) return wrong(where, "\"all\" must be true or false");
+    range.all = all->truth;
+  }
+  auto deletion = deletion_of(std::move(range));
+  if (!deletion) return wrong(where, deletion.error().detail);
+  return deletion;
+}
+
+/// Reads {"key"}.
+template <class Operation>
+result<Operation> read_key_only(json_node& node, const std::string& where) {
+  auto named = members(node, std::array<std::string_view, 1>{"key"}, where);
+  if (!named) return named.error();
+  auto key = read_key((*named)[0], where);
+  if (!key) return key.error();
+  return Operation{std::move(*key)};
+}
+
+/// Makes an operation_form::read of a function that returns one operation.
+template <auto Read>
+result<void> read_one(json_node& node, const std::string& where, const json_options&,
+                      std::vector<operation>& into) {
+  return append(Read(node, where), into);
+}
+
+/// {"NAME": ...} in a branch of a transaction.
+struct operation_form {
+  std::string_view name;
+  result<void> (*read)(json_node&, const std::string& where, const json_options&,
+                       std::vector<operation>& into);
+};
+
+constexpr std::array operation_forms{
+    operation_form{"put", read_put},
+    operation_form{"delete", read_one<read_key_only<delete_operation>>},
+    operation_form{"get", read_one<read_key_only<get_operation>>},
+    operation_form{"incr", read_one<read_increment>},
+    operation_form{"delete_range", read_one<read_range_deletion>},
+    operation_form{"touch", read_one<read_touch>},
+};
+
+constexpr auto operation_names = [] {
+  std::array<std::string_view, operation_forms.size()> names;
+  std::ranges::transform(operation_forms, names.begin(), &operation_form::name);
+  return names;
+}();
+
+/// "put", "delete", ... and "touch"
+std::string operation_names_text() {
+  std::string text;
+  for (const auto& name : operation_names) {
+    if (!text.empty()) text += &name == &operation_names.back() ? " and " : ", ";
+    append_json_string(text, name);
+  }
+  return text;
+}
+
+/// Appends the next element of a list, or its beginning.
+void append_element(std::string& out, std::string_view text) {
+  if (out.back() != '[') out += ',';
+  out += text;
+}
+
+void append_result_of(std::string& out, const put_result& put) {
+  append_element(out, put.created ? "{\"put\":{\"created\":true}}" : "{\"put\":{\"created\":false}}");
+}
+
+void append_result_of(std::string& out, const delete_result& gone) {
+  append_element(out, gone.deleted ? "{\"delete\":{\"deleted\":true}}" : "{\"delete\":{\"deleted\":false}}");
+}
+
+void append_result_of(std::string& out, const get_result& got) {
+  append_element(out, "{\"get\":");
+  if (got.found)
+    append_envelope(out, *got.found, false);
+  else
+    out += "null";
+  out += '}';
+}
+
+void append_result_of(std::string& out, const increment_result& counted) {
+  append_element(out, "{\"incr\":{\"value\":");
+  append_number(out, counted.value);
+  out += "}}";
+}
+
+void append_result_of(std::string& out, const delete_range_result& range) {
+  append_element(out, "{\"delete_range\":{\"deleted\":");
+  append_number(out, range.deleted);
+  out += "}}";
+}
+
+void append_result_of(std::string& out, const touch_result& touched) {
+  append_element(out, touched.found ? "{\"touch\":{\"found\":true}}" : "{\"touch\":{\"found\":false}}");
+}
+
+// These match no operation that JSON can name.
+void append_result_of(std::string&, const put_embedding_result&) {}
+void append_result_of(std::string&, const lease_result&) {}
+
+} // namespace
+
+result<std::string> read_key(json_node* node, const std::string& where) {
+  if (!node) return wrong(where, "\"key\" is missing");
+  auto key = read_json_bytes(*node);
+  if (!key) return wrong(where, "\"key\" must be a string, or an object with only \"base64\"");
+  if (key->empty()) return wrong(where, "\"key\" is empty");
+  return *std::move(key);
+}
+
+result<void> read_put(json_node& node, const std::string& where, const json_options& options,
+                      std::vector<operation>& into) {
+  auto found = members(
+      node, std::array<std::string_view, 6>{"key", "value", "media_type", "vector", "ttl", "lease"}, where);
+  if (!found) return found.error();
+  auto [key_node, value, media, vector, ttl, lease] = *found;
+  auto key = read_key(key_node, where);
+  if (!key) return key.error();
+  if (!value) return wrong(where, "\"value\" is missing");
+  auto type = value->type;
+  if (media) {
+    if (media->tag != kind::string) return wrong(where, "\"media_type\" must be a string");
+    const auto name = essence(media->text);
+    const auto named = name == "application/json" ? media_type::json
+                       : name == "text/plain"     ? media_type::text
+                                                  : media_type::bytes;
+    if (named == media_type::bytes && name != "application/octet-stream")
+      return wrong(where, "\"media_type\" is text/plain, application/json or application/octet-stream");
+    if (type != media_type::bytes && type != named)
+      return wrong(where, "\"media_type\" is not that of the value; give other bytes as {\"base64\":...}");
+    if (!validate_value(named, value->text, options.json_depth_max))
+      return wrong(where, "the bytes in \"base64\" are not valid " + name);
+    type = named;
+  }
+  auto end = end_in_body(ttl, lease, where);
+  if (!end) return end.error();
+  into.emplace_back(put_operation{*key, blob{value->text}, type, *end});
+  if (!vector) return {};
+  return append(read_vector(*vector, std::move(*key), where, options), into);
+}
+
+result<increment_operation> read_increment(json_node& node, const std::string& where) {
+  auto found = members(node, std::array<std::string_view, 4>{"key", "by", "ttl", "lease"}, where);
+  if (!found) return found.error();
+  auto [key_node, by, ttl, lease] = *found;
+  auto key = read_key(key_node, where);
+  if (!key) return key.error();
+  auto end = end_in_body(ttl, lease, where, key_end::kept());
+  if (!end) return end.error();
+  increment_operation add{std::move(*key), 1, *end};
+  if (!by) return add;
+  const auto number = by->tag == kind::number ? counter_number(by->text) : std::nullopt;
+  if (!number) return wrong(where, "\"by\" must be a whole number of 64 bits");
+  add.by = *number;
+  return add;
+}
+
+result<touch_operation> read_touch(json_node& node, const std::string& where) {
+  auto found = members(node, std::array<std::string_view, 3>{"key", "ttl", "lease"}, where);
+  if (!found) return found.error();
+  auto [key_node, ttl, lease] = *found;
+  auto key = read_key(key_node, where);
+  if (!key) return key.error();
+  auto end = end_in_body(ttl, lease, where);
+  if (!end) return end.error();
+  return touch_operation{std::move(*key), *end};
+}
+
+result<void> read_operation(json_node& node, const std::string& where, const json_options& options,
+                            std::vector<operation>& into) {
+  if (auto found = members(node, operation_names, where); !found) return found.error();
+  if (node.children.size() != 1) return wrong(where, "must have exactly one of " + operation_names_text());
+  const auto& name = node.names.front();
+  const auto& form = *std::ranges::find(operation_forms, std::string_view{name}, &operation_form::name);
+  return form.read(node.children.front(), where + "." + name, options, into);
+}
+
+void append_result(std::string& out, const operation_result& one) {
+  std::visit([&](const auto& what) { append_result_of(out, what); }, one);
+}
+
+} // namespace troupe::net

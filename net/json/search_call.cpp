@@ -1,0 +1,258 @@
+#include "net/json/search_call.hpp"
+
+#include "command/check_search.hpp"
+#include "config/units.hpp"
+#include "net/json/members.hpp"
+#include "net/json/text.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+
+namespace troupe::net {
+
+namespace {
+
+using kind = json_node::kind;
+
+constexpr std::chrono::milliseconds timeout_max{60'000};
+
+/// Sets what one parameter says. Returns what is wrong with its text, or nothing.
+using setter = std::string (*)(search_call&, std::string_view);
+
+template <auto Member>
+std::string set_text(search_call& call, std::string_view text) {
+  call.search.*Member = text;
+  return {};
+}
+
+template <auto Member>
+std::string set_words(search_call& call, std::string_view text) {
+  if (!is_utf8(text)) return "is not valid UTF-8";
+  return set_text<Member>(call, text);
+}
+
+template <auto Member>
+std::string set_count(search_call& call, std::string_view text) {
+  const auto number = parse_u64(text);
+  if (!number || *number > UINT32_MAX) return "is a whole number that is not negative";
+  call.search.*Member = static_cast<std::uint32_t>(*number);
+  return {};
+}
+
+template <auto Member>
+std::string set_flag(search_call& call, std::string_view text) {
+  if (text != "true" && text != "false") return "is true or false";
+  call.search.*Member = text == "true";
+  return {};
+}
+
+template <auto Member>
+std::string set_number(search_call& call, std::string_view text) {
+  double number = 0;
+  const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (code != std::errc{} || end != text.data() + text.size()) return "is a number";
+  call.search.*Member = number;
+  return {};
+}
+
+std::string set_mode(search_call& call, std::string_view text) {
+  if (text != "text" && text != "semantic" && text != "hybrid") return "is text, semantic or hybrid";
+  call.search.mode = text == "text"       ? search_mode::text
+                     : text == "semantic" ? search_mode::semantic
+                                          : search_mode::hybrid;
+  return {};
+}
+
+std::string set_syntax(search_call& call, std::string_view text) {
+  if (text != "plain" && text != "query") return "is plain or query";
+  call.search.syntax = text == "plain" ? search_syntax::plain : search_syntax::query;
+  return {};
+}
+
+std::string set_typos(search_call& call, std::string_view text) {
+  if (text != "auto" && text != "0") return "is auto or 0";
+  call.search.typos = text == "auto";
+  return {};
+}
+
+/// "price", "price:asc" or "price:desc". Any other colon belongs to the name.
+std::string set_sort(search_call& call, std::string_view text) {
+  call.search.descending = text.ends_with(":desc");
+  if (call.search.descending || text.ends_with(":asc")) text = text.substr(0, text.rfind(':'));
+  if (text.empty()) return "needs the name of a field";
+  call.search.sort = text;
+  return {};
+}
+
+std::string set_consistency(search_call& call, std::string_view text) {
+  if (text != "linearizable" && text != "stale") return "is linearizable or stale";
+  call.search.freshness = text == "stale" ? consistency::stale : consistency::linearizable;
+  return {};
+}
+
+std::string set_min_revision(search_call& call, std::string_view text) {
+  const auto number = parse_u64(text);
+  if (!number) return "is a revision: a whole number that is not negative";
+  call.search.min_revision = revision_t{*number};
+  return {};
+}
+
+std::string set_timeout(search_call& call, std::string_view text) {
+  const auto time = config::parse_duration(text);
+  if (!time) return "is wrong: " + time.error().detail;
+  if (time->count() < 1 || *time > timeout_max) return "is at least 1ms and at most 60s";
+  call.timeout_ms = static_cast<std::uint32_t>(time->count());
+  return {};
+}
+
+std::string set_vectors(search_call& call, std::string_view text) {
+  if (text != "wait") return "is wait, or left out";
+  call.search.wait_vectors = true;
+  return {};
+}
+
+/// A part of a search that has the same text as a parameter and as a member of the body.
+struct scalar {
+  std::string_view name;
+  kind type; ///< of the member
+  setter set;
+  bool is_key = false; ///< the member may also be {"base64":...}
+};
+
+using r = search_request;
+constexpr std::array scalars{
+    scalar{"q", kind::string, set_words<&r::query>},
+    scalar{"mode", kind::string, set_mode},
+    scalar{"syntax", kind::string, set_syntax},
+    scalar{"typos", kind::string, set_typos},
+    scalar{"as_you_type", kind::boolean, set_flag<&r::as_you_type>},
+    scalar{"sort", kind::string, set_sort},
+    scalar{"limit", kind::number, set_count<&r::limit>},
+    scalar{"offset", kind::number, set_count<&r::offset>},
+    scalar{"prefix", kind::string, set_text<&r::prefix>, true},
+    scalar{"filter", kind::string, set_words<&r::filter>},
+    scalar{"consistency", kind::string, set_consistency},
+    scalar{"min_revision", kind::number, set_min_revision},
+    scalar{"timeout", kind::string, set_timeout},
+    scalar{"vectors", kind::string, set_vectors},
+    scalar{"explain", kind::boolean, set_flag<&r::explain>},
+    scalar{"values", kind::boolean, set_flag<&r::values>},
+    scalar{"highlights", kind::boolean, set_flag<&r::highlights>},
+    scalar{"text_weight", kind::number, set_number<&r::text_weight>},
+    scalar{"vector_weight", kind::number, set_number<&r::vector_weight>},
+    scalar{"min_similarity", kind::number, set_number<&r::min_similarity>},
+    scalar{"paged", kind::boolean, set_flag<&r::paged>},
+    scalar{"cursor", kind::string, set_text<&r::cursor>},
+};
+constexpr std::size_t lists = 3; ///< fields, facets, vector
+
+/// "field" or "field:limit". Without a number after it, a colon belongs to the name.
+facet_request facet_of(std::string_view text) {
+  const auto colon = text.rfind(':');
+  if (colon != std::string_view::npos)
+    if (const auto limit = parse_u64(text.substr(colon + 1)); limit && *limit <= UINT32_MAX)
+      return {std::string{text.substr(0, colon)}, static_cast<std::uint32_t>(*limit)};
+  return {std::string{text}, facet_request{}.limit};
+}
+
+result<facet_request> facet_of(json_node& node, const std::string& where) {
+  if (node.tag == kind::string) return facet_of(node.text);
+  if (node.tag != kind::object)
+    return wrong(where, "must be \"field\", \"field:limit\" or {\"field\",\"limit\"}");
+  auto found = members(node, std::array<std::string_view, 2>{"field", "limit"}, where);
+  if (!found) return found.error();
+  auto [field, limit] = *found;
+  if (!field || field->tag != kind::string) return wrong(where, "\"field\" must be a string");
+  facet_request facet{std::move(field->text), facet_request{}.limit};
+  if (!limit) return facet;
+  const auto number = limit->tag == kind::number ? parse_u64(limit->text) : std::nullopt;
+  if (!number || *number > UINT32_MAX) return wrong(where, "\"limit\" must be a whole number");
+  facet.limit = static_cast<std::uint32_t>(*number);
+  return facet;
+}
+
+result<void> read_lists(json_node* fields, json_node* facets, json_node* vector, search_request& into) {
+  for (auto [list, name] : {std::pair{fields, "fields"}, std::pair{facets, "facets"}})
+    if (list && list->tag != kind::array) return wrong(name, "must be an array");
+  if (vector && vector->tag != kind::vector) return wrong("vector", "must be an array of numbers");
+  for (std::size_t i = 0; fields && i < fields->children.size(); ++i) {
+    auto& node = fields->children[i];
+    if (node.tag != kind::string) return wrong("fields[" + std::to_string(i) + "]", "must be a string");
+    into.fields.push_back(std::move(node.text));
+  }
+  for (std::size_t i = 0; facets && i < facets->children.size(); ++i) {
+    auto facet = facet_of(facets->children[i], "facets[" + std::to_string(i) + "]");
+    if (!facet) return facet.error();
+    into.facets.push_back(std::move(*facet));
+  }
+  if (vector) into.vector = std::move(vector->numbers);
+  return {};
+}
+
+result<void> read_member(const scalar& one, json_node& node, search_call& call) {
+  static constexpr std::string_view names[]{"null", "true or false", "a number", "a string"};
+  const std::string name{one.name};
+  if (one.is_key && node.tag == kind::object)
+    if (auto bytes = read_json_bytes(node)) {
+      node.tag = kind::string;
+      node.text = *std::move(bytes);
+    }
+  if (node.tag != one.type)
+    return wrong(name, "must be " + std::string{names[static_cast<std::size_t>(one.type)]});
+  const std::string_view text = node.tag != kind::boolean ? std::string_view{node.text}
+                                : node.truth              ? "true"
+                                                          : "false";
+  if (auto bad = one.set(call, text); !bad.empty()) return error{errc::invalid_argument, name + " " + bad};
+  return {};
+}
+
+} // namespace
+
+result<void> read_search(json_node& root, search_call& call) {
+  static constexpr auto known = [] {
+    std::array<std::string_view, lists + scalars.size()> names{"fields", "facets", "vector"};
+    for (std::size_t i = 0; i < scalars.size(); ++i)
+      names[lists + i] = scalars[i].name;
+    return names;
+  }();
+  auto found = members(root, known, "the body");
+  if (!found) return found.error();
+  for (std::size_t i = 0; i < scalars.size(); ++i)
+    if (auto* node = (*found)[lists + i])
+      if (auto read = read_member(scalars[i], *node, call); !read) return read;
+  return read_lists((*found)[0], (*found)[1], (*found)[2], call.search);
+}
+
+result<void> read_search(const std::function<std::optional<std::string_view>(std::string_view)>& parameter,
+                         search_call& call) {
+  for (auto& one : scalars)
+    if (const auto given = parameter(one.name))
+      if (auto bad = one.set(call, *given); !bad.empty())
+        return error{errc::invalid_argument, std::string{one.name} + " " + bad};
+  if (const auto given = parameter("fields"))
+    each_part(*given, [&](std::string_view field) { call.search.fields.emplace_back(field); });
+  if (const auto given = parameter("facets"))
+    each_part(*given, [&](std::string_view facet) { call.search.facets.push_back(facet_of(facet)); });
+  return {};
+}
+
+std::optional<search_result> check_json_search(const search_request& search) {
+  if (auto bad = check_search(search)) return bad;
+  for (auto one = search.facets.begin(); one != search.facets.end(); ++one) {
+    if (std::find_if(search.facets.begin(), one, [&](auto& f) { return f.field == one->field; }) == one)
+      continue;
+    search_result bad;
+    bad.code = search_outcome::bad_request;
+    bad.part = "facets";
+    bad.detail = "\"" + one->field + "\" is given twice";
+    return bad;
+  }
+  return std::nullopt;
+}
+
+std::string refusal_text(const search_result& refused) {
+  return refused.part.empty() ? refused.detail : refused.part + ": " + refused.detail;
+}
+
+} // namespace troupe::net

@@ -1,0 +1,23 @@
+#pragma once
+
+// Changes of keys as JSON.
+
+#include "command/watch.hpp"
+
+#include <string>
+
+namespace troupe::net {
+
+/// Which members the changes have, as the request says.
+struct watch_view {
+  bool values = true;
+  bool previous = false;
+
+  explicit watch_view(const watch_request& request) : values(request.values), previous(request.previous) {}
+  friend bool operator==(const watch_view&, const watch_view&) = default;
+};
+
+/// {"revision":..,"changes":[..]}
+void append_revision(std::string& out, const watch_view& view, const revision_events& events);
+
+} // namespace troupe::net

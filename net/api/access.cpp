@@ -212,8 +212,9 @@ constexpr std::string_view put_role_openapi = R"json(
     "content": {"application/json": {"schema": {"$ref": "#/components/schemas/RoleRequest"}}}
   },
   "responses": {
-    "200": {"$ref": "#/components/responses/AccessChanged"},
-    "409": {"$ref": "#/components/responses/NotPossible"},
+    "200": {"$ref": "#/components/responses/AccessChanged"}
+  }
+}
 )json";
 
 constexpr std::string_view delete_role_openapi = R"json(
@@ -225,9 +226,9 @@ constexpr std::string_view delete_role_openapi = R"json(
      "example": "reader"}
   ],
   "responses": {
-    "200": {"$ref": "#/components/responses/AccessChanged"},
-    "404": {"$ref": "#/components/responses/AccessNotFound"},
-    "409": {"$ref": "#/components/responses/NotPossible"},
+    "200": {"$ref": "#/components/responses/AccessChanged"}
+  }
+}
 )json";
 
 constexpr std::string_view get_roles_openapi = R"json(
@@ -235,7 +236,9 @@ constexpr std::string_view get_roles_openapi = R"json(
   "operationId": "getRoles", "tags": ["access"], "summary": "List the roles",
   "description": "Ascending by name.",
   "responses": {
-    "200": {"$ref": "#/components/responses/AccessListing"},
+    "200": {"$ref": "#/components/responses/AccessListing"}
+  }
+}
 )json";
 
 constexpr std::string_view put_user_openapi = R"json(
@@ -252,9 +255,9 @@ constexpr std::string_view put_user_openapi = R"json(
     "content": {"application/json": {"schema": {"$ref": "#/components/schemas/UserRequest"}}}
   },
   "responses": {
-    "200": {"$ref": "#/components/responses/AccessChanged"},
-    "404": {"$ref": "#/components/responses/AccessNotFound"},
-    "409": {"$ref": "#/components/responses/NotPossible"},
+    "200": {"$ref": "#/components/responses/AccessChanged"}
+  }
+}
 )json";
 
 constexpr std::string_view delete_user_openapi = R"json(
@@ -266,9 +269,9 @@ constexpr std::string_view delete_user_openapi = R"json(
      "example": "ada"}
   ],
   "responses": {
-    "200": {"$ref": "#/components/responses/AccessChanged"},
-    "404": {"$ref": "#/components/responses/AccessNotFound"},
-    "409": {"$ref": "#/components/responses/NotPossible"},
+    "200": {"$ref": "#/components/responses/AccessChanged"}
+  }
+}
 )json";
 
 constexpr std::string_view get_users_openapi = R"json(
@@ -276,7 +279,9 @@ constexpr std::string_view get_users_openapi = R"json(
   "operationId": "getUsers", "tags": ["access"], "summary": "List the users",
   "description": "Ascending by name.",
   "responses": {
-    "200": {"$ref": "#/components/responses/AccessListing"},
+    "200": {"$ref": "#/components/responses/AccessListing"}
+  }
+}
 )json";
 
 constexpr std::string_view post_login_openapi = R"json(
@@ -289,9 +294,9 @@ constexpr std::string_view post_login_openapi = R"json(
     "content": {"application/json": {"schema": {"$ref": "#/components/schemas/LoginRequest"}}}
   },
   "responses": {
-    "201": {"$ref": "#/components/responses/NewToken"},
-    "409": {"$ref": "#/components/responses/NotPossible"},
-    "429": {"$ref": "#/components/responses/TooManyGuesses"},
+    "201": {"$ref": "#/components/responses/NewToken"}
+  }
+}
 )json";
 
 constexpr std::string_view post_token_openapi = R"json(
@@ -303,9 +308,9 @@ constexpr std::string_view post_token_openapi = R"json(
     "content": {"application/json": {"schema": {"$ref": "#/components/schemas/TokenRequest"}}}
   },
   "responses": {
-    "201": {"$ref": "#/components/responses/NewToken"},
-    "404": {"$ref": "#/components/responses/AccessNotFound"},
-    "409": {"$ref": "#/components/responses/NotPossible"},
+    "201": {"$ref": "#/components/responses/NewToken"}
+  }
+}
 )json";
 
 constexpr std::string_view get_tokens_openapi = R"json(
@@ -313,7 +318,9 @@ constexpr std::string_view get_tokens_openapi = R"json(
   "operationId": "getTokens", "tags": ["access"], "summary": "List the tokens",
   "description": "Their ids, names and expiry. The tokens themselves are not stored.",
   "responses": {
-    "200": {"$ref": "#/components/responses/AccessListing"},
+    "200": {"$ref": "#/components/responses/AccessListing"}
+  }
+}
 )json";
 
 constexpr std::string_view delete_token_openapi = R"json(
@@ -325,9 +332,9 @@ constexpr std::string_view delete_token_openapi = R"json(
      "example": "0123456789abcdef"}
   ],
   "responses": {
-    "200": {"$ref": "#/components/responses/AccessChanged"},
-    "404": {"$ref": "#/components/responses/AccessNotFound"},
-    "409": {"$ref": "#/components/responses/NotPossible"},
+    "200": {"$ref": "#/components/responses/AccessChanged"}
+  }
+}
 )json";
 
 constexpr std::string_view get_whoami_openapi = R"json(
@@ -335,32 +342,34 @@ constexpr std::string_view get_whoami_openapi = R"json(
   "operationId": "getWhoami", "tags": ["access"], "summary": "Show the own user",
   "description": "With its roles and tokens.",
   "responses": {
-    "200": {"$ref": "#/components/responses/AccessListing"},
+    "200": {"$ref": "#/components/responses/AccessListing"}
+  }
+}
 )json";
 
 constexpr route access_route_rows[]{
     {http_method::put, "/v1/roles/{name}", route_family::access, put_role, put_role_openapi,
-     body_write_errors_openapi},
+     write_errors(errors::not_possible)},
     {http_method::del, "/v1/roles/{name}", route_family::access, delete_named<remove_role>,
-     delete_role_openapi, write_errors_openapi},
+     delete_role_openapi, write_errors(errors::access_not_found, errors::not_possible)},
     {http_method::get, "/v1/roles", route_family::access, get_listing<access_view::roles>, get_roles_openapi,
-     read_errors_openapi},
+     read_errors()},
     {http_method::put, "/v1/users/{name}", route_family::access, put_named_user, put_user_openapi,
-     body_write_errors_openapi},
+     write_errors(errors::access_not_found, errors::not_possible)},
     {http_method::del, "/v1/users/{name}", route_family::access, delete_named<remove_user>,
-     delete_user_openapi, write_errors_openapi},
+     delete_user_openapi, write_errors(errors::access_not_found, errors::not_possible)},
     {http_method::get, "/v1/users", route_family::access, get_listing<access_view::users>, get_users_openapi,
-     read_errors_openapi},
+     read_errors()},
     {http_method::post, "/v1/login", route_family::access, post_login, post_login_openapi,
-     body_write_errors_openapi},
+     write_errors(errors::not_possible, errors::too_many_guesses)},
     {http_method::post, "/v1/tokens", route_family::access, post_token, post_token_openapi,
-     body_write_errors_openapi},
+     write_errors(errors::access_not_found, errors::not_possible)},
     {http_method::get, "/v1/tokens", route_family::access, get_listing<access_view::tokens>,
-     get_tokens_openapi, read_errors_openapi},
+     get_tokens_openapi, read_errors()},
     {http_method::del, "/v1/tokens/{id}", route_family::access, delete_token, delete_token_openapi,
-     write_errors_openapi},
+     write_errors(errors::access_not_found, errors::not_possible)},
     {http_method::get, "/v1/whoami", route_family::access, get_listing<access_view::own>, get_whoami_openapi,
-     read_errors_openapi},
+     read_errors()},
 };
 
 } // namespace

@@ -114,10 +114,9 @@ constexpr std::string_view post_bulk_openapi = R"json(
         "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
         "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
       }
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
-    "422": {"$ref": "#/components/responses/IdempotencyConflict"},
-    "507": {"$ref": "#/components/responses/MemoryFull"},
+    }
+  }
+}
 )json";
 
 constexpr std::string_view post_txn_openapi = R"json(
@@ -140,10 +139,9 @@ constexpr std::string_view post_txn_openapi = R"json(
         "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
         "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
       }
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
-    "422": {"$ref": "#/components/responses/IdempotencyConflict"},
-    "507": {"$ref": "#/components/responses/MemoryFull"},
+    }
+  }
+}
 )json";
 
 constexpr std::string_view post_incr_openapi = R"json(
@@ -165,10 +163,9 @@ constexpr std::string_view post_incr_openapi = R"json(
         "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
         "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
       }
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
-    "422": {"$ref": "#/components/responses/IdempotencyConflict"},
-    "507": {"$ref": "#/components/responses/MemoryFull"},
+    }
+  }
+}
 )json";
 
 constexpr std::string_view post_touch_openapi = R"json(
@@ -189,20 +186,20 @@ constexpr std::string_view post_touch_openapi = R"json(
         "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
         "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
       }
-    },
-    "404": {"$ref": "#/components/responses/NotFound"},
-    "409": {"$ref": "#/components/responses/NotPossible"},
-    "422": {"$ref": "#/components/responses/IdempotencyConflict"},
+    }
+  }
+}
 )json";
 
 constexpr route batch_table[]{
     {http_method::post, "/v1/bulk", route_family::bulk, post_bulk, post_bulk_openapi,
-     body_write_errors_openapi},
-    {http_method::post, "/v1/txn", route_family::txn, post_txn, post_txn_openapi, body_write_errors_openapi},
+     write_errors(errors::not_possible, errors::memory_full)},
+    {http_method::post, "/v1/txn", route_family::txn, post_txn, post_txn_openapi,
+     write_errors(errors::not_possible, errors::memory_full)},
     {http_method::post, "/v1/incr", route_family::txn, post_incr, post_incr_openapi,
-     body_write_errors_openapi},
+     write_errors(errors::not_possible, errors::memory_full)},
     {http_method::post, "/v1/touch", route_family::txn, post_touch, post_touch_openapi,
-     body_write_errors_openapi},
+     write_errors(errors::not_found, errors::not_possible)},
 };
 
 } // namespace

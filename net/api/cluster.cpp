@@ -71,7 +71,9 @@ constexpr std::string_view get_cluster_openapi = R"json(
     "200": {
       "description": "Status",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Cluster"}}}
-    },
+    }
+  }
+}
 )json";
 
 constexpr std::string_view post_transfer_openapi = R"json(
@@ -95,8 +97,9 @@ constexpr std::string_view post_transfer_openapi = R"json(
     "200": {
       "description": "Another node leads, or the wanted one did already",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Transfer"}}}
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
+    }
+  }
+}
 )json";
 
 constexpr std::string_view post_snapshot_openapi = R"json(
@@ -107,16 +110,17 @@ constexpr std::string_view post_snapshot_openapi = R"json(
     "200": {
       "description": "Written",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Snapshot"}}}
-    },
+    }
+  }
+}
 )json";
 
 constexpr route cluster_table[]{
-    {http_method::get, "/v1/cluster", route_family::cluster, get_cluster, get_cluster_openapi,
-     read_errors_openapi},
+    {http_method::get, "/v1/cluster", route_family::cluster, get_cluster, get_cluster_openapi, read_errors()},
     {http_method::post, "/v1/cluster/transfer", route_family::cluster, post_transfer, post_transfer_openapi,
-     body_write_errors_openapi},
+     write_errors(errors::not_possible)},
     {http_method::post, "/v1/snapshot", route_family::snapshot, post_snapshot, post_snapshot_openapi,
-     read_errors_openapi},
+     read_errors()},
 };
 
 } // namespace

@@ -14,44 +14,6 @@
 
 namespace troupe::net::api {
 
-// The ends of descriptions in /openapi.json (route::openapi_end): the errors that most routes have, after the
-// responses of the route itself.
-
-inline constexpr std::string_view read_errors_openapi = R"json(
-    "400": {"$ref": "#/components/responses/BadRequest"},
-    "401": {"$ref": "#/components/responses/Unauthenticated"},
-    "403": {"$ref": "#/components/responses/Forbidden"},
-    "421": {"$ref": "#/components/responses/ForeignHost"},
-    "503": {"$ref": "#/components/responses/Unavailable"},
-    "504": {"$ref": "#/components/responses/TimedOut"}
-  }
-}
-)json";
-inline constexpr std::string_view write_errors_openapi = R"json(
-    "400": {"$ref": "#/components/responses/BadRequest"},
-    "401": {"$ref": "#/components/responses/Unauthenticated"},
-    "403": {"$ref": "#/components/responses/Forbidden"},
-    "421": {"$ref": "#/components/responses/ForeignHost"},
-    "503": {"$ref": "#/components/responses/Unavailable"},
-    "504": {"$ref": "#/components/responses/OutcomeUnknown"}
-  }
-}
-)json";
-/// Of writes that need a body.
-inline constexpr std::string_view body_write_errors_openapi = R"json(
-    "400": {"$ref": "#/components/responses/BadRequest"},
-    "411": {"$ref": "#/components/responses/LengthRequired"},
-    "413": {"$ref": "#/components/responses/TooLarge"},
-    "415": {"$ref": "#/components/responses/UnsupportedMediaType"},
-    "401": {"$ref": "#/components/responses/Unauthenticated"},
-    "403": {"$ref": "#/components/responses/Forbidden"},
-    "421": {"$ref": "#/components/responses/ForeignHost"},
-    "503": {"$ref": "#/components/responses/Unavailable"},
-    "504": {"$ref": "#/components/responses/OutcomeUnknown"}
-  }
-}
-)json";
-
 /// Refuses query parameters that are not among `known`, or that are given twice.
 parsed<void> check_parameters(const http_target& target, std::initializer_list<std::string_view> known);
 /// The parameter `consistency`; linearizable when it is not given.

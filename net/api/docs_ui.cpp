@@ -66,14 +66,14 @@ constexpr std::string_view get_document_openapi = R"json(
     "200": {
       "description": "OpenAPI 3.0",
       "content": {"application/json": {"schema": {"type": "object"}}}
-    },
-    "421": {"$ref": "#/components/responses/ForeignHost"}
+    }
   }
 }
 )json";
 
 constexpr route docs_table[]{
-    {http_method::get, "/openapi.json", route_family::docs, get_document, get_document_openapi},
+    {http_method::get, "/openapi.json", route_family::docs, get_document, get_document_openapi,
+     open_errors(errors::foreign_host)},
     {http_method::get, "/docs", route_family::docs, get_page, {}},
     {http_method::get, "/docs/{file}", route_family::docs, get_file, {}},
     {http_method::get, "/", route_family::docs, get_root, {}},

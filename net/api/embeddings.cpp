@@ -37,13 +37,13 @@ constexpr std::string_view post_retry_openapi = R"json(
         "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
         "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
       }
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
-    "422": {"$ref": "#/components/responses/IdempotencyConflict"},
+    }
+  }
+}
 )json";
 
 constexpr route embedding_route_rows[]{{http_method::post, "/v1/embeddings/retry", route_family::cluster,
-                                        post_retry, post_retry_openapi, write_errors_openapi}};
+                                        post_retry, post_retry_openapi, write_errors(errors::not_possible)}};
 
 } // namespace
 

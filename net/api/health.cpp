@@ -98,8 +98,7 @@ constexpr std::string_view get_health_openapi = R"json(
           "schema": {"type": "object", "properties": {"status": {"type": "string"}}}
         }
       }
-    },
-    "400": {"$ref": "#/components/responses/BadRequest"}
+    }
   }
 }
 )json";
@@ -122,9 +121,7 @@ constexpr std::string_view get_ready_openapi = R"json(
           }
         }
       }
-    },
-    "400": {"$ref": "#/components/responses/BadRequest"},
-    "503": {"$ref": "#/components/responses/Unavailable"}
+    }
   },
   "parameters": [
     {
@@ -142,13 +139,7 @@ constexpr std::string_view get_metrics_openapi = R"json(
   "operationId": "getMetrics", "tags": ["operation"],
   "summary": "Metrics in the Prometheus text format",
   "responses": {
-    "200": {"description": "Metrics", "content": {"text/plain": {"schema": {"type": "string"}}}},
-    "400": {"$ref": "#/components/responses/BadRequest"},
-    "404": {"$ref": "#/components/responses/NotFound"},
-    "401": {"$ref": "#/components/responses/Unauthenticated"},
-    "403": {"$ref": "#/components/responses/Forbidden"},
-    "421": {"$ref": "#/components/responses/ForeignHost"},
-    "504": {"$ref": "#/components/responses/TimedOut"}
+    "200": {"description": "Metrics", "content": {"text/plain": {"schema": {"type": "string"}}}}
   }
 }
 )json";
@@ -156,7 +147,8 @@ constexpr std::string_view get_metrics_openapi = R"json(
 constexpr route health_table[]{
     {http_method::get, "/healthz", route_family::health, get_health, get_health_openapi},
     {http_method::get, "/readyz", route_family::health, get_ready, get_ready_openapi},
-    {http_method::get, "/metrics", route_family::metrics, get_metrics, get_metrics_openapi},
+    {http_method::get, "/metrics", route_family::metrics, get_metrics, get_metrics_openapi,
+     read_errors(errors::not_found)},
 };
 
 } // namespace

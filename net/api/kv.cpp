@@ -192,11 +192,9 @@ constexpr std::string_view get_key_openapi = R"json(
         "application/octet-stream": {"schema": {"type": "string", "format": "binary"}}
       }
     },
-    "304": {"$ref": "#/components/responses/NotModified"},
-    "404": {"$ref": "#/components/responses/NotFound"},
-    "410": {"$ref": "#/components/responses/Compacted"},
-    "412": {"$ref": "#/components/responses/PreconditionFailed"},
-    "414": {"$ref": "#/components/responses/UriTooLong"},
+    "304": {"$ref": "#/components/responses/NotModified"}
+  }
+}
 )json";
 
 constexpr std::string_view put_key_openapi = R"json(
@@ -212,6 +210,12 @@ constexpr std::string_view put_key_openapi = R"json(
     {"$ref": "#/components/parameters/ttl"}, {"$ref": "#/components/parameters/lease"},
     {"$ref": "#/components/parameters/idempotencyKey"}, {"$ref": "#/components/parameters/embed"}
   ],
+  "requestBody": {"$ref": "#/components/requestBodies/Value"},
+  "responses": {
+    "200": {"$ref": "#/components/responses/Replaced"},
+    "201": {"$ref": "#/components/responses/Created"}
+  }
+}
 )json";
 
 constexpr std::string_view delete_key_openapi = R"json(
@@ -223,10 +227,9 @@ constexpr std::string_view delete_key_openapi = R"json(
     {"$ref": "#/components/parameters/idempotencyKey"}
   ],
   "responses": {
-    "200": {"$ref": "#/components/responses/Deleted"},
-    "412": {"$ref": "#/components/responses/PreconditionFailed"},
-    "414": {"$ref": "#/components/responses/UriTooLong"},
-    "422": {"$ref": "#/components/responses/IdempotencyConflict"},
+    "200": {"$ref": "#/components/responses/Deleted"}
+  }
+}
 )json";
 
 constexpr std::string_view put_key_in_query_openapi = R"json(
@@ -239,41 +242,27 @@ constexpr std::string_view put_key_in_query_openapi = R"json(
     {"$ref": "#/components/parameters/ttl"}, {"$ref": "#/components/parameters/lease"},
     {"$ref": "#/components/parameters/idempotencyKey"}, {"$ref": "#/components/parameters/embed"}
   ],
-)json";
-
-/// The rest of both descriptions of a put: with the key in the path and in the query.
-constexpr std::string_view put_key_openapi_end = R"json(
   "requestBody": {"$ref": "#/components/requestBodies/Value"},
   "responses": {
     "200": {"$ref": "#/components/responses/Replaced"},
-    "201": {"$ref": "#/components/responses/Created"},
-    "400": {"$ref": "#/components/responses/BadRequest"},
-    "409": {"$ref": "#/components/responses/NotPossible"},
-    "411": {"$ref": "#/components/responses/LengthRequired"},
-    "412": {"$ref": "#/components/responses/PreconditionFailed"},
-    "413": {"$ref": "#/components/responses/TooLarge"},
-    "414": {"$ref": "#/components/responses/UriTooLong"},
-    "415": {"$ref": "#/components/responses/UnsupportedMediaType"},
-    "401": {"$ref": "#/components/responses/Unauthenticated"},
-    "403": {"$ref": "#/components/responses/Forbidden"},
-    "421": {"$ref": "#/components/responses/ForeignHost"},
-    "422": {"$ref": "#/components/responses/IdempotencyConflict"},
-    "503": {"$ref": "#/components/responses/Unavailable"},
-    "504": {"$ref": "#/components/responses/OutcomeUnknown"},
-    "507": {"$ref": "#/components/responses/MemoryFull"}
+    "201": {"$ref": "#/components/responses/Created"}
   }
 }
 )json";
 
 constexpr route kv_table[]{
-    {http_method::get, "/v1/kv/{key}", route_family::kv, get_key, get_key_openapi, read_errors_openapi},
-    {http_method::put, "/v1/kv/{key}", route_family::kv, put_key, put_key_openapi, put_key_openapi_end},
+    {http_method::get, "/v1/kv/{key}", route_family::kv, get_key, get_key_openapi,
+     read_errors(errors::not_found, errors::compacted, errors::precondition_failed, errors::uri_too_long)},
+    {http_method::put, "/v1/kv/{key}", route_family::kv, put_key, put_key_openapi,
+     write_errors(errors::not_possible, errors::precondition_failed, errors::uri_too_long,
+                  errors::memory_full)},
     {http_method::del, "/v1/kv/{key}", route_family::kv, delete_key, delete_key_openapi,
-     write_errors_openapi},
+     write_errors(errors::precondition_failed, errors::uri_too_long)},
     // Requests with ?key= are served by the routes above (net/api/api.cpp), and GET and DELETE without it by
     // net/api/range.cpp.
     {http_method::put, "/v1/kv", route_family::kv, refuse_put_without_key, put_key_in_query_openapi,
-     put_key_openapi_end},
+     write_errors(errors::not_possible, errors::precondition_failed, errors::uri_too_long,
+                  errors::memory_full)},
 };
 
 } // namespace

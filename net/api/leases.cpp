@@ -202,10 +202,9 @@ constexpr std::string_view post_lease_openapi = R"json(
         "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
         "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
       }
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
-    "422": {"$ref": "#/components/responses/IdempotencyConflict"},
-    "507": {"$ref": "#/components/responses/MemoryFull"},
+    }
+  }
+}
 )json";
 
 constexpr std::string_view get_leases_openapi = R"json(
@@ -233,7 +232,9 @@ constexpr std::string_view get_leases_openapi = R"json(
         }
       },
       "headers": {"Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"}}
-    },
+    }
+  }
+}
 )json";
 
 constexpr std::string_view renew_leases_openapi = R"json(
@@ -276,8 +277,9 @@ constexpr std::string_view renew_leases_openapi = R"json(
         }
       },
       "headers": {"Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"}}
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
+    }
+  }
+}
 )json";
 
 constexpr std::string_view get_lease_openapi = R"json(
@@ -307,8 +309,9 @@ constexpr std::string_view get_lease_openapi = R"json(
         }
       },
       "headers": {"Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"}}
-    },
-    "404": {"$ref": "#/components/responses/LeaseNotFound"},
+    }
+  }
+}
 )json";
 
 constexpr std::string_view delete_lease_openapi = R"json(
@@ -338,23 +341,21 @@ constexpr std::string_view delete_lease_openapi = R"json(
         "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
         "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
       }
-    },
-    "404": {"$ref": "#/components/responses/LeaseNotFound"},
-    "409": {"$ref": "#/components/responses/NotPossible"},
-    "422": {"$ref": "#/components/responses/IdempotencyConflict"},
+    }
+  }
+}
 )json";
 
 constexpr route lease_table[]{
     {http_method::post, "/v1/leases", route_family::leases, post_lease, post_lease_openapi,
-     body_write_errors_openapi},
-    {http_method::get, "/v1/leases", route_family::leases, get_leases, get_leases_openapi,
-     read_errors_openapi},
+     write_errors(errors::not_possible, errors::memory_full)},
+    {http_method::get, "/v1/leases", route_family::leases, get_leases, get_leases_openapi, read_errors()},
     {http_method::post, "/v1/leases/renew", route_family::leases, renew_leases, renew_leases_openapi,
-     body_write_errors_openapi},
+     write_errors(errors::not_possible)},
     {http_method::get, "/v1/leases/{id}", route_family::leases, get_lease, get_lease_openapi,
-     read_errors_openapi},
+     read_errors(errors::lease_not_found)},
     {http_method::del, "/v1/leases/{id}", route_family::leases, delete_lease, delete_lease_openapi,
-     write_errors_openapi},
+     write_errors(errors::lease_not_found, errors::not_possible)},
 };
 
 } // namespace

@@ -118,8 +118,9 @@ constexpr std::string_view add_member_openapi = R"json(
     "200": {
       "description": "It is a member, and that is committed",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/MemberChange"}}}
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
+    }
+  }
+}
 )json";
 
 constexpr std::string_view remove_member_openapi = R"json(
@@ -132,8 +133,9 @@ constexpr std::string_view remove_member_openapi = R"json(
     "200": {
       "description": "It is no member, and that is committed",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/MemberChange"}}}
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
+    }
+  }
+}
 )json";
 
 constexpr std::string_view promote_member_openapi = R"json(
@@ -154,8 +156,9 @@ constexpr std::string_view promote_member_openapi = R"json(
     "200": {
       "description": "It votes, and that is committed",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/MemberChange"}}}
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
+    }
+  }
+}
 )json";
 
 constexpr std::string_view replace_member_openapi = R"json(
@@ -188,19 +191,20 @@ constexpr std::string_view replace_member_openapi = R"json(
     "200": {
       "description": "It is a learner, and that is committed",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/MemberChange"}}}
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
+    }
+  }
+}
 )json";
 
 constexpr route member_table[]{
     {http_method::post, "/v1/cluster/members", route_family::cluster, add_member, add_member_openapi,
-     body_write_errors_openapi},
+     write_errors(errors::not_possible)},
     {http_method::del, "/v1/cluster/members/{id}", route_family::cluster, remove_member,
-     remove_member_openapi, write_errors_openapi},
+     remove_member_openapi, write_errors(errors::not_possible)},
     {http_method::post, "/v1/cluster/members/{id}/promote", route_family::cluster, promote_member,
-     promote_member_openapi, write_errors_openapi},
+     promote_member_openapi, write_errors(errors::not_possible)},
     {http_method::post, "/v1/cluster/members/{id}/replace", route_family::cluster, replace_member,
-     replace_member_openapi, body_write_errors_openapi},
+     replace_member_openapi, write_errors(errors::not_possible)},
 };
 
 } // namespace

@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 
@@ -40,14 +41,34 @@ void add_cluster_header(json::object& responses) {
           .emplace("Troupe-Cluster-Id", reference("headers/Troupe-Cluster-Id"));
 }
 
-/// What holds for every route: a request may name its cluster, and may be refused for that or for overload.
-void add_common_parts(json::object& operation) {
+/// By status.
+std::map<unsigned, std::string_view> errors_of(const route_errors& row, const json::object& operation) {
+  std::map<unsigned, std::string_view> found;
+  const auto add = [&](std::initializer_list<error_response> some) {
+    for (const auto& one : some)
+      found.emplace(one.status, one.component);
+  };
+  for (const auto& own : row.own)
+    if (own.status != 0) add({own});
+  add({errors::bad_request, errors::other_cluster, errors::unavailable});
+  if (row.kind != route_kind::open)
+    add({errors::unauthenticated, errors::forbidden, errors::foreign_host,
+         row.kind == route_kind::write ? errors::outcome_unknown : errors::timed_out});
+  if (operation.contains("requestBody"))
+    add({errors::length_required, errors::too_large, errors::unsupported_media_type});
+  const auto& parameters = operation.at("parameters").as_array();
+  if (std::ranges::count(parameters, json::value(reference("parameters/idempotencyKey"))) > 0)
+    add({errors::idempotency_conflict});
+  return found;
+}
+
+/// Adds the errors, and that every request may name its cluster.
+void add_common_parts(const route& row, json::object& operation) {
   auto& parameters = operation.emplace("parameters", json::array{}).first->value().as_array();
   parameters.push_back(reference("parameters/clusterId"));
   auto& responses = operation.at("responses").as_object();
-  responses.emplace("400", reference("responses/BadRequest"));
-  responses.emplace("409", reference("responses/OtherCluster"));
-  responses.emplace("503", reference("responses/Unavailable"));
+  for (const auto& [status, component] : errors_of(row.errors, operation))
+    responses.emplace(std::to_string(status), reference("responses/" + std::string{component}));
   add_cluster_header(responses);
 }
 
@@ -58,10 +79,9 @@ std::string make_document() {
       if (route.openapi.empty()) continue;
       std::string text = "{";
       append_joined(text, route.openapi);
-      append_joined(text, route.openapi_end);
       auto described = json::parse(text + '}');
       auto& method = *described.as_object().begin();
-      add_common_parts(method.value().as_object());
+      add_common_parts(route, method.value().as_object());
       auto& item = paths.emplace(route.path, json::object{}).first->value().as_object();
       item.emplace(method.key(), std::move(method.value()));
     }

@@ -190,11 +190,9 @@ constexpr std::string_view get_range_openapi = R"json(
         "Troupe-Lease": {"$ref": "#/components/headers/Troupe-Lease"}
       }
     },
-    "304": {"$ref": "#/components/responses/NotModified"},
-    "404": {"$ref": "#/components/responses/NotFound"},
-    "410": {"$ref": "#/components/responses/Compacted"},
-    "412": {"$ref": "#/components/responses/PreconditionFailed"},
-    "414": {"$ref": "#/components/responses/UriTooLong"},
+    "304": {"$ref": "#/components/responses/NotModified"}
+  }
+}
 )json";
 
 constexpr std::string_view delete_range_openapi = R"json(
@@ -231,18 +229,17 @@ constexpr std::string_view delete_range_openapi = R"json(
         "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
         "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
       }
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
-    "412": {"$ref": "#/components/responses/PreconditionFailed"},
-    "413": {"$ref": "#/components/responses/TooLarge"},
-    "414": {"$ref": "#/components/responses/UriTooLong"},
-    "422": {"$ref": "#/components/responses/IdempotencyConflict"},
+    }
+  }
+}
 )json";
 
 constexpr route range_table[]{
-    {http_method::get, "/v1/kv", route_family::range, get_range, get_range_openapi, read_errors_openapi},
+    {http_method::get, "/v1/kv", route_family::range, get_range, get_range_openapi,
+     read_errors(errors::not_found, errors::compacted, errors::precondition_failed, errors::uri_too_long)},
     {http_method::del, "/v1/kv", route_family::range, delete_range, delete_range_openapi,
-     write_errors_openapi}};
+     write_errors(errors::not_possible, errors::precondition_failed, errors::too_large,
+                  errors::uri_too_long)}};
 
 } // namespace
 

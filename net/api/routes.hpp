@@ -6,6 +6,7 @@
 // file; net/api/openapi.json has the schemas that they share.
 
 #include "net/api/api.hpp"
+#include "net/api/route_errors.hpp"
 #include "net/api/target.hpp"
 
 #include <span>
@@ -26,13 +27,12 @@ struct route {
   std::string_view path; ///< as in /openapi.json: "/v1/kv/{key}"; a {name} matches one path segment
   route_family family;
   parsed<http_call> (*handle)(route_request&);
-  /// The operation in /openapi.json, under the name of its method. A JSON string may have line breaks between
-  /// words. Empty: the route is not described. The page /docs fills in every `example` and `default` and
-  /// sends them, so only a parameter that a first request needs has one, and together they work on the data
-  /// that deploy/quickstart stores (tests/process/test_docs_page.py).
+  /// The operation in /openapi.json, under the name of its method and without errors. A JSON string may have
+  /// line breaks between words. Empty: the route is not described. The page /docs fills in every `example`
+  /// and `default` and sends them, so only a parameter that a first request needs has one, and together they
+  /// work on the data that deploy/quickstart stores (tests/process/test_docs_page.py).
   std::string_view openapi;
-  /// The rest of the description, if several routes have the same, such as their errors.
-  std::string_view openapi_end = {};
+  route_errors errors = {};
 };
 
 using route_table = std::span<const route>;

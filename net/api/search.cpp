@@ -222,20 +222,10 @@ constexpr std::string_view get_search_openapi = R"json(
     }
   ],
   "responses": {
-)json";
-
-constexpr std::string_view search_responses_openapi = R"json(
     "200": {
       "description": "The best hits",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/SearchResult"}}}
-    },
-    "400": {"$ref": "#/components/responses/BadSearch"},
-    "410": {"$ref": "#/components/responses/CursorGone"},
-    "401": {"$ref": "#/components/responses/Unauthenticated"},
-    "403": {"$ref": "#/components/responses/Forbidden"},
-    "421": {"$ref": "#/components/responses/ForeignHost"},
-    "503": {"$ref": "#/components/responses/Unavailable"},
-    "504": {"$ref": "#/components/responses/IndexBehind"}
+    }
   }
 }
 )json";
@@ -249,16 +239,19 @@ constexpr std::string_view post_search_openapi = R"json(
     "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Search"}}}
   },
   "responses": {
-    "411": {"$ref": "#/components/responses/LengthRequired"},
-    "413": {"$ref": "#/components/responses/TooLarge"},
-    "415": {"$ref": "#/components/responses/UnsupportedMediaType"},
+    "200": {
+      "description": "The best hits",
+      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/SearchResult"}}}
+    }
+  }
+}
 )json";
 
 constexpr route search_table[]{
     {http_method::get, "/v1/search", route_family::search, get_search, get_search_openapi,
-     search_responses_openapi},
+     read_errors(errors::bad_search, errors::cursor_gone, errors::index_behind)},
     {http_method::post, "/v1/search", route_family::search, post_search, post_search_openapi,
-     search_responses_openapi},
+     read_errors(errors::bad_search, errors::cursor_gone, errors::index_behind)},
 };
 
 } // namespace

@@ -181,13 +181,14 @@ constexpr std::string_view get_watch_openapi = R"json(
         "text/event-stream": {"schema": {"type": "string"}}
       },
       "headers": {"Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"}}
-    },
-    "409": {"$ref": "#/components/responses/NotPossible"},
-    "410": {"$ref": "#/components/responses/WatchCompacted"},
+    }
+  }
+}
 )json";
 
-constexpr route watch_table[]{
-    {http_method::get, "/v1/watch", route_family::watch, get_watch, get_watch_openapi, read_errors_openapi}};
+constexpr route watch_table[]{{http_method::get, "/v1/watch", route_family::watch, get_watch,
+                               get_watch_openapi,
+                               read_errors(errors::not_possible, errors::watch_compacted)}};
 
 } // namespace
 

@@ -2,6 +2,9 @@
 
 #include "net/api/body.hpp"
 #include "net/api/ends.hpp"
+#include "net/api/parameters.hpp"
+#include "net/api/problems.hpp"
+#include "net/api/responses.hpp"
 #include "net/json/documents.hpp"
 #include "net/secrets/secrets.hpp"
 

@@ -1,8 +1,8 @@
 #include "net/api/api.hpp"
 
-#include "net/api/common.hpp"
 #include "net/api/problems.hpp"
 #include "net/api/routes.hpp"
+#include "net/json/media_types.hpp"
 #include "net/secrets/secrets.hpp"
 
 #include <strings.h>

@@ -1,6 +1,9 @@
 // POST /v1/bulk, /v1/txn, /v1/incr and /v1/touch: JSON bodies that become transactions.
 
 #include "net/api/body.hpp"
+#include "net/api/problems.hpp"
+#include "net/api/responses.hpp"
+#include "net/api/write_call.hpp"
 #include "net/json/documents.hpp"
 #include "net/json/operations.hpp"
 #include "net/json/transaction.hpp"

@@ -1,8 +1,28 @@
 #include "net/api/body.hpp"
 
 #include "config/member.hpp"
+#include "net/api/parameters.hpp"
+#include "net/api/problems.hpp"
+#include "net/json/media_types.hpp"
 
 namespace troupe::net::api {
+
+parsed<void> check_body_headers(const http_request& request) {
+  // The fragment would replace the whole (RFC 9110, section 14.5). Other methods must ignore the header.
+  if (request.content_range && request.method == http_method::put)
+    return problem(problems::bad_header, "Content-Range is not supported: a PUT carries the whole value");
+  if (!request.length_known)
+    return problem(problems::length_required,
+                   "the request needs a body with Content-Length or chunked encoding");
+  if (request.content_encoding && essence(*request.content_encoding) != "identity")
+    return problem(problems::unsupported_media_type, "compressed bodies are not understood");
+  return {};
+}
+
+parsed<void> check_no_body(const http_request& request) {
+  if (!request.body.empty()) return problem(problems::bad_body, "this request takes no body");
+  return {};
+}
 
 parsed<json_node> read_body(route_request& request, std::initializer_list<std::string_view> parameters) {
   const auto& http = request.http;

@@ -1,11 +1,16 @@
 #pragma once
 
-// JSON bodies of requests. For the .cpp files of net/api only.
+// Bodies of requests. For the .cpp files of net/api only.
 
-#include "net/api/common.hpp"
+#include "net/api/routes.hpp"
 #include "net/json/members.hpp"
 
 namespace troupe::net::api {
+
+/// 400, 411 and 415 for routes that need a body.
+parsed<void> check_body_headers(const http_request& request);
+/// For routes that accept no body.
+parsed<void> check_no_body(const http_request& request);
 
 /// Checks the headers and the parameters of a request with a JSON body, and parses the body.
 parsed<json_node> read_body(route_request& request, std::initializer_list<std::string_view> parameters);

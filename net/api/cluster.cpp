@@ -1,6 +1,9 @@
 // GET /v1/cluster, POST /v1/cluster/transfer, POST /v1/snapshot
 
 #include "net/api/body.hpp"
+#include "net/api/parameters.hpp"
+#include "net/api/problems.hpp"
+#include "net/api/responses.hpp"
 #include "net/json/documents.hpp"
 
 namespace troupe::net {

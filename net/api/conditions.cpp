@@ -1,6 +1,7 @@
 #include "net/api/conditions.hpp"
 
-#include "net/api/common.hpp"
+#include "net/api/problems.hpp"
+#include "net/json/media_types.hpp"
 #include "net/json/text.hpp"
 
 #include <algorithm>

@@ -2,9 +2,10 @@
 
 #include "net/api/docs_ui.hpp"
 
-#include "net/api/common.hpp"
 #include "net/api/docs_ui_embedded.hpp"
 #include "net/api/openapi.hpp"
+#include "net/api/problems.hpp"
+#include "net/api/routes.hpp"
 
 #include <algorithm>
 #include <array>

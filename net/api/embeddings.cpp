@@ -1,6 +1,9 @@
 // POST /v1/embeddings/retry
 
-#include "net/api/common.hpp"
+#include "net/api/body.hpp"
+#include "net/api/parameters.hpp"
+#include "net/api/responses.hpp"
+#include "net/api/write_call.hpp"
 #include "net/json/documents.hpp"
 
 namespace troupe::net {

@@ -1,6 +1,8 @@
 // GET /healthz, GET /readyz, GET /metrics
 
-#include "net/api/common.hpp"
+#include "net/api/parameters.hpp"
+#include "net/api/problems.hpp"
+#include "net/api/responses.hpp"
 #include "net/json/text.hpp"
 
 namespace troupe::net {

@@ -1,9 +1,15 @@
 // GET, PUT and DELETE /v1/kv/{key}
 
-#include "net/api/common.hpp"
+#include "net/api/body.hpp"
 #include "net/api/conditions.hpp"
 #include "net/api/ends.hpp"
+#include "net/api/parameters.hpp"
+#include "net/api/problems.hpp"
+#include "net/api/responses.hpp"
+#include "net/api/values.hpp"
+#include "net/api/write_call.hpp"
 #include "net/json/documents.hpp"
+#include "net/json/media_types.hpp"
 #include "net/json/text.hpp"
 
 namespace troupe::net {

@@ -2,6 +2,10 @@
 
 #include "command/limits.hpp"
 #include "net/api/body.hpp"
+#include "net/api/parameters.hpp"
+#include "net/api/problems.hpp"
+#include "net/api/responses.hpp"
+#include "net/api/write_call.hpp"
 #include "net/json/documents.hpp"
 #include "net/json/ends.hpp"
 

@@ -3,6 +3,9 @@
 
 #include "config/member.hpp"
 #include "net/api/body.hpp"
+#include "net/api/parameters.hpp"
+#include "net/api/problems.hpp"
+#include "net/api/responses.hpp"
 #include "net/json/documents.hpp"
 
 namespace troupe::net {

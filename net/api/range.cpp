@@ -1,7 +1,10 @@
 // GET /v1/kv: pages of a range of keys, all at one revision. DELETE /v1/kv: deletes a range at one revision.
 
-#include "net/api/common.hpp"
 #include "net/api/cursor.hpp"
+#include "net/api/parameters.hpp"
+#include "net/api/problems.hpp"
+#include "net/api/responses.hpp"
+#include "net/api/write_call.hpp"
 #include "net/json/documents.hpp"
 #include "net/json/text.hpp"
 

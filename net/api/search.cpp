@@ -2,6 +2,9 @@
 // have.
 
 #include "net/api/body.hpp"
+#include "net/api/parameters.hpp"
+#include "net/api/problems.hpp"
+#include "net/api/responses.hpp"
 #include "net/api/search_render.hpp"
 #include "net/json/documents.hpp"
 #include "net/json/search_call.hpp"

@@ -3,8 +3,11 @@
 #include "net/api/watch.hpp"
 
 #include "config/units.hpp"
-#include "net/api/common.hpp"
+#include "net/api/parameters.hpp"
+#include "net/api/problems.hpp"
+#include "net/api/responses.hpp"
 #include "net/api/watch_text.hpp"
+#include "net/json/media_types.hpp"
 #include "net/json/text.hpp"
 
 #include <algorithm>

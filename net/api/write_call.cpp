@@ -1,0 +1,76 @@
+#include "net/api/write_call.hpp"
+
+#include "command/limits.hpp"
+#include "net/api/problems.hpp"
+
+#include <openssl/evp.h>
+
+#include <cstring>
+
+namespace troupe::net::api {
+
+namespace {
+
+/// Sets the fingerprint to the first 128 bits of a SHA-256 over everything that tells requests apart. Each
+/// part is preceded by its length, so that different requests never hash the same bytes.
+void fingerprint(const http_request& request, const http_target& target, idempotency_stamp& stamp) {
+  EVP_MD_CTX* digest = EVP_MD_CTX_new();
+  EVP_DigestInit_ex(digest, EVP_sha256(), nullptr);
+  const auto add = [&](std::string_view part) {
+    const std::uint64_t size = part.size();
+    EVP_DigestUpdate(digest, &size, sizeof size);
+    EVP_DigestUpdate(digest, part.data(), part.size());
+  };
+  const auto add_optional = [&](const std::optional<std::string>& part) {
+    add(part ? "1" : "0");
+    if (part) add(*part);
+  };
+  const auto method = static_cast<char>(request.method);
+  add({&method, 1});
+  add(target.canonical()); // a proxy may spell it otherwise, or need the key in the query
+  add_optional(request.if_match);
+  add_optional(request.if_none_match);
+  add_optional(request.content_type);
+  add(request.body);
+  unsigned char sum[EVP_MAX_MD_SIZE];
+  EVP_DigestFinal_ex(digest, sum, nullptr);
+  EVP_MD_CTX_free(digest);
+  std::memcpy(&stamp.fingerprint_high, sum, sizeof stamp.fingerprint_high);
+  std::memcpy(&stamp.fingerprint_low, sum + sizeof stamp.fingerprint_high, sizeof stamp.fingerprint_low);
+}
+
+/// The parameter `embed`.
+parsed<bool> read_embed(const http_target& target) {
+  const auto given = target.parameter("embed");
+  if (!given) return false;
+  if (*given == "sync") return true;
+  return problem(problems::bad_parameter, "embed is sync, or left out");
+}
+
+} // namespace
+
+parsed<http_call> write_call(route_request& request, decltype(command::body)&& what,
+                             answer_renderer&& renderer) {
+  auto embed = read_embed(request.target);
+  if (!embed) return std::move(embed).response();
+  command proposed;
+  proposed.body = std::move(what);
+  if (const auto& key = request.http.idempotency_key) {
+    if (key->empty() || key->size() > limits::idempotency_key_bytes_max)
+      return problem(problems::bad_header, "an Idempotency-Key has 1 to 255 bytes");
+    idempotency_stamp stamp{*key, 0, 0};
+    fingerprint(request.http, request.target, stamp);
+    proposed.idempotency = std::move(stamp);
+  }
+  if (auto valid = validate(proposed, request.options.bounds); !valid) {
+    const auto& why = valid.error();
+    return problem(why.code == errc::too_large ? problems::too_large : problems::bad_body, why.detail);
+  }
+  auto encoded = encode_command(proposed);
+  if (encoded.size() > request.options.bounds.command_bytes_max)
+    return problem(problems::too_large, "the whole request is larger than a command may be");
+  return http_call{write_request{std::move(encoded), *embed}, request.options.timeout_ms,
+                   std::move(renderer)};
+}
+
+} // namespace troupe::net::api

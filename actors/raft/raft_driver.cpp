@@ -23,6 +23,71 @@ bool is_response(const raft::message& m) {
          std::holds_alternative<raft::install_snapshot_response>(m);
 }
 
+/// Hands a request to the part that answers it.
+struct request_dispatch {
+  raft_driver& to;
+  const request& r;
+  const answer_sink_actor& caller;
+
+  void operator()(const write_request& write) const {
+    if (write.embed)
+      to.search.embed(r, caller);
+    else
+      to.writes.accept(r, write, caller);
+  }
+  void operator()(const read_request& read) const {
+    if (!to.leases.accept(r, read, caller)) to.reads.accept(r, read, caller);
+  }
+  void operator()(const search_request& what) const {
+    if (to.search.accepts_search(r, caller)) to.reads.accept(r, what, caller);
+  }
+  void operator()(const status_request&) const { to.ctx.answers.add(caller, answer{r.id, to.status()}); }
+  void operator()(const transfer_request& transfer) const { to.transfers.accept(r, transfer, caller); }
+  void operator()(const member_request& change) const {
+    audit("by={} asks to {} the member {}", to.ctx.facts.access.name_of(r.from.caller),
+          to_string(change.action), change.id.name);
+    to.members.accept(r, change, caller);
+  }
+  void operator()(const access_request& asked) const {
+    to.ctx.answers.add(caller, answer{r.id, to.ctx.facts.access.list(asked, r.from.caller)});
+  }
+  void operator()(const renew_leases_request& renewal) const { to.expiry.accept(r, renewal, caller); }
+  void operator()(const watch_request& watch) const { to.reads.accept(r, watch, caller); }
+  void operator()(const backup_request& backup) const {
+    if (backup.covers)
+      to.snapshots.accept(r, backup, caller);
+    else
+      to.reads.accept_backup(r, caller);
+  }
+  void operator()(const snapshot_now_request&) const { to.snapshots.accept(r, caller); }
+};
+
+/// Hands a message of a peer to the part that it is for. Precondition: there is a core.
+struct peer_dispatch {
+  raft_driver& to;
+  const peer_input& in;
+
+  void operator()(raft::message& consensus) const {
+    if (!is_response(consensus) || to.ctx.peers.may_vote(in, to.ctx.core->members()))
+      to.ctx.core->step(in.from, std::move(consensus));
+  }
+  void operator()(forward_proposals& proposals) const { propose_forwarded(to.ctx, in.from, proposals); }
+  void operator()(const forward_refusal& refused) const { to.writes.forward_refused(refused); }
+  void operator()(const forward_transfer& transfer) const {
+    to.transfers.accept_forwarded(in.from, transfer);
+  }
+  void operator()(const forward_member& change) const { to.members.accept_forwarded(in.from, change); }
+  void operator()(const member_answer& answered) const { to.members.leader_answered(answered); }
+  void operator()(const forward_renewal& renewal) const { to.expiry.accept_forwarded(in.from, renewal); }
+  void operator()(const renewal_counted& counted) const { to.expiry.leader_answered(counted); }
+  void operator()(const lease_times_request& asked) const { to.leases.accept_forwarded(in.from, asked); }
+  void operator()(lease_times_answer& times) const { to.leases.leader_answered(times); }
+  void operator()(const peer_health& health) const {
+    if (health.memory_quota != 0) to.memory.peer_reported(in.from, health.memory_quota);
+    to.disk.peer_reported(in.from, health.disk_full);
+  }
+};
+
 } // namespace
 
 raft_driver::raft_driver(raft_options options, raft_outbox& out, raft_start found)
@@ -47,37 +112,7 @@ void raft_driver::submit_accepted() {
 }
 
 void raft_driver::accept(const request& r, const answer_sink_actor& caller) {
-  if (auto* write = std::get_if<write_request>(&r.body)) {
-    if (write->embed)
-      search.embed(r, caller);
-    else
-      writes.accept(r, *write, caller);
-  } else if (auto* read = std::get_if<read_request>(&r.body)) {
-    if (!leases.accept(r, *read, caller)) reads.accept(r, *read, caller);
-  } else if (auto* what = std::get_if<search_request>(&r.body)) {
-    if (search.accepts_search(r, caller)) reads.accept(r, *what, caller);
-  } else if (std::holds_alternative<status_request>(r.body)) {
-    ctx.answers.add(caller, answer{r.id, status()});
-  } else if (auto* transfer = std::get_if<transfer_request>(&r.body)) {
-    transfers.accept(r, *transfer, caller);
-  } else if (auto* change = std::get_if<member_request>(&r.body)) {
-    audit("by={} asks to {} the member {}", ctx.facts.access.name_of(r.from.caller),
-          to_string(change->action), change->id.name);
-    members.accept(r, *change, caller);
-  } else if (auto* asked = std::get_if<access_request>(&r.body)) {
-    ctx.answers.add(caller, answer{r.id, ctx.facts.access.list(*asked, r.from.caller)});
-  } else if (auto* renewal = std::get_if<renew_leases_request>(&r.body)) {
-    expiry.accept(r, *renewal, caller);
-  } else if (auto* watch = std::get_if<watch_request>(&r.body)) {
-    reads.accept(r, *watch, caller);
-  } else if (auto* backup = std::get_if<backup_request>(&r.body)) {
-    if (backup->covers)
-      snapshots.accept(r, *backup, caller);
-    else
-      reads.accept_backup(r, caller);
-  } else {
-    snapshots.accept(r, caller);
-  }
+  std::visit(request_dispatch{*this, r, caller}, r.body);
 }
 
 void raft_driver::peer_changed(const peer_state& p) {
@@ -102,33 +137,8 @@ void raft_driver::peer_changed(const peer_state& p) {
 void raft_driver::received(peer_input& in) {
   // Before the log has begun nothing may be answered; the sender repeats its messages.
   if (!ctx.core) return;
-  for (auto& m : in.messages) {
-    if (auto* consensus = std::get_if<raft::message>(&m)) {
-      if (!is_response(*consensus) || ctx.peers.may_vote(in, ctx.core->members()))
-        ctx.core->step(in.from, std::move(*consensus));
-    } else if (auto* proposals = std::get_if<forward_proposals>(&m)) {
-      propose_forwarded(ctx, in.from, *proposals);
-    } else if (auto* refused = std::get_if<forward_refusal>(&m)) {
-      writes.forward_refused(*refused);
-    } else if (auto* transfer = std::get_if<forward_transfer>(&m)) {
-      transfers.accept_forwarded(in.from, *transfer);
-    } else if (auto* change = std::get_if<forward_member>(&m)) {
-      members.accept_forwarded(in.from, *change);
-    } else if (auto* answered = std::get_if<member_answer>(&m)) {
-      members.leader_answered(*answered);
-    } else if (auto* renewal = std::get_if<forward_renewal>(&m)) {
-      expiry.accept_forwarded(in.from, *renewal);
-    } else if (auto* counted = std::get_if<renewal_counted>(&m)) {
-      expiry.leader_answered(*counted);
-    } else if (auto* asked = std::get_if<lease_times_request>(&m)) {
-      leases.accept_forwarded(in.from, *asked);
-    } else if (auto* times = std::get_if<lease_times_answer>(&m)) {
-      leases.leader_answered(*times);
-    } else if (auto* health = std::get_if<peer_health>(&m)) {
-      if (health->memory_quota != 0) memory.peer_reported(in.from, health->memory_quota);
-      disk.peer_reported(in.from, health->disk_full);
-    }
-  }
+  for (auto& m : in.messages)
+    std::visit(peer_dispatch{*this, in}, m);
 }
 
 void raft_driver::persisted(const persisted_notice& p) {

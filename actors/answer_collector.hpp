@@ -9,6 +9,11 @@
 
 namespace troupe {
 
+/// The request certainly had no effect.
+inline refusal overloaded() {
+  return {refusal_kind::overloaded, 200, "too much is in flight; the request was not applied"};
+}
+
 /// Holds no more than the answers of one turn. A node has two or three callers, so a linear search is faster
 /// than a map.
 class answer_collector {

@@ -4,8 +4,8 @@
 // the answers back, and connects links of other nodes with this node's links. Another one serves the
 // client port (node/client_port.hpp).
 
-#include "actors/client_endpoint_messages.hpp"
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/client_endpoint_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 #include "command/codec.hpp"
 #include "messages/known_cluster.hpp"
 

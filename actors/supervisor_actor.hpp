@@ -3,7 +3,7 @@
 // The supervisor: starts a node's actors in dependency order, restarts those that may be restarted, and stops
 // them in reverse order. The actors themselves are listed in node/actor_specs.cpp.
 
-#include "actors/supervisor_messages.hpp"
+#include "actors/messages/supervisor_messages.hpp"
 
 #include <caf/all.hpp>
 

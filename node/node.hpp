@@ -2,7 +2,7 @@
 
 // Runs a whole node: reads the data folder, spawns the actors and waits for the end.
 
-#include "actors/supervisor_messages.hpp"
+#include "actors/messages/supervisor_messages.hpp"
 #include "config/config.hpp"
 
 #include <string>

@@ -4,7 +4,7 @@
 // before any actor exists.
 
 #include "actors/cluster/folder_record.hpp"
-#include "actors/supervisor_messages.hpp"
+#include "actors/messages/supervisor_messages.hpp"
 #include "base/file.hpp"
 #include "raft/recovered.hpp"
 #include "storage/folder/data_folder.hpp"

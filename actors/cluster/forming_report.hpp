@@ -2,7 +2,7 @@
 
 // What a node says about a cluster that has not formed yet: which nodes it has met, and for which it waits.
 
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 #include "raft/bootstrap.hpp"
 
 #include <map>

@@ -3,9 +3,9 @@
 // The link manager owns the links of a node. It creates them for the wanted addresses and for nodes that
 // connect from other ones, restarts them when they fail, and ends those that are not wanted any more.
 
-#include "actors/cluster/link_manager_messages.hpp"
 #include "actors/cluster/log_pace.hpp"
-#include "actors/cluster/peer_identity_messages.hpp"
+#include "actors/messages/link_manager_messages.hpp"
+#include "actors/messages/peer_identity_messages.hpp"
 #include "base/deadline.hpp"
 
 #include <caf/all.hpp>

@@ -11,9 +11,9 @@
 
 #include "actors/cluster/folder_record.hpp"
 #include "actors/cluster/log_pace.hpp"
-#include "actors/cluster/peer_identity_messages.hpp"
-#include "actors/raft/raft_messages.hpp"
-#include "actors/supervisor_messages.hpp"
+#include "actors/messages/peer_identity_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
+#include "actors/messages/supervisor_messages.hpp"
 #include "base/file.hpp"
 #include "raft/bootstrap.hpp"
 #include "raft/own_identity.hpp"

@@ -16,9 +16,9 @@
 
 #include "actors/cluster/log_pace.hpp"
 #include "actors/cluster/missing_link.hpp"
-#include "actors/cluster/peer_identity_messages.hpp"
 #include "actors/cluster/send_queue.hpp"
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/peer_identity_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 #include "base/deadline.hpp"
 #include "messages/dialer.hpp"
 #include "messages/node_port.hpp"

@@ -2,7 +2,7 @@
 
 // What a node knows of the other nodes of its cluster from their links.
 
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 
 #include <map>
 #include <vector>

@@ -2,8 +2,8 @@
 
 // The Raft actor: options, state and behaviour. What it does is in raft_driver.hpp and its parts.
 
+#include "actors/messages/raft_messages.hpp"
 #include "actors/raft/history_policy.hpp"
-#include "actors/raft/raft_messages.hpp"
 #include "actors/raft/snapshot_policy.hpp"
 #include "actors/steady_clock.hpp"
 #include "messages/known_cluster.hpp"

@@ -4,7 +4,7 @@
 // raft_outbox that records, each part runs in a test without an actor system.
 
 #include "actors/answer_collector.hpp"
-#include "actors/cluster/peer_identity_messages.hpp"
+#include "actors/messages/peer_identity_messages.hpp"
 #include "actors/raft/connected_peers.hpp"
 #include "actors/raft/raft_actor.hpp"
 #include "base/deadline.hpp"

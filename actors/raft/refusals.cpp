@@ -24,10 +24,6 @@ refusal read_not_confirmed(const raft_context& ctx) {
   return {refusal_kind::timed_out, 0, "no majority confirmed the leader in time"};
 }
 
-refusal overloaded() {
-  return {refusal_kind::overloaded, 200, "too much is in flight; the request was not applied"};
-}
-
 refusal not_possible(std::string why) {
   return {refusal_kind::not_possible, 0, std::move(why)};
 }

@@ -15,7 +15,6 @@ refusal outcome_unknown();
 refusal no_leader_known(const raft_context& ctx);
 /// A linearizable read got no read index until its deadline.
 refusal read_not_confirmed(const raft_context& ctx);
-refusal overloaded();
 /// The state of the cluster does not allow it.
 refusal not_possible(std::string why);
 /// `resource_limit::none`: overloaded().

@@ -1,6 +1,7 @@
 #include "actors/raft/snapshot_schedule.hpp"
 
 #include "actors/raft/refusals.hpp"
+#include "actors/storage/backup_files.hpp"
 #include "base/assert.hpp"
 
 #include <algorithm>

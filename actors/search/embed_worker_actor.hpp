@@ -4,7 +4,7 @@
 // model runs, so it has a thread of its own. A model that waits for the network is run by helpers instead,
 // each with a thread and a model of its own, so that one request does not wait for another.
 
-#include "actors/search/embedder_messages.hpp"
+#include "actors/messages/embedder_messages.hpp"
 #include "actors/search/model_runner.hpp"
 
 #include <caf/all.hpp>

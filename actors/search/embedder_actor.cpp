@@ -1,6 +1,6 @@
 #include "actors/search/embedder_actor.hpp"
 
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 #include "command/codec.hpp"
 #include "command/vectors.hpp"
 

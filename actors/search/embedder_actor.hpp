@@ -6,9 +6,9 @@
 // embedder embeds the writes that ask for it before they are proposed (embedder_sync.cpp).
 
 #include "actors/answer_collector.hpp"
-#include "actors/search/embedder_messages.hpp"
+#include "actors/messages/embedder_messages.hpp"
+#include "actors/messages/storage_messages.hpp"
 #include "actors/search/suspect_values.hpp"
-#include "actors/storage/storage_messages.hpp"
 #include "command/limits.hpp"
 #include "search/engine/engine.hpp"
 

@@ -1,7 +1,7 @@
 // Writes that are embedded before they are proposed (?embed=sync), so that a semantic search finds the value
 // as soon as the write is answered.
 
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 #include "actors/search/embedder_actor.hpp"
 #include "command/codec.hpp"
 

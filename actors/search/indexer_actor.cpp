@@ -1,6 +1,6 @@
 #include "actors/search/indexer_actor.hpp"
 
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 #include "actors/search/indexer_driver.hpp"
 
 #include <spdlog/spdlog.h>

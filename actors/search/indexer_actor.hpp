@@ -4,9 +4,9 @@
 // that it has reached, in bounded portions, and rebuilds the index from a read view when storage no longer
 // keeps these changes. So it never slows a write, and its state always corresponds to one log index.
 
-#include "actors/search/embedder_messages.hpp"
-#include "actors/search/indexer_messages.hpp"
-#include "actors/storage/storage_messages.hpp"
+#include "actors/messages/embedder_messages.hpp"
+#include "actors/messages/indexer_messages.hpp"
+#include "actors/messages/storage_messages.hpp"
 #include "base/file.hpp"
 #include "search/engine/engine.hpp"
 

@@ -2,7 +2,7 @@
 
 // Answers the requests of an embed worker with a model.
 
-#include "actors/search/embedder_messages.hpp"
+#include "actors/messages/embedder_messages.hpp"
 #include "search/model/embedder.hpp"
 
 #include <atomic>

@@ -2,7 +2,7 @@
 
 // Searches that wait until the index has reached the revision they require.
 
-#include "actors/search/indexer_messages.hpp"
+#include "actors/messages/indexer_messages.hpp"
 
 #include <cstdint>
 #include <optional>

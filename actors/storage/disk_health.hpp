@@ -3,7 +3,7 @@
 // The health of the disk that holds the log, as the WAL writer sees it: when the log's reserve is released
 // and acquired again (storage/log/space_reserve.hpp), and what the Raft actor is told (log_health).
 
-#include "actors/storage/wal_writer_messages.hpp"
+#include "actors/messages/wal_writer_messages.hpp"
 #include "storage/log/wal.hpp"
 
 #include <chrono>

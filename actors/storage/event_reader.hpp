@@ -2,7 +2,7 @@
 
 // The storage actor's part of watching: requests of the watch hub for what happened after a revision.
 
-#include "actors/storage/storage_messages.hpp"
+#include "actors/messages/storage_messages.hpp"
 #include "base/deadline.hpp"
 
 #include <caf/typed_response_promise.hpp>

@@ -3,8 +3,8 @@
 // Group commit: the batches of the Raft actor are staged in their order, and one sync makes all of them
 // durable.
 
+#include "actors/messages/wal_writer_messages.hpp"
 #include "actors/storage/disk_health.hpp"
-#include "actors/storage/wal_writer_messages.hpp"
 #include "storage/log/wal.hpp"
 
 #include <cstdint>

@@ -3,8 +3,8 @@
 // The actor that reads old log entries from disk, for lagging followers and for catching up after a start.
 // Spawned detached, because it blocks in reads.
 
-#include "actors/storage/log_reader_messages.hpp"
-#include "actors/supervisor_messages.hpp"
+#include "actors/messages/log_reader_messages.hpp"
+#include "actors/messages/supervisor_messages.hpp"
 #include "storage/log/log_reader.hpp"
 
 #include <caf/all.hpp>

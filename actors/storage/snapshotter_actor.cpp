@@ -1,6 +1,6 @@
 #include "actors/storage/snapshotter_actor.hpp"
 
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 
 #include <spdlog/spdlog.h>
 

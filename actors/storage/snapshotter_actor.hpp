@@ -3,9 +3,10 @@
 // The actor that writes, sends and receives snapshot files. Spawned detached: it blocks in reads, writes and
 // syncs.
 
-#include "actors/storage/snapshotter_messages.hpp"
-#include "actors/storage/storage_messages.hpp"
-#include "actors/supervisor_messages.hpp"
+#include "actors/messages/snapshotter_messages.hpp"
+#include "actors/messages/storage_messages.hpp"
+#include "actors/messages/supervisor_messages.hpp"
+#include "actors/storage/backup_files.hpp"
 #include "base/file.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
 

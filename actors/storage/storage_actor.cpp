@@ -1,7 +1,7 @@
 #include "actors/storage/storage_actor.hpp"
 
 #include "actors/audit.hpp"
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 #include "base/assert.hpp"
 #include "base/deliberate_bug.hpp"
 #include "command/limits.hpp"

@@ -4,10 +4,10 @@
 // depends only on the log.
 
 #include "actors/answer_collector.hpp"
+#include "actors/messages/storage_messages.hpp"
+#include "actors/messages/supervisor_messages.hpp"
 #include "actors/storage/event_reader.hpp"
-#include "actors/storage/storage_messages.hpp"
 #include "actors/storage/waiting_reads.hpp"
-#include "actors/supervisor_messages.hpp"
 #include "storage/snapshots/read_view.hpp"
 #include "storage/state/state_machine.hpp"
 

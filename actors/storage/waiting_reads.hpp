@@ -3,7 +3,7 @@
 // Reads that the storage actor cannot answer yet, because their index is not applied or their revision does
 // not exist.
 
-#include "actors/storage/storage_messages.hpp"
+#include "actors/messages/storage_messages.hpp"
 
 #include <map>
 #include <vector>

@@ -1,6 +1,6 @@
 #include "actors/storage/wal_writer_actor.hpp"
 
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 
 #include <chrono>
 #include <utility>

@@ -2,10 +2,10 @@
 
 // The actor that owns the write-ahead log. Spawned detached, because it blocks in fdatasync.
 
+#include "actors/messages/supervisor_messages.hpp"
+#include "actors/messages/wal_writer_messages.hpp"
 #include "actors/storage/disk_health.hpp"
 #include "actors/storage/group_commit.hpp"
-#include "actors/storage/wal_writer_messages.hpp"
-#include "actors/supervisor_messages.hpp"
 #include "storage/log/wal.hpp"
 
 #include <caf/all.hpp>

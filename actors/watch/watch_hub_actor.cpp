@@ -1,6 +1,5 @@
 #include "actors/watch/watch_hub_actor.hpp"
 
-#include "actors/raft/refusals.hpp"
 #include "base/deliberate_bug.hpp"
 #include "storage/state/permissions.hpp"
 

@@ -5,7 +5,7 @@
 // nothing.
 
 #include "actors/answer_collector.hpp"
-#include "actors/storage/storage_messages.hpp"
+#include "actors/messages/storage_messages.hpp"
 #include "actors/watch/watch_table.hpp"
 
 #include <caf/all.hpp>

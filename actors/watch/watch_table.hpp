@@ -3,8 +3,8 @@
 // All watches of a node, and the newest events, from which most are answered. Pure but for the addresses of
 // the callers: it is given events, and says which it needs.
 
+#include "actors/messages/watch_hub_messages.hpp"
 #include "actors/watch/watch_groups.hpp"
-#include "actors/watch/watch_hub_messages.hpp"
 #include "search/engine/value_filter.hpp"
 #include "storage/state/change.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "actors/search/embedder_actor.hpp"
 
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 #include "actors/search/embed_worker_actor.hpp"
 #include "actors/storage/storage_actor.hpp"
 #include "command/vectors.hpp"

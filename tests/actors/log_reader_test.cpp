@@ -1,6 +1,6 @@
 // The log reader beside a real log.
 
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 #include "actors/storage/log_reader_actor.hpp"
 #include "base/fault_file.hpp"
 #include "storage/log/wal.hpp"

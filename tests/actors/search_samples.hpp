@@ -2,7 +2,7 @@
 
 // Requests and texts for the tests of the search actors.
 
-#include "actors/search/indexer_messages.hpp"
+#include "actors/messages/indexer_messages.hpp"
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
 

@@ -1,6 +1,6 @@
 // The snapshotter between a real storage actor and a disk that fails on demand.
 
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 #include "actors/storage/snapshotter_actor.hpp"
 #include "actors/storage/storage_actor.hpp"
 #include "base/fault_file.hpp"

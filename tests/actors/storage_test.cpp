@@ -1,6 +1,6 @@
 // The storage actor: whose results it reports, which reads wait and for what, read views and their leases.
 
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 #include "actors/storage/storage_actor.hpp"
 #include "storage/snapshots/snapshot_loader.hpp"
 #include "tests/actors/actor_samples.hpp"

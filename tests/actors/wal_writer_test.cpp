@@ -1,6 +1,6 @@
 // The WAL writer on a disk that fails on demand.
 
-#include "actors/raft/raft_messages.hpp"
+#include "actors/messages/raft_messages.hpp"
 #include "actors/storage/wal_writer_actor.hpp"
 #include "base/fault_file.hpp"
 #include "storage/log/log_reader.hpp"

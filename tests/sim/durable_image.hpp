@@ -3,7 +3,7 @@
 // The state of a node's log and votes that must be on its disk, derived from the batches given to the log
 // writer and its reports. It is kept outside of the node and survives its crashes.
 
-#include "actors/storage/wal_writer_messages.hpp"
+#include "actors/messages/wal_writer_messages.hpp"
 #include "raft/recovered.hpp"
 
 #include <deque>

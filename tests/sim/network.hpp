@@ -3,7 +3,7 @@
 // Replaces peer_link, the middleman and the network between the nodes. Connections come up and go down, and
 // frames on them are lost, delayed, repeated or reordered, or pass in one direction only.
 
-#include "actors/cluster/peer_link_messages.hpp"
+#include "actors/messages/peer_link_messages.hpp"
 #include "tests/sim/calendar.hpp"
 #include "tests/sim/coverage.hpp"
 #include "tests/sim/dice.hpp"

@@ -2,7 +2,7 @@
 
 // The link manager, which owns the links of a node. Local only.
 
-#include "actors/cluster/peer_link_messages.hpp"
+#include "actors/messages/peer_link_messages.hpp"
 #include "messages/tick.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>

@@ -2,7 +2,7 @@
 
 // The client endpoint: the actor that a node publishes on its peer port (messages/node_port.hpp).
 
-#include "actors/cluster/link_manager_messages.hpp"
+#include "actors/messages/link_manager_messages.hpp"
 #include "messages/node_port.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"

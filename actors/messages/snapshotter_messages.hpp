@@ -2,8 +2,8 @@
 
 // Messages of the snapshotter, which writes, sends and receives snapshot files on its own thread. Local only.
 
-#include "actors/storage/backup_files.hpp"
-#include "actors/storage/storage_messages.hpp"
+#include "actors/messages/storage_messages.hpp"
+#include "command/request.hpp"
 #include "raft/output.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>

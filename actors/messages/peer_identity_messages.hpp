@@ -3,7 +3,7 @@
 // The peer identity actor: forms the cluster once, or waits until this node is added to one, and from then on
 // checks the identity of every node that connects. Local only.
 
-#include "actors/cluster/link_manager_messages.hpp"
+#include "actors/messages/link_manager_messages.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>

@@ -3,15 +3,15 @@
 // The Raft actor: replicates commands with the consensus core (raft/fsm.hpp) and answers the requests of this
 // node's callers. Local only.
 
-#include "actors/cluster/peer_link_messages.hpp"
-#include "actors/search/embedder_messages.hpp"
-#include "actors/search/indexer_messages.hpp"
-#include "actors/storage/log_reader_messages.hpp"
-#include "actors/storage/snapshotter_messages.hpp"
-#include "actors/storage/storage_messages.hpp"
-#include "actors/storage/wal_writer_messages.hpp"
-#include "actors/supervisor_messages.hpp"
-#include "actors/watch/watch_hub_messages.hpp"
+#include "actors/messages/embedder_messages.hpp"
+#include "actors/messages/indexer_messages.hpp"
+#include "actors/messages/log_reader_messages.hpp"
+#include "actors/messages/peer_link_messages.hpp"
+#include "actors/messages/snapshotter_messages.hpp"
+#include "actors/messages/storage_messages.hpp"
+#include "actors/messages/supervisor_messages.hpp"
+#include "actors/messages/wal_writer_messages.hpp"
+#include "actors/messages/watch_hub_messages.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
 

@@ -7,6 +7,7 @@
 
 #include "command/codec.hpp"
 #include "command/request.hpp"
+#include "config/limit_settings.hpp"
 #include "net/api/answer_renderer.hpp"
 #include "net/api/parsed.hpp"
 #include "net/api/route_family.hpp"
@@ -21,13 +22,14 @@
 namespace troupe::net {
 
 struct api_options : json_options {
-  command_bounds bounds{4 * 1024, 8 * 1024 * 1024, 16 * 1024 * 1024};
-  std::uint32_t timeout_ms = 10'000;          ///< of reads and writes
+  command_bounds bounds = {config::default_limits.key_bytes, config::default_limits.value_bytes,
+                           config::default_limits.command_bytes};
+  std::uint32_t timeout_ms = config::default_limits.request_timeout.count(); ///< of reads and writes
   std::uint32_t ready_timeout_ms = 1'000;     ///< of the read behind GET /readyz
   std::uint32_t snapshot_timeout_ms = 60'000; ///< of POST /v1/snapshot
   std::uint32_t range_limit_default = 1'000;  ///< items on one page
-  std::uint32_t range_limit_max = 10'000;
-  std::uint32_t range_bytes_max = 1024 * 1024; ///< of keys and values on one page
+  std::uint32_t range_limit_max = config::default_limits.range_items;
+  std::uint32_t range_bytes_max = config::default_limits.range_bytes; ///< of keys and values on one page
   /// This node has a text index, and GET /readyz waits for it.
   bool search_on = false;
   /// The text behind GET /metrics. None: the route answers 404.

@@ -5,6 +5,7 @@
 // callbacks run there, unless a comment says otherwise.
 
 #include "base/result.hpp"
+#include "config/limit_settings.hpp"
 #include "net/http/hosts.hpp"
 #include "net/http/message.hpp"
 
@@ -28,18 +29,18 @@ class tls_credentials;
 /// write. memory_bytes_max bounds the request bodies of all connections and includes their responses, so call
 /// can_hold() before making a large response. A stream that is silent takes about 2.5 KB.
 struct server_limits {
-  std::size_t header_bytes_max = 16 * 1024;          ///< request line and headers (431)
-  std::size_t body_bytes_max = 17 * 1024 * 1024;     ///< (413)
-  std::size_t connections_max = 4'096;               ///< further ones are closed (503)
-  std::size_t pipeline_max = 64;                     ///< open requests of one connection
+  std::size_t header_bytes_max = config::default_limits.http_header_bytes; ///< request line and headers (431)
+  std::size_t body_bytes_max = config::default_limits.http_body_bytes;     ///< (413)
+  std::size_t connections_max = 4'096;                                     ///< further ones are closed (503)
+  std::size_t pipeline_max = config::default_limits.pipelined_requests; ///< open requests of one connection
   std::size_t in_flight_max = 16'384;                ///< open requests of all connections (503)
   std::size_t memory_bytes_max = 256 * 1024 * 1024;  ///< request bodies and unwritten responses (503)
   std::size_t unwritten_bytes_max = 4 * 1024 * 1024; ///< responses of one connection
-  std::chrono::milliseconds idle_timeout{60'000};    ///< between requests
+  std::chrono::milliseconds idle_timeout = config::default_limits.idle_timeout; ///< between requests
   /// From the first byte to the end of the headers (408); also for the handshake of TLS.
-  std::chrono::milliseconds header_timeout{10'000};
+  std::chrono::milliseconds header_timeout = config::default_limits.header_timeout;
   /// For the request body (408) and for a write, each plus the time that its size takes at slowest_pace.
-  std::chrono::milliseconds body_timeout{30'000};
+  std::chrono::milliseconds body_timeout = config::default_limits.body_timeout;
   std::chrono::milliseconds write_timeout{30'000};
   std::size_t slowest_pace = 64 * 1024;            ///< bytes a second that a client must read or send
   std::chrono::milliseconds linger_timeout{1'000}; ///< for the client to read the last response

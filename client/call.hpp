@@ -42,9 +42,6 @@ using call_result =
     std::variant<command_result, query_result, cluster_status, snapshot_result, search_result,
                  transfer_result, member_result, backup_part, watch_result, access_listing, failure>;
 
-/// Begins the detail of an `unavailable` that is no outage: memory, disk or the table of leases is full.
-inline constexpr std::string_view no_room_prefix = "no room: ";
-
 struct call_answer {
   cluster_id cluster; ///< that the client talks to; none: no node has named it
   call_result result;

@@ -347,9 +347,9 @@ void call_tracker::on_result(call_map::iterator place, command_result& r, std::i
   case outcome::lease_full:
     return fail(place, failure_kind::conflict, "the lease has no room for more keys; nothing was applied");
   case outcome::leases_full:
-    return fail(place, failure_kind::unavailable,
-                std::string{no_room_prefix} +
-                    "the cluster holds as many leases as it may; nothing was applied");
+    return finish(place, failure{.kind = failure_kind::unavailable,
+                                 .detail = "the cluster holds as many leases as it may; nothing was applied",
+                                 .no_room = true});
   case outcome::user_unknown:
   case outcome::role_unknown:
   case outcome::token_unknown:
@@ -387,7 +387,9 @@ void call_tracker::on_refusal(call_map::iterator place, refusal& r, std::int64_t
   case refusal_kind::forbidden: return fail(place, or_unknown(*denial_of(r.kind)), std::move(r.detail));
   case refusal_kind::disk_full:
   case refusal_kind::memory_full:
-    return fail(place, or_unknown(failure_kind::unavailable), std::string{no_room_prefix} + r.detail);
+    return finish(place, failure{.kind = or_unknown(failure_kind::unavailable),
+                                 .detail = std::move(r.detail),
+                                 .no_room = true});
   case refusal_kind::not_possible:
     // For members and leaders the refusal describes the current state, whatever became of an earlier attempt.
     return fail(place, c.writes ? or_unknown(failure_kind::conflict) : failure_kind::conflict,

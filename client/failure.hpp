@@ -31,7 +31,8 @@ std::string_view to_string(failure_kind kind);
 
 struct failure {
   failure_kind kind = failure_kind::unavailable;
-  std::string detail; ///< one sentence for users
+  std::string detail;   ///< one sentence for users
+  bool no_room = false; ///< the cause is no outage: memory, disk or the table of leases is full
 
   friend bool operator==(const failure&, const failure&) = default;
 };

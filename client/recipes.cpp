@@ -82,7 +82,7 @@ public:
 
 private:
   static bool is_outage(const failure& why) {
-    if (why.detail.starts_with(no_room_prefix)) return false;
+    if (why.no_room) return false;
     return why.kind == failure_kind::unavailable || why.kind == failure_kind::timed_out ||
            why.kind == failure_kind::outcome_unknown;
   }

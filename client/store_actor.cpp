@@ -97,13 +97,18 @@ caf::error make_error(failure_kind kind) {
 }
 
 caf::error make_error(failure why) {
-  return {static_cast<std::uint8_t>(why.kind), error_category, caf::make_message(std::move(why.detail))};
+  auto context =
+      why.no_room ? caf::make_message(std::move(why.detail), true) : caf::make_message(std::move(why.detail));
+  return {static_cast<std::uint8_t>(why.kind), error_category, std::move(context)};
 }
 
 std::optional<failure> failure_of(const caf::error& why) {
   if (!why || why.category() != error_category) return std::nullopt;
   const auto& context = why.context();
-  return failure{static_cast<failure_kind>(why.code()),
+  const auto kind = static_cast<failure_kind>(why.code());
+  if (context.match_elements<std::string, bool>())
+    return failure{kind, context.get_as<std::string>(0), context.get_as<bool>(1)};
+  return failure{kind,
                  context.match_elements<std::string>() ? context.get_as<std::string>(0) : std::string{}};
 }
 

@@ -258,6 +258,8 @@ TEST(call_tracker, a_full_disk_and_a_wrong_request_are_not_repeated) {
   t.refuse(batch[1].id, refusal_kind::invalid);
   EXPECT_EQ(t.failure_of(full), failure_kind::unavailable);
   EXPECT_EQ(t.failure_of(wrong), failure_kind::invalid);
+  EXPECT_TRUE(std::get<failure>(t.results.at(full)).no_room);
+  EXPECT_FALSE(std::get<failure>(t.results.at(wrong)).no_room);
 }
 
 TEST(call_tracker, switching_nodes_does_not_resend_requests_the_old_node_still_has) {

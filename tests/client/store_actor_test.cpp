@@ -67,6 +67,13 @@ protected:
   }
 };
 
+TEST_F(store_actor_test, an_error_carries_the_whole_failure) {
+  for (const bool no_room : {false, true}) {
+    const failure why{failure_kind::unavailable, "the disk is full", no_room};
+    EXPECT_EQ(failure_of(make_error(why)), why);
+  }
+}
+
 TEST_F(store_actor_test, answers_actors_with_typed_results_and_errors) {
   fake_node node{cluster, [](const request&) { return reaction::serve; }};
   program_config config{[](auto& c) { configure(c); }};

@@ -27,7 +27,7 @@ troupe_library(http FOLDERS api http SOURCES ${CMAKE_CURRENT_BINARY_DIR}/docs_ui
 
 troupe_library(http_gateway FOLDERS gateway LINKS troupe::http troupe::messages prometheus-cpp::core spdlog::spdlog)
 
-troupe_library(http_embedder FOLDERS embedding LINKS troupe::search Boost::json CURL::libcurl)
+troupe_library(http_embedder FOLDERS embedding LINKS troupe::config troupe::search Boost::json CURL::libcurl)
 
 troupe_library(middleman FOLDERS peers LINKS troupe::messages troupe::tls CAF::io)
 target_precompile_headers(troupe_middleman PRIVATE <caf/all.hpp> <caf/io/all.hpp>)

@@ -1,6 +1,7 @@
 #include "net/embedding/endpoint_connection.hpp"
 
 #include "base/utf8.hpp"
+#include "config/url.hpp"
 #include "net/embedding/embedding_answer.hpp"
 
 #include <boost/json.hpp>
@@ -73,7 +74,7 @@ public:
       : options_(options), handle_(curl_easy_init()) {
     if (!handle_) return;
     const auto url = embeddings_url(options.url);
-    shown_url_ = url.substr(0, url.find('?')); // a query string may have a key
+    shown_url_ = config::without_query(url);
     add_header("Content-Type: application/json");
     add_header("Accept: application/json");
     // Otherwise libcurl sends "Expect: 100-continue" before a long body, and waits a second when the server

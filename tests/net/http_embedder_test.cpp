@@ -217,7 +217,7 @@ TEST_F(http_embedder_test, an_error_is_one_line_without_secrets) {
   o.url += "?key=hidden";
   o.key = "secret";
   const auto why = (*http_embedder::make(o))->embed("a").error().detail;
-  EXPECT_THAT(why, ::testing::StartsWith(s.url() + "/v1/embeddings: status 401: wrong key  *** x"));
+  EXPECT_THAT(why, ::testing::StartsWith(s.url() + "/v1/embeddings?***: status 401: wrong key  *** x"));
   EXPECT_LT(why.size(), 300U);
 }
 

@@ -64,6 +64,7 @@ report check_all(const history& recorded, const check_limits& limits) {
   r.merge(check_lists(h));
   r.merge(check_searches(h));
   r.merge(check_revisions(h));
+  r.merge(check_range_counts(h));
   r.merge(check_linearizability(h, limits));
   return r;
 }

@@ -48,6 +48,10 @@ report check_searches(const history& h);
 /// with a revision is the one written at that revision. A read at revision R misses no write up to R.
 report check_revisions(const history& h);
 
+/// A count at revision R includes every key whose last write up to R is a put, and no other. A write without
+/// a known revision may have come at any. check_revisions() sees to it that R is recent enough.
+report check_range_counts(const history& h);
+
 /// Runs all of the above on the history with_sums(). Also reports, as a violation of the rule "history", what
 /// no client can have recorded: a client with two operations at once, or a return before its call.
 report check_all(const history& h, const check_limits& limits = {});

@@ -11,7 +11,8 @@ namespace troupe::checkers {
 namespace {
 
 bool is_of_the_map(operation_kind kind) {
-  return kind != operation_kind::append && kind != operation_kind::list && kind != operation_kind::search;
+  return kind != operation_kind::append && kind != operation_kind::list && kind != operation_kind::search &&
+         !is_count(kind);
 }
 
 /// A transaction that only deletes takes a revision only if a key was present, and its answer does not show

@@ -56,6 +56,8 @@ std::string_view to_string(operation_kind kind) {
   case operation_kind::append: return "append";
   case operation_kind::list: return "list";
   case operation_kind::search: return "search";
+  case operation_kind::count: return "count";
+  case operation_kind::past_count: return "past_count";
   case operation_kind::final_read: return "final";
   }
   return "?";
@@ -168,6 +170,13 @@ operation make_search(std::string word, std::vector<cell> hits) {
   return op;
 }
 
+operation make_count(std::string prefix, std::uint64_t count, bool past) {
+  auto op = of(past ? operation_kind::past_count : operation_kind::count);
+  op.word = std::move(prefix);
+  op.count = count;
+  return op;
+}
+
 operation make_final_read(std::string node, std::string prefix, std::vector<cell> reads) {
   auto op = of(operation_kind::final_read);
   op.node = std::move(node);
@@ -187,6 +196,7 @@ std::string describe(const operation& op) {
   if (!op.matched) out.append(" (did not hold)");
   add_cells(out, "writes", op.writes, " = ");
   add_cells(out, "reads", op.reads, " is ");
+  if (is_count(op.kind)) out.append(" is ").append(std::to_string(op.count));
   if (op.kind == operation_kind::list) out.append(" with ").append(std::to_string(op.elements.size()));
   for (const auto& element : op.elements) {
     if (out.size() > described_bytes_max) break;

@@ -33,12 +33,17 @@ enum class operation_kind {
   append,      ///< adds the element `word` to the list in `key`; once acknowledged, it is in there
   list,        ///< the elements of the list in `key`, in order
   search,      ///< linearizable: the keys whose value has `word` among its blank-separated words
+  count,       ///< linearizable: the number of keys under the prefix `word`
+  past_count,  ///< the same at a revision that the client chose
   final_read,  ///< a node's whole state under a prefix when all faults are healed and all clients have ended
 };
 std::string_view to_string(operation_kind kind);
 /// Whether the answer tells if anything was deleted (operation::matched), and so took a revision.
 constexpr bool is_erase(operation_kind kind) {
   return kind == operation_kind::erase || kind == operation_kind::erase_range;
+}
+constexpr bool is_count(operation_kind kind) {
+  return kind == operation_kind::count || kind == operation_kind::past_count;
 }
 
 enum class outcome_kind {
@@ -73,9 +78,10 @@ struct operation {
   std::vector<cell> reads;           ///< of a search the hits, without values
   std::string key;                   ///< of increment, append and list
   std::vector<std::string> elements; ///< of list
-  /// Of append the element, of search the word, of erase_range and final_read the prefix.
+  /// Of append the element, of search the word, of erase_range, counts and final_read the prefix.
   std::string word;
-  std::string node; ///< the node that was asked; may be empty, except for final_read
+  std::string node;        ///< the node that was asked; may be empty, except for final_read
+  std::uint64_t count = 0; ///< of count and past_count
 
   friend bool operator==(const operation&, const operation&) = default;
 };
@@ -117,6 +123,7 @@ void set_sum(operation& increment, std::int64_t sum);
 operation make_append(std::string key, std::string element);
 operation make_list(std::string key, std::vector<std::string> elements);
 operation make_search(std::string word, std::vector<cell> hits);
+operation make_count(std::string prefix, std::uint64_t count = 0, bool past = false);
 operation make_final_read(std::string node, std::string prefix, std::vector<cell> reads);
 
 /// One operation as text for people, cut to about 400 bytes.

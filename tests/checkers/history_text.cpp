@@ -8,11 +8,12 @@ namespace troupe::checkers {
 
 namespace {
 
-constexpr std::array kinds{operation_kind::get,         operation_kind::put,      operation_kind::erase,
-                           operation_kind::erase_range, operation_kind::cas,      operation_kind::txn,
-                           operation_kind::transfer,    operation_kind::snapshot, operation_kind::increment,
-                           operation_kind::append,      operation_kind::list,     operation_kind::search,
-                           operation_kind::final_read};
+constexpr std::array kinds{
+    operation_kind::get,         operation_kind::put,        operation_kind::erase,
+    operation_kind::erase_range, operation_kind::cas,        operation_kind::txn,
+    operation_kind::transfer,    operation_kind::snapshot,   operation_kind::increment,
+    operation_kind::append,      operation_kind::list,       operation_kind::search,
+    operation_kind::count,       operation_kind::past_count, operation_kind::final_read};
 constexpr std::array outcomes{outcome_kind::ok, outcome_kind::failed, outcome_kind::unknown};
 
 bool stands_for_itself(char c) {
@@ -147,6 +148,7 @@ bool parse_detail(std::string_view word, operation& op) {
   case 'k': return op.key.empty() && parse_escaped(rest, op.key);
   case 'q': return op.word.empty() && parse_escaped(rest, op.word);
   case 'n': return op.node.empty() && parse_escaped(rest, op.node);
+  case 't': return is_count(op.kind) && op.count == 0 && parse_number(rest, op.count);
   case 'e': return op.kind == operation_kind::list && parse_escaped(rest, op.elements.emplace_back());
   default: return false;
   }
@@ -194,6 +196,7 @@ std::string format_operation(const operation& op) {
   for (const auto& element : op.elements)
     add_word(out, " e:", element);
   if (!op.word.empty()) add_word(out, " q:", op.word);
+  if (op.count != 0) out.append(" t:").append(std::to_string(op.count));
   if (!op.node.empty()) add_word(out, " n:", op.node);
   out += '\n';
   return out;

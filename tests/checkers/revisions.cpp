@@ -71,7 +71,9 @@ private:
   void check_real_time() {
     std::vector<std::size_t> by_call;
     for (std::size_t i = 0; i < ops_.size(); ++i)
-      if (ops_[i].outcome == outcome_kind::ok && ops_[i].revision != 0) by_call.push_back(i);
+      if (ops_[i].outcome == outcome_kind::ok && ops_[i].revision != 0 &&
+          ops_[i].kind != operation_kind::past_count)
+        by_call.push_back(i);
     auto by_return = by_call;
     std::stable_sort(by_call.begin(), by_call.end(),
                      [&](std::size_t a, std::size_t b) { return ops_[a].called < ops_[b].called; });

@@ -54,6 +54,9 @@ struct snapshot_received {
   std::uint64_t bytes = 0;         ///< of its file
 };
 
+/// The file of a backup is closed when nobody has read it for so long.
+inline constexpr std::int64_t backup_silence_ms = 60'000;
+
 /// Answers a client's backup_request with a part of a snapshot file, or refuses it.
 struct backup_read {
   answer_sink_actor caller;

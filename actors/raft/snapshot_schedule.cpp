@@ -1,7 +1,6 @@
 #include "actors/raft/snapshot_schedule.hpp"
 
 #include "actors/raft/refusals.hpp"
-#include "actors/storage/backup_files.hpp"
 #include "base/assert.hpp"
 
 #include <algorithm>
@@ -25,8 +24,8 @@ void snapshot_schedule::accept(const request& r, const backup_request& backup,
                                const answer_sink_actor& caller) {
   if (!ctx_.core) return ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));
   if (backup.offset > 0 || newest().index >= backup.covers) {
-    backups_silent_ = ctx_.due_in(backup_files::silence_ms + 1'000);
-    return ctx_.out.send(backup_read{caller, r.id, backup, ctx_.due_in(backup_files::silence_ms)});
+    backups_silent_ = ctx_.due_in(backup_silence_ms + 1'000);
+    return ctx_.out.send(backup_read{caller, r.id, backup, ctx_.due_in(backup_silence_ms)});
   }
   if (failed_) return ctx_.answers.refuse(caller, r.id, failed_->why);
   // A node that lacks the entry applies it first.

@@ -18,7 +18,6 @@ namespace troupe {
 class backup_files {
 public:
   static constexpr std::size_t open_max = 4;
-  static constexpr std::int64_t silence_ms = 60'000;
   static constexpr std::size_t part_bytes = 1024 * 1024;
 
   /// The requested part. Offset 0 opens `newest`, which the caller knows to cover what the request wants, or
@@ -27,7 +26,7 @@ public:
   result<std::variant<backup_part, refusal>> read(file_system& files,
                                                   const std::optional<storage::snapshot_info>& newest,
                                                   const backup_request& what, deadline silent);
-  /// Closes the files that nobody has read for silence_ms.
+  /// Closes the files whose deadline `silent` has passed.
   void close_silent(std::int64_t now_ms);
   /// A removed file takes disk space while it is open.
   void close_all_but(index_t snapshot);

@@ -1,5 +1,6 @@
 // Backups: what a snapshot has to cover, when one is written for them, and the files that they read.
 
+#include "actors/messages/snapshotter_messages.hpp"
 #include "actors/raft/client_reads.hpp"
 #include "actors/raft/snapshot_schedule.hpp"
 #include "actors/storage/backup_files.hpp"
@@ -24,7 +25,7 @@ protected:
   std::variant<backup_part, refusal> read(std::uint64_t transfer, std::uint64_t offset,
                                           std::int64_t now_ms = 1'000) {
     return *files.read(disk, newest, {transfer, newest->meta.index, offset},
-                       deadline{now_ms, backup_files::silence_ms});
+                       deadline{now_ms, backup_silence_ms});
   }
   std::string bytes_of(const std::variant<backup_part, refusal>& answered) {
     auto* part = std::get_if<backup_part>(&answered);
@@ -71,7 +72,7 @@ TEST_F(backup_files_test, few_are_open_at_once_and_the_silent_ones_are_closed) {
   bytes_of(read(1, 0)); // beginning again needs no further file
   files.close_silent(2'000);
   bytes_of(read(1, 1, 2'000));
-  files.close_silent(2'000 + backup_files::silence_ms);
+  files.close_silent(2'000 + backup_silence_ms);
   EXPECT_EQ(refusal_of(read(2, 1)), refusal_kind::not_possible);
   bytes_of(read(1, 2));
   bytes_of(read(99, 0));
@@ -173,7 +174,7 @@ TEST_F(backup_request_test, has_its_file_closed_when_it_is_silent) {
   ask(1, 1, 100);
   auto silent = n1.out.drain<backup_read>().at(0).silent;
   bool closed = false;
-  for (int seconds = 0; seconds < 2 * backup_files::silence_ms / 1'000; ++seconds) {
+  for (int seconds = 0; seconds < 2 * backup_silence_ms / 1'000; ++seconds) {
     n1.ctx.now_ms += 1'000;
     snapshots.maintain();
     for (auto& now : n1.out.drain<close_silent>())

@@ -18,24 +18,25 @@ def check_includes(path, text):
         if is_system:
             yield from _check_system(path, folder, line, name)
         else:
-            yield from _check_own(folder, line, name)
+            yield from _check_own(path, line, name)
             yield from _check_layer(path, line, name)
 
 
-def _check_own(folder, line, name):
-    target = folder_of(name)
+def _check_own(path, line, name):
+    folder, target, directory = folder_of(path), folder_of(name), path.rpartition("/")[0]
+    rule = directory if directory in rules.MAY_INCLUDE else folder
     if "/" not in name or ".." in name.split("/"):
         yield line, f'"{name}": project headers are included from the root, as "folder/file.hpp"'
     elif target not in rules.CHECKED_FOLDERS:
         yield line, f'"{name}": {folder}/ may not include from {target}/'
-    elif target != folder and not {target, name, name.rpartition("/")[0] + "/"} & set(rules.MAY_INCLUDE[folder]):
-        yield line, f'"{name}": {folder}/ may not include this'
+    elif target != folder and not {target, name, name.rpartition("/")[0] + "/"} & set(rules.MAY_INCLUDE[rule]):
+        yield line, f'"{name}": {rule}/ may not include this'
 
 
 def _check_layer(path, line, name):
     layer, target = path.rpartition("/")[0], name.rpartition("/")[0]
     if layer in rules.SUBFOLDER_MAY_INCLUDE and folder_of(target) == folder_of(layer):
-        if target != layer and target not in rules.SUBFOLDER_MAY_INCLUDE[layer]:
+        if target != layer and not {target, name} & set(rules.SUBFOLDER_MAY_INCLUDE[layer]):
             yield line, f'"{name}": {layer}/ may not include this'
 
 

@@ -25,18 +25,22 @@ MAY_INCLUDE = {
     # The external embedding service is an embedder like the built-in one, and cuts texts by the same rules.
     "net": ("messages", "command", "base", "config", "search/model/embedder.hpp", "search/model/passages.hpp"),
     "node": PURE + ACTOR_SIDE,
-    # The command line refuses the names, addresses and times that a cluster file may not have, by the same checks.
-    # A client actor announces the same message types as a node and dials as carefully (net/peers/middleman.hpp); the command
-    # line reads and writes the JSON of the HTTP interface, by the same code.
+    # A client actor announces the same message types as a node and dials as carefully (net/peers/middleman.hpp). Names,
+    # addresses and times that a cluster file may not have are refused by the same checks.
     "client": ("messages/client_protocol.hpp", "messages/tick.hpp", "messages/type_ids.hpp", "messages/dialer.hpp",
-               "net/peers/middleman.hpp", "net/json/",
-               # It draws tokens and hashes passwords itself, so that neither travels.
-               "net/secrets/secrets.hpp",
-               # A backup is a snapshot file, which the command line checks, and restores key by key.
-               "storage/snapshots/snapshot_file.hpp", "storage/snapshots/read_view.hpp", "config/member.hpp", "config/units.hpp", "command", "base"),
+               "net/peers/middleman.hpp", "config/member.hpp", "config/units.hpp", "command", "base"),
+    # A directory that is listed here has its own rule, in the place of that of its folder.
+    "client/cli": ("net/json/", "config/member.hpp", "config/units.hpp", "command", "base",
+                   # It draws tokens and hashes passwords itself, so that neither travels.
+                   "net/secrets/secrets.hpp",
+                   # A backup is a snapshot file, which the command line checks, and restores key by key.
+                   "storage/snapshots/snapshot_file.hpp", "storage/snapshots/read_view.hpp"),
+    "client/import": ("net/json/", "config/units.hpp", "command", "base"),
+    "client/files": ("base",),
+    "net/json": ("config/units.hpp", "command", "base"),
 }
 
-# The layers within a folder: a subfolder listed here may include itself and these of its folder, and nothing else of it.
+# The layers within a folder: a subfolder listed here may include itself and these directories or headers of its folder.
 SUBFOLDER_MAY_INCLUDE = {
     # The HTTP server knows no routes, and the routes know no actors. The gateway joins both.
     "net/json": (),
@@ -51,7 +55,21 @@ SUBFOLDER_MAY_INCLUDE = {
     "storage/folder": (),
     "storage/log": (),
     "storage/snapshots": ("storage/state",),
-    "storage/state": (),
+    "storage/state": ("storage/state/operations/operations.hpp",),
+    "storage/state/operations": ("storage/state",),
+    # An operation knows the values that it is made of, but not the transactions, commands and codecs that hold it.
+    "command/operations": ("command/format_version.hpp", "command/key_end.hpp", "command/key_ranges.hpp",
+                           "command/key_value.hpp", "command/limits.hpp", "command/vectors.hpp"),
+    # Actors know each other only by their messages.
+    "actors/messages": (),
+    "actors": ("actors/messages",),
+    **{f"actors/{name}": ("actors/messages", "actors/answer_collector.hpp", "actors/audit.hpp", "actors/steady_clock.hpp")
+       for name in ("cluster", "raft", "search", "storage", "watch")},
+    # The library knows nothing of the command line, and the readers of files know no cluster.
+    "client": (),
+    "client/files": (),
+    "client/import": ("client/files",),
+    "client/cli": ("client", "client/files", "client/import"),
     # Text and vectors know nothing of each other, nor of the model. The engine stands on all of them.
     "search/documents": (),
     "search/words": ("search/documents",),

@@ -89,6 +89,34 @@ class includes(unittest.TestCase):
                            ("node/a.cpp", "net/gateway/gateway.hpp"), ("net/http/a.cpp", "base/result.hpp")):
             self.assert_fine(path, f'#include "{name}"')
 
+    def test_actors_know_each_other_only_by_their_messages(self):
+        directories = ("cluster", "raft", "search", "storage", "watch")
+        for one in directories:
+            self.assert_fine(f"actors/{one}/a.cpp", '#include "actors/messages/raft_messages.hpp"')
+            self.assert_fine(f"actors/{one}/a.cpp", '#include "actors/audit.hpp"')
+            self.assert_refused(f"actors/{one}/a.cpp", '#include "actors/supervisor_actor.hpp"')
+            for other in {f"actors/{name}" for name in directories if name != one} | {"actors", "actors/messages"}:
+                self.assert_refused(f"{other}/a.hpp", f'#include "actors/{one}/b.hpp"')
+
+    def test_directories_with_rules_of_their_own(self):
+        for path, fine, refused in (
+                ("client/a.cpp", "net/peers/middleman.hpp", "net/json/text.hpp"),
+                ("client/a.cpp", "client/call.hpp", "client/cli/json.hpp"),
+                ("client/cli/a.cpp", "net/json/documents.hpp", "net/api/api.hpp"),
+                ("client/cli/a.cpp", "client/import/source.hpp", "net/http/message.hpp"),
+                ("client/import/a.cpp", "client/files/text_reader.hpp", "client/client.hpp"),
+                ("client/import/a.cpp", "net/json/json.hpp", "client/cli/commands.hpp"),
+                ("client/files/a.cpp", "base/result.hpp", "command/limits.hpp"),
+                ("client/files/a.cpp", "client/files/decoder.hpp", "client/import/source.hpp"),
+                ("net/json/a.cpp", "command/request.hpp", "messages/requests.hpp"),
+                ("net/json/a.cpp", "config/units.hpp", "net/http/message.hpp"),
+                ("command/operations/a.hpp", "command/key_end.hpp", "command/transaction.hpp"),
+                ("storage/state/operations/a.cpp", "storage/state/write_transaction.hpp", "storage/log/wal.hpp"),
+                ("storage/state/a.cpp", "storage/state/operations/operations.hpp", "storage/state/operations/put.hpp"),
+        ):
+            self.assert_fine(path, f'#include "{fine}"')
+            self.assert_refused(path, f'#include "{refused}"')
+
     def test_system_headers_that_pure_folders_may_not_have(self):
         for name in ("caf/all.hpp", "thread", "mutex", "atomic", "condition_variable", "future", "random", "iostream",
                      "spdlog/spdlog.h", "boost/asio.hpp", "gtest/gtest.h", "sys/socket.h", "pthread.h", "CLI/CLI.hpp"):

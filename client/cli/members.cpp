@@ -3,6 +3,7 @@
 #include "client/cli/commands.hpp"
 #include "client/cli/json.hpp"
 #include "client/cli/options.hpp"
+#include "client/cli/progress.hpp"
 #include "client/cli/table.hpp"
 #include "config/member.hpp"
 
@@ -18,7 +19,7 @@ namespace {
 using clock = std::chrono::steady_clock;
 
 constexpr auto promote_again_after = std::chrono::milliseconds(200);
-constexpr auto word_of_progress_after = std::chrono::seconds(5);
+constexpr std::chrono::milliseconds ask_for_progress_after{1'000};
 
 std::string sentence(const cli_options& o, const member_result& done, std::string_view what) {
   return o.node + " " + std::string(what) + (done.changed ? "" : " already") + ": " +
@@ -65,11 +66,30 @@ bool may_pass(const failure& why) {
   return why.kind != failure_kind::invalid;
 }
 
+struct learner_progress {
+  std::uint64_t entries = 0; ///< of the leader's log that it has
+  std::uint64_t total = 0;   ///< 0: not known
+  bool needs_snapshot = false;
+};
+
+/// Only the leader knows, and tells only a caller who may monitor. Promoting goes on without an answer.
+learner_progress progress_of_learner(cli_options o) {
+  o.client.timeout = std::min(o.client.timeout, ask_for_progress_after);
+  const auto status = status_of_leader(o);
+  if (!status || status->role != node_role::leader) return {};
+  for (const auto& m : status->members)
+    if (m.id.name == o.node)
+      return {m.match.value, status->last.value, m.match.value + 1 < status->first.value};
+  return {};
+}
+
 /// Tries to promote the learner until it has caught up or the time is over. Other reasons for a refusal are
 /// temporary, and so is a change of leader that leaves the outcome open.
 result<member_result> promote_when_ready(client& store, const cli_options& o) {
   const auto end = clock::now() + std::chrono::milliseconds(o.wait_ms);
-  auto word_at = clock::now() + word_of_progress_after;
+  progress line{o, "waiting for " + o.node, progress::unit::entries};
+  learner_progress learner;
+  auto ask_at = clock::now() + ask_for_progress_after;
   bool unknown = false; // an attempt has an unknown outcome and may still take effect
   while (true) {
     auto done = store.change_members({member_action::promote, node_id{o.node}, {}});
@@ -84,10 +104,12 @@ result<member_result> promote_when_ready(client& store, const cli_options& o) {
               (unknown ? " is a member and may or may not vote yet" : " is a learner and does not vote yet") +
               "; go on with troupe member promote " + o.node + " (" + why.detail + ")"};
     }
-    if (!o.json_output && clock::now() >= word_at) {
-      report(o, "waiting", why.detail);
-      word_at = clock::now() + word_of_progress_after;
+    if (!o.json_output && clock::now() >= ask_at) {
+      learner = progress_of_learner(o);
+      ask_at = clock::now() + ask_for_progress_after;
     }
+    line.set_note(learner.needs_snapshot ? "it needs a snapshot first; " + why.detail : why.detail);
+    line.show(learner.entries, learner.total);
     std::this_thread::sleep_for(promote_again_after);
   }
 }

@@ -2,48 +2,60 @@
 
 #include "client/cli/table.hpp"
 
+#include <sys/ioctl.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cstdio>
+#include <cstdlib>
+#include <string_view>
 #include <utility>
 
 namespace troupe::client {
 
 namespace {
 
-constexpr auto pause_between_lines = std::chrono::milliseconds(200);
-constexpr std::uint64_t bar_columns = 20;
+constexpr auto pause_between_samples = std::chrono::milliseconds(200);
+constexpr auto pause_between_plain_lines = std::chrono::seconds(5);
+
+progress_meter::amount_text amount_text_for(progress::unit counted) {
+  if (counted == progress::unit::bytes) return size_of;
+  if (counted == progress::unit::keys) return [](std::uint64_t n) { return std::to_string(n) + " keys"; };
+  return [](std::uint64_t n) { return std::to_string(n) + " entries"; };
+}
+
+bool can_redraw() {
+  const char* terminal = std::getenv("TERM");
+  return ::isatty(STDERR_FILENO) != 0 && !(terminal && std::string_view{terminal} == "dumb");
+}
+
+std::size_t terminal_columns() {
+  winsize window{};
+  return ::ioctl(STDERR_FILENO, TIOCGWINSZ, &window) == 0 && window.ws_col > 0 ? window.ws_col : 80;
+}
 
 } // namespace
 
 progress::progress(const cli_options& o, std::string what, unit counted)
-    : what_(std::move(what)), unit_(counted), on_terminal_(!o.json_output && ::isatty(STDERR_FILENO) != 0) {}
+    : options_(&o), meter_(std::move(what), amount_text_for(counted)), on_terminal_(can_redraw()),
+      next_plain_line_(began_ + pause_between_plain_lines) {}
 
 progress::~progress() {
-  if (printed_ != clock::time_point{}) std::fputs("\r\033[K", stderr);
+  if (drawn_) std::fputs("\r\033[K", stderr);
 }
 
 void progress::show(std::uint64_t done, std::uint64_t total) {
   const auto now = clock::now();
-  if (!on_terminal_ || now - printed_ < pause_between_lines) return;
-  printed_ = now;
-  const auto text_of = [this](std::uint64_t n) {
-    return unit_ == unit::bytes ? size_of(n) : std::to_string(n) + " keys";
-  };
-  auto line = "\r" + what_;
-  if (total > 0) {
-    const auto part = std::min(done, total) * 100 / total;
-    const auto filled = part * bar_columns / 100;
-    line += "  [" + std::string(filled, '#') + std::string(bar_columns - filled, '.') + "]  " +
-            std::to_string(part) + " %";
+  if (options_->json_output || now < next_sample_) return;
+  next_sample_ = now + pause_between_samples;
+  const auto elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(now - began_);
+  meter_.record(static_cast<std::uint64_t>(elapsed.count()), done, total);
+  if (on_terminal_) {
+    std::fputs(("\r" + meter_.terminal_line(terminal_columns()) + "\033[K").c_str(), stderr);
+    drawn_ = true;
+  } else if (now >= next_plain_line_) {
+    report(*options_, "progress", meter_.plain_line());
+    next_plain_line_ = now + pause_between_plain_lines;
   }
-  if (done > 0) {
-    const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(now - began_).count();
-    line += "  " + text_of(done) + (total > 0 ? " of " + text_of(total) : "") + ", " +
-            text_of(done * 1'000 / static_cast<std::uint64_t>(std::max<std::int64_t>(ms, 1))) + "/s";
-  }
-  std::fputs((line + "\033[K").c_str(), stderr);
 }
 
 } // namespace troupe::client

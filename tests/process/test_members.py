@@ -177,6 +177,7 @@ def test_a_new_member_is_promoted_though_the_majority_was_away_meanwhile(tmp_pat
                 node.kill()
             wait_until(lambda: asked.poll() is not None or b"waiting" in said.read_bytes(), 30, "a word of progress")
             assert asked.poll() is None, said.read_bytes()
+            assert said.read_bytes().startswith(b"troupe: progress: waiting for n4") and b"\r" not in said.read_bytes()
             for node in away:
                 node.start()
             told.unlink()

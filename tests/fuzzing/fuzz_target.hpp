@@ -44,6 +44,7 @@ extern const target search_value;
 extern const target snapshot_chunks;
 extern const target snapshot_file;
 extern const target start_line;
+extern const target text_file;
 extern const target vector_files;
 
 /// Aborts with this message unless `holds`.

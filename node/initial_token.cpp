@@ -1,5 +1,6 @@
 #include "node/initial_token.hpp"
 
+#include "client/files/secret_file.hpp"
 #include "config/read_file.hpp"
 #include "net/secrets/secrets.hpp"
 
@@ -18,20 +19,8 @@ error unusable_token(const std::string& why) {
   return {errc::invalid_argument, "--initial-admin-token-file: " + why};
 }
 
-std::string_view without_padding(std::string_view text) {
-  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-  constexpr std::string_view blanks = " \t\r\n";
-  if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
-  text = text.substr(0, text.find_last_not_of(blanks) + 1);
-  // Not line ends: clients take the first line of a token file.
-  return text.substr(std::min(text.find_first_not_of(" \t"), text.size()));
-}
-
 /// Continues a sentence that begins with the name of the file; empty if the token is fine.
 std::string flaw_of(std::string_view token) {
-  if (token.starts_with("\xFF\xFE") || token.starts_with("\xFE\xFF"))
-    return "is UTF-16; save it as ASCII or UTF-8";
-  if (token.find_first_of("\r\n") != std::string_view::npos) return "has more than one line";
   if (!std::ranges::all_of(token, [](char c) { return c >= ' ' && c <= '~'; }))
     return "has a character that is not printable ASCII";
   if (token.size() >= initial_token_bytes_min && token.size() <= initial_token_bytes_max) return {};
@@ -48,10 +37,11 @@ result<std::function<add_token()>> read_initial_token(const std::string& file) {
   if (!text)
     return unusable_token(text.error().code == errc::too_large ? file + " is too long for a token"
                                                                : text.error().detail);
-  const auto token = without_padding(*text);
-  if (const auto flaw = flaw_of(token); !flaw.empty()) return unusable_token(file + " " + flaw);
+  const auto token = files::read_sole_token(files::byte_source::of_bytes(*text, file));
+  if (!token) return unusable_token(token.error().detail);
+  if (const auto flaw = flaw_of(*token); !flaw.empty()) return unusable_token(file + " " + flaw);
   // The time counts from the proposal, which may be long after the start.
-  return std::function<add_token()>{[hash = net::hash_of_token(token)] {
+  return std::function<add_token()>{[hash = net::hash_of_token(*token)] {
     return net::token_from_now(hash, std::string{admin_name}, "initial-admin-token-file",
                                net::token_ttl_default);
   }};

@@ -4,11 +4,11 @@
 #include "base/utc_text.hpp"
 #include "client/command_line.hpp"
 #include "config/load.hpp"
-#include "config/read_file.hpp"
 #include "node/certificate_watch.hpp"
 #include "node/initial_token.hpp"
 #include "node/machine_memory.hpp"
 #include "node/node.hpp"
+#include "node/text_file.hpp"
 
 #include <cstdio>
 #include <cstdlib>
@@ -88,8 +88,8 @@ int main(int argc, char** argv) {
   } catch (const CLI::ParseError& e) {
     return app.exit(e) == 0 ? 0 : static_cast<int>(exit_code::refused);
   }
-  auto config = troupe::config::load_node(flags, from_environment, troupe::config::read_file,
-                                          troupe::memory_of_process());
+  auto config =
+      troupe::config::load_node(flags, from_environment, troupe::read_text_file, troupe::memory_of_process());
   if (!config) {
     std::fprintf(stderr, "trouped: %s\n", config.error().detail.c_str());
     return static_cast<int>(exit_code::refused);

@@ -1,6 +1,7 @@
 #include "node/search_setup.hpp"
 
 #include "actors/steady_clock.hpp"
+#include "client/files/secret_file.hpp"
 #include "config/read_file.hpp"
 #include "net/embedding/http_embedder.hpp"
 #include "search/model/use_model.hpp"
@@ -12,7 +13,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <fstream>
 #include <string>
 
 namespace troupe {
@@ -51,16 +51,16 @@ result<factory> builtin_factory(const config::embedding_settings& e) {
 
 result<std::string> read_key(const std::string& path) {
   constexpr std::size_t key_bytes_max = 4'096;
-  std::ifstream in{path, std::ios::binary};
-  std::string key;
-  if (!in || !std::getline(in, key))
-    return error{errc::not_found, "[embedding] api_key_file: cannot read " + path};
-  while (!key.empty() && (key.back() == '\r' || key.back() == ' '))
-    key.pop_back();
-  bool printable = std::all_of(key.begin(), key.end(), [](unsigned char c) { return c > 0x20 && c < 0x7f; });
-  if (key.empty() || key.size() > key_bytes_max || !printable)
-    return error{errc::invalid_argument,
-                 "[embedding] api_key_file: " + path + " holds no key in its first line"};
+  const auto unusable = [](const error& why) {
+    return error{why.code, "[embedding] api_key_file: " + why.detail};
+  };
+  auto from = files::byte_source::open(path);
+  if (!from) return unusable({errc::not_found, "cannot read " + from.error().detail});
+  auto key = files::read_token(std::move(*from));
+  if (!key) return unusable(key.error());
+  const bool printable = std::ranges::all_of(*key, [](unsigned char c) { return c > 0x20 && c < 0x7f; });
+  if (key->size() > key_bytes_max || !printable)
+    return unusable({errc::invalid_argument, path + " holds no key in its first line"});
   return key;
 }
 
@@ -69,7 +69,8 @@ result<void> check_ca_file(const std::string& path) {
   const auto text = config::read_file(path);
   if (!text) return error{text.error().code, "[embedding] ca_file: " + text.error().detail};
   if (text->find("CERTIFICATE-----") == std::string::npos)
-    return error{errc::invalid_argument, "[embedding] ca_file: " + path + " holds no certificate in PEM"};
+    return error{errc::invalid_argument,
+                 "[embedding] ca_file: " + path + " holds no certificate in PEM, saved as ASCII or UTF-8"};
   return {};
 }
 

@@ -1,8 +1,8 @@
 #include "client/cli/access.hpp"
 
 #include "base/utc_text.hpp"
-#include "client/cli/input.hpp"
 #include "client/cli/options.hpp"
+#include "client/files/secret_file.hpp"
 #include "command/key_ranges.hpp"
 #include "net/json/documents.hpp"
 #include "net/secrets/secrets.hpp"
@@ -29,28 +29,16 @@ struct access_arguments {
   std::int64_t ttl_ms = std::chrono::milliseconds{net::token_ttl_default}.count();
 };
 
-result<std::string> first_line_of(const std::string& file) {
-  auto from = input::open(file, "FILE");
-  if (!from) return from.error();
-  const auto read = from->next_line();
-  if (!read) return read.error();
-  auto line = read->value_or("");
-  if (line.ends_with('\r')) line.pop_back();
-  if (line.empty()) return failure{failure_kind::invalid, "the first line of " + file + " is empty"};
-  return line;
+result<std::string> secret_or_failure(troupe::result<std::string> secret) {
+  if (!secret) return failure{failure_kind::invalid, secret.error().detail};
+  return std::move(*secret);
 }
 
-/// Without the byte order mark and the blanks that editors leave, as a node reads its first token.
-result<std::string> token_in(const std::string& file) {
-  const auto line = first_line_of(file);
-  if (!line) return line.error();
-  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-  constexpr std::string_view blanks = " \t\r";
-  const auto begin =
-      line->find_first_not_of(blanks, line->starts_with(byte_order_mark) ? byte_order_mark.size() : 0);
-  if (begin == std::string::npos)
-    return failure{failure_kind::invalid, "the first line of " + file + " is empty"};
-  return line->substr(begin, line->find_last_not_of(blanks) + 1 - begin);
+result<std::string> secret_in(const std::string& file,
+                              troupe::result<std::string> (*read)(files::byte_source)) {
+  auto from = files::byte_source::open_argument(file, "FILE");
+  if (!from) return secret_or_failure(from.error());
+  return secret_or_failure(read(std::move(*from)));
 }
 
 exit_code wrong_argument(const cli_options& o, const error& why) {
@@ -80,9 +68,11 @@ exit_code run_user_put(const cli_options& o, const access_arguments& a) {
   put_user user{a.name};
   if (a.no_roles || !a.roles.empty()) user.roles = a.roles;
   if (!a.password_file.empty()) {
-    const auto password = first_line_of(a.password_file);
+    const auto password = secret_in(a.password_file, files::read_password);
     if (!password) return say(o, password.error());
     if (auto valid = net::validate_password(*password); !valid) return wrong_argument(o, valid.error());
+    if (!o.json_output && (password->starts_with(' ') || password->ends_with(' ')))
+      report(o, "note", "the spaces at the beginning or end of the line are part of the password");
     const auto hash = net::hash_password(*password);
     if (!hash) return say(o, {failure_kind::unavailable, hash.error().detail});
     user.password = *hash;
@@ -139,11 +129,13 @@ exit_code run_listing(const cli_options& o, const access_arguments&) {
 } // namespace
 
 result<std::string> read_token(const std::string& file) {
-  if (!file.empty()) return token_in(file);
+  if (!file.empty()) return secret_in(file, files::read_token);
   const char* variable = std::getenv("TROUPE_TOKEN");
+  if (!variable) return std::string{};
   // Without a token the command would have all rights at a peer port.
-  if (variable && *variable == '\0') return failure{failure_kind::invalid, "TROUPE_TOKEN is set, but empty"};
-  return std::string{variable ? variable : ""};
+  if (*variable == '\0') return failure{failure_kind::invalid, "TROUPE_TOKEN is set, but empty"};
+  // $(cat FILE) keeps a byte order mark and a CR.
+  return secret_or_failure(files::read_token(files::byte_source::of_bytes(variable, "TROUPE_TOKEN")));
 }
 
 void add_access_commands(CLI::App& app, cli_actions& actions) {

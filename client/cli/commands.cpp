@@ -1,8 +1,8 @@
 #include "client/cli/commands.hpp"
 
-#include "client/cli/input.hpp"
 #include "client/cli/json.hpp"
 #include "client/cli/options.hpp"
+#include "client/cli/text_input.hpp"
 #include "net/json/transaction.hpp"
 
 #include <unistd.h>
@@ -15,17 +15,10 @@ namespace {
 
 constexpr std::uint32_t page_items = 1'000;
 
-/// `path` as for input::open.
-result<std::string> read_input(const std::string& path, const std::string& missing) {
-  auto from = input::open(path, missing);
-  if (!from) return from.error();
-  return from->read_all();
-}
-
 /// The value for put: from --file, otherwise the argument, otherwise standard input.
 result<std::string> value_to_put(const cli_options& o) {
   if (o.file.empty() && o.value && *o.value != "-") return *o.value;
-  return read_input(o.file.empty() ? o.value.value_or("") : o.file, "VALUE");
+  return read_bytes(o.file.empty() ? o.value.value_or("") : o.file, "VALUE");
 }
 
 std::string at_revision(revision_t revision) {
@@ -129,7 +122,7 @@ exit_code run_incr(const cli_options& o) {
 }
 
 exit_code run_bulk(const cli_options& o) {
-  auto text = read_input(o.file, "FILE");
+  auto text = read_text(o.file, "FILE", o.encoding);
   if (!text) return say(o, text.error());
   auto write = bulk_from_json(*text);
   if (!write) return say(o, write.error());
@@ -142,7 +135,7 @@ exit_code run_bulk(const cli_options& o) {
 }
 
 exit_code run_txn(const cli_options& o) {
-  auto text = read_input(o.file, "FILE");
+  auto text = read_text(o.file, "FILE", o.encoding);
   if (!text) return say(o, text.error());
   auto write = transaction_from_json(*text);
   if (!write) return say(o, write.error());
@@ -218,6 +211,7 @@ void add_batch_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
                            "lines of {\"key\":..,\"value\":..} and {\"delete\":\"key\"}, or one\n"
                            "{\"items\":[..],\"delete\":[..]}");
   bulk->add_option("FILE", o.file, "standard input if it is -, or missing and piped in")->check(not_empty);
+  add_encoding_option(bulk, o.encoding);
   add_embed(*bulk, o);
   actions[bulk] = run_bulk;
 
@@ -225,6 +219,7 @@ void add_batch_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
                           "run a transaction:\n"
                           "{\"compare\":[..],\"success\":[..],\"failure\":[..]}");
   txn->add_option("FILE", o.file, "standard input if it is -, or missing and piped in")->check(not_empty);
+  add_encoding_option(txn, o.encoding);
   add_embed(*txn, o);
   actions[txn] = run_txn;
 }

@@ -38,6 +38,7 @@ struct cli_options {
   std::uint64_t wait_ms = 600'000;  ///< how long to wait for a new member to catch up
   std::optional<std::string> value; ///< nullopt or "-": standard input
   std::string file;                 ///< empty: not given; "-": standard input
+  std::string encoding;             ///< of the file; empty: not given
   std::int64_t by = 1;              ///< for an increment
   bool value_is_json = false;
   bool value_is_bytes = false;

@@ -2,8 +2,7 @@
 
 // Files and standard input as arguments of commands.
 
-#include "client/failure.hpp"
-#include "command/limits.hpp"
+#include "client/cli/text_input.hpp"
 
 #include <cstdint>
 #include <cstdio>
@@ -12,9 +11,6 @@
 #include <string>
 
 namespace troupe::client {
-
-/// JSON needs up to six characters for a byte, so longer input cannot fit into a command.
-inline constexpr std::size_t input_bytes_max = 6 * limits::command_bytes_max;
 
 /// An open file, or standard input. Every failure is failure_kind::invalid and names the file.
 class input {

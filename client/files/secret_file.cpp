@@ -16,7 +16,7 @@ result<text_reader> open_secret(byte_source from) {
   return text_reader::open(std::move(from), {.encoding_advice = advice,
                                              .binary_advice = advice,
                                              .keep_cr = true,
-                                             .line_bytes_max = secret_bytes_max + 1});
+                                             .line_bytes_max = secret_line_bytes_max});
 }
 
 result<std::string> first_line(text_reader& from, std::string_view padding) {
@@ -26,7 +26,7 @@ result<std::string> first_line(text_reader& from, std::string_view padding) {
   if (line.ends_with('\r')) line.remove_suffix(1);
   const auto begin = line.find_first_not_of(padding);
   if (begin == std::string_view::npos)
-    return error{errc::invalid_argument, "the first line of " + from.name() + " is empty"};
+    return error{errc::invalid_argument, from.name() + ": the first line is empty"};
   return std::string{line.substr(begin, line.find_last_not_of(padding) + 1 - begin)};
 }
 
@@ -53,7 +53,7 @@ result<std::string> read_sole_token(byte_source from) {
     if (!line) return line.error();
     if (!*line) break;
     if ((*line)->find_first_not_of(token_padding) != std::string_view::npos)
-      return error{errc::invalid_argument, text->name() + " has more than one line"};
+      return error{errc::invalid_argument, text->name() + ": has more than one line"};
   }
   return token;
 }

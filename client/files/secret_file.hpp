@@ -9,7 +9,7 @@
 
 namespace troupe::files {
 
-inline constexpr std::size_t secret_bytes_max = 4'096;
+inline constexpr std::size_t secret_line_bytes_max = std::size_t{64} << 10;
 
 /// The first line, which is not empty. Blanks belong to a password.
 result<std::string> read_password(byte_source from);

@@ -9,6 +9,8 @@
 
 #include <algorithm>
 #include <ctime>
+#include <filesystem>
+#include <fstream>
 #include <limits>
 #include <utility>
 
@@ -26,11 +28,20 @@ error unusable(const named_file& file, const std::string& why) {
   return {errc::invalid_argument, file.key + ": " + file.path + " cannot be used: " + why};
 }
 
+/// As Windows PowerShell writes files. OpenSSL skips only the byte order mark of UTF-8.
+bool is_saved_as_utf16(const std::string& path) {
+  std::error_code ignored;
+  if (!std::filesystem::is_regular_file(path, ignored)) return false; // a pipe would wait
+  std::string mark(2, '\0');
+  std::ifstream{path, std::ios::binary}.read(mark.data(), 2);
+  return mark == "\xFF\xFE" || mark == "\xFE\xFF";
+}
+
 error unusable(const named_file& file) {
   char reason[256];
   ::ERR_error_string_n(::ERR_get_error(), reason, sizeof reason);
   ::ERR_clear_error();
-  return unusable(file, reason);
+  return unusable(file, is_saved_as_utf16(file.path) ? "it is UTF-16; save it as ASCII or UTF-8" : reason);
 }
 
 std::int64_t unix_time(const ASN1_TIME* time) {

@@ -194,9 +194,9 @@ TEST(secret_file, a_password_keeps_its_blanks_and_a_token_does_not) {
 
 TEST(secret_file, only_the_first_line_counts) {
   EXPECT_EQ(or_error(read_password(file_of("secret\ncaf\xE9\n"))), "secret");
-  EXPECT_EQ(or_error(read_password(file_of("\nsecret"))), "error: the first line of f is empty");
-  EXPECT_EQ(or_error(read_token(file_of("\xEF\xBB\xBF \r\n"))), "error: the first line of f is empty");
-  EXPECT_EQ(or_error(read_sole_token(file_of("a\n\nb"))), "error: f has more than one line");
+  EXPECT_EQ(or_error(read_password(file_of("\nsecret"))), "error: f: the first line is empty");
+  EXPECT_EQ(or_error(read_token(file_of("\xEF\xBB\xBF \r\n"))), "error: f: the first line is empty");
+  EXPECT_EQ(or_error(read_sole_token(file_of("a\n\nb"))), "error: f: has more than one line");
   EXPECT_THAT(or_error(read_password(file_of("caf\xE9 noir"))), HasSubstr("column 4: not UTF-8"));
 }
 

@@ -43,15 +43,15 @@ def wait_logged(node, text):
     "content, reason",
     [
         (None, "no such file"),
-        (b"", "has 0 characters"),
+        (b"", "the first line is empty"),
         (TOKEN[:31].encode() + b"\r\n", "has 31 characters"),
-        (b" " * 40, "has 0 characters"),
+        (b" " * 40, "the first line is empty"),
         (b"x" * 256, "has 256 characters"),
         (b"x" * 2_000_000, "too long for a token"),
         (f"{TOKEN}\n{TOKEN}\n".encode(), "more than one line"),
-        (f"{TOKEN}\0".encode(), "not printable ASCII"),
+        (f"{TOKEN}\0".encode(), "binary data"),
         (f"{TOKEN}ä".encode(), "not printable ASCII"),
-        (f"{TOKEN}\r\n".encode("utf-16"), "UTF-16"),
+        (f"{TOKEN}ä".encode("latin1"), "not UTF-8"),
     ],
     ids=lambda value: value if isinstance(value, str) else "",
 )
@@ -70,14 +70,15 @@ def test_an_unusable_file_is_refused(make_cluster, content, reason, only_check):
 
 
 @pytest.mark.parametrize(
-    "token, before, after",
-    [(TOKEN, b"", b""), (TOKEN, b"\xef\xbb\xbf", b"\r\n"), ("a phrase of words, " + "~" * 236, b" ", b" \n\n")],
-    ids=["bare", "windows", "longest"],
+    "token, line, encoding",
+    [(TOKEN, "{}", "ascii"), (TOKEN, "{}\r\n", "utf-8-sig"), (TOKEN, "{}\r\n", "utf-16"),
+     ("a phrase of words, " + "~" * 236, " {} \n\n", "ascii")],
+    ids=["bare", "windows", "powershell", "longest"],
 )
-def test_the_file_works_for_node_and_clients_as_it_was_saved(make_cluster, token, before, after):
+def test_the_file_works_for_node_and_clients_as_it_was_saved(make_cluster, token, line, encoding):
     cluster = make_cluster(size=1)
     node = cluster.nodes[0]
-    file = give(node, before + token.encode() + after)
+    file = give(node, line.format(token).encode(encoding))
     cluster.start()
     assert ask(node, None, "PUT /v1/kv/k", 1).status == 401
     assert ask(node, token[:-1] + "x", "PUT /v1/kv/k", 1).status == 401

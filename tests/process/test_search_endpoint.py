@@ -184,7 +184,7 @@ def test_a_refused_query_or_write_is_the_callers_error(start, endpoint):
 
 
 def test_the_settings_shape_the_request(start, endpoint, tmp_path):
-    (tmp_path / "key").write_text("secret\n")
+    (tmp_path / "key").write_text("secret\r\n", encoding="utf-8-sig")
     node = start(
         url="http://127.0.0.1:1/openai/v1/?api-version=2",
         proxy=endpoint.url,

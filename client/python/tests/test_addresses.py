@@ -85,6 +85,10 @@ def test_headers_and_credentials_are_sent_with_every_request(server, connect):
     assert (sent["Authorization"], sent["Host"]) == ("Basic YWRhOnBAc3M=", server.address)
 
 
+def test_a_token_may_be_all_that_its_file_holds(server, connect):
+    assert headers_of_a_request(server, connect, host=server.address, token="\ufeffsecret\r\n")["Authorization"] == "Bearer secret"
+
+
 def test_a_path_before_all_requests(connect):
     server = FakeServer(base="/databases/one")
     try:

@@ -90,7 +90,9 @@ def settings_of(
     addresses = _addresses(host, port, nodes)
     checked = _checked_headers(headers or {})
     if token is not None:
-        checked["Authorization"] = _header("Authorization", f"Bearer {token}")
+        # Reading a token file leaves a line end, and perhaps a byte order mark.
+        bare = str(token).lstrip("\ufeff").strip(" \t\r\n")
+        checked["Authorization"] = _header("Authorization", f"Bearer {bare or token}")
     if ssl_context is None and any(address.tls for address in addresses):
         ssl_context = ssl.create_default_context()
     return Settings(addresses, timeout, checked, ssl_context, idempotency_keys)

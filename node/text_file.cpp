@@ -1,0 +1,19 @@
+#include "node/text_file.hpp"
+
+#include "client/files/text_reader.hpp"
+#include "config/read_file.hpp"
+
+#include <utility>
+
+namespace troupe {
+
+result<std::string> read_text_file(const std::string& path) {
+  auto bytes = config::read_file(path);
+  if (!bytes) return bytes;
+  auto text = files::text_reader::open(files::byte_source::of_bytes(std::move(*bytes), path),
+                                       {.encoding_advice = "save it as UTF-8"});
+  if (!text) return text.error();
+  return text->read_all(config::file_bytes_max);
+}
+
+} // namespace troupe

@@ -11,7 +11,7 @@ struct json_options {
   std::size_t json_depth_max = 128; ///< nested arrays and objects, in values and in request bodies
   /// Bytes of keys and values in the answer to one transaction. A larger answer has no results and says
   /// "truncated".
-  std::size_t txn_answer_bytes_max = 32 * 1024 * 1024;
+  std::size_t txn_answer_bytes_max = std::size_t{32} * 1024 * 1024;
   /// Dimension of the vectors that clients send with their values. 0: the cluster accepts none.
   /// any_dimension: it is not checked here.
   std::uint32_t vector_dimension = 0;

@@ -15,6 +15,7 @@
 //   pair, class types       their members in order
 // The feature level given to an archive is the third argument of every `serialize` function.
 
+#include "base/archive_error.hpp"
 #include "base/blob.hpp"
 #include "base/feature_level.hpp"
 #include "base/ids.hpp"
@@ -39,24 +40,14 @@ namespace troupe {
 
 static_assert(std::endian::native == std::endian::little, "the archives copy integers as they are");
 
-/// Thrown inside an input archive on bytes that no output archive writes; decode() turns it into
-/// errc::corrupt.
-struct archive_error : std::runtime_error {
-  using std::runtime_error::runtime_error;
-};
-/// Thrown inside an input archive on a format that only a later build knows. The bytes are not damaged;
-/// decode() turns it into errc::foreign.
-struct newer_format_error : archive_error {
-  using archive_error::archive_error;
-};
-
-/// Appends values to a string.
-class output_archive {
+/// Appends values to `Out`: a string, or a byte_counter.
+template <class Out>
+class basic_output_archive {
 public:
   using is_saving = boost::mpl::bool_<true>;
   using is_loading = boost::mpl::bool_<false>;
 
-  explicit output_archive(std::string& out, feature_level level = feature_level_first)
+  explicit basic_output_archive(Out& out, feature_level level = feature_level_first)
       : out_(out), level_(level) {}
 
   unsigned get_library_version() const { return 0; }
@@ -67,12 +58,12 @@ public:
   void save_binary(const void* data, std::size_t size) { out_.append(static_cast<const char*>(data), size); }
 
   template <class T>
-  output_archive& operator<<(const T& value) {
+  basic_output_archive& operator<<(const T& value) {
     write(value);
     return *this;
   }
   template <class T>
-  output_archive& operator&(const T& value) {
+  basic_output_archive& operator&(const T& value) {
     return *this << value;
   }
 
@@ -125,8 +116,14 @@ private:
     std::visit([this](auto& v) { write(v); }, value);
   }
 
-  std::string& out_;
+  Out& out_;
   const feature_level level_;
+};
+using output_archive = basic_output_archive<std::string>;
+
+struct byte_counter {
+  std::size_t bytes = 0;
+  void append(const char*, std::size_t size) { bytes += size; }
 };
 
 /// Reads values from bytes. Never reads past the end, and never allocates more than a small multiple of the
@@ -268,6 +265,15 @@ std::string encode(const T& value, feature_level level = feature_level_first) {
   std::string out;
   encode_to(out, value, level);
   return out;
+}
+
+/// The size of encode()'s result. Copies and allocates nothing.
+template <class T>
+std::size_t archived_size(const T& value, feature_level level = feature_level_first) {
+  byte_counter counter;
+  basic_output_archive<byte_counter> archive{counter, level};
+  archive << value;
+  return counter.bytes;
 }
 
 /// Decodes exactly one value from all of `bytes`; remaining bytes are errc::corrupt. `what` names the value

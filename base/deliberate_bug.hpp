@@ -35,6 +35,7 @@ enum class bug {
   /// write was applied
   lose_increments,
   spare_newest_of_range,        ///< a deletion of a range leaves the keys that the newest revision wrote
+  rollback_keeps_expiry,        ///< a rollback leaves the TTLs that the transaction set in the expiry index
   search_before_indexed,        ///< a linearizable search does not wait for the index
   index_misses_deletes,         ///< the index keeps deleted values
   change_members_before_commit, ///< a new leader changes the membership before it has committed an entry
@@ -76,6 +77,7 @@ inline constexpr std::array bug_names{
     std::pair{bug::forget_proposals_in_snapshot, std::string_view{"forget_proposals_in_snapshot"}},
     std::pair{bug::lose_increments, std::string_view{"lose_increments"}},
     std::pair{bug::spare_newest_of_range, std::string_view{"spare_newest_of_range"}},
+    std::pair{bug::rollback_keeps_expiry, std::string_view{"rollback_keeps_expiry"}},
     std::pair{bug::search_before_indexed, std::string_view{"search_before_indexed"}},
     std::pair{bug::index_misses_deletes, std::string_view{"index_misses_deletes"}},
     std::pair{bug::change_members_before_commit, std::string_view{"change_members_before_commit"}},

@@ -3,7 +3,6 @@
 #include "command/command_archive.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <map>
 
 namespace troupe {
@@ -34,66 +33,31 @@ result<T> decode_batch(std::string_view bytes, std::string_view what) {
   return decode<T>(bytes.substr(1), what, version - batch_format_version);
 }
 
-/// Of several operations the highest version counts.
-std::uint8_t version_of(const operation& op) {
-  if (auto* put = std::get_if<put_operation>(&op))
-    return put->end == key_end{} ? command_format_version : command_format_version_end;
-  if (auto* add = std::get_if<increment_operation>(&op))
-    return add->end == key_end::kept() ? command_format_version_increment : command_format_version_end;
-  if (std::holds_alternative<touch_operation>(op)) return command_format_version_end;
-  if (std::holds_alternative<delete_range_operation>(op)) return command_format_version_delete_range;
-  return std::holds_alternative<put_embedding_operation>(op) ? command_format_version_embedding
-                                                             : command_format_version;
-}
-
-std::uint8_t version_of(const transaction& t) {
-  auto highest = command_format_version;
-  for (auto* branch : {&t.success, &t.failure})
-    for (auto& op : *branch)
-      highest = std::max(highest, version_of(op));
-  return highest;
-}
-
-/// The level given to the archives: it decides whether puts have an end, and which members a model has.
-feature_level archive_level(std::uint8_t version) {
-  if (version == command_format_version_level_9) return 9;
-  return version == command_format_version_end ? 6 : feature_level_first;
+/// With the version byte, without an author.
+std::size_t size_in_format(const command& c, format_version version) {
+  return 1 + archived_size(c, level_of_format(version));
 }
 
 } // namespace
 
 bool sets_ends(const transaction& t) {
-  return version_of(t) == command_format_version_end;
+  return t.format() == command_format_version_end;
 }
 
-namespace {
-
-std::uint8_t version_of(const command& c) {
-  if (auto* t = std::get_if<transaction>(&c.body)) return version_of(*t);
-  if (auto* change = std::get_if<access_change>(&c.body))
-    return std::holds_alternative<initial_administrator>(change->what) ? command_format_version_level_9
-                                                                       : command_format_version_access;
-  if (auto* set = std::get_if<set_embedding>(&c.body))
-    return set->model.has_text_settings() ? command_format_version_level_9 : command_format_version_embedding;
-  if (std::holds_alternative<retry_embeddings>(c.body)) return command_format_version_level_9;
-  if (std::holds_alternative<set_memory_alarm>(c.body)) return command_format_version_alarm;
-  if (std::holds_alternative<raise_feature_level>(c.body) ||
-      std::holds_alternative<hold_feature_level>(c.body))
-    return command_format_version_level;
-  if (std::holds_alternative<grant_lease>(c.body) || std::holds_alternative<revoke_lease>(c.body) ||
-      std::holds_alternative<expire_keys>(c.body))
-    return command_format_version_end;
-  return command_format_version;
+std::size_t encoded_size(const command& c) {
+  return (c.author ? author_bytes : 0) + size_in_format(c, format_of(c));
 }
 
-} // namespace
+std::size_t encoded_size(const operation& op) {
+  return archived_size(op);
+}
 
 blob encode_command(const command& c) {
+  const auto version = format_of(c);
   std::string out;
-  out.reserve(encoded_size(c));
-  const auto version = version_of(c);
+  out.reserve(size_in_format(c, version));
   out.push_back(static_cast<char>(version));
-  encode_to(out, c, archive_level(version));
+  encode_to(out, c, level_of_format(version));
   return c.author ? with_author(out, c.author) : blob{out};
 }
 
@@ -116,8 +80,8 @@ result<command> decode_command(std::string_view bytes) {
   if (bytes.empty()) return error{errc::corrupt, "command: empty"};
   auto version = static_cast<std::uint8_t>(bytes[0]);
   if (version > command_format_version_newest) return unknown_version("command", version);
-  auto c = decode<command>(bytes.substr(1), "command", archive_level(version));
-  if (c && version_of(*c) != version)
+  auto c = decode<command>(bytes.substr(1), "command", level_of_format(version));
+  if (c && format_of(*c) != version)
     return error{errc::corrupt, "command: not of format version " + std::to_string(version)};
   if (c) c->author = author;
   return c;
@@ -137,17 +101,11 @@ std::optional<feature_level> level_raised_to(std::string_view command) {
 
 feature_level level_needed(std::string_view command) {
   auto version = command.empty() ? std::uint8_t{0} : static_cast<std::uint8_t>(command[0]);
-  if (version < command_format_version_level) return feature_level_first;
-  if (version == command_format_version_increment) return 3;
-  if (version == command_format_version_delete_range) return 4;
-  if (version == command_format_version_end) return 6;
+  if (version == command_format_version_level) return level_raised_to(command).value_or(feature_level_first);
   // A later version may have written the command behind the author.
   if (version == command_format_version_author && command.size() > author_bytes)
     version = std::max(version, static_cast<std::uint8_t>(command[author_bytes]));
-  if (version > command_format_version_newest) return std::numeric_limits<feature_level>::max();
-  if (version == command_format_version_level_9) return 9;
-  if (version >= command_format_version_access) return 7;
-  return level_raised_to(command).value_or(feature_level_first);
+  return level_of_format(version);
 }
 
 bool raises_level(std::string_view command) {
@@ -156,8 +114,8 @@ bool raises_level(std::string_view command) {
 
 namespace {
 
-/// Requests that only nodes of level 6 can read.
-bool needs_level_6(const request& r) {
+/// Requests that only nodes which know leases and watches can read.
+bool needs_expiry_level(const request& r) {
   if (const auto* read = std::get_if<read_request>(&r.body))
     return std::holds_alternative<lease_query>(read->body) ||
            std::holds_alternative<lease_keys_query>(read->body);
@@ -172,19 +130,19 @@ bool asks_for_time_left(const request& r) {
 }
 
 feature_level level_needed(const request& r) {
-  if (asks_for_time_left(r)) return 9;
-  if (std::holds_alternative<access_request>(r.body)) return 7;
-  if (needs_level_6(r)) return 6;
+  if (asks_for_time_left(r)) return levels::lease_time_left;
+  if (std::holds_alternative<access_request>(r.body)) return levels::access_control;
+  if (needs_expiry_level(r)) return levels::expiry;
   const auto* search = std::get_if<search_request>(&r.body);
   if (!search) return feature_level_first;
   // An older node would order by the first key alone, and find nothing for a plain *.
   if (!search->then_by.empty() || search->literal_sort ||
       (search->syntax == search_syntax::plain && search->query == "*"))
     return levels::search_warnings;
-  if (search->min_similarity) return 5;
+  if (search->min_similarity) return levels::min_similarity;
   const bool has_weights =
       std::ranges::any_of(search->fields, [](auto& f) { return f.find('^') != std::string::npos; });
-  return search->syntax != search_syntax::query || !search->sort.empty() || has_weights ? 4
+  return search->syntax != search_syntax::query || !search->sort.empty() || has_weights ? levels::plain_search
                                                                                         : feature_level_first;
 }
 
@@ -233,6 +191,9 @@ result<std::vector<answer>> decode_answers(std::string_view bytes) {
 
 std::string encode_result(const command_result& r) {
   return encode(r);
+}
+std::size_t encoded_size(const command_result& r) {
+  return archived_size(r);
 }
 result<command_result> decode_result(std::string_view bytes) {
   return decode<command_result>(bytes, "command result");

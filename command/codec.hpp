@@ -3,6 +3,7 @@
 // The binary encoding of the values in this folder. docs/formats.md describes the bytes.
 
 #include "base/result.hpp"
+#include "command/format_version.hpp"
 #include "command/request.hpp"
 
 #include <optional>
@@ -12,24 +13,6 @@
 
 namespace troupe {
 
-/// First byte of every encoded command: 2 for a command with stored embeddings or a model, 3 for the memory
-/// alarm, 4 for the feature level, 5 for a transaction with increments, 6 for one that deletes ranges, 7 for
-/// leases and for ends of keys, 8 for users, roles and tokens, 10 for what feature level 9 adds, and 1 for
-/// all others; of several the highest. So commands of older versions keep their bytes, and no command has two
-/// encodings.
-inline constexpr std::uint8_t command_format_version = 1;
-inline constexpr std::uint8_t command_format_version_embedding = 2;
-inline constexpr std::uint8_t command_format_version_alarm = 3;
-inline constexpr std::uint8_t command_format_version_level = 4;
-inline constexpr std::uint8_t command_format_version_increment = 5;
-inline constexpr std::uint8_t command_format_version_delete_range = 6;
-inline constexpr std::uint8_t command_format_version_end = 7;
-inline constexpr std::uint8_t command_format_version_access = 8;
-/// Of a command with an author. The author follows, and then the command as it is encoded without one.
-inline constexpr std::uint8_t command_format_version_author = 9;
-/// Of initial_administrator, retry_embeddings, and a model with prefixes or a passage size.
-inline constexpr std::uint8_t command_format_version_level_9 = 10;
-inline constexpr std::uint8_t command_format_version_newest = command_format_version_level_9;
 inline constexpr std::size_t author_bytes = 1 + sizeof(caller_id);
 /// The first byte of every encoded batch of requests or answers is this plus the feature level of its
 /// encoding.
@@ -42,7 +25,7 @@ blob encode_command(const command& c);
 blob with_author(std::string_view command, caller_id author);
 /// The size of encode_command's result, computed without encoding.
 std::size_t encoded_size(const command& c);
-/// The part of one operation in it, without what the operation says about the end of its key.
+/// The part of one operation in a command of the first format version.
 std::size_t encoded_size(const operation& op);
 /// Whether an operation says something about the end of its key that only feature level 6 knows.
 bool sets_ends(const transaction& t);
@@ -56,12 +39,6 @@ feature_level level_needed(std::string_view command);
 /// Whether the command is a raise_feature_level.
 bool raises_level(std::string_view command);
 
-/// Limits that a gateway checks before it proposes a command; at most the hard limits of command/limits.hpp.
-struct command_bounds {
-  std::size_t key_bytes_max;
-  std::size_t value_bytes_max;
-  std::size_t command_bytes_max;
-};
 /// Checks a command against the limits. errc::too_large or errc::invalid_argument with a sentence that names
 /// the key; empty keys are invalid.
 result<void> validate(const command& c, const command_bounds& bounds);

@@ -81,6 +81,9 @@ struct command {
   friend bool operator==(const command&, const command&) = default;
 };
 
+/// The version in which the command is encoded, without its author.
+format_version format_of(const command& c);
+
 /// Whether applying the command may make the state larger: it grants a lease, or has a put, an increment or a
 /// vector in one of its branches. Deletes, compares, reads, new ends of keys, sessions and maintenance
 /// commands do not count.

@@ -2,7 +2,7 @@
 
 // The encoding of the values in this folder: their members in order, with the archives of base/archive.hpp.
 // Loading checks limits while it reads, before it allocates memory. docs/formats.md, "Commands", describes
-// the bytes.
+// the bytes. Operations have their encoding in their own headers.
 
 #include "base/archive.hpp"
 #include "base/entry_archive.hpp"
@@ -20,15 +20,6 @@ constexpr bool is_valid(vector_metric v) {
 constexpr bool is_valid(embedding_provider v) {
   return v <= embedding_provider::http;
 }
-constexpr bool is_valid(embedding_outcome v) {
-  return v <= embedding_outcome::skipped;
-}
-constexpr bool is_valid(compare_target v) {
-  return v <= compare_target::exists;
-}
-constexpr bool is_valid(compare_op v) {
-  return v <= compare_op::greater;
-}
 constexpr bool is_valid(outcome v) {
   return v <= outcome::access_full;
 }
@@ -40,16 +31,6 @@ constexpr bool is_valid(refusal_kind v) {
 }
 constexpr bool is_valid(node_role v) {
   return v <= node_role::learner;
-}
-
-/// A key in a command: 1 to limits::key_bytes_max bytes.
-template <class Archive>
-void serialize_key(Archive& ar, std::string& key) {
-  ar& key;
-  if constexpr (Archive::is_loading::value) {
-    if (key.empty()) throw archive_error("empty key");
-    if (key.size() > limits::key_bytes_max) throw archive_error("key too long");
-  }
 }
 
 /// A vector of at most count_max elements. The count is checked before the first element is read, because an
@@ -71,62 +52,6 @@ void serialize_bounded(Archive& ar, std::vector<T>& values, std::size_t count_ma
   }
 }
 
-template <class Archive>
-void serialize(Archive& ar, compare& v, unsigned) {
-  serialize_key(ar, v.key);
-  ar& v.target;
-  ar& v.op;
-  ar& v.value;
-  ar& v.number;
-}
-/// `level`: that of the command's format version (command/codec.hpp).
-template <class Archive>
-void serialize(Archive& ar, put_operation& v, unsigned level) {
-  serialize_key(ar, v.key);
-  ar& v.value;
-  ar& v.type;
-  if (level >= levels::expiry) ar& v.end;
-}
-template <class Archive>
-void serialize(Archive& ar, delete_operation& v, unsigned) {
-  serialize_key(ar, v.key);
-}
-template <class Archive>
-void serialize(Archive& ar, get_operation& v, unsigned) {
-  serialize_key(ar, v.key);
-}
-template <class Archive>
-void serialize(Archive& ar, put_embedding_operation& v, unsigned) {
-  serialize_key(ar, v.key);
-  ar& v.mod_revision;
-  ar& v.model;
-  ar& v.outcome;
-  ar& v.vectors;
-  if constexpr (Archive::is_loading::value) {
-    if (v.vectors.size() > limits::vectors_bytes_max) throw archive_error("vectors too long");
-    if (v.outcome != embedding_outcome::embedded && !v.vectors.empty())
-      throw archive_error("vectors of a value that was not embedded");
-  }
-}
-template <class Archive>
-void serialize(Archive& ar, increment_operation& v, unsigned level) {
-  serialize_key(ar, v.key);
-  ar& v.by;
-  if (level >= levels::expiry) ar& v.end;
-}
-template <class Archive>
-void serialize(Archive& ar, touch_operation& v, unsigned) {
-  serialize_key(ar, v.key);
-  ar& v.end;
-}
-template <class Archive>
-void serialize(Archive& ar, delete_range_operation& v, unsigned) {
-  for (auto* bound : {&v.start, &v.end}) {
-    ar&* bound;
-    if constexpr (Archive::is_loading::value)
-      if (bound->size() > limits::key_bytes_max) throw archive_error("bound of a range too long");
-  }
-}
 template <class Archive>
 void serialize(Archive& ar, transaction& v, unsigned) {
   serialize_bounded(ar, v.compares, limits::operations_max);
@@ -223,34 +148,6 @@ void serialize(Archive& ar, command& v, unsigned) {
   ar& v.body;
 }
 
-template <class Archive>
-void serialize(Archive& ar, put_result& v, unsigned) {
-  ar& v.created;
-}
-template <class Archive>
-void serialize(Archive& ar, delete_result& v, unsigned) {
-  ar& v.deleted;
-}
-template <class Archive>
-void serialize(Archive& ar, get_result& v, unsigned) {
-  ar& v.found;
-}
-template <class Archive>
-void serialize(Archive& ar, put_embedding_result& v, unsigned) {
-  ar& v.accepted;
-}
-template <class Archive>
-void serialize(Archive& ar, increment_result& v, unsigned) {
-  ar& v.value;
-}
-template <class Archive>
-void serialize(Archive& ar, delete_range_result& v, unsigned) {
-  ar& v.deleted;
-}
-template <class Archive>
-void serialize(Archive& ar, touch_result& v, unsigned) {
-  ar& v.found;
-}
 template <class Archive>
 void serialize(Archive& ar, lease_result& v, unsigned) {
   ar& v.id;

@@ -3,7 +3,7 @@
 // Atomic counters: an operation of a transaction that adds to the number in a value. The sum is computed when
 // the entry is applied, so concurrent increments never lose one. Part of feature level 3.
 
-#include "command/key_end.hpp"
+#include "command/operations/increment.hpp"
 
 #include <charconv>
 #include <cstdint>
@@ -13,22 +13,6 @@
 #include <system_error>
 
 namespace troupe {
-
-/// Adds `by` to the number in the value of the key, which starts at 0 when the key is absent. A value that is
-/// no counter_number(), or a sum beyond 64 bits, refuses the whole transaction.
-struct increment_operation {
-  std::string key;
-  std::int64_t by = 1;
-  /// By default a counter keeps the end that it has, as with Redis: counting changes the value, not the key.
-  key_end end = key_end::kept();
-
-  friend bool operator==(const increment_operation&, const increment_operation&) = default;
-};
-
-struct increment_result {
-  std::int64_t value = 0; ///< after the increment
-  friend bool operator==(const increment_result&, const increment_result&) = default;
-};
 
 /// The number in a value: a whole number of 64 bits, written as std::to_string writes it. Nothing for any
 /// other text, also with blanks, a plus sign or leading zeros, since an increment would not keep those.

@@ -1,9 +1,9 @@
 #pragma once
 
-// The operation of a transaction that deletes all keys of a range. Which keys these are is found out when the
-// entry is applied, so a key that another client has just created is deleted too. Part of feature level 4.
+// The ranges that clients ask to delete. Part of feature level 4.
 
 #include "base/result.hpp"
+#include "command/operations/delete_range.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -11,22 +11,6 @@
 #include <string_view>
 
 namespace troupe {
-
-/// Deletes every key k with start <= k < end (empty end: no upper bound), also those that earlier operations
-/// of the transaction wrote. Ranges with more keys than limits::deleted_range_keys_max refuse the whole
-/// transaction.
-struct delete_range_operation {
-  std::string start;
-  std::string end;
-
-  bool contains(std::string_view key) const { return key >= start && (end.empty() || key < end); }
-  friend bool operator==(const delete_range_operation&, const delete_range_operation&) = default;
-};
-
-struct delete_range_result {
-  std::uint64_t deleted = 0; ///< keys that were there before
-  friend bool operator==(const delete_range_result&, const delete_range_result&) = default;
-};
 
 /// The range that a client wants to delete: the keys that begin with `prefix`, of those from `start`
 /// (inclusive) to `end` (exclusive).

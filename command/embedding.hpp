@@ -6,6 +6,7 @@
 
 #include "base/blob.hpp"
 #include "base/ids.hpp"
+#include "command/operations/put_embedding.hpp"
 
 #include <cstdint>
 #include <string>
@@ -47,30 +48,6 @@ struct embedding_model {
 /// Whether `a` is an earlier version of the built-in model `b`: the same name in front of the @, and behind
 /// it numbers with dots between them that are smaller.
 bool is_earlier_version(const embedding_model& a, const embedding_model& b);
-
-/// The log index of the entry that set the model. In a stored embedding of a client 0 stands for the current
-/// model.
-using model_id = strong_u64<struct model_tag>;
-
-enum class embedding_outcome : std::uint8_t {
-  embedded = 0,
-  failed = 1,  ///< the provider could not embed this value and does not try again by itself
-  skipped = 2, ///< the value has no text, or the configuration excludes it
-};
-
-/// Stores the embedding of one value, or the outcome that it has none. An operation of a transaction,
-/// answered by put_embedding_result.
-struct put_embedding_operation {
-  std::string key;
-  revision_t mod_revision; ///< of the embedded value; 0: the value that this transaction puts
-  model_id model;
-  embedding_outcome outcome = embedding_outcome::embedded;
-  /// Of an embedded value: u32 count of passages (1 to limits::passages_max), for each u32 begin and end in
-  /// the embeddable text, then count times dimension floats; all little-endian (command/vectors.hpp).
-  blob vectors;
-
-  friend bool operator==(const put_embedding_operation&, const put_embedding_operation&) = default;
-};
 
 /// Sets the cluster's model. Without effect if the cluster has it already. Otherwise drops all stored
 /// embeddings, and every value waits for a new one if the leader's embedder makes the vectors.

@@ -5,7 +5,9 @@
 // A key is there until an entry of the log removes it (expire_keys), so reads, compares and searches look at
 // no clock. docs/consistency.md, "Key expiry", says what clients may rely on.
 
+#include "base/archive_error.hpp"
 #include "base/ids.hpp"
+#include "command/limits.hpp"
 
 #include <cstdint>
 #include <vector>
@@ -30,6 +32,30 @@ struct key_end {
 
   friend bool operator==(const key_end&, const key_end&) = default;
 };
+
+constexpr bool is_valid(key_end::kind v) {
+  return v <= key_end::kind::lease;
+}
+
+template <class Archive>
+void serialize_ttl(Archive& ar, std::int64_t& ttl_ms) {
+  ar& ttl_ms;
+  if constexpr (Archive::is_loading::value)
+    if (ttl_ms < 1 || ttl_ms > limits::ttl_ms_max) throw archive_error("time to live out of range");
+}
+/// The id of a lease that exists, or is to.
+template <class Archive>
+void serialize_lease(Archive& ar, lease_id& id) {
+  ar& id;
+  if constexpr (Archive::is_loading::value)
+    if (!id || id.value > limits::lease_id_max) throw archive_error("id of a lease out of range");
+}
+template <class Archive>
+void serialize(Archive& ar, key_end& v, unsigned) {
+  ar& v.when;
+  if (v.when == key_end::kind::after) serialize_ttl(ar, v.ttl_ms);
+  if (v.when == key_end::kind::lease) serialize_lease(ar, v.lease);
+}
 
 /// Creates a lease. Keys can be written to end with it. It ends when its holder has not renewed it for
 /// `ttl_ms`, or revokes it.

@@ -50,34 +50,6 @@ constexpr std::string_view describe_access_outcome(outcome code) {
   }
 }
 
-struct put_result {
-  bool created = false; ///< the key was absent before
-  friend bool operator==(const put_result&, const put_result&) = default;
-};
-struct delete_result {
-  bool deleted = false; ///< the key was there before
-  friend bool operator==(const delete_result&, const delete_result&) = default;
-};
-struct get_result {
-  std::optional<key_value> found;
-  friend bool operator==(const get_result&, const get_result&) = default;
-};
-struct put_embedding_result {
-  /// False: the key has a newer value, the cluster has another model, or the vectors do not fit the model.
-  /// True also if the value had an equivalent embedding already: the answer depends on the log alone, while
-  /// snapshots may contain embeddings that are newer than the snapshot (docs/architecture.md, "Derived data:
-  /// vectors").
-  bool accepted = false;
-  friend bool operator==(const put_embedding_result&, const put_embedding_result&) = default;
-};
-struct touch_result {
-  bool found = false; ///< the key was there, and has its new end
-  friend bool operator==(const touch_result&, const touch_result&) = default;
-};
-/// Answers the operation at the same place of the branch that ran.
-using operation_result = std::variant<put_result, delete_result, get_result, put_embedding_result,
-                                      increment_result, delete_range_result, touch_result, lease_result>;
-
 struct command_result {
   outcome code = outcome::applied;
   bool replayed = false; ///< this is the remembered answer of an earlier application

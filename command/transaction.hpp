@@ -3,12 +3,17 @@
 // The transaction, the only command that writes keys: compares, operations for success and operations for
 // failure. Put, delete, bulk write and compare-and-set are transactions.
 
-#include "base/blob.hpp"
-#include "base/ids.hpp"
 #include "command/counter.hpp"
 #include "command/delete_range.hpp"
 #include "command/embedding.hpp"
-#include "command/key_end.hpp"
+#include "command/operations/compare.hpp"
+#include "command/operations/delete.hpp"
+#include "command/operations/delete_range.hpp"
+#include "command/operations/get.hpp"
+#include "command/operations/increment.hpp"
+#include "command/operations/put.hpp"
+#include "command/operations/put_embedding.hpp"
+#include "command/operations/touch.hpp"
 
 #include <cstdint>
 #include <string>
@@ -17,78 +22,13 @@
 
 namespace troupe {
 
-/// The type of a value. The bytes are stored exactly as received.
-enum class media_type : std::uint8_t {
-  bytes = 0, ///< application/octet-stream
-  text = 1,  ///< text/plain, valid UTF-8
-  json = 2,  ///< application/json, parsed without error
-};
-
-/// One version of one key.
-struct key_value {
-  std::string key;
-  blob value; ///< empty when only keys were asked for
-  media_type type = media_type::bytes;
-  revision_t create_revision; ///< when the key came into being (since it was last absent)
-  revision_t mod_revision;    ///< when this value was written
-  std::uint64_t version = 0;  ///< 1 for the first value since create_revision
-
-  friend bool operator==(const key_value&, const key_value&) = default;
-};
-
-enum class compare_target : std::uint8_t {
-  value = 0,
-  mod_revision = 1,
-  create_revision = 2,
-  version = 3,
-  exists = 4
-};
-enum class compare_op : std::uint8_t { equal = 0, not_equal = 1, less = 2, greater = 3 };
-
-/// A condition on one key. An absent key has revisions and version 0 and `exists` 0; comparisons of its value
-/// fail, except not_equal. Values are compared lexicographically as bytes, regardless of their media types.
-struct compare {
-  std::string key;
-  compare_target target = compare_target::exists;
-  compare_op op = compare_op::equal;
-  blob value;               ///< operand when target is value
-  std::uint64_t number = 0; ///< operand of every other target; exists compares with 0 or 1
-
-  friend bool operator==(const compare&, const compare&) = default;
-};
-
-struct put_operation {
-  std::string key;
-  blob value;
-  media_type type = media_type::bytes;
-  key_end end = {};
-
-  friend bool operator==(const put_operation&, const put_operation&) = default;
-};
-
-struct delete_operation {
-  std::string key;
-
-  friend bool operator==(const delete_operation&, const delete_operation&) = default;
-};
-
-/// Sees the effects of earlier operations in the same transaction.
-struct get_operation {
-  std::string key;
-
-  friend bool operator==(const get_operation&, const get_operation&) = default;
-};
-
-/// Writes the value that the key has once more, with another end.
-struct touch_operation {
-  std::string key;
-  key_end end;
-
-  friend bool operator==(const touch_operation&, const touch_operation&) = default;
-};
-
+/// The place of an alternative is part of the encoding, so a new one comes last.
 using operation = std::variant<put_operation, delete_operation, get_operation, put_embedding_operation,
                                increment_operation, delete_range_operation, touch_operation>;
+
+/// Answers the operation at the same place of the branch that ran.
+using operation_result = std::variant<put_result, delete_result, get_result, put_embedding_result,
+                                      increment_result, delete_range_result, touch_result, lease_result>;
 
 /// Runs the operations of `success` in order if all compares hold, else those of `failure`. Applied
 /// atomically, at one revision. If it writes a key several times, the last write stays and the version of the
@@ -98,7 +38,30 @@ struct transaction {
   std::vector<operation> success;
   std::vector<operation> failure;
 
+  /// As the traits of an operation, for both branches.
+  format_version format() const;
+  bool may_grow() const;
+
   friend bool operator==(const transaction&, const transaction&) = default;
 };
+
+/// Calls `test` with each operation of both branches, as its own type, until it returns true.
+template <class Test>
+bool any_operation(const transaction& t, Test test) {
+  const auto one = [&](const key_operation auto& op) -> bool { return test(op); };
+  for (const auto* branch : {&t.success, &t.failure})
+    for (const auto& op : *branch)
+      if (std::visit(one, op)) return true;
+  return false;
+}
+
+/// Calls `visit` with each operation of both branches, as its own type.
+template <class Visit>
+void for_each_operation(const transaction& t, Visit visit) {
+  any_operation(t, [&](const auto& op) {
+    visit(op);
+    return false;
+  });
+}
 
 } // namespace troupe

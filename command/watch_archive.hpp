@@ -1,6 +1,6 @@
 #pragma once
 
-// The encoding of keys with their values, of ends of keys, and of watches (command/command_archive.hpp).
+// The encoding of watches, and of what reads say about the expiry of keys (command/command_archive.hpp).
 
 #include "base/archive.hpp"
 #include "command/limits.hpp"
@@ -9,12 +9,6 @@
 
 namespace troupe {
 
-constexpr bool is_valid(media_type v) {
-  return v <= media_type::json;
-}
-constexpr bool is_valid(key_end::kind v) {
-  return v <= key_end::kind::lease;
-}
 constexpr bool is_valid(key_event::kind v) {
   return v <= key_event::kind::expired;
 }
@@ -25,35 +19,6 @@ constexpr bool is_valid(watch_outcome v) {
   return v <= watch_outcome::bad_filter;
 }
 
-template <class Archive>
-void serialize(Archive& ar, key_value& v, unsigned) {
-  ar& v.key;
-  ar& v.value;
-  ar& v.type;
-  ar& v.create_revision;
-  ar& v.mod_revision;
-  ar& v.version;
-}
-
-template <class Archive>
-void serialize_ttl(Archive& ar, std::int64_t& ttl_ms) {
-  ar& ttl_ms;
-  if constexpr (Archive::is_loading::value)
-    if (ttl_ms < 1 || ttl_ms > limits::ttl_ms_max) throw archive_error("time to live out of range");
-}
-/// The id of a lease that exists, or is to.
-template <class Archive>
-void serialize_lease(Archive& ar, lease_id& id) {
-  ar& id;
-  if constexpr (Archive::is_loading::value)
-    if (!id || id.value > limits::lease_id_max) throw archive_error("id of a lease out of range");
-}
-template <class Archive>
-void serialize(Archive& ar, key_end& v, unsigned) {
-  ar& v.when;
-  if (v.when == key_end::kind::after) serialize_ttl(ar, v.ttl_ms);
-  if (v.when == key_end::kind::lease) serialize_lease(ar, v.lease);
-}
 template <class Archive>
 void serialize(Archive& ar, item_end& v, unsigned) {
   ar& v.item;

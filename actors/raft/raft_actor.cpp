@@ -1,16 +1,13 @@
 #include "actors/raft/raft_actor.hpp"
 
 #include "actors/raft/raft_driver.hpp"
+#include "base/one_of.hpp"
 
-#include <concepts>
 #include <utility>
 
 namespace troupe {
 
 namespace {
-
-template <class T, class... Ts>
-concept one_of = (std::same_as<T, Ts> || ...);
 
 /// Sends each message of the driver to the actor that its type determines.
 class caf_outbox final : public raft_outbox {

@@ -44,33 +44,25 @@ void refuse(embedder_pointer self, const shared_write& w, refusal_kind kind, std
   s.answers.flush(static_cast<embedder_actor::base*>(self));
 }
 
-/// Calls use(put) on every put of both branches, in order.
-template <class Use>
-void each_put(transaction& t, Use use) {
-  for (auto* branch : {&t.success, &t.failure})
-    for (auto& op : *branch)
-      if (auto* put = std::get_if<put_operation>(&op)) use(*put);
-}
-
 /// Adds a stored embedding for each key that the branch puts, for its last put only, which is the value that
 /// stays. Keys for which the client itself stores an embedding are left out.
 void add_embeddings(std::vector<operation>& branch, model_id model,
                     const std::map<const put_operation*, embedding_attempt>& made) {
   std::map<std::string, const embedding_attempt*> last;
-  for (auto& op : branch) {
-    if (auto* put = std::get_if<put_operation>(&op)) {
-      auto found = made.find(put);
-      last[put->key] = found == made.end() ? nullptr : &found->second;
-    } else if (auto* embedded = std::get_if<put_embedding_operation>(&op)) {
-      last.erase(embedded->key);
-    } else if (auto* erased = std::get_if<delete_operation>(&op)) {
-      last.erase(erased->key);
-    } else if (auto* range = std::get_if<delete_range_operation>(&op)) {
-      std::erase_if(last, [&](auto& put) { return range->contains(put.first); });
-    } else if (auto* incremented = std::get_if<increment_operation>(&op)) {
-      last.erase(incremented->key); // the sum is not known yet: it is embedded after it was applied
+  const auto note = [&]<key_operation Op>(const Op& op) {
+    const auto f = op.footprint();
+    if constexpr (std::same_as<Op, put_operation>) {
+      auto found = made.find(&op);
+      last[op.key] = found == made.end() ? nullptr : &found->second;
+    } else if (f.writes == write_kind::value || f.writes == write_kind::embedding) {
+      // A value that is computed when the entry is applied is embedded afterwards.
+      auto next = last.lower_bound(std::string{f.keys.start});
+      while (next != last.end() && f.keys.contains(next->first))
+        next = last.erase(next);
     }
-  }
+  };
+  for (const auto& op : branch)
+    std::visit(note, op);
   const embedding_attempt skipped{attempt_result::nothing, {}, {}};
   for (auto& [key, attempt] : last)
     branch.emplace_back(embedding_of(key, {}, model, attempt ? *attempt : skipped));
@@ -98,10 +90,12 @@ void embed(embedder_pointer self, const shared_write& w, model_id model) {
   auto& s = self->state;
   std::vector<const put_operation*> puts;
   embed_texts texts;
-  each_put(std::get<transaction>(w->what.body), [&](const put_operation& put) {
-    if (auto text = text_to_embed(s.options.scope, put.key, put.value.view(), put.type)) {
-      puts.push_back(&put);
-      texts.texts.push_back(std::move(*text));
+  for_each_operation(std::get<transaction>(w->what.body), [&]<class Op>(const Op& op) {
+    if constexpr (std::same_as<Op, put_operation>) {
+      if (auto text = text_to_embed(s.options.scope, op.key, op.value.view(), op.type)) {
+        puts.push_back(&op);
+        texts.texts.push_back(std::move(*text));
+      }
     }
   });
   if (puts.empty()) return propose(self, w, model, {});

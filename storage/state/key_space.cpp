@@ -72,6 +72,10 @@ const version* key_space::find(std::string_view key) const {
   return place == index_->keys.end() || place->newest->tombstone() ? nullptr : place->newest;
 }
 
+const version* key_space::find_committed(std::string_view key) const {
+  return visible(versions_of(key), revision_);
+}
+
 std::optional<key_value> key_space::get(std::string_view key, revision_t at) const {
   auto place = index_->keys.find(key_probe{key});
   if (place == index_->keys.end()) return std::nullopt;
@@ -126,7 +130,7 @@ bool key_space::fits(std::string_view start, std::string_view end, std::size_t& 
                      std::size_t& bytes_left) const {
   auto [place, last] = index_->range(start, end);
   for (; place != last; ++place) {
-    if (place->newest->tombstone()) continue;
+    if (!visible(place->newest, revision_)) continue;
     const auto size = place->key.view().size();
     if (keys_left == 0 || bytes_left < size) return false;
     --keys_left;
@@ -265,6 +269,42 @@ std::size_t key_space::erase_range(std::string_view start, std::string_view end,
     ++erased;
   }
   return erased;
+}
+
+void key_space::rollback(const std::vector<std::string_view>& written) {
+  for (; !replacing_.empty() && replacing_.back()->mod_revision > revision_; replacing_.pop_back())
+    if (!replacing_.back()->older) pool_.destroy(replacing_.back()); // emptied by widen()
+  for (auto key : written)
+    revert(key);
+}
+
+/// Removes the key's version of revision() + 1, if it has one.
+void key_space::revert(std::string_view key) {
+  const key_probe probe{key};
+  auto place = index_->keys.find(probe);
+  if (place == index_->keys.end() || place->newest->mod_revision <= revision_) return;
+  version* undone = place->newest;
+  version* restored = undone->older;
+  const bool exists = !undone->tombstone();
+  const bool existed = restored && !restored->tombstone();
+  if (exists) {
+    --keys_;
+    newest_bytes_ -= cost_of(key, *undone);
+    if (undone->end() && !deliberately(bug::rollback_keeps_expiry)) ends_.remove(undone->end(), key);
+  }
+  if (existed) {
+    ++keys_;
+    newest_bytes_ += cost_of(key, *restored);
+    if (restored->end()) ends_.add(restored->end(), key);
+  }
+  drop(undone);
+  if (restored) {
+    place->newest = restored;
+  } else {
+    bytes_ -= key.size();
+    index_->keys.erase(place);
+  }
+  if (exists != existed) index_->counts.changed(probe, restored ? 0 : -1, existed ? 1 : -1, revision_ + 1);
 }
 
 void key_space::drop(version* v) {

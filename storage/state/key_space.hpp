@@ -59,6 +59,8 @@ public:
 
   /// The newest version of the key; null if the key does not exist. Valid until the next write or compaction.
   const version* find(std::string_view key) const;
+  /// As find(), without the writes that are not committed.
+  const version* find_committed(std::string_view key) const;
   /// Reads at a revision that the caller has checked to be kept.
   std::optional<key_value> get(std::string_view key, revision_t at) const;
   end_mark end_at(std::string_view key, revision_t at) const;
@@ -67,8 +69,8 @@ public:
   /// two thousand. For older revisions: storage/state/range_count.hpp.
   std::uint64_t count(std::string_view start, std::string_view end) const;
   const key_counts& counts() const;
-  /// Subtracts the existing keys of a range, as erase_range() would delete them, and their bytes from what is
-  /// left. Returns false, as soon as that is known, if there are more.
+  /// Subtracts the keys that a range has at revision(), and their bytes, from what is left. Returns false, as
+  /// soon as that is known, if there are more.
   bool fits(std::string_view start, std::string_view end, std::size_t& keys_left,
             std::size_t& bytes_left) const;
 
@@ -89,6 +91,9 @@ public:
   std::size_t erase_ended(end_mark from, end_mark to, std::size_t keys_max, std::size_t bytes_max,
                           const erase_visitor& before);
   void commit() { ++revision_; }
+  /// Undoes the writes since the last commit(), with their expiries, counts and bytes. `written` has all
+  /// their keys, and may have others and repetitions.
+  void rollback(const std::vector<std::string_view>& written);
 
   /// The ends of the newest values, and the leases. A lease may only end after its keys.
   const key_ends& ends() const { return ends_; }
@@ -139,6 +144,7 @@ private:
   version* widen(version*& newest);
   void set(version* v, blob value);
   bool bury(std::string_view key, version*& newest, bool expired);
+  void revert(std::string_view key);
   void drop(version* v);
   void forget(version* tombstone);
   bool free_replaced(revision_t floor, std::size_t work);

@@ -1,16 +1,13 @@
 #include "storage/state/permissions.hpp"
 
+#include "base/one_of.hpp"
 #include "command/codec.hpp"
 
 #include <algorithm>
-#include <concepts>
 
 namespace troupe::storage {
 
 namespace {
-
-template <class T, class... Ts>
-concept is_one_of = (std::same_as<T, Ts> || ...);
 
 /// The rules. Each returns whether the caller may; if not, `missing` continues the sentence "the user ada
 /// ...".
@@ -25,42 +22,30 @@ public:
     return std::visit([this](auto& one) { return this->may(one); }, any);
   }
 
-  // Operations. Whether a delete takes a revision shows whether the key was there, so it reads too.
-  bool may(const is_one_of<compare, get_operation, get_query> auto& op) { return reads(op.key); }
-  bool may(const put_embedding_operation& op) { return writes(op.key); }
-  /// A lease shows whether its keys are still there.
-  bool may(const put_operation& op) {
-    return writes(op.key) && (op.end.when != key_end::kind::lease || reads(op.key));
-  }
-  bool may(const is_one_of<delete_operation, increment_operation, touch_operation> auto& op) {
-    return writes(op.key) && reads(op.key);
-  }
-  bool may(const delete_range_operation& op) {
-    return (rights_.write.covers(op.start, op.end) || lacks("may not write all keys of this range")) &&
-           reads(op.start, op.end);
+  // Compares and operations.
+  bool may(const key_footprint& f) {
+    return (f.writes == write_kind::none || writes(f.keys)) && (!f.reads || reads(f.keys));
   }
 
   // Commands.
   bool may(const transaction& t) {
-    const auto all = [this](auto& list) {
-      return std::ranges::all_of(list, [this](auto& op) { return this->may(op); });
-    };
+    const auto is_denied = [this](const auto& part) { return !this->may(part.footprint()); };
     // One that only reads is an entry of the log too.
-    return all(t.compares) && all(t.success) && all(t.failure) && writes_some();
+    return std::ranges::none_of(t.compares, is_denied) && !any_operation(t, is_denied) && writes_some();
   }
-  bool may(const is_one_of<open_session, close_session> auto&) {
+  bool may(const one_of<open_session, close_session> auto&) {
     return rights_.has(permission::members) || rights_.has(permission::users) || writes_some();
   }
   bool
-  may(const is_one_of<grant_lease, revoke_lease, renew_leases_request, lease_query, lease_keys_query> auto&) {
+  may(const one_of<grant_lease, revoke_lease, renew_leases_request, lease_query, lease_keys_query> auto&) {
     return writes_some();
   }
-  bool may(const is_one_of<compact_history, set_embedding, set_memory_alarm, raise_feature_level, expire_keys,
-                           reset_administrator, initial_administrator> auto&) {
+  bool may(const one_of<compact_history, set_embedding, set_memory_alarm, raise_feature_level, expire_keys,
+                        reset_administrator, initial_administrator> auto&) {
     return !rights_.user || lacks("is no member of the cluster");
   }
   bool may(const access_change& change) { return may(change.what); }
-  bool may(const is_one_of<access_role, remove_role, put_user, remove_user, add_token> auto&) {
+  bool may(const one_of<access_role, remove_role, put_user, remove_user, add_token> auto&) {
     return has(permission::users);
   }
   bool may(const remove_token& gone) {
@@ -75,13 +60,14 @@ public:
     return decoded ? may(decoded->body) : writes_some();
   }
   bool may(const read_request& read) { return may(read.body); }
-  bool may(const is_one_of<range_query, watch_request> auto& range) { return reads(range.start, range.end); }
+  bool may(const get_query& get) { return reads(key_span::one(get.key)); }
+  bool may(const one_of<range_query, watch_request> auto& range) { return reads(range.start, range.end); }
   bool may(const search_request&) { return !rights_.read.empty() || lacks("may read no key"); }
   bool may(const status_request&) { return has(permission::monitor); }
-  bool may(const is_one_of<transfer_request, member_request, hold_feature_level, retry_embeddings> auto&) {
+  bool may(const one_of<transfer_request, member_request, hold_feature_level, retry_embeddings> auto&) {
     return has(permission::members);
   }
-  bool may(const is_one_of<snapshot_now_request, backup_request> auto&) { return has(permission::snapshots); }
+  bool may(const one_of<snapshot_now_request, backup_request> auto&) { return has(permission::snapshots); }
   bool may(const access_request& asked) { return asked.own || has(permission::users); }
 
   bool reads(std::string_view start, std::string_view end) {
@@ -94,11 +80,14 @@ private:
     missing = std::move(what);
     return false;
   }
-  bool reads(std::string_view key) {
-    return rights_.read.contains(key) || lacks("may not read the key " + quoted_key(key));
+  bool reads(const key_span& keys) {
+    if (keys.is_range) return reads(keys.start, keys.end);
+    return rights_.read.contains(keys.start) || lacks("may not read the key " + quoted_key(keys.start));
   }
-  bool writes(std::string_view key) {
-    return rights_.write.contains(key) || lacks("may not write the key " + quoted_key(key));
+  bool writes(const key_span& keys) {
+    if (keys.is_range)
+      return rights_.write.covers(keys.start, keys.end) || lacks("may not write all keys of this range");
+    return rights_.write.contains(keys.start) || lacks("may not write the key " + quoted_key(keys.start));
   }
   bool writes_some() { return !rights_.write.empty() || lacks("may write no key"); }
   bool has(permission p) {
@@ -144,13 +133,10 @@ std::optional<refusal> authorize_range(const access_table& table, caller_id call
 }
 
 bool hides_results(const access_rights& rights, const transaction& t) {
-  const auto is_blind = [&](const operation& op) {
-    if (auto* put = std::get_if<put_operation>(&op)) return !rights.read.contains(put->key);
-    auto* vector = std::get_if<put_embedding_operation>(&op);
-    return vector && !rights.read.contains(vector->key);
-  };
-  return !rights.read.all() &&
-         (std::ranges::any_of(t.success, is_blind) || std::ranges::any_of(t.failure, is_blind));
+  return !rights.read.all() && any_operation(t, [&](const auto& op) {
+    const auto f = op.footprint();
+    return !f.reads && !rights.read.contains(f.keys.start);
+  });
 }
 
 } // namespace troupe::storage

@@ -5,66 +5,8 @@
 #include "storage/state/state_machine_parts.hpp"
 
 #include <algorithm>
-#include <limits>
-#include <map>
 
 namespace troupe::storage {
-
-namespace {
-
-const key_end* end_of(const operation& op) {
-  if (auto* put = std::get_if<put_operation>(&op)) return &put->end;
-  if (auto* add = std::get_if<increment_operation>(&op)) return &add->end;
-  if (auto* touch = std::get_if<touch_operation>(&op)) return &touch->end;
-  return nullptr;
-}
-
-const std::string& key_of(const operation& op) {
-  if (auto* put = std::get_if<put_operation>(&op)) return put->key;
-  if (auto* add = std::get_if<increment_operation>(&op)) return add->key;
-  return std::get<touch_operation>(op).key;
-}
-
-} // namespace
-
-/// Whether the leases that a branch names exist and have room. Checked before the branch runs, by the keys
-/// that exist then; a key that the branch hangs on a lease twice counts twice.
-outcome state_parts::check_leases(const std::vector<operation>& operations, user_id of) const {
-  struct use {
-    std::size_t keys = 0;
-    std::size_t bytes = 0;
-  };
-  std::map<lease_id, use> added;
-  for (auto& op : operations) {
-    auto* end = end_of(op);
-    if (!end || end->when != key_end::kind::lease) continue;
-    auto* lease = keys->ends().find(end->lease, of);
-    if (!lease) return outcome::lease_unknown;
-    auto& key = key_of(op);
-    auto* v = keys->find(key);
-    if (v && v->end().lease() == end->lease) continue;
-    auto& more = added[end->lease];
-    ++more.keys;
-    more.bytes += key.size();
-    if (lease->keys + more.keys > limits::lease_keys_max ||
-        lease->key_bytes + more.bytes > limits::lease_bytes_max)
-      return outcome::lease_full;
-  }
-  return outcome::applied;
-}
-
-end_mark state_parts::mark_of(const key_end& end, const version* before) const {
-  switch (end.when) {
-  case key_end::kind::never: break;
-  case key_end::kind::keep: return before ? before->end() : end_mark{};
-  case key_end::kind::after:
-    // The log of an old leader may have any time.
-    return end_mark::at(std::min(time_ms, std::numeric_limits<std::int64_t>::max() - end.ttl_ms) +
-                        end.ttl_ms);
-  case key_end::kind::lease: return end_mark::with(end.lease);
-  }
-  return {};
-}
 
 command_result state_parts::apply(const grant_lease& grant, user_id owner) {
   auto& ends = keys->ends();

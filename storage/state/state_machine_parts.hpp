@@ -1,7 +1,7 @@
 #pragma once
 
-// The parts of a state machine, shared by the files that apply, capture and restore it. No other file
-// includes this.
+// The parts of a state machine, shared by the files that apply, capture and restore it. Beside
+// them only tests include this.
 
 #include "storage/state/change_feed.hpp"
 #include "storage/state/embedding_table.hpp"
@@ -41,32 +41,29 @@ struct state_parts {
   /// The current state of the key.
   key_change current(std::string_view key) const;
 
-  /// When a key ends that is written now with this `end`. `before`: its value until now, if it has one.
-  end_mark mark_of(const key_end& end, const version* before) const;
+  /// A result without more than its outcome and the current revision.
+  command_result answer(outcome code) const;
 
   /// Adds the events of the changes from `record` on, for whole revisions, until there are `bytes_max`.
   template <class Record>
   void read_events(Record record, Record end, std::size_t bytes_max, event_batch& to);
 
 private:
+  struct executor;
+
   void add_events(revision_t at, std::vector<std::string_view>& changed, event_batch& to, std::size_t& bytes);
   command_result apply_once(command& c, const access_rights& rights);
   command_result apply_idempotent(command& c, const access_rights& rights);
   command_result execute(command& c, const access_rights& rights);
   command_result apply(const access_change& change, caller_id author);
-  void change(const command& c);
-  void raise_to(feature_level next);
-  command_result run(transaction& t, const access_rights& rights);
+  void set_level(feature_level next, bool held, caller_id author);
   // state_machine_ends.cpp
-  outcome check_leases(const std::vector<operation>& operations, user_id of) const;
   std::size_t remove_ended(end_mark from, end_mark to, std::size_t keys_max, std::size_t bytes_max);
   std::size_t end_lease(lease_id id);
   void disown_leases(const access_table& before);
   command_result apply(const grant_lease& grant, user_id owner);
   command_result apply(const revoke_lease& revoke, const access_rights& rights);
   command_result apply(const expire_keys& due);
-  bool holds(const compare& c) const;
-  command_result answer(outcome code) const;
 };
 
 /// Answers a query from `keys` at revision `newest`, or at the query's revision if that is between `oldest`

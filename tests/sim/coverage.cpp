@@ -29,6 +29,7 @@ const std::vector<std::string>& coverage::required() {
       "operation refused below its feature level",
       "operation increment ok",
       "operation erase_range ok",
+      "transaction rolled back",
       "frame lost",
       "frame lost in a partition",
       "frame repeated",

@@ -1,7 +1,10 @@
 #include "tests/sim/key_history.hpp"
 
+#include "storage/state/state_machine_parts.hpp"
+
 #include <algorithm>
 #include <limits>
+#include <tuple>
 
 namespace troupe::simulation {
 
@@ -19,18 +22,32 @@ key_event as_asked(key_event e, const watch_request& w) {
   return e;
 }
 
-} // namespace
-
-void key_history::committed(const std::vector<entry>& entries, std::int64_t now_ms) {
-  if (!records_) return;
-  for (auto& e : entries)
-    if (e.index == machine_.applied() + 1) note(e, now_ms);
+/// Tells of every side effect of a write, cheaply.
+auto accounts_of(const storage::state_machine& m) {
+  std::size_t leased = 0;
+  for (auto& [id, lease] : m.leases())
+    leased += lease.keys;
+  const auto& parts = m.parts();
+  return std::tuple{
+      m.revision(),    m.keys(), parts.keys->count({}, {}), m.logical_bytes(), m.history_bytes(),
+      m.next_end_ms(), leased,   m.pending_vectors(),       parts.feed.bytes()};
 }
 
-void key_history::note(const entry& e, std::int64_t now_ms) {
+} // namespace
+
+std::optional<std::string> key_history::committed(const std::vector<entry>& entries, std::int64_t now_ms) {
+  if (!records_) return std::nullopt;
+  for (auto& e : entries)
+    if (e.index == machine_.applied() + 1 && !note(e, now_ms))
+      return "atomicity: entry " + std::to_string(e.index.value) + " was refused, but has changed the state";
+  return std::nullopt;
+}
+
+bool key_history::note(const entry& e, std::int64_t now_ms) {
   const auto before = machine_.revision();
-  machine_.apply(e);
-  if (machine_.revision() == before) return;
+  const auto accounts = accounts_of(machine_);
+  if (machine_.apply(e).code != outcome::applied) return accounts_of(machine_) == accounts;
+  if (machine_.revision() == before) return true;
   while (!machine_.prepare_events(before, std::numeric_limits<std::size_t>::max())) {
   }
   for (auto& events : machine_.events_after(before, std::numeric_limits<std::size_t>::max()).events) {
@@ -41,6 +58,7 @@ void key_history::note(const entry& e, std::int64_t now_ms) {
         removed_[change.now.key] = {events.revision, e.term, now_ms};
     events_.push_back(std::move(events));
   }
+  return true;
 }
 
 std::vector<revision_events> key_history::seen_by(const watch_request& w, revision_t from,

@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,8 +20,9 @@ class key_history {
 public:
   /// Without this call nothing is recorded.
   void record() { records_ = true; }
-  /// Call with all entries that a node is to apply, before it does.
-  void committed(const std::vector<entry>& entries, std::int64_t now_ms);
+  /// Call with all entries that a node is to apply, before it does. Returns what is wrong, if one that was
+  /// refused has changed the state.
+  std::optional<std::string> committed(const std::vector<entry>& entries, std::int64_t now_ms);
   /// A client was told of this revision.
   void told(revision_t revision) { told_ = std::max(told_, revision); }
 
@@ -45,7 +47,8 @@ public:
   bool ends_to_come() const { return machine_.next_end_ms() || !machine_.leases().empty(); }
 
 private:
-  void note(const entry& e, std::int64_t now_ms);
+  /// False if a refused entry has changed the state.
+  bool note(const entry& e, std::int64_t now_ms);
 
   bool records_ = false;
   storage::state_machine machine_;

@@ -148,7 +148,8 @@ raft_workers node::watched(const raft_workers& real) {
   out.storage = stage.tap(real.storage, [this](const caf::type_erased_tuple& m) {
     if (auto* batch = as<apply_batch>(m)) {
       around_.check.applying(name(), batch->entries);
-      around_.keys.committed(batch->entries, around_.time.now());
+      if (auto wrong = around_.keys.committed(batch->entries, around_.time.now()))
+        around_.check.violated(*wrong);
     }
     if (auto* reads = as<query_batch>(m); reads && reads->index)
       around_.reached(leads() ? "linearizable read at the leader" : "linearizable read at a follower");

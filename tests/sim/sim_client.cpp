@@ -123,8 +123,14 @@ void client::learn(const answer& a) {
 
 void client::learn_write(const command_result& r) {
   if (r.replayed) around_.reached(answer_lost_ ? "retry after a lost answer" : "retry answered as before");
+  if (r.code == current_->refused_with) {
+    around_.reached("transaction rolled back");
+    return finish(checkers::outcome_kind::failed);
+  }
   switch (r.code) {
   case outcome::applied:
+    if (current_->refused_with)
+      return around_.check.violated("a transaction that cannot be applied was applied");
     // Record the outcome first: an append that lost a race corrects it.
     current_->op.outcome = checkers::outcome_kind::ok;
     current_->wrote(current_->op, r);

@@ -92,8 +92,8 @@ std::int64_t balance_of(const std::string& value) {
 } // namespace
 
 const std::vector<std::string>& workload_kinds() {
-  static const std::vector<std::string> kinds{"write",  "read", "cas",    "transfer", "bulk",
-                                              "append", "text", "search", "count",    "clear"};
+  static const std::vector<std::string> kinds{"write", "read",   "cas",   "transfer", "bulk",    "append",
+                                              "text",  "search", "count", "clear",    "rollback"};
   return kinds;
 }
 
@@ -137,6 +137,7 @@ task workload::of_kind(const std::string& kind) {
   if (kind == "transfer") return transfer();
   if (kind == "bulk") return bulk();
   if (kind == "clear") return clear();
+  if (kind == "rollback") return rollback();
   if (kind == "append") return append();
   if (kind == "count") return count();
   if (kind == "text") return text();
@@ -304,6 +305,20 @@ task workload::clear() {
     op.matched = gone->deleted != 0;
     op.revision = op.matched ? r.revision.value : 0;
   };
+  return t;
+}
+
+/// Writes over the keys of the other kinds, and is then refused. Whatever stayed would be a value that nobody
+/// has written.
+task workload::rollback() {
+  const auto account = key_of("a/", random_.below(accounts_count));
+  transaction doomed;
+  doomed.success = {put_operation{account, blob{"no number"}, media_type::text, key_end::after(3'600'000)},
+                    putting("new/" + fresh(), "never there"), delete_range_operation{"b/", prefix_end("b/")},
+                    increment_operation{key_of("n/", random_.below(counters))}, increment_operation{account}};
+  task t{checkers::make_txn({}, {}), std::move(doomed)};
+  t.recorded = false;
+  t.refused_with = outcome::not_a_number;
   return t;
 }
 

@@ -9,6 +9,7 @@
 
 #include <deque>
 #include <functional>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -25,6 +26,8 @@ struct task {
   std::function<void(checkers::operation&, const query_result&)> read = {};
   std::function<void(checkers::operation&, const search_result&)> found = {};
   bool recorded = true; ///< false: checked when it is answered, or not at all
+  /// Of a transaction that has to be rolled back, which is its only right answer.
+  std::optional<outcome> refused_with = {};
 };
 
 /// Chooses the operations of one client from all kinds that the scenario mixes.
@@ -48,6 +51,7 @@ private:
   task transfer();
   task bulk();
   task clear();
+  task rollback();
   task append();
   task count();
   task text();

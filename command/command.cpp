@@ -1,0 +1,60 @@
+// The traits of commands. A new kind does not compile until it has its line here.
+
+#include "command/command.hpp"
+
+#include "base/one_of.hpp"
+
+namespace troupe {
+
+namespace {
+
+struct format_of_body {
+  template <class... Ts>
+  format_version operator()(const std::variant<Ts...>& any) const {
+    return std::visit(*this, any);
+  }
+  format_version operator()(const transaction& t) const { return t.format(); }
+  format_version operator()(const one_of<open_session, close_session, compact_history> auto&) const {
+    return command_format_version;
+  }
+  format_version operator()(const set_embedding& set) const {
+    return set.model.has_text_settings() ? command_format_version_level_9 : command_format_version_embedding;
+  }
+  format_version operator()(const set_memory_alarm&) const { return command_format_version_alarm; }
+  format_version operator()(const one_of<raise_feature_level, hold_feature_level> auto&) const {
+    return command_format_version_level;
+  }
+  format_version operator()(const one_of<grant_lease, revoke_lease, expire_keys> auto&) const {
+    return command_format_version_end;
+  }
+  format_version operator()(const access_change& change) const { return (*this)(change.what); }
+  format_version operator()(const one_of<access_role, remove_role, put_user, remove_user, add_token,
+                                         remove_token, reset_administrator> auto&) const {
+    return command_format_version_access;
+  }
+  format_version operator()(const one_of<initial_administrator, retry_embeddings> auto&) const {
+    return command_format_version_level_9;
+  }
+};
+
+struct body_may_grow {
+  bool operator()(const transaction& t) const { return t.may_grow(); }
+  bool operator()(const grant_lease&) const { return true; }
+  bool operator()(const one_of<open_session, close_session, compact_history, set_embedding, set_memory_alarm,
+                               raise_feature_level, hold_feature_level, revoke_lease, expire_keys,
+                               access_change, retry_embeddings> auto&) const {
+    return false;
+  }
+};
+
+} // namespace
+
+format_version format_of(const command& c) {
+  return format_of_body{}(c.body);
+}
+
+bool may_grow(const command& c) {
+  return std::visit(body_may_grow{}, c.body);
+}
+
+} // namespace troupe

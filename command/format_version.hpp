@@ -1,0 +1,44 @@
+#pragma once
+
+// The format version is the first byte of an encoded command. A command has the highest version that one of
+// its parts needs. So commands of older releases keep their bytes, and no command has two encodings.
+
+#include "base/feature_level.hpp"
+
+#include <cstdint>
+#include <limits>
+
+namespace troupe {
+
+using format_version = std::uint8_t;
+
+inline constexpr format_version command_format_version = 1;
+inline constexpr format_version command_format_version_embedding = 2; ///< stored embeddings, the model
+inline constexpr format_version command_format_version_alarm = 3;
+inline constexpr format_version command_format_version_level = 4;
+inline constexpr format_version command_format_version_increment = 5;
+inline constexpr format_version command_format_version_delete_range = 6;
+inline constexpr format_version command_format_version_end = 7;    ///< TTLs and leases
+inline constexpr format_version command_format_version_access = 8; ///< users, roles and tokens
+/// Of a command with an author. The author follows, and then the command as it is encoded without one.
+inline constexpr format_version command_format_version_author = 9;
+/// Of initial_administrator, retry_embeddings, and a model with prefixes or a passage size.
+inline constexpr format_version command_format_version_level_9 = 10;
+inline constexpr format_version command_format_version_newest = command_format_version_level_9;
+
+/// The feature level that brought a version; above feature_level_newest for one of a later build.
+constexpr feature_level level_of_format(format_version version) {
+  switch (version) {
+  case command_format_version_increment: return levels::counters;
+  case command_format_version_delete_range: return levels::range_deletion;
+  case command_format_version_end: return levels::expiry;
+  case command_format_version_access:
+  case command_format_version_author: return levels::access_control;
+  case command_format_version_level_9: return levels::embedding_settings;
+  default:
+    return version <= command_format_version_level ? feature_level_first
+                                                   : std::numeric_limits<feature_level>::max();
+  }
+}
+
+} // namespace troupe

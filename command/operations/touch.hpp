@@ -1,0 +1,37 @@
+#pragma once
+
+#include "command/operations/traits.hpp"
+
+namespace troupe {
+
+struct touch_result {
+  bool found = false; ///< the key was there, and has its new end
+  friend bool operator==(const touch_result&, const touch_result&) = default;
+};
+
+/// Writes the value that the key has once more, with another end.
+struct touch_operation {
+  std::string key;
+  key_end end;
+
+  using result_type = touch_result;
+  format_version format() const { return command_format_version_end; }
+  /// Allowed while memory is full, or the keys of others would expire.
+  bool may_grow() const { return false; }
+  key_footprint footprint() const { return {key_span::one(key), true, write_kind::expiry, &end}; }
+  result<void> validate(const command_bounds&) const { return {}; }
+
+  friend bool operator==(const touch_operation&, const touch_operation&) = default;
+};
+
+template <class Archive>
+void serialize(Archive& ar, touch_operation& v, unsigned) {
+  serialize_key(ar, v.key);
+  ar& v.end;
+}
+template <class Archive>
+void serialize(Archive& ar, touch_result& v, unsigned) {
+  ar& v.found;
+}
+
+} // namespace troupe

@@ -1,0 +1,12 @@
+#include "storage/state/operations/operations.hpp"
+
+namespace troupe::storage {
+
+touch_result apply_operation(write_transaction& txn, touch_operation& op) {
+  if (!txn.admit(op.key, op.end)) return {};
+  const auto* v = txn.keys().find(op.key);
+  if (v) txn.rewrite(op.key, *v, op.end);
+  return {v != nullptr};
+}
+
+} // namespace troupe::storage

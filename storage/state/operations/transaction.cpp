@@ -1,0 +1,47 @@
+#include "storage/state/operations/operations.hpp"
+#include "storage/state/permissions.hpp"
+#include "storage/state/state_machine_parts.hpp"
+
+#include <algorithm>
+
+namespace troupe::storage {
+
+namespace {
+
+/// The put of the most frequent branch, which cannot be refused; null for other branches.
+put_operation* plain_put_of(std::vector<operation>& branch) {
+  auto* put = branch.size() == 1 ? std::get_if<put_operation>(&branch.front()) : nullptr;
+  return put && put->end.when != key_end::kind::lease ? put : nullptr;
+}
+
+std::vector<operation_result> run_branch(write_transaction& txn, std::vector<operation>& branch) {
+  std::vector<operation_result> results;
+  results.reserve(branch.size());
+  for (auto& any : branch) {
+    if (txn.is_decided()) break;
+    std::visit([&](auto& op) { results.emplace_back(apply_operation(txn, op)); }, any);
+  }
+  return results;
+}
+
+} // namespace
+
+command_result run_transaction(state_parts& state, transaction& t, const access_rights& rights) {
+  command_result r;
+  r.succeeded = std::ranges::all_of(t.compares, [&](const compare& c) { return holds(*state.keys, c); });
+  r.truncated = rights.user && hides_results(rights, t);
+  auto& branch = r.succeeded ? t.success : t.failure;
+  if (auto* put = plain_put_of(branch)) {
+    r.results.emplace_back(put_result{write_transaction::put_alone(state, *put)});
+  } else {
+    write_transaction txn{state, rights, branch.size()};
+    r.results = run_branch(txn, branch);
+    if (const auto code = txn.finish(); code != outcome::applied) return state.answer(code);
+    r.truncated = r.truncated || txn.results_too_large();
+  }
+  if (r.truncated) r.results = std::vector<operation_result>{};
+  r.revision = state.keys->revision();
+  return r;
+}
+
+} // namespace troupe::storage

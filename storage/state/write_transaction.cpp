@@ -1,0 +1,188 @@
+#include "storage/state/write_transaction.hpp"
+
+#include "command/vectors.hpp"
+#include "storage/state/state_machine_parts.hpp"
+
+#include <algorithm>
+#include <limits>
+
+namespace troupe::storage {
+
+namespace {
+
+/// Which of several refusals wins. An apply rule: logs of every release must replay to the same outcomes.
+enum class refusal_rank { none, value, target, size };
+
+refusal_rank rank_of(outcome why) {
+  switch (why) {
+  case outcome::applied: return refusal_rank::none;
+  case outcome::range_too_large: return refusal_rank::size;
+  case outcome::lease_unknown:
+  case outcome::lease_full: return refusal_rank::target;
+  default: return refusal_rank::value;
+  }
+}
+
+/// When a key expires that is written now.
+end_mark expiry_mark(const state_parts& state, std::string_view key, const key_end& expiry) {
+  switch (expiry.when) {
+  case key_end::kind::never: break;
+  case key_end::kind::keep:
+    if (const auto* before = state.keys->find(key)) return before->end();
+    break;
+  case key_end::kind::after:
+    // The log of an old leader may have any time.
+    return end_mark::at(std::min(state.time_ms, std::numeric_limits<std::int64_t>::max() - expiry.ttl_ms) +
+                        expiry.ttl_ms);
+  case key_end::kind::lease: return end_mark::with(expiry.lease);
+  }
+  return {};
+}
+
+} // namespace
+
+write_transaction::write_transaction(state_parts& state, const access_rights& rights, std::size_t operations)
+    : state_(state), keys_(*state.keys), rights_(rights) {
+  journal_.reserve(operations);
+}
+
+bool write_transaction::put_alone(state_parts& state, put_operation& op) {
+  auto& keys = *state.keys;
+  const auto* before = state.embedding->keeps_vectors() ? keys.find(op.key) : nullptr;
+  const auto replaced = before ? before->mod_revision : revision_t{};
+  const bool created = keys.put(op.key, std::move(op.value), op.type, expiry_mark(state, op.key, op.end));
+  keys.commit();
+  publish(state, {side_effect::kind::put, op.key, replaced, keys.revision()});
+  return created;
+}
+
+std::optional<key_value> write_transaction::value_for_result(std::string_view key, const version* v) {
+  if (!v) return std::nullopt;
+  result_bytes_ += key.size() + v->value.size();
+  if (results_too_large()) return std::nullopt;
+  return key_value{std::string{key}, v->value, v->type(), v->create_revision, v->mod_revision, v->number()};
+}
+
+/// The first call for a lease must come before this transaction changes its keys.
+write_transaction::lease_use& write_transaction::use_of(lease_id id) {
+  const auto& lease = *keys_.ends().find(id);
+  return leases_.try_emplace(id, lease_use{lease.keys, lease.key_bytes}).first->second;
+}
+
+bool write_transaction::admit(std::string_view key, const key_end& expiry) {
+  if (expiry.when != key_end::kind::lease) return true;
+  if (!keys_.ends().find(expiry.lease, rights_.leases_of())) {
+    refuse(outcome::lease_unknown);
+    return false;
+  }
+  auto& use = use_of(expiry.lease);
+  const auto* committed = keys_.find_committed(key);
+  if (committed && committed->end().lease() == expiry.lease) return true;
+  ++use.keys; // also for a key that this transaction attaches twice
+  use.bytes += key.size();
+  if (use.keys <= limits::lease_keys_max && use.bytes <= limits::lease_bytes_max) return true;
+  refuse(outcome::lease_full);
+  return false;
+}
+
+/// Call before a value is overwritten or deleted. Returns side_effect::replaced.
+revision_t write_transaction::before_write(const version& replaced) {
+  if (const auto lease = replaced.end().lease()) use_of(lease);
+  return state_.embedding->keeps_vectors() ? replaced.mod_revision : revision_t{};
+}
+
+revision_t write_transaction::before_write(std::string_view key) {
+  const bool matters = state_.embedding->keeps_vectors() || !keys_.ends().leases().empty();
+  const auto* replaced = matters ? keys_.find(key) : nullptr;
+  return replaced ? before_write(*replaced) : revision_t{};
+}
+
+void write_transaction::record(side_effect::kind what, std::string_view key, revision_t replaced) {
+  wrote_ = true;
+  journal_.push_back({what, key, replaced, writing()});
+}
+
+bool write_transaction::put(std::string_view key, blob value, media_type type, const key_end& expiry) {
+  record(side_effect::kind::put, key, before_write(key));
+  return keys_.put(key, std::move(value), type, expiry_mark(state_, key, expiry));
+}
+
+void write_transaction::rewrite(std::string_view key, const version& v, const key_end& expiry) {
+  record(side_effect::kind::rewrite, key, before_write(v));
+  keys_.put(key, v.value, v.type(), expiry_mark(state_, key, expiry));
+}
+
+bool write_transaction::erase(std::string_view key) {
+  const auto replaced = before_write(key);
+  if (!keys_.erase(key)) return false;
+  record(side_effect::kind::erase, key, replaced);
+  return true;
+}
+
+std::size_t write_transaction::erase_range(std::string_view start, std::string_view end) {
+  if (ranges_left_ == 0 || !keys_.fits(start, end, deletable_keys_, deletable_bytes_)) {
+    refuse(outcome::range_too_large);
+    return 0;
+  }
+  --ranges_left_;
+  return keys_.erase_range(start, end, [this](std::string_view key, const version& newest) {
+    const bool own = newest.mod_revision == writing();
+    record(own ? side_effect::kind::erase_own_write : side_effect::kind::erase,
+           erased_keys_.emplace_front(key), before_write(newest));
+  });
+}
+
+bool write_transaction::put_embedding(put_embedding_operation& op) {
+  const auto* v = keys_.find(op.key);
+  const auto about = op.mod_revision ? op.mod_revision : writing();
+  // A vector without a model id comes from a client. It must not be stored for a model whose vectors the
+  // cluster makes.
+  const auto& model = state_.embedding->state();
+  const bool fits = op.model ? op.model == model.id : model.model.provider == embedding_provider::client;
+  if (!v || v->mod_revision != about || !state_.embedding->keeps_vectors() || !fits) return false;
+  // Recorded even if the value already has its vectors. They may come from a snapshot, whose embeddings can
+  // be newer than its index (storage/snapshots/read_view.hpp), while a search index that follows the log does
+  // not have them yet.
+  op.mod_revision = about;
+  journal_.push_back({side_effect::kind::embedding, op.key, {}, wrote_ ? writing() : keys_.revision(), &op});
+  return op.outcome != embedding_outcome::embedded || valid_vectors(op.vectors.view(), model.model.dimension);
+}
+
+void write_transaction::refuse(outcome why) {
+  if (rank_of(why) > rank_of(refusal_)) refusal_ = why;
+}
+
+bool write_transaction::is_decided() const {
+  return rank_of(refusal_) == refusal_rank::size;
+}
+
+void write_transaction::publish(state_parts& state, const side_effect& effect) {
+  using kind = side_effect::kind;
+  auto& table = *state.embedding;
+  if (auto* op = effect.embedding) {
+    table.put_embedding(effect.key, op->mod_revision, op->outcome, std::move(op->vectors));
+  } else if (effect.what != kind::rewrite || !table.carry_over(effect.key, effect.revision)) {
+    if (effect.replaced) table.forget(effect.key, effect.replaced);
+    const bool has_value = effect.what == kind::put || effect.what == kind::rewrite;
+    if (has_value && table.nodes_make_vectors()) table.add_pending(effect.key, effect.revision);
+  }
+  // The feed already has the keys that this transaction wrote, and bounds the changes of one entry.
+  if (effect.what != kind::erase_own_write) state.feed.add(state.index, effect.revision, effect.key);
+}
+
+outcome write_transaction::finish() {
+  if (refusal_ != outcome::applied) {
+    std::vector<std::string_view> written;
+    written.reserve(journal_.size());
+    for (const auto& effect : journal_)
+      written.push_back(effect.key);
+    keys_.rollback(written);
+    return refusal_;
+  }
+  if (wrote_) keys_.commit();
+  for (const auto& effect : journal_)
+    publish(state_, effect);
+  return outcome::applied;
+}
+
+} // namespace troupe::storage

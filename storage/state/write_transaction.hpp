@@ -1,0 +1,103 @@
+#pragma once
+
+// The view that the operations of one transaction have of the state: they read, write and may refuse.
+//
+// Writes go into the key space at once, as versions of the next revision, so later operations see them. The
+// key space can undo them, with its expiry index, lease counts, key counts and memory accounting. The change
+// feed and the embeddings cannot be undone, so their changes wait in a journal until the commit.
+//
+// Not thread-safe. Nothing else may use the state between the constructor and finish().
+
+#include "command/outcome.hpp"
+#include "storage/state/access_table.hpp"
+#include "storage/state/key_space.hpp"
+
+#include <forward_list>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace troupe::storage {
+
+struct state_parts;
+
+/// The keys and operations that it is given must stay valid until finish().
+class write_transaction {
+public:
+  /// `operations`: about how many will run.
+  write_transaction(state_parts& state, const access_rights& rights, std::size_t operations);
+  write_transaction(const write_transaction&) = delete;
+  write_transaction& operator=(const write_transaction&) = delete;
+
+  /// Applies and commits a put without a lease, which nothing can refuse, without a journal. Returns whether
+  /// the key was absent.
+  static bool put_alone(state_parts& state, put_operation& op);
+
+  /// With the writes of this transaction. Its revision() is the one before them.
+  const key_space& keys() const { return keys_; }
+  /// The value for a result; nothing if `v` is null, or if the results are too large by now.
+  std::optional<key_value> value_for_result(std::string_view key, const version* v);
+  bool results_too_large() const { return result_bytes_ > limits::result_bytes_max; }
+
+  /// Call before a write that sets an expiry. Refuses unless its lease exists and has room for the key.
+  bool admit(std::string_view key, const key_end& expiry);
+  /// Returns whether the key was absent.
+  bool put(std::string_view key, blob value, media_type type, const key_end& expiry);
+  /// Writes `v`, the newest version of the key, once more. It keeps its embedding.
+  void rewrite(std::string_view key, const version& v, const key_end& expiry);
+  /// Returns whether the key existed.
+  bool erase(std::string_view key);
+  /// Returns the number of deleted keys. Refuses beyond the limits of command/limits.hpp.
+  std::size_t erase_range(std::string_view start, std::string_view end);
+  /// Returns put_embedding_result::accepted.
+  bool put_embedding(put_embedding_operation& op);
+
+  /// finish() will roll back. The remaining operations still run unless is_decided(), because of several
+  /// refusals the one of the highest rank wins, and the first only among equals.
+  void refuse(outcome why);
+  bool is_decided() const;
+  /// Commits and returns outcome::applied, or rolls back and returns the refusal.
+  outcome finish();
+
+private:
+  /// What one write means for the change feed and the embeddings.
+  struct side_effect {
+    enum class kind { put, rewrite, erase, erase_own_write, embedding };
+    kind what;
+    std::string_view key;
+    revision_t replaced; ///< mod_revision of the former value; 0: none, or the cluster keeps no vectors
+    revision_t revision; ///< of the key space after the write
+    put_embedding_operation* embedding = nullptr;
+  };
+  struct lease_use {
+    std::size_t keys = 0;
+    std::size_t bytes = 0;
+  };
+
+  static void publish(state_parts& state, const side_effect& effect);
+  /// The revision that the writes get.
+  revision_t writing() const { return keys_.revision() + 1; }
+  revision_t before_write(std::string_view key);
+  revision_t before_write(const version& replaced);
+  lease_use& use_of(lease_id id);
+  void record(side_effect::kind what, std::string_view key, revision_t replaced);
+
+  state_parts& state_;
+  key_space& keys_;
+  const access_rights& rights_;
+  std::vector<side_effect> journal_;
+  std::forward_list<std::string> erased_keys_; ///< of ranges, for the journal
+  bool wrote_ = false;
+  outcome refusal_ = outcome::applied;
+
+  // Limits count the keys as they were before the transaction: its own deletes make no room.
+  std::map<lease_id, lease_use> leases_; ///< what they had then, and what admit() has added
+  std::size_t ranges_left_ = limits::range_deletions_max;
+  std::size_t deletable_keys_ = limits::deleted_range_keys_max;
+  std::size_t deletable_bytes_ = limits::deleted_range_bytes_max;
+  std::size_t result_bytes_ = 0;
+};
+
+} // namespace troupe::storage

@@ -321,9 +321,12 @@ void serialize(Archive& ar, backup_part& v, unsigned) {
   ar& v.bytes;
 }
 template <class Archive>
-void serialize(Archive& ar, answer& v, unsigned) {
+void serialize(Archive& ar, answer& v, unsigned level) {
   ar& v.id;
   ar& v.body;
+  // Not with the result itself, whose encoding is also that of sessions and snapshots.
+  if (auto* written = std::get_if<command_result>(&v.body); written && level >= levels::search_warnings)
+    ar& written->warnings;
 }
 
 } // namespace troupe

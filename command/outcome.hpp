@@ -5,6 +5,7 @@
 #include "command/transaction.hpp"
 
 #include <optional>
+#include <string>
 
 namespace troupe {
 
@@ -60,6 +61,9 @@ struct command_result {
   revision_t revision;                   ///< of the key space right after the (first) application
   session_id session;                    ///< open_session: the new session
   std::vector<operation_result> results; ///< one lease_result for grant_lease and revoke_lease
+  /// For people: which of the written values search will not find, and what to do. Added by the node that was
+  /// asked, so neither replicated nor remembered.
+  std::vector<std::string> warnings = {};
 
   friend bool operator==(const command_result&, const command_result&) = default;
 };

@@ -10,7 +10,11 @@
 #include "command/search.hpp"
 #include "command/watch.hpp"
 
+#include <memory>
+
 namespace troupe {
+
+struct write_warnings; // command/write_warnings.hpp
 
 /// A write: an encoded command (command/codec.hpp). These bytes go into the log, unless `embed` adds vectors.
 struct write_request {
@@ -18,6 +22,8 @@ struct write_request {
   /// The asked node embeds the values before it proposes the write, so that semantic searches find them as
   /// soon as the write is answered.
   bool embed = false;
+  /// What the asked node has found out about the values; null: nothing. Never encoded.
+  std::shared_ptr<const write_warnings> warnings = {};
 
   friend bool operator==(const write_request&, const write_request&) = default;
 };

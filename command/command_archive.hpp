@@ -23,6 +23,9 @@ constexpr bool is_valid(embedding_provider v) {
 constexpr bool is_valid(outcome v) {
   return v <= outcome::access_full;
 }
+constexpr bool is_valid(count_mode v) {
+  return v <= count_mode::only;
+}
 constexpr bool is_valid(query_outcome v) {
   return v <= query_outcome::future;
 }
@@ -170,7 +173,7 @@ void serialize(Archive& ar, get_query& v, unsigned) {
   ar& v.at;
 }
 template <class Archive>
-void serialize(Archive& ar, range_query& v, unsigned) {
+void serialize(Archive& ar, range_query& v, unsigned level) {
   ar& v.start;
   ar& v.end;
   ar& v.limit;
@@ -178,6 +181,7 @@ void serialize(Archive& ar, range_query& v, unsigned) {
   ar& v.keys_only;
   ar& v.reverse;
   ar& v.at;
+  if (level >= levels::range_count) ar& v.count;
 }
 template <class Archive>
 void serialize(Archive& ar, lease_query& v, unsigned level) {
@@ -201,6 +205,7 @@ void serialize(Archive& ar, query_result& v, unsigned level) {
   if (level < levels::expiry) return;
   ar& v.ends;
   ar& v.leases;
+  if (level >= levels::range_count) ar& v.count;
 }
 
 template <class Archive>

@@ -16,6 +16,9 @@ struct get_query {
   friend bool operator==(const get_query&, const get_query&) = default;
 };
 
+/// Whether a range_query asks for query_result::count. Part of feature level 10.
+enum class count_mode : std::uint8_t { none = 0, with_items = 1, only = 2 };
+
 /// Keys k with start <= k < end (empty end: no upper bound), in byte order.
 struct range_query {
   std::string start;
@@ -25,6 +28,7 @@ struct range_query {
   bool keys_only = false;
   bool reverse = false; ///< from the largest key down
   std::optional<revision_t> at;
+  count_mode count = count_mode::none;
 
   friend bool operator==(const range_query&, const range_query&) = default;
 };
@@ -86,6 +90,8 @@ struct query_result {
   /// Of those items that end by themselves, ascending; at an older revision, the ends that they had then.
   std::vector<item_end> ends = {};
   std::vector<lease_status> leases = {}; ///< answers a lease_query
+  /// If a range_query asked for it: the number of all keys from its start to its end, at `revision`.
+  std::optional<std::uint64_t> count = {};
 
   /// Null if the item at this place lasts.
   const item_end* end_of(std::size_t item) const {

@@ -172,6 +172,7 @@ def test_a_new_member_is_promoted_though_the_majority_was_away_meanwhile(tmp_pat
                 [program("troupe"), "--endpoints", ",".join(f"127.0.0.1:{n.peer_port}" for n in voters), "--timeout", "1s",
                  "member", "add", "n4"], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=errors)
             wait_until(lambda: "n4" in member_ids(cluster, "learner"), 20, "n4 is a learner")
+            cluster.write("later", b"v")  # so the addition is committed, and not only in the log
             away = voters[1:]
             for node in away:
                 node.kill()

@@ -1,5 +1,6 @@
 #include "client/cli/commands.hpp"
 
+#include "client/cli/bulk_file.hpp"
 #include "client/cli/json.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/text_input.hpp"
@@ -124,7 +125,7 @@ exit_code run_incr(const cli_options& o) {
 exit_code run_bulk(const cli_options& o) {
   auto text = read_text(o.file, "FILE", o.encoding);
   if (!text) return say(o, text.error());
-  auto write = bulk_from_json(*text);
+  auto write = read_bulk_file(*text);
   if (!write) return say(o, write.error());
   const auto count = net::count_items(*write);
   client store{o.endpoints, o.client};

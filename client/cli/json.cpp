@@ -9,7 +9,6 @@
 #include "net/json/transaction.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -58,49 +57,6 @@ command_result applied(revision_t revision) {
   r.succeeded = true;
   r.revision = revision;
   return r;
-}
-
-std::vector<std::string_view> lines_of(std::string_view text) {
-  std::vector<std::string_view> lines;
-  while (!text.empty()) {
-    const auto end = std::min(text.find('\n'), text.size());
-    lines.push_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return lines;
-}
-
-/// Whether it is an object of the form {"items":[...],"delete":[...]}.
-bool is_bulk_body(const net::json_node& root) {
-  if (root.tag != net::json_node::kind::object) return false;
-  if (root.names.empty()) return true;
-  for (std::size_t i = 0; i < root.names.size(); ++i)
-    if (root.names[i] == "items" ||
-        (root.names[i] == "delete" && root.children[i].tag == net::json_node::kind::array))
-      return true;
-  return false;
-}
-
-/// Tells JSON lines with a mistake from one document with a mistake, which neither begins nor ends with a
-/// line that is a whole object.
-bool has_object_lines(const std::vector<std::string_view>& lines) {
-  const auto first = std::ranges::find_if_not(lines, is_blank);
-  if (first == lines.end()) return true;
-  const auto is_object = [](std::string_view line) {
-    return line.find('{') != std::string_view::npos && net::check_json(line, line_depth_max).has_value();
-  };
-  return is_object(*first) || is_object(*std::find_if_not(lines.rbegin(), lines.rend(), is_blank));
-}
-
-/// Names the line of the file, also where `why` has a place within the line.
-failure mistake_in_line(std::string_view line, std::uint64_t number, const failure& why) {
-  if (why.detail.starts_with("not valid JSON at")) {
-    // An item of a bulk is two levels deep.
-    for (const auto depth : {line_depth_max, json_depth_max - 2})
-      if (const auto read = net::read_json(line, depth, {number}); !read)
-        return {failure_kind::invalid, read.error().detail};
-  }
-  return {failure_kind::invalid, "line " + std::to_string(number) + ": " + why.detail};
 }
 
 /// The members of a line that `troupe scan --json` printed; those that the line lacks are null.
@@ -219,28 +175,7 @@ bool is_blank(std::string_view line) {
 }
 
 result<transaction> bulk_from_json(std::string_view text) {
-  const auto root = net::read_json(text, line_depth_max);
-  if (root && is_bulk_body(*root)) return read_write(net::read_bulk, text);
-  if (root && root->tag == net::json_node::kind::array)
-    return read_write(net::read_bulk, "{\"items\":" + std::string{text} + "}");
-  auto lines = lines_of(text);
-  if (!has_object_lines(lines)) {
-    if (!root) return failure{failure_kind::invalid, root.error().detail};
-    lines = {text}; // one item, indented
-  }
-  transaction write;
-  std::vector<operation> deletes;
-  std::size_t number = 0;
-  for (auto line : lines) {
-    ++number;
-    if (is_blank(line)) continue;
-    auto operations = operations_from_line(line);
-    if (!operations) return mistake_in_line(line, number, operations.error());
-    const bool deletes_key = std::holds_alternative<delete_operation>(operations->front());
-    std::ranges::move(*operations, std::back_inserter(deletes_key ? deletes : write.success));
-  }
-  std::ranges::move(deletes, std::back_inserter(write.success));
-  return write;
+  return read_write(net::read_bulk, text);
 }
 
 result<search_request> search_from_json(std::string_view body) {

@@ -14,11 +14,10 @@ namespace troupe::client {
 
 /// Parses the body of POST /v1/txn.
 result<transaction> transaction_from_json(std::string_view body);
-/// Parses the body of POST /v1/bulk, an array of its items, or JSON lines: {"key":..,"value":..} puts,
-/// {"delete":"key"} deletes, and a line of scan_item_json() puts the same bytes with the same media type and
-/// end.
+/// Parses the body of POST /v1/bulk.
 result<transaction> bulk_from_json(std::string_view text);
-/// Parses one JSON line: a delete, or a put, perhaps with its vector.
+/// Parses one JSON line: {"key":..,"value":..} puts, perhaps with a vector; {"delete":"key"} deletes; a line
+/// of scan_item_json() puts the same bytes with the same media type and expiry.
 result<std::vector<operation>> operations_from_line(std::string_view line);
 /// Whether a line has nothing but blanks.
 bool is_blank(std::string_view line);

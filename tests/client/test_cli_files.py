@@ -51,6 +51,7 @@ MISTAKES = {
     "lines": ("bulk", f"\n{GOOD}\n\n{BAD}\n", "line 4, column 21: a trailing comma"),
     "open first line": ("bulk", f"{GOOD[:-1]}\n{GOOD}\n", "at line 1, "),
     "no key": ("bulk", f'{GOOD}\n\n{{"value":1}}\n', "line 3: "),
+    "no key in an array": ("bulk", f'[\n{GOOD},\n\n{{"value":1}}\n]', "line 4: "),
     "too deep": ("bulk", f'{GOOD}\n{{"key":"b","value":{"[" * 200}{"]" * 200}}}', "at line 2, "),
     "txn": ("txn", f'\n{{"success": [\n{{"put": {GOOD}}},\n{{"put": {BAD}}}]}}', "line 4, column 29: a trailing comma"),
 }
@@ -62,6 +63,17 @@ def test_a_mistake_is_named_with_its_place_in_the_file(cli, command, text, place
         said = cli.refused(command, stdin=content, code=INVALID)
         assert place in said and said.count("line ") == 1, said
     cli.refused("get", "w", code=NO)
+
+
+def test_an_array_takes_all_that_lines_take(cli):
+    tricky = 'é \\", ]}, {[ \\'
+    cli.ok("bulk", stdin=json.dumps([{"key": "s/1", "value": [tricky, {}]}, {"key": "s/2", "value": tricky}]).encode())
+    dump = [json.loads(line) for line in cli.ok("scan", "--json", "s/").splitlines()]
+    assert [line["value"] for line in dump] == [[tricky, {}], tricky]
+    items = [{"delete": "s/1"}, *dump, {**dump[1], "key": "s/3"}]
+    assert b"4 items" in cli.ok("bulk", stdin=json.dumps(items, indent=2).encode())
+    assert cli.ok("scan", "s/") == f"s/2\t{tricky}\ns/3\t{tricky}\n".encode()
+    assert cli("bulk", stdin=b" [ ]\n") == cli("bulk", stdin=b"")
 
 
 def test_binary_files_are_refused_by_name(cli):

@@ -1,0 +1,119 @@
+#include "client/cli/bulk_file.hpp"
+
+#include "client/cli/json.hpp"
+#include "net/json/json.hpp"
+#include "net/json/options.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <vector>
+
+namespace troupe::client {
+
+namespace {
+
+/// An array of lines of `troupe scan --json` with the deepest value.
+constexpr std::size_t bulk_file_depth_max = net::json_depth_any + 2;
+
+struct bulk_item {
+  std::string_view text;
+  net::text_position start;
+};
+
+/// Whether it is an object of the form {"items":[...],"delete":[...]}.
+bool is_bulk_body(const net::json_node& root) {
+  if (root.tag != net::json_node::kind::object) return false;
+  if (root.names.empty()) return true;
+  for (std::size_t i = 0; i < root.names.size(); ++i)
+    if (root.names[i] == "items" ||
+        (root.names[i] == "delete" && root.children[i].tag == net::json_node::kind::array))
+      return true;
+  return false;
+}
+
+std::vector<bulk_item> items_in_lines(std::string_view text) {
+  std::vector<bulk_item> items;
+  for (std::uint64_t number = 1; !text.empty(); ++number) {
+    const auto line = text.substr(0, text.find('\n'));
+    if (!is_blank(line)) items.push_back({line, {number}});
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+  }
+  return items;
+}
+
+/// Precondition: `text` is a valid JSON array.
+std::vector<bulk_item> items_in_array(std::string_view text) {
+  std::vector<bulk_item> items;
+  net::text_position place;
+  std::size_t depth = 0;
+  std::size_t begin = 0; // of the item that is open; 0: none is
+  bool in_string = false;
+  bool escaped = false;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    if (in_string) {
+      in_string = escaped || c != '"';
+      escaped = !escaped && c == '\\';
+    } else if (depth == 1 && (c == ',' || c == ']')) {
+      if (begin != 0) items.back().text = text.substr(begin, at - begin);
+      begin = 0;
+    } else if (static_cast<unsigned char>(c) > ' ') {
+      if (depth == 1 && begin == 0) {
+        begin = at;
+        items.push_back({{}, place});
+      }
+      in_string = c == '"';
+      if (c == '{' || c == '[') ++depth;
+      if (c == '}' || c == ']') --depth;
+    }
+    if ((static_cast<unsigned char>(c) & 0xC0) != 0x80) ++place.column;
+    if (c == '\n') place = {place.line + 1};
+  }
+  return items;
+}
+
+bool is_whole_object(const bulk_item& line) {
+  return line.text.find('{') != std::string_view::npos &&
+         net::check_json(line.text, bulk_file_depth_max).has_value();
+}
+
+/// `why` knows only the item, so a mistake in its JSON is looked for again.
+failure placed_in_file(const bulk_item& item, const failure& why) {
+  if (why.detail.starts_with("not valid JSON at")) {
+    // In a body an item is two levels deep.
+    for (const auto depth : {bulk_file_depth_max, net::json_options{}.json_depth_max - 2})
+      if (const auto read = net::read_json(item.text, depth, item.start); !read)
+        return {failure_kind::invalid, read.error().detail};
+  }
+  return {failure_kind::invalid, "line " + std::to_string(item.start.line) + ": " + why.detail};
+}
+
+result<transaction> transaction_of(const std::vector<bulk_item>& items) {
+  transaction write;
+  std::vector<operation> deletes;
+  for (const auto& item : items) {
+    auto operations = operations_from_line(item.text);
+    if (!operations) return placed_in_file(item, operations.error());
+    const bool deletes_key = std::holds_alternative<delete_operation>(operations->front());
+    std::ranges::move(*operations, std::back_inserter(deletes_key ? deletes : write.success));
+  }
+  std::ranges::move(deletes, std::back_inserter(write.success));
+  return write;
+}
+
+} // namespace
+
+result<transaction> read_bulk_file(std::string_view text) {
+  const auto root = net::read_json(text, bulk_file_depth_max);
+  if (root && is_bulk_body(*root)) return bulk_from_json(text);
+  if (root && root->tag == net::json_node::kind::array) return transaction_of(items_in_array(text));
+  const auto lines = items_in_lines(text);
+  if (root)
+    return transaction_of({{text.substr(lines.front().text.data() - text.data()), lines.front().start}});
+  // One document with a mistake neither begins nor ends with a line that is a whole object.
+  if (lines.empty() || is_whole_object(lines.front()) || is_whole_object(lines.back()))
+    return transaction_of(lines);
+  return failure{failure_kind::invalid, root.error().detail};
+}
+
+} // namespace troupe::client

@@ -192,8 +192,12 @@ void indexer_driver::log_synonym_problems() const {
   const auto problems = engine_->synonym_problems();
   for (auto& p : problems.first(std::min(problems.size(), lines_max)))
     spdlog::warn("indexer: line {} of the synonyms is not used: {}", p.line, p.detail);
-  if (problems.size() > lines_max)
-    spdlog::warn("indexer: {} further lines of the synonyms are not used", problems.size() - lines_max);
+  if (problems.size() <= lines_max) return;
+  std::string numbers; // at most search::synonym_lines_max
+  for (auto& p : problems.subspan(lines_max))
+    numbers += " " + std::to_string(p.line);
+  spdlog::warn("indexer: {} further lines of the synonyms are not used:{}", problems.size() - lines_max,
+               numbers);
 }
 
 void indexer_driver::put_vectors(const storage::key_change& change) {

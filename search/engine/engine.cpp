@@ -154,7 +154,7 @@ engine::sizes engine::size() const {
     s.text_bytes = i.text->memory_bytes();
   }
   if (i.synonym_rules) s.synonym_rules = i.synonym_rules->rules();
-  s.synonym_problems = synonym_problems().size();
+  if (i.synonym_rules) s.synonym_problems = i.synonym_rules->dropped_lines();
   if (i.vectors) {
     s.vector_documents = i.vectors->documents();
     s.vectors = i.vectors->vectors();

@@ -1,5 +1,6 @@
 #include "search/words/synonyms.hpp"
 
+#include "base/utf8.hpp"
 #include "search/words/query_leaf.hpp"
 
 #include <algorithm>
@@ -61,27 +62,35 @@ std::string too_many() {
 } // namespace
 
 synonyms::synonyms(std::string_view text, analyzer& words) {
+  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  // Old programs for the Mac end lines with a carriage return alone.
+  const char line_end = text.find('\n') == std::string_view::npos ? '\r' : '\n';
   std::size_t number = 1;
   for (std::size_t at = 0; at < text.size(); ++number) {
-    const auto end = std::min(text.find('\n', at), text.size());
+    const auto end = std::min(text.find(line_end, at), text.size());
     if (end > synonyms_bytes_max || number > synonym_lines_max) {
       problems_.push_back({number, "this and all further lines are beyond the limit of " +
                                        std::to_string(synonym_lines_max) + " lines and " +
                                        std::to_string(synonyms_bytes_max) + " bytes"});
+      const auto rest = text.substr(at, text.size() - at - 1); // the last line need not have an end
+      dropped_lines_ += 1 + static_cast<std::size_t>(std::ranges::count(rest, line_end));
       return;
     }
     if (auto wrong = read_line(text.substr(at, end - at), words); !wrong.empty())
       problems_.push_back({number, std::move(wrong)});
+    dropped_lines_ = problems_.size();
     at = end + 1;
   }
 }
 
-/// Reads words and phrases with commas between them.
+/// Reads words and phrases with commas between them. Surplus commas, as spreadsheets add them, do not matter.
 std::string synonyms::read_list(std::string_view list, analyzer& words, group& out) {
   std::vector<token> tokens;
   for (std::size_t at = 0; at <= list.size();) {
     const auto end = std::min(list.find(',', at), list.size());
     const auto item = list.substr(at, end - at);
+    at = end + 1;
+    if (item.find_first_not_of(" \t\r") == std::string_view::npos) continue;
     words.analyze_query(item, tokens);
     if (tokens.empty()) words.analyze(item, tokens); // stop words only
     if (tokens.empty()) return "a word is missing beside a comma or =>";
@@ -91,14 +100,15 @@ std::string synonyms::read_list(std::string_view list, analyzer& words, group& o
     auto& last = out.emplace_back();
     set_terms(last.node, tokens);
     last.terms = terms_of(last.node);
-    at = end + 1;
   }
-  return {};
+  return out.empty() ? "a word is missing beside a comma or =>" : "";
 }
 
 std::string synonyms::read_line(std::string_view line, analyzer& words) {
-  const auto first = line.find_first_not_of(" \t\r");
+  const auto first = line.find_first_not_of(" \t\r,");
   if (first == std::string_view::npos || line[first] == '#') return {};
+  if (!is_utf8(line) || line.find('\0') != std::string_view::npos)
+    return "it is not UTF-8; save the list as UTF-8";
   const auto middle = line.find(arrow);
   const bool one_way = middle != std::string_view::npos;
   if (one_way && line.find(arrow, middle + 1) != std::string_view::npos) return "there is more than one =>";

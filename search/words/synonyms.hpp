@@ -43,6 +43,8 @@ public:
 
   std::size_t rules() const { return groups_.size(); }
   const std::vector<synonym_problem>& problems() const { return problems_; }
+  /// More than there are problems if the text is beyond its limits.
+  std::size_t dropped_lines() const { return dropped_lines_; }
 
 private:
   /// A word or phrase.
@@ -63,6 +65,7 @@ private:
   /// Places in `groups_`, by the terms that have to be typed.
   std::map<std::string, std::vector<std::size_t>, std::less<>> rules_of_;
   std::vector<synonym_problem> problems_;
+  std::size_t dropped_lines_ = 0;
 };
 
 } // namespace troupe::search

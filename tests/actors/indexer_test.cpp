@@ -344,7 +344,7 @@ TEST_F(indexer_test, lines_of_the_synonyms_that_are_not_used_are_logged) {
   apply(putting_text("config/synonyms", many));
   const auto text = log.take();
   EXPECT_EQ(std::count(text.begin(), text.end(), '\n'), 11);
-  EXPECT_NE(text.find("20 further lines"), std::string::npos) << text;
+  EXPECT_NE(text.find("20 further lines of the synonyms are not used: 11 12 "), std::string::npos) << text;
 }
 
 TEST_F(indexer_test, pages_show_one_revision) {

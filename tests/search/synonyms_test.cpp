@@ -103,13 +103,22 @@ TEST_F(synonyms_test, comments_and_blank_lines_say_nothing) {
   EXPECT_EQ((synonyms{"", analyzer_}.rules()), 0U);
 }
 
+TEST_F(synonyms_test, are_read_as_editors_and_spreadsheets_save_them) {
+  for (const auto* rules : {"a1, b1,\n", "a1, , b1", "a1,b1,,\r\n,,,\r\n", "a1, => b1,",
+                            "\xEF\xBB\xBF# note\na1, b1", "# note\ra1, b1\r"}) {
+    EXPECT_THAT(problems(rules), IsEmpty()) << rules;
+    EXPECT_THAT(typed(rules, "a1"), ElementsAre("{a1|b1}")) << rules;
+  }
+}
+
 TEST_F(synonyms_test, lines_that_cannot_be_read_are_named_and_left_out) {
   const std::pair<const char*, const char*> cases[] = {
       {"alone", "names no synonym"},
       {"same, Same", "names no synonym"},
       {"same => same", "names no synonym"},
-      {"a1, , b1", "a word is missing"},
-      {"a1, b1,", "a word is missing"},
+      {"a1, ?!, b1", "a word is missing"},
+      {"a1,", "names no synonym"},
+      {"a1, caf\xE9", "not UTF-8"},
       {"a1 => ", "a word is missing"},
       {"=> b1", "a word is missing"},
       {"a1 => b1 => c1", "more than one =>"},
@@ -136,6 +145,7 @@ TEST_F(synonyms_test, are_bounded) {
   EXPECT_THAT(problems(many),
               ElementsAre(testing::Pair(synonym_lines_max + 1, HasSubstr("all further lines"))));
   EXPECT_EQ((synonyms{many, analyzer_}.rules()), synonym_lines_max);
+  EXPECT_EQ((synonyms{many, analyzer_}.dropped_lines()), 2U);
 
   const auto large = "a1, b1\nc1, d1 " + std::string(synonyms_bytes_max, ' ');
   EXPECT_THAT(problems(large), ElementsAre(testing::Pair(2U, HasSubstr("all further lines"))));

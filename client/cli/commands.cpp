@@ -4,6 +4,7 @@
 #include "client/cli/json.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/text_input.hpp"
+#include "net/json/json.hpp"
 #include "net/json/transaction.hpp"
 
 #include <unistd.h>
@@ -63,6 +64,7 @@ exit_code run_put(const cli_options& o) {
   if (!value) return say(o, value.error());
   auto type = o.value_is_bytes ? media_type::bytes : guess_media_type(*value);
   if (o.value_is_json) {
+    value->erase(0, value->size() - net::without_byte_order_mark(*value).size());
     if (auto fine = check_json_value(*value); !fine) return say(o, fine.error());
     type = media_type::json;
   }

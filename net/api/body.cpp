@@ -1,6 +1,7 @@
 #include "net/api/body.hpp"
 
 #include "config/member.hpp"
+#include "net/api/charset.hpp"
 #include "net/api/parameters.hpp"
 #include "net/api/problems.hpp"
 #include "net/json/media_types.hpp"
@@ -35,7 +36,8 @@ parsed<json_node> read_body(route_request& request, std::initializer_list<std::s
   if (!http.content_type || essence(*http.content_type) != "application/json")
     return problem(problems::unsupported_media_type,
                    "this body needs the header Content-Type: application/json");
-  auto root = read_json(http.body, request.options.json_depth_max);
+  const auto converted = json_from_latin1(*http.content_type, http.body);
+  auto root = read_json(converted ? *converted : http.body, request.options.json_depth_max);
   if (!root) return problem(problems::malformed_json, root.error().detail);
   return std::move(*root);
 }

@@ -143,10 +143,11 @@ parsed<http_call> put_key(route_request& request) {
   if (!given) return std::move(given).response();
   if (http.body.size() > request.options.bounds.value_bytes_max)
     return problem(problems::too_large, "the value is over the limit");
-  auto type = classify(http.content_type, http.body, request.options.json_depth_max);
-  if (!type) return std::move(type).response();
+  auto value = value_in_body(http.content_type, http.body, request.options.json_depth_max);
+  if (!value) return std::move(value).response();
 
-  auto write = make_conditional(*key, put_operation{*key, blob{http.body}, *type, *end}, given->get());
+  auto write =
+      make_conditional(*key, put_operation{*key, std::move(value->bytes), value->type, *end}, given->get());
   return write_call(request, std::move(write.what), put_answer{*std::move(key), write.outcome, *end});
 }
 

@@ -1,7 +1,9 @@
 #include "net/api/values.hpp"
 
 #include "base/utf8.hpp"
+#include "net/api/charset.hpp"
 #include "net/api/problems.hpp"
+#include "net/json/json.hpp"
 #include "net/json/media_types.hpp"
 
 #include <algorithm>
@@ -19,30 +21,44 @@ bool looks_like_text(std::string_view body) {
   return std::ranges::none_of(body, is_control) && is_utf8(body);
 }
 
+parsed<typed_value> checked_value(media_type type, std::string_view bytes, std::size_t depth_max) {
+  if (auto valid = check_value(type, bytes, depth_max); !valid) return std::move(valid).response();
+  return typed_value{blob{bytes}, type};
+}
+
+parsed<typed_value> text_in_body(std::string_view content_type, std::string_view body) {
+  switch (charset_of(content_type)) {
+  case charset::utf8: return checked_value(media_type::text, body, 0);
+  case charset::latin1:
+    // As in browsers, a byte order mark overrides the label.
+    if (without_byte_order_mark(body).size() < body.size()) return checked_value(media_type::text, body, 0);
+    return typed_value{blob{latin1_to_utf8(body)}, media_type::text};
+  case charset::other: break;
+  }
+  return problem(
+      problems::unsupported_media_type,
+      "the charset of text is UTF-8, ISO-8859-1 or Windows-1252; convert it to UTF-8, or put it as "
+      "application/octet-stream, which is not searched");
+}
+
 } // namespace
 
-parsed<media_type> classify(const std::optional<std::string>& content_type, std::string_view body,
-                            std::size_t depth_max) {
-  if (!content_type) return looks_like_text(body) ? media_type::text : media_type::bytes;
-  std::string_view parameters;
-  const auto name = essence(*content_type, &parameters);
+parsed<typed_value> value_in_body(const std::optional<std::string>& content_type, std::string_view body,
+                                  std::size_t depth_max) {
+  const auto text_if = [body](bool is_text) {
+    return typed_value{blob{body}, is_text ? media_type::text : media_type::bytes};
+  };
+  if (!content_type) return text_if(looks_like_text(body));
+  const auto name = essence(*content_type);
   // curl sends this type by default, so it says nothing about the bytes.
-  if (name == "application/x-www-form-urlencoded")
-    return is_utf8(body) ? media_type::text : media_type::bytes;
+  if (name == "application/x-www-form-urlencoded") return text_if(is_utf8(body));
   if (name.find('/') == std::string::npos)
     return problem(problems::unsupported_media_type, "the Content-Type is no media type");
-  const auto type = name == "application/json"  ? media_type::json
-                    : name.starts_with("text/") ? media_type::text
-                                                : media_type::bytes;
-  if (type == media_type::text) {
-    const auto charset = essence(parameters);
-    if (charset.starts_with("charset=") && charset != "charset=utf-8" && charset != "charset=\"utf-8\"" &&
-        charset != "charset=us-ascii")
-      return problem(problems::unsupported_media_type,
-                     "text is UTF-8 here; other charsets can be put as bytes");
-  }
-  if (auto valid = check_value(type, body, depth_max); !valid) return std::move(valid).response();
-  return type;
+  if (name.starts_with("text/")) return text_in_body(*content_type, body);
+  if (name != "application/json") return text_if(false);
+  const auto converted = json_from_latin1(*content_type, body);
+  return checked_value(media_type::json,
+                       converted ? std::string_view{*converted} : without_byte_order_mark(body), depth_max);
 }
 
 parsed<void> check_value(media_type type, std::string_view body, std::size_t depth_max) {

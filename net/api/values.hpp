@@ -12,9 +12,15 @@
 
 namespace troupe::net::api {
 
-/// The type of a value according to its Content-Type and its bytes, which are checked.
-parsed<media_type> classify(const std::optional<std::string>& content_type, std::string_view body,
-                            std::size_t depth_max);
+struct typed_value {
+  blob bytes;
+  media_type type;
+};
+
+/// The checked value, with the type that its Content-Type and its bytes imply. Latin-1 is converted, and JSON
+/// loses its byte order mark.
+parsed<typed_value> value_in_body(const std::optional<std::string>& content_type, std::string_view body,
+                                  std::size_t depth_max);
 /// Text must be valid UTF-8 and JSON must be valid JSON.
 parsed<void> check_value(media_type type, std::string_view body, std::size_t depth_max);
 

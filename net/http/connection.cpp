@@ -27,6 +27,12 @@ std::chrono::milliseconds allowance(std::chrono::milliseconds base, std::size_t 
   return base + std::chrono::milliseconds{bytes * 1000 / pace};
 }
 
+/// Some clients send a line end after a body, and a server should ignore it (RFC 9112 §2.2).
+std::size_t empty_lines_before(asio::const_buffer input) {
+  const std::string_view text{static_cast<const char*>(input.data()), input.size()};
+  return std::min(text.find_first_not_of("\r\n"), text.size());
+}
+
 } // namespace
 
 http_connection::http_connection(server_shared& shared, asio::ip::tcp::socket socket, std::uint32_t index,
@@ -114,6 +120,8 @@ void http_connection::parse() {
 bool http_connection::parse_some() {
   const auto& limits = shared_.limits;
   if (!parser_) {
+    input_.consume(empty_lines_before(input_.data()));
+    if (input_.size() == 0) return false;
     parser_.emplace(shared_.memory, host_);
     parser_->header_limit(static_cast<std::uint32_t>(limits.header_bytes_max));
     parser_->body_limit(limits.body_bytes_max);

@@ -25,7 +25,9 @@ std::string essence(std::string_view value, std::string_view* parameters) {
 result<void> validate_value(media_type type, std::string_view bytes, std::size_t depth_max) {
   if (type == media_type::json) return check_json(bytes, depth_max);
   if (type == media_type::text && !is_utf8(bytes))
-    return error{errc::invalid_argument, "a text value must be valid UTF-8"};
+    return error{errc::invalid_argument, "the text is not UTF-8 at " +
+                                             describe_position(bytes, valid_utf8_prefix(bytes)) +
+                                             "; convert it to UTF-8"};
   return {};
 }
 

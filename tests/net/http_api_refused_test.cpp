@@ -149,7 +149,7 @@ TEST_F(http_api_test, refuses_bad_requests_with_the_right_problem) {
       {put("/v1/kv/a", "\"\\ud800\"", "application/json"), 400, "malformed-json"},
       {put("/v1/kv/a", deep, "application/json"), 400, "malformed-json"},
       {put("/v1/kv/a", "\xc0\x80", "text/plain"), 400, "not-utf8"},
-      {put("/v1/kv/a", "x", "text/plain; charset=iso-8859-1"), 415, "unsupported-media-type"},
+      {put("/v1/kv/a", "x", "text/plain; charset=koi8-r"), 415, "unsupported-media-type"},
       {put("/v1/kv/a", "x", "nonsense"), 415, "unsupported-media-type"},
       {put("/v1/kv/a", std::string(8 * 1024 * 1024 + 1, 'x')), 413, "too-large"},
       // bodies of bulk and txn

@@ -199,7 +199,7 @@ def test_key_over_the_limit(node):
 def test_415(node):
     check_problem(node.request("POST", "/v1/bulk", b'{"items":[]}', TEXT), 415)
     check_problem(node.request("POST", "/v1/txn", b"{}", {"Content-Type": "application/xml"}), 415)
-    check_problem(node.request("PUT", "/v1/kv/bad", b"\xe4", {"Content-Type": "text/plain; charset=latin-1"}), 415)
+    check_problem(node.request("PUT", "/v1/kv/bad", b"\xe4", {"Content-Type": "text/plain; charset=koi8-r"}), 415)
     check_problem(node.request("PUT", "/v1/kv/bad", b"x", {**TEXT, "Content-Encoding": "gzip"}), 415)
 
 

@@ -1,5 +1,6 @@
 #include "client/call_tracker.hpp"
 
+#include "base/excess.hpp"
 #include "command/codec.hpp"
 
 #include <algorithm>
@@ -26,7 +27,7 @@ result<std::size_t> measure(Body& what) {
   what = std::move(std::get<Body>(c.body));
   if (!valid) return failure{failure_kind::invalid, valid.error().detail};
   if (size > limits::command_bytes_max)
-    return failure{failure_kind::invalid, "the write is larger than a command may be"};
+    return failure{failure_kind::invalid, describe_excess("the command", size, limits::command_bytes_max)};
   return size;
 }
 

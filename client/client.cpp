@@ -1,10 +1,12 @@
 #include "client/client.hpp"
 
+#include "base/excess.hpp"
 #include "client/bounded_calls.hpp"
 #include "client/forks.hpp"
 #include "client/lease_keeper.hpp"
 #include "client/request_calls.hpp"
 #include "client/store_actor.hpp"
+#include "command/limits.hpp"
 
 #include <caf/all.hpp>
 
@@ -80,7 +82,9 @@ client::~client() {
 
 result<put_done> client::put(std::string key, std::string_view value, media_type type, const condition& when,
                              bool embed, key_end end) {
-  if (value.size() > blob::bytes_max) return failure{failure_kind::invalid, "the value is too large"};
+  if (value.size() > blob::bytes_max)
+    return failure{failure_kind::invalid,
+                   describe_excess("the value", value.size(), limits::command_bytes_max)};
   return parts_->ask<put_done>(put_request{std::move(key), blob{value}, type, when, embed, end});
 }
 

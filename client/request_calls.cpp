@@ -1,5 +1,6 @@
 #include "client/request_calls.hpp"
 
+#include "base/excess.hpp"
 #include "command/check_search.hpp"
 #include "command/limits.hpp"
 
@@ -61,9 +62,8 @@ auto single(call_result r, Convert convert) -> result<decltype(convert(Result{},
 }
 
 /// A node could not read such a request, and would drop the others of its batch too.
-failure too_many_leases() {
-  return {failure_kind::invalid,
-          "a request names at most " + std::to_string(limits::leases_at_once_max) + " leases"};
+failure too_many_leases(std::size_t count) {
+  return {failure_kind::invalid, describe_excess("the request", count, limits::leases_at_once_max, "leases")};
 }
 
 } // namespace
@@ -105,13 +105,13 @@ result<call> call_of(touch_request r) {
 }
 
 result<call> call_of(renew_request r) {
-  if (r.leases.size() > limits::leases_at_once_max) return too_many_leases();
+  if (r.leases.size() > limits::leases_at_once_max) return too_many_leases(r.leases.size());
   return call{.body = renew_leases_request{std::move(r.leases)},
               .timeout_max_ms = std::max<std::int64_t>(1, r.timeout.count())};
 }
 
 result<call> call_of(lease_query r) {
-  if (r.ids.size() > limits::leases_at_once_max) return too_many_leases();
+  if (r.ids.size() > limits::leases_at_once_max) return too_many_leases(r.ids.size());
   return call{.body = read_request{std::move(r)}};
 }
 

@@ -1,5 +1,6 @@
 #include "client/store_actor.hpp"
 
+#include "base/excess.hpp"
 #include "client/node_connection.hpp"
 #include "messages/type_ids.hpp"
 #include "net/peers/middleman.hpp"
@@ -39,7 +40,8 @@ result<connection_options> options_of_connection(const std::vector<std::string>&
     if (!parsed) return parsed.error();
     c.seeds.push_back(*std::move(parsed));
   }
-  if (o.token.size() > UINT8_MAX) return failure{failure_kind::invalid, "this is too long for a token"};
+  if (o.token.size() > UINT8_MAX)
+    return failure{failure_kind::invalid, describe_excess("the token", o.token.size(), UINT8_MAX)};
   c.token = o.token;
   c.prefer_leader = o.prefer_leader;
   c.timeout = std::clamp(o.timeout, std::chrono::milliseconds(1), timeout_max);

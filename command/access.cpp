@@ -1,5 +1,6 @@
 #include "command/access.hpp"
 
+#include "base/excess.hpp"
 #include "base/utc_text.hpp"
 #include "command/key_ranges.hpp"
 #include "command/limits.hpp"
@@ -25,19 +26,22 @@ result<void> check_change(const remove_role& role) {
   return validate_name(role.name, "a role");
 }
 result<void> check_change(const access_role& role) {
-  const auto is_long = [](auto& prefix) { return prefix.size() > limits::role_prefix_bytes_max; };
-  for (auto* prefixes : {&role.read, &role.write})
-    if (prefixes->size() > limits::role_prefixes_max || std::ranges::any_of(*prefixes, is_long))
-      return wrong_change("a role has at most " + std::to_string(limits::role_prefixes_max) +
-                          " prefixes to read and as many to write, of at most " +
-                          std::to_string(limits::role_prefix_bytes_max) + " bytes");
+  for (auto* prefixes : {&role.read, &role.write}) {
+    if (prefixes->size() > limits::role_prefixes_max)
+      return wrong_change(describe_excess("the role", prefixes->size(), limits::role_prefixes_max,
+                                          prefixes == &role.read ? "prefixes to read" : "prefixes to write"));
+    for (auto& prefix : *prefixes)
+      if (prefix.size() > limits::role_prefix_bytes_max)
+        return wrong_change(
+            describe_excess("a prefix of the role", prefix.size(), limits::role_prefix_bytes_max));
+  }
   if (role.cluster.size() > permission_names.size()) return wrong_change("a permission is given twice");
   return check_change(remove_role{role.name});
 }
 result<void> check_change(const put_user& user) {
   if (user.roles) {
     if (user.roles->size() > limits::user_roles_max)
-      return wrong_change("a user has at most " + std::to_string(limits::user_roles_max) + " roles");
+      return wrong_change(describe_excess("the user", user.roles->size(), limits::user_roles_max, "roles"));
     for (auto& role : *user.roles)
       if (auto ok = validate_name(role, "a role"); !ok) return ok;
   }

@@ -1,3 +1,4 @@
+#include "base/excess.hpp"
 #include "base/one_of.hpp"
 #include "command/codec.hpp"
 #include "command/key_ranges.hpp"
@@ -34,10 +35,11 @@ result<void> validate_model(const embedding_model& m) {
                                              std::to_string(limits::vector_dimension_max)};
   if (m.passage_bytes > limits::model_passage_bytes_max)
     return error{errc::too_large,
-                 "a passage has at most " + std::to_string(limits::model_passage_bytes_max) + " bytes"};
-  if (std::max(m.query_prefix.size(), m.document_prefix.size()) > limits::model_prefix_bytes_max)
-    return error{errc::too_large, "a prefix of the embedding model has at most " +
-                                      std::to_string(limits::model_prefix_bytes_max) + " bytes"};
+                 describe_excess("a passage", m.passage_bytes, limits::model_passage_bytes_max)};
+  if (const auto size = std::max(m.query_prefix.size(), m.document_prefix.size());
+      size > limits::model_prefix_bytes_max)
+    return error{errc::too_large,
+                 describe_excess("a prefix of the embedding model", size, limits::model_prefix_bytes_max)};
   return {};
 }
 
@@ -83,9 +85,6 @@ bool overlap(const key_span& a, const key_span& b) {
 }
 
 result<void> add_deleted_range(std::vector<key_span>& ranges, const key_span& range) {
-  if (ranges.size() == limits::range_deletions_max)
-    return error{errc::too_large,
-                 "a transaction deletes at most " + std::to_string(limits::range_deletions_max) + " ranges"};
   // Each deletion passes over the deleted keys of its range that are still in the history. Without
   // overlaps a transaction passes over each only once.
   if (std::ranges::any_of(ranges, [&](auto& earlier) { return overlap(earlier, range); }))
@@ -95,6 +94,11 @@ result<void> add_deleted_range(std::vector<key_span>& ranges, const key_span& ra
 }
 
 result<void> validate_operations(const std::vector<operation>& operations, const command_bounds& bounds) {
+  const auto deletes_range = [](auto& op) { return std::holds_alternative<delete_range_operation>(op); };
+  if (const auto count = static_cast<std::size_t>(std::ranges::count_if(operations, deletes_range));
+      count > limits::range_deletions_max)
+    return error{errc::too_large,
+                 describe_excess("the transaction", count, limits::range_deletions_max, "ranges to delete")};
   std::vector<key_span> ranges;
   const auto check = [&](const key_operation auto& op) -> result<void> {
     if (auto ok = validate_part(op, bounds); !ok) return ok;
@@ -160,7 +164,8 @@ result<void> validate(const command& c, const command_bounds& bounds) {
   if (c.idempotency &&
       (c.idempotency->key.empty() || c.idempotency->key.size() > limits::idempotency_key_bytes_max))
     return error{errc::invalid_argument, "an idempotency key has 1 to " +
-                                             std::to_string(limits::idempotency_key_bytes_max) + " bytes"};
+                                             std::to_string(limits::idempotency_key_bytes_max) +
+                                             " bytes, not " + std::to_string(c.idempotency->key.size())};
   if (auto ok = std::visit(body_check{bounds}, c.body); !ok) return ok;
   auto size = encoded_size(c);
   if (size > bounds.command_bytes_max)

@@ -3,6 +3,7 @@
 
 #include "actors/messages/raft_messages.hpp"
 #include "actors/search/embedder_actor.hpp"
+#include "base/excess.hpp"
 #include "command/codec.hpp"
 
 #include <chrono>
@@ -77,8 +78,10 @@ void propose(embedder_pointer self, const shared_write& w, model_id model,
   auto& t = std::get<transaction>(w->what.body);
   add_embeddings(t.success, model, made);
   add_embeddings(t.failure, model, made);
-  if (encoded_size(w->what) > s.options.command_bytes_max)
-    return refuse(self, w, refusal_kind::invalid, "with its vectors the command is too large; split it");
+  if (const auto size = encoded_size(w->what); size > s.options.command_bytes_max)
+    return refuse(self, w, refusal_kind::invalid,
+                  describe_excess("with its vectors the command", size, s.options.command_bytes_max) +
+                      "; split it");
   request_batch batch;
   batch.requests.push_back(
       {w->received.id, w->received.timeout_ms, write_request{encode_command(w->what)}, w->received.from});
@@ -101,8 +104,8 @@ void embed(embedder_pointer self, const shared_write& w, model_id model) {
   if (puts.empty()) return propose(self, w, model, {});
   if (puts.size() > s.options.sync_texts_max)
     return refuse(self, w, refusal_kind::invalid,
-                  "at most " + std::to_string(s.options.sync_texts_max) +
-                      " values are embedded before they are written; split it");
+                  describe_excess("the write", puts.size(), s.options.sync_texts_max, "values to embed") +
+                      "; split it");
   texts.deadline_ms = w->deadline_ms;
   texts.role = search::text_role::write;
   self->request(s.foreground, caf::infinite, std::move(texts))

@@ -1,6 +1,7 @@
 #include "actors/watch/watch_table.hpp"
 
 #include "base/deliberate_bug.hpp"
+#include "base/excess.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -88,7 +89,8 @@ watch_result watch_table::keep_page(watch_group& group, revision_t from, revisio
     page = {watch_outcome::compacted,
             too_large->revision,
             {},
-            "the values of the next revision are too large for one answer"};
+            "the values of the next revision are too large for one answer: " +
+                describe_excess("it", value_bytes_of(*too_large), limits_.revision_bytes_max)};
   } else {
     page.revision = too_large == events.end() ? upto : too_large->revision - 1;
     events.erase(too_large, events.end());

@@ -1,5 +1,6 @@
 // GET, PUT and DELETE /v1/kv/{key}
 
+#include "base/excess.hpp"
 #include "net/api/body.hpp"
 #include "net/api/conditions.hpp"
 #include "net/api/ends.hpp"
@@ -22,7 +23,8 @@ parsed<std::string> read_key(const route_request& request) {
   const auto& key = request.target.segments.back();
   if (key.empty()) return problem(problems::bad_key, "a key has at least one byte");
   if (key.size() > request.options.bounds.key_bytes_max)
-    return problem(problems::uri_too_long, "the key is over the limit");
+    return problem(problems::uri_too_long,
+                   describe_excess("the key", key.size(), request.options.bounds.key_bytes_max));
   return key;
 }
 
@@ -142,7 +144,8 @@ parsed<http_call> put_key(route_request& request) {
   auto given = read_conditions(http);
   if (!given) return std::move(given).response();
   if (http.body.size() > request.options.bounds.value_bytes_max)
-    return problem(problems::too_large, "the value is over the limit");
+    return problem(problems::too_large,
+                   describe_excess("the value", http.body.size(), request.options.bounds.value_bytes_max));
   auto value = value_in_body(http.content_type, http.body, request.options.json_depth_max);
   if (!value) return std::move(value).response();
 

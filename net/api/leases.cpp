@@ -21,7 +21,8 @@ using namespace api;
 result<std::vector<lease_id>> read_leases(const json_node* list) {
   if (!list || list->tag != json_node::kind::array) return wrong("leases", "must be an array");
   if (list->children.empty() || list->children.size() > limits::leases_at_once_max)
-    return wrong("leases", "must have 1 to " + std::to_string(limits::leases_at_once_max) + " numbers");
+    return wrong("leases", "must have 1 to " + std::to_string(limits::leases_at_once_max) + " numbers, not " +
+                               std::to_string(list->children.size()));
   std::vector<lease_id> leases;
   leases.reserve(list->children.size());
   for (std::size_t i = 0; i < list->children.size(); ++i) {

@@ -1,5 +1,6 @@
 #include "net/api/write_call.hpp"
 
+#include "base/excess.hpp"
 #include "command/limits.hpp"
 #include "net/api/problems.hpp"
 
@@ -56,8 +57,10 @@ parsed<http_call> write_call(route_request& request, decltype(command::body)&& w
   command proposed;
   proposed.body = std::move(what);
   if (const auto& key = request.http.idempotency_key) {
-    if (key->empty() || key->size() > limits::idempotency_key_bytes_max)
-      return problem(problems::bad_header, "an Idempotency-Key has 1 to 255 bytes");
+    if (key->empty()) return problem(problems::bad_header, "the Idempotency-Key is empty");
+    if (key->size() > limits::idempotency_key_bytes_max)
+      return problem(problems::bad_header,
+                     describe_excess("the Idempotency-Key", key->size(), limits::idempotency_key_bytes_max));
     idempotency_stamp stamp{*key, 0, 0};
     fingerprint(request.http, request.target, stamp);
     proposed.idempotency = std::move(stamp);
@@ -68,7 +71,8 @@ parsed<http_call> write_call(route_request& request, decltype(command::body)&& w
   }
   auto encoded = encode_command(proposed);
   if (encoded.size() > request.options.bounds.command_bytes_max)
-    return problem(problems::too_large, "the whole request is larger than a command may be");
+    return problem(problems::too_large,
+                   describe_excess("the command", encoded.size(), request.options.bounds.command_bytes_max));
   return http_call{write_request{std::move(encoded), *embed}, request.options.timeout_ms,
                    std::move(renderer)};
 }

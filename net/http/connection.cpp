@@ -1,5 +1,6 @@
 #include "net/http/connection.hpp"
 
+#include "base/excess.hpp"
 #include "net/http/reconnection.hpp"
 #include "net/http/wire.hpp"
 
@@ -235,9 +236,13 @@ void http_connection::refuse_parse_error(error_code ec) {
     return refuse(problem(problems::headers_too_large, "request line and headers have at most " +
                                                            std::to_string(shared_.limits.header_bytes_max) +
                                                            " bytes together"));
-  if (ec == http::error::body_limit)
-    return refuse(problem(problems::too_large,
-                          "a body has at most " + std::to_string(shared_.limits.body_bytes_max) + " bytes"));
+  if (ec == http::error::body_limit) {
+    const auto limit = shared_.limits.body_bytes_max;
+    const auto length = parser_->declared_length();
+    return refuse(problem(problems::too_large, length > 0 ? describe_excess("the body", length, limit)
+                                                          : "the chunks of the body exceed the limit of " +
+                                                                std::to_string(limit) + " bytes"));
+  }
   refuse(problem(problems::malformed_request, "this is not HTTP/1.1: " + ec.message()));
 }
 

@@ -4,6 +4,7 @@
 #include <boost/beast/http/error.hpp>
 
 #include <algorithm>
+#include <charconv>
 
 namespace troupe::net {
 
@@ -75,7 +76,10 @@ void request_parser::on_field_impl(field field_id, string_view name, string_view
   case field::authorization: return once(request_.authorization, value);
   case field::if_match: return join(request_.if_match, value);
   case field::if_none_match: return join(request_.if_none_match, value);
-  case field::content_length: request_.length_known = true; return;
+  case field::content_length:
+    request_.length_known = true;
+    std::from_chars(value.data(), value.data() + value.size(), declared_length_);
+    return;
   case field::content_range: request_.content_range = true; return;
   case field::host:
     ++host_headers_;

@@ -38,6 +38,8 @@ public:
   const http_request& request() const { return request_; }
   bool http10() const { return version_ < 11; }
   bool expects_continue() const { return expects_continue_; }
+  /// Content-Length, also if it is over the limit; 0: none.
+  std::uint64_t declared_length() const { return declared_length_; }
   const problem_kind* refusal() const { return refusal_; }
   std::string_view refusal_detail() const { return refusal_detail_; }
   /// The bytes of the body in `budget`, which the caller must subtract from now on.
@@ -70,6 +72,7 @@ private:
   requested_host& host_;
   http_request request_;
   std::size_t charge_ = 0;
+  std::uint64_t declared_length_ = 0;
   std::size_t host_headers_ = 0;
   bool host_set_ = false;
   std::optional<std::string> origin_;

@@ -50,7 +50,7 @@ TEST(validate, bounds_the_whole) {
   many.success.clear();
   for (char first = 'a'; many.success.size() <= limits::range_deletions_max; ++first)
     many.success.push_back(delete_range_operation{{first}, {static_cast<char>(first + 1)}});
-  expect_refused(with(many), errc::too_large, "16 ranges");
+  expect_refused(with(many), errc::too_large, "17 ranges to delete, the limit is 16");
 }
 
 TEST(validate, refuses_ranges_that_overlap) {

@@ -30,8 +30,8 @@ std::optional<refusal> check_names(const request& r) {
   return std::nullopt;
 }
 
-/// None: the request may be passed on to the Raft actor.
-std::optional<refusal> check(const client_endpoint_options& o, const request& r) {
+/// None: the request may be passed on to the Raft actor; a write then has its warnings.
+std::optional<refusal> check(const client_endpoint_options& o, request& r) {
   if (r.from == credentials{}) return refusal{refusal_kind::unauthenticated, 0, "this port needs a token"};
   if (auto bad = check_names(r)) return bad;
   auto* write = std::get_if<write_request>(&r.body);
@@ -39,6 +39,8 @@ std::optional<refusal> check(const client_endpoint_options& o, const request& r)
   auto decoded = decode_command(write->command.view());
   if (!decoded) return invalid(decoded.error());
   if (auto valid = validate(*decoded, o.bounds); !valid) return invalid(valid.error());
+  if (auto* values = std::get_if<transaction>(&decoded->body); values && o.review)
+    write->warnings = o.review(*values, {});
   return std::nullopt;
 }
 
@@ -57,6 +59,8 @@ std::size_t bytes_of(const answer& a) {
   std::size_t bytes = 128;
   if (auto* written = std::get_if<command_result>(&a.body)) {
     bytes += encoded_size(*written);
+    for (auto& warning : written->warnings)
+      bytes += warning.size();
   } else if (auto* read = std::get_if<query_result>(&a.body)) {
     bytes += read->leases.size() * sizeof(lease_status);
     for (auto& item : read->items)

@@ -7,6 +7,7 @@
 #include "actors/messages/client_endpoint_messages.hpp"
 #include "actors/messages/raft_messages.hpp"
 #include "command/codec.hpp"
+#include "command/write_warnings.hpp"
 #include "messages/known_cluster.hpp"
 
 #include <caf/all.hpp>
@@ -37,6 +38,7 @@ struct client_endpoint_options {
   std::function<credentials(std::string_view token)> identify = {};
   /// Answers to clients of feature level 9 name it. May be null.
   std::shared_ptr<const known_cluster> cluster = {};
+  write_reviewer review = {}; ///< none: writes get no warnings
 };
 
 struct client_endpoint_state {

@@ -153,10 +153,11 @@ result<call> call_of(call_body r) {
 
 template <>
 result<put_done> done_of(call_result r) {
-  const auto* written = std::get_if<command_result>(&r);
+  auto* written = std::get_if<command_result>(&r);
   const bool withheld = written && written->truncated;
-  return single<put_result>(std::move(r), [withheld](const put_result& one, revision_t at) {
-    return put_done{at, one.created, withheld};
+  auto warnings = written ? std::move(written->warnings) : std::vector<std::string>{};
+  return single<put_result>(std::move(r), [&](const put_result& one, revision_t at) {
+    return put_done{at, one.created, withheld, std::move(warnings)};
   });
 }
 
@@ -220,7 +221,7 @@ template <>
 result<bulk_done> done_of(call_result r) {
   auto done = result_of<command_result>(std::move(r));
   if (!done) return done.error();
-  return bulk_done{done->revision};
+  return bulk_done{done->revision, std::move(done->warnings)};
 }
 
 template <>

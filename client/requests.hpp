@@ -40,8 +40,9 @@ struct put_request {
 };
 struct put_done {
   revision_t revision;
-  bool created = false;  ///< the key was absent before
-  bool withheld = false; ///< `created` says nothing, because the user may not read the key
+  bool created = false;                   ///< the key was absent before
+  bool withheld = false;                  ///< `created` says nothing, because the user may not read the key
+  std::vector<std::string> warnings = {}; ///< for people: why search will not find the value
 };
 
 struct get_request {
@@ -116,6 +117,7 @@ struct bulk_request {
 };
 struct bulk_done {
   revision_t revision;
+  std::vector<std::string> warnings = {}; ///< as in put_done
 };
 
 /// Answered with a command_result: `succeeded` tells which branch ran. The results of its operations may be

@@ -304,6 +304,7 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
                    o.bounds = bounds_of(*p->config);
                    o.range_items_max = static_cast<std::uint32_t>(p->config->limits.range_items);
                    o.range_bytes_max = static_cast<std::uint32_t>(p->config->limits.range_bytes);
+                   o.review = reviewer_of(p->config->search);
                    o.identify = net::credentials_of;
                    o.cluster = p->cluster;
                    p->endpoint = p->system->spawn(client_endpoint_behavior, o, p->raft);

@@ -91,6 +91,7 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
     o.api.vector_dimension = config.embedding.dimension;
   o.api.vectors_by_direction = config.embedding.metric == vector_metric::cosine;
   o.api.search_on = true;
+  o.api.review = reviewer_of(config.search);
   o.api.default_syntax = config.search.default_syntax;
   o.slow_request = config.log.slow_request;
   return o;

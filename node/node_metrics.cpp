@@ -120,6 +120,12 @@ struct node_metrics::metrics {
              "At the leader: committed entries that the member has not stored"),
         silences(r, "troupe_raft_follower_last_contact_seconds",
                  "At the leader: time since the last message of the member") {
+    auto& by_cause = prometheus::BuildCounter()
+                         .Name("troupe_search_value_warnings_total")
+                         .Help("Values written through this node that search will not find, or not all of")
+                         .Register(r);
+    for (const auto cause : warning_cause_names)
+      warned.push_back(&by_cause.Add({{"cause", std::string{cause}}}));
     gauge(r, "troupe_sessions_max", "Sessions that can be open").Set(limits::sessions_max);
     gauge(r, "troupe_idempotency_keys_max", "Idempotency keys that can be remembered")
         .Set(limits::idempotency_keys_max);
@@ -165,6 +171,7 @@ struct node_metrics::metrics {
   shown_durations commits;
   member_gauges lags;
   member_gauges silences;
+  std::vector<prometheus::Counter*> warned; ///< by warning_cause
 
   /// Only a leader knows its followers.
   void show_followers(const cluster_status& s) {
@@ -227,6 +234,8 @@ void node_metrics::show(const raft_report& report) {
   set(g.processes, f.proposers);
   set(g.process_bytes, f.proposer_bytes);
   net::raise_to(g.leader_changes, static_cast<double>(report.leader_changes));
+  for (std::size_t cause = 0; cause < g.warned.size(); ++cause)
+    net::raise_to(*g.warned[cause], static_cast<double>(report.warned[cause]));
   g.syncs.show(report.log.syncs);
   g.commits.show(report.commit_times);
   g.show_followers(s);

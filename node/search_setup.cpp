@@ -4,6 +4,7 @@
 #include "client/files/secret_file.hpp"
 #include "config/read_file.hpp"
 #include "net/embedding/http_embedder.hpp"
+#include "search/documents/value_review.hpp"
 #include "search/model/use_model.hpp"
 
 #include <spdlog/spdlog.h>
@@ -108,6 +109,13 @@ result<factory> http_factory(const config::embedding_settings& e) {
 }
 
 } // namespace
+
+write_reviewer reviewer_of(const config::search_settings& s) {
+  if (!s.text) return {};
+  return [scope = scope_of(s)](const transaction& write, const value_source& source) {
+    return search::review_write(scope, write, source);
+  };
+}
 
 embedding_model model_of(const config::embedding_settings& e) {
   switch (e.provider) {

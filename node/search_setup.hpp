@@ -5,6 +5,7 @@
 #include "actors/search/embed_worker_actor.hpp"
 #include "actors/search/embedder_actor.hpp"
 #include "actors/search/indexer_actor.hpp"
+#include "command/write_warnings.hpp"
 #include "config/config.hpp"
 #include "node/open_data.hpp"
 
@@ -26,6 +27,9 @@ struct search_setup {
 
 /// The embedding model that the cluster file describes.
 embedding_model model_of(const config::embedding_settings& e);
+
+/// Warns of values that this node's text index will not take. None if it has no such index.
+write_reviewer reviewer_of(const config::search_settings& s);
 
 /// Fails when a model that this node has to run cannot be opened.
 std::variant<search_setup, cannot_start> prepare_search(const config::node_config& config);

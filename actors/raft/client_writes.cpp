@@ -51,6 +51,7 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   p.id = r.id;
   p.command = r.from.caller && level >= levels::access_control ? with_author(w.command.view(), r.from.caller)
                                                                : w.command;
+  p.warnings = w.warnings;
   p.of_member = r.from.caller == member_caller;
   p.due = ctx_.due_in(r.timeout_ms);
   p.no_leader = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
@@ -152,6 +153,7 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
   for (auto& [number, result] : results) {
     auto w = pending_.remove(number);
     if (!w) continue;
+    if (w->warnings && result.code == outcome::applied) add_warnings(*w->warnings, result);
     bool forgotten = result.code == outcome::proposal_forgotten;
     if (forgotten) pending_.renew_numbers();
     // A copy that was refused because the session table is full says nothing about another copy of the same
@@ -164,6 +166,14 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
     else
       ctx_.answers.add(w->caller, answer{w->id, std::move(result)});
   }
+}
+
+void client_writes::add_warnings(const write_warnings& found, command_result& result) {
+  const auto& ran = result.succeeded ? found.success : found.failure;
+  result.warnings = ran.texts;
+  if (result.replayed) return;
+  for (std::size_t cause = 0; cause < warned_.size(); ++cause)
+    warned_[cause] += ran.counts[cause];
 }
 
 void client_writes::refuse_overdue() {

@@ -31,15 +31,20 @@ public:
   /// Refuses the writes whose deadline has passed.
   void refuse_overdue();
 
+  /// Values that this process has warned of.
+  const warning_counts& warned() const { return warned_; }
+
 private:
   void submit(const std::vector<std::uint64_t>& numbers);
   void propose(const std::vector<std::uint64_t>& numbers);
   void forward(const std::vector<std::uint64_t>& numbers, const connected_peer& leader);
+  void add_warnings(const write_warnings& found, command_result& result);
   void refuse_if_resolved(std::uint64_t number, resource_limit reached);
 
   raft_context& ctx_;
   pending_writes pending_;
   std::vector<std::uint64_t> accepted_; ///< since the last submit_accepted()
+  warning_counts warned_{};
 };
 
 /// The leader's side of forwarding: appends the proposals of another node's callers. Sends a forward_refusal

@@ -23,7 +23,8 @@ struct pending_write {
   answer_sink_actor caller;
   std::uint64_t id = 0; ///< the caller's request id
   blob command;
-  bool of_member = false; ///< its caller is member_caller
+  std::shared_ptr<const write_warnings> warnings; ///< for the answer; null: none
+  bool of_member = false;                         ///< its caller is member_caller
   phase state = phase::waiting;
   /// How often the write was put into a log or sent to a leader and not refused there. While it is not 0, the
   /// write may be applied, now or later. Proposing it again is harmless: every node applies a proposal id

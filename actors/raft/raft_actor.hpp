@@ -6,6 +6,7 @@
 #include "actors/raft/history_policy.hpp"
 #include "actors/raft/snapshot_policy.hpp"
 #include "actors/steady_clock.hpp"
+#include "command/write_warnings.hpp"
 #include "messages/known_cluster.hpp"
 #include "raft/recovered.hpp"
 #include "raft/settings.hpp"
@@ -27,6 +28,7 @@ struct raft_report {
   std::int64_t log_stalled_ms;            ///< disk_stall::waiting_ms()
   const duration_histogram& commit_times; ///< from proposal to commit, while this node led (commit_timer.hpp)
   std::uint64_t leader_changes;           ///< terms with a leader that this process has seen, after the first
+  const warning_counts& warned;           ///< values that search will not find, written through this process
 };
 
 struct raft_options {

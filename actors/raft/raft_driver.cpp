@@ -183,7 +183,8 @@ void raft_driver::time_passed(std::int64_t now_ms) {
   }
   if (now_ms >= next_maintenance_ms_) {
     next_maintenance_ms_ = now_ms + maintenance_period_ms;
-    ctx.options.report({status(), ctx.facts, ctx.log, stall.waiting_ms(), commits_.times(), leader_changes_});
+    ctx.options.report({status(), ctx.facts, ctx.log, stall.waiting_ms(), commits_.times(), leader_changes_,
+                        writes.warned()});
     if (ctx.core) maintain();
   }
 }

@@ -82,9 +82,9 @@ void propose(embedder_pointer self, const shared_write& w, model_id model,
     return refuse(self, w, refusal_kind::invalid,
                   describe_excess("with its vectors the command", size, s.options.command_bytes_max) +
                       "; split it");
+  write_request embedded{encode_command(w->what), false, std::get<write_request>(w->received.body).warnings};
   request_batch batch;
-  batch.requests.push_back(
-      {w->received.id, w->received.timeout_ms, write_request{encode_command(w->what)}, w->received.from});
+  batch.requests.push_back({w->received.id, w->received.timeout_ms, std::move(embedded), w->received.from});
   release(self, w);
   self->send(caf::actor_cast<raft_actor>(s.raft), std::move(batch), w->sink);
 }

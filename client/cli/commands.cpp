@@ -71,6 +71,7 @@ exit_code run_put(const cli_options& o) {
   client store{o.endpoints, o.client};
   auto done = store.put(o.key, *value, type, condition_of(o), o.embed, end_of(o));
   if (!done) return say(o, done.error());
+  warn(o, done->warnings);
   if (o.json_output) return show_change(o, put_json(o.key, *done, end_of(o)));
   return show_change(o, at_revision(done->revision) + (done->withheld  ? ", written\n"
                                                        : done->created ? ", created\n"
@@ -133,7 +134,8 @@ exit_code run_bulk(const cli_options& o) {
   client store{o.endpoints, o.client};
   auto done = store.transact(std::move(*write), o.embed);
   if (!done) return say(o, done.error());
-  if (o.json_output) return show_change(o, bulk_json(count, done->revision));
+  warn(o, done->warnings);
+  if (o.json_output) return show_change(o, bulk_json(count, *done));
   return show_change(o, at_revision(done->revision) + ", " + std::to_string(count) + " items\n");
 }
 
@@ -145,6 +147,7 @@ exit_code run_txn(const cli_options& o) {
   client store{o.endpoints, o.client};
   auto done = store.transact(std::move(*write), o.embed);
   if (!done) return say(o, done.error());
+  warn(o, done->warnings);
   return show_change(o, transaction_json(*done), done->succeeded ? exit_code::ok : exit_code::no);
 }
 

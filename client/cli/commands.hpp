@@ -136,6 +136,8 @@ exit_code show_as_is(const cli_options& o, std::string_view text, exit_code code
 exit_code show_change(const cli_options& o, std::string_view text, exit_code code = exit_code::ok);
 /// Prints an error on standard error: a stable name and one sentence.
 void report(const cli_options& o, std::string_view name, std::string_view detail);
+/// Prints each warning of a write on standard error.
+void warn(const cli_options& o, const std::vector<std::string>& warnings);
 /// Prints a failure on standard error and returns its exit code.
 exit_code say(const cli_options& o, const failure& why);
 

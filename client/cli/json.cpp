@@ -202,6 +202,7 @@ std::string put_json(const std::string& key, const put_done& done, const key_end
   auto r = applied(done.revision);
   r.results.emplace_back(put_result{done.created});
   r.truncated = done.withheld;
+  r.warnings = done.warnings;
   return as_line(net::put_document(key, r, end));
 }
 
@@ -289,8 +290,8 @@ std::string scan_item_json(const key_value& item, bool keys_only, const item_end
   return as_line(line + "}");
 }
 
-std::string bulk_json(std::size_t count, revision_t revision) {
-  return as_line(net::bulk_document(count, revision));
+std::string bulk_json(std::size_t count, const command_result& result) {
+  return as_line(net::bulk_document(count, result));
 }
 
 std::string transaction_json(const command_result& done) {

@@ -77,6 +77,11 @@ void report(const cli_options& o, std::string_view name, std::string_view detail
                        : printable("troupe: " + std::string{name} + ": " + std::string{detail} + "\n"));
 }
 
+void warn(const cli_options& o, const std::vector<std::string>& warnings) {
+  for (const auto& warning : warnings)
+    report(o, "warning", warning);
+}
+
 exit_code say(const cli_options& o, const failure& why) {
   report(o, to_string(why.kind), why.detail);
   switch (why.kind) {

@@ -7,6 +7,7 @@
 
 #include "command/codec.hpp"
 #include "command/request.hpp"
+#include "command/write_warnings.hpp"
 #include "config/limit_settings.hpp"
 #include "net/api/answer_renderer.hpp"
 #include "net/api/parsed.hpp"
@@ -36,6 +37,7 @@ struct api_options : json_options {
   std::function<std::string()> metrics_text;
   /// Of searches that name no syntax.
   search_syntax default_syntax = search_syntax::plain;
+  write_reviewer review = {}; ///< none: writes get no warnings
 };
 
 struct http_call;

@@ -21,7 +21,7 @@ struct bulk_answer {
   std::size_t count; ///< of puts and deletes
 
   http_response render(const command_result& result) const {
-    return write_response(result, bulk_document(count, result.revision));
+    return write_response(result, bulk_document(count, result));
   }
 };
 

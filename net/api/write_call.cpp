@@ -48,6 +48,16 @@ parsed<bool> read_embed(const http_target& target) {
   return problem(problems::bad_parameter, "embed is sync, or left out");
 }
 
+std::shared_ptr<const write_warnings> warnings_for(const route_request& request, const command& proposed) {
+  const auto* write = std::get_if<transaction>(&proposed.body);
+  if (!write || !request.options.review) return nullptr;
+  value_source source{.utf8_checked = true};
+  // With other methods the Content-Type is that of the document around the values.
+  if (request.http.method == http_method::put && request.http.content_type)
+    source.content_type = *request.http.content_type;
+  return request.options.review(*write, source);
+}
+
 } // namespace
 
 parsed<http_call> write_call(route_request& request, decltype(command::body)&& what,
@@ -73,8 +83,8 @@ parsed<http_call> write_call(route_request& request, decltype(command::body)&& w
   if (encoded.size() > request.options.bounds.command_bytes_max)
     return problem(problems::too_large,
                    describe_excess("the command", encoded.size(), request.options.bounds.command_bytes_max));
-  return http_call{write_request{std::move(encoded), *embed}, request.options.timeout_ms,
-                   std::move(renderer)};
+  return http_call{write_request{std::move(encoded), *embed, warnings_for(request, proposed)},
+                   request.options.timeout_ms, std::move(renderer)};
 }
 
 } // namespace troupe::net::api

@@ -28,8 +28,10 @@ std::string delete_document(std::string_view key, const command_result& result);
 std::string increment_document(std::string_view key, const command_result& result);
 std::string touch_document(std::string_view key, revision_t revision, bool found);
 std::string delete_range_document(const command_result& result);
-/// `count` items were put or deleted at `revision`.
-std::string bulk_document(std::size_t count, revision_t revision);
+/// `count` items were put or deleted.
+std::string bulk_document(std::size_t count, const command_result& result);
+/// Appends the member "warnings" with a comma before it, unless there are none.
+void append_warnings(std::string& out, const command_result& result);
 /// Results with more than `bytes_max` bytes of keys and values are left out, and the document says
 /// "truncated".
 std::string txn_document(const command_result& result, std::size_t bytes_max);

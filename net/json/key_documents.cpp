@@ -40,6 +40,7 @@ std::string put_document(std::string_view key, const command_result& result, con
   // A caller that may not read the key is not told.
   if (!result.truncated) document += put && put->created ? ",\"created\":true" : ",\"created\":false";
   append_end(document, end);
+  append_warnings(document, result);
   document += '}';
   return document;
 }
@@ -68,11 +69,22 @@ std::string delete_range_document(const command_result& result) {
   return document;
 }
 
-std::string bulk_document(std::size_t count, revision_t revision) {
+void append_warnings(std::string& out, const command_result& result) {
+  if (result.warnings.empty()) return;
+  out += ",\"warnings\":[";
+  for (const auto& warning : result.warnings) {
+    append_json_text(out, warning);
+    out += ',';
+  }
+  out.back() = ']';
+}
+
+std::string bulk_document(std::size_t count, const command_result& result) {
   std::string document = "{\"revision\":";
-  append_number(document, revision.value);
+  append_number(document, result.revision.value);
   document += ",\"count\":";
   append_number(document, std::uint64_t{count});
+  append_warnings(document, result);
   document += '}';
   return document;
 }

@@ -148,6 +148,7 @@ std::string txn_document(const command_result& result, std::size_t bytes_max) {
   std::string document =
       result.succeeded ? "{\"succeeded\":true,\"revision\":" : "{\"succeeded\":false,\"revision\":";
   append_number(document, result.revision.value);
+  append_warnings(document, result);
   // The transaction has been applied, so results that are too large to show are no error.
   if (result.truncated || answer_bytes(result) > bytes_max) {
     document += ",\"results\":[],\"truncated\":true}";

@@ -16,15 +16,6 @@ constexpr std::size_t link_work = 8;
 
 } // namespace
 
-bool index_scope::covers(std::string_view key, media_type type, std::size_t bytes) const {
-  if (!synonyms_key.empty() && key == synonyms_key) return false;
-  if (bytes > value_bytes_max || (type == media_type::text && !text_values) ||
-      (type == media_type::json && !json_values))
-    return false;
-  return prefixes.empty() || std::any_of(prefixes.begin(), prefixes.end(),
-                                         [&](const std::string& prefix) { return key.starts_with(prefix); });
-}
-
 result<engine> engine::make(engine_settings settings) {
   auto parts = std::make_unique<impl>();
   if (settings.text) {

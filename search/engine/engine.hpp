@@ -9,6 +9,7 @@
 #include "command/search.hpp"
 #include "command/vectors.hpp"
 #include "search/documents/document.hpp"
+#include "search/documents/index_scope.hpp"
 #include "search/text/text_index.hpp"
 #include "search/vectors/vector_index.hpp"
 #include "search/words/mistyped_word.hpp"
@@ -18,19 +19,6 @@
 #include <span>
 
 namespace troupe::search {
-
-/// Which values are indexed. Other values are not found and take no memory.
-struct index_scope {
-  std::vector<std::string> prefixes;         ///< keys that begin with one of these; empty: all keys
-  std::size_t value_bytes_max = 1024 * 1024; ///< longer values are not indexed
-  bool text_values = true;
-  bool json_values = true;
-  /// The key whose value is the synonyms (search/words/synonyms.hpp), and is not searched itself; empty:
-  /// none.
-  std::string synonyms_key;
-
-  bool covers(std::string_view key, media_type type, std::size_t bytes) const;
-};
 
 struct engine_settings {
   index_scope scope;

@@ -107,7 +107,7 @@ class DatabaseClient:
         ``lease``. Without both it lasts, also if it had an end before; with ``ttl="keep"`` it keeps that.
         """
         answer = self._call_with(lease, protocol.put(key, value, if_revision, if_absent, embed, ttl, lease))
-        return int(protocol.field(protocol.json_in(answer), "revision"))
+        return protocol.written_revision(answer)
 
     def get(self, key: Key, default: Any = None, *, revision: Optional[int] = None, stale: bool = False) -> Any:
         """Returns the value of a key, or ``default`` when the key does not exist.

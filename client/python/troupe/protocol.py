@@ -14,6 +14,7 @@ from .http1 import Answer
 from .retries import Request
 from .search import floats
 from .values import JSON, Key, whole_number
+from .write_warnings import log_warnings
 
 # Bytes of the body at which a batch of a long import ends. Every cluster with default limits takes a larger one.
 _BATCH_BYTES = 1 << 20
@@ -109,6 +110,13 @@ def newest_revision() -> Request:
     return Request("GET", "/v1/kv?start=0&end=0")
 
 
+def written_revision(answer: Answer) -> int:
+    """The revision of a write. Logs its warnings."""
+    parsed = json_in(answer)
+    log_warnings(parsed)
+    return int(field(parsed, "revision"))
+
+
 def revision_in(answer: Answer) -> int:
     json_in(answer)
     return int(answer.headers.get("troupe-revision", 0))
@@ -146,7 +154,7 @@ class Bulk:
         return Request("POST", self._target, body, {"Content-Type": JSON}, write=True)
 
     def written(self, answer: Answer) -> None:
-        self.revision = int(field(json_in(answer), "revision"))
+        self.revision = written_revision(answer)
         self.done += len(self._pending)
         self._pending, self._size = [], 0
 

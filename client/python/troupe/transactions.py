@@ -15,6 +15,7 @@ from .protocol import bounds_to_delete, embed_query, field, item_of, json_in, po
 from .retries import Request
 from .search import floats
 from .values import Key, whole_number
+from .write_warnings import log_warnings
 
 
 @dataclass(frozen=True)
@@ -98,6 +99,8 @@ class TxnResult:
     revision: int
     results: Tuple[Any, ...]  #: one for each operation that was run
     truncated: bool = False  #: the transaction was applied, but its results were too large to be answered
+    #: which of the written values search will not find
+    warnings: Tuple[str, ...] = dataclasses.field(default=(), compare=False)
 
     def __bool__(self) -> bool:
         return self.succeeded
@@ -150,7 +153,11 @@ def result_in(answer: Answer) -> TxnResult:
     parsed = json_in(answer)
     results: List[Any] = [_result(one) for one in field(parsed, "results")]
     return TxnResult(
-        bool(field(parsed, "succeeded")), int(field(parsed, "revision")), tuple(results), bool(parsed.get("truncated"))
+        bool(field(parsed, "succeeded")),
+        int(field(parsed, "revision")),
+        tuple(results),
+        bool(parsed.get("truncated")),
+        warnings=log_warnings(parsed),
     )
 
 

@@ -1,0 +1,33 @@
+#pragma once
+
+#include "command/transaction.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace troupe::search {
+
+/// Which values are indexed. Other values are not found and take no memory.
+struct index_scope {
+  std::vector<std::string> prefixes;         ///< keys that begin with one of these; empty: all keys
+  std::size_t value_bytes_max = 1024 * 1024; ///< longer values are not indexed
+  bool text_values = true;
+  bool json_values = true;
+  /// The key whose value is the synonyms (search/words/synonyms.hpp), and is not searched itself; empty:
+  /// none.
+  std::string synonyms_key;
+
+  bool covers(std::string_view key, media_type type, std::size_t bytes) const {
+    if (!synonyms_key.empty() && key == synonyms_key) return false;
+    if (bytes > value_bytes_max || (type == media_type::text && !text_values) ||
+        (type == media_type::json && !json_values))
+      return false;
+    return prefixes.empty() ||
+           std::ranges::any_of(prefixes, [&](const std::string& prefix) { return key.starts_with(prefix); });
+  }
+};
+
+} // namespace troupe::search

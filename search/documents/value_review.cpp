@@ -1,0 +1,154 @@
+#include "search/documents/value_review.hpp"
+
+#include "base/utf8.hpp"
+#include "command/key_ranges.hpp"
+#include "search/documents/document.hpp"
+#include "search/documents/encodings.hpp"
+#include "search/documents/json_scanner.hpp"
+
+#include <absl/container/flat_hash_set.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace troupe::search {
+
+namespace {
+
+using review = std::optional<value_warning>;
+
+/// Counts different fields as extract() does, up to `count_max`.
+class field_counter : public json_listener {
+public:
+  explicit field_counter(std::size_t count_max) : count_max_(count_max) {}
+
+  void on_string(std::string_view path, std::string_view) override { add(path); }
+  void on_number(std::string_view path, json_number) override { add(path); }
+  void on_boolean(std::string_view path, bool) override { add(path); }
+
+  /// 0 if the text is not JSON.
+  std::size_t count(std::string_view json) {
+    return scan_json(json, {json_depth_max, field_bytes_max}, *this) ? fields_.size() : 0;
+  }
+
+private:
+  void add(std::string_view path) {
+    if (fields_.size() < count_max_) fields_.emplace(path);
+  }
+
+  std::size_t count_max_;
+  absl::flat_hash_set<std::string> fields_;
+};
+
+bool has_too_many_fields(std::string_view json) {
+  constexpr std::size_t member_bytes_min = 5; // "":0,
+  return json.size() > member_bytes_min * fields_per_document_max &&
+         std::cmp_greater_equal(std::ranges::count(json, ':'), fields_per_document_max) &&
+         field_counter{fields_per_document_max + 1}.count(json) > fields_per_document_max;
+}
+
+/// Whether the text is an object, or an array of objects, with something to filter by.
+bool is_json_record(std::string_view text) {
+  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  const auto opening = [](char c) { return c == '[' || c == ' ' || c == '\t' || c == '\r' || c == '\n'; };
+  const auto first = std::ranges::find_if_not(text, opening);
+  return first != text.end() && *first == '{' && field_counter{1}.count(text) > 0;
+}
+
+/// Whether a Content-Type that is stored as bytes names a textual format, like application/ld+json.
+bool names_textual_format(std::string_view content_type) {
+  if (content_type.empty()) return false;
+  std::string name{content_type.substr(0, content_type.find(';'))};
+  for (auto& c : name)
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  const auto is_in_name = [&](std::string_view part) { return name.find(part) != std::string::npos; };
+  constexpr std::array<std::string_view, 8> formats{"json", "xml", "yaml",     "toml",
+                                                    "csv",  "sql", "markdown", "javascript"};
+  return name.starts_with("application/") && std::ranges::any_of(formats, is_in_name);
+}
+
+value_warning warning_about(const put_operation& put, warning_cause cause, const std::string& what) {
+  return {cause, "the value of " + quoted_key(put.key) + " " + what};
+}
+
+review review_encoding(const put_operation& put, const value_source& source) {
+  const auto value = put.value.view();
+  const bool is_bytes = put.type == media_type::bytes;
+  const bool is_utf16 = looks_like_utf16(value);
+  if (!is_utf16 && (is_bytes ? !looks_like_legacy_text(value) : source.utf8_checked || is_utf8(value)))
+    return std::nullopt;
+  return warning_about(put, warning_cause::encoding,
+                       std::string{is_utf16 ? "looks like UTF-16" : "looks like text that is not UTF-8"} +
+                           (is_bytes ? " and is stored as bytes, which are not searched"
+                                     : ", so search does not find its words") +
+                           "; convert it to UTF-8, as with iconv -f " +
+                           (is_utf16 ? "UTF-16" : "WINDOWS-1252") + " -t UTF-8");
+}
+
+review review_bytes(const index_scope& scope, const put_operation& put, const value_source& source) {
+  const auto value = put.value.view();
+  if (!names_textual_format(source.content_type) || value.empty() || !is_utf8(value) ||
+      value.find('\0') != std::string_view::npos)
+    return std::nullopt;
+  const bool is_json = is_json_record(value);
+  if (!scope.covers(put.key, is_json ? media_type::json : media_type::text, 0)) return std::nullopt;
+  return warning_about(put, warning_cause::media_type,
+                       "is stored as bytes, which are not searched, because it was sent as " +
+                           quoted_key(source.content_type) + "; send it as " +
+                           (is_json ? "application/json" : "text/plain"));
+}
+
+void review_branch(const index_scope& scope, const std::vector<operation>& operations,
+                   const value_source& source, write_warnings::branch& out) {
+  std::size_t more = 0;
+  for (const auto& op : operations) {
+    const auto* put = std::get_if<put_operation>(&op);
+    auto warning = put ? review_value(scope, *put, source) : std::nullopt;
+    if (!warning) continue;
+    ++out.counts[static_cast<std::size_t>(warning->cause)];
+    if (out.texts.size() < write_warnings_max)
+      out.texts.push_back(std::move(warning->text));
+    else
+      ++more;
+  }
+  if (more > 0) out.texts.push_back("values with further warnings in this write: " + std::to_string(more));
+}
+
+} // namespace
+
+std::optional<value_warning> review_value(const index_scope& scope, const put_operation& put,
+                                          const value_source& source) {
+  const auto value = put.value.view();
+  const bool is_bytes = put.type == media_type::bytes;
+  if (scope.covers(put.key, is_bytes ? media_type::text : put.type, 0)) {
+    if (auto warning = review_encoding(put, source)) return warning;
+    if (!is_bytes && value.size() > scope.value_bytes_max)
+      return warning_about(put, warning_cause::size,
+                           "is not searched: it has " + std::to_string(value.size()) +
+                               " bytes, and [search] value_bytes is " +
+                               std::to_string(scope.value_bytes_max) + "; split it, or raise that setting");
+  }
+  if (is_bytes) return review_bytes(scope, put, source);
+  if (!scope.covers(put.key, media_type::json, value.size())) return std::nullopt;
+  if (put.type == media_type::text && is_json_record(value))
+    return warning_about(
+        put, warning_cause::media_type,
+        "is JSON but is stored as text, so filters, sorting and facets do not see its fields; "
+        "send it as application/json (troupe put --json)");
+  if (put.type == media_type::json && has_too_many_fields(value))
+    return warning_about(put, warning_cause::fields,
+                         "has more than " + std::to_string(fields_per_document_max) +
+                             " fields, and the further ones are not searched; split it, or use arrays");
+  return std::nullopt;
+}
+
+std::shared_ptr<const write_warnings> review_write(const index_scope& scope, const transaction& write,
+                                                   const value_source& source) {
+  write_warnings found;
+  review_branch(scope, write.success, source, found.success);
+  review_branch(scope, write.failure, source, found.failure);
+  if (found.success.texts.empty() && found.failure.texts.empty()) return nullptr;
+  return std::make_shared<const write_warnings>(std::move(found));
+}
+
+} // namespace troupe::search

@@ -1,0 +1,178 @@
+"""Values as people save and send them are read as meant, and one that search will not find says so."""
+
+import json
+import logging
+import socket
+import subprocess
+
+import pytest
+from support.cluster import Cluster
+from support.deadline import wait_until
+from support.programs import program
+
+import troupe
+
+BOM = b"\xef\xbb\xbf"
+JSON = {"Content-Type": "application/json"}
+NOTE = "Zebra café menu\r\n"
+WIDE = json.dumps({f"f{i}": i for i in range(1001)}).encode()
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    settings = {
+        "limits": {"value_bytes": "128KiB", "http_body_bytes": "2MiB"},
+        "search": {"value_bytes": "64KiB", "synonyms_key": "synonyms"},
+    }
+    with Cluster(tmp_path_factory.mktemp("values"), size=1, settings=settings) as cluster:
+        cluster.start()
+        yield cluster.nodes[0]
+
+
+def put(node, key, body, content_type=None):
+    return node.request("PUT", f"/v1/kv/{key}", body, {"Content-Type": content_type})
+
+
+def post(node, route, body):
+    return node.request("POST", route, json.dumps(body).encode(), JSON).json()
+
+
+def found(node, word):
+    return [hit["key"] for hit in node.request("GET", f"/v1/search?q={word}").json()["hits"]]
+
+
+def cli(node, *arguments, stdin=b""):
+    command = [program("troupe"), "--endpoints", f"127.0.0.1:{node.peer_port}", *arguments]
+    done = subprocess.run(command, input=stdin, capture_output=True, timeout=30, check=False)
+    assert done.returncode == 0, done.stderr
+    return done.stdout.decode(), done.stderr.decode()
+
+
+def test_json_is_stored_without_its_byte_order_mark(node):
+    value = b'{"name":"Ada"}\r\n'
+    assert put(node, "bom-http", BOM + value, "application/json").json().keys() == {"key", "revision", "created"}
+    assert cli(node, "put", "bom-cli", "--json", stdin=BOM + value)[1] == ""
+    for key in ("bom-http", "bom-cli"):
+        assert node.request("GET", f"/v1/kv/{key}").body == value
+    for route, body in (("bulk", b'{"items":[]}'), ("txn", b"{}"), ("search", b'{"q":"ada"}')):
+        assert node.request("POST", f"/v1/{route}", BOM + body, JSON).status == 200
+
+
+def test_text_keeps_its_byte_order_mark_and_is_found(node):
+    put(node, "marked", BOM + b"okapi", "text/plain")
+    assert node.request("GET", "/v1/kv/marked").body == BOM + b"okapi"
+    assert found(node, "okapi") == ["marked"]
+
+
+@pytest.mark.parametrize(
+    "content_type, encoding",
+    [
+        ("text/plain;charset=utf8", "utf-8"),
+        ('text/plain; format=flowed; Charset="UTF-8"; x=y', "utf-8"),
+        ("text/plain; charset=ISO-8859-1", "cp1252"),
+        ("text/csv; header=present; charset='windows-1252'", "cp1252"),
+        ("application/json; charset=latin1", "cp1252"),
+        ("application/json; charset=iso-8859-1", "utf-8"),
+    ],
+)
+def test_charsets(node, content_type, encoding):
+    for text in ('"plain"', '"5 € für „Œuvre“"'):
+        assert put(node, "charset", text.encode(encoding), content_type).status in (200, 201)
+        assert node.request("GET", "/v1/kv/charset").body.decode() == text
+
+
+def test_a_json_body_in_latin1(node):
+    body = '{"items":[{"key":"é","value":"für"}]}'.encode("latin-1")
+    assert "line 1, column 19: the byte 0xE9 is not UTF-8" in node.request("POST", "/v1/bulk", body, JSON).json()["detail"]
+    assert node.request("POST", "/v1/bulk", body, {"Content-Type": "application/json; charset=ISO-8859-1"}).status == 200
+    assert node.request("GET", "/v1/kv/%C3%A9").body.decode() == "für"
+    assert "line 2, column 4" in put(node, "x", b"one\ncaf\xe9", "text/plain").json()["detail"]
+
+
+def test_empty_lines_before_requests_are_ignored(node):
+    request = b"GET /healthz HTTP/1.1\r\nHost: localhost\r\n"
+    with socket.create_connection(("127.0.0.1", node.http_port), timeout=10) as connection:
+        connection.sendall(b"\r\n" + request + b"\r\n\r\n\n" + request + b"Connection: close\r\n\r\n")
+        assert connection.makefile("rb").read().count(b"HTTP/1.1 200") == 2
+
+
+def test_refusals_for_size_name_size_and_limit(node):
+    for answer, size, limit in (
+        (put(node, "k" * 4097, b"x"), 4097, 4096),
+        (put(node, "large", b"x" * 131_073), 131_073, 131_072),
+        (node.request("PUT", "/v1/kv/large", None, {"Content-Length": "3000000"}), 3_000_000, 2_097_152),
+        (node.request("PUT", "/v1/kv/large", b"x", {"Idempotency-Key": "i" * 256}), 256, 255),
+    ):
+        assert f"has {size} bytes, the limit is {limit}" in answer.json()["detail"]
+
+
+def test_synonyms_with_a_trailing_comma(node):
+    put(node, "synonyms", BOM + b"# furniture\r\nsofa, couch,\r\nalone\r\ncaf\xe9, bistro\r\n")
+    put(node, "couch", b"couch")
+    assert found(node, "sofa") == ["couch"]
+    wait_until(lambda: node.metrics()["troupe_search_synonym_problems"] == 2, 10, "the dropped lines are counted")
+    assert "line 4 of the synonyms is not used: it is not UTF-8" in node.process.log()
+
+
+@pytest.mark.parametrize("encoding", ["latin-1", "utf-16"])
+def test_the_command_line_warns_of_a_note_in_another_encoding(node, tmp_path, encoding):
+    note = tmp_path / "note.md"
+    note.write_bytes(NOTE.encode(encoding))
+    out, err = cli(node, "put", "note", "--file", str(note))
+    assert out.startswith("revision ") and "warning" not in out
+    assert err.startswith('troupe: warning: the value of "note"') and "stored as bytes, which are not searched" in err
+    assert node.request("GET", "/v1/kv/note").body == note.read_bytes()
+    assert found(node, "zebra") == []
+
+
+def test_the_command_line_knows_the_settings_of_the_node(node):
+    item = json.dumps({"key": "long", "value": "x" * 65_537})
+    for arguments, stdin in ((["put", "long"], "x" * 65_537), (["bulk"], item), (["txn"], '{"success":[{"put":%s}]}' % item)):
+        assert "65537 bytes, and [search] value_bytes is 65536" in cli(node, *arguments, stdin=stdin.encode())[1]
+
+
+@pytest.mark.parametrize(
+    "cause, body, content_type, advice",
+    [
+        ("encoding", NOTE.encode("latin-1"), None, "convert it to UTF-8"),
+        ("media_type", b'{"a":1}', "application/x-www-form-urlencoded", "send it as application/json"),
+        ("media_type", b'{"a":1}', "application/ld+json", "send it as application/json"),
+        ("size", b"x" * 65_537, "text/plain", "[search] value_bytes"),
+        ("fields", WIDE, "application/json", "more than 1000 fields"),
+    ],
+    ids=["encoding", "text", "ld+json", "size", "fields"],
+)
+def test_a_put_warns_and_counts(node, cause, body, content_type, advice):
+    metric = f'troupe_search_value_warnings_total{{cause="{cause}"}}'
+    before = node.metrics()[metric]
+    [warning] = put(node, "warned", body, content_type).json()["warnings"]
+    assert advice in warning
+    assert node.request("GET", "/v1/kv/warned").body == body
+    wait_until(lambda: node.metrics()[metric] > before, 10, "the warning is counted")
+
+
+def test_only_what_was_written_is_warned_of(node):
+    items = [{"key": f"item{i}", "value": '{"a":1}'} for i in range(30)]
+    assert len(post(node, "/v1/bulk", {"items": items})["warnings"]) == 11
+    exists = {"key": "item0", "target": "exists", "op": "=="}
+    branches = {"success": [{"put": items[1]}], "failure": [{"put": items[2]}]}
+    for holds, key in ((True, "item1"), (False, "item2")):
+        [warning] = post(node, "/v1/txn", {"compare": [{**exists, "value": holds}], **branches})["warnings"]
+        assert f'"{key}"' in warning
+    assert "warnings" not in post(node, "/v1/txn", {"compare": [{**exists, "value": False}], "success": branches["success"]})
+
+
+def test_the_python_client_logs_warnings(node, caplog):
+    with troupe.DatabaseClient(nodes=[node.address]) as db, caplog.at_level(logging.INFO, "troupe"):
+        db.set("fine", {"a": 1})
+        db.set("one", '{"a":1}')
+        db.bulk_set({"two": '{"a":1}'})
+        [warning] = db.txn(success=[troupe.Put("three", '{"a":1}')]).warnings
+    assert [message.split('"')[1] for message in caplog.messages] == ["one", "two", "three"]
+    assert warning == caplog.messages[-1]
+
+
+def test_a_node_without_a_text_index_does_not_warn(make_cluster):
+    cluster = make_cluster(size=1, settings={"search": {"text": False}})
+    cluster.start()
+    assert put(cluster.nodes[0], "a", b'{"a":1}').json().keys() == {"key", "revision", "created"}

@@ -1,0 +1,135 @@
+// Warnings about values, and that they agree with what the index takes.
+
+#include "search/documents/document.hpp"
+#include "search/documents/value_review.hpp"
+#include "tests/seed.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <random>
+
+namespace troupe::search::value_review_tests {
+namespace {
+
+using namespace std::string_view_literals;
+using testing::HasSubstr;
+
+constexpr auto bytes = media_type::bytes;
+constexpr auto text = media_type::text;
+constexpr auto json = media_type::json;
+
+/// The name of the cause; empty: no warning.
+std::string_view cause_of(std::string_view value, media_type type, std::string_view content_type = {},
+                          const index_scope& scope = {}) {
+  const auto warning = review_value(scope, {"k", blob{value}, type}, {false, content_type});
+  return warning ? warning_cause_names[static_cast<std::size_t>(warning->cause)] : "";
+}
+
+extracted indexed(std::string_view value, media_type type) {
+  return extract({"k", value, type, {}});
+}
+
+TEST(value_review, names_text_in_other_encodings) {
+  std::string cyrillic;
+  for (int i = 0; i < 10; ++i)
+    cyrillic += "\xEF\xF0\xE8\xE2\xE5\xF2 ";
+  const auto late = std::string(100'000, 'a') + "\x92s";
+  for (const std::string_view value :
+       {"Zebra caf\xE9 menu\r\n"sv, "Caf\xE9"sv, "{\"name\":\"Jos\xE9\"}"sv, "\xFF\xFEZ\0\xE9\0"sv,
+        "\xFE\xFF\0Z\x4E\x2D"sv, "z\0o\0o\0s\0"sv, "\0z\0o\0o\0s"sv, std::string_view{cyrillic},
+        std::string_view{late}}) {
+    EXPECT_EQ(cause_of(value, bytes), "encoding") << value.substr(0, 20);
+    EXPECT_EQ(cause_of(value, text), "encoding") << value.substr(0, 20);
+    EXPECT_TRUE(indexed(value, bytes).texts.empty());
+  }
+}
+
+TEST(value_review, is_silent_for_binary_data_and_for_what_is_meant_to_be_bytes) {
+  for (const auto value :
+       {""sv, "\x89PNG\r\n\x1A\n"sv, "\xFF\xD8\xFF\xE0\0\x10JFIF"sv, "\x81\xA4name\xA3zoe"sv,
+        "a\0\0\0\0\0\0\0"sv, "\xFF\xFF\xFF\xFF"sv, "\xFF\xFE\xFF\xFF"sv, "plain text"sv, R"({"a":1})"sv})
+    EXPECT_EQ(cause_of(value, bytes, "application/octet-stream"), "") << value;
+  EXPECT_EQ(cause_of("<svg/>", bytes, "image/svg+xml"), "");
+  EXPECT_EQ(cause_of("PK\3\4\0"sv, bytes, "application/vnd.openxmlformats-officedocument"), "");
+
+  std::mt19937_64 random{test_seed()};
+  for (const std::size_t size : {8U, 16U, 32U, 64U, 1'000U}) {
+    int warned = 0;
+    for (int i = 0; i < 2'000; ++i) {
+      std::string value(size, '\0');
+      for (auto& c : value)
+        c = static_cast<char>(random());
+      warned += !cause_of(value, bytes).empty();
+    }
+    EXPECT_LT(warned, 20) << size << " bytes";
+  }
+}
+
+TEST(value_review, names_json_whose_fields_are_not_indexed) {
+  for (const auto* value : {R"({"a":1})", " [\n{\"a\":\"b\"}]\n"}) {
+    EXPECT_EQ(cause_of(value, text), "media_type");
+    EXPECT_TRUE(indexed(value, text).facts.empty());
+    EXPECT_EQ(cause_of(value, bytes, "Application/LD+JSON; charset=utf-8"), "media_type");
+    EXPECT_EQ(cause_of(value, json), "");
+    EXPECT_FALSE(indexed(value, json).facts.empty());
+  }
+  EXPECT_EQ(cause_of("a: 1", bytes, "application/yaml"), "media_type");
+  for (const auto* value : {"", "42", "[1, 2]", "{}", "{name}", "[a link](x)", R"({"a":1} and more)"})
+    EXPECT_EQ(cause_of(value, text), "") << value;
+}
+
+TEST(value_review, agrees_with_the_scope) {
+  index_scope scope;
+  scope.value_bytes_max = 5;
+  for (const std::string_view value : {"12345", "123456"})
+    for (const auto type : {text, json})
+      EXPECT_EQ(cause_of(value, type, {}, scope), scope.covers("k", type, value.size()) ? "" : "size");
+  EXPECT_EQ(cause_of("123456", bytes, {}, scope), "");
+
+  index_scope other_keys, synonyms, no_types;
+  other_keys.prefixes = {"docs/"};
+  synonyms.synonyms_key = "k";
+  no_types.text_values = no_types.json_values = false;
+  for (const auto& without : {other_keys, synonyms, no_types}) {
+    EXPECT_EQ(cause_of("caf\xE9", bytes, {}, without), "");
+    EXPECT_EQ(cause_of(R"({"a":1})", text, {}, without), "");
+    EXPECT_EQ(cause_of(R"({"a":1})", bytes, "application/ld+json", without), "");
+    EXPECT_EQ(cause_of(std::string(2'000'000, 'a'), text, {}, without), "");
+  }
+}
+
+TEST(value_review, warns_of_fields_exactly_when_the_index_drops_one) {
+  std::mt19937_64 random{test_seed()};
+  for (auto fields = fields_per_document_max - 5; fields < fields_per_document_max + 5; ++fields) {
+    // Repeated names, nulls and overlong names are no further fields.
+    std::string value = "[{\"" + std::string(field_bytes_max + 1, 'n') + "\":1}";
+    for (std::size_t i = 0; i < fields; ++i) {
+      const auto name = "\"f" + std::to_string(i) + "\":";
+      value += ",{" + name + (random() % 2 == 0 ? "[1,true]" : R"({"g":"a:b"})") + "}";
+      if (random() % 4 == 0) value += ",{\"null\":null," + name + "null}";
+    }
+    value += R"(,{"last":1}])";
+    const bool dropped = indexed(value, json).facts.back().field != "last";
+    EXPECT_EQ(dropped, fields >= fields_per_document_max);
+    EXPECT_EQ(cause_of(value, json), dropped ? "fields" : "") << fields;
+  }
+}
+
+TEST(value_review, bounds_the_warnings_of_each_branch) {
+  transaction write;
+  write.success.emplace_back(put_operation{"fine", blob{"words"sv}, text});
+  EXPECT_EQ(review_write({}, write, {}), nullptr);
+  for (int i = 0; i < 25; ++i)
+    write.failure.emplace_back(put_operation{"k\n" + std::to_string(i), blob{"caf\xE9"sv}, bytes});
+  const auto found = review_write({}, write, {});
+  ASSERT_NE(found, nullptr);
+  EXPECT_TRUE(found->success.texts.empty());
+  ASSERT_EQ(found->failure.texts.size(), write_warnings_max + 1);
+  EXPECT_THAT(found->failure.texts.front(), HasSubstr(R"("k\x0a0")"));
+  EXPECT_THAT(found->failure.texts.back(), HasSubstr(": 15"));
+  EXPECT_EQ(found->failure.counts, (warning_counts{25, 0, 0, 0}));
+}
+
+} // namespace
+} // namespace troupe::search::value_review_tests

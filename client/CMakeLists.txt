@@ -15,9 +15,12 @@ target_precompile_headers(troupe_client PRIVATE <caf/all.hpp>)
 find_package(ICU REQUIRED COMPONENTS uc)
 troupe_library(files FOLDERS files LINKS troupe::base ICU::uc)
 
+# What `troupe import` reads: tables, JSON records, dumps and directories. Without CAF.
+troupe_library(import FOLDERS import LINKS troupe::files troupe::json absl::flat_hash_map absl::strings ${CSV_LIBRARY})
+
 troupe_library(command_line SOURCES command_line.cpp LINKS troupe::config CLI11::CLI11)
 
 troupe_program(troupe
   SOURCES ${cli_sources}
-  LINKS troupe::client troupe::command_line troupe::config troupe::files troupe::json troupe::secrets troupe::storage)
+  LINKS troupe::client troupe::command_line troupe::config troupe::files troupe::import troupe::json troupe::secrets troupe::storage)
 target_compile_definitions(troupe PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")

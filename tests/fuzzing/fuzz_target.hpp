@@ -34,6 +34,7 @@ extern const target bootstrap;
 extern const target http_answer;
 extern const target http_request;
 extern const target http_text;
+extern const target import_file;
 extern const target log_files;
 extern const target model_file;
 extern const target node_file;

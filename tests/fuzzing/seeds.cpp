@@ -10,6 +10,7 @@ void make_seeds(const seed_sink& keep) {
   make_text_seeds(keep);
 #ifndef TROUPE_FUZZ_PURE_ONLY
   make_http_seeds(keep);
+  make_import_seeds(keep);
   make_peer_seeds(keep);
 #endif
 }

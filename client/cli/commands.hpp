@@ -106,7 +106,7 @@ exit_code run_status(const cli_options& o);
 exit_code run_snapshot(const cli_options& o);
 exit_code run_backup(const cli_options& o);
 exit_code run_restore(const cli_options& o);
-exit_code run_import(const cli_options& o);
+exit_code run_import_cluster(const cli_options& o);
 exit_code run_transfer(const cli_options& o);
 exit_code run_upgrade(const cli_options& o);
 exit_code run_member_add(const cli_options& o);

@@ -40,8 +40,30 @@ result<void> bulk_loader::flush() {
   if (!done->succeeded)
     return failure{failure_kind::conflict, "a client has created one of the next keys meanwhile"};
   written_ += items;
+  for (auto& warning : done->warnings)
+    if (warnings_.size() < warnings_max) warnings_.push_back(std::move(warning));
   refused_vectors_ += static_cast<std::uint64_t>(std::ranges::count_if(done->results, is_refused_vector));
   return {};
+}
+
+client_options options_for_loading(const cli_options& o) {
+  auto options = o.client;
+  options.prefer_leader = true;
+  return options;
+}
+
+exit_code loading_stopped(const cli_options& o, const bulk_loader& loader, const failure& why,
+                          const std::string& hint) {
+  if (loader.written() == 0) return say(o, why);
+  report(o, to_string(why.kind),
+         why.detail + "; " + std::to_string(loader.written()) + " items are written. " + hint);
+  return why.kind == failure_kind::outcome_unknown ? exit_code::unknown : exit_code::no;
+}
+
+exit_code show_written(const cli_options& o, const bulk_loader& loader, const std::string& summary) {
+  const auto items = std::to_string(loader.written());
+  return show_change(o, o.json_output ? "{\"written\":" + items + summary + "}\n"
+                                      : summary + items + " items written\n");
 }
 
 } // namespace troupe::client

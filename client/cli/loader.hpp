@@ -2,9 +2,10 @@
 
 // Writes any number of keys in bulks within the limits of a transaction.
 
-#include "client/client.hpp"
+#include "client/cli/commands.hpp"
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
 namespace troupe::client {
@@ -14,6 +15,7 @@ public:
   /// A larger item is written alone.
   static constexpr std::size_t bulk_bytes = 1024 * 1024;
   static constexpr std::size_t bulk_items = 10'000;
+  static constexpr std::size_t warnings_max = 11;
 
   /// `only_absent`: a bulk whose key exists already fails with failure_kind::conflict, and writes nothing.
   bulk_loader(client& store, bool only_absent) : store_(store), only_absent_(only_absent) {}
@@ -29,6 +31,8 @@ public:
   std::uint64_t written() const { return written_; } ///< items
   std::uint64_t waiting() const { return items_; }   ///< items that are added and not written
   std::uint64_t refused_vectors() const { return refused_vectors_; }
+  /// The first of those about values that search will not find.
+  const std::vector<std::string>& warnings() const { return warnings_; }
 
 private:
   client& store_;
@@ -38,6 +42,15 @@ private:
   std::size_t bytes_ = 0;
   std::uint64_t written_ = 0;
   std::uint64_t refused_vectors_ = 0;
+  std::vector<std::string> warnings_;
 };
+
+/// Prefers the leader: through a follower every byte would cross the network once more.
+client_options options_for_loading(const cli_options& o);
+/// Reports `why`. If items were written before it, the exit codes for "nothing was changed" do not fit.
+exit_code loading_stopped(const cli_options& o, const bulk_loader& loader, const failure& why,
+                          const std::string& hint);
+/// `summary`: lines before the count, or for JSON further members, each after a comma.
+exit_code show_written(const cli_options& o, const bulk_loader& loader, const std::string& summary = {});
 
 } // namespace troupe::client

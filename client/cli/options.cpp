@@ -34,10 +34,4 @@ void add_end(CLI::App& command, cli_options& o, const char* otherwise) {
       ->excludes(ttl);
 }
 
-void add_loading(CLI::App& command, cli_options& o) {
-  command.add_option("--prefix", o.prefix, "of a backup or another cluster: only keys that begin so")
-      ->check(not_empty);
-  command.add_flag("--replace", o.replace, "of a backup or another cluster: overwrite keys that exist");
-}
-
 } // namespace troupe::client

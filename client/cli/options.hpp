@@ -41,7 +41,6 @@ void add_read_options(CLI::App& command, cli_options& o);
 void add_embed(CLI::App& command, cli_options& o);
 void add_wait(CLI::App& command, cli_options& o, const char* what);
 void add_end(CLI::App& command, cli_options& o, const char* otherwise);
-void add_loading(CLI::App& command, cli_options& o);
 
 // The groups of commands.
 void add_key_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions);

@@ -1,10 +1,8 @@
-// troupe restore FILE, and troupe import: load keys into a running cluster.
+// troupe restore FILE, and troupe import --from: load keys into a running cluster.
 
 #include "base/assert.hpp"
 #include "client/bounded_calls.hpp"
 #include "client/cli/backup.hpp"
-#include "client/cli/input.hpp"
-#include "client/cli/json.hpp"
 #include "client/cli/loader.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
@@ -21,20 +19,6 @@
 namespace troupe::client {
 
 namespace {
-
-/// Some items were written before `why`, so the exit codes for "nothing was changed" do not fit.
-exit_code stopped(const cli_options& o, const bulk_loader& loader, const failure& why,
-                  const std::string& hint) {
-  if (loader.written() == 0) return say(o, why);
-  report(o, to_string(why.kind),
-         why.detail + "; " + std::to_string(loader.written()) + " items are written. " + hint);
-  return why.kind == failure_kind::outcome_unknown ? exit_code::unknown : exit_code::no;
-}
-
-exit_code show_written(const cli_options& o, const bulk_loader& loader) {
-  const auto items = std::to_string(loader.written());
-  return show_change(o, o.json_output ? "{\"written\":" + items + "}\n" : items + " items written\n");
-}
 
 /// Refuses to load into a range that has keys.
 result<void> check_empty(client& to, const std::string& prefix) {
@@ -128,13 +112,6 @@ private:
   std::uint64_t detached_ = 0;                          ///< keys that of() gave a TTL in place of a lease
 };
 
-/// Through a follower every byte would cross the network once more.
-client_options options_for_loading(const cli_options& o) {
-  auto options = o.client;
-  options.prefer_leader = true;
-  return options;
-}
-
 std::vector<operation> operations_for(storage::key_change& item, key_end end, bool with_vectors) {
   std::vector<operation> out{put_operation{item.key, std::move(item.value), item.type, end}};
   if (with_vectors && item.embedding && !item.embedding->vectors.empty())
@@ -172,7 +149,7 @@ exit_code load_state(const cli_options& o, storage::state_machine& state) {
   const auto done = load_keys(o, *view, *ends, *with_vectors, state.keys(), loader);
   if (loader.written() > 0) ends->report_detached(o);
   if (!done)
-    return stopped(
+    return loading_stopped(
         o, loader, done.error(),
         "With --replace the command writes all of them, also over what clients have written since");
   if (loader.refused_vectors() > 0)
@@ -181,7 +158,15 @@ exit_code load_state(const cli_options& o, storage::state_machine& state) {
   return show_written(o, loader);
 }
 
-exit_code import_cluster(const cli_options& o) {
+} // namespace
+
+exit_code run_restore(const cli_options& o) {
+  // The whole file is read and checked before the first write.
+  auto state = storage::load_snapshot(real_file_system(), o.file);
+  return state ? load_state(o, *state) : say(o, file_failure(state.error()));
+}
+
+exit_code run_import_cluster(const cli_options& o) {
   std::error_code ec;
   const auto folder = std::filesystem::temp_directory_path(ec);
   if (ec)
@@ -199,86 +184,15 @@ exit_code import_cluster(const cli_options& o) {
   return state ? load_state(o, *state) : say(o, file_failure(state.error()));
 }
 
-/// The failure of a line, or of the lines whose bulk was refused. `loader` null: only checks the lines.
-result<void> import_lines(const cli_options& o, input& from, bulk_loader* loader) {
-  progress line{o, loader ? "writing" : "checking", progress::unit::bytes};
-  std::uint64_t first = 1; // line of the first item that is not written
-  const auto in_lines = [&](const failure& why, std::uint64_t last) {
-    return failure{why.kind,
-                   "lines " + std::to_string(first) + " to " + std::to_string(last) + ": " + why.detail};
-  };
-  for (;;) {
-    auto text = from.next_line();
-    if (!text) return text.error();
-    if (!*text) break;
-    if (is_blank(**text)) continue;
-    auto item = operations_from_line(**text);
-    if (!item)
-      return failure{failure_kind::invalid,
-                     "line " + std::to_string(from.lines()) + ": " + item.error().detail};
-    if (loader) {
-      if (auto added = loader->add(*std::move(item)); !added)
-        return in_lines(added.error(), from.lines() - 1);
-      if (loader->waiting() == 1) first = from.lines();
-    }
-    line.show(from.position(), from.size());
-  }
-  if (!loader) return {};
-  auto done = loader->flush();
-  if (!done) return in_lines(done.error(), from.lines());
-  return done;
-}
-
-} // namespace
-
-exit_code run_restore(const cli_options& o) {
-  // The whole file is read and checked before the first write.
-  auto state = storage::load_snapshot(real_file_system(), o.file);
-  return state ? load_state(o, *state) : say(o, file_failure(state.error()));
-}
-
-exit_code run_import(const cli_options& o) {
-  if (!o.source.empty()) return import_cluster(o);
-  auto from = input::open(o.file, "FILE");
-  if (!from) return say(o, from.error());
-  // A file is checked to its end before the first write. A pipe can be read only once.
-  if (from->size() > 0) {
-    if (auto valid = import_lines(o, *from, nullptr); !valid) return say(o, valid.error());
-    from->rewind();
-  }
-  client to{o.endpoints, options_for_loading(o)};
-  bulk_loader loader{to, false};
-  if (auto done = import_lines(o, *from, &loader); !done)
-    return stopped(o, loader, done.error(), "The command may be repeated with the same input");
-  return show_written(o, loader);
-}
-
 void add_restore_command(CLI::App& app, cli_options& o, cli_actions& actions) {
   auto* restore = add_command(app, "restore",
                               "load a backup into the running cluster, which has to be empty;\n"
                               "or, with --snapshot and --new-dir, make a data folder out of it\n"
                               "(troupe restore --new-dir --help shows how)");
   restore->add_option("FILE", o.file, "made by troupe backup")->required()->check(not_empty);
-  add_loading(*restore, o);
+  restore->add_option("--prefix", o.prefix, "only keys that begin so")->check(not_empty);
+  restore->add_flag("--replace", o.replace, "overwrite keys that exist");
   actions[restore] = run_restore;
-}
-
-void add_import_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
-  auto* loading = add_command(app, "import",
-                              "write lines of {\"key\":..,\"value\":..}, as scan --json prints them,\n"
-                              "of any number; or the keys of another cluster");
-  auto* lines = loading->add_option("FILE", o.file, "standard input if it is -, or missing and piped in");
-  lines->check(not_empty);
-  loading->add_option("--from", raw.source, "peer ports of the other cluster, as it is at one revision")
-      ->type_name("HOST:PORT,...")
-      ->check(not_empty)
-      ->excludes(lines);
-  loading->add_option("--from-token-file", raw.source_token_file, "for the other cluster")->check(not_empty);
-  add_loading(*loading, o);
-  for (const char* of_cluster : {"--prefix", "--replace", "--from-token-file"})
-    loading->get_option(of_cluster)->needs("--from");
-  add_wait(*loading, o, "how long the other cluster may take to write its snapshot");
-  actions[loading] = run_import;
 }
 
 } // namespace troupe::client

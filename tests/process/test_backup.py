@@ -147,9 +147,8 @@ def test_import_of_a_large_file(make_cluster, tmp_path):
     file.write_bytes(good + b'{"key":"last"}\n')
     assert "line 50001: " in cli.refused("import", str(file), code=INVALID)
     assert cli.ok("scan") == b"", "a file is checked before the first write"
-    # A pipe can be read only once.
-    error = cli.refused("import", stdin=file.read_bytes(), code=NO)
-    assert "line 50001: " in error and "may be repeated" in error
+    assert "line 50001: " in cli.refused("import", stdin=file.read_bytes(), code=INVALID)
+    assert cli.ok("scan") == b"", "and so is a pipe"
 
     file.write_bytes(good)
     for _ in range(2):

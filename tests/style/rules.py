@@ -30,12 +30,12 @@ MAY_INCLUDE = {
     "client": ("messages/client_protocol.hpp", "messages/tick.hpp", "messages/type_ids.hpp", "messages/dialer.hpp",
                "net/peers/middleman.hpp", "config/member.hpp", "config/units.hpp", "command", "base"),
     # A directory that is listed here has its own rule, in the place of that of its folder.
-    "client/cli": ("net/json/", "config/member.hpp", "config/units.hpp", "command", "base",
+    "client/cli": ("net/json/", "config/limit_settings.hpp", "config/member.hpp", "config/units.hpp", "command", "base",
                    # It draws tokens and hashes passwords itself, so that neither travels.
                    "net/secrets/secrets.hpp",
                    # A backup is a snapshot file, which the command line checks, and restores key by key.
                    "storage/snapshots/snapshot_file.hpp", "storage/snapshots/read_view.hpp"),
-    "client/import": ("net/json/", "config/units.hpp", "command", "base"),
+    "client/import": ("net/json/", "command", "base"),
     "client/files": ("base",),
     "net/json": ("config/units.hpp", "command", "base"),
 }

@@ -1,0 +1,247 @@
+// troupe import FILE: checks a file or a directory to its end, then writes it. client/import/ reads them.
+
+#include "client/cli/json.hpp"
+#include "client/cli/loader.hpp"
+#include "client/cli/options.hpp"
+#include "client/cli/progress.hpp"
+#include "client/cli/text_input.hpp"
+#include "client/import/summary.hpp"
+#include "config/limit_settings.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+namespace troupe::client {
+
+namespace {
+
+struct import_flags {
+  importer::options reading; ///< the rest of it is made from the texts below
+  std::optional<std::string> format;
+  std::optional<std::string> delimiter;
+  std::vector<std::string> types;
+  bool dry_run = false;
+};
+
+failure bad_input(const error& why) {
+  return {failure_kind::invalid, why.detail};
+}
+
+result<importer::options> reading_options(const cli_options& o, const import_flags& flags) {
+  auto reading = flags.reading;
+  reading.prefix = o.prefix;
+  reading.encoding = o.encoding;
+  if (flags.format) {
+    const auto form = importer::parse_format(*flags.format);
+    if (!form) return bad_input(form.error());
+    reading.form = *form;
+  }
+  if (flags.delimiter) {
+    const auto delimiter = importer::parse_delimiter(*flags.delimiter);
+    if (!delimiter) return bad_input(delimiter.error());
+    reading.delimiter = *delimiter;
+  }
+  for (const auto& text : flags.types) {
+    const auto type = importer::parse_type_option(text);
+    if (!type) return bad_input(type.error());
+    reading.types.push_back(*type);
+  }
+  for (auto& name : reading.columns)
+    name = std::string{importer::trimmed(name)};
+  reading.parse_dump_line = [](std::string_view line) -> troupe::result<std::vector<operation>> {
+    auto operations = operations_from_line(line);
+    if (!operations) return importer::refusal(operations.error().detail);
+    return *std::move(operations);
+  };
+  return reading;
+}
+
+/// Runs one pass over the input with its progress line.
+template <class Pass>
+auto with_progress(const cli_options& o, const char* what, const Pass& pass) {
+  progress line{o, what, progress::unit::bytes};
+  return pass([&line](std::uint64_t done, std::uint64_t total) { line.show(done, total); });
+}
+
+result<importer::checked_input> check_input(const cli_options& o, importer::source& from) {
+  using sink = const importer::progress_sink&;
+  const auto analysed = with_progress(o, "reading", [&](sink shown) { return from.analyse(shown); });
+  if (!analysed) return bad_input(from.named(analysed.error()));
+  auto checked = with_progress(o, "checking", [&](sink shown) { return importer::check_items(from, shown); });
+  if (!checked) return bad_input(from.named(checked.error()));
+  return *std::move(checked);
+}
+
+void report_findings(const cli_options& o, const importer::source& from, std::uint64_t items) {
+  constexpr std::size_t shown_max = 30;
+  const auto& warnings = from.about().warnings;
+  for (std::size_t i = 0; i < std::min(warnings.size(), shown_max); ++i)
+    report(o, "warning", warnings[i]);
+  if (warnings.size() > shown_max)
+    report(o, "warning", "and " + std::to_string(warnings.size() - shown_max) + " more");
+  if (items == 0 && from.about().form != importer::format::dump)
+    report(o, "warning", from.name() + " has no records");
+}
+
+std::string place_in(const importer::source& from, importer::place where) {
+  return from.name() + ": " + (where.line == 0 ? "" : to_string(where) + ": ");
+}
+
+/// A node checks both branches of a transaction against its limits. One without compares never runs its
+/// `failure` branch, so it asks whether an item fits, and changes nothing.
+result<void> check_limits(client& to, const importer::source& from, const importer::item& item) {
+  transaction trial;
+  trial.failure = item.operations;
+  if (auto* put = std::get_if<put_operation>(&trial.failure.front())) put->end = {};
+  const auto tried = to.transact(std::move(trial));
+  if (tried) return {};
+  auto why = tried.error();
+  if (why.kind == failure_kind::invalid) why.detail = place_in(from, item.where) + why.detail;
+  if (why.kind == failure_kind::outcome_unknown)
+    why = {failure_kind::unavailable, "no answer in time; nothing was written"};
+  return why;
+}
+
+bool is_within_default_limits(const importer::item& item) {
+  const auto& usual = config::default_limits;
+  return item.key().size() <= usual.key_bytes &&
+         (!item.put() || item.put()->value.size() <= usual.value_bytes);
+}
+
+/// Needs a cluster only for sizes that the default limits refuse.
+exit_code show_dry_run(const cli_options& o, const importer::source& from,
+                       const importer::checked_input& checked) {
+  for (const auto& item : checked.largest) {
+    if (is_within_default_limits(item)) continue;
+    client to{o.endpoints, o.client};
+    auto fits = check_limits(to, from, item);
+    if (fits) continue;
+    auto why = fits.error();
+    if (why.kind != failure_kind::invalid)
+      why.detail = place_in(from, item.where) +
+                   "larger than the default limits allow, and the cluster did not " +
+                   "say whether it has others: " + why.detail;
+    return say(o, why);
+  }
+  const auto items = std::to_string(checked.items);
+  if (o.json_output)
+    return show(o, "{\"written\":0,\"items\":" + items + summary_json(from.about()) +
+                       ",\"first\":" + preview_json(checked) + "}\n");
+  return show(o, summary_text(from.about(), o.prefix) + preview_text(checked) + items +
+                     " items checked; nothing was written\n");
+}
+
+result<void> write_items(const cli_options& o, importer::source& from, bulk_loader& loader) {
+  progress line{o, "writing", progress::unit::bytes};
+  std::uint64_t first = 0; // lines of the items that wait in the loader
+  std::uint64_t last = 0;
+  const auto in_lines = [&](failure why) {
+    if (first != 0)
+      why.detail = "lines " + std::to_string(first) + " to " + std::to_string(last) + ": " + why.detail;
+    return why;
+  };
+  if (auto rewound = from.rewind(); !rewound) return bad_input(from.named(rewound.error()));
+  for (importer::item item;; line.show(from.position(), from.size())) {
+    const auto more = from.next(item);
+    if (!more) return bad_input(from.named(more.error()));
+    if (!*more) break;
+    if (auto added = loader.add(std::move(item.operations)); !added) return in_lines(added.error());
+    last = item.where.line;
+    if (loader.waiting() == 1) first = last;
+  }
+  if (auto done = loader.flush(); !done) return in_lines(done.error());
+  return {};
+}
+
+exit_code import_file(const cli_options& o, const import_flags& flags) {
+  const auto reading = reading_options(o, flags);
+  if (!reading) return say(o, reading.error());
+  const auto opened = importer::open_source(o.file, *reading);
+  if (!opened) return say(o, bad_input(opened.error()));
+  auto& from = **opened;
+  const auto checked = check_input(o, from);
+  if (!checked) return say(o, checked.error());
+  report_findings(o, from, checked->items);
+  if (flags.dry_run) return show_dry_run(o, from, *checked);
+
+  client to{o.endpoints, options_for_loading(o)};
+  for (const auto& item : checked->largest)
+    if (const auto fits = check_limits(to, from, item); !fits) return say(o, fits.error());
+  bulk_loader loader{to, false};
+  const auto done = write_items(o, from, loader);
+  for (const auto& warning : loader.warnings())
+    report(o, "warning", warning);
+  if (!done)
+    return loading_stopped(o, loader, done.error(), "The command may be repeated with the same input");
+  // Nothing was detected that the user of a dump does not know.
+  if (from.about().form == importer::format::dump && o.prefix.empty()) return show_written(o, loader);
+  return show_written(o, loader,
+                      o.json_output ? summary_json(from.about()) : summary_text(from.about(), o.prefix));
+}
+
+/// Returns the options that it adds.
+std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_flags& flags) {
+  auto& reading = flags.reading;
+  auto* key_field = command.add_option("--key-field", reading.key_field,
+                                       "the column with the keys; else id, key, or the row number");
+  return {
+      key_field->type_name("NAME")->check(not_empty),
+      command.add_flag("--row-numbers", reading.row_numbers, "the keys are 1, 2, 3 and so on")
+          ->excludes(key_field),
+      command.add_flag("--dry-run", flags.dry_run,
+                       "check all, and show what was detected and the first records"),
+      command
+          .add_option("--type", flags.types,
+                      "text, boolean, number, decimal-comma, date, date-dmy or date-mdy;\n"
+                      "may be repeated; the column * means all others")
+          ->type_name("COLUMN=TYPE")
+          ->allow_extra_args(false),
+      command.add_option("--format", flags.format, "of FILE; else detected")
+          ->type_name("{csv,tsv,json,jsonl,dump,directory}"),
+      command.add_option("--delimiter", flags.delimiter, "between cells: a character, or tab; else detected")
+          ->type_name("CHARACTER"),
+      command.add_option("--header-line", reading.header_line, "the line with the names of the columns")
+          ->check(CLI::PositiveNumber)
+          ->transform(natural_number)
+          ->type_name("NUMBER"),
+      command.add_option("--columns", reading.columns, "the names for a table without a header")
+          ->type_name("NAME,...")
+          ->delimiter(',')
+          ->allow_extra_args(false)
+          ->excludes("--header-line"),
+  };
+}
+
+} // namespace
+
+void add_import_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
+  auto* command = add_command(app, "import",
+                              "write the records of a CSV, TSV, JSON or JSON Lines file, the text files\n"
+                              "of a directory, the lines of scan --json, or the keys of another cluster");
+  auto* file = command->add_option("FILE", o.file, "standard input if it is -, or missing and piped in");
+  file->check(not_empty);
+  command->add_option("--prefix", o.prefix, "is put before each key; with --from: only keys that begin so")
+      ->check(not_empty);
+  const auto flags = std::make_shared<import_flags>();
+  const auto of_files = add_reading_options(*command, *flags);
+  auto* from =
+      command->add_option("--from", raw.source, "peer ports of the other cluster, as it is at one revision")
+          ->type_name("HOST:PORT,...")
+          ->check(not_empty)
+          ->excludes(file);
+  add_encoding_option(command, o.encoding);
+  from->excludes("--encoding");
+  for (auto* option : of_files)
+    from->excludes(option);
+  command->add_option("--from-token-file", raw.source_token_file, "for the other cluster")
+      ->check(not_empty)
+      ->needs(from);
+  command->add_flag("--replace", o.replace, "of another cluster: overwrite keys that exist")->needs(from);
+  add_wait(*command, o, "how long the other cluster may take to write its snapshot");
+  actions[command] = [flags](const cli_options& given) {
+    return given.source.empty() ? import_file(given, *flags) : run_import_cluster(given);
+  };
+}
+
+} // namespace troupe::client

@@ -42,8 +42,14 @@ std::size_t key_counts::partition_of(const key_probe& key) const {
   return static_cast<std::size_t>(after - partitions_.begin()) - 1;
 }
 
+bool key_counts::holds(std::size_t place, const key_probe& key) const {
+  return place < partitions_.size() && compare_keys{}(partitions_[place].from, key) <= 0 &&
+         (place + 1 == partitions_.size() || compare_keys{}(partitions_[place + 1].from, key) > 0);
+}
+
 void key_counts::adjust(const key_probe& key, int slots, int existing) {
-  const auto place = partition_of(key);
+  if (!holds(recent_, key)) recent_ = partition_of(key);
+  const auto place = recent_;
   auto& tally = partitions_[place].tally;
   tally += {static_cast<std::uint64_t>(slots), static_cast<std::uint64_t>(existing)}; // -1 wraps around
   if (tally.slots > partition_slots_max) split(place);

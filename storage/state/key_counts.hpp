@@ -59,6 +59,7 @@ private:
   };
 
   std::size_t partition_of(const key_probe& key) const;
+  bool holds(std::size_t place, const key_probe& key) const;
   key_tally walk(std::string_view start, std::string_view end) const;
   void adjust(const key_probe& key, int slots, int existing);
   void split(std::size_t place);
@@ -66,6 +67,7 @@ private:
 
   const key_set& keys_;
   std::vector<partition> partitions_; ///< ascending; the first is from the empty key
+  std::size_t recent_ = 0;            ///< of the last change: snapshots and imports bring keys in order
   existence_log log_;
 };
 

@@ -4,6 +4,8 @@
 
 #include "client/call_tracker.hpp"
 
+#include "command/counted_range.hpp"
+
 #include <utility>
 #include <vector>
 
@@ -18,6 +20,11 @@ template <class Body>
 auto* lease_query_in(Body& body) {
   auto* read = std::get_if<read_request>(&body);
   return read ? std::get_if<lease_query>(&read->body) : nullptr;
+}
+
+bool asks_for_count(const call_body& body) {
+  const auto* read = std::get_if<read_request>(&body);
+  return read && counted_range(read->body);
 }
 
 } // namespace
@@ -68,7 +75,12 @@ void call_tracker::node_belongs_to(cluster_id cluster) {
 bool call_tracker::must_wait(const open_call& c) const {
   if (awaits_cluster()) return !std::holds_alternative<status_request>(c.body);
   const auto* leases = lease_query_in(c.body);
-  return leases && leases->with_time_left && node_level_ == 0;
+  return node_level_ == 0 && ((leases && leases->with_time_left) || asks_for_count(c.body));
+}
+
+std::optional<call_result> call_tracker::result_for_old_node(const open_call& c) const {
+  if (node_level_ >= levels::range_count || !asks_for_count(c.body)) return std::nullopt;
+  return failure{failure_kind::conflict, "the version of the node is too old to count keys; upgrade it"};
 }
 
 std::optional<call_result> call_tracker::result_for_former_leases(const open_call& c) const {

@@ -217,7 +217,9 @@ bool call_tracker::transmit(std::set<call_id>& waiting, std::vector<request>& ou
     const auto id = *next++;
     auto& c = calls_.at(id);
     if (must_wait(c)) continue;
-    if (auto result = result_for_former_leases(c)) {
+    auto result = result_for_old_node(c);
+    if (!result) result = result_for_former_leases(c);
+    if (result) {
       finish(calls_.find(id), *std::move(result));
       continue;
     }

@@ -175,6 +175,8 @@ private:
   bool must_wait(const open_call& c) const;
   /// The result of a call that must not be sent, because of the leases that it names.
   std::optional<call_result> result_for_former_leases(const open_call& c) const;
+  /// The result of a call that the node would drop without an answer.
+  std::optional<call_result> result_for_old_node(const open_call& c) const;
   /// Leaves out of a request what the node or its cluster would not understand.
   void fit_to_node(const open_call& c, request& r) const;
   void report_replaced_cluster(const open_call& c, answer& a) const;

@@ -122,6 +122,18 @@ result<query_result> client::scan(range_query range, consistency mode) {
   return parts_->ask<query_result>(scan_request{std::move(range), mode});
 }
 
+result<count_done> client::count(std::string_view prefix, const read_options& options) {
+  range_query range;
+  range.start = prefix;
+  range.end = prefix_end(prefix);
+  range.at = options.at;
+  range.count = count_mode::only;
+  const auto read = scan(std::move(range), options.mode);
+  if (!read) return read.error();
+  if (!read->count) return failure{failure_kind::conflict, "the node answered without a count"};
+  return count_done{*read->count, read->revision};
+}
+
 watcher client::watch(watch_keys what) {
   return watcher{*this, std::move(what)};
 }

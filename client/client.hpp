@@ -65,6 +65,9 @@ public:
   result<command_result> transact(transaction what, bool embed = false);
   /// Returns one page: at most `limit` items and `bytes_max` bytes. Pass it to next_page() to continue.
   result<query_result> scan(range_query range, consistency mode = consistency::linearizable);
+  /// The number of keys that begin with `prefix`. For another range, or a page with its count, set
+  /// range_query::count in scan(). failure_kind::conflict if the node's version cannot count.
+  result<count_done> count(std::string_view prefix, const read_options& options = {});
   /// Shows what happens to keys: watch({.prefix = "user/"}).
   watcher watch(watch_keys what);
 

@@ -135,6 +135,11 @@ struct scan_request {
   consistency mode = consistency::linearizable;
 };
 
+struct count_done {
+  std::uint64_t count = 0;
+  revision_t revision; ///< that was read
+};
+
 /// What a watch shows: what happens to one key, or to all that begin with `prefix`.
 struct watch_keys {
   std::string prefix = {}; ///< empty: all keys

@@ -1,6 +1,7 @@
 #include "command/codec.hpp"
 
 #include "command/command_archive.hpp"
+#include "command/counted_range.hpp"
 
 #include <algorithm>
 #include <map>
@@ -130,6 +131,8 @@ bool asks_for_time_left(const request& r) {
 }
 
 feature_level level_needed(const request& r) {
+  if (const auto* read = std::get_if<read_request>(&r.body); read && counted_range(read->body))
+    return levels::range_count;
   if (asks_for_time_left(r)) return levels::lease_time_left;
   if (std::holds_alternative<access_request>(r.body)) return levels::access_control;
   if (needs_expiry_level(r)) return levels::expiry;

@@ -159,6 +159,7 @@ struct position {
   revision_t revision;
 };
 struct prepare_events {};
+struct count_step {};
 /// Keep the versions after this revision, even if the history is compacted. None: nobody watches.
 struct keep_events {
   std::optional<revision_t> after;
@@ -192,6 +193,8 @@ using storage_actor = caf::typed_actor<
     caf::replies_to<position_request>::with<position>, caf::reacts_to<keep_events>,
     // from itself: visit a further part of the history for events_request
     caf::reacts_to<prepare_events>,
+    // from itself: go on counting a range at an older revision
+    caf::reacts_to<count_step>,
     // from the embedder; waits in the same way
     caf::replies_to<pending_request>::with<pending_values>,
     // from the snapshotter and the indexer, when they no longer need the read view
@@ -214,6 +217,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::position_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::position)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::keep_events)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::prepare_events)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::count_step)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::storage::event_batch)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::query_batch)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::open_read_view_request)

@@ -26,13 +26,24 @@ bool may_read_lease(const storage::state_machine& m, const storage::access_right
   return std::ranges::all_of(all.items, [&](auto& item) { return rights.read.contains(item.key); });
 }
 
-void answer_read(storage_pointer self, routed_query q) {
+void go_on_counting(storage_pointer self) {
+  auto& s = self->state;
+  if (!s.counts.empty() && !std::exchange(s.count_step_sent, true)) self->send(self, count_step{});
+}
+
+/// A read that is counted in steps comes here again with its total, so its permission is checked again.
+void answer_read(storage_pointer self, routed_query q, std::optional<std::uint64_t> counted = {}) {
   auto& s = self->state;
   const auto& access = s.machine->access();
   if (auto why = authorize(access, q.caller, q.request))
     return s.answers.refuse(q.sink, q.id, *std::move(why));
+  if (auto count = counted ? std::nullopt : s.machine->begin_count(q.request)) {
+    s.counts.add(std::move(q), *std::move(count));
+    return go_on_counting(self);
+  }
   const auto& rights = *access.rights_of(q.caller);
-  auto result = s.machine->run(q.request, s.log_time_ms, q.leases_of ? q.leases_of : rights.leases_of());
+  auto result =
+      s.machine->run(q.request, s.log_time_ms, q.leases_of ? q.leases_of : rights.leases_of(), counted);
   if (auto* of = std::get_if<lease_keys_query>(&q.request);
       of && !may_read_lease(*s.machine, rights, of->lease))
     return s.answers.refuse(q.sink, q.id,
@@ -50,6 +61,15 @@ void answer_ready_reads(storage_pointer self) {
   auto& s = self->state;
   for (auto& q : s.waiting.ready(s.machine->applied(), s.machine->revision()))
     answer_read(self, std::move(q));
+}
+
+void advance_counts(storage_pointer self) {
+  auto& s = self->state;
+  s.count_step_sent = false;
+  if (auto ended = s.counts.step(*s.machine, s.options.count_work))
+    answer_read(self, std::move(ended->read), ended->total);
+  s.answers.flush(static_cast<storage_actor::base*>(self));
+  go_on_counting(self);
 }
 
 change_batch changes_now(const storage_state& s, const changes_request& what) {
@@ -205,6 +225,8 @@ void on_tick(storage_pointer self, const tick& t) {
       why.detail = "revision " + std::to_string(at->value) + " does not exist yet";
     s.answers.refuse(q.sink, q.id, std::move(why));
   }
+  for (auto& q : s.counts.overdue(t.steady_ms))
+    s.answers.refuse(q.sink, q.id, {refusal_kind::timed_out, 0, "the range was not counted in time"});
   s.answers.flush(static_cast<storage_actor::base*>(self));
   erase_values_if(s.read_views, [&](auto& held) {
     bool over = held.second.lease_end.passed(t.steady_ms);
@@ -276,12 +298,15 @@ storage_actor::behavior_type storage_behavior(storage_pointer self,
         self->state.events.prepare(*self->state.machine);
         go_on_preparing(self);
       },
+      [=](count_step) { advance_counts(self); },
       [=](const pending_request& what) { return ask_pending(self, what); },
       [=](const close_read_view& p) { self->state.read_views.erase(p.number); },
       [=](const state_install& install) {
         auto& s = self->state;
         TROUPE_ASSERT(install.state->applied() > s.machine->applied(), "a snapshot never takes state back");
         s.machine = install.state;
+        for (auto& q : s.counts.abandon())
+          answer_read(self, std::move(q));
         answer_ready_reads(self);
         s.answers.flush(static_cast<storage_actor::base*>(self));
         answer_followers(self);

@@ -7,6 +7,7 @@
 #include "actors/messages/storage_messages.hpp"
 #include "actors/messages/supervisor_messages.hpp"
 #include "actors/storage/event_reader.hpp"
+#include "actors/storage/pending_counts.hpp"
 #include "actors/storage/waiting_reads.hpp"
 #include "storage/snapshots/read_view.hpp"
 #include "storage/state/state_machine.hpp"
@@ -25,6 +26,7 @@ struct storage_options {
   std::int64_t read_view_lease_ms = 60'000;
   std::size_t compaction_work = 20'000; ///< versions to free per tick
   std::size_t events_work = 5'000;      ///< versions that a turn visits to find old changes for watchers
+  std::size_t count_work = storage::range_count::usual_work; ///< of one step of a count
   /// Informed when the log contains an entry that only a later version can apply.
   supervisor_actor supervisor = {};
 };
@@ -49,6 +51,8 @@ struct storage_state {
   storage_options options;
   std::shared_ptr<storage::state_machine> machine;
   waiting_reads waiting;
+  pending_counts counts;
+  bool count_step_sent = false;
   answer_collector answers;
   std::map<std::uint64_t, held_read_view> read_views; ///< at most storage::read_views_max
   std::int64_t log_time_ms = 0;                       ///< as raft last said

@@ -179,6 +179,17 @@ exit_code run_scan(const cli_options& o) {
   return exit_code::ok;
 }
 
+exit_code run_count(const cli_options& o) {
+  client store{o.endpoints, o.client};
+  read_options how;
+  how.mode = mode_of(o);
+  if (o.revision) how.at = revision_t{*o.revision};
+  const auto done = store.count(o.prefix, how);
+  if (!done) return say(o, done.error());
+  return show(o,
+              o.json_output ? count_json(done->count, done->revision) : std::to_string(done->count) + "\n");
+}
+
 void add_key_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
   auto* put = add_command(app, "put", "store a value");
   put->add_option("KEY", o.key)->required();
@@ -239,6 +250,12 @@ void add_scan_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_acti
   add_read_options(*scan, o);
   scan->add_flag("--json", raw.json, "a JSON document on each line");
   actions[scan] = run_scan;
+
+  auto* count = add_command(app, "count", "print the number of keys");
+  count->add_option("PREFIX", o.prefix, "only keys that begin so");
+  add_read_options(*count, o);
+  count->add_flag("--json", raw.json, "as JSON, with the revision");
+  actions[count] = run_count;
 }
 
 } // namespace troupe::client

@@ -100,6 +100,7 @@ exit_code run_watch(const cli_options& o);
 exit_code run_bulk(const cli_options& o);
 exit_code run_txn(const cli_options& o);
 exit_code run_scan(const cli_options& o);
+exit_code run_count(const cli_options& o);
 exit_code run_search(const cli_options& o);
 exit_code run_embeddings_retry(const cli_options& o);
 exit_code run_status(const cli_options& o);

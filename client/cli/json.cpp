@@ -290,6 +290,10 @@ std::string scan_item_json(const key_value& item, bool keys_only, const item_end
   return as_line(line + "}");
 }
 
+std::string count_json(std::uint64_t count, revision_t revision) {
+  return as_line(net::count_document(count, revision));
+}
+
 std::string bulk_json(std::size_t count, const command_result& result) {
   return as_line(net::bulk_document(count, result));
 }

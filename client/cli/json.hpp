@@ -45,6 +45,7 @@ std::string change_json(const watch_request& asked, revision_t revision, const k
 /// The document of get_json(), or the key and its revision alone. JSON with blanks between its tokens, or
 /// with more escapes than necessary, is there a second time, as the string "exact".
 std::string scan_item_json(const key_value& item, bool keys_only, const item_end* end = nullptr);
+std::string count_json(std::uint64_t count, revision_t revision);
 std::string bulk_json(std::size_t count, const command_result& result);
 std::string transaction_json(const command_result& done);
 /// `asked` is what the result answers.

@@ -1,4 +1,5 @@
-// GET /v1/kv: pages of a range of keys, all at one revision. DELETE /v1/kv: deletes a range at one revision.
+// GET /v1/kv: pages of a range of keys, all at one revision, and their number. DELETE /v1/kv: deletes a range
+// at one revision.
 
 #include "net/api/cursor.hpp"
 #include "net/api/parameters.hpp"
@@ -84,6 +85,10 @@ struct range_answer {
     } else {
       body += "null";
     }
+    if (result.count) {
+      body += ",\"count\":";
+      append_number(body, *result.count);
+    }
     body += ",\"revision\":";
     append_number(body, result.revision.value);
     body += '}';
@@ -91,11 +96,28 @@ struct range_answer {
   }
 };
 
+struct count_answer {
+  static constexpr bool writes = false;
+
+  http_response render(const query_result& result) const {
+    if (result.code != query_outcome::ok) return render_query_refused(result);
+    return json_response(200, count_document(result.count.value(), result.revision),
+                         revision_header(result.revision));
+  }
+};
+
+parsed<count_mode> read_count(const http_target& target) {
+  auto wanted = read_flag(target, "count");
+  if (!wanted) return std::move(wanted).response();
+  if (!*wanted) return count_mode::none;
+  return target.parameter("limit") || target.parameter("cursor") ? count_mode::with_items : count_mode::only;
+}
+
 parsed<http_call> get_range(route_request& request) {
   const auto& target = request.target;
   // A single "key" selects another route (net/api/api.cpp).
   if (auto valid = check_parameters(target, {"key", "prefix", "start", "end", "limit", "cursor", "keys_only",
-                                             "reverse", "consistency", "revision"});
+                                             "reverse", "count", "consistency", "revision"});
       !valid)
     return std::move(valid).response();
   auto range = read_range(target);
@@ -104,6 +126,8 @@ parsed<http_call> get_range(route_request& request) {
   if (!limit) return std::move(limit).response();
   auto keys_only = read_flag(target, "keys_only");
   if (!keys_only) return std::move(keys_only).response();
+  auto count = read_count(target);
+  if (!count) return std::move(count).response();
   auto mode = read_mode(target);
   if (!mode) return std::move(mode).response();
   auto at = read_revision(target);
@@ -122,6 +146,9 @@ parsed<http_call> get_range(route_request& request) {
   query.keys_only = *keys_only;
   query.reverse = range->reverse;
   query.at = *at;
+  query.count = *count;
+  if (*count == count_mode::only)
+    return http_call{read_request{std::move(query), *mode}, request.options.timeout_ms, count_answer{}};
   return http_call{read_request{std::move(query), *mode}, request.options.timeout_ms, std::move(answer)};
 }
 
@@ -154,7 +181,7 @@ parsed<http_call> delete_range(route_request& request) {
 
 constexpr std::string_view get_range_openapi = R"json(
 "get": {
-  "operationId": "getRange", "tags": ["keys"], "summary": "Read a range of keys",
+  "operationId": "getRange", "tags": ["keys"], "summary": "Read or count a range of keys",
   "description": "Pages follow each other by `cursor` and all show the revision of the first; a page is
     also bounded in bytes. With `key`, this is `GET /v1/kv/{key}`, with its parameters and its answer.",
   "parameters": [
@@ -169,6 +196,8 @@ constexpr std::string_view get_range_openapi = R"json(
     {"$ref": "#/components/parameters/cursor"}, {"$ref": "#/components/parameters/keysOnly"},
     {"$ref": "#/components/parameters/reverse"}, {"$ref": "#/components/parameters/consistency"},
     {"$ref": "#/components/parameters/revision"},
+    {"name": "count", "in": "query", "schema": {"type": "boolean"},
+     "description": "Answer the number of keys instead of a page; with `limit` or `cursor`, both"},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"}
   ],
   "responses": {

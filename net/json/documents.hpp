@@ -27,6 +27,7 @@ std::string put_document(std::string_view key, const command_result& result, con
 std::string delete_document(std::string_view key, const command_result& result);
 std::string increment_document(std::string_view key, const command_result& result);
 std::string touch_document(std::string_view key, revision_t revision, bool found);
+std::string count_document(std::uint64_t count, revision_t revision);
 std::string delete_range_document(const command_result& result);
 /// `count` items were put or deleted.
 std::string bulk_document(std::size_t count, const command_result& result);

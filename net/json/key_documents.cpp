@@ -56,6 +56,15 @@ std::string delete_document(std::string_view key, const command_result& result) 
   return document;
 }
 
+std::string count_document(std::uint64_t count, revision_t revision) {
+  std::string document = "{\"count\":";
+  append_number(document, count);
+  document += ",\"revision\":";
+  append_number(document, revision.value);
+  document += '}';
+  return document;
+}
+
 std::string delete_range_document(const command_result& result) {
   const auto* gone = first_result<delete_range_result>(result);
   std::string document = "{\"deleted\":";

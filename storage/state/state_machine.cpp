@@ -4,6 +4,7 @@
 #include "base/deliberate_bug.hpp"
 #include "base/entry_archive.hpp"
 #include "command/codec.hpp"
+#include "command/counted_range.hpp"
 #include "command/limits.hpp"
 #include "storage/state/state_machine_parts.hpp"
 
@@ -154,6 +155,10 @@ void answer_lease_keys(const lease_keys_query& q, const key_space& keys, query_r
   if (auto* lease = keys.ends().find(q.lease)) answer.leases.push_back(status_of(q.lease, *lease));
 }
 
+std::uint64_t count_of(const key_space& keys, const range_query& q, revision_t at) {
+  return at == keys.revision() ? keys.count(q.start, q.end) : count_at(keys, q.start, q.end, at);
+}
+
 /// Says when the items end, or would have ended if they had not been written since.
 void add_ends(const key_space& keys, std::int64_t now_ms, query_result& answer) {
   if (!keys.had_ends()) return;
@@ -180,6 +185,7 @@ query_result run_query(const key_space& keys, const query& q, revision_t oldest,
     return refused;
   }
   if (auto* range = std::get_if<range_query>(&q)) {
+    if (range->count == count_mode::only) return {.revision = at, .compacted = oldest, .items = {}};
     auto answer = keys.range(*range, at);
     answer.compacted = oldest;
     return answer;
@@ -197,9 +203,23 @@ query_result run_query(const key_space& keys, const query& q, revision_t oldest,
   return answer;
 }
 
-query_result state_machine::run(const query& q, std::int64_t now_ms, user_id leases_of) const {
+std::optional<range_count> state_machine::begin_count(const query& q) const {
+  const auto* range = counted_range(q);
+  if (!range || !range->at || *range->at >= revision() || *range->at < compacted()) return std::nullopt;
+  return range_count{*parts_->keys, range->start, range->end, *range->at};
+}
+
+bool state_machine::advance(range_count& count, std::size_t work) const {
+  TROUPE_ASSERT(count.revision() >= compacted(), "a count ends when its revision is compacted");
+  return count.advance(*parts_->keys, work);
+}
+
+query_result state_machine::run(const query& q, std::int64_t now_ms, user_id leases_of,
+                                std::optional<std::uint64_t> counted) const {
   auto& keys = *parts_->keys;
   auto answer = run_query(keys, q, keys.compacted(), keys.revision(), leases_of);
+  if (const auto* range = counted_range(q); range && answer.code == query_outcome::ok)
+    answer.count = counted ? *counted : count_of(keys, *range, answer.revision);
   add_ends(keys, std::max(now_ms, parts_->time_ms), answer);
   const auto is_over = [](auto& end) { return !end.lease && end.left_ms == 0; };
   if (deliberately(bug::expire_by_own_clock) && std::ranges::any_of(answer.ends, is_over))

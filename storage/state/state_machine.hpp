@@ -16,6 +16,7 @@
 #include "command/query.hpp"
 #include "storage/state/change.hpp"
 #include "storage/state/key_ends.hpp"
+#include "storage/state/range_count.hpp"
 
 #include <cstdint>
 #include <map>
@@ -46,8 +47,14 @@ public:
   command_result apply(const entry& e);
 
   /// Answers from the current state, or from an older revision down to compacted(). `now_ms`: log time, for
-  /// what is left of the time of keys. `leases_of`: as in access_rights.
-  query_result run(const query& q, std::int64_t now_ms = 0, user_id leases_of = {}) const;
+  /// what is left of the time of keys. `leases_of`: as in access_rights. `counted`: the total of
+  /// begin_count(q); without it a count is made here, however long that takes.
+  query_result run(const query& q, std::int64_t now_ms = 0, user_id leases_of = {},
+                   std::optional<std::uint64_t> counted = {}) const;
+  /// Nothing unless the query counts at an older revision that can be read: only that may take long.
+  std::optional<range_count> begin_count(const query& q) const;
+  /// As range_count::advance. Precondition: this machine began the count, and its revision is not compacted.
+  bool advance(range_count& count, std::size_t work) const;
 
   index_t applied() const;
   term_t applied_term() const;

@@ -16,6 +16,7 @@ protected:
   void SetUp() override {
     storage_options o;
     o.incarnation = mine;
+    o.count_work = 3;
     o.read_view_lease_ms = 1'000;
     o.supervisor = supervisor.as<supervisor_actor>();
     actor = s.spawn(storage_behavior, machine, o);
@@ -42,6 +43,16 @@ protected:
     b.queries.push_back({sink.as<answer_sink_actor>(), id, get_query{std::move(key), at}, {now, timeout_ms}});
     raft.tell(actor, std::move(b));
     s.run();
+  }
+  /// Asks for one key and the count of all. The actor does not run yet.
+  void ask_count(std::uint64_t at) {
+    range_query page;
+    page.limit = 1;
+    page.at = revision_t{at};
+    page.count = count_mode::with_items;
+    query_batch b;
+    b.queries.push_back({sink.as<answer_sink_actor>(), at, page, {now, 1'000}});
+    raft.tell(actor, std::move(b));
   }
   std::vector<answer> answers() {
     std::vector<answer> out;
@@ -81,6 +92,55 @@ TEST_F(storage_actor_test, reports_results_of_this_process_only) {
   EXPECT_EQ(notice.results[1].second.revision, revision_t{4});
   EXPECT_EQ(notice.facts.applied, index_t{4});
   EXPECT_EQ(notice.facts.keys, 4u);
+}
+
+TEST_F(storage_actor_test, writes_and_short_counts_pass_a_long_count) {
+  put_many(1, 100);
+  ask_count(10);
+  ask_count(99);
+  raft.tell(actor, apply_batch{{put_entry(101, "a", "1")}});
+  ask_count(101);
+  s.run();
+  std::vector<std::uint64_t> counts;
+  for (auto& a : answers()) {
+    auto& page = std::get<query_result>(a.body);
+    EXPECT_EQ(page.items.at(0).key, a.id == 101 ? "a" : "k1");
+    counts.push_back(page.count.value());
+  }
+  EXPECT_EQ(counts, (std::vector<std::uint64_t>{101, 99, 10}));
+}
+
+TEST_F(storage_actor_test, a_count_ends_when_its_revision_is_compacted) {
+  put_many(1, 100);
+  ask_count(10);
+  ask_count(50);
+  auto compaction = put_entry(101, "a", "1");
+  compaction.payload = encode_command({{}, {}, compact_history{revision_t{50}}});
+  apply({compaction});
+  const auto both = answers();
+  EXPECT_EQ(std::get<query_result>(both.at(0).body).code, query_outcome::compacted);
+  EXPECT_EQ(std::get<query_result>(both.at(1).body).count, 50u);
+}
+
+TEST_F(storage_actor_test, a_count_begins_again_in_an_installed_snapshot) {
+  put_many(1, 100);
+  auto newer = std::make_shared<storage::state_machine>();
+  for (std::uint64_t i = 1; i <= 5'000; ++i)
+    newer->apply(put_entry(i, "k" + std::to_string(i), "v"));
+  ask_count(10);
+  caller.tell(actor, state_install{newer});
+  s.run();
+  EXPECT_EQ(std::get<query_result>(answers().at(0).body).count, 10u);
+}
+
+TEST_F(storage_actor_test, a_count_ends_at_its_deadline) {
+  put_many(1, 100);
+  ask_count(10);
+  raft.tell(actor, at_ms(200));
+  tick_to(5'000);
+  const auto all = answers();
+  ASSERT_EQ(all.size(), 1u);
+  EXPECT_EQ(std::get<refusal>(all[0].body).kind, refusal_kind::timed_out);
 }
 
 TEST_F(storage_actor_test, entries_that_are_applied_already_are_skipped) {

@@ -125,6 +125,18 @@ TEST_F(call_clusters, only_a_node_that_knows_the_time_left_is_asked_for_it) {
   EXPECT_EQ(level_needed(sent()), 6U);
 }
 
+TEST_F(call_clusters, a_count_fails_at_once_on_a_node_that_would_drop_it) {
+  range_query all;
+  all.count = count_mode::only;
+  const auto call = submit(read_request{all});
+  EXPECT_EQ(level_needed(sent()), levels::range_count);
+  reconnect();
+  node_is_of(first_cluster);
+  EXPECT_TRUE(sent().empty());
+  collect();
+  EXPECT_EQ(failure_of(call), failure_kind::conflict);
+}
+
 TEST_F(call_clusters, a_large_write_has_more_time_before_it_goes_to_another_node) {
   submit(put_of("k", std::string(1'000'000, 'v')), 10'000);
   x.ask_status();

@@ -138,6 +138,14 @@ def test_watches_and_reads_end_when_rights_do(cluster, end, status):
         ask(node, user["token"], "GET /v1/kv/w", status=status)
 
 
+def test_a_count_needs_the_permission_to_read_its_whole_range(cluster):
+    manage(cluster, "POST /v1/bulk", {"items": [{"key": key, "value": 1} for key in ("tally/a/1", "tally/b/1")]})
+    node, token = cluster.nodes[0], new_user(cluster, read=["tally/a/"])["token"]
+    assert ask(node, token, "GET /v1/kv?prefix=tally/a/&count=true", status=200)["count"] == 1
+    for more in ("", "&limit=1", "&revision=1"):
+        ask(node, token, "GET /v1/kv?prefix=tally/&count=true" + more, status=403)
+
+
 def test_cursors_are_checked_again(cluster):
     manage(cluster, "POST /v1/bulk", {"items": [{"key": f"page{number}", "value": "paged"} for number in range(3)]})
     node, ada, bob = cluster.nodes[0], new_user(cluster, read=["page"]), new_user(cluster, read=["page"])

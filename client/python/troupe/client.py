@@ -263,6 +263,17 @@ class DatabaseClient:
             for item in pages.items(self._transport.call(pages.next)):
                 yield item
 
+    def count(
+        self, prefix: Key = "", *, start: Optional[Key] = None, end: Optional[Key] = None, revision: Optional[int] = None, stale: bool = False
+    ) -> int:
+        """Returns the number of keys that ``scan`` shows with these arguments, without reading them.
+
+        Raises InvalidRequest if the node's version cannot count.
+        """
+        request = protocol.count(prefix, start, end, revision, stale)
+        # Revision 0, that of a cluster without a write, has no keys. Nodes take revisions from 1 on.
+        return 0 if revision == 0 else protocol.count_in(self._transport.call(request))
+
     def revision(self) -> int:
         """Returns the newest revision: that of the last write that was answered before, or a later one."""
         return protocol.revision_in(self._transport.call(protocol.newest_revision()))

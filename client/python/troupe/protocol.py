@@ -105,6 +105,14 @@ def incr(key: Key, by: int, ttl: Optional[Duration], lease: Any) -> Request:
     return post("/v1/incr", {"key": values.key_in_json(key), "by": whole_number("by", by), **end_of(ttl, lease)})
 
 
+def count(prefix: Key, start: Optional[Key], end: Optional[Key], revision: Optional[int], stale: bool) -> Request:
+    return Request("GET", "/v1/kv" + _query({**_reading(revision, stale), **_bounds(prefix, start, end), "count": "true"}))
+
+
+def count_in(answer: Answer) -> int:
+    return int(field(json_in(answer), "count"))
+
+
 def newest_revision() -> Request:
     """Every user may read an empty range."""
     return Request("GET", "/v1/kv?start=0&end=0")
@@ -219,9 +227,7 @@ class Pages:
         stale: bool,
         items: bool,
     ):
-        self._parameters: Dict[str, Any] = _reading(revision, stale)
-        bounds = {"prefix": prefix or None, "start": start, "end": end}
-        self._parameters.update((name, values.key_bytes(key)) for name, key in bounds.items() if key is not None)
+        self._parameters: Dict[str, Any] = {**_reading(revision, stale), **_bounds(prefix, start, end)}
         self._parameters.update({name: "true" for name, on in (("reverse", reverse), ("keys_only", keys_only)) if on})
         self._keys_only = keys_only
         self._whole_items = items
@@ -347,6 +353,11 @@ def _reading(revision: Optional[int], stale: bool) -> Dict[str, Any]:
     if stale:
         out["consistency"] = "stale"
     return out
+
+
+def _bounds(prefix: Key, start: Optional[Key], end: Optional[Key]) -> Dict[str, Any]:
+    bounds = {"prefix": prefix or None, "start": start, "end": end}
+    return {name: values.key_bytes(key) for name, key in bounds.items() if key is not None}
 
 
 def _query(parameters: Dict[str, Any]) -> str:

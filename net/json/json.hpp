@@ -34,6 +34,11 @@ constexpr std::string_view without_byte_order_mark(std::string_view text) {
   return text.starts_with("\xEF\xBB\xBF") ? text.substr(3) : text;
 }
 
+/// "5" for "5.0", as languages without integers write it. Any other text is returned as it is.
+constexpr std::string_view without_zero_fraction(std::string_view number) {
+  return number.ends_with(".0") ? number.substr(0, number.size() - 2) : number;
+}
+
 /// Checks that `text` is one valid JSON document in UTF-8, nested at most depth_max deep. If not,
 /// errc::invalid_argument names line, column and cause. `start`: where the text begins in its file. A byte
 /// order mark is refused, so that what passes can be part of another document.

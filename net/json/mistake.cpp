@@ -124,6 +124,8 @@ private:
     if (!c.valid) return here(not_utf8_cause(c.value));
     if (c.value == '\'') return here("a single quote; strings need double quotes");
     if (c.value >= 0x2018 && c.value <= 0x201E) return here("a typographic quote; strings need plain \"");
+    if (c.value == '`') return here("a backtick; remove the fence of Markdown, or use double quotes");
+    if (c.value == '<') return here("a < as in HTML or XML");
     if (c.value == 0xA0) return here("a no-break space; use a plain one");
     if (c.value == 0xFEFF) return here("a byte order mark; remove it");
     if (c.value >= 0x20 && c.value < 0x7F) return std::nullopt;

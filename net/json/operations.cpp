@@ -219,7 +219,8 @@ result<increment_operation> read_increment(json_node& node, const std::string& w
   if (!end) return end.error();
   increment_operation add{std::move(*key), 1, *end};
   if (!by) return add;
-  const auto number = by->tag == kind::number ? counter_number(by->text) : std::nullopt;
+  const auto number =
+      by->tag == kind::number ? counter_number(without_zero_fraction(by->text)) : std::nullopt;
   if (!number) return wrong(where, "\"by\" must be a whole number of 64 bits");
   add.by = *number;
   return add;

@@ -34,7 +34,7 @@ std::string set_words(search_call& call, std::string_view text) {
 
 template <auto Member>
 std::string set_count(search_call& call, std::string_view text) {
-  const auto number = parse_u64(text);
+  const auto number = parse_u64(without_zero_fraction(text));
   if (!number || *number > UINT32_MAX) return "is a whole number that is not negative";
   call.search.*Member = static_cast<std::uint32_t>(*number);
   return {};
@@ -92,7 +92,7 @@ std::string set_consistency(search_call& call, std::string_view text) {
 }
 
 std::string set_min_revision(search_call& call, std::string_view text) {
-  const auto number = parse_u64(text);
+  const auto number = parse_u64(without_zero_fraction(text));
   if (!number) return "is a revision: a whole number that is not negative";
   call.search.min_revision = revision_t{*number};
   return {};
@@ -166,7 +166,8 @@ result<facet_request> facet_of(json_node& node, const std::string& where) {
   if (!field || field->tag != kind::string) return wrong(where, "\"field\" must be a string");
   facet_request facet{std::move(field->text), facet_request{}.limit};
   if (!limit) return facet;
-  const auto number = limit->tag == kind::number ? parse_u64(limit->text) : std::nullopt;
+  const auto number =
+      limit->tag == kind::number ? parse_u64(without_zero_fraction(limit->text)) : std::nullopt;
   if (!number || *number > UINT32_MAX) return wrong(where, "\"limit\" must be a whole number");
   facet.limit = static_cast<std::uint32_t>(*number);
   return facet;

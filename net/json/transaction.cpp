@@ -71,7 +71,7 @@ result<compare> read_compare(json_node& node, const std::string& where) {
     condition.number = value->text == "true" ? 1 : 0;
     return condition;
   }
-  const auto number = json ? parse_u64(value->text) : std::nullopt;
+  const auto number = json ? parse_u64(without_zero_fraction(value->text)) : std::nullopt;
   if (!number) return wrong(where + ".value", "must be a whole number that is not negative");
   condition.number = *number;
   return condition;

@@ -105,13 +105,21 @@ std::string synonyms::read_list(std::string_view list, analyzer& words, group& o
 }
 
 std::string synonyms::read_line(std::string_view line, analyzer& words) {
-  const auto first = line.find_first_not_of(" \t\r,");
+  const auto first = line.find_first_not_of(" \t\r,;");
   if (first == std::string_view::npos || line[first] == '#') return {};
   if (!is_utf8(line) || line.find('\0') != std::string_view::npos)
     return "it is not UTF-8; save the list as UTF-8";
   const auto middle = line.find(arrow);
   const bool one_way = middle != std::string_view::npos;
   if (one_way && line.find(arrow, middle + 1) != std::string_view::npos) return "there is more than one =>";
+  // Spreadsheets also save with semicolons or tabs. Such a line could not be a rule otherwise.
+  std::string with_commas;
+  if (!one_way && line.find(',') == std::string_view::npos) {
+    with_commas = line;
+    std::ranges::replace_if(
+        with_commas, [](char c) { return c == ';' || c == '\t'; }, ',');
+    line = with_commas;
+  }
   group typed, meant;
   if (auto wrong = read_list(line.substr(0, middle), words, typed); !wrong.empty()) return wrong;
   if (!one_way)

@@ -34,6 +34,8 @@ TEST(json_mistakes, have_a_column_and_a_cause) {
             {"{'a':1}", 2, "a single quote"},
             {"{“a”:1}", 2, "a typographic quote"},
             {"[1,\u00a02]", 4, "a no-break space"},
+            {"```json\n1\n```", 1, "a backtick"},
+            {"<html>", 1, "a < as in HTML"},
             {"[1] // one", 5, "JSON has no comments"},
             {R"({"é" 1})", 6, "a colon is missing"},
             {R"({"a":1 "b":2})", 8, "a comma is missing"},

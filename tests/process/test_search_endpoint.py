@@ -66,6 +66,11 @@ def refusing(word, status):
     return lambda request: Refusal(status, "not this") if any(word in text for text in request.inputs) else None
 
 
+def test_a_write_that_is_embedded_first_keeps_its_warnings(start):
+    [warning] = put_embedded(start(), "a", b'{"name":"Ada"}').json()["warnings"]
+    assert "is JSON but is stored as text" in warning
+
+
 def test_values_are_sent_in_batches_of_32(start, endpoint):
     node = start()
     assert settled(node, put_all(node, healthy(70)))["vectors"] == 70

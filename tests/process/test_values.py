@@ -83,10 +83,19 @@ def test_charsets(node, content_type, encoding):
 
 def test_a_json_body_in_latin1(node):
     body = '{"items":[{"key":"é","value":"für"}]}'.encode("latin-1")
-    assert "line 1, column 19: the byte 0xE9 is not UTF-8" in node.request("POST", "/v1/bulk", body, JSON).json()["detail"]
-    assert node.request("POST", "/v1/bulk", body, {"Content-Type": "application/json; charset=ISO-8859-1"}).status == 200
+    refused = node.request("POST", "/v1/bulk", body, JSON)
+    assert "line 1, column 19: the byte 0xE9 is not UTF-8" in refused.json()["detail"]
+    labelled = {"Content-Type": "application/json; charset=ISO-8859-1"}
+    assert node.request("POST", "/v1/bulk", body, labelled).status == 200
     assert node.request("GET", "/v1/kv/%C3%A9").body.decode() == "für"
     assert "line 2, column 4" in put(node, "x", b"one\ncaf\xe9", "text/plain").json()["detail"]
+
+
+def test_whole_numbers_may_have_a_point(node):
+    assert post(node, "/v1/incr", {"key": "counter", "by": -2.0})["value"] == -2
+    first = {"key": "counter", "target": "version", "op": "==", "value": 1.0}
+    assert post(node, "/v1/txn", {"compare": [first]})["succeeded"]
+    assert len(post(node, "/v1/search", {"q": "2", "limit": 1.0})["hits"]) == 1
 
 
 def test_empty_lines_before_requests_are_ignored(node):
@@ -127,7 +136,8 @@ def test_the_command_line_warns_of_a_note_in_another_encoding(node, tmp_path, en
 
 def test_the_command_line_knows_the_settings_of_the_node(node):
     item = json.dumps({"key": "long", "value": "x" * 65_537})
-    for arguments, stdin in ((["put", "long"], "x" * 65_537), (["bulk"], item), (["txn"], '{"success":[{"put":%s}]}' % item)):
+    txn = '{"success":[{"put":%s}]}' % item
+    for arguments, stdin in ((["put", "long"], "x" * 65_537), (["bulk"], item), (["txn"], txn)):
         assert "65537 bytes, and [search] value_bytes is 65536" in cli(node, *arguments, stdin=stdin.encode())[1]
 
 
@@ -159,7 +169,9 @@ def test_only_what_was_written_is_warned_of(node):
     for holds, key in ((True, "item1"), (False, "item2")):
         [warning] = post(node, "/v1/txn", {"compare": [{**exists, "value": holds}], **branches})["warnings"]
         assert f'"{key}"' in warning
-    assert "warnings" not in post(node, "/v1/txn", {"compare": [{**exists, "value": False}], "success": branches["success"]})
+    del branches["failure"]
+    answer = post(node, "/v1/txn", {"compare": [{**exists, "value": False}], **branches})
+    assert answer.keys() == {"succeeded", "revision", "results"}
 
 
 def test_the_python_client_logs_warnings(node, caplog):

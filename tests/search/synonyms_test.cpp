@@ -104,8 +104,8 @@ TEST_F(synonyms_test, comments_and_blank_lines_say_nothing) {
 }
 
 TEST_F(synonyms_test, are_read_as_editors_and_spreadsheets_save_them) {
-  for (const auto* rules : {"a1, b1,\n", "a1, , b1", "a1,b1,,\r\n,,,\r\n", "a1, => b1,",
-                            "\xEF\xBB\xBF# note\na1, b1", "# note\ra1, b1\r"}) {
+  for (const auto* rules : {"a1, b1,\n", "a1, , b1", "a1,b1,,\r\n,,,\r\n", "a1, => b1,", "a1;b1;\n;;\n",
+                            "a1\tb1", "\xEF\xBB\xBF# note\na1, b1", "# note\ra1, b1\r"}) {
     EXPECT_THAT(problems(rules), IsEmpty()) << rules;
     EXPECT_THAT(typed(rules, "a1"), ElementsAre("{a1|b1}")) << rules;
   }

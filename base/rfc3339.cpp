@@ -18,6 +18,12 @@ public:
     rest_.remove_prefix(1);
     return true;
   }
+  bool take_all(std::string_view text) {
+    if (!rest_.starts_with(text)) return false;
+    rest_.remove_prefix(text.size());
+    return true;
+  }
+  bool at_digit() const { return !rest_.empty() && rest_.front() >= '0' && rest_.front() <= '9'; }
   char last() const { return last_; }
   /// Exactly so many digits, and no more than `most`; else the text is no time.
   int number(std::size_t digits, int most) {
@@ -54,10 +60,24 @@ std::int64_t read_fraction(reader& in) {
   return microseconds;
 }
 
+/// Seconds that the zone is ahead of UTC.
+std::int64_t read_zone(reader& in) {
+  if (in.at_end() || in.take("Zz")) return 0;
+  in.take(" ");
+  if (in.take_all("UTC") || in.take_all("GMT")) return 0;
+  in.expect("+-");
+  const std::int64_t sign = in.last() == '-' ? -1 : 1;
+  std::int64_t minutes = std::int64_t{in.number(2, 23)} * 60;
+  if (in.take(":") || in.at_digit()) minutes += in.number(2, 59);
+  if (minutes == 0) in.take_all(" UTC");
+  return sign * minutes * 60;
+}
+
 } // namespace
 
 std::optional<std::int64_t> parse_rfc3339(std::string_view text) {
   using namespace std::chrono;
+  if (text.size() < 10 || text[4] != '-') return std::nullopt; // most strings, quickly
   reader in{text};
   const year y{in.number(4, 9999)};
   in.expect("-");
@@ -72,16 +92,12 @@ std::optional<std::int64_t> parse_rfc3339(std::string_view text) {
   std::int64_t second = in.number(2, 23) * 3'600;
   in.expect(":");
   second += in.number(2, 59) * 60;
-  in.expect(":");
-  second += in.number(2, 60);
-  const auto fraction = in.take(".") ? read_fraction(in) : 0;
-  if (!in.at_end() && !in.take("Zz")) {
-    in.expect("+-");
-    const int sign = in.last() == '-' ? 1 : -1;
-    second += sign * in.number(2, 23) * 3'600;
-    in.expect(":");
-    second += sign * in.number(2, 59) * 60;
+  std::int64_t fraction = 0;
+  if (in.take(":")) {
+    second += in.number(2, 60);
+    if (in.take(".,")) fraction = read_fraction(in);
   }
+  second -= read_zone(in);
   if (in.failed() || !in.at_end()) return std::nullopt;
   return (midnight + second) * 1'000'000 + fraction;
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-// Times as RFC 3339 writes them.
+// Times as RFC 3339 writes them, and as databases print them.
 
 #include <cstdint>
 #include <optional>
@@ -8,9 +8,9 @@
 
 namespace troupe {
 
-/// Microseconds since 1970 of "2024-06-01", "2024-06-01T12:30:00Z", "2024-06-01 12:30:00.25+02:00"; without a
-/// zone the time is UTC. Nothing for other texts and for days that do not exist. A leap second counts as the
-/// second after it.
+/// Microseconds since 1970 of "2024-06-01", "2024-06-01T12:30:00Z", "2024-06-01 12:30:00.25+02:00". Seconds
+/// may be left out, and the zone may be "+02", "+0200" or "UTC", also after a space; without one the time is
+/// UTC. Nothing for other texts and for days that do not exist. A leap second counts as the second after it.
 std::optional<std::int64_t> parse_rfc3339(std::string_view text);
 
 } // namespace troupe

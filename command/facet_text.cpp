@@ -1,5 +1,7 @@
 #include "command/facet_text.hpp"
 
+#include "base/ascii.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -9,8 +11,10 @@ namespace {
 
 using type = facet_value::type;
 
-bool is_boolean(std::string_view text) {
-  return text == "true" || text == "false";
+/// Whether a filter reads it as something else than a string.
+bool is_literal(std::string_view text) {
+  return ascii::equal_ignoring_case(text, "true") || ascii::equal_ignoring_case(text, "false") ||
+         ascii::equal_ignoring_case(text, "null");
 }
 
 /// Whether the query language reads a text without quotation marks as one name or word. Others also pass, but
@@ -33,7 +37,7 @@ std::string quoted(std::string_view text) {
 } // namespace
 
 std::string operand_text(const facet_value& v) {
-  const bool as_it_is = v.tag != type::string || (is_plain(v.value) && !is_boolean(v.value));
+  const bool as_it_is = v.tag != type::string || (is_plain(v.value) && !is_literal(v.value));
   return as_it_is ? v.value : quoted(v.value);
 }
 

@@ -1,5 +1,6 @@
 #include "search/words/query_leaf.hpp"
 
+#include "base/ascii.hpp"
 #include "base/rfc3339.hpp"
 #include "search/documents/document.hpp"
 #include "search/words/word_break.hpp"
@@ -87,6 +88,7 @@ leaf word_leaf(const lexeme& word, std::string_view field, analyzer& words) {
   const std::string_view text = word.text;
   if (text == "*" && field.empty()) return make_node(type::everything, word, {});
   if (const auto star = text.find('*'); star != std::string_view::npos) {
+    if (text == "*:*" && field.empty()) return make_node(type::everything, word, {}); // as in Lucene
     if (star + 1 == text.size()) return prefix_leaf(word, field, words);
     const auto place = word.begin + static_cast<std::uint32_t>(star);
     return problem("* stands at the end of a word only; put the words into quotation marks to look for them "
@@ -124,34 +126,39 @@ leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& val
   auto node = make_node(type::keyword, whole, field);
   node.op = comparison_of(op.text);
   const bool ordered = node.op != comparison::equal && node.op != comparison::not_equal;
-  const bool bare = value.tag == lexeme::type::word;
+  const bool bare = value.tag == lexeme::type::word || value.loose;
   if (bare && is_json_number(value.text)) {
     const auto number = parse_json_number(value.text);
-    if (!number)
+    if (number) {
+      node.tag = type::number;
+      node.number = *number;
+      if (value.loose && !ordered) node.text = value.text;
+      return node;
+    }
+    if (!value.loose || ordered)
       return problem("The number " + value.text + " is too large or too small to compare with.", value.begin,
                      value.end);
-    node.tag = type::number;
-    node.number = *number;
-    return node;
   }
-  if (ordered) {
-    const auto time = parse_rfc3339(value.text);
-    if (!time)
-      return problem(
-          op.text + " compares with a number, such as 20 or 1.5e3, or with a time, such as 2024-06-01 or "
-                    "2024-06-01T12:00:00Z.",
-          value.begin, value.end);
+  if (const auto time = bare || ordered ? parse_rfc3339(value.text) : std::nullopt) {
     node.tag = type::time;
     node.number = static_cast<double>(*time);
     return node;
   }
-  if (bare && (value.text == "true" || value.text == "false")) {
+  if (ordered)
+    return problem(op.text +
+                       " compares with a number, such as 20 or 1.5e3, or with a time, such as 2024-06-01 or "
+                       "2024-06-01T12:00:00Z.",
+                   value.begin, value.end);
+  if (const bool truth = ascii::equal_ignoring_case(value.text, "true");
+      bare && (truth || ascii::equal_ignoring_case(value.text, "false"))) {
     node.tag = type::boolean;
-    node.number = value.text == "true" ? 1 : 0;
+    node.number = truth ? 1 : 0;
+    if (value.loose || value.text != (truth ? "true" : "false")) node.text = value.text;
     return node;
   }
   if (value.text.size() > keyword_bytes_max)
-    return problem("Only strings of at most " + std::to_string(keyword_bytes_max) + " bytes can be compared.",
+    return problem("Only strings of at most " + std::to_string(keyword_bytes_max) +
+                       " bytes can be compared; this one has " + std::to_string(value.text.size()) + ".",
                    value.begin, value.end);
   node.text = value.text;
   return node;

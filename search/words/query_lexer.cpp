@@ -1,11 +1,16 @@
 #include "search/words/query_lexer.hpp"
 
+#include "base/ascii.hpp"
 #include "base/utf8.hpp"
 #include "command/limits.hpp"
+#include "search/words/conditions.hpp"
+#include "search/words/connectives.hpp"
+#include "search/words/filter_array.hpp"
+#include "search/words/query_scanner.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
-#include <unicode/uchar.h>
 #include <utility>
 
 namespace troupe::search {
@@ -15,8 +20,10 @@ namespace {
 bool is_name_start(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || static_cast<std::uint8_t>(c) >= 0x80;
 }
-bool is_name_part(char c) {
-  return is_name_start(c) || (c >= '0' && c <= '9') || c == '-' || c == '.';
+
+/// Without one a query has no condition on a field. 0xE2 begins the mathematical signs.
+bool is_condition_sign(char c) {
+  return c == ':' || c == '<' || c == '=' || c == '>' || c == '\xE2';
 }
 
 std::string shown_bytes(std::size_t n) {
@@ -25,21 +32,26 @@ std::string shown_bytes(std::size_t n) {
 
 class lexer {
 public:
-  explicit lexer(std::string_view text) : text_(text) {}
+  lexer(std::string_view text, bool is_filter)
+      : text_(text), is_filter_(is_filter),
+        has_conditions_(is_filter || std::ranges::any_of(text, is_condition_sign)) {}
 
   std::variant<std::vector<lexeme>, query_problem> run() {
     if (text_.size() > limits::search_query_bytes_max)
-      return problem("The query is too long: at most " + shown_bytes(limits::search_query_bytes_max) +
-                         " are read.",
+      return problem("The query is too long: it has " + shown_bytes(text_.size()) + ", the limit is " +
+                         shown_bytes(limits::search_query_bytes_max) + ".",
                      limits::search_query_bytes_max, text_.size());
     if (const auto valid = valid_utf8_prefix(text_); valid < text_.size())
       return problem("The query is not valid UTF-8.", valid, valid + 1);
+    if (is_filter_ && is_json_filter(text_)) return split_json_filter(text_);
     while (true) {
       skip_space();
       if (at_ == text_.size()) break;
       if (auto bad = read_one()) return *bad;
     }
     add(lexeme::type::end, at_);
+    if (out_.size() > 2 || is_filter_)
+      if (auto bad = mark_connectives(out_, is_filter_)) return *bad;
     return std::move(out_);
   }
 
@@ -52,16 +64,9 @@ private:
 
   char peek(std::size_t ahead = 0) const { return at_ + ahead < text_.size() ? text_[at_ + ahead] : '\0'; }
 
-  /// Length of the white space or control character at `at`; 0: there is none.
-  std::size_t space_at(std::size_t at) const {
-    if (at >= text_.size()) return 0;
-    const auto c = decode_utf8(text_, at);
-    if (c.value <= 0x20 || c.value == 0x7F) return 1;
-    return c.value >= 0x80 && u_isUWhiteSpace(static_cast<UChar32>(c.value)) != 0 ? c.size : 0;
-  }
-  bool ends_at(std::size_t at) const { return at >= text_.size() || space_at(at) != 0; }
+  bool ends_at(std::size_t at) const { return at >= text_.size() || space_at(text_, at) != 0; }
   void skip_space() {
-    while (auto size = space_at(at_))
+    while (auto size = space_at(text_, at_))
       at_ += size;
   }
 
@@ -79,6 +84,21 @@ private:
     // The value of a comparison is read as one word, signs and colons included.
     const bool value = last_is(type::compare);
     const char c = text_[at_];
+    if (has_conditions_ && !value && !last_is(type::colon)) {
+      auto read = read_condition(text_, at_, is_filter_);
+      if (auto* wrong = std::get_if<query_problem>(&read); wrong != nullptr && is_filter_)
+        return std::move(*wrong);
+      if (auto* lexemes = std::get_if<std::vector<lexeme>>(&read)) {
+        at_ = lexemes->back().end;
+        std::ranges::move(*lexemes, std::back_inserter(out_));
+        return std::nullopt;
+      }
+      if ((c == '!' || c == '+') && is_sign_before_item()) {
+        ++at_;
+        if (c == '!') add(type::word, begin, "!"); // + asks for what is required anyway
+        return std::nullopt;
+      }
+    }
     if (c == '"') return read_quoted();
     if (c == '(' || c == ')') {
       ++at_;
@@ -94,7 +114,12 @@ private:
       add(type::compare, begin, std::string{text_.substr(begin, sign)});
       return std::nullopt;
     }
-    const bool separate = !touches_last() || last_is(type::open);
+    if (joins_at(at_)) {
+      at_ += 2;
+      add(type::word, begin, std::string{text_.substr(begin, 2)});
+      return std::nullopt;
+    }
+    const bool separate = !touches_last() || last_is(type::open) || joins_at(out_.back().begin);
     if (c == '-' && separate && !ends_at(at_ + 1) && peek(1) != '-' && peek(1) != ')') {
       ++at_;
       add(type::minus, begin);
@@ -102,11 +127,22 @@ private:
     }
     const bool names = !last_is(type::colon); // the word after a field name may have further colons
     read_word([&](std::size_t at) {
-      return comparison_at(at) > 0 ||
+      return comparison_at(at) > 0 || ((is_filter_ || !names) && joins_at(at)) ||
              (names && binds_at(at) && is_field_name(text_.substr(begin, at - begin)));
     });
     if (names) read_colon();
     return std::nullopt;
+  }
+
+  /// Whether && or || is at `at`.
+  bool joins_at(std::size_t at) const {
+    return (text_[at] == '&' || text_[at] == '|') && at + 1 < text_.size() && text_[at + 1] == text_[at];
+  }
+
+  /// Whether the next character is no part of the word behind it: `!price<5`, `+title:fox`, not `!important`.
+  bool is_sign_before_item() const {
+    query_scanner in{text_, at_ + 1};
+    return in.name() && (is_filter_ || binds_at(in.at()) || !in.comparison().empty());
   }
 
   template <class Stop>
@@ -169,6 +205,8 @@ private:
   }
 
   std::string_view text_;
+  bool is_filter_;
+  bool has_conditions_;
   std::size_t at_ = 0;
   std::vector<lexeme> out_;
 };
@@ -176,7 +214,20 @@ private:
 } // namespace
 
 std::variant<std::vector<lexeme>, query_problem> split_query(std::string_view text) {
-  return lexer{text}.run();
+  return lexer{text, false}.run();
+}
+
+std::variant<std::vector<lexeme>, query_problem> split_filter(std::string_view text) {
+  return lexer{text, true}.run();
+}
+
+bool is_name_part(char c) {
+  return is_name_start(c) || ascii::is_digit(c) || c == '-' || c == '.';
+}
+
+bool is_connective(std::string_view word) {
+  return ascii::equal_ignoring_case(word, "and") || ascii::equal_ignoring_case(word, "or") ||
+         ascii::equal_ignoring_case(word, "not");
 }
 
 bool is_field_name(std::string_view word) {

@@ -1,7 +1,8 @@
 #pragma once
 
 // Splits a query into lexemes. The meaning of a character depends only on its neighbours ("-" excludes in
-// front of a word and is punctuation inside one), so the lexer needs no grammar.
+// front of a word and is punctuation inside one), so the lexer needs no grammar. Other spellings of
+// conditions and operators (conditions.hpp, connectives.hpp) come out as those of the query language.
 
 #include "search/words/query_tree.hpp"
 
@@ -29,14 +30,21 @@ struct lexeme {
   std::string text; ///< of word, quoted, compare
   std::uint32_t begin = 0;
   std::uint32_t end = 0;
+  /// Of a value: it is the number, boolean or time that it spells, and the string as well, like '20'.
+  bool loose = false;
 };
 
 /// The lexemes of a query; the last one has type `end`. A problem if the query is too long, not UTF-8, or
 /// ends inside quotes.
 std::variant<std::vector<lexeme>, query_problem> split_query(std::string_view text);
+/// The same for a filter, in which more spellings are conditions or mistakes, and not words to look for.
+std::variant<std::vector<lexeme>, query_problem> split_filter(std::string_view text);
 
 /// Whether a field name may be written without quotes: letters, digits, "_", "-", "." and characters beyond
 /// ASCII, not beginning with a digit, "-" or ".".
 bool is_field_name(std::string_view word);
+bool is_name_part(char c);
+/// AND, OR or NOT in any letter case.
+bool is_connective(std::string_view word);
 
 } // namespace troupe::search

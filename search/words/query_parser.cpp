@@ -21,8 +21,8 @@ class parser {
 public:
   enum class purpose { query, filter };
 
-  parser(std::vector<lexeme> lexemes, analyzer& words, purpose what_for)
-      : lexemes_(std::move(lexemes)), words_(words), purpose_(what_for) {}
+  parser(std::vector<lexeme> lexemes, analyzer& words, purpose what_for, std::vector<std::string>* free_words)
+      : lexemes_(std::move(lexemes)), words_(words), purpose_(what_for), free_words_(free_words) {}
 
   std::variant<query_node, query_problem> run() {
     if (now().tag == type::end) {
@@ -270,6 +270,7 @@ private:
     const auto piece = now();
     ++at_;
     if (piece.tag == type::quoted) return counted(phrase_leaf(piece, field_, words_));
+    if (free_words_ != nullptr && field_.empty()) free_words_->push_back(piece.text);
     return made(word_leaf(piece, field_, words_));
   }
 
@@ -281,6 +282,7 @@ private:
   std::vector<lexeme> lexemes_;
   analyzer& words_;
   purpose purpose_;
+  std::vector<std::string>* free_words_;
   std::size_t at_ = 0;
   std::size_t nodes_ = 0;
   std::size_t fuzzy_ = 0;
@@ -290,20 +292,22 @@ private:
 };
 
 std::variant<query_node, query_problem> parse(std::string_view text, analyzer& words,
-                                              parser::purpose what_for) {
-  auto lexemes = split_query(text);
+                                              parser::purpose what_for,
+                                              std::vector<std::string>* free_words) {
+  auto lexemes = what_for == parser::purpose::filter ? split_filter(text) : split_query(text);
   if (auto* bad = std::get_if<query_problem>(&lexemes)) return std::move(*bad);
-  return parser{std::move(std::get<std::vector<lexeme>>(lexemes)), words, what_for}.run();
+  return parser{std::move(std::get<std::vector<lexeme>>(lexemes)), words, what_for, free_words}.run();
 }
 
 } // namespace
 
 std::variant<query_node, query_problem> parse_query(std::string_view text, analyzer& words) {
-  return parse(text, words, parser::purpose::query);
+  return parse(text, words, parser::purpose::query, nullptr);
 }
 
-std::variant<query_node, query_problem> parse_filter(std::string_view text, analyzer& words) {
-  return parse(text, words, parser::purpose::filter);
+std::variant<query_node, query_problem> parse_filter(std::string_view text, analyzer& words,
+                                                     std::vector<std::string>* free_words) {
+  return parse(text, words, parser::purpose::filter, free_words);
 }
 
 } // namespace troupe::search

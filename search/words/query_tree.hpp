@@ -21,9 +21,9 @@ struct query_node {
     prefix,    ///< text: what a word begins with, not stemmed
     whole,     ///< terms: a short text that consists of them and of nothing else (short_texts)
     fuzzy, ///< text: a word, not stemmed; distance: the largest edit distance of the words that match, 1 or 2
-    number,    ///< field op number
+    number,    ///< field op number; or field op text, if there is one
     time,      ///< field op number: a string of the field, read as a time, in microseconds since 1970
-    boolean,   ///< field = true or false (number 1 or 0)
+    boolean,   ///< field = true or false (number 1 or 0); or field = text, if there is one
     keyword,   ///< field = text: the whole string of the field, unchanged
     has_field, ///< the field has a value, or a field inside it has
     nothing,   ///< matches no document (a word without terms)

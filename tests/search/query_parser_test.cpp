@@ -305,10 +305,13 @@ void check_tree(const query_node& n, std::size_t size) {
 TEST(parse_query, survives_garbage) {
   dice d{36};
   auto words = make_analyzer({"english", true});
-  const std::vector<std::string> pieces{"(",   ")",      "\"",     "-",      "*",     "~",   "~1",  ":",
-                                        "<",   "<=",     "=",      "!=",     " ",     " ",   " ",   "OR",
-                                        "AND", "NOT",    "cat",    "the",    "title", "a.b", "1e9", "\\",
-                                        "!",   "\u00E9", "\u3000", "\u65E5", "true",  "\xFF"};
+  const std::vector<std::string> pieces{"(",    ")",      "\"",   "-",    "*",      "~",        "~1",
+                                        ":",    "<",      "<=",   "=",    "!=",     " ",        " ",
+                                        " ",    "OR",     "AND",  "NOT",  "cat",    "the",      "title",
+                                        "a.b",  "1e9",    "\\",   "!",    "\u00E9", "\u3000",   "\u65E5",
+                                        "true", "'",      "[",    "]",    ",",      "..",       "&&",
+                                        "||",   " or ",   "not ", " IN ", " TO ",   " IS NULL", "-5",
+                                        "1",    "\u201C", "\xFF"};
   std::size_t good = 0;
   for (int round = 0; round < 40'000; ++round) {
     std::string query;

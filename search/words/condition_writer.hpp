@@ -1,0 +1,81 @@
+#pragma once
+
+// Writes a condition on one field as lexemes of the query language.
+
+#include "search/words/query_lexer.hpp"
+
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace troupe::search {
+
+/// Names and values keep their places in the text; the other lexemes get that of the condition so far.
+class condition_writer {
+public:
+  condition_writer(lexeme name, std::uint32_t begin) : name_(std::move(name)), begin_(begin) {}
+
+  const lexeme& name() const { return name_; }
+  void open() { add(lexeme::type::open); }
+  void close() { add(lexeme::type::close); }
+  void either() { add(lexeme::type::either, "OR"); }
+  void minus() { add(lexeme::type::minus); }
+
+  /// All values but those that write() describes, which is one comparison or group.
+  template <class Write>
+  void all_but(Write write) {
+    open();
+    add(lexeme::type::word, "*");
+    minus();
+    write();
+    close();
+  }
+  template <class Write>
+  void negated_if(bool negated, Write write) {
+    if (negated)
+      all_but(write);
+    else
+      write();
+  }
+
+  /// `name<value`
+  void compare(std::string_view sign, lexeme value) {
+    add(name_);
+    add(lexeme::type::compare, sign);
+    add(std::move(value));
+  }
+  /// `name:value`
+  void words(lexeme value) {
+    add(name_);
+    add(lexeme::type::colon);
+    add(std::move(value));
+  }
+  /// `has:name`
+  void has() {
+    add(lexeme::type::word, "has");
+    add(lexeme::type::colon);
+    add(name_);
+  }
+
+  void add(lexeme one) {
+    end_ = one.end > end_ ? one.end : end_;
+    out_.push_back(std::move(one));
+  }
+  /// Precondition: something was written.
+  std::vector<lexeme> take(std::uint32_t end) {
+    out_.back().end = end;
+    return std::move(out_);
+  }
+
+private:
+  void add(lexeme::type tag, std::string_view text = {}) {
+    out_.push_back({tag, std::string{text}, begin_, end_});
+  }
+
+  lexeme name_;
+  std::uint32_t begin_;
+  std::uint32_t end_ = name_.end;
+  std::vector<lexeme> out_;
+};
+
+} // namespace troupe::search

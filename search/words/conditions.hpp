@@ -1,0 +1,23 @@
+#pragma once
+
+// Conditions on fields, also as SQL, JavaScript, Python, Lucene, Typesense and Meilisearch spell them. Each
+// becomes lexemes of the query language: `size IN [1, 2]` is `(size=1 OR size=2)`.
+
+#include "search/words/query_lexer.hpp"
+
+#include <cstddef>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+namespace troupe::search {
+
+struct no_condition {};
+
+/// Reads the condition that begins at `at` of a text in UTF-8; the last lexeme ends where it ends. A problem
+/// for a spelling that troupe has no equal of. Conditions that are spelt with words (`price IS NULL`) are
+/// read only in a filter: a query may be looking for these words.
+std::variant<no_condition, std::vector<lexeme>, query_problem> read_condition(std::string_view text,
+                                                                              std::size_t at, bool in_filter);
+
+} // namespace troupe::search

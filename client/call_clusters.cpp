@@ -4,6 +4,7 @@
 
 #include "client/call_tracker.hpp"
 
+#include "command/check_search.hpp"
 #include "command/counted_range.hpp"
 
 #include <utility>
@@ -25,6 +26,11 @@ auto* lease_query_in(Body& body) {
 bool asks_for_count(const call_body& body) {
   const auto* read = std::get_if<read_request>(&body);
   return read && counted_range(read->body);
+}
+
+bool asks_for_new_search(const call_body& body) {
+  const auto* search = std::get_if<search_request>(&body);
+  return search != nullptr && is_misread_below_level_10(*search);
 }
 
 } // namespace
@@ -75,10 +81,14 @@ void call_tracker::node_belongs_to(cluster_id cluster) {
 bool call_tracker::must_wait(const open_call& c) const {
   if (awaits_cluster()) return !std::holds_alternative<status_request>(c.body);
   const auto* leases = lease_query_in(c.body);
-  return node_level_ == 0 && ((leases && leases->with_time_left) || asks_for_count(c.body));
+  return node_level_ == 0 &&
+         ((leases && leases->with_time_left) || asks_for_count(c.body) || asks_for_new_search(c.body));
 }
 
 std::optional<call_result> call_tracker::result_for_old_node(const open_call& c) const {
+  if (node_level_ < levels::search_warnings && asks_for_new_search(c.body))
+    return failure{failure_kind::conflict,
+                   "the version of the node is too old for this order or for *; upgrade it"};
   if (node_level_ >= levels::range_count || !asks_for_count(c.body)) return std::nullopt;
   return failure{failure_kind::conflict, "the version of the node is too old to count keys; upgrade it"};
 }

@@ -1,6 +1,8 @@
 #include "command/check_search.hpp"
 
+#include "base/ascii.hpp"
 #include "command/limits.hpp"
+#include "command/sort_text.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -32,6 +34,11 @@ problem check_name(const char* part, const std::string& field) {
   return check_length(part, field, limits::search_query_bytes_max);
 }
 
+problem check_count(const char* part, std::size_t count, std::size_t most) {
+  if (count <= most) return {};
+  return bad(part, "there are " + std::to_string(count) + ", the limit is " + std::to_string(most));
+}
+
 problem check_page(const search_request& r) {
   if (r.limit == 0 || r.limit > limits::search_limit_max)
     return bad("limit", "it is 1 to " + std::to_string(limits::search_limit_max));
@@ -58,12 +65,10 @@ problem check_similarity(const search_request& r) {
 }
 
 problem check_fields(const search_request& r) {
-  if (r.fields.size() > limits::search_fields_max)
-    return bad("fields", "there are at most " + std::to_string(limits::search_fields_max));
+  if (auto wrong = check_count("fields", r.fields.size(), limits::search_fields_max)) return wrong;
   for (auto& field : r.fields)
     if (auto wrong = check_name("fields", field)) return wrong;
-  if (r.facets.size() > limits::search_facets_max)
-    return bad("facets", "there are at most " + std::to_string(limits::search_facets_max));
+  if (auto wrong = check_count("facets", r.facets.size(), limits::search_facets_max)) return wrong;
   for (auto& facet : r.facets) {
     if (auto wrong = check_name("facets", facet.field)) return wrong;
     if (facet.limit == 0 || facet.limit > limits::facet_values_max)
@@ -73,11 +78,19 @@ problem check_fields(const search_request& r) {
 }
 
 problem check_sort(const search_request& r) {
-  if (r.sort.empty()) return {};
-  if (r.mode != search_mode::text) return bad("sort", "only a search by words can be ordered by a field");
-  if (r.sort.front() == '@' && r.sort != sort_by_revision)
-    return bad("sort", "with a @ in front there is only " + std::string{sort_by_revision});
-  return check_name("sort", r.sort);
+  if (r.sort.empty()) return r.then_by.empty() ? problem{} : bad("sort", "further keys need a first one");
+  if (r.mode != search_mode::text && !browses(r))
+    return bad("sort", "only a search by words can be ordered by a field");
+  if (const auto keys = r.then_by.size() + 1; keys > limits::sort_keys_max)
+    return bad("sort", "there are " + std::to_string(keys) + " keys, the limit is " +
+                           std::to_string(limits::sort_keys_max));
+  for (const auto& key : sort_keys_of(r)) {
+    if (key.field.starts_with('@') && key.field != sort_by_revision && key.field != sort_by_score)
+      return bad("sort", "with a @ in front there are only " + std::string{sort_by_revision} + " and " +
+                             std::string{sort_by_score});
+    if (auto wrong = check_name("sort", key.field)) return wrong;
+  }
+  return r.literal_sort ? check_name("sort", r.literal_sort->field) : problem{};
 }
 
 /// Query and vector.
@@ -89,12 +102,27 @@ problem check_query(const search_request& r) {
     return bad("vector", "it has at most " + std::to_string(limits::vector_dimension_max) + " numbers");
   if (!std::all_of(r.vector.begin(), r.vector.end(), [](float x) { return std::isfinite(x); }))
     return bad("vector", "its numbers have to be finite");
-  if (!r.query.empty()) return {};
-  if (r.mode != search_mode::semantic) return bad("q", "it says what to look for and must not be empty");
+  if (!r.query.empty() || browses(r)) return {};
+  if (r.mode != search_mode::semantic) return bad("q", "it says what to look for; * finds all values");
   return r.vector.empty() ? bad("q", "a search by meaning needs a text or a vector") : problem{};
 }
 
 } // namespace
+
+bool asks_for_all(const search_request& r) {
+  const auto text = ascii::trimmed(r.query);
+  if (!text.empty()) return text == "*" || text == "*:*";
+  return !r.filter.empty() || !r.facets.empty() || !r.sort.empty() || !r.prefix.empty();
+}
+
+bool browses(const search_request& r) {
+  return r.vector.empty() && asks_for_all(r);
+}
+
+bool is_misread_below_level_10(const search_request& r) {
+  return !r.then_by.empty() || r.literal_sort ||
+         (r.syntax == search_syntax::plain && !r.query.empty() && asks_for_all(r));
+}
 
 std::optional<search_result> check_search(const search_request& r) {
   if (auto wrong = check_page(r)) return wrong;

@@ -1,5 +1,6 @@
 #include "command/codec.hpp"
 
+#include "command/check_search.hpp"
 #include "command/command_archive.hpp"
 #include "command/counted_range.hpp"
 
@@ -138,10 +139,7 @@ feature_level level_needed(const request& r) {
   if (needs_expiry_level(r)) return levels::expiry;
   const auto* search = std::get_if<search_request>(&r.body);
   if (!search) return feature_level_first;
-  // An older node would order by the first key alone, and find nothing for a plain *.
-  if (!search->then_by.empty() || search->literal_sort ||
-      (search->syntax == search_syntax::plain && search->query == "*"))
-    return levels::search_warnings;
+  if (is_misread_below_level_10(*search)) return levels::search_warnings;
   if (search->min_similarity) return levels::min_similarity;
   const bool has_weights =
       std::ranges::any_of(search->fields, [](auto& f) { return f.find('^') != std::string::npos; });

@@ -79,6 +79,7 @@ void indexer_driver::run(routed_search s) {
   // The client has given up; searching would only delay other searches.
   if (s.due.passed(time())) return answer(s, not_yet(progress()));
   auto& request = s.request;
+  if (request.mode != search_mode::text && browses(request)) request.mode = search_mode::text;
   bool by_words = request.mode == search_mode::text;
   bool off = (request.mode != search_mode::semantic && !options_.text) || (!by_words && !options_.vectors);
   if (off)
@@ -185,6 +186,7 @@ search_result indexer_driver::first_page(const search_request& r, const storage:
   search_result out;
   out.facets = std::move(found.facets);
   out.corrections = std::move(found.corrections);
+  out.warnings = std::move(found.warnings);
   auto number = kept_results_.add(
       {r, std::move(found.hits), found.total, revision_, vector_revision_, rights.user, rights.read},
       now_ms_);

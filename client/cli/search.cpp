@@ -88,6 +88,8 @@ exit_code run_search(const cli_options& o) {
   client store{o.endpoints, o.client};
   auto found = store.search(*asked);
   if (!found) return say(o, found.error());
+  for (const auto& warning : found->warnings)
+    report(o, "warning", warning);
   const auto code = found->hits.empty() ? exit_code::no : exit_code::ok;
   if (o.json_output) return show(o, search_json(*asked, *found), code);
   return show_as_is(o, search_table(*found, ::isatty(STDOUT_FILENO) != 0), code);
@@ -95,7 +97,7 @@ exit_code run_search(const cli_options& o) {
 
 void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
   auto* search = add_command(app, "search", "find values by words, by meaning, or by both");
-  auto* query = search->add_option("QUERY", o.query, "what to look for; every sign is text");
+  auto* query = search->add_option("QUERY", o.query, "what to look for; * or none with --filter: all values");
   auto* cursor =
       search->add_option("--cursor", o.cursor, "go on in the results of an earlier search, on the same node");
   cursor->excludes(query);
@@ -108,9 +110,9 @@ void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_act
   search->add_flag("--exact", o.exact,
                    "look only for the words as they are, without correcting typing mistakes");
   search
-      ->add_option("--sort", o.sort,
-                   "by a field and not by score: price, price:desc; @revision:desc is newest first")
-      ->type_name("FIELD");
+      ->add_option("--sort", o.sort, "by up to four fields: price:desc,name; @revision:desc is newest first")
+      ->type_name("FIELDS")
+      ->join(',');
   search
       ->add_option("--min-similarity", o.min_similarity,
                    "of the meaning, in the scale of the scores of --mode semantic")

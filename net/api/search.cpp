@@ -9,6 +9,8 @@
 #include "net/json/documents.hpp"
 #include "net/json/search_call.hpp"
 
+#include <algorithm>
+
 namespace troupe::net {
 
 namespace {
@@ -37,8 +39,22 @@ parsed<http_call> make_call(search_call&& call) {
   return http_call{std::move(call.search), call.timeout_ms, answer};
 }
 
+/// sort=a&sort=b is sort=a,b. Nothing if `sort` is not repeated.
+std::optional<http_target> with_one_sort(const http_target& target) {
+  const auto is_sort = [](const auto& parameter) { return parameter.first == "sort"; };
+  if (std::ranges::count_if(target.parameters, is_sort) < 2) return std::nullopt;
+  std::string keys;
+  for (const auto& parameter : target.parameters)
+    if (is_sort(parameter)) keys.append(keys.empty() ? "" : ",").append(parameter.second);
+  auto joined = target;
+  std::erase_if(joined.parameters, is_sort);
+  joined.parameters.emplace_back("sort", std::move(keys));
+  return joined;
+}
+
 parsed<http_call> get_search(route_request& request) {
-  const auto& target = request.target;
+  const auto joined = with_one_sort(request.target);
+  const auto& target = joined ? *joined : request.target;
   if (auto valid = check_parameters(
           target, {"q",       "mode",   "syntax",     "typos",       "as_you_type",   "sort",
                    "limit",   "offset", "prefix",     "fields",      "filter",        "facets",
@@ -73,7 +89,7 @@ constexpr std::string_view get_search_openapi = R"json(
       "name": "q",
       "in": "query",
       "description": "What to look for, as a person types it: words in any order, no special characters.
-        Needed unless there is a `cursor`",
+        `*` finds all values, and so does none beside `filter`, `facets`, `sort` or `prefix`",
       "schema": {"type": "string", "maxLength": 8192},
       "example": "blue shoes"
     },
@@ -106,7 +122,7 @@ constexpr std::string_view get_search_openapi = R"json(
     {
       "name": "sort",
       "in": "query",
-      "description": "Order the hits by a field and not by score: `price`, `price:desc`; `@revision:desc` has
+      "description": "Order the hits by up to four fields: `price:desc,name`; `@revision:desc` has
         the newest values first. In text mode only",
       "schema": {"type": "string"}
     },

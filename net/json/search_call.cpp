@@ -1,6 +1,8 @@
 #include "net/json/search_call.hpp"
 
+#include "base/ascii.hpp"
 #include "command/check_search.hpp"
+#include "command/sort_text.hpp"
 #include "config/units.hpp"
 #include "net/json/members.hpp"
 #include "net/json/text.hpp"
@@ -71,18 +73,46 @@ std::string set_syntax(search_call& call, std::string_view text) {
 }
 
 std::string set_typos(search_call& call, std::string_view text) {
-  if (text != "auto" && text != "0") return "is auto or 0";
-  call.search.typos = text == "auto";
-  return {};
+  call.search.typos = text == "auto" || text == "true";
+  return call.search.typos || text == "0" || text == "false" ? "" : "is auto or 0";
 }
 
-/// "price", "price:asc" or "price:desc". Any other colon belongs to the name.
 std::string set_sort(search_call& call, std::string_view text) {
-  call.search.descending = text.ends_with(":desc");
-  if (call.search.descending || text.ends_with(":asc")) text = text.substr(0, text.rfind(':'));
-  if (text.empty()) return "needs the name of a field";
-  call.search.sort = text;
-  return {};
+  return read_sort(text, call.search);
+}
+
+/// Each of these gives the text for a member that is no string; nothing if it has no meaning.
+using spelling = std::optional<std::string> (*)(const json_node&);
+
+std::optional<std::string> typos_text(const json_node& node) {
+  if (node.tag == kind::boolean) return node.truth ? "auto" : "0";
+  return node.tag == kind::number ? std::optional{node.text} : std::nullopt;
+}
+
+std::optional<std::string> sort_text(const json_node& node) {
+  if (node.tag != kind::array) return std::nullopt;
+  std::string text;
+  for (const auto& key : node.children) {
+    if (key.tag != kind::string) return std::nullopt;
+    text.append(&key == &node.children.front() ? "" : ",").append(key.text);
+  }
+  return text;
+}
+
+/// The index reads the array, so that no element can reach into another one.
+std::optional<std::string> filter_array_text(const json_node& node) {
+  if (node.tag != kind::array) return std::nullopt;
+  std::string text = "[";
+  for (const auto& element : node.children) {
+    if (&element != &node.children.front()) text += ',';
+    if (element.tag == kind::string)
+      append_json_text(text, element.text);
+    else if (const auto inner = filter_array_text(element))
+      text += *inner;
+    else
+      return std::nullopt;
+  }
+  return text + ']';
 }
 
 std::string set_consistency(search_call& call, std::string_view text) {
@@ -117,7 +147,8 @@ struct scalar {
   std::string_view name;
   kind type; ///< of the member
   setter set;
-  bool is_key = false; ///< the member may also be {"base64":...}
+  spelling other = nullptr;   ///< of a member that has another type
+  std::string_view also = {}; ///< names those types
 };
 
 using r = search_request;
@@ -125,13 +156,15 @@ constexpr std::array scalars{
     scalar{"q", kind::string, set_words<&r::query>},
     scalar{"mode", kind::string, set_mode},
     scalar{"syntax", kind::string, set_syntax},
-    scalar{"typos", kind::string, set_typos},
+    scalar{"typos", kind::string, set_typos, typos_text, ", 0, true or false"},
     scalar{"as_you_type", kind::boolean, set_flag<&r::as_you_type>},
-    scalar{"sort", kind::string, set_sort},
+    scalar{"sort", kind::string, set_sort, sort_text,
+           " or an array of strings, such as [\"price:desc\",\"name\"]"},
     scalar{"limit", kind::number, set_count<&r::limit>},
     scalar{"offset", kind::number, set_count<&r::offset>},
-    scalar{"prefix", kind::string, set_text<&r::prefix>, true},
-    scalar{"filter", kind::string, set_words<&r::filter>},
+    scalar{"prefix", kind::string, set_text<&r::prefix>, read_json_bytes},
+    scalar{"filter", kind::string, set_words<&r::filter>, filter_array_text,
+           " such as \"price<20 colour=red\", or an array of strings"},
     scalar{"consistency", kind::string, set_consistency},
     scalar{"min_revision", kind::number, set_min_revision},
     scalar{"timeout", kind::string, set_timeout},
@@ -194,13 +227,14 @@ result<void> read_lists(json_node* fields, json_node* facets, json_node* vector,
 result<void> read_member(const scalar& one, json_node& node, search_call& call) {
   static constexpr std::string_view names[]{"null", "true or false", "a number", "a string"};
   const std::string name{one.name};
-  if (one.is_key && node.tag == kind::object)
-    if (auto bytes = read_json_bytes(node)) {
+  if (one.other != nullptr && node.tag != one.type)
+    if (auto text = one.other(node)) {
+      if (text->empty() && node.tag == kind::array) return {};
       node.tag = kind::string;
-      node.text = *std::move(bytes);
+      node.text = *std::move(text);
     }
   if (node.tag != one.type)
-    return wrong(name, "must be " + std::string{names[static_cast<std::size_t>(one.type)]});
+    return wrong(name, "must be " + std::string{names[static_cast<std::size_t>(one.type)]}.append(one.also));
   const std::string_view text = node.tag != kind::boolean ? std::string_view{node.text}
                                 : node.truth              ? "true"
                                                           : "false";
@@ -232,9 +266,11 @@ result<void> read_search(const std::function<std::optional<std::string_view>(std
       if (auto bad = one.set(call, *given); !bad.empty())
         return error{errc::invalid_argument, std::string{one.name} + " " + bad};
   if (const auto given = parameter("fields"))
-    each_part(*given, [&](std::string_view field) { call.search.fields.emplace_back(field); });
+    each_part(*given,
+              [&](std::string_view field) { call.search.fields.emplace_back(ascii::trimmed(field)); });
   if (const auto given = parameter("facets"))
-    each_part(*given, [&](std::string_view facet) { call.search.facets.push_back(facet_of(facet)); });
+    each_part(*given,
+              [&](std::string_view facet) { call.search.facets.push_back(facet_of(ascii::trimmed(facet))); });
   return {};
 }
 

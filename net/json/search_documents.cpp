@@ -130,6 +130,10 @@ std::string search_document(const search_view& view, const search_result& result
   append_field(document, ",\"took_ms\":", static_cast<double>(result.took_us) / 1000);
   if (!result.facets.empty()) append_facets(document, result.facets);
   if (!result.corrections.empty()) append_corrections(document, result.corrections);
+  if (!result.warnings.empty()) {
+    document += ",\"warnings\":";
+    append_list(document, result.warnings, [&](auto& warning) { append_json_text(document, warning); });
+  }
   if (view.paged || view.continued || !result.cursor.empty()) {
     document += ",\"cursor\":";
     if (result.cursor.empty())

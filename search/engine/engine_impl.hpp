@@ -41,6 +41,9 @@ struct engine::impl {
     std::optional<doc_set> near;   ///< found by meaning; none: all that have a vector
     std::optional<query_node> whole; ///< plain: finds values of which a text is the query itself
     std::vector<search_correction> corrections;
+    std::optional<query_node> filter;
+    std::vector<std::string> filter_words;                     ///< without a field
+    std::vector<sort_key> order;                               ///< empty: by score
     mutable std::size_t highlight_bytes = highlight_bytes_max; ///< of texts that may still be read
 
     /// The documents that may be found; null: all.
@@ -48,6 +51,7 @@ struct engine::impl {
     /// Asks the text index for those of them that match.
     text_request matching(const query_node& wanted) const;
     std::size_t depth() const { return std::size_t{request.offset} + request.limit; }
+    bool has_scores() const;
   };
 
   // engine.cpp
@@ -65,6 +69,15 @@ struct engine::impl {
   /// Reads a query of the query language, and adds synonyms to it.
   std::variant<query_node, query_problem> read_query(const plan& p) const;
 
+  // engine_order.cpp
+  /// Sets plan::order. Precondition: the request has a sort key.
+  std::optional<search_result> choose_order(plan& p) const;
+  std::vector<ranked> sorted_hits(const plan& p, std::size_t depth, std::uint64_t& total) const;
+
+  // engine_warnings.cpp
+  /// Precondition: there is a text index.
+  std::vector<std::string> warnings(const plan& p) const;
+
   // engine_plain.cpp
   plain_query typed_words(plan& p) const;
   void split_names(plain_query& typed, const plan& p) const;
@@ -77,7 +90,6 @@ struct engine::impl {
 
   text_request text_part(const plan& p, std::size_t hits_max) const;
   std::vector<ranked> text_hits(const plan& p, std::size_t depth, std::uint64_t& total) const;
-  std::vector<ranked> sorted_hits(const plan& p, std::size_t depth, std::uint64_t& total) const;
   void join(const plan& p, std::vector<ranked>& texts, const std::vector<ranked>& others) const;
   std::vector<ranked> fused(const plan& p, std::vector<ranked> texts,
                             const std::vector<ranked>& vectors) const;

@@ -1,3 +1,4 @@
+#include "command/check_search.hpp"
 #include "search/engine/engine_impl.hpp"
 #include "search/engine/passage_snippet.hpp"
 #include "search/text/highlighter.hpp"
@@ -85,8 +86,11 @@ std::variant<query_node, query_problem> engine::impl::read_query(const plan& p) 
 std::optional<search_result> engine::impl::parse(plan& p) const {
   auto& request = p.request;
   const bool is_plain = request.syntax == search_syntax::plain;
-  // In semantic mode the query is free text. If it is also a valid query, its words are marked in the hits.
-  if (text && !is_plain && (wants_text(request) || !request.query.empty())) {
+  const bool finds_all = wants_text(request) && asks_for_all(request);
+  if (finds_all) {
+    p.query.emplace();
+  } else if (text && !is_plain && (wants_text(request) || !request.query.empty())) {
+    // In semantic mode the query is free text. If it is a valid query too, its words are marked in the hits.
     auto query = read_query(p);
     if (auto node = std::get_if<query_node>(&query))
       p.query = std::move(*node);
@@ -99,11 +103,14 @@ std::optional<search_result> engine::impl::parse(plan& p) const {
     p.within = std::move(found);
   }
   if (!request.filter.empty()) {
-    auto filter = parse_filter(request.filter, text->words());
+    auto filter = parse_filter(request.filter, text->words(), &p.filter_words);
     if (auto wrong = std::get_if<query_problem>(&filter)) return bad_syntax("filter", *wrong);
-    p.within = text->matches(p.matching(std::get<query_node>(filter)));
+    p.filter = std::get<query_node>(std::move(filter));
+    p.within = text->matches(p.matching(*p.filter));
   }
-  if (!text || !is_plain || request.query.empty()) return std::nullopt;
+  if (text && !request.sort.empty())
+    if (auto wrong = choose_order(p)) return wrong;
+  if (!text || !is_plain || finds_all || request.query.empty()) return std::nullopt;
   if (wants_text(request))
     find_typed_words(p);
   else if (request.highlights)
@@ -133,38 +140,6 @@ std::vector<engine::impl::ranked> engine::impl::text_hits(const plan& p, std::si
     r.text_rank = static_cast<std::uint32_t>(hits.size() + 1);
     hits.push_back(r);
   }
-  return hits;
-}
-
-/// All matches in the order of a field. Those without it follow, by key.
-std::vector<engine::impl::ranked> engine::impl::sorted_hits(const plan& p, std::size_t depth,
-                                                            std::uint64_t& total) const {
-  auto found = text->matches(text_part(p, 0));
-  total = found.size();
-  const auto& request = p.request;
-  std::vector<doc_id> order;
-  if (request.sort != sort_by_revision) {
-    order = text->in_order(request.sort, found, {request.descending, corpus::key_of, &docs}, depth);
-    for (auto d : order)
-      found.erase(d);
-  }
-  if (order.size() < depth) {
-    const auto first = static_cast<std::ptrdiff_t>(order.size());
-    found.each([&](doc_id d) { order.push_back(d); });
-    const auto before = [&](doc_id a, doc_id b) {
-      const auto& one = docs.at(a);
-      const auto& other = docs.at(b);
-      if (request.sort == sort_by_revision && one.mod_revision != other.mod_revision)
-        return (one.mod_revision < other.mod_revision) != request.descending;
-      return one.key < other.key;
-    };
-    const auto last = static_cast<std::ptrdiff_t>(std::min(depth, order.size()));
-    std::partial_sort(order.begin() + first, order.begin() + last, order.end(), before);
-    order.resize(static_cast<std::size_t>(last));
-  }
-  std::vector<ranked> hits(order.size());
-  for (std::size_t i = 0; i < order.size(); ++i)
-    hits[i].doc = order[i];
   return hits;
 }
 
@@ -278,7 +253,7 @@ std::vector<facet_result> engine::impl::facets(const plan& p) const {
 
 std::vector<search_snippet> engine::impl::highlights(const plan& p, const ranked& r) const {
   auto d = document_of(r.doc);
-  if (p.query) {
+  if (p.query && p.query->tag != query_node::type::everything) {
     auto marked = marked_words(d, p.request, *p.query, p.highlight_bytes);
     if (!marked.empty()) return marked;
   }
@@ -306,7 +281,7 @@ void engine::impl::explain(const plan& p, std::span<const ranked> ranks,
   for (auto& r : ranks)
     found.push_back(r.doc);
   std::vector<std::vector<score_addend>> by_words(found.size());
-  if (wants_text(p.request) && p.request.sort.empty()) by_words = text->explain(text_part(p, 1), found);
+  if (wants_text(p.request) && p.has_scores()) by_words = text->explain(text_part(p, 1), found);
   for (std::size_t i = 0; i < hits.size(); ++i) {
     auto& why = hits[i].explanation.emplace();
     why.text = std::move(by_words[i]);
@@ -328,7 +303,7 @@ search_result engine::search(const search_request& request, const key_ranges* re
   if (request.mode == search_mode::hybrid || request.min_similarity)
     depth = std::max<std::size_t>(depth, fusion_depth);
   std::vector<impl::ranked> hits;
-  if (!request.sort.empty())
+  if (!p.order.empty())
     hits = i.sorted_hits(p, depth, out.total);
   else if (wants_text(request))
     hits = i.text_hits(p, depth, out.total);
@@ -346,6 +321,7 @@ search_result engine::search(const search_request& request, const key_ranges* re
   if (request.explain) i.explain(p, page, out.hits);
   out.facets = i.facets(p);
   if (wants_text(request)) out.corrections = std::move(p.corrections);
+  if (i.text) out.warnings = i.warnings(p);
   return out;
 }
 

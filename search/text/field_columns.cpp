@@ -1,9 +1,9 @@
 #include "search/text/field_columns.hpp"
 
 #include "base/rfc3339.hpp"
+#include "search/text/sort_column.hpp"
 
 #include <algorithm>
-#include <compare>
 #include <functional>
 #include <unordered_map>
 #include <utility>
@@ -137,6 +137,15 @@ void field_columns::matches(const slot_table& slots, field_number f, const query
       if (fits(of.values[i]))
         if (auto s = slots.from_stored(of.slots[i]); slots.live(s)) out.insert(s);
   };
+  const auto scan_keywords = [&] {
+    if (node.op == query_node::comparison::equal) {
+      const auto id = keywords_.find(node.text);
+      if (id != term_dictionary::none) scan(c.keywords, [&](term_id v) { return v == id; });
+    } else {
+      const std::string_view text = node.text;
+      scan(c.keywords, [&](term_id v) { return holds(node.op, keywords_.text(v), text); });
+    }
+  };
   switch (node.tag) {
   case query_node::type::number: {
     auto fits = [&](json_number v) { return holds(node.op, v, node.number); };
@@ -145,6 +154,7 @@ void field_columns::matches(const slot_table& slots, field_number f, const query
     else
       scan(c.numbers, fits);
     scan(c.large_numbers, fits);
+    if (!node.text.empty()) scan_keywords();
     break;
   }
   case query_node::type::time: {
@@ -152,25 +162,20 @@ void field_columns::matches(const slot_table& slots, field_number f, const query
     std::unordered_map<term_id, bool> known;
     scan(c.keywords, [&](term_id v) {
       const auto [at, is_new] = known.try_emplace(v, false);
-      if (is_new)
-        if (const auto time = parse_rfc3339(keywords_.text(v)))
-          at->second = holds(node.op, static_cast<double>(*time), node.number.nearest);
+      if (is_new) {
+        const auto time = parse_rfc3339(keywords_.text(v));
+        at->second = time ? holds(node.op, static_cast<double>(*time), node.number.nearest)
+                          : node.op == query_node::comparison::not_equal;
+      }
       return at->second;
     });
     break;
   }
   case query_node::type::boolean:
     scan(c.booleans, [&](std::uint8_t v) { return holds(node.op, v != 0, node.number != 0); });
+    if (!node.text.empty()) scan_keywords();
     break;
-  case query_node::type::keyword:
-    if (node.op == query_node::comparison::equal) {
-      const auto id = keywords_.find(node.text);
-      if (id != term_dictionary::none) scan(c.keywords, [&](term_id v) { return v == id; });
-    } else {
-      const std::string_view text = node.text;
-      scan(c.keywords, [&](term_id v) { return holds(node.op, keywords_.text(v), text); });
-    }
-    break;
+  case query_node::type::keyword: scan_keywords(); break;
   case query_node::type::has_field: {
     const auto any = [](auto) { return true; };
     scan(c.numbers, any);
@@ -221,47 +226,29 @@ std::vector<facet_value> field_columns::facets(const slot_table& slots, field_nu
   return answer;
 }
 
-std::vector<doc_id> field_columns::in_order(const slot_table& slots, field_number f, const doc_set& of,
-                                            const field_order& by, std::size_t limit) const {
-  struct entry {
-    doc_id doc;
-    field_fact::type tag;
-    json_number number; ///< of a number or boolean
-    std::string_view keyword;
-  };
-  std::vector<entry> all;
-  if (f >= columns_.size()) return {};
-  const auto add = [&](const auto& column, auto make) {
+void field_columns::fill(sort_column& order, const slot_table& slots, field_number f,
+                         const doc_set& of) const {
+  if (f >= columns_.size()) return;
+  const auto each = [&](const auto& column, auto add) {
     for (std::size_t i = 0; i < column.slots.size(); ++i)
       if (auto s = slots.from_stored(column.slots[i]); slots.live(s) && of.contains(slots.doc(s)))
-        all.push_back(make(slots.doc(s), column.values[i]));
+        add(slots.doc(s), column.values[i]);
   };
-  using type = field_fact::type;
   const auto& c = columns_[f];
-  add(c.numbers, [](doc_id d, double v) { return entry{d, type::number, v, {}}; });
-  add(c.large_numbers, [](doc_id d, json_number v) { return entry{d, type::number, v, {}}; });
-  add(c.booleans, [](doc_id d, std::uint8_t v) { return entry{d, type::boolean, v, {}}; });
-  add(c.keywords, [&](doc_id d, term_id v) { return entry{d, type::keyword, 0, keywords_.text(v)}; });
-  const auto before = [&](const entry& a, const entry& b) {
-    if (a.tag != b.tag) return a.tag < b.tag; // in either direction
-    const auto order = a.tag == type::keyword ? a.keyword <=> b.keyword : std::strong_ordering::equal;
-    if (order != 0) return by.descending ? order > 0 : order < 0;
-    if (a.tag != type::keyword && a.number != b.number)
-      return by.descending ? a.number > b.number : a.number < b.number;
-    if (a.doc == b.doc) return false;
-    return by.key_of(by.keys, a.doc) < by.key_of(by.keys, b.doc);
+  each(c.numbers, [&](doc_id d, double v) { order.add_number(d, v); });
+  each(c.large_numbers, [&](doc_id d, json_number v) { order.add_number(d, v); });
+  each(c.booleans, [&](doc_id d, std::uint8_t v) { order.add_boolean(d, v != 0); });
+  each(c.keywords, [&](doc_id d, term_id v) { order.add_string(d, keywords_.text(v)); });
+}
+
+bool field_columns::has_any(const slot_table& slots, field_number f, const slot_set& among) const {
+  if (f >= columns_.size()) return false;
+  const auto any = [&](const auto& column) {
+    return std::ranges::any_of(column.slots,
+                               [&](slot_t stored) { return among.contains(slots.from_stored(stored)); });
   };
-  // Of several values of a document the first one in this order counts.
-  std::sort(all.begin(), all.end(), before);
-  std::vector<doc_id> out;
-  doc_set seen;
-  for (auto& e : all) {
-    if (out.size() == limit) break;
-    if (seen.contains(e.doc)) continue;
-    seen.insert(e.doc);
-    out.push_back(e.doc);
-  }
-  return out;
+  const auto& c = columns_[f];
+  return any(c.numbers) || any(c.large_numbers) || any(c.booleans) || any(c.keywords) || any(c.long_strings);
 }
 
 std::size_t field_columns::reclaim(const slot_table& slots, field_number f) {

@@ -24,9 +24,10 @@ public:
   void matches(const slot_table& slots, field_number f, const query_node& node, slot_set& out) const;
   std::vector<facet_value> facets(const slot_table& slots, field_number f, const doc_set& over,
                                   std::size_t limit) const;
-  /// See text_index::in_order().
-  std::vector<doc_id> in_order(const slot_table& slots, field_number f, const doc_set& of,
-                               const field_order& by, std::size_t limit) const;
+  /// See text_index::fill().
+  void fill(sort_column& order, const slot_table& slots, field_number f, const doc_set& of) const;
+  /// Whether one of these slots, which are live, has a fact of this field.
+  bool has_any(const slot_table& slots, field_number f, const slot_set& among) const;
 
   /// Removes the facts of deleted documents from a column; returns how many facts were examined.
   std::size_t reclaim(const slot_table& slots, field_number f);

@@ -59,6 +59,12 @@ public:
     for (auto at = numbers_.lower_bound(inside); at != numbers_.end() && at->first.starts_with(inside); ++at)
       use(at->second);
   }
+  /// Calls use(name, number) for each field, in the order of the names.
+  template <class Use>
+  void each(Use use) const {
+    for (const auto& [name, number] : numbers_)
+      use(name, number);
+  }
   std::uint64_t memory_bytes() const { return bytes_ * 2 + users_.capacity() * sizeof(user); }
 
 private:

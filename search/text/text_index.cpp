@@ -132,11 +132,9 @@ std::vector<facet_value> text_index::facets(std::string_view field, const doc_se
   return impl_->index.columns().facets(impl_->index.slots(), *f, over, limit);
 }
 
-std::vector<doc_id> text_index::in_order(std::string_view field, const doc_set& of, const field_order& by,
-                                         std::size_t limit) const {
-  const auto f = impl_->index.fields().find(field);
-  if (!f) return {};
-  return impl_->index.columns().in_order(impl_->index.slots(), *f, of, by, limit);
+void text_index::fill(sort_column& order, std::string_view field, const doc_set& of) const {
+  if (const auto f = impl_->index.fields().find(field))
+    impl_->index.columns().fill(order, impl_->index.slots(), *f, of);
 }
 
 std::vector<std::vector<score_addend>> text_index::explain(const text_request& ask,

@@ -20,6 +20,7 @@ namespace troupe::search {
 
 class index_view;
 class inverted_index;
+class sort_column;
 
 struct text_settings {
   analyzer_settings words;
@@ -50,14 +51,6 @@ struct text_request {
   const void* keys = nullptr;
   /// Unlike with `within`, other documents do not count for the scores either. Null: all.
   const index_view* view = nullptr;
-};
-
-/// An order by the values of a field.
-struct field_order {
-  bool descending = false;
-  /// The key of a document, which orders documents with equal values.
-  std::string_view (*key_of)(const void* keys, doc_id d) = nullptr;
-  const void* keys = nullptr;
 };
 
 struct similar_words {
@@ -100,10 +93,9 @@ public:
   /// Counts the values of a field within a set of documents: most frequent first, at most `limit`; ties by
   /// type (numbers, booleans, strings) and value.
   std::vector<facet_value> facets(std::string_view field, const doc_set& over, std::size_t limit) const;
-  /// At most `limit` documents of a set that have a value in this field, in its order: numbers, booleans,
-  /// strings by their bytes. Of several values in an array the one that comes first counts.
-  std::vector<doc_id> in_order(std::string_view field, const doc_set& of, const field_order& by,
-                               std::size_t limit) const;
+  /// Adds the values of a field to a column that was made for this set of documents. The column is valid
+  /// until the index changes.
+  void fill(sort_column& order, std::string_view field, const doc_set& of) const;
   /// The parts of the scores that search() gives these documents; empty for one that does not match.
   std::vector<std::vector<score_addend>> explain(const text_request& ask, std::span<const doc_id> docs) const;
 

@@ -137,6 +137,19 @@ TEST_F(call_clusters, a_count_fails_at_once_on_a_node_that_would_drop_it) {
   EXPECT_EQ(failure_of(call), failure_kind::conflict);
 }
 
+TEST_F(call_clusters, several_sort_keys_fail_at_once_on_an_older_node) {
+  search_request sorted;
+  sorted.sort = "price";
+  sorted.then_by = {{"name"}};
+  const auto call = submit(sorted);
+  EXPECT_EQ(level_needed(sent()), levels::search_warnings);
+  reconnect();
+  node_is_of(first_cluster);
+  EXPECT_TRUE(sent().empty());
+  collect();
+  EXPECT_EQ(failure_of(call), failure_kind::conflict);
+}
+
 TEST_F(call_clusters, a_large_write_has_more_time_before_it_goes_to_another_node) {
   submit(put_of("k", std::string(1'000'000, 'v')), 10'000);
   x.ask_status();

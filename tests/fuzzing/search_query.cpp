@@ -1,7 +1,9 @@
 // A search in a small index, with highlights, facets and explanations. The input has a query, a filter, a
-// prefix and a field, each on its own line, and then the list of synonyms.
+// prefix and a field, each on its own line, and then the list of synonyms. The field is also read as an
+// order.
 
 #include "command/check_search.hpp"
+#include "command/sort_text.hpp"
 #include "search/engine/engine.hpp"
 #include "search/words/query_parser.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
@@ -88,6 +90,12 @@ void run(std::string_view input) {
   typed.filter.clear();
   if (!check_search(typed))
     require(library.search(typed).code == search_outcome::ok, "what people type is never wrong");
+  if (auto sorted = ask;
+      !ask.fields.empty() && read_sort(ask.fields.front(), sorted).empty() && !check_search(sorted)) {
+    const auto found = library.search(sorted);
+    if (found.code == search_outcome::ok)
+      require(found.total == library.search(ask).total, "an order loses no hit");
+  }
   for (auto mode : {search_mode::text, search_mode::hybrid}) {
     ask.mode = mode;
     if (mode == search_mode::hybrid) ask.vector = {1, 2};

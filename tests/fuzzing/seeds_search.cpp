@@ -106,6 +106,14 @@ void make_search_seeds(const seed_sink& keep) {
   keep("search_query", "synonyms", "lazy dog\n\n\n\n# pets\ndog, lazy fox, cat\nlazy dog => red door\n");
   keep("search_query", "fuzzy", "wrod1~2 OR doogs~1 -title:\"blue sky\"\n-price>=99 price!=1e2\n\n");
   keep("search_query", "has", "red has:author\n-has:\"in stock\" OR has:tags\n\n");
+  keep(
+      "search_query", "sql",
+      "*\nprice BETWEEN 1 AND 20 or tags NOT IN ('red', 'it''s') and new IS NOT NULL\n\nprice DESC, title\n");
+  keep("search_query", "typesense",
+       "red || !(new=true)\nprice:[1..5, >9] && title:=Red door || tags:!=[`a`] 1<price<2024-03-01 "
+       "10:00+01\n\n"
+       "_text_match:desc,-\"price\"\n");
+  keep("search_query", "array", "*\n[\"price 1 TO 99\", [\"new EXISTS\", \"title: red\"]]\n\n");
   keep("search_value", "text",
        std::string("\0A dog, the quick foxes \xe6\x9d\xb1\xe4\xba\xac. Next sentence\n\nand on.", 51));
   keep("search_value", "json",

@@ -76,9 +76,10 @@ protected:
     if (!r.fields.empty() && random() % 2)
       while (r.fields.size() < 17)
         r.fields.push_back("x^" + std::to_string(r.fields.size()));
-    if (random() % 4 == 0) r.filter = pick({"walki*", "has:x", "x:house"});
+    if (random() % 4 == 0) r.filter = pick({"walki*", "has:x", "x:house", "hidden IS NULL", "-hidden"});
     if (random() % 4 == 0) r.prefix = pick({"a/", "b/"});
     if (r.mode == search_mode::text && random() % 4 == 0) r.sort = pick({"x", "hidden"});
+    if (!r.sort.empty()) r.then_by = {{pick({"y", "hiden", "@score"}), true}};
     r.facets = {{"x", 5}, {"hidden", 5}};
     r.explain = true;
     return r;
@@ -116,6 +117,7 @@ TEST_F(engine_readable, ranks_as_an_index_of_these_keys_does) {
     const auto found = mixed.search(r, &readable), expected = alone.search(r);
     ASSERT_EQ(found.total, expected.total) << r.query;
     ASSERT_TRUE(found.corrections == expected.corrections) << r.query;
+    ASSERT_EQ(found.warnings, expected.warnings) << r.query;
     for (std::size_t i = 0; i < found.hits.size(); ++i)
       ASSERT_NEAR(found.hits[i].score, expected.hits[i].score, 1e-9) << r.query;
   }

@@ -380,7 +380,7 @@ class AsyncDatabaseClient:
         syntax: str = "plain",
         typos: bool = True,
         as_you_type: bool = False,
-        sort: Optional[str] = None,
+        sort: Union[str, Sequence[str], None] = None,
         limit: int = 10,
         offset: int = 0,
         prefix: Optional[Key] = None,
@@ -406,7 +406,8 @@ class AsyncDatabaseClient:
         ``q`` is text as a person types it. With ``syntax="query"`` it is in the query language, as ``filter`` always is;
         ``troupe.quoted`` puts words of other people into that. A word that no value has stands for the most similar ones
         unless ``typos`` is False; the result names them in ``corrections``. With ``as_you_type`` the last word may be the
-        beginning of one. ``sort`` orders by a field and not by score: "price", "price:desc", "@revision:desc".
+        beginning of one. ``sort`` orders by up to four fields: "price:desc,name", ["price", "@revision:desc"].
+        Without ``q``, or with "*", all values that pass ``filter`` are found. The result's ``warnings`` name unknown fields.
         ``min_similarity`` is the least score with which a value is found by its meaning.
 
         ``timeout`` is the time in seconds that a node waits for its index to reach the requested revision; by default half

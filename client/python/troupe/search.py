@@ -75,6 +75,7 @@ class SearchResult:
     facets: Dict[str, Tuple[FacetValue, ...]] = field(default_factory=dict)  #: by field, the most frequent values first
     cursor: Optional[str] = None  #: for the next page, with ``paged``; None on the last page
     corrections: Tuple[Correction, ...] = ()
+    warnings: Tuple[str, ...] = ()  #: about fields that the search names and no value has
 
     def __iter__(self) -> Iterator[Hit]:
         return iter(self.hits)
@@ -155,6 +156,7 @@ def result_of(parsed: Dict[str, Any]) -> SearchResult:
             },
             cursor=parsed.get("cursor"),
             corrections=tuple(Correction(one["word"], tuple(one["meant"])) for one in parsed.get("corrections", ())),
+            warnings=tuple(str(one) for one in parsed.get("warnings", ())),
         )
     except (KeyError, TypeError, ValueError, AttributeError) as error:
         raise ServerError(f"a node sent an answer that is no search result: {error!r}") from error

@@ -1,0 +1,48 @@
+#include "search/text/known_fields.hpp"
+
+#include "base/ascii.hpp"
+#include "search/words/edit_distance.hpp"
+
+namespace troupe::search {
+
+namespace {
+
+bool is_nested_with(std::string_view path, std::string_view name) {
+  return path.size() > name.size() && ((path.starts_with(name) && path[name.size()] == '.') ||
+                                       (path.ends_with(name) && path[path.size() - name.size() - 1] == '.'));
+}
+
+} // namespace
+
+bool known_fields::is_visible(field_number f) const {
+  return visible_ == nullptr || index_.columns().has_any(index_.slots(), f, *visible_);
+}
+
+bool known_fields::contains(std::string_view name) const {
+  const auto f = index_.fields().find(name);
+  return f && is_visible(*f);
+}
+
+bool known_fields::contains_path(const std::string& name) const {
+  bool found = false;
+  index_.fields().each_of(name, [&](field_number f) { found = found || is_visible(f); });
+  return found;
+}
+
+std::string known_fields::nearest(std::string_view name) const {
+  const unsigned edits_max = name.size() < 3 ? 0 : name.size() < 6 ? 1 : 2;
+  constexpr unsigned nested = 3;
+  edit_distances distances{name, edits_max};
+  std::string_view best;
+  unsigned least = nested + 1;
+  index_.fields().each([&](std::string_view other, field_number f) {
+    auto distance = ascii::equal_ignoring_case(other, name) ? 0 : distances.to(other);
+    if (distance > edits_max) distance = is_nested_with(other, name) ? nested : least;
+    if (distance >= least || other.empty() || !is_visible(f)) return;
+    least = distance;
+    best = other;
+  });
+  return std::string{best};
+}
+
+} // namespace troupe::search

@@ -1,0 +1,193 @@
+// Searches without words, several sort keys, and warnings about unknown fields.
+
+#include "command/check_search.hpp"
+#include "command/codec.hpp"
+#include "command/sort_text.hpp"
+#include "engine_support.hpp"
+#include "tests/seed.hpp"
+
+#include <gmock/gmock.h>
+
+#include <random>
+
+namespace troupe::search::engine_browse_tests {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+
+class engine_browse : public ::testing::Test {
+protected:
+  void SetUp() override {
+    put_json(shop, "a", R"({"name":"owl","price":5,"short desc":2,"made":"2024-03-01 10:00:00+00"})", 3);
+    put_json(shop, "b",
+             R"({"name":"owl owl hat","price":20,"short desc":1,"made":"2024-03-01T10:30:00+0100"})", 1);
+    put_json(shop, "c",
+             R"({"name":"an owl in a big hat","price":20,"author":{"born":1},"made":"2024-03-01T09:45:00Z"})",
+             2);
+  }
+
+  /// The keys, or the refusal.
+  std::string sorted(const std::string& text, std::string query = {}) const {
+    search_request ask;
+    ask.query = std::move(query);
+    if (auto wrong = read_sort(text, ask); !wrong.empty()) return wrong;
+    const auto found = check_search(ask).value_or(shop.search(ask));
+    std::string out = found.detail;
+    for (const auto& hit : found.hits)
+      out += hit.key;
+    return out;
+  }
+  std::vector<std::string> warnings(const std::string& filter, const key_ranges* readable = nullptr) const {
+    search_request ask;
+    ask.filter = filter;
+    return shop.search(ask, readable).warnings;
+  }
+
+  engine shop = make_engine(plain_settings(0));
+};
+
+TEST_F(engine_browse, finds_all_values_without_words) {
+  search_request ask;
+  for (const auto* all : {"*", " * ", "*:*"}) {
+    ask.query = all;
+    EXPECT_EQ(keys_of(answer_of(shop, ask)), (keys{"a", "b", "c"}));
+  }
+  ask.query = "";
+  EXPECT_TRUE(check_search(ask));
+  ask.facets = {{"price"}};
+  for (const auto syntax : {search_syntax::plain, search_syntax::query}) {
+    ask.syntax = syntax;
+    EXPECT_FALSE(check_search(ask));
+    EXPECT_EQ(answer_of(shop, ask).facets.at(0).values.at(0).count, 2U);
+  }
+}
+
+TEST_F(engine_browse, reads_the_orders_of_other_languages) {
+  for (const auto* text : {"price:desc", "price:DESC", "price:Desc", "price DESC", "price: desc", " -price ",
+                           "price:-1", "price:descending", "\"price\" desc", "`price`:desc",
+                           "ORDER BY price DESC NULLS LAST", "price:desc,"})
+    EXPECT_EQ(sorted(text), "bca") << text;
+  for (const auto* text : {"price:desc,name", "price DESC, name ASC", "-price,+name", "-price, name",
+                           "price:desc,@revision:desc", "-price,made:desc,name,name"})
+    EXPECT_EQ(sorted(text), "cba") << text;
+  for (const auto* text : {"_text_match:desc", "_score", "@score", "@score:desc,price:desc"})
+    EXPECT_EQ(sorted(text, "hat"), "bc") << text;
+  EXPECT_EQ(sorted("price:desc,@score:asc", "owl"), "cba");
+  EXPECT_EQ(sorted("made"), "bca") << "by time, not by text";
+}
+
+TEST_F(engine_browse, takes_a_whole_text_for_the_field_of_that_name) {
+  EXPECT_EQ(sorted("short desc"), "bac");
+  EXPECT_EQ(sorted("short desc:desc"), "abc");
+  EXPECT_EQ(sorted("\"short desc\",name"), "bac");
+}
+
+TEST_F(engine_browse, refuses_other_orders_with_its_own_spelling) {
+  for (const auto* text :
+       {"price:dsc", "price name", "price;name", "-price:asc", "\"price\" down", "lower(name)", "desc(price)",
+        "price(missing_values: first):desc", "_geoPoint(1,2):asc", R"(["price:desc"])"})
+    EXPECT_THAT(sorted(text), HasSubstr("price:desc,name")) << text;
+  EXPECT_THAT(sorted("price NULLS FIRST"), HasSubstr("come last"));
+  EXPECT_THAT(sorted("a,b,c,d,e"), HasSubstr("there are 5 keys, the limit is 4"));
+  for (const auto* text : {"", "-", ":desc", "a,,b"})
+    EXPECT_THAT(sorted(text), HasSubstr("needs the name")) << text;
+}
+
+TEST_F(engine_browse, sends_to_an_older_node_only_what_it_orders_alike) {
+  for (const auto& [text, level] : {std::pair{"price:desc", 4U}, {"price,name", 10U}, {"short desc", 10U}}) {
+    search_request ask;
+    ASSERT_EQ(read_sort(text, ask), "");
+    const std::vector<request> batch{{1, 100, ask}};
+    EXPECT_EQ(level_needed(batch), level) << text;
+    EXPECT_EQ(decode_requests(encode_requests(batch)).value(), batch);
+  }
+  search_result found;
+  found.warnings = {"one"};
+  const std::vector<answer> answers{{1, found}};
+  EXPECT_EQ(decode_answers(encode_answers(answers, 10)).value(), answers);
+  EXPECT_EQ(decode_answers(encode_answers(answers, 9)).value(), (std::vector<answer>{{1, search_result{}}}));
+}
+
+TEST_F(engine_browse, warns_of_unknown_fields) {
+  auto ask = text_ask_of("owl OR nme:owl");
+  ask.filter = "prize<9 OR prize>9 OR has:author";
+  ask.sort = "PRICE";
+  ask.then_by = {{"@revision"}, {"weight"}};
+  ask.facets = {{"born"}, {"price"}};
+  ask.fields = {"naem^2", "name"};
+  EXPECT_THAT(answer_of(shop, ask).warnings,
+              ElementsAre(R"(filter: no value has the field "prize"; did you mean "price"?)",
+                          R"(sort: no value has the field "PRICE"; did you mean "price"?)",
+                          R"(sort: no value has the field "weight")",
+                          R"(facets: no value has the field "born"; did you mean "author.born"?)",
+                          R"(fields: no value has the field "naem"; did you mean "name"?)",
+                          R"(q: no value has the field "nme"; did you mean "name"?)"));
+  EXPECT_THAT(warnings("price gt 5"), ElementsAre(HasSubstr("price=VALUE")));
+  EXPECT_THAT(warnings("price=5 or hat"), ElementsAre(HasSubstr("in capitals")));
+  EXPECT_THAT(warnings("name: owl \"price\" hat"), IsEmpty());
+  EXPECT_EQ(warnings("a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1").size(), 8U);
+}
+
+TEST_F(engine_browse, warns_as_if_there_were_only_the_readable_keys) {
+  const key_ranges readable{{"a"}};
+  EXPECT_THAT(warnings("author.born=1 has:author author.borm=1 author.born", &readable),
+              ElementsAre(R"(filter: no value has the field "author.born")",
+                          R"(filter: no value has the field "author")",
+                          R"(filter: no value has the field "author.borm")"));
+  put_json(shop, "a2", R"({"author":{"born":2}})", 4);
+  EXPECT_THAT(warnings("author.born=1", &readable), IsEmpty());
+  shop.erase("a2");
+  EXPECT_EQ(warnings("author.born=1", &readable).size(), 1U);
+}
+
+/// Against stable sorts by one key at a time, from the last key to the first.
+TEST(engine_browse_model, pages_of_several_keys_are_those_of_one_order) {
+  std::mt19937_64 random{test_seed()};
+  struct row {
+    std::string key;
+    std::vector<std::vector<std::uint64_t>> fields; ///< f0, f1, ...: arrays, also empty ones
+  };
+  auto shop = make_engine(plain_settings(0));
+  std::vector<row> rows(60);
+  for (std::size_t i = 0; i < 200; ++i) {
+    const auto place = i < rows.size() ? rows.size() - 1 - i : random() % rows.size();
+    auto& one = rows[place] = {std::to_string(100 + place), std::vector<std::vector<std::uint64_t>>(4)};
+    std::string json;
+    for (std::size_t f = 0; f < one.fields.size(); ++f) {
+      json += (f == 0 ? "{\"f" : ",\"f") + std::to_string(f) + "\":[null";
+      for (auto n = random() % 3; n > 0; --n)
+        json += "," + std::to_string(one.fields[f].emplace_back(random() % 3));
+      json += "]";
+    }
+    put_json(shop, one.key, json + "}", i + 1);
+  }
+  for (int round = 0; round < 50; ++round) {
+    auto expected = rows;
+    std::string text;
+    for (auto n = 1 + random() % 4; n > 0; --n) {
+      const auto f = random() % 4;
+      const bool descending = random() % 2 == 0;
+      text.insert(0, (descending ? "-f" : "f") + std::to_string(f) + ",");
+      const auto rank = [&](const row& r) {
+        std::uint64_t first = 9;
+        for (const auto value : r.fields[f])
+          first = std::min(first, descending ? 2 - value : value);
+        return first;
+      };
+      std::ranges::stable_sort(expected, {}, rank);
+    }
+    search_request ask;
+    ASSERT_EQ(read_sort(text, ask), "");
+    for (ask.limit = 7; ask.offset < rows.size(); ask.offset += ask.limit) {
+      const auto page = keys_of(answer_of(shop, ask));
+      ASSERT_EQ(page.size(), std::min<std::size_t>(ask.limit, rows.size() - ask.offset));
+      for (std::size_t i = 0; i < page.size(); ++i)
+        ASSERT_EQ(page[i], expected[ask.offset + i].key) << text;
+    }
+  }
+}
+
+} // namespace
+} // namespace troupe::search::engine_browse_tests

@@ -1,0 +1,296 @@
+// Filters as people bring them from other languages: each gets the intended result, in a search and in a
+// watch, or a refusal that shows troupe's spelling.
+
+#include "command/facet_text.hpp"
+#include "engine_support.hpp"
+#include "search/engine/value_filter.hpp"
+
+#include <gmock/gmock.h>
+
+#include <map>
+
+namespace troupe::search::filter_spellings_tests {
+namespace {
+
+using ::testing::HasSubstr;
+
+struct spelling {
+  std::string text;
+  std::string expected; ///< the keys, or part of the refusal
+};
+
+class filter_spellings : public ::testing::Test {
+protected:
+  void SetUp() override {
+    for (const auto& [key, json] : values)
+      put_json(shop, key, json, 1);
+  }
+
+  static std::string joined(const search_result& found) {
+    if (found.code != search_outcome::ok) return "refused: " + found.detail;
+    auto all = keys_of(found);
+    std::ranges::sort(all);
+    std::string out;
+    for (const auto& key : all)
+      out += key;
+    return out;
+  }
+  std::string searched(const std::string& filter) const {
+    search_request ask;
+    ask.filter = filter;
+    const auto found = shop.search(ask);
+    EXPECT_TRUE(found.begin <= found.end && found.end <= filter.size()) << filter;
+    return joined(found);
+  }
+  std::string watched(const std::string& filter) {
+    const auto tree = watch.parse(filter);
+    if (!tree) return "refused: " + tree.error().detail;
+    std::string out;
+    for (const auto& [key, json] : values) {
+      key_value value;
+      value.key = key;
+      value.value = blob{json};
+      value.type = media_type::json;
+      value.mod_revision = revision_t{1};
+      if (watch.matches(*tree, value)) out += key;
+    }
+    return out;
+  }
+  void expect_keys(const std::vector<spelling>& table) {
+    for (const auto& [filter, expected] : table) {
+      EXPECT_EQ(searched(filter), expected) << filter;
+      EXPECT_EQ(watched(filter), expected) << filter;
+    }
+  }
+
+  const std::map<std::string, std::string> values{
+      {"a", R"({"colour":"red","price":5,"new":true,"tags":["x","y"],"zip":"12345","by":"O'Brien","t":-5,
+                "made":"2024-03-09 10:00:00+00","in stock":1})"},
+      {"b", R"({"colour":"blue","price":20,"new":false,"tags":["y"],"zip":12345,"t":5,"flag":"TRUE",
+                "made":"2024-03-01T00:30:00+0100","url":"http://a/b?c=d&e=f"})"},
+      {"c", R"({"colour":"light blue","price":9.5,"made":"2024-03-01 12:00:00","flag":"null","id":1234567})"},
+      {"d", R"({"colour":null,"text":"note: made in China or not, the file exists","pool":"None"})"}};
+  engine shop = make_engine(plain_settings(0));
+  value_filter watch{*plain_settings(0).text};
+};
+
+TEST_F(filter_spellings, of_javascript) {
+  expect_keys({{"!(colour=red)", "bcd"},
+               {"! (colour == 'red')", "bcd"},
+               {"!colour=red", "bcd"},
+               {"!has:price", "d"},
+               {"colour=red || colour=blue", "ab"},
+               {"colour=red||colour=blue", "ab"},
+               {"colour === \"red\" && price !== 20", "a"},
+               {"price>1&&!(price>9)||price==20", "ab"},
+               {"price>1&&-colour=red", "bc"},
+               {"colour:red||colour:light", "ac"},
+               {"red || light", "ac"},
+               {"colour == null", "d"},
+               {"colour !== undefined", "abc"},
+               {"colour === `light blue`", "c"},
+               {"by == 'O\\'Brien'", "a"}});
+}
+
+TEST_F(filter_spellings, of_python) {
+  expect_keys({{"colour == 'red' or colour == 'blue'", "ab"},
+               {"price > 1 and not colour == 'red'", "bc"},
+               {"not (price < 6 or price > 10)", "cd"},
+               {"(price < 6) | (price > 10)", "ab"},
+               {"(price > 1) & ~(colour == 'red')", "bc"},
+               {"new == True", "a"},
+               {"new is False", "b"},
+               {"price is None", "d"},
+               {"price != None", "abc"},
+               {"price is not None", "abc"},
+               {"colour in ['red', 'light blue']", "ac"},
+               {"colour not in ('red',)", "bcd"},
+               {"5<price<20", "c"},
+               {"5 <= price < 20", "ac"},
+               {"10 > price", "ac"}});
+}
+
+TEST_F(filter_spellings, of_sql) {
+  expect_keys({{"colour = 'light blue'", "c"},
+               {"colour <> 'red'", "bc"},
+               {"by = 'O''Brien'", "a"},
+               {"by = 'O'Brien'", "a"},
+               {"price = '5'", "a"},
+               {"price > '9'", "bc"},
+               {"`in stock` = 1", "a"},
+               {"colour IN ('red', 'blue')", "ab"},
+               {"price in (5,20) And colour NOT IN ('red');", "b"},
+               {"price BETWEEN 5 AND 10", "ac"},
+               {"price between 5 and 10 and new = TRUE", "a"},
+               {"price NOT BETWEEN 5 AND 10", "b"},
+               {"colour IS NULL", "d"},
+               {"colour is not null", "abc"},
+               {"NOT colour IS NULL", "abc"},
+               {"price IS NULL OR price = 5", "ad"},
+               {"new IS NOT TRUE", "bcd"},
+               {"colour = NULL", "d"}});
+}
+
+TEST_F(filter_spellings, of_lucene) {
+  expect_keys({{"price:[5 TO 10]", "ac"},
+               {"price:{5 TO 20}", "c"},
+               {"price:{5 TO 20]", "bc"},
+               {"price:[10 TO *]", "b"},
+               {"made:[2024-03-01 TO 2024-03-02]", "c"},
+               {"+colour:blue -colour:light", "b"},
+               {"colour:red or colour:(light blue)", "ac"},
+               {"price:*", "abc"},
+               {"_exists_:new", "ab"},
+               {"*:*", "abcd"}});
+}
+
+TEST_F(filter_spellings, of_typesense) {
+  expect_keys({{"colour:=blue", "b"},
+               {"colour:= light blue && price:>5", "c"},
+               {"colour:=`light blue`", "c"},
+               {"colour:=red price:<6", "a"},
+               {"colour: blue", "bc"},
+               {"colour : red", "a"},
+               {"tags:!=x", "bcd"},
+               {"colour:!blue", "ad"},
+               {"price:>=9.5", "bc"},
+               {"price: <10", "ac"},
+               {"colour:[red, light]", "ac"},
+               {"colour:=[red, light blue]", "ac"},
+               {"colour:!=[red,blue]", "cd"},
+               {"colour:![red, blue]", "d"},
+               {"price:[5..10]", "ac"},
+               {"price:[1..5, 20]", "ab"},
+               {"price:[<6, >10]", "ab"},
+               {"price:5..10", "ac"},
+               {"new:true", "a"},
+               {"new: false", "b"},
+               {"price:9.5", "c"},
+               {"id:1234567", "c"},
+               {"t:-5", "a"},
+               {"zip:=12345", "ab"}});
+}
+
+TEST_F(filter_spellings, of_meilisearch) {
+  expect_keys({{"colour IN [red, 'light blue',]", "ac"},
+               {"colour NOT IN [red]", "bcd"},
+               {"NOT colour IN [red]", "bcd"},
+               {"colour IN []", ""},
+               {"colour NOT IN [] or price=5", "abcd"},
+               {"zip IN [12345]", "ab"},
+               {"price 5 TO 10", "ac"},
+               {"new EXISTS", "ab"},
+               {"new NOT EXISTS AND price EXISTS", "c"},
+               {"'in stock' = 1", "a"},
+               {R"(["price > 1", ["colour = red", "colour = \"light blue\""]])", "ac"},
+               {R"(["", [], ["price=5 OR price=20"], "-new=true"])", "b"},
+               {"[]", "abcd"}});
+}
+
+TEST_F(filter_spellings, of_word_processors) {
+  expect_keys({{"colour=\u201Clight blue\u201D", "c"},
+               {"colour = \u2018light blue\u2019", "c"},
+               {"colour=\u201Elight blue\u201C", "c"},
+               {"colour:\u201Clight blue\u201D", "c"},
+               {"\u201Cin stock\u201D=1", "a"},
+               {"price\u226410", "ac"},
+               {"colour \u2260\u00A0red", "bc"}});
+}
+
+TEST_F(filter_spellings, of_times) {
+  expect_keys({{"made>2024-03-01", "ac"},
+               {"made>2024-03-01 12:00:00", "a"},
+               {"made>=2024-03-01 12:00 price>6", "c"},
+               {"made>'2024-03-01 12:30:00+01'", "ac"},
+               {"made>2024-03-01 12:30:00 +0100", "ac"},
+               {"made=2024-03-09T10:00:00Z", "a"},
+               {"made=\"2024-03-09T10:00:00Z\"", ""},
+               {"made BETWEEN '2024-02-29' AND '2024-03-01'", "b"},
+               {"2024-03-01<=made<2024-03-02", "c"}});
+}
+
+TEST_F(filter_spellings, that_were_right_before) {
+  expect_keys({{"made in china", "d"},
+               {"made in (china OR japan)", "d"},
+               {"china or not", "d"},
+               {"red or blue", ""},
+               {"file exists", "d"},
+               {"note: made", "d"},
+               {"note(china OR japan)", "d"},
+               {"url=http://a/b?c=d&e=f", "b"},
+               {"by=O'Brien", "a"},
+               {"flag=TRUE", "b"},
+               {"pool=None", "d"},
+               {"zip=12345", "b"},
+               {"zip=\"12345\"", "a"},
+               {"colour=\"red\", price=5", "a"},
+               {"tags!=y", "a"},
+               {"price <= 20 light", "c"}});
+}
+
+TEST_F(filter_spellings, without_an_equal_are_refused_with_ours) {
+  const std::vector<spelling> table{{"colour LIKE 'r%'", "name:begin*"},
+                                    {"colour not like \"%e\"", "name:begin*"},
+                                    {"colour CONTAINS re", "name:word"},
+                                    {"colour STARTS WITH re", "name:begin*"},
+                                    {"colour ~ '^r'", "name:begin*"},
+                                    {"colour =~ /r/", "name:begin*"},
+                                    {"tags.includes(\"x\")", "name:word"},
+                                    {"_geoRadius(1, 2, 3)", "no patterns or functions"},
+                                    {"colour = lower('RED')", "no patterns or functions"},
+                                    {"'x' in tags", "tags=\"red\""},
+                                    {"tags IS EMPTY", "-has:name"},
+                                    {"tags IS NOT EMPTY", "-has:name"},
+                                    {"!new", "in_stock=false"},
+                                    {"price=>5", ">="},
+                                    {"price>1 AND <5", "price>1 AND price<5"},
+                                    {"price>1 and <5", "price>1 AND price<5"},
+                                    {"price > 2 * 3", "price<20"},
+                                    {"colour=[red, blue]", "IN [red, blue]"},
+                                    {"colour=red&price<6", "AND"},
+                                    {"colour=red, price<6", "AND"},
+                                    {"colour IN [red", "IN [red, \"light blue\"]"},
+                                    {"colour IN red", "IN [red, \"light blue\"]"},
+                                    {"colour IN (light blue)", "IN [red, \"light blue\"]"},
+                                    {"colour BETWEEN a AND c", "price>=1 price<=5"},
+                                    {"colour:[a TO c]", "with a number"},
+                                    {"colour='red", "no partner"},
+                                    {"colour=red ||", "stands between"},
+                                    {"made>'2024-03-01'::date", "A condition ends here"},
+                                    {"made>2024-03-01T12:00:00 01:00", "%2B"},
+                                    {"WHERE price<6", "price<20 colour=red"},
+                                    {"price<6 ORDER BY price", "sort=price:desc"},
+                                    {R"({"colour":"red"})", "price<20 colour=red"},
+                                    {R"x(["price=5", "price=1) OR (price=20"])x", "not in pairs"},
+                                    {R"(["by=\"a", "b\""])", "no partner"}};
+  for (const auto& [filter, says] : table) {
+    EXPECT_THAT(searched(filter), ::testing::AllOf(::testing::StartsWith("refused"), HasSubstr(says)))
+        << filter;
+    EXPECT_EQ(watched(filter), searched(filter));
+  }
+}
+
+TEST_F(filter_spellings, in_a_query_are_signs_and_never_words) {
+  const std::vector<spelling> table{{"colour=red or colour='light blue'", "ac"},
+                                    {"red || light", "ac"},
+                                    {"blue && !(colour=blue)", "c"},
+                                    {"price:[5 TO 10]", "ac"},
+                                    {"china or not", "d"},
+                                    {"made in (china)", "d"},
+                                    {"file EXISTS", "d"},
+                                    {"|| !china &&", "d"},
+                                    {"colour: red", ""}};
+  for (const auto& [query, expected] : table)
+    EXPECT_EQ(joined(shop.search(text_ask_of(query))), expected) << query;
+}
+
+TEST_F(filter_spellings, of_facets_find_what_was_counted) {
+  search_request ask;
+  ask.facets = {{"flag"}, {"made"}, {"zip"}, {"pool"}, {"by"}, {"t"}, {"in stock"}};
+  for (const auto& facet : answer_of(shop, ask).facets)
+    for (const auto& one : facet.values)
+      EXPECT_EQ(searched(filter_text(facet.field, one)).size(), one.count) << filter_text(facet.field, one);
+}
+
+} // namespace
+} // namespace troupe::search::filter_spellings_tests

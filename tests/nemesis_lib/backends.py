@@ -15,7 +15,8 @@ from .records import ABSENT, ANYTHING
 
 NO_EFFECT = {503, 507}
 # Refusals of newer operations while the cluster is below their feature level, by this version and by earlier ones.
-BELOW_LEVEL = {"increment": {"not-possible", "no-such-route"}, "erase_range": {"not-possible", "bad-parameter", "method-not-allowed"}}
+BELOW_LEVEL = {"increment": {"not-possible", "no-such-route"}, "erase_range": {"not-possible", "bad-parameter", "method-not-allowed"},
+               "count": {"bad-parameter"}, "past_count": {"bad-parameter", "compacted"}}
 
 
 class UnexpectedAnswer(RuntimeError):
@@ -105,6 +106,9 @@ class HttpBackend:
             return "POST", "/v1/incr", json.dumps({"key": operation.key}).encode(), {"Content-Type": "application/json"}
         if kind == "snapshot":
             return "GET", "/v1/kv?" + urlencode({"prefix": operation.word, "limit": 1000})
+        if kind in ("count", "past_count"):
+            at = {"revision": operation.revision} if kind == "past_count" else {}
+            return "GET", "/v1/kv?" + urlencode({"prefix": operation.word, "count": "true", **at})
         if kind == "search":
             return "GET", "/v1/search?" + urlencode({"q": operation.word, "limit": 1000, "values": "false", "highlights": "false"})
         if kind == "cas" and operation.revision:
@@ -139,6 +143,8 @@ class HttpBackend:
             keys = sorted({key for key, _, _ in operation.reads} | set(found))
             operation.reads = [(key, found[key]["value"], found[key]["mod_revision"]) if key in found else (key, ABSENT, 0) for key in keys]
             operation.word = ""
+        elif kind in ("count", "past_count"):
+            operation.count = json.loads(body)["count"]
         elif kind == "search":
             document = json.loads(body)
             if document["total"] != len(document["hits"]):

@@ -37,6 +37,8 @@ public:
     case operation_kind::get: read_one(op, op.reads.at(0).key); return;
     case operation_kind::list: read_one(op, op.key); return;
     case operation_kind::snapshot: read_range(op); return;
+    case operation_kind::count:
+    case operation_kind::past_count: count(op); return;
     case operation_kind::search: search(op); return;
     case operation_kind::increment: increment(op); return;
     case operation_kind::erase_range: erase_range(op); return;
@@ -86,6 +88,23 @@ private:
       for (const auto& item : page->items)
         if (item.key == c.key) c = cell_of(item);
     op.word.clear();
+  }
+
+  void count(checkers::operation& op) {
+    client::read_options how;
+    if (op.kind == operation_kind::past_count) how.at = revision_t{op.revision};
+    const auto done = store_.count(op.word, how);
+    if (done) {
+      op.outcome = outcome_kind::ok;
+      op.revision = done->revision.value;
+      op.count = done->count;
+      return;
+    }
+    const auto why = done.error().kind;
+    const bool too_old =
+        why == client::failure_kind::conflict || (how.at && why == client::failure_kind::compacted);
+    if (!too_old) return refused(op, done.error(), false);
+    op.outcome = outcome_kind::failed;
   }
 
   void search(checkers::operation& op) {

@@ -38,6 +38,7 @@ class Operation:
     outcome: str = "ok"
     matched: bool = True
     revision: int = 0
+    count: int = 0
 
     def line(self, client, called, returned):
         words = [self.kind, str(client), self.outcome, str(called), str(returned), str(self.revision)]
@@ -49,6 +50,7 @@ class Operation:
         words += [f"k:{escaped(self.key)}"] if self.key else []
         words += [f"e:{escaped(element)}" for element in self.elements]
         words += [f"q:{escaped(self.word)}"] if self.word else []
+        words += [f"t:{self.count}"] if self.count else []
         words += [f"n:{escaped(self.node)}"] if self.node else []
         return " ".join(words) + "\n"
 
@@ -58,7 +60,7 @@ class Operation:
         self.writes = [(self.key, str(number))]
 
     def take_answer(self, line):
-        """Reads outcome, revision, matched, reads, hits and the sum of an increment from the answer of the client program."""
+        """Reads outcome, revision, matched, reads, hits, a count and the sum of an increment from the answer of the client program."""
         words = line.split()
         self.outcome, self.revision = words[2], int(words[5])
         self.matched = "unmatched" not in words
@@ -71,6 +73,8 @@ class Operation:
             elif word.startswith("h:"):
                 key, _, revision = word[2:].partition("@")
                 self.hits.append((unescaped(key), int(revision or 0)))
+            elif word.startswith("t:"):
+                self.count = int(word[2:])
             elif word.startswith("w:") and self.kind == "increment":
                 self.set_sum(int(word.partition("=")[2]))
 

@@ -1,4 +1,4 @@
-"""Clients that mix registers, transfers, counters, ranges, lists, unique puts and searches, and record each answer."""
+"""Clients that mix registers, transfers, counters, ranges, counts, lists, unique puts and searches, and record each answer."""
 
 import random
 import threading
@@ -45,10 +45,11 @@ class Client(threading.Thread):
         self._id = shared.recorder.new_client()
         self._number = 0
         self._puts = 0
+        self._counted_at = 0
 
     def run(self):
         steps = [(self._register, 35), (self._transfer, 15), (self._append, 20), (self._unique, 15), (self._search, 10), (self._snapshot, 5),
-                 (self._count, 10), (self._group, 10)]
+                 (self._count, 10), (self._group, 10), (self._count_keys, 4)]
         kinds, weights = zip(*steps)
         try:
             while not self._shared.stop.is_set():
@@ -123,6 +124,15 @@ class Client(threading.Thread):
             self.perform(Operation("txn", writes=[(key, value) for key in GROUP]))
         else:
             self.perform(Operation("erase_range", expected=[(key, ANYTHING) for key in GROUP], writes=[(key, ABSENT) for key in GROUP], word="group/"))
+
+    def _count_keys(self):
+        """Now, and then at the revision of the count before."""
+        prefix = self._random.choice(("reg/", "group/", f"uniq/{self._id}/"))
+        newest = Operation("count", word=prefix)
+        self.perform(newest)
+        if self._counted_at:
+            self.perform(Operation("past_count", word=prefix, revision=self._counted_at))
+        self._counted_at = newest.revision
 
     def _append(self):
         number = self._random.randrange(LISTS)

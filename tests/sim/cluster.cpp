@@ -106,6 +106,7 @@ node_plan cluster::plan_of(const std::string& name, const std::vector<std::strin
   if (random.one_in(2)) p.reserve_bytes = 128u << 10;
   p.raft = raft_;
   p.storage.events_work = 3; // so that looking for old changes takes many turns
+  p.storage.count_work = 2;
   p.endpoint.bounds = {4'096, 1u << 20, 2u << 20};
   if (scenario_.tight) p.endpoint.client_requests_max = 2;
   if (scenario_.searches) p.model = test::test_model();

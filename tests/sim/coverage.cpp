@@ -30,6 +30,8 @@ const std::vector<std::string>& coverage::required() {
       "operation increment ok",
       "operation erase_range ok",
       "transaction rolled back",
+      "operation count ok",
+      "keys counted at an older revision",
       "frame lost",
       "frame lost in a partition",
       "frame repeated",

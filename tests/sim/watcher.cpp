@@ -62,7 +62,11 @@ void watcher::ask() {
       violated("an answer of another kind");
     else
       around_.reached("watch without an answer");
-    if (!r || r->code == watch_outcome::ok) rest();
+    if (r && r->code != watch_outcome::ok) return;
+    if (seen_ && !retired_ && around_.random.one_in(8))
+      count();
+    else
+      rest();
   });
 }
 
@@ -114,6 +118,22 @@ void watcher::list(revision_t at) {
       if (r->items != around_.keys.values_of(what_, at))
         violated("a list of revision " + std::to_string(at.value) + " has other values");
       seen_ = at;
+    }
+    rest();
+  });
+}
+
+/// Asks for a page and the number of its keys, at a revision that it has seen.
+void watcher::count() {
+  const auto at = *seen_ - around_.random.below(1 + std::min<std::size_t>(seen_->value, 30));
+  range_query page{what_.start, what_.end, 1, 1u << 30, true, false, at};
+  page.count = count_mode::with_items;
+  caller_.ask(read_request{page, consistency::linearizable}, 2'000, [this, at](const answer* a) {
+    auto* r = a ? std::get_if<query_result>(&a->body) : nullptr;
+    if (r && r->code == query_outcome::ok) {
+      around_.reached("keys counted at an older revision");
+      if (r->count != around_.keys.values_of(what_, at).size())
+        violated("the count of revision " + std::to_string(at.value) + " is wrong");
     }
     rest();
   });

@@ -28,6 +28,7 @@ private:
   void expect(revision_t from, const watch_result& r);
   void compacted(const watch_result& r);
   void list(revision_t at);
+  void count();
   void violated(const std::string& what);
 
   surroundings& around_;

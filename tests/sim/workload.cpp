@@ -92,8 +92,9 @@ std::int64_t balance_of(const std::string& value) {
 } // namespace
 
 const std::vector<std::string>& workload_kinds() {
-  static const std::vector<std::string> kinds{"write", "read",   "cas",   "transfer", "bulk",    "append",
-                                              "text",  "search", "count", "clear",    "rollback"};
+  static const std::vector<std::string> kinds{"write", "read",   "cas",      "transfer",
+                                              "bulk",  "append", "text",     "search",
+                                              "count", "clear",  "rollback", "count_keys"};
   return kinds;
 }
 
@@ -140,6 +141,7 @@ task workload::of_kind(const std::string& kind) {
   if (kind == "rollback") return rollback();
   if (kind == "append") return append();
   if (kind == "count") return count();
+  if (kind == "count_keys") return count_keys();
   if (kind == "text") return text();
   if (kind == "search") return search();
   return register_read();
@@ -368,6 +370,20 @@ task workload::count() {
     if (!sum) return violated_("an increment is answered without its sum");
     checkers::set_sum(op, sum->value);
     op.revision = r.revision.value;
+  };
+  return t;
+}
+
+/// At the newest revision. Watchers count at older ones.
+task workload::count_keys() {
+  const std::string prefix = random_.one_in(2) ? "r/" : "b/";
+  auto read = range_of(prefix);
+  std::get<range_query>(read.body).count = count_mode::only;
+  task t{checkers::make_count(prefix), std::move(read)};
+  t.read = [this](checkers::operation& op, const query_result& r) {
+    if (!r.count) return violated_("a count is answered without its number");
+    op.revision = r.revision.value;
+    op.count = *r.count;
   };
   return t;
 }

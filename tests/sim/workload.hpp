@@ -54,6 +54,7 @@ private:
   task rollback();
   task append();
   task count();
+  task count_keys();
   task text();
   task search();
   task open_accounts();

@@ -134,6 +134,12 @@ result<void> load_keys(const cli_options& o, storage::read_view& from, restored_
   return loader.flush();
 }
 
+auto load_backup(const cli_options& o, const std::string& path) {
+  progress line{o, "reading and checking the backup", progress::unit::bytes};
+  line.show(0, 0);
+  return storage::load_snapshot(real_file_system(), path);
+}
+
 exit_code load_state(const cli_options& o, storage::state_machine& state) {
   auto view = storage::open_read_view(state, 0);
   TROUPE_ASSERT(view, "the first read view of a state can be opened");
@@ -162,7 +168,7 @@ exit_code load_state(const cli_options& o, storage::state_machine& state) {
 
 exit_code run_restore(const cli_options& o) {
   // The whole file is read and checked before the first write.
-  auto state = storage::load_snapshot(real_file_system(), o.file);
+  auto state = load_backup(o, o.file);
   return state ? load_state(o, *state) : say(o, file_failure(state.error()));
 }
 
@@ -179,7 +185,7 @@ exit_code run_import_cluster(const cli_options& o) {
   auto copied = copy_snapshot(o, from, path);
   if (!copied) return say(o, copied.error());
   std::optional<temporary_file> copy{path};
-  auto state = storage::load_snapshot(real_file_system(), path);
+  auto state = load_backup(o, path);
   copy.reset();
   return state ? load_state(o, *state) : say(o, file_failure(state.error()));
 }

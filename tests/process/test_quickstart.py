@@ -1,5 +1,6 @@
 """How deploy/quickstart starts and stops nodes, and what it says when it cannot."""
 
+import csv
 import os
 import re
 import socket
@@ -18,6 +19,23 @@ def checkout(tmp_path):
     made.kill()
 
 
+def check_catalogue(checkout, said):
+    """The page that the tour shows is the one that the file gives."""
+    with open(checkout.folder / "deploy/products.csv", newline="", encoding="utf-8") as file:
+        rows = list(csv.DictReader(file))
+    passing = [row for row in rows if row["category"] == "kitchen" and float(row["price"]) < 30 and row["in_stock"] == "true"]
+    passing.sort(key=lambda row: (-float(row["rating"]), float(row["price"])))
+    page = said.split("$ troupe search")[1].split("\n== ")[0]
+    assert re.findall(r"products/(\d+)", page) == [row["id"] for row in passing[:5]]
+    assert f"5 of {len(passing)}," in page
+    items = http_request(checkout.ports[8002], "GET", "/v1/kv?prefix=products/&limit=1000").json()["items"]
+    assert len(items) == len(rows) > 200
+    for item, row in zip(items, rows):
+        stored = item["value"]
+        assert (stored["name"], stored["price"], stored["in_stock"]) == (row["name"], float(row["price"]), row["in_stock"] == "true")
+        assert stored["added"].startswith(row["added"])
+
+
 def test_the_cluster_file_says_where_the_nodes_are(checkout):
     checkout.configure('"n2"', '"second"')
     checkout.configure("./troupe-data/n2", "./elsewhere")
@@ -27,6 +45,7 @@ def test_the_cluster_file_says_where_the_nodes_are(checkout):
     assert status["node_id"] == "second"
     assert (checkout.folder / "elsewhere/wal").is_dir()
     assert not re.search(r"\b[78]00[012]\b", said), "no address of another cluster is shown"
+    check_catalogue(checkout, said)
 
     assert "already running: n1 n3 second" in checkout.refused()
     # A folder may be renamed while its nodes run.

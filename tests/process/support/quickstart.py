@@ -24,7 +24,7 @@ class Checkout:
         self.folder = folder
         self.tools = folder / "tools"
         (folder / "deploy").mkdir(parents=True)
-        for name in ("quickstart", "cluster.toml", "help-centre.json"):
+        for name in ("quickstart", "cluster.toml", "help-centre.json", "products.csv"):
             shutil.copy(CHECKOUT / "deploy" / name, folder / "deploy")
         self.script("deploy/install-dependencies", "#!/bin/sh\n")
         self.script("tools/cmake", CMAKE.format(programs=f"{program('trouped')} {program('troupe')}"))

@@ -61,9 +61,10 @@ def ready(port):
 
 
 def commands():
-    """Every command in the table of docs/cli.md, such as "member add"."""
+    """Every command in the tables of docs/cli.md, such as "member add"."""
     text = (CHECKOUT / "docs/cli.md").read_text()
-    return set(re.findall(r"(?m)^\| `((?:embeddings |member |lease |role |user |token )?[a-z][a-z-]*)[^`]*` \|", text[text.index("\n## Commands"):text.index("\n## Deleting")]))
+    cells = re.findall(r"(?m)^\| (`.*?) \|", text.split("\n## Commands")[1].split("\n## ")[0])
+    return {name for cell in cells for name in re.findall(r"`([a-z][a-z-]*(?: [a-z][a-z-]*)?)[^`]*`", cell)}
 
 
 def test_every_command_has_a_manual_page(installed):
@@ -108,6 +109,9 @@ def test_completion(installed, shell):
     assert offered("troupe", "--timeout", "1s", "member", "") == {name.split()[1] for name in commands() if name.startswith("member ")}
     assert offered("troupe", "search", "--m") == {"--mode", "--min-revision", "--min-similarity"}
     assert offered("troupe", "search", "--mode", "") == {"text", "semantic", "hybrid"}
+    assert {"--format", "--key-field", "--type", "--encoding", "--dry-run"} <= offered("troupe", "import", "--")
+    assert {"csv", "tsv", "json", "jsonl"} <= offered("troupe", "import", "--format", "")
+    assert offered("troupe", "bulk", "--enc") == offered("troupe", "txn", "--enc") == {"--encoding"}
     assert offered("troupe", "get", "--end") == {"--endpoints"}
     assert offered("troupe", "recover", "--end") == set(), "it takes no options of other commands"
     assert offered("trouped", "--che") == {"--check-config"}

@@ -1,6 +1,7 @@
 # troupe::http: the HTTP server and the routes, without CAF. troupe::http_gateway: the actor that runs them.
 # troupe::http_embedder: the client of an external embedding service. troupe::middleman: CAF's network, TLS and the dialer.
 # troupe::tls: certificates, for HTTP and for peers. troupe::json: JSON forms of values. troupe::secrets: tokens and passwords.
+# troupe::transport: ports and connections of clients, for any protocol.
 
 set(docs_ui_dist ${CMAKE_CURRENT_SOURCE_DIR}/docs-ui/node_modules/swagger-ui-dist)
 if(NOT EXISTS ${docs_ui_dist}/swagger-ui-bundle.js)
@@ -18,12 +19,14 @@ set_source_files_properties(
 
 troupe_library(tls FOLDERS tls LINKS troupe::base OpenSSL::SSL)
 
+troupe_library(transport FOLDERS transport LINKS troupe::config troupe::tls Boost::headers)
+
 troupe_library(json FOLDERS json LINKS troupe::command troupe::config Boost::json absl::strings)
 
 troupe_library(secrets FOLDERS secrets LINKS troupe::command OpenSSL::Crypto ${ARGON2_LIBRARY})
 
 troupe_library(http FOLDERS api http SOURCES ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp
-  LINKS troupe::json troupe::secrets troupe::tls Boost::headers Boost::url OpenSSL::Crypto)
+  LINKS troupe::json troupe::secrets troupe::transport Boost::url OpenSSL::Crypto)
 
 troupe_library(http_gateway FOLDERS gateway LINKS troupe::http troupe::messages prometheus-cpp::core spdlog::spdlog)
 

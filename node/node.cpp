@@ -73,8 +73,8 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
   o.limits.header_bytes_max = l.http_header_bytes;
   o.limits.body_bytes_max = l.http_body_bytes;
   o.limits.pipeline_max = l.pipelined_requests;
-  o.limits.in_flight_max = l.requests_in_flight;
-  o.limits.memory_bytes_max = l.requests_in_flight_bytes;
+  o.budget->in_flight_max = l.requests_in_flight;
+  o.budget->memory.max = l.requests_in_flight_bytes;
   o.limits.idle_timeout = l.idle_timeout;
   o.limits.header_timeout = l.header_timeout;
   o.limits.body_timeout = l.body_timeout;
@@ -244,7 +244,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
     else
       gateway_options.tls = of_port;
   }
-  gateway_options.limits.connections_max =
+  gateway_options.budget->connections_max =
       connections_allowed(config.limits.connections, descriptors_to_reserve(config.embedding));
   gateway_options.update_metrics = [process = std::make_shared<process_metrics>(*registry)] {
     process->update();

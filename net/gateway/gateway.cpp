@@ -58,8 +58,8 @@ public:
   }
 
   result<void> listen() {
-    auto bound =
-        http_server::listen(context_, *this, options_.host, options_.port, options_.limits, options_.tls);
+    auto bound = http_server::listen(context_, *this, options_.host, options_.port, options_.limits,
+                                     options_.budget, options_.tls);
     if (!bound) return bound.error();
     server_ = std::move(*bound);
     server_->set_hosts(hosts_);
@@ -180,8 +180,8 @@ private:
   void end_stream(request_token token, http_body&& last) override {
     server_->end_stream(token, std::move(last));
   }
-  http_body share(std::string&& text) override { return server_->share(std::move(text)); }
-  bool can_hold(std::size_t bytes) const override { return server_->can_hold(bytes); }
+  http_body share(std::string&& text) override { return options_.budget->share(std::move(text)); }
+  bool can_hold(std::size_t bytes) const override { return options_.budget->memory.can_hold(bytes); }
 
   /// Prepares another start after the actor has ended.
   void reset() {
@@ -192,7 +192,7 @@ private:
     // Open requests ended with their connections. The generations stay, so that late answers match no
     // request.
     for (std::size_t place = 0; place < pending_.size(); ++place)
-      if (pending_[place].open) release(place);
+      if (pending_[place].open) options_.budget->memory.used -= release(place).token.charge;
     batch_ = {};
     stopping_ = ended_ = actor_ended_ = false;
     if (auto listening = listen(); !listening)
@@ -311,11 +311,11 @@ private:
   /// made, and the response to a transaction, which has been applied, leaves out its results.
   http_response render(const answer_renderer& renderer, answer_body& body) {
     if (auto* applied = std::get_if<command_result>(&body)) {
-      if (!applied->results.empty() && !server_->can_hold(encoded_size(*applied))) {
+      if (!applied->results.empty() && !can_hold(encoded_size(*applied))) {
         applied->results.clear();
         applied->truncated = true;
       }
-    } else if (!server_->can_hold(bytes_read(body))) {
+    } else if (!can_hold(bytes_read(body))) {
       return unavailable(problems::overloaded, "too many answers of this node wait to be taken", 1'000);
     }
     return renderer.render(body);
@@ -464,7 +464,7 @@ private:
   std::vector<caf::mailbox_element_ptr> working_;
 
   request_batch batch_;
-  std::vector<pending_request> pending_; ///< at most server_limits::in_flight_max elements
+  std::vector<pending_request> pending_; ///< at most node_budget::in_flight_max elements
   std::vector<std::uint32_t> free_;      ///< indexes of pending_
   clock::time_point next_abandoned_;
   bool stopping_ = false;

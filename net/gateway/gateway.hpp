@@ -30,6 +30,7 @@ struct http_gateway_options {
   std::string host = "127.0.0.1";
   std::uint16_t port = 8000; ///< 0: any free one
   server_limits limits;
+  std::shared_ptr<node_budget> budget = std::make_shared<node_budget>();
   std::shared_ptr<const tls_credentials> tls; ///< null: plain HTTP
   http_hosts hosts;                           ///< names of this node from the configuration
   api_options api;                            ///< the gateway sets metrics_text

@@ -4,10 +4,7 @@
 #include "net/http/reconnection.hpp"
 #include "net/http/wire.hpp"
 
-#include <boost/asio/write.hpp>
 #include <boost/beast/http/error.hpp>
-
-#include <poll.h>
 
 #include <algorithm>
 
@@ -36,30 +33,24 @@ std::size_t empty_lines_before(asio::const_buffer input) {
 
 } // namespace
 
-http_connection::http_connection(server_shared& shared, asio::ip::tcp::socket socket, std::uint32_t index,
-                                 std::uint32_t generation)
-    : shared_(shared), socket_(std::move(socket)), index_(index), generation_(generation),
+http_connection::http_connection(server_shared& shared, accepted_socket&& accepted)
+    : connection(std::move(accepted)), shared_(shared),
       // A whole header must fit. Bodies do not: the parser removes their bytes after each read.
       input_(shared.limits.header_bytes_max + read_body_bytes) {}
 
 void http_connection::start() {
-  if (shared_.tls) return shake_hands();
+  if (port_has_tls()) return shake_hands();
   serve();
-}
-
-void http_connection::start_surplus() {
-  surplus_ = true;
-  start();
 }
 
 void http_connection::serve() {
   // The form of the refusal depends on the request, but the place is needed for other refusals.
-  read_deadline_ = clock::now() + (surplus_ ? shared_.limits.linger_timeout : shared_.limits.idle_timeout);
+  read_deadline_ = clock::now() + (surplus() ? shared_.limits.linger_timeout : shared_.limits.idle_timeout);
   read();
 }
 
 void http_connection::read() {
-  if (closed_ || reading_ || read_ended_) return;
+  if (closed() || reading_ || read_ended_) return;
   if (!has_room()) {
     paused_ = true;
     return;
@@ -68,22 +59,18 @@ void http_connection::read() {
   if (std::exchange(paused_, false))
     read_deadline_ = std::max(read_deadline_, clock::now() + shared_.limits.header_timeout);
   const bool in_body = parser_ && parser_->is_header_done();
-  read_some(std::min(in_body ? read_body_bytes : read_bytes, input_.max_size() - input_.size()));
+  read_at_most(std::min(in_body ? read_body_bytes : read_bytes, input_.max_size() - input_.size()));
 }
 
-void http_connection::read_some(std::size_t bytes_max) {
+void http_connection::read_at_most(std::size_t bytes_max) {
   reading_ = true;
-  auto done = [self = shared_from_this()](error_code ec, std::size_t bytes) { self->on_read(ec, bytes); };
-  // What arrives while the connection lingers is dropped, so it need not be decrypted.
-  if (tls_ && !lingering_)
-    tls_->read_some(input_.prepare(bytes_max), std::move(done));
-  else
-    socket_.async_read_some(input_.prepare(bytes_max), std::move(done));
+  read_some(input_.prepare(bytes_max),
+            [this, self = shared_from_this()](error_code ec, std::size_t bytes) { on_read(ec, bytes); });
 }
 
 void http_connection::on_read(error_code ec, std::size_t bytes) {
   reading_ = false;
-  if (closed_) return;
+  if (closed()) return;
   if (lingering_) {
     if (ec) return close();
     input_.clear();
@@ -106,7 +93,7 @@ void http_connection::on_read(error_code ec, std::size_t bytes) {
 void http_connection::parse() {
   parsing_ = true;
   if (its_turn()) dispatch();
-  while (!closed_ && !read_ended_ && input_.size() > 0 && has_room())
+  while (!closed() && !read_ended_ && input_.size() > 0 && has_room())
     if (!parse_some()) break;
   parsing_ = false;
   // Whole requests may be left in the input. They are parsed after the write, before anything more is read.
@@ -123,11 +110,11 @@ bool http_connection::parse_some() {
   if (!parser_) {
     input_.consume(empty_lines_before(input_.data()));
     if (input_.size() == 0) return false;
-    parser_.emplace(shared_.memory, host_);
+    parser_.emplace(shared_.budget->memory, host_);
     parser_->header_limit(static_cast<std::uint32_t>(limits.header_bytes_max));
     parser_->body_limit(limits.body_bytes_max);
     header_bytes_ = 0;
-    if (!surplus_) read_deadline_ = clock::now() + limits.header_timeout;
+    if (!surplus()) read_deadline_ = clock::now() + limits.header_timeout;
   }
   const bool header_was_done = parser_->is_header_done();
   error_code ec;
@@ -145,7 +132,7 @@ bool http_connection::parse_some() {
       refuse_parse_error(http::error::header_limit);
     return false;
   }
-  if (surplus_) {
+  if (surplus()) {
     refuse_surplus();
     return false;
   }
@@ -179,18 +166,17 @@ void http_connection::dispatch() {
   next.resumed_event = resumed_event();
   if (!parser_->keep_alive()) read_ended_ = true;
   auto request = std::move(parser_->request());
-  const request_token token{index_, generation_, front_sequence_ + pipeline_.size(),
-                            parser_->release_charge()};
+  const request_token token{id(), front_sequence_ + pipeline_.size(), parser_->release_charge()};
   parser_.reset();
   read_deadline_ = clock::now() + shared_.limits.idle_timeout;
   // Release the memory of a large body, because the connection may stay idle.
   if (input_.size() == 0 && input_.capacity() > 2 * read_bytes) input_.shrink_to_fit();
-  const bool overloaded = counters.in_flight >= shared_.limits.in_flight_max;
+  const bool overloaded = counters.in_flight >= shared_.budget->in_flight_max;
   if (overloaded) {
     ++counters.overloaded;
     respond(next, unavailable(problems::overloaded,
                               "too many requests are open on this node; nothing was applied", 1'000));
-    shared_.memory.used -= token.charge;
+    shared_.budget->memory.used -= token.charge;
   }
   pipeline_.push_back(std::move(next));
   if (overloaded) return;
@@ -255,52 +241,32 @@ void http_connection::complete(std::uint64_t sequence, http_response&& response)
   flush_soon();
 }
 
-/// Asks the system, because nothing is read behind "Connection: close" or a full pipeline.
-bool http_connection::client_has_closed() {
-  pollfd state{socket_.native_handle(), POLLRDHUP, 0};
-  return ::poll(&state, 1, 0) > 0;
-}
-
-std::string http_connection::client_address() const {
-  namespace ip = boost::asio::ip;
-  boost::system::error_code gone;
-  const auto address = socket_.remote_endpoint(gone).address();
-  if (gone) return {};
-  if (address.is_v4()) return address.to_string();
-  if (address.to_v6().is_v4_mapped()) return ip::make_address_v4(ip::v4_mapped, address.to_v6()).to_string();
-  auto bytes = address.to_v6().to_bytes();
-  std::fill(bytes.begin() + 8, bytes.end(), 0);
-  return ip::address_v6{bytes}.to_string() + "/64";
-}
-
 void http_connection::flush_soon() {
   // parse() and on_written() call flush() themselves.
-  if (parsing_ || flush_scheduled_) return;
+  if (parsing_) return;
   if ((!writable() || writing_) && !its_turn()) return;
-  flush_scheduled_ = true;
-  shared_.flush_later(shared_from_this());
+  proceed_later();
 }
 
 void http_connection::count_unwritten(std::size_t bytes) {
   unwritten_bytes_ += bytes;
-  shared_.memory.used += bytes;
+  shared_.budget->memory.used += bytes;
 }
 
 void http_connection::discount_unwritten(std::size_t bytes) {
   unwritten_bytes_ -= bytes;
-  shared_.memory.used -= bytes;
+  shared_.budget->memory.used -= bytes;
 }
 
 void http_connection::proceed() {
-  flush_scheduled_ = false;
   if (its_turn()) return parse();
   flush();
 }
 
 void http_connection::flush() {
-  if (closed_ || writing_ || lingering_ || !writable()) return;
+  if (closed() || writing_ || lingering_ || !writable()) return;
   gather();
-  write();
+  write_gathered();
 }
 
 void http_connection::gather() {
@@ -349,7 +315,7 @@ void http_connection::append_body(http_body&& body) {
   if (begin < text_.size() || body.size() > 0) segments_.push_back({begin, text_.size(), std::move(body)});
 }
 
-void http_connection::write() {
+void http_connection::write_gathered() {
   buffers_.clear();
   std::size_t bytes = 0;
   for (auto& part : segments_) {
@@ -362,18 +328,12 @@ void http_connection::write() {
   writing_ = true;
   write_deadline_ =
       clock::now() + allowance(shared_.limits.write_timeout, shared_.limits.slowest_pace, bytes);
-  auto done = [self = shared_from_this()](error_code ec, std::size_t) { self->on_written(ec); };
-  if (tls_)
-    tls_->write(buffers_, std::move(done));
-  else if (buffers_.size() == 1)
-    asio::async_write(socket_, asio::const_buffer{buffers_.front()}, std::move(done));
-  else
-    asio::async_write(socket_, std::span<const asio::const_buffer>{buffers_}, std::move(done));
+  write(buffers_, [this, self = shared_from_this()](error_code ec, std::size_t) { on_written(ec); });
 }
 
 void http_connection::on_written(error_code ec) {
   writing_ = false;
-  if (closed_) return;
+  if (closed()) return;
   discount_unwritten(std::exchange(writing_bytes_, 0));
   if (ec) return close();
   segments_.clear();
@@ -384,39 +344,36 @@ void http_connection::on_written(error_code ec) {
   parse();
 }
 
-/// Closes the sending side and reads until the client closes the connection. Closing a socket with unread
-/// bytes resets the connection, and a reset may destroy the last response before the client has read it.
+/// Closes the sending side and reads until the client closes the connection.
 void http_connection::linger() {
   if (!lingering_) {
     lingering_ = true;
-    if (tls_) tls_->finish();
-    error_code ignored;
-    socket_.shutdown(asio::ip::tcp::socket::shutdown_send, ignored);
+    finish_sending();
     read_deadline_ = clock::now() + shared_.limits.linger_timeout;
     input_.clear();
   }
-  if (!reading_) read_some(read_bytes);
+  if (!reading_) read_at_most(read_bytes);
 }
 
 void http_connection::check_deadlines(clock::time_point now) {
-  if (closed_) return;
+  if (closed()) return;
   if ((writing_ && now >= write_deadline_) || (handshaking_ && now >= read_deadline_)) {
-    ++shared_.counters.timed_out;
+    count_timeout();
     return close();
   }
   if (!reading_ || now < read_deadline_) return;
   if (lingering_) return close();
-  if (surplus_ && !read_ended_) {
+  if (surplus() && !read_ended_) {
     refuse_surplus();
     return flush();
   }
   if (parser_) {
-    ++shared_.counters.timed_out;
+    count_timeout();
     refuse(problem(problems::request_timeout, "the rest of the request did not come in time"));
     return flush();
   }
   if (!pipeline_.empty() || writing_ || read_ended_) return;
-  ++shared_.counters.timed_out;
+  count_timeout();
   close();
 }
 
@@ -429,14 +386,10 @@ void http_connection::drain() {
 }
 
 void http_connection::close() {
-  if (closed_) return;
-  closed_ = true;
+  if (closed()) return;
   parser_.reset();
   discount_unwritten(unwritten_bytes_);
-  if (tls_ && !writing_ && !lingering_) tls_->finish();
-  error_code ignored;
-  socket_.close(ignored);
-  shared_.remove(index_);
+  close_socket(writing_);
   abandon_streams();
 }
 

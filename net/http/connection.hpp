@@ -8,74 +8,51 @@
 
 #include "net/http/parser.hpp"
 #include "net/http/server.hpp"
-#include "net/http/tls_session.hpp"
 #include "net/http/wire.hpp"
+#include "net/transport/connection.hpp"
 
-#include <boost/asio/ip/tcp.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 
 #include <deque>
-#include <functional>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
 namespace troupe::net {
 
-class http_connection;
-
 /// The state that all connections of a server share.
 struct server_shared {
-  using clock = std::chrono::steady_clock;
-
   server_limits limits;
   http_handler& handler;
-  server_counters counters;
-  memory_budget memory;
-  std::string date_header; ///< "Date: ...\r\n", updated by the sweep timer
-  http_hosts hosts;
-
-  /// Schedules proceed() for the end of this turn of the event loop.
-  std::function<void(std::shared_ptr<http_connection>)> flush_later;
-  /// Removes the connection from the table.
-  std::function<void(std::uint32_t index)> remove;
+  std::shared_ptr<node_budget> budget;
+  std::string date_header;       ///< "Date: ...\r\n", updated by the sweep timer
+  server_counters counters = {}; ///< without those of the listener
+  http_hosts hosts = {};
   bool draining = false;
-  std::shared_ptr<const tls_credentials> tls; ///< null: plain HTTP
 };
 
-class http_connection : public std::enable_shared_from_this<http_connection> {
+class http_connection final : public connection {
 public:
-  using clock = server_shared::clock;
+  http_connection(server_shared& shared, accepted_socket&& accepted);
 
-  http_connection(server_shared& shared, boost::asio::ip::tcp::socket socket, std::uint32_t index,
-                  std::uint32_t generation);
-
-  void start();
-  /// For a connection beyond the limit: refuses its first request, and closes it.
-  void start_surplus();
+  /// A connection beyond the limit refuses its first request, and closes.
+  void start() override;
   void complete(std::uint64_t sequence, http_response&& response);
   /// As http_server::begin_stream.
   bool begin_stream(std::uint64_t sequence, http_response&& first, std::uint32_t id);
   void stream(std::uint64_t sequence, http_body&& part, bool last);
   /// Starts the request whose turn has come, and writes what is ready.
-  void proceed();
-  bool client_has_closed();
-  std::string client_address() const;
+  void proceed() override;
   /// Call it after server_shared::hosts has changed.
   void update_host() { host_.update(); }
   /// Closes the connection when a time-out has passed, or answers 408.
-  void check_deadlines(clock::time_point now);
+  void check_deadlines(clock::time_point now) override;
   /// Reads no more requests and ends the streams. The connection closes after the last response.
-  void drain();
-  void close();
-
-  std::uint32_t generation() const { return generation_; }
+  void drain() override;
+  void close() override;
 
 private:
-  using error_code = boost::system::error_code;
-
   /// A response body up to this size is copied behind its headers; a larger one is written without a copy.
   static constexpr std::size_t copy_bytes_max = 16 * 1024;
 
@@ -104,7 +81,7 @@ private:
   void on_handshake(error_code ec);
   void serve();
   void read();
-  void read_some(std::size_t bytes_max);
+  void read_at_most(std::size_t bytes_max);
   void on_read(error_code ec, std::size_t bytes);
   void parse();
   /// Runs one step of the parser. False when it needs more bytes or reading has ended.
@@ -135,7 +112,7 @@ private:
   void gather_part(slot& next);
   void append_head_of(const slot& next, body_framing framing);
   void append_body(http_body&& body);
-  void write();
+  void write_gathered();
   void on_written(error_code ec);
   void on_part_written();
   void stop_reading();
@@ -155,10 +132,6 @@ private:
   bool writable() const { return !pipeline_.empty() && pipeline_.front().ready; }
 
   server_shared& shared_;
-  boost::asio::ip::tcp::socket socket_;
-  std::unique_ptr<tls_session> tls_; ///< null: plain HTTP
-  std::uint32_t index_;
-  std::uint32_t generation_;
 
   boost::beast::flat_buffer input_;
   requested_host host_{shared_.hosts};
@@ -179,7 +152,6 @@ private:
 
   clock::time_point read_deadline_;
   clock::time_point write_deadline_;
-  bool surplus_ = false; ///< beyond server_limits::connections_max
   bool handshaking_ = false;
   bool reading_ = false;
   bool paused_ = false; ///< reading waits until has_room()
@@ -188,10 +160,7 @@ private:
   bool writing_ = false;
   bool ends_after_stream_ = false; ///< the end of the connection is the end of the stream
   bool watching_ = false;          ///< for the end of the client, without reading
-  char watched_byte_ = 0;
   bool lingering_ = false;
-  bool flush_scheduled_ = false;
-  bool closed_ = false;
 };
 
 } // namespace troupe::net

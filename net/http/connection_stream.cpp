@@ -42,7 +42,7 @@ void http_connection::gather_part(slot& next) {
   const bool chunk = framing == body_framing::chunks && part.size() > 0;
   if (chunk) append_chunk_size(text_, part.size());
   // With TLS each piece of a write is a record and a system call of its own.
-  if (tls_ && part.size() <= copy_bytes_max)
+  if (encrypted() && part.size() <= copy_bytes_max)
     text_ += part.view();
   else
     append_body(std::move(part));
@@ -63,11 +63,7 @@ void http_connection::on_part_written() {
 /// Releases the memory for input. Requests behind a stream stay with the system until it has ended.
 void http_connection::stop_reading() {
   paused_ = true;
-  if (reading_) {
-    error_code ignored;
-    socket_.cancel(ignored); // goes on in on_read()
-    return;
-  }
+  if (reading_) return cancel(); // goes on in on_read()
   input_.shrink_to_fit();
   watch_client();
 }
@@ -77,16 +73,12 @@ void http_connection::stop_reading() {
 void http_connection::watch_client() {
   if (watching_) return;
   watching_ = true;
-  auto done = [self = shared_from_this()](error_code ec, std::size_t) { self->on_watched(ec); };
-  if (tls_)
-    tls_->peek(std::move(done));
-  else
-    socket_.async_receive(asio::buffer(&watched_byte_, 1), asio::socket_base::message_peek, std::move(done));
+  peek([this, self = shared_from_this()](error_code ec, std::size_t) { on_watched(ec); });
 }
 
 void http_connection::on_watched(error_code ec) {
   watching_ = false;
-  if (closed_ || !ec || !streaming()) return;
+  if (closed() || !ec || !streaming()) return;
   if (ec != asio::error::operation_aborted) return close();
   // stop_reading() has aborted a read, and with it the watch that an earlier stream has left.
   if (!reading_) watch_client();

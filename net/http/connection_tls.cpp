@@ -7,19 +7,16 @@ namespace troupe::net {
 namespace asio = boost::asio;
 
 void http_connection::shake_hands() {
-  tls_ = std::make_unique<tls_session>(socket_, shared_.tls->new_connection());
   handshaking_ = true;
   read_deadline_ = clock::now() + shared_.limits.header_timeout;
-  tls_->handshake([self = shared_from_this()](error_code ec, std::size_t) { self->on_handshake(ec); });
+  handshake([this, self = shared_from_this()](error_code ec) { on_handshake(ec); });
 }
 
 void http_connection::on_handshake(error_code ec) {
   handshaking_ = false;
-  if (closed_) return;
+  if (closed()) return;
   if (!ec) return serve();
   if (ec == asio::error::eof) return close(); // as a probe of the port does
-  ++shared_.counters.handshakes_failed;
-  tls_.reset();
   // The client has to get OpenSSL's alert, which says what is wrong.
   if (ec != boost::system::errc::wrong_protocol_type) return linger();
   pipeline_.clear();

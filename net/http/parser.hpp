@@ -5,27 +5,13 @@
 #include "net/http/hosts.hpp"
 #include "net/http/message.hpp"
 #include "net/http/problem.hpp"
+#include "net/transport/memory_budget.hpp"
 
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/field.hpp>
 #include <boost/beast/http/verb.hpp>
 
 namespace troupe::net {
-
-/// Bytes of the request bodies and of the unwritten responses of all connections. Responses are always
-/// counted, so `used` may exceed `max`.
-struct memory_budget {
-  std::size_t used = 0;
-  std::size_t max = 0;
-
-  bool full() const { return used >= max; }
-  /// Counts the bytes of a request body. False, and nothing is counted, when they do not fit.
-  bool reserve(std::size_t bytes) {
-    if (full() || bytes > max - used) return false;
-    used += bytes;
-    return true;
-  }
-};
 
 /// Reads one request. refusal() tells which rule of this server a request breaks that is valid HTTP.
 class request_parser : public boost::beast::http::basic_parser<true> {

@@ -1,13 +1,14 @@
 #pragma once
 
-// The HTTP/1.1 server: sockets, TLS, parsing (Boost.Beast), pipelining, limits and time-outs, without routes
-// and actors. One thread runs its Asio event loop. All functions must be called on that thread, and all
-// callbacks run there, unless a comment says otherwise.
+// The HTTP/1.1 server on net/transport: parsing (Boost.Beast), pipelining, limits and time-outs, without
+// routes and actors. One thread runs its Asio event loop. All functions must be called on that thread, and
+// all callbacks run there, unless a comment says otherwise.
 
 #include "base/result.hpp"
 #include "config/limit_settings.hpp"
 #include "net/http/hosts.hpp"
 #include "net/http/message.hpp"
+#include "net/transport/listener.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -16,26 +17,17 @@
 #include <string>
 #include <string_view>
 
-namespace boost::asio {
-class io_context;
-}
-
 namespace troupe::net {
-
-class tls_credentials;
 
 /// Bounds of all buffers and queues. In brackets: the status of the response when a limit is exceeded. A
 /// connection stops reading while it has pipeline_max open requests, or responses of unwritten_bytes_max to
-/// write. memory_bytes_max bounds the request bodies of all connections and includes their responses, so call
-/// can_hold() before making a large response. A stream that is silent takes about 2.5 KB.
+/// write. The node_budget bounds connections, open requests and the memory of bodies and responses
+/// (503). A stream that is silent takes about 2.5 KB.
 struct server_limits {
   std::size_t header_bytes_max = config::default_limits.http_header_bytes; ///< request line and headers (431)
   std::size_t body_bytes_max = config::default_limits.http_body_bytes;     ///< (413)
-  std::size_t connections_max = 4'096;                                     ///< further ones are closed (503)
   std::size_t pipeline_max = config::default_limits.pipelined_requests; ///< open requests of one connection
-  std::size_t in_flight_max = 16'384;                ///< open requests of all connections (503)
-  std::size_t memory_bytes_max = 256 * 1024 * 1024;  ///< request bodies and unwritten responses (503)
-  std::size_t unwritten_bytes_max = 4 * 1024 * 1024; ///< responses of one connection
+  std::size_t unwritten_bytes_max = 4 * 1024 * 1024;                    ///< responses of one connection
   std::chrono::milliseconds idle_timeout = config::default_limits.idle_timeout; ///< between requests
   /// From the first byte to the end of the headers (408); also for the handshake of TLS.
   std::chrono::milliseconds header_timeout = config::default_limits.header_timeout;
@@ -48,10 +40,9 @@ struct server_limits {
 
 /// Identifies one request of one connection. Has no effect when the connection has ended.
 struct request_token {
-  std::uint32_t connection = 0;
-  std::uint32_t generation = 0; ///< of the entry in the table of connections
-  std::uint64_t sequence = 0;   ///< of the request within the connection
-  std::size_t charge = 0;       ///< bytes of its body, counted in the memory until it is completed
+  connection_id connection;
+  std::uint64_t sequence = 0; ///< of the request within the connection
+  std::size_t charge = 0;     ///< bytes of its body, counted in the memory until it is completed
 };
 
 /// Answers the requests of a server.
@@ -79,28 +70,21 @@ public:
 };
 
 /// Counters and gauges for the metrics.
-struct server_counters {
-  std::uint64_t accepted = 0;
-  std::uint64_t refused = 0;           ///< connections beyond connections_max
-  std::uint64_t bad = 0;               ///< requests that could not be parsed or exceeded a limit
-  std::uint64_t overloaded = 0;        ///< requests beyond in_flight_max
-  std::uint64_t timed_out = 0;         ///< connections closed because of a time-out
-  std::uint64_t handshakes_failed = 0; ///< of TLS, and clients that came without it
-  std::size_t connections = 0;         ///< open
+struct server_counters : listener_counters {
+  std::uint64_t bad = 0;        ///< requests that could not be parsed or exceeded a limit
+  std::uint64_t overloaded = 0; ///< requests beyond node_budget::in_flight_max
   std::size_t in_flight = 0;    ///< requests that the handler has not completed, and streams behind them
   std::size_t streams = 0;      ///< at most one of each connection
-  std::size_t memory_bytes = 0; ///< in use of server_limits::memory_bytes_max
+  std::size_t memory_bytes = 0; ///< in use of node_budget::memory
 };
 
 class http_server {
 public:
-  /// Binds and listens; start() begins to accept. Port 0 chooses a free port. errc::locked when the address
-  /// is in use, errc::unavailable when this machine does not have it yet or the name server does not answer,
-  /// errc::invalid_argument for the rest. `context` and `handler` must outlive the server. Any thread may
-  /// call this function before the context runs. With `tls` the server speaks only HTTPS.
+  /// As listener::bind(). `context` and `handler` must outlive the server. With `tls` it speaks only HTTPS.
   static result<std::unique_ptr<http_server>> listen(boost::asio::io_context& context, http_handler& handler,
                                                      const std::string& host, std::uint16_t port,
                                                      server_limits limits,
+                                                     std::shared_ptr<node_budget> budget,
                                                      std::shared_ptr<const tls_credentials> tls = nullptr);
   ~http_server();
 
@@ -119,15 +103,11 @@ public:
   /// response ends with them, because the client is gone or has sent a HEAD, or because the server drains;
   /// then neither callback follows.
   bool begin_stream(request_token token, http_response&& first, std::uint32_t id);
-  /// Writes the next part. The bytes of parts are counted in the memory only if they are from share().
+  /// Writes the next part. The bytes of parts are counted in the memory only if they are from
+  /// node_budget::share().
   void stream(request_token token, http_body&& part);
   /// Writes the last part, which may be empty, and ends the response.
   void end_stream(request_token token, http_body&& last = {});
-  /// A part for any number of streams, counted in the memory once, until it is destroyed.
-  http_body share(std::string&& text);
-  /// Whether the memory has room for a response body of so many bytes. True for small_answer or less.
-  bool can_hold(std::size_t bytes) const;
-  static constexpr std::size_t small_answer = 16 * 1024;
   /// Stops accepting and reading, and ends all streams. Idle connections close at once, others after the
   /// responses to their open requests.
   void drain();
@@ -138,9 +118,9 @@ public:
   server_counters counters() const;
 
 private:
-  class impl;
-  explicit http_server(std::shared_ptr<impl> implementation);
-  std::shared_ptr<impl> impl_;
+  struct impl;
+  explicit http_server(std::unique_ptr<impl> implementation);
+  std::unique_ptr<impl> impl_;
 };
 
 } // namespace troupe::net

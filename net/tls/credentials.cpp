@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <fstream>
 #include <limits>
+#include <string_view>
 #include <utility>
 
 namespace troupe::net {
@@ -143,6 +144,20 @@ result<std::int64_t> end_of_chain(SSL_CTX* settings, const named_file& own, cons
   return earliest;
 }
 
+/// `offered` has names with their lengths before them, which OpenSSL has checked.
+int select_protocol(SSL* connection, const unsigned char** chosen, unsigned char* chosen_size,
+                    const unsigned char* offered, unsigned size, void*) {
+  const auto* spoken = static_cast<const char*>(SSL_get_app_data(connection));
+  if (!spoken) return SSL_TLSEXT_ERR_NOACK;
+  for (unsigned at = 0; at < size; at += 1 + offered[at]) {
+    if (std::string_view{reinterpret_cast<const char*>(offered + at + 1), offered[at]} != spoken) continue;
+    *chosen = offered + at + 1;
+    *chosen_size = offered[at];
+    return SSL_TLSEXT_ERR_OK;
+  }
+  return SSL_TLSEXT_ERR_ALERT_FATAL;
+}
+
 } // namespace
 
 result<tls_credentials::content> tls_credentials::read_files(const tls_files& files) {
@@ -159,10 +174,13 @@ result<tls_credentials::content> tls_credentials::read_files(const tls_files& fi
   if (mutual || !authority.path.empty()) {
     if (::SSL_CTX_load_verify_locations(settings, authority.path.c_str(), nullptr) != 1)
       return unusable(authority);
-    ::SSL_CTX_set_verify(settings, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+    const bool required = mutual || !files.certificate_optional;
+    ::SSL_CTX_set_verify(settings, SSL_VERIFY_PEER | (required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0),
+                         nullptr);
     // Browsers and Java choose among their certificates by these names.
     if (!mutual) ::SSL_CTX_set_client_CA_list(settings, ::SSL_load_client_CA_file(authority.path.c_str()));
   }
+  ::SSL_CTX_set_alpn_select_cb(settings, select_protocol, nullptr);
   ::SSL_CTX_set_min_proto_version(settings, TLS1_2_VERSION);
   // For TLS 1.2, what TLS 1.3 always has: forward secrecy and authenticated encryption (RFC 9325,
   // section 4.2).
@@ -193,9 +211,11 @@ result<void> tls_credentials::refresh() {
   return {};
 }
 
-ssl_pointer tls_credentials::new_connection() const {
+ssl_pointer tls_credentials::new_connection(const char* alpn) const {
   const std::lock_guard guard{lock_};
-  return ssl_pointer{::SSL_new(now_.settings.get())};
+  ssl_pointer made{::SSL_new(now_.settings.get())};
+  if (made && alpn && SSL_set_app_data(made.get(), alpn) != 1) made.reset();
+  return made;
 }
 
 std::int64_t tls_credentials::expires() const {

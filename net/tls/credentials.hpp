@@ -30,6 +30,8 @@ struct tls_files {
   /// none.
   std::string other_certificate = {};
   std::string other_authority = {};
+  /// For tls_port::http: a client may come without a certificate. One that it shows must be of the authority.
+  bool certificate_optional = false;
 };
 
 /// The table of the cluster file that names the files, for messages.
@@ -54,8 +56,9 @@ public:
   /// Reads the files again. After an error, as for read(), the former content stays in use.
   result<void> refresh();
 
-  /// For one connection, without a socket. Null if memory is exhausted.
-  ssl_pointer new_connection() const;
+  /// For one connection, without a socket. Null if memory is exhausted. As a server it agrees to the
+  /// protocol `alpn`, a string literal, and refuses clients that offer only others (RFC 7301).
+  ssl_pointer new_connection(const char* alpn = nullptr) const;
 
   /// Unix time in seconds at which the certificate ends, or its authority if that is earlier.
   std::int64_t expires() const;

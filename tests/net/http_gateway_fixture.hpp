@@ -102,6 +102,7 @@ protected:
     options.api = std::move(api);
     options.hosts = std::move(hosts);
     options.limits = limits;
+    options.budget = budget;
     options.cluster = cluster;
     auto bound = http_gateway::bind(std::move(options), std::make_shared<prometheus::Registry>());
     ASSERT_TRUE(bound) << bound.error().detail;
@@ -139,6 +140,7 @@ protected:
   }
 
   server_limits limits; ///< for start()
+  std::shared_ptr<node_budget> budget = std::make_shared<node_budget>();
   std::shared_ptr<known_cluster> cluster = std::make_shared<known_cluster>();
   caf::actor_system_config config;
   caf::actor_system system{config};

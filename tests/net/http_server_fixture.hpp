@@ -97,7 +97,7 @@ protected:
   }
   void start(server_limits limits = {}) {
     if (GetParam() == scheme::https) credentials = tls_credentials::read(files).value();
-    auto listening = http_server::listen(context, handler, "127.0.0.1", 0, limits, credentials);
+    auto listening = http_server::listen(context, handler, "127.0.0.1", 0, limits, budget, credentials);
     ASSERT_TRUE(listening) << listening.error().detail;
     server = std::move(*listening);
     handler.server = server.get();
@@ -167,6 +167,7 @@ protected:
   std::shared_ptr<tls_credentials> credentials;
   boost::asio::io_context context{1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{context.get_executor()};
+  std::shared_ptr<node_budget> budget = std::make_shared<node_budget>();
   fake_handler handler;
   std::unique_ptr<http_server> server;
   std::thread thread;

@@ -112,9 +112,8 @@ TEST_P(http_server_test, closes_a_connection_whose_client_does_not_read) {
 }
 
 TEST_P(http_server_test, refuses_connections_beyond_the_limit) {
-  server_limits limits;
-  limits.connections_max = 200;
-  start(limits);
+  budget->connections_max = 200;
+  start();
   std::vector<std::unique_ptr<http_client>> clients;
   for (int i = 0; i < 200; ++i) {
     clients.push_back(std::make_unique<http_client>(address()));
@@ -138,10 +137,9 @@ TEST_P(http_server_test, refuses_connections_beyond_the_limit) {
 }
 
 TEST_P(http_server_test, refuses_requests_beyond_the_limits) {
-  server_limits limits;
-  limits.in_flight_max = 2;
-  limits.memory_bytes_max = 10'000;
-  start(limits);
+  budget->in_flight_max = 2;
+  budget->memory.max = 10'000;
+  start();
   http_client client{address()};
   client.send(get("/hold/1") + get("/hold/2") + get("/3") + get("/4"));
   auto held = handler.take(2);
@@ -187,16 +185,15 @@ TEST_P(http_server_test, stops_reading_while_responses_are_unwritten) {
 }
 
 TEST_P(http_server_test, refuses_bodies_and_large_responses_while_the_memory_is_full) {
-  server_limits limits;
-  limits.memory_bytes_max = 6 * 1024 * 1024;
-  start(limits);
+  budget->memory.max = 6 * 1024 * 1024;
+  start();
   {
     http_client slow{address()};
     slow.shrink_receive_buffer();
     slow.send(get("/large"));
     ASSERT_TRUE(eventually([](const server_counters& now) { return now.memory_bytes > 0; }));
     bool fits = true;
-    on_server([&] { fits = server->can_hold(http_server::small_answer + 1); });
+    on_server([&] { fits = budget->memory.can_hold(memory_budget::small_answer + 1); });
     EXPECT_FALSE(fits);
     EXPECT_EQ(refusal_of(put("/a", "x")), 503u);
     http_client other{address()};

@@ -235,15 +235,16 @@ TEST_P(http_server_test, queued_handlers_do_not_use_a_destroyed_server) {
 
 TEST_P(http_server_test, reports_why_it_cannot_listen) {
   start();
-  const auto second = http_server::listen(context, handler, "127.0.0.1", server->port(), {});
+  const auto second = http_server::listen(context, handler, "127.0.0.1", server->port(), {}, budget);
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, errc::locked);
   EXPECT_EQ(second.error().detail,
             "the HTTP address 127.0.0.1:" + std::to_string(server->port()) + " is in use by another process");
-  const auto unknown = http_server::listen(context, handler, "no.such.host.invalid", 0, {});
+  const auto unknown = http_server::listen(context, handler, "no.such.host.invalid", 0, {}, budget);
   ASSERT_FALSE(unknown);
   EXPECT_NE(unknown.error().code, errc::locked) << "which one depends on the name server";
-  EXPECT_EQ(http_server::listen(context, handler, "192.0.2.1", 0, {}).error().code, errc::unavailable);
+  EXPECT_EQ(http_server::listen(context, handler, "192.0.2.1", 0, {}, budget).error().code,
+            errc::unavailable);
 }
 
 INSTANTIATE_TEST_SUITE_P(, http_server_test, ::testing::Values(scheme::http, scheme::https), scheme_name);

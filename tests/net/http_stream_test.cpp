@@ -191,7 +191,7 @@ TEST_P(http_stream_test, a_client_that_reads_slowly_gets_no_further_part) {
   const auto token = open(client);
   on_server([&] {
     EXPECT_EQ(server->counters().memory_bytes, 0u);
-    const auto shared = server->share(std::string{huge});
+    const auto shared = budget->share(std::string{huge});
     server->stream(token, http_body{shared});
     EXPECT_EQ(server->counters().memory_bytes, huge.size());
   });

@@ -62,9 +62,8 @@ TEST_P(http_tls_test, a_handshake_has_the_time_of_a_header) {
 }
 
 TEST_P(http_tls_test, draining_does_not_wait_for_handshakes) {
-  server_limits limits;
-  limits.connections_max = 1;
-  start(limits);
+  budget->connections_max = 1;
+  start();
   http_client accepted{server->port()};
   http_client refused{server->port()};
   ASSERT_TRUE(eventually([](auto now) { return now.connections == 2; }));

@@ -143,8 +143,8 @@ TEST_F(http_watch_test, a_reconnection_that_is_refused_for_now_is_told_to_retry)
 }
 
 TEST_F(http_watch_test, a_reconnection_beyond_the_limits_is_told_to_retry) {
-  limits.connections_max = 2;
-  limits.in_flight_max = 1;
+  budget->connections_max = 2;
+  budget->in_flight_max = 1;
   limits.linger_timeout = 10s;
   start();
   http_client busy{gateway->port()};

@@ -71,7 +71,7 @@ watch_result put_at(std::uint64_t revision) {
 class watch_streams_test : public ::testing::Test {
 protected:
   void begin(std::uint64_t sequence, const watch_result& first, const watch_request& wanted = {}) {
-    streams.begin({0, 0, sequence, 0}, std::make_unique<const watch_request>(wanted), first, {});
+    streams.begin({{}, sequence, 0}, std::make_unique<const watch_request>(wanted), first, {});
   }
   void taken(std::uint64_t sequence) { streams.on_stream_taken(out.ids.at(sequence), now); }
   void answer(std::uint64_t id, const answer_body& body) {

@@ -44,7 +44,8 @@ MAY_INCLUDE = {
 SUBFOLDER_MAY_INCLUDE = {
     # The HTTP server knows no routes, and the routes know no actors. The gateway joins both.
     "net/json": (),
-    "net/http": ("net/json", "net/tls"),
+    "net/transport": ("net/tls",),
+    "net/http": ("net/json", "net/transport"),
     "net/api": ("net/http", "net/json", "net/secrets"),
     "net/gateway": ("net/api", "net/http", "net/json", "net/secrets"),
     "net/embedding": (),

@@ -1,7 +1,8 @@
-#include "net/http/tls_session.hpp"
+#include "net/transport/tls_session.hpp"
 
 #include <boost/asio/post.hpp>
 #include <openssl/err.h>
+#include <openssl/x509.h>
 
 #include <sys/socket.h>
 
@@ -41,7 +42,7 @@ void tls_session::attempt_when(wait_type ready, Call call, handler done) {
 /// data for its caller or the socket is empty, so one client could decide how long the others wait.
 const BIO_METHOD* tls_session::socket_method() {
   static const BIO_METHOD* const method = [] {
-    auto* made = ::BIO_meth_new(BIO_TYPE_SOURCE_SINK, "socket of an HTTP connection");
+    auto* made = ::BIO_meth_new(BIO_TYPE_SOURCE_SINK, "socket of a client");
     if (!made) return made;
     ::BIO_meth_set_read(made, [](BIO* bio, char* into, int size) {
       return static_cast<tls_session*>(::BIO_get_data(bio))->receive(bio, into, size);
@@ -89,7 +90,7 @@ void tls_session::handshake(handler done) {
     if (!ec) socket_.non_blocking(true, ec);
     if (!ec && !attach_socket()) ec = asio::error::no_memory;
     if (ec) return done(ec, 0);
-    // Many clients close without close_notify. HTTP notices by itself that a request was cut off.
+    // Many clients close without close_notify. Protocols notice by themselves that a request was cut off.
     ::SSL_set_options(ssl_.get(), SSL_OP_IGNORE_UNEXPECTED_EOF);
     ::SSL_set_mode(ssl_.get(), SSL_MODE_RELEASE_BUFFERS);
     ::SSL_set_read_ahead(ssl_.get(), 1); // one system call for a record, instead of two
@@ -139,6 +140,21 @@ void tls_session::write(std::span<const asio::const_buffer> buffers, handler don
 void tls_session::finish() {
   if (ssl_ && !failed_ && ::SSL_is_init_finished(ssl_.get()) == 1 && socket_.is_open())
     ::SSL_shutdown(ssl_.get());
+}
+
+std::optional<std::string> tls_session::client_name() const {
+  const auto* certificate = ssl_ ? ::SSL_get0_peer_certificate(ssl_.get()) : nullptr;
+  if (!certificate || ::SSL_get_verify_result(ssl_.get()) != X509_V_OK) return std::nullopt;
+  const auto* subject = ::X509_get_subject_name(certificate);
+  const int at = ::X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
+  if (at < 0 || ::X509_NAME_get_index_by_NID(subject, NID_commonName, at) >= 0) return std::nullopt;
+  unsigned char* text = nullptr;
+  const int size =
+      ::ASN1_STRING_to_UTF8(&text, ::X509_NAME_ENTRY_get_data(::X509_NAME_get_entry(subject, at)));
+  if (size < 0) return std::nullopt;
+  std::string name(text, text + size);
+  OPENSSL_free(text);
+  return name;
 }
 
 } // namespace troupe::net

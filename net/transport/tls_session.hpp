@@ -1,6 +1,6 @@
 #pragma once
 
-// TLS on the socket of one HTTP connection. OpenSSL reads and writes the socket itself, and Asio only waits
+// TLS on the socket of one connection. OpenSSL reads and writes the socket itself, and Asio only waits
 // until it is ready. Asio's own ssl::stream is not used: it holds four buffers of 17 KB for every connection,
 // also for an idle watcher, it cannot peek, and a read of it cannot be aborted safely.
 
@@ -9,7 +9,9 @@
 #include <boost/asio/ip/tcp.hpp>
 
 #include <functional>
+#include <optional>
 #include <span>
+#include <string>
 
 namespace troupe::net {
 
@@ -37,6 +39,9 @@ public:
   void write(std::span<const boost::asio::const_buffer> buffers, handler done);
   /// Tells the client that nothing follows (close_notify), if that needs no waiting.
   void finish();
+  /// The common name in the client's verified certificate. None without a certificate, or unless it has
+  /// exactly one such name.
+  std::optional<std::string> client_name() const;
 
 private:
   using wait_type = boost::asio::socket_base::wait_type;

@@ -1,0 +1,62 @@
+#include "net/transport/connection.hpp"
+
+#include <poll.h>
+
+#include <algorithm>
+
+namespace troupe::net {
+
+connection::connection(accepted_socket&& accepted)
+    : owner_(accepted.owner), socket_(std::move(accepted.socket)), id_(accepted.id),
+      surplus_(accepted.surplus) {}
+
+/// Asks the system, because a protocol does not read while it has no room for requests.
+bool connection::client_has_closed() {
+  pollfd state{socket_.native_handle(), POLLRDHUP, 0};
+  return ::poll(&state, 1, 0) > 0;
+}
+
+std::string connection::client_address() const {
+  namespace ip = boost::asio::ip;
+  error_code gone;
+  const auto address = socket_.remote_endpoint(gone).address();
+  if (gone) return {};
+  if (address.is_v4()) return address.to_string();
+  if (address.to_v6().is_v4_mapped()) return ip::make_address_v4(ip::v4_mapped, address.to_v6()).to_string();
+  auto bytes = address.to_v6().to_bytes();
+  std::fill(bytes.begin() + 8, bytes.end(), 0);
+  return ip::address_v6{bytes}.to_string() + "/64";
+}
+
+void connection::handshake(std::function<void(error_code)> done) {
+  tls_ = std::make_unique<tls_session>(socket_, owner_.options_.tls->new_connection(owner_.options_.alpn));
+  tls_->handshake([this, done = std::move(done)](error_code ec, std::size_t) {
+    if (ec && !closed_) {
+      if (ec != boost::asio::error::eof) ++owner_.counters_.handshakes_failed;
+      tls_.reset();
+    }
+    done(ec);
+  });
+}
+
+void connection::cancel() {
+  error_code ignored;
+  socket_.cancel(ignored);
+}
+
+void connection::finish_sending() {
+  finished_ = true;
+  if (tls_) tls_->finish();
+  error_code ignored;
+  socket_.shutdown(boost::asio::ip::tcp::socket::shutdown_send, ignored);
+}
+
+void connection::close_socket(bool writing) {
+  if (std::exchange(closed_, true)) return;
+  if (tls_ && !writing && !finished_) tls_->finish();
+  error_code ignored;
+  socket_.close(ignored);
+  owner_.remove(id_);
+}
+
+} // namespace troupe::net

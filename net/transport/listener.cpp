@@ -1,0 +1,180 @@
+#include "net/transport/listener.hpp"
+
+#include "net/transport/connection.hpp"
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+
+namespace troupe::net {
+
+namespace asio = boost::asio;
+using asio::ip::tcp;
+using boost::system::error_code;
+
+namespace {
+
+/// Pause after a failed accept. Without file descriptors, an immediate retry would fail again and keep the
+/// CPU busy.
+constexpr std::chrono::milliseconds accept_pause{100};
+
+result<tcp::endpoint> resolve(asio::io_context& context, const listener_options& options) {
+  error_code ec;
+  if (const auto address = asio::ip::make_address(options.host, ec); !ec)
+    return tcp::endpoint{address, options.port};
+  tcp::resolver resolver{context};
+  const auto found = resolver.resolve(options.host, std::to_string(options.port), tcp::resolver::passive, ec);
+  if (ec || found.empty()) {
+    const auto passing = ec == asio::error::host_not_found_try_again;
+    const auto what = "the " + options.protocol + " address " + options.host;
+    return error{passing ? errc::unavailable : errc::invalid_argument,
+                 what + " cannot be resolved: " + ec.message()};
+  }
+  for (const auto& entry : found)
+    if (entry.endpoint().address().is_v4()) return entry.endpoint();
+  return found.begin()->endpoint();
+}
+
+error cannot_listen(const listener_options& options, const error_code& why) {
+  const auto what =
+      "the " + options.protocol + " address " + options.host + ":" + std::to_string(options.port);
+  if (why == asio::error::address_in_use) return {errc::locked, what + " is in use by another process"};
+  const auto passing = why == boost::system::errc::address_not_available;
+  return {passing ? errc::unavailable : errc::invalid_argument,
+          "cannot listen on " + what + ": " + why.message()};
+}
+
+} // namespace
+
+struct listener::sockets {
+  explicit sockets(asio::io_context& loop)
+      : context(loop), acceptor(loop), accept_timer(loop), sweep_timer(loop) {}
+
+  asio::io_context& context;
+  tcp::acceptor acceptor;
+  asio::steady_timer accept_timer;
+  asio::steady_timer sweep_timer;
+};
+
+result<std::shared_ptr<listener>> listener::bind(asio::io_context& context, listener_options options,
+                                                 std::shared_ptr<node_budget> budget) {
+  const auto endpoint = resolve(context, options);
+  if (!endpoint) return endpoint.error();
+  auto bound = std::make_unique<sockets>(context);
+  auto& acceptor = bound->acceptor;
+  error_code ec;
+  acceptor.open(endpoint->protocol(), ec);
+  // Without this option a restarted node cannot listen while old connections are in TIME_WAIT.
+  if (!ec) acceptor.set_option(tcp::acceptor::reuse_address{true}, ec);
+  if (!ec) acceptor.bind(*endpoint, ec);
+  if (!ec) acceptor.listen(asio::socket_base::max_listen_connections, ec);
+  if (!ec) options.port = acceptor.local_endpoint(ec).port();
+  if (ec) return cannot_listen(options, ec);
+  return std::shared_ptr<listener>{new listener{std::move(bound), std::move(options), std::move(budget)}};
+}
+
+listener::listener(std::unique_ptr<sockets> bound, listener_options options,
+                   std::shared_ptr<node_budget> budget)
+    : sockets_(std::move(bound)), options_(std::move(options)), budget_(std::move(budget)) {}
+
+listener::~listener() = default;
+
+void listener::start() {
+  accept();
+  sweep();
+}
+
+void listener::drain() {
+  stop_accepting();
+  for_each([](connection& each) { each.drain(); });
+}
+
+void listener::close() {
+  closed_ = true;
+  stop_accepting();
+  for_each([](connection& each) { each.close(); });
+  sockets_->sweep_timer.cancel();
+}
+
+void listener::for_each(const std::function<void(connection&)>& action) {
+  // The copy keeps a connection alive that leaves the table.
+  for (const auto& entry : table_)
+    if (const auto open = entry.open) action(*open);
+}
+
+void listener::accept() {
+  sockets_->acceptor.async_accept([this, self = shared_from_this()](error_code ec, tcp::socket socket) {
+    if (ec == asio::error::operation_aborted || !accepting_) return;
+    if (ec) return accept_later();
+    add({std::move(socket), *this});
+    accept();
+  });
+}
+
+void listener::accept_later() {
+  sockets_->accept_timer.expires_after(accept_pause);
+  sockets_->accept_timer.async_wait([this, self = shared_from_this()](error_code ec) {
+    if (!ec && accepting_) accept();
+  });
+}
+
+void listener::stop_accepting() {
+  accepting_ = false;
+  error_code ignored;
+  sockets_->acceptor.close(ignored);
+  sockets_->accept_timer.cancel();
+}
+
+void listener::add(accepted_socket&& accepted) {
+  ++counters_.accepted;
+  accepted.surplus = budget_->connections >= budget_->connections_max;
+  if (accepted.surplus) ++counters_.refused;
+  if (budget_->connections >= budget_->connections_max + surplus_max) return;
+  error_code ignored;
+  accepted.socket.set_option(tcp::no_delay{true}, ignored);
+  if (free_.empty()) {
+    free_.push_back(static_cast<std::uint32_t>(table_.size()));
+    table_.emplace_back();
+  }
+  auto& entry = table_[free_.back()];
+  accepted.id = {free_.back(), ++entry.generation};
+  free_.pop_back();
+  const auto made = options_.make_connection(std::move(accepted));
+  entry.open = made;
+  ++counters_.connections;
+  ++budget_->connections;
+  made->start();
+}
+
+void listener::remove(connection_id id) {
+  free_.push_back(id.slot);
+  --counters_.connections;
+  --budget_->connections;
+  table_[id.slot].open.reset();
+}
+
+void listener::proceed_later(std::shared_ptr<connection> waiting) {
+  to_proceed_.push_back(std::move(waiting));
+  if (to_proceed_.size() > 1) return;
+  asio::post(sockets_->context, [this, self = shared_from_this()] {
+    proceeding_.swap(to_proceed_);
+    for (const auto& each : proceeding_) {
+      each->proceeds_later_ = false;
+      if (!each->closed()) each->proceed();
+    }
+    proceeding_.clear();
+  });
+}
+
+void listener::sweep() {
+  sockets_->sweep_timer.expires_after(options_.sweep_interval);
+  sockets_->sweep_timer.async_wait([this, self = shared_from_this()](error_code ec) {
+    if (ec || closed_) return;
+    options_.on_sweep();
+    const auto now = connection::clock::now();
+    for_each([now](connection& each) { each.check_deadlines(now); });
+    sweep();
+  });
+}
+
+} // namespace troupe::net

@@ -1,0 +1,32 @@
+#pragma once
+
+#include "config/limit_settings.hpp"
+#include "net/transport/memory_budget.hpp"
+
+#include <memory>
+#include <string>
+
+namespace troupe::net {
+
+/// Bytes that any number of connections send without a copy.
+using shared_bytes = std::shared_ptr<const std::string>;
+
+/// What clients may take of a node. All ports share one, so that a further protocol adds nothing to the
+/// limits. Owned by shared pointers; for the thread of the event loop.
+struct node_budget : std::enable_shared_from_this<node_budget> {
+  memory_budget memory{0, config::default_limits.requests_in_flight_bytes};
+  std::size_t in_flight_max = config::default_limits.requests_in_flight; ///< requests without an answer
+  std::size_t connections_max = config::default_limits.connections;
+  std::size_t connections = 0; ///< open
+
+  /// The bytes are counted in the memory once, until the last pointer to them is gone.
+  shared_bytes share(std::string&& bytes) {
+    memory.used += bytes.size();
+    return {new std::string{std::move(bytes)}, [self = shared_from_this()](const std::string* shared) {
+              self->memory.used -= shared->size();
+              delete shared;
+            }};
+  }
+};
+
+} // namespace troupe::net

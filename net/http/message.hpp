@@ -101,7 +101,8 @@ struct http_response {
   std::string headers;           ///< further header lines, each ended by CRLF
   http_body body;
   cache_control caching = cache_control::no_store;
-  bool close = false; ///< close the connection after this response
+  bool close = false;              ///< close the connection after this response
+  std::uint32_t retry_after_s = 0; ///< the header Retry-After; 0: none
 };
 
 } // namespace troupe::net

@@ -2,8 +2,6 @@
 
 #include "net/json/text.hpp"
 
-#include <algorithm>
-
 namespace troupe::net {
 
 http_response problem(const problem_kind& kind, std::string_view detail, std::string headers,
@@ -22,10 +20,9 @@ http_response problem(const problem_kind& kind, std::string_view detail, std::st
 }
 
 http_response unavailable(const problem_kind& kind, std::string_view detail, std::uint32_t retry_after_ms) {
-  std::string header = "Retry-After: ";
-  append_number(header, std::max<std::uint64_t>(1, (std::uint64_t{retry_after_ms} + 999) / 1000));
-  header += "\r\n";
-  return problem(kind, detail, std::move(header));
+  auto response = problem(kind, detail);
+  response.retry_after_s = retry_after_ms == 0 ? 1 : (retry_after_ms - 1) / 1000 + 1;
+  return response;
 }
 
 } // namespace troupe::net

@@ -2,23 +2,13 @@
 
 #include "net/json/text.hpp"
 
+#include <algorithm>
+
 namespace troupe::net {
-
-namespace {
-
-std::uint64_t retry_after_seconds(std::string_view headers) {
-  constexpr std::string_view name = "Retry-After: ";
-  const auto at = headers.find(name);
-  if (at == std::string_view::npos) return 1;
-  headers.remove_prefix(at + name.size());
-  return parse_u64(headers.substr(0, headers.find('\r'))).value_or(1);
-}
-
-} // namespace
 
 http_response reconnect_later(const http_response& refusal, std::uint64_t last_event_id) {
   std::string body;
-  append_field(body, "retry: ", retry_after_seconds(refusal.headers) * 1'000);
+  append_field(body, "retry: ", std::max<std::uint64_t>(refusal.retry_after_s, 1) * 1'000);
   // By the standard, an empty line without an id before it makes the client forget its last one.
   append_field(body, "\nid: ", last_event_id);
   body += "\n: ";

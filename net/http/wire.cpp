@@ -42,6 +42,10 @@ void append_head(std::string& out, const http_response& response, connection_hea
   out += cache_header(response.caching);
   out += common;
   out += response.headers;
+  if (response.retry_after_s != 0) {
+    append_field(out, "Retry-After: ", std::uint64_t{response.retry_after_s});
+    out += "\r\n";
+  }
   // A 304 has no body. Its Content-Length would have to be that of the 200 response (RFC 9110 §8.6).
   if (framing == body_framing::chunks) {
     out += "Transfer-Encoding: chunked\r\n";

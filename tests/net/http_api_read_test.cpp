@@ -230,7 +230,7 @@ TEST_F(http_api_test, renders_refusals_of_the_node) {
     const auto response = renderer.render(refusal{one.kind, 1'200, "because"});
     expect_problem(response, one.status, one.slug);
     if (one.status == 503 || one.status == 507)
-      EXPECT_EQ(response.headers, "Retry-After: 2\r\n");
+      EXPECT_EQ(response.retry_after_s, 2u);
     else
       EXPECT_EQ(response.headers, "");
   }
@@ -295,7 +295,7 @@ TEST_F(http_api_test, is_ready_when_a_linearizable_read_works) {
   for (auto kind : {refusal_kind::no_leader, refusal_kind::timed_out, refusal_kind::stopping}) {
     const auto response = call.renderer.render(refusal{kind, 0, "not now"});
     expect_problem(response, 503, "not-ready");
-    EXPECT_EQ(response.headers, "Retry-After: 1\r\n");
+    EXPECT_EQ(response.retry_after_s, 1u);
   }
   expect_problem(call.renderer.render_lost(false), 503, "not-ready");
 }

@@ -1,7 +1,8 @@
 #include "actors/client_endpoint_actor.hpp"
 
 #include "actors/client_endpoint_outdated.hpp"
-#include "command/access_archive.hpp"
+#include "command/answer_size.hpp"
+#include "command/request_limits.hpp"
 #include "config/member.hpp"
 
 #include <spdlog/spdlog.h>
@@ -36,9 +37,8 @@ std::optional<refusal> check(const client_endpoint_options& o, request& r) {
   if (auto bad = check_names(r)) return bad;
   auto* write = std::get_if<write_request>(&r.body);
   if (!write) return std::nullopt;
-  auto decoded = decode_command(write->command.view());
+  auto decoded = decode_checked(write->command.view(), o.bounds);
   if (!decoded) return invalid(decoded.error());
-  if (auto valid = validate(*decoded, o.bounds); !valid) return invalid(valid.error());
   if (auto* values = std::get_if<transaction>(&decoded->body); values && o.review)
     write->warnings = o.review(*values, {});
   return std::nullopt;
@@ -55,36 +55,8 @@ using client = client_endpoint_state::client;
 /// Answers travel in messages of about this size.
 constexpr std::size_t message_bytes = 1u << 20;
 
-std::size_t bytes_of(const answer& a) {
-  std::size_t bytes = 128;
-  if (auto* written = std::get_if<command_result>(&a.body)) {
-    bytes += encoded_size(*written);
-    for (auto& warning : written->warnings)
-      bytes += warning.size();
-  } else if (auto* read = std::get_if<query_result>(&a.body)) {
-    bytes += read->leases.size() * sizeof(lease_status);
-    for (auto& item : read->items)
-      bytes += item.key.size() + item.value.size() + 64;
-  } else if (auto* listing = std::get_if<access_listing>(&a.body)) {
-    bytes += encode(*listing).size();
-  } else if (auto* part = std::get_if<backup_part>(&a.body)) {
-    bytes += part->bytes.size();
-  } else if (auto* seen = std::get_if<watch_result>(&a.body); seen && seen->events) {
-    for (auto& events : *seen->events)
-      for (auto& e : events.changes)
-        bytes += e.now.key.size() + e.now.value.size() + (e.before ? e.before->value.size() : 0) + 128;
-  } else if (auto* found = std::get_if<search_result>(&a.body)) {
-    for (auto& hit : found->hits) {
-      bytes += hit.key.size() + hit.value.size() + 64;
-      for (auto& snippet : hit.highlights)
-        bytes += snippet.text.size() + 8 * snippet.marks.size() + 64;
-    }
-  }
-  return bytes;
-}
-
 void hold(client& c, answer a, bool open) {
-  auto bytes = bytes_of(a);
+  auto bytes = estimate_size(a.body).total();
   c.held_bytes += bytes;
   c.held.push_back({std::move(a), bytes, open});
 }
@@ -126,18 +98,6 @@ void acknowledge(client& c, std::uint64_t taken) {
     c.unacknowledged_bytes -= c.unacknowledged.front();
     c.unacknowledged.pop_front();
   }
-}
-
-/// A page holds no more than this node's limits allow, whatever the client asked for; query_result::more
-/// tells the client.
-void limit_page(const client_endpoint_options& o, request& r) {
-  auto* read = std::get_if<read_request>(&r.body);
-  if (auto* keys = read ? std::get_if<lease_keys_query>(&read->body) : nullptr)
-    keys->limit = std::min(keys->limit, o.range_items_max);
-  auto* range = read ? std::get_if<range_query>(&read->body) : nullptr;
-  if (!range) return;
-  range->limit = std::min(range->limit, o.range_items_max);
-  range->bytes_max = std::min(range->bytes_max, o.range_bytes_max);
 }
 
 /// Forgets the client that has been here longest without being served, so that clients without a valid token
@@ -223,7 +183,8 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
       hold(*client, {r.id, std::move(*why)}, false);
       continue;
     }
-    limit_page(s.options, r);
+    if (auto* read = std::get_if<read_request>(&r.body))
+      limit_page(*read, {s.options.range_items_max, s.options.range_bytes_max});
     r.timeout_ms = std::min(r.timeout_ms, s.options.timeout_ms_max);
     auto id = ++s.last_id;
     s.open.emplace(id, client_endpoint_state::open_request{caf::actor_cast<caf::actor_addr>(sender), r.id});

@@ -2,6 +2,7 @@
 
 #include "base/excess.hpp"
 #include "command/limits.hpp"
+#include "command/request_limits.hpp"
 #include "net/api/problems.hpp"
 
 #include <openssl/evp.h>
@@ -75,15 +76,12 @@ parsed<http_call> write_call(route_request& request, decltype(command::body)&& w
     fingerprint(request.http, request.target, stamp);
     proposed.idempotency = std::move(stamp);
   }
-  if (auto valid = validate(proposed, request.options.bounds); !valid) {
-    const auto& why = valid.error();
+  auto encoded = encode_checked(proposed, request.options.bounds);
+  if (!encoded) {
+    const auto& why = encoded.error();
     return problem(why.code == errc::too_large ? problems::too_large : problems::bad_body, why.detail);
   }
-  auto encoded = encode_command(proposed);
-  if (encoded.size() > request.options.bounds.command_bytes_max)
-    return problem(problems::too_large,
-                   describe_excess("the command", encoded.size(), request.options.bounds.command_bytes_max));
-  return http_call{write_request{std::move(encoded), *embed, warnings_for(request, proposed)},
+  return http_call{write_request{std::move(*encoded), *embed, warnings_for(request, proposed)},
                    request.options.timeout_ms, std::move(renderer)};
 }
 

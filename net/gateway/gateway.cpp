@@ -1,7 +1,7 @@
 #include "net/gateway/gateway.hpp"
 
+#include "command/answer_size.hpp"
 #include "net/api/watch.hpp"
-#include "net/gateway/answer_size.hpp"
 #include "net/gateway/metrics.hpp"
 #include "net/gateway/password_checks.hpp"
 #include "net/gateway/slow_requests.hpp"
@@ -315,7 +315,7 @@ private:
         applied->results.clear();
         applied->truncated = true;
       }
-    } else if (!can_hold(bytes_read(body))) {
+    } else if (!can_hold(estimate_size(body).content)) {
       return unavailable(problems::overloaded, "too many answers of this node wait to be taken", 1'000);
     }
     return renderer.render(body);

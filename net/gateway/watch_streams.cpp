@@ -1,6 +1,6 @@
 #include "net/gateway/watch_streams.hpp"
 
-#include "net/gateway/answer_size.hpp"
+#include "command/answer_size.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -75,7 +75,7 @@ void watch_streams::ask(stream& one, clock::time_point now) {
 }
 
 void watch_streams::write(stream& one, const watch_result& result, clock::time_point now) {
-  if (!find_text(watch_view{*one.wanted}, result) && !outlet_.can_hold(bytes_of(result)))
+  if (!find_text(watch_view{*one.wanted}, result) && !outlet_.can_hold(estimate_size(result).content))
     return pause(one, 1'000, now);
   one.refused_since = {};
   one.until = std::max(one.until, result.revision);

@@ -132,8 +132,8 @@ public:
     add_to_batch({id, timeout, std::move(call->body), call->from});
   }
 
-  void on_stream_taken(std::uint32_t id) override { streams_.on_stream_taken(id, clock::now()); }
-  void on_stream_ended(std::uint32_t id) override { streams_.on_stream_ended(id); }
+  void on_stream_taken(std::uint64_t id) override { streams_.on_stream_taken(id, clock::now()); }
+  void on_stream_ended(std::uint64_t id) override { streams_.on_stream_ended(id); }
   std::optional<std::uint64_t> resumed_event(const http_request& http) const override {
     return resumed_watch(http);
   }

@@ -181,8 +181,7 @@ void http_connection::dispatch() {
   pipeline_.push_back(std::move(next));
   if (overloaded) return;
   ++counters.in_flight;
-  ++running_;
-  unsafe_runs_ = !is_safe(request.method);
+  order_.started(!is_safe(request.method));
   shared_.handler.on_request(std::move(request), token);
 }
 
@@ -234,7 +233,7 @@ void http_connection::refuse_parse_error(error_code ec) {
 
 void http_connection::complete(std::uint64_t sequence, http_response&& response) {
   auto& done = slot_of(sequence);
-  --running_;
+  order_.answered();
   respond(done, std::move(response));
   done.counted = true;
   count_unwritten(done.response.body.size());

@@ -6,6 +6,7 @@
 // responses to those before it, and those behind it wait for its own.
 // Includes Asio, so only the sources in net/http may include this header.
 
+#include "net/frontend/request_order.hpp"
 #include "net/http/parser.hpp"
 #include "net/http/server.hpp"
 #include "net/http/wire.hpp"
@@ -40,7 +41,8 @@ public:
   void start() override;
   void complete(std::uint64_t sequence, http_response&& response);
   /// As http_server::begin_stream.
-  bool begin_stream(std::uint64_t sequence, http_response&& first, std::uint32_t id);
+  bool begin_stream(std::uint64_t sequence, http_response&& first, std::uint64_t id,
+                    http_stream_handler& writer);
   void stream(std::uint64_t sequence, http_body&& part, bool last);
   /// Starts the request whose turn has come, and writes what is ready.
   void proceed() override;
@@ -66,7 +68,8 @@ private:
     bool stream = false;
     bool open = false;  ///< a stream to which the handler can still write
     bool begun = false; ///< a stream whose head has been written, but not its end
-    std::uint32_t stream_id = 0;
+    std::uint64_t stream_id = 0;
+    http_stream_handler* writer = nullptr;      ///< of a stream
     std::optional<std::uint64_t> resumed_event; ///< http_handler::resumed_event
     http_response response;                     ///< of a stream: the body is the next part
   };
@@ -91,8 +94,7 @@ private:
   bool request_waits() const { return parser_ && parser_->is_done(); }
   /// Whether such a request may start.
   bool its_turn() const {
-    return request_waits() && !read_ended_ &&
-           (running_ == 0 || (!unsafe_runs_ && is_safe(parser_->request().method)));
+    return request_waits() && !read_ended_ && order_.may_start(!is_safe(parser_->request().method));
   }
   void dispatch();
   std::optional<std::uint64_t> resumed_event() const;
@@ -139,8 +141,7 @@ private:
   std::size_t header_bytes_ = 0;         ///< of this request, parsed so far
   std::deque<slot> pipeline_;
   std::uint64_t front_sequence_ = 0; ///< of pipeline_.front()
-  std::size_t running_ = 0;          ///< requests that the handler has not answered
-  bool unsafe_runs_ = false;         ///< the newest of them has an unsafe method, and so is the only one
+  request_order order_;
 
   std::size_t unwritten_bytes_ = 0; ///< response bodies in the pipeline and in the current write
   std::size_t writing_bytes_ = 0;   ///< response bodies in the current write

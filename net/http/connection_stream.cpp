@@ -6,12 +6,14 @@ namespace troupe::net {
 
 namespace asio = boost::asio;
 
-bool http_connection::begin_stream(std::uint64_t sequence, http_response&& first, std::uint32_t id) {
+bool http_connection::begin_stream(std::uint64_t sequence, http_response&& first, std::uint64_t id,
+                                   http_stream_handler& writer) {
   auto& begins = slot_of(sequence);
-  --running_;
+  order_.answered();
   begins.response = std::move(first);
   begins.stream = begins.ready = true;
   begins.stream_id = id;
+  begins.writer = &writer;
   begins.open = !begins.head && !shared_.draining;
   if (begins.open) ++shared_.counters.in_flight; // until the responses before it are written
   flush_soon();
@@ -57,7 +59,7 @@ void http_connection::gather_part(slot& next) {
 void http_connection::on_part_written() {
   std::string{}.swap(text_);      // the stream may be silent for long
   if (writable()) return flush(); // the server drains
-  shared_.handler.on_stream_taken(pipeline_.front().stream_id);
+  pipeline_.front().writer->on_stream_taken(pipeline_.front().stream_id);
 }
 
 /// Releases the memory for input. Requests behind a stream stay with the system until it has ended.
@@ -91,7 +93,7 @@ void http_connection::abandon_streams() {
     each.open = false;
     each.ready = true;
     --(each.begun ? shared_.counters.streams : shared_.counters.in_flight);
-    shared_.handler.on_stream_ended(each.stream_id);
+    each.writer->on_stream_ended(each.stream_id);
   }
 }
 

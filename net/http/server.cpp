@@ -85,9 +85,11 @@ std::string http_server::client_address(request_token token) const {
   return open ? open->client_address() : std::string{};
 }
 
-bool http_server::begin_stream(request_token token, http_response&& first, std::uint32_t id) {
+bool http_server::begin_stream(request_token token, http_response&& first, std::uint64_t id,
+                               http_stream_handler* writer) {
   auto* open = impl_->answered(token);
-  return open && open->begin_stream(token.sequence, std::move(first), id);
+  return open &&
+         open->begin_stream(token.sequence, std::move(first), id, writer ? *writer : impl_->shared.handler);
 }
 
 void http_server::stream(request_token token, http_body&& part) {

@@ -45,23 +45,26 @@ struct request_token {
   std::size_t charge = 0;     ///< bytes of its body, counted in the memory until it is completed
 };
 
-/// Answers the requests of a server.
-///
-/// A response whose length is not known in advance is a stream, such as one of server-sent events. The
+/// A response whose length is not known in advance is a stream, such as one of server-sent events. Its
 /// handler writes one part of it at a time: the next one after on_stream_taken(). So the parts for a client
 /// that reads slowly do not pile up. `id` is what the handler gave to begin_stream().
-class http_handler {
+class http_stream_handler {
 public:
-  virtual ~http_handler() = default;
+  virtual ~http_stream_handler() = default;
+  /// The system has taken all that was written to the stream. The handler calls stream() or end_stream()
+  /// once, now or later.
+  virtual void on_stream_taken(std::uint64_t /*id*/) {}
+  /// The stream is over without end_stream(), because its connection has ended or the server drains. Must not
+  /// call the server.
+  virtual void on_stream_ended(std::uint64_t /*id*/) {}
+};
+
+/// Answers the requests of a server.
+class http_handler : public http_stream_handler {
+public:
   /// The handler must call complete(token, ...) or begin_stream(token, ...) exactly once, during this call or
   /// later, even if the connection has ended. Of one connection, only GET and HEAD are open at the same time.
   virtual void on_request(http_request&& request, request_token token) = 0;
-  /// The system has taken all that was written to the stream. The handler calls stream() or end_stream()
-  /// once, now or later.
-  virtual void on_stream_taken(std::uint32_t /*id*/) {}
-  /// The stream is over without end_stream(), because its connection has ended or the server drains. Must not
-  /// call the server.
-  virtual void on_stream_ended(std::uint32_t /*id*/) {}
   /// The last event that the client has, if the request resumes a stream of server-sent events. Temporary
   /// refusals of such a request are sent as net/http/reconnection.hpp says. Sees no body.
   virtual std::optional<std::uint64_t> resumed_event(const http_request&) const { return std::nullopt; }
@@ -101,8 +104,9 @@ public:
   std::string client_address(request_token token) const;
   /// In place of complete(): sends the head and the first part, which may be empty, of a stream. False if the
   /// response ends with them, because the client is gone or has sent a HEAD, or because the server drains;
-  /// then neither callback follows.
-  bool begin_stream(request_token token, http_response&& first, std::uint32_t id);
+  /// then neither callback follows. They go to `writer`; null: to the handler of the server.
+  bool begin_stream(request_token token, http_response&& first, std::uint64_t id,
+                    http_stream_handler* writer = nullptr);
   /// Writes the next part. The bytes of parts are counted in the memory only if they are from
   /// node_budget::share().
   void stream(request_token token, http_body&& part);

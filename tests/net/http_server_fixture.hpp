@@ -42,11 +42,11 @@ public:
     server->complete(token, std::move(response));
   }
 
-  void on_stream_taken(std::uint32_t id) override { note(taken, id); }
-  void on_stream_ended(std::uint32_t id) override { note(ended, id); }
+  void on_stream_taken(std::uint64_t id) override { note(taken, id); }
+  void on_stream_ended(std::uint64_t id) override { note(ended, id); }
 
   /// Waits until the list has an element, removes and returns the first one.
-  std::uint32_t next(std::vector<std::uint32_t>& ids) {
+  std::uint64_t next(std::vector<std::uint64_t>& ids) {
     std::unique_lock lock{mutex};
     if (!changed.wait_for(lock, 10s, [&] { return !ids.empty(); })) {
       ADD_FAILURE() << "no stream was taken, or ended";
@@ -69,11 +69,11 @@ public:
   std::mutex mutex;
   std::condition_variable changed;
   std::vector<std::pair<std::string, request_token>> held;
-  std::vector<std::uint32_t> taken; ///< streams, for each call of on_stream_taken()
-  std::vector<std::uint32_t> ended; ///< likewise
+  std::vector<std::uint64_t> taken; ///< streams, for each call of on_stream_taken()
+  std::vector<std::uint64_t> ended; ///< likewise
 
 private:
-  void note(std::vector<std::uint32_t>& ids, std::uint32_t id) {
+  void note(std::vector<std::uint64_t>& ids, std::uint64_t id) {
     std::lock_guard lock{mutex};
     ids.push_back(id);
     changed.notify_all();

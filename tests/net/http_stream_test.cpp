@@ -37,13 +37,13 @@ using namespace test;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-constexpr std::uint32_t id = 7; ///< of the stream in tests that have only one
+constexpr std::uint64_t id = 7; ///< of the stream in tests that have only one
 /// Far more than the buffers of the system can hold.
 const std::string huge(40 * 1024 * 1024, 'h');
 
 class http_stream_test : public http_server_test {
 protected:
-  bool begin(request_token token, std::string part, std::uint32_t stream = id) {
+  bool begin(request_token token, std::string part, std::uint64_t stream = id) {
     bool open = false;
     on_server([&] { open = server->begin_stream(token, {200, "text/event-stream", {}, part}, stream); });
     return open;

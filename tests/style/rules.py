@@ -45,7 +45,7 @@ SUBFOLDER_MAY_INCLUDE = {
     # The HTTP server knows no routes, and the routes know no actors. The gateway joins both.
     "net/json": (),
     "net/transport": ("net/tls",),
-    "net/http": ("net/json", "net/transport"),
+    "net/http": ("net/json", "net/transport", "net/frontend/request_order.hpp"),
     "net/api": ("net/http", "net/json", "net/secrets"),
     "net/gateway": ("net/api", "net/http", "net/json", "net/secrets"),
     "net/embedding": (),

@@ -1,7 +1,7 @@
-# troupe::http: the HTTP server and the routes, without CAF. troupe::http_gateway: the actor that runs them.
+# troupe::http: the HTTP server and the routes, without CAF. troupe::http_gateway: joins them with troupe::frontend.
 # troupe::http_embedder: the client of an external embedding service. troupe::middleman: CAF's network, TLS and the dialer.
 # troupe::tls: certificates, for HTTP and for peers. troupe::json: JSON forms of values. troupe::secrets: tokens and passwords.
-# troupe::transport: ports and connections of clients, for any protocol.
+# troupe::transport: ports and connections of clients, for any protocol. troupe::frontend: their requests, and the actor.
 
 set(docs_ui_dist ${CMAKE_CURRENT_SOURCE_DIR}/docs-ui/node_modules/swagger-ui-dist)
 if(NOT EXISTS ${docs_ui_dist}/swagger-ui-bundle.js)
@@ -28,7 +28,10 @@ troupe_library(secrets FOLDERS secrets LINKS troupe::command OpenSSL::Crypto ${A
 troupe_library(http FOLDERS api http SOURCES ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp
   LINKS troupe::json troupe::secrets troupe::transport Boost::url OpenSSL::Crypto)
 
-troupe_library(http_gateway FOLDERS gateway LINKS troupe::http troupe::messages prometheus-cpp::core spdlog::spdlog)
+troupe_library(frontend FOLDERS frontend
+  LINKS troupe::json troupe::secrets troupe::transport troupe::messages prometheus-cpp::core spdlog::spdlog)
+
+troupe_library(http_gateway FOLDERS gateway LINKS troupe::http troupe::frontend)
 
 troupe_library(http_embedder FOLDERS embedding LINKS troupe::config troupe::search Boost::json CURL::libcurl)
 

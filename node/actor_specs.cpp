@@ -320,8 +320,7 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
                        caf::anon_send(supervisor, fatal_failure{exit_code::refused, open.error().detail});
                    return caf::actor_cast<caf::actor>(p->endpoint);
                  }});
-  out.push_back({"http_gateway",
-                 [p](const supervisor_actor&) { return p->gateway->start(*p->system, p->raft); },
+  out.push_back({"http_gateway", [p](const supervisor_actor&) { return p->loop->start(*p->system, p->raft); },
                  request_handler_restarts_max});
   if (p->new_admin)
     out.push_back({"admin_token", [p](const supervisor_actor&) {

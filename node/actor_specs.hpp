@@ -10,6 +10,7 @@
 #include "actors/raft/raft_actor.hpp"
 #include "actors/supervisor_actor.hpp"
 #include "config/config.hpp"
+#include "net/frontend/event_loop.hpp"
 #include "net/gateway/gateway.hpp"
 #include "net/peers/middleman.hpp"
 #include "node/admin_token.hpp"
@@ -41,7 +42,8 @@ struct node_parts {
   cluster_id fresh_cluster;
   std::mt19937_64 random;
   net::middleman_options middleman;
-  std::shared_ptr<net::http_gateway> gateway;
+  std::shared_ptr<net::event_loop> loop;
+  std::shared_ptr<net::http_gateway> gateway; ///< a part of `loop`
   std::shared_ptr<node_metrics> metrics;
   search_setup search;
   std::shared_ptr<search_metrics> searches;

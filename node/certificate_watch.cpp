@@ -1,7 +1,7 @@
 #include "node/certificate_watch.hpp"
 
 #include "base/utc_text.hpp"
-#include "net/gateway/registered.hpp"
+#include "net/frontend/registered.hpp"
 
 #include <spdlog/spdlog.h>
 

@@ -73,8 +73,6 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
   o.limits.header_bytes_max = l.http_header_bytes;
   o.limits.body_bytes_max = l.http_body_bytes;
   o.limits.pipeline_max = l.pipelined_requests;
-  o.budget->in_flight_max = l.requests_in_flight;
-  o.budget->memory.max = l.requests_in_flight_bytes;
   o.limits.idle_timeout = l.idle_timeout;
   o.limits.header_timeout = l.header_timeout;
   o.limits.body_timeout = l.body_timeout;
@@ -93,7 +91,6 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
   o.api.search_on = true;
   o.api.review = reviewer_of(config.search);
   o.api.default_syntax = config.search.default_syntax;
-  o.slow_request = config.log.slow_request;
   return o;
 }
 
@@ -153,6 +150,17 @@ std::uint64_t connections_allowed(std::uint64_t wanted, std::uint64_t reserved_d
   spdlog::warn("only {} open files are allowed: {} connections are served instead of {}", limit.rlim_cur,
                rest, wanted);
   return rest;
+}
+
+net::frontend_options options_of_frontend(const config::node_config& config,
+                                          std::shared_ptr<const known_cluster> cluster,
+                                          prometheus::Registry& registry) {
+  net::frontend_options o{config.limits, config.log.slow_request};
+  o.limits.connections =
+      connections_allowed(config.limits.connections, descriptors_to_reserve(config.embedding));
+  o.cluster = [cluster = std::move(cluster)] { return cluster->get(); };
+  o.update_metrics = [process = std::make_shared<process_metrics>(registry)] { process->update(); };
+  return o;
 }
 
 /// The exit code and reason, written once, and an event that wakes the main thread.
@@ -231,7 +239,6 @@ exit_code run_node(const config::node_config& config, const char* program) {
   net::middleman_options client_middleman;
   const auto cluster = std::make_shared<known_cluster>();
   auto gateway_options = options_of_gateway(config);
-  gateway_options.cluster = cluster;
   const auto credentials = read_certificates(config);
   if (!credentials) return report({exit_code::refused, credentials.error().detail});
   std::vector<certificate_watch> certificates;
@@ -244,12 +251,8 @@ exit_code run_node(const config::node_config& config, const char* program) {
     else
       gateway_options.tls = of_port;
   }
-  gateway_options.budget->connections_max =
-      connections_allowed(config.limits.connections, descriptors_to_reserve(config.embedding));
-  gateway_options.update_metrics = [process = std::make_shared<process_metrics>(*registry)] {
-    process->update();
-  };
-  auto gateway = net::http_gateway::bind(std::move(gateway_options), registry);
+  auto loop = std::make_shared<net::event_loop>(options_of_frontend(config, cluster, *registry), registry);
+  const auto gateway = loop->serve<net::http_gateway>(std::move(gateway_options));
   if (!gateway) return cannot_listen(gateway.error());
   for (auto& port : {config.peer, config.client.value_or(config.peer)})
     if (auto free = net::check_port_free(port.host, port.port); !free) return cannot_listen(free.error());
@@ -291,7 +294,8 @@ exit_code run_node(const config::node_config& config, const char* program) {
                                                 .fresh_cluster = {random(), random()},
                                                 .random = random,
                                                 .middleman = middleman,
-                                                .gateway = std::move(*gateway),
+                                                .loop = loop,
+                                                .gateway = {loop, *gateway},
                                                 .metrics = std::make_shared<node_metrics>(*registry),
                                                 .search = std::move(std::get<search_setup>(search)),
                                                 .searches = std::make_shared<search_metrics>(*registry),
@@ -313,7 +317,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
       if (client_system) watch(*client_system, end);
       wait_for_end(signals, end, handle, *log, certificates);
     }
-    if (end.actors_ended) parts->gateway->join();
+    if (end.actors_ended) parts->loop->join();
     if (end.code != exit_code::clean) std::fprintf(stderr, "trouped: %s\n", end.why.c_str());
     spdlog::info("ended: code={}", static_cast<int>(end.code));
     spdlog::default_logger()->flush();

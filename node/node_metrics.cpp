@@ -2,7 +2,7 @@
 
 #include "command/health.hpp"
 #include "command/limits.hpp"
-#include "net/gateway/registered.hpp"
+#include "net/frontend/registered.hpp"
 
 #include <prometheus/histogram.h>
 

@@ -1,6 +1,6 @@
 #include "node/process_metrics.hpp"
 
-#include "net/gateway/registered.hpp"
+#include "net/frontend/registered.hpp"
 #include "node/process_stats.hpp"
 
 #include <spdlog/spdlog.h>

@@ -1,6 +1,6 @@
 #include "node/search_metrics.hpp"
 
-#include "net/gateway/registered.hpp"
+#include "net/frontend/registered.hpp"
 
 #include <prometheus/histogram.h>
 

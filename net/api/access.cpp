@@ -14,12 +14,7 @@ namespace {
 
 using namespace api;
 
-http_response wrong_login() {
-  return render_refusal({refusal_kind::unauthenticated, 0, "the user or the password is wrong"});
-}
-
 struct listing_answer {
-  static constexpr bool writes = false;
   access_view view;
 
   http_response render(const access_listing& listing) const {
@@ -28,15 +23,10 @@ struct listing_answer {
 };
 
 struct access_change_answer {
-  static constexpr bool writes = true;
   unsigned status = 200;
   std::string document{access_changed_document};
-  bool login = false;
 
   http_response render(const command_result&) const { return json_response(status, std::string{document}); }
-  http_response render_not_applied(const command_result& result) const {
-    return login && result.code == outcome::user_unknown ? wrong_login() : api::render_not_applied(result);
-  }
 };
 
 /// Without the Idempotency-Key: its fingerprint would put a fast hash of a password into the log, and the
@@ -47,16 +37,12 @@ parsed<http_call> change_call(access_change change, std::uint32_t timeout_ms,
   return http_call{write_request{encode_command({{}, {}, std::move(change)})}, timeout_ms, std::move(answer)};
 }
 
-parsed<http_call> token_call(const drawn_token& token, std::uint32_t timeout_ms) {
-  return change_call({token.command}, timeout_ms,
-                     {201, token_document(token.secret, token.command), token.command.password.has_value()});
+access_change_answer token_answer(const drawn_token& token) {
+  return {201, token_document(token.secret, token.command)};
 }
 
-/// The first of the two calls of a request with a password.
-http_call password_call(const std::string& user, std::uint32_t timeout_ms, password_step step) {
-  http_call call{access_request{false, user}, timeout_ms, {}};
-  call.password = std::make_unique<password_step>(std::move(step));
-  return call;
+http_call password_call(password_request asked, std::uint32_t timeout_ms, access_change_answer answer = {}) {
+  return {{}, timeout_ms, std::move(answer), nullptr, std::make_unique<password_request>(std::move(asked))};
 }
 
 result<std::string> string_in_body(const json_node* node, const std::string& where) {
@@ -153,13 +139,7 @@ parsed<http_call> put_named_user(route_request& request) {
   const auto text = string_in_body(password, "password");
   if (!text) return problem(problems::bad_body, text.error().detail);
   if (auto valid = validate_password(*text); !valid) return problem(problems::bad_body, valid.error().detail);
-  // The first call fails unless the caller may manage users, so nobody else can have passwords hashed.
-  return password_call(user.name, timeout_ms,
-                       {{}, [=](const access_listing&) -> parsed<http_call> {
-                          const auto hash = hash_password(*text);
-                          if (!hash) return unavailable(problems::overloaded, hash.error().detail, 1'000);
-                          return change_call({put_user{user.name, user.roles, *hash}}, timeout_ms);
-                        }});
+  return password_call(password_change{user, *text}, timeout_ms);
 }
 
 parsed<http_call> post_token(route_request& request) {
@@ -170,7 +150,7 @@ parsed<http_call> post_token(route_request& request) {
   const auto [user, name, ttl] = *found;
   const auto token = token_in_body(user, name, ttl, {"token", token_ttl_default});
   if (!token) return problem(problems::bad_body, token.error().detail);
-  return token_call(*token, request.options.timeout_ms);
+  return change_call({token->command}, request.options.timeout_ms, token_answer(*token));
 }
 
 parsed<http_call> post_login(route_request& request) {
@@ -182,23 +162,13 @@ parsed<http_call> post_login(route_request& request) {
   const auto [user, password, name, ttl] = *found;
   const auto text = string_in_body(password, "password");
   if (!text) return problem(problems::bad_body, text.error().detail);
-  if (text->size() > password_bytes_max) return wrong_login();
+  if (text->size() > password_bytes_max) return render_refusal(wrong_login());
   const auto drawn = token_in_body(user, name, ttl, {"login", login_ttl_default});
   if (!drawn) return problem(problems::bad_body, drawn.error().detail);
   if (std::chrono::seconds{drawn->command.expires_s - drawn->command.created_s} > login_ttl_max)
     return problem(problems::bad_body, "ttl: a login lasts at most 30d");
-  const auto timeout_ms = request.options.timeout_ms;
-  const auto check = [=](const access_listing& known) -> parsed<http_call> {
-    auto token = *drawn;
-    if (!known.users.empty()) token.command.password = known.users.front().password;
-    const auto right = verify_password(*text, token.command.password);
-    if (!right) return unavailable(problems::overloaded, right.error().detail, 1'000);
-    if (!*right) return wrong_login();
-    return token_call(token, timeout_ms);
-  };
-  auto call = password_call(drawn->command.user, timeout_ms, {drawn->command.user, check});
-  call.from.caller = member_caller;
-  return call;
+  return password_call(login_request{drawn->command, *text}, request.options.timeout_ms,
+                       token_answer(*drawn));
 }
 
 constexpr std::string_view put_role_openapi = R"json(

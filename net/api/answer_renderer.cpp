@@ -4,19 +4,6 @@
 
 namespace troupe::net {
 
-http_response answer_renderer::render_lost(bool stopping) const {
-  refusal lost;
-  lost.retry_after_ms = 1'000;
-  if (functions_->writes) {
-    lost.kind = refusal_kind::outcome_unknown;
-    lost.detail = stopping ? "the node stopped before the outcome was known" : "no outcome was known in time";
-  } else {
-    lost.kind = stopping ? refusal_kind::stopping : refusal_kind::timed_out;
-    lost.detail = stopping ? "the node is stopping; ask another" : "no answer came in time";
-  }
-  return render(std::move(lost));
-}
-
 namespace api {
 
 http_response render_not_applied(const command_result& result) {

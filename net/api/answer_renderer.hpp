@@ -4,6 +4,7 @@
 // the request, and the gateway keeps it until the answer arrives.
 
 #include "command/request.hpp"
+#include "net/frontend/reply_handler.hpp"
 #include "net/http/message.hpp"
 
 #include <concepts>
@@ -16,8 +17,6 @@
 
 namespace troupe::net {
 
-using answer_body = decltype(answer::body);
-
 namespace api {
 
 // Responses that do not depend on the route.
@@ -29,16 +28,15 @@ http_response render_unexpected_answer();
 
 } // namespace api
 
-/// What a route keeps for the answer: a struct with a constant `writes` and with functions `render`.
+class answer_renderer;
+
+/// What a route keeps for the answer: a struct with functions `render`.
 ///
-/// `writes` is true when the request may take effect although its answer is lost. `http_response render(const
-/// R&) const` exists for each type R of answer_body that can answer the request. An overload for `refusal`
-/// replaces api::render_refusal(), and `render_not_applied(const command_result&)` the function of that name.
-/// A member `key` is the key in the address of the request.
+/// `http_response render(const R&) const` exists for each type R of answer_body that can answer the request.
+/// An overload for `refusal` replaces api::render_refusal(), and `render_not_applied(const command_result&)`
+/// the function of that name. A member `key` is the key in the address of the request.
 template <class T>
-concept route_answer = requires {
-  T::writes;
-};
+concept route_answer = !std::same_as<T, answer_renderer> && std::is_aggregate_v<T>;
 
 /// Holds one route_answer of any type. It is stored in this object, without an allocation. Move-only; a
 /// moved-from renderer may only be destroyed or assigned to.
@@ -69,22 +67,17 @@ public:
   ~answer_renderer() { functions_->destroy(storage_); }
 
   http_response render(const answer_body& body) const { return functions_->render(storage_, body); }
-  /// The response to a request whose answer is lost, because time ran out or because this node is `stopping`.
-  http_response render_lost(bool stopping) const;
   /// The key that the request names; empty if it names none, or several. Valid as long as the renderer.
   std::string_view key() const { return functions_->key(storage_); }
 
 private:
-  struct no_answer {
-    static constexpr bool writes = false;
-  };
+  struct no_answer {};
 
   struct functions {
     void (*move)(void* to, void* from) noexcept;
     void (*destroy)(void* value) noexcept;
     http_response (*render)(const void* value, const answer_body& body);
     std::string_view (*key)(const void* value) noexcept;
-    bool writes;
   };
 
   template <class Answer>
@@ -126,7 +119,7 @@ private:
   }
   template <class Answer>
   static constexpr functions functions_of{&move_as<Answer>, &destroy_as<Answer>, &render_as<Answer>,
-                                          &key_of<Answer>, Answer::writes};
+                                          &key_of<Answer>};
 
   const functions* functions_;
   alignas(void*) std::byte storage_[bytes_max];

@@ -86,12 +86,22 @@ translation handled(const route& by, route_request& request) {
   return out;
 }
 
+http_response repeated_header() {
+  return problem(problems::bad_header, "a header that may stand only once is repeated");
+}
+
 } // namespace
 
+parsed<void> check_request(const http_request& request, route_family family, cluster_id cluster) {
+  if (request.repeated_header) return repeated_header();
+  if (request.sender != http_sender::own)
+    if (auto allowed = check_sender(request, family); !allowed) return allowed;
+  if (request.cluster) return check_cluster(*request.cluster, cluster);
+  return {};
+}
+
 translation http_api::translate(http_request&& request, cluster_id cluster) const {
-  if (request.repeated_header)
-    return {route_family::unknown,
-            problem(problems::bad_header, "a header that may stand only once is repeated")};
+  if (request.repeated_header) return {route_family::unknown, repeated_header()};
   auto target = parse_target(request.target);
   if (!target) return {route_family::unknown, problem(problems::malformed_request, target.error().detail)};
   take_key_from_query(*target);

@@ -12,6 +12,7 @@
 #include "net/api/answer_renderer.hpp"
 #include "net/api/parsed.hpp"
 #include "net/api/route_family.hpp"
+#include "net/frontend/passwords.hpp"
 #include "net/http/message.hpp"
 #include "net/json/options.hpp"
 
@@ -40,23 +41,17 @@ struct api_options : json_options {
   write_reviewer review = {}; ///< none: writes get no warnings
 };
 
-struct http_call;
-
-/// What follows the first call of a request with a password.
-struct password_step {
-  std::string login; ///< the user whose password is guessed; empty: a new password is set
-  /// Slow, so not for the thread of the gateway. Returns the second call, which has the sender of the first.
-  std::function<parsed<http_call>(const access_listing&)> run;
-};
+using password_request = std::variant<login_request, password_change>;
 
 /// A request to the node. The caller adds an id and keeps the renderer for the answer.
 struct http_call {
   decltype(request::body) body;
   std::uint32_t timeout_ms = 0;
   answer_renderer renderer;
-  /// Of a response that is a stream: the request with which it goes on (net/gateway/watch_streams.hpp).
-  std::unique_ptr<const watch_request> stream = nullptr;
-  std::unique_ptr<password_step> password = nullptr;
+  /// Of a response that is a stream: the request with which it goes on (net/frontend/watch_streams.hpp).
+  std::unique_ptr<watch_request> stream = nullptr;
+  /// In place of `body`: the front end checks or hashes the password, and makes the requests.
+  std::unique_ptr<password_request> password = nullptr;
   /// From the header Authorization, unless a route that is open to everybody asks as the node itself.
   credentials from = {};
 };
@@ -65,6 +60,9 @@ struct translation {
   route_family family;
   parsed<http_call> call; ///< or the response, when the node need not be asked
 };
+
+/// What translate() checks of every request: repeated headers, Host, Origin and Troupe-Cluster-Id.
+parsed<void> check_request(const http_request& request, route_family family, cluster_id cluster);
 
 /// Has no mutable state, so any number of threads may share one. Throws nothing but std::bad_alloc.
 class http_api {

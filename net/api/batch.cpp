@@ -17,7 +17,6 @@ namespace {
 using namespace api;
 
 struct bulk_answer {
-  static constexpr bool writes = true;
   std::size_t count; ///< of puts and deletes
 
   http_response render(const command_result& result) const {
@@ -26,7 +25,6 @@ struct bulk_answer {
 };
 
 struct txn_answer {
-  static constexpr bool writes = true;
   std::size_t bytes_max; ///< api_options::txn_answer_bytes_max
 
   http_response render(const command_result& result) const {
@@ -35,7 +33,6 @@ struct txn_answer {
 };
 
 struct incr_answer {
-  static constexpr bool writes = true;
   std::string key;
 
   http_response render(const command_result& result) const {
@@ -44,7 +41,6 @@ struct incr_answer {
 };
 
 struct touch_answer {
-  static constexpr bool writes = true;
   std::string key;
 
   http_response render(const command_result& result) const {

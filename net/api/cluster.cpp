@@ -13,8 +13,6 @@ namespace {
 using namespace api;
 
 struct cluster_answer {
-  static constexpr bool writes = false;
-
   http_response render(const cluster_status& status) const {
     return json_response(200, cluster_document(status));
   }
@@ -22,16 +20,12 @@ struct cluster_answer {
 
 /// A lost answer is reported like that of a read: another snapshot does no harm.
 struct snapshot_answer {
-  static constexpr bool writes = false;
-
   http_response render(const snapshot_result& result) const {
     return json_response(200, snapshot_document(result));
   }
 };
 
 struct transfer_answer {
-  static constexpr bool writes = true;
-
   http_response render(const transfer_result& result) const {
     return json_response(200, transfer_document(result));
   }

@@ -13,8 +13,6 @@ namespace {
 using namespace api;
 
 struct retry_answer {
-  static constexpr bool writes = true;
-
   http_response render(const command_result& result) const {
     return write_response(result, retry_embeddings_document(result));
   }

@@ -19,8 +19,6 @@ http_response ready(revision_t revision) {
 }
 
 struct ready_answer {
-  static constexpr bool writes = false;
-
   http_response render(const query_result& result) const { return ready(result.revision); }
   http_response render(const search_result& result) const {
     if (result.code == search_outcome::not_yet) {
@@ -41,7 +39,6 @@ struct ready_answer {
 
 /// The status is asked for because it needs the same permission.
 struct metrics_answer {
-  static constexpr bool writes = false;
   std::function<std::string()> text;
 
   http_response render(const cluster_status&) const {

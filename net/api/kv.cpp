@@ -56,7 +56,6 @@ http_response condition_failed(const std::string& key, const command_result& res
 }
 
 struct get_answer {
-  static constexpr bool writes = false;
   std::string key;
   std::unique_ptr<const conditions> given; ///< may be null
   bool envelope;
@@ -90,7 +89,6 @@ struct get_answer {
 };
 
 struct put_answer {
-  static constexpr bool writes = true;
   std::string key;
   conditional_write::applied_if outcome;
   key_end end;
@@ -106,7 +104,6 @@ struct put_answer {
 };
 
 struct delete_answer {
-  static constexpr bool writes = true;
   std::string key;
   conditional_write::applied_if outcome;
 

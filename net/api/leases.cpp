@@ -47,7 +47,6 @@ http_response lease_not_found(lease_id id, std::string&& headers) {
 }
 
 struct grant_answer {
-  static constexpr bool writes = true;
   std::int64_t ttl_ms;
 
   http_response render(const command_result& result) const {
@@ -56,7 +55,6 @@ struct grant_answer {
 };
 
 struct revoke_answer {
-  static constexpr bool writes = true;
   lease_id id;
 
   http_response render(const command_result& result) const {
@@ -71,8 +69,6 @@ struct revoke_answer {
 };
 
 struct renew_answer {
-  /// Not in the log, but the leases live longer although the answer is lost.
-  static constexpr bool writes = true;
   std::vector<lease_id> asked; ///< ascending
 
   http_response render(const query_result& result) const {
@@ -81,8 +77,6 @@ struct renew_answer {
 };
 
 struct leases_answer {
-  static constexpr bool writes = false;
-
   http_response render(const query_result& result) const {
     if (result.code != query_outcome::ok) return render_query_refused(result);
     return json_response(200, leases_document(result), revision_header(result.revision));
@@ -90,7 +84,6 @@ struct leases_answer {
 };
 
 struct lease_keys_answer {
-  static constexpr bool writes = false;
   lease_id id;
 
   http_response render(const query_result& result) const {

@@ -32,7 +32,6 @@ parsed<std::string> peer_in_body(const json_node* field) {
 }
 
 struct member_answer {
-  static constexpr bool writes = true;
   std::string id;
 
   http_response render(const member_result& result) const {

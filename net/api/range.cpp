@@ -59,7 +59,6 @@ parsed<void> continue_from(std::string_view text, requested_range& range, std::u
 }
 
 struct range_answer {
-  static constexpr bool writes = false;
   std::string start; ///< of this page
   std::string end;
   std::uint32_t check; ///< range_check() of the first page, for the next cursor
@@ -97,8 +96,6 @@ struct range_answer {
 };
 
 struct count_answer {
-  static constexpr bool writes = false;
-
   http_response render(const query_result& result) const {
     if (result.code != query_outcome::ok) return render_query_refused(result);
     return json_response(200, count_document(result.count.value(), result.revision),
@@ -153,8 +150,6 @@ parsed<http_call> get_range(route_request& request) {
 }
 
 struct delete_range_answer {
-  static constexpr bool writes = true;
-
   http_response render(const command_result& result) const {
     return write_response(result, delete_range_document(result));
   }

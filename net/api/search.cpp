@@ -18,7 +18,6 @@ namespace {
 using namespace api;
 
 struct search_answer {
-  static constexpr bool writes = false;
   search_view view;
 
   http_response render(const search_result& result) const {

@@ -7,6 +7,7 @@
 #include "net/api/problems.hpp"
 #include "net/api/responses.hpp"
 #include "net/api/watch_text.hpp"
+#include "net/frontend/watch_sink.hpp"
 #include "net/json/media_types.hpp"
 #include "net/json/text.hpp"
 
@@ -40,7 +41,6 @@ http_response render_refused(const watch_result& result) {
 }
 
 struct watch_answer {
-  static constexpr bool writes = false;
   watch_view view;
   std::optional<revision_t> from;
 
@@ -62,8 +62,6 @@ struct watch_answer {
 
 /// The gateway writes the events behind this head.
 struct stream_answer {
-  static constexpr bool writes = false;
-
   http_response render(const watch_result& result) const {
     if (result.code != watch_outcome::ok) return render_refused(result);
     // nginx would keep events back until they fill its buffer.
@@ -141,7 +139,7 @@ parsed<http_call> get_watch(route_request& request) {
     watch_answer answer{watch_view{watch}, watch.from};
     return http_call{std::move(watch), timeout_ms, std::move(answer)};
   }
-  auto stream = std::make_unique<const watch_request>(watch);
+  auto stream = std::make_unique<watch_request>(watch);
   return http_call{std::move(watch), timeout_ms, stream_answer{}, std::move(stream)};
 }
 

@@ -1,15 +1,11 @@
 #include "net/api/watch_text.hpp"
 
+#include "net/api/answer_renderer.hpp"
 #include "net/json/text.hpp"
 
 #include <algorithm>
 
 namespace troupe::net {
-
-revision_t watched_until(std::optional<revision_t> from, const watch_result& result) {
-  const revision_t before{from && from->value > 0 ? from->value - 1 : 0};
-  return std::max(before, result.revision);
-}
 
 std::string watch_events_text(const watch_view& view, const std::vector<revision_events>& events) {
   std::string text;
@@ -34,9 +30,14 @@ std::string watch_mark_text(revision_t revision) {
   return text + ",\"changes\":[]}\n\n";
 }
 
-std::string watch_compacted_text(revision_t revision) {
+std::string watch_end_text(const answer_body& why) {
+  const auto* refused = std::get_if<refusal>(&why);
+  if (refused && (refused->kind == refusal_kind::unauthenticated || refused->kind == refusal_kind::forbidden))
+    return "event: denied\ndata: " + std::string{api::render_refusal(*refused).body.view()} + "\n";
+  const auto* result = std::get_if<watch_result>(&why);
+  if (!result || result->code != watch_outcome::compacted) return {};
   std::string text;
-  append_field(text, "event: compacted\ndata: {\"revision\":", revision.value);
+  append_field(text, "event: compacted\ndata: {\"revision\":", result->revision.value);
   return text + "}\n\n";
 }
 

@@ -1,28 +1,17 @@
 #pragma once
 
-// The HTTP gateway: an actor with its own thread, on which Asio runs the sockets. It translates requests
-// (net/api/api.hpp), sends all that one turn of the event loop has parsed as one request_batch, and receives
-// the answers in batches.
+// The protocol HTTP: joins the server (net/http) and the routes (net/api) with the front end. For the thread
+// of the event loop, unless a comment says otherwise.
 
-#include "base/result.hpp"
-#include "messages/known_cluster.hpp"
-#include "messages/requests.hpp"
 #include "net/api/api.hpp"
+#include "net/frontend/frontend.hpp"
+#include "net/gateway/metrics.hpp"
 #include "net/http/server.hpp"
 
-#include <caf/actor.hpp>
-#include <caf/actor_system.hpp>
-
-#include <chrono>
-#include <cstdint>
-#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
-
-namespace prometheus {
-class Registry;
-}
 
 namespace troupe::net {
 
@@ -30,46 +19,90 @@ struct http_gateway_options {
   std::string host = "127.0.0.1";
   std::uint16_t port = 8000; ///< 0: any free one
   server_limits limits;
-  std::shared_ptr<node_budget> budget = std::make_shared<node_budget>();
   std::shared_ptr<const tls_credentials> tls; ///< null: plain HTTP
   http_hosts hosts;                           ///< names of this node from the configuration
   api_options api;                            ///< the gateway sets metrics_text
-  /// Requests that take this long are logged as a warning (net/gateway/slow_requests.hpp); 0: none is.
-  std::chrono::milliseconds slow_request{0};
-  /// Called before each answer to GET /metrics, on the gateway's thread; must not block.
-  std::function<void()> update_metrics = [] {};
-  /// Names the cluster in responses, and checks the one that requests name. Null: it is never known.
-  std::shared_ptr<const known_cluster> cluster = nullptr;
 };
 
-/// Owned by the composition of the node. Its functions may be called from any thread, but only one at a time,
-/// except set_members().
-class http_gateway {
-public:
-  /// Binds the port, before any actor starts. The errors are those of http_server::listen, with a sentence
-  /// for the operator. `registry` must outlive the gateway.
-  static result<std::unique_ptr<http_gateway>> bind(http_gateway_options options,
-                                                    std::shared_ptr<prometheus::Registry> registry);
-  /// Ends the actor and joins its thread, unless that has happened.
-  ~http_gateway();
+/// A request that waits for its response.
+struct http_exchange {
+  request_token token;
+  http_method method = http_method::get;
+  route_family family = route_family::unknown;
+  frontend::clock::time_point since;
+};
 
-  std::uint16_t port() const;
-  /// Spawns the actor and accepts connections. `handler` receives every request.
-  /// On an exit message the actor stops accepting, answers open requests with 503 or 504 and closes the
-  /// connections, within 500 ms. Otherwise it ends only when the event loop fails. After its end start() may
-  /// be called again, and listens on the same port.
-  caf::actor start(caf::actor_system& system, request_handler_actor handler);
+/// Further routes on the HTTP port, with forms of their own.
+class http_mount {
+public:
+  virtual ~http_mount() = default;
+  /// The label in the metrics if the request is for this mount. Asked for every request, before the routes.
+  virtual std::optional<route_family> serves(const http_request& request) const = 0;
+  /// The request has passed check_request() of net/api/api.hpp. Call http_gateway::respond() or
+  /// begin_stream() exactly once, now or later, even if the client has gone.
+  virtual void on_request(http_request&& request, const http_exchange& exchange) = 0;
+};
+
+class http_gateway final : public protocol, private http_handler {
+public:
+  http_gateway(frontend& front, http_gateway_options options);
+
+  /// Any thread, after event_loop::serve().
+  std::uint16_t port() const { return options_.port; }
   /// Accepts the members' addresses as names of this node, besides those of the configuration. Cheap when
-  /// nothing has changed. May run at the same time as another function, but not as another call of this one.
+  /// nothing has changed. Any thread, but one at a time.
   void set_members(const std::vector<member_status>& members);
-  /// Waits for the end of the thread and releases all actor handles. Call it after an exit message to the
-  /// actor, and before the actor system is destroyed.
-  void join();
+  /// Before the loop runs.
+  void mount(std::shared_ptr<http_mount> routes) { mounts_.push_back(std::move(routes)); }
+
+  // For mounts. Both count the request. `key` is for the log of slow requests.
+  void respond(const http_exchange& exchange, http_response&& response, std::string_view key = {});
+  /// As http_server::begin_stream(). Go on with server().stream() and end_stream().
+  bool begin_stream(const http_exchange& exchange, http_response&& first, http_stream_handler& writer,
+                    std::uint64_t id);
+  http_server& server() { return *server_; }
+
+  result<void> listen() override;
+  void start() override;
+  void drain() override { server_->drain(); }
+  bool idle() const override { return server_->idle(); }
+  void close() override;
+  void update_metrics() override { metrics_.show(server_->counters(), watch_events_); }
 
 private:
-  class impl;
-  explicit http_gateway(std::unique_ptr<impl> implementation);
-  std::unique_ptr<impl> impl_;
+  class event_stream;
+  struct waiting_watch {
+    request_id id = 0;
+    http_exchange exchange;
+  };
+
+  void on_request(http_request&& request, request_token token) override;
+  void on_stream_taken(std::uint64_t id) override { front_.resume_watch(id); }
+  void on_stream_ended(std::uint64_t id) override { front_.cancel_watch(id); }
+  std::optional<std::uint64_t> resumed_event(const http_request& request) const override;
+  std::string_view common_headers() override;
+
+  void pass_to(http_mount& routes, http_request&& request, const http_exchange& exchange);
+  request_id submit(http_call&& call, const http_exchange& exchange);
+  void submit_password(http_call&& call, const http_exchange& exchange);
+  request_id submit_stream(http_call&& call, const http_exchange& exchange);
+  void begin_events(const http_exchange& exchange, watch_call&& call, const watch_result& first,
+                    http_response&& head);
+  void count(const http_exchange& exchange, const http_response& response, std::string_view key);
+  void end_abandoned_watches();
+
+  frontend& front_;
+  http_gateway_options options_;
+  http_hosts hosts_{options_.hosts};
+  http_hosts announced_hosts_{options_.hosts}; ///< belongs to the thread that calls set_members()
+  std::string cluster_header_;                 ///< empty until the id is known
+  http_metrics metrics_;
+  std::uint64_t watch_events_ = 0; ///< sent on streams
+  http_api api_;
+  std::vector<std::shared_ptr<http_mount>> mounts_;
+  std::vector<waiting_watch> watches_; ///< those that are open, and those of the last second
+  timer abandoned_timer_;
+  std::unique_ptr<http_server> server_; ///< last, because closing it calls the handlers
 };
 
 } // namespace troupe::net

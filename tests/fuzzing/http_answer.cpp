@@ -2,6 +2,7 @@
 
 #include "command/codec.hpp"
 #include "net/api/api.hpp"
+#include "net/frontend/lost_answer.hpp"
 #include "net/json/json.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"
@@ -83,7 +84,8 @@ void run(std::string_view input) {
       require_success(net::check_json(response.body.view(), net::json_depth_any + 16),
                       "a JSON answer is JSON");
   }
-  require(call->renderer.render_lost(false).status >= 500, "a lost answer is not the client's fault");
+  const auto lost = net::lost_answer(net::may_take_effect(call->body), false);
+  require(call->renderer.render(lost).status >= 500, "a lost answer is not the client's fault");
 }
 
 } // namespace

@@ -196,7 +196,7 @@ TEST_F(http_api_test, renews_leases) {
       "\"gone\":[7]}\n");
   EXPECT_EQ(text_of(call.renderer.render(leases({}))), "{\"renewed\":[],\"gone\":[7,9,12]}\n");
   // The leases may have been renewed although the answer is lost.
-  expect_problem(call.renderer.render_lost(false), 504, "outcome-unknown");
+  expect_problem(render_lost(call, false), 504, "outcome-unknown");
 
   const auto list_of = [](std::size_t count) {
     std::string list = R"({"leases":[1)";

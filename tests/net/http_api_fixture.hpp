@@ -3,6 +3,7 @@
 // Requests, answers and expectations for the tests of the routes.
 
 #include "net/api/api.hpp"
+#include "net/frontend/lost_answer.hpp"
 
 #include <boost/json/parse.hpp>
 #include <gmock/gmock.h>
@@ -31,6 +32,10 @@ inline http_request post(std::string target, std::string body) {
   auto request = make(http_method::post, std::move(target), std::move(body));
   request.content_type = "application/json";
   return request;
+}
+
+inline http_response render_lost(const http_call& call, bool stopping) {
+  return call.renderer.render(lost_answer(may_take_effect(call.body), stopping));
 }
 
 class http_api_test : public ::testing::Test {

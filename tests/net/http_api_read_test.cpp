@@ -258,11 +258,11 @@ TEST_F(http_api_test, renders_lost_answers) {
   for (bool stopping : {false, true}) {
     for (auto request : {put("/v1/kv/k", "v"), make(http_method::del, "/v1/kv/k"), post("/v1/bulk", "{}"),
                          post("/v1/txn", "{}")})
-      expect_problem(accepted(request).renderer.render_lost(stopping), 504, "outcome-unknown");
+      expect_problem(render_lost(accepted(request), stopping), 504, "outcome-unknown");
   }
   for (auto target : {"/v1/kv/k", "/v1/kv", "/v1/cluster"}) {
-    expect_problem(accepted(get(target)).renderer.render_lost(false), 504, "timed-out");
-    expect_problem(accepted(get(target)).renderer.render_lost(true), 503, "stopping");
+    expect_problem(render_lost(accepted(get(target)), false), 504, "timed-out");
+    expect_problem(render_lost(accepted(get(target)), true), 503, "stopping");
   }
 }
 
@@ -297,7 +297,7 @@ TEST_F(http_api_test, is_ready_when_a_linearizable_read_works) {
     expect_problem(response, 503, "not-ready");
     EXPECT_EQ(response.retry_after_s, 1u);
   }
-  expect_problem(call.renderer.render_lost(false), 503, "not-ready");
+  expect_problem(render_lost(call, false), 503, "not-ready");
 }
 
 TEST_F(http_api_test, shows_the_cluster_and_snapshots) {
@@ -371,7 +371,7 @@ TEST_F(http_api_test, changes_the_members) {
   const auto removed = accepted(make(http_method::del, "/v1/cluster/members/n4"));
   EXPECT_EQ(std::get<member_request>(removed.body),
             (member_request{member_action::remove, node_id{"n4"}, {}}));
-  EXPECT_EQ(removed.renderer.render_lost(false).status, 504u) << "the member may have been removed";
+  EXPECT_EQ(render_lost(removed, false).status, 504u) << "the member may have been removed";
   auto spelled = post("/v1/cluster/members", "{\"id\":\"n4\",\"peer\":\"LOCALHOST:7000\"}");
   EXPECT_EQ(std::get<member_request>(accepted(std::move(spelled)).body).peer_address, "127.0.0.1:7000")
       << "as members spell theirs";

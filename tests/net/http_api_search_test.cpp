@@ -138,7 +138,7 @@ TEST_F(http_api_search_test, renders_searches_without_a_result) {
   expect_problem(
       accepted(get("/v1/search?q=x")).renderer.render(refusal{refusal_kind::overloaded, 0, "busy"}), 503,
       "overloaded");
-  expect_problem(accepted(get("/v1/search?q=x")).renderer.render_lost(false), 504, "timed-out");
+  expect_problem(render_lost(accepted(get("/v1/search?q=x")), false), 504, "timed-out");
   expect_problem(accepted(get("/v1/search?q=x")).renderer.render(query_result{}), 500, "internal");
 }
 

@@ -164,7 +164,8 @@ TEST_F(http_api_watch_test, each_revision_is_one_server_sent_event) {
             "\n\n");
   EXPECT_EQ(watch_mark_text(revision_t{9}),
             "id: 9\nevent: progress\ndata: {\"revision\":9,\"changes\":[]}\n\n");
-  EXPECT_EQ(watch_compacted_text(revision_t{9}), "event: compacted\ndata: {\"revision\":9}\n\n");
+  EXPECT_EQ(watch_end_text(watch_result{watch_outcome::compacted, revision_t{9}, nullptr, {}}),
+            "event: compacted\ndata: {\"revision\":9}\n\n");
 }
 
 } // namespace

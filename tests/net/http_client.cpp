@@ -112,10 +112,15 @@ std::optional<std::string> http_client::take_line(std::size_t bytes) {
   return line;
 }
 
-std::optional<std::string> http_client::receive_chunk() {
+std::optional<std::string> http_client::receive_line() {
   while (input_.find("\r\n") == std::string::npos)
     if (!fill()) return std::nullopt;
-  const auto size = take_line(input_.find("\r\n"));
+  return take_line(input_.find("\r\n"));
+}
+
+std::optional<std::string> http_client::receive_chunk() {
+  const auto size = receive_line();
+  if (!size) return std::nullopt;
   return take_line(std::strtoul(size->c_str(), nullptr, 16));
 }
 

@@ -43,6 +43,8 @@ public:
   std::optional<client_response> receive(bool head_only = false);
   /// The next part of a response in chunks; empty: its end. None when the connection ends first.
   std::optional<std::string> receive_chunk();
+  /// Up to the next CRLF. None when the connection ends first.
+  std::optional<std::string> receive_line();
   /// All that comes until the connection ends.
   std::string receive_rest();
   /// Whether the server closes or resets the connection within ten seconds. Ignores the data that it sends

@@ -1,134 +1,29 @@
 #pragma once
 
-// A gateway and a fake node, which is one actor with a map.
+// The front end with HTTP, and a fake node.
 
 #include "net/gateway/gateway.hpp"
 
+#include "tests/net/frontend_fixture.hpp"
 #include "tests/net/http_client.hpp"
-
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
-#include <caf/event_based_actor.hpp>
-#include <caf/scoped_actor.hpp>
-#include <caf/typed_event_based_actor.hpp>
-#include <gmock/gmock.h>
-#include <gtest/gtest.h>
-#include <prometheus/registry.h>
-
-#include <condition_variable>
-#include <map>
-#include <mutex>
 
 namespace troupe::net::test {
 
-using namespace std::chrono_literals;
-
-/// The requests that the fake node has received. Shared between its thread and that of the test.
-struct node_log {
-  std::mutex mutex;
-  std::condition_variable changed;
-  std::vector<std::size_t> batches; ///< number of requests in each
-  answer_sink_actor sink;
-  std::vector<request> held; ///< requests without an answer: their key begins with "hold"
-
-  /// Waits for `count` requests without an answer, removes and returns them.
-  std::vector<request> take(std::size_t count) {
-    std::unique_lock lock{mutex};
-    EXPECT_TRUE(changed.wait_for(lock, 10s, [&] { return held.size() >= count; }));
-    return std::exchange(held, {});
-  }
-};
-
-inline std::string key_of(const request& asked) {
-  if (auto* read = std::get_if<read_request>(&asked.body))
-    if (auto* get = std::get_if<get_query>(&read->body)) return get->key;
-  if (auto* watch = std::get_if<watch_request>(&asked.body)) return watch->start;
-  if (auto* access = std::get_if<access_request>(&asked.body)) return access->user;
-  if (auto* write = std::get_if<write_request>(&asked.body)) {
-    auto decoded = decode_command(write->command.view());
-    auto* asks = std::get_if<transaction>(&decoded.value().body);
-    if (auto* put = asks ? std::get_if<put_operation>(&asks->success.at(0)) : nullptr) return put->key;
-  }
-  return {};
-}
-
-/// Stores values in a map, without a log.
-inline request_handler_actor::behavior_type fake_node(request_handler_actor::pointer self,
-                                                      std::shared_ptr<node_log> log) {
-  auto values = std::make_shared<std::map<std::string, blob>>();
-  return {[=](request_batch& batch, const answer_sink_actor& sink) {
-    answer_batch answers;
-    std::lock_guard lock{log->mutex};
-    log->batches.push_back(batch.requests.size());
-    log->sink = sink;
-    for (auto& asked : batch.requests) {
-      const auto key = key_of(asked);
-      if (key.starts_with("hold")) {
-        log->held.push_back(std::move(asked));
-      } else if (auto* write = std::get_if<write_request>(&asked.body); write && !key.empty()) {
-        const auto decoded = decode_command(write->command.view());
-        const auto& put = std::get<put_operation>(std::get<transaction>(decoded.value().body).success.at(0));
-        (*values)[key] = put.value;
-        command_result result;
-        result.succeeded = true;
-        result.revision = revision_t{values->size()};
-        result.results = {put_result{true}};
-        answers.answers.push_back({asked.id, std::move(result)});
-      } else if (std::holds_alternative<read_request>(asked.body)) {
-        query_result result;
-        if (auto it = values->find(key); it != values->end()) {
-          key_value found;
-          found.key = key;
-          found.value = it->second;
-          result.items.push_back(found);
-        }
-        answers.answers.push_back({asked.id, std::move(result)});
-      } else if (std::holds_alternative<status_request>(asked.body)) {
-        answers.answers.push_back({asked.id, cluster_status{}});
-      } else {
-        answers.answers.push_back({asked.id, refusal{refusal_kind::no_leader, 100, "none"}});
-      }
-    }
-    log->changed.notify_all();
-    if (!answers.answers.empty()) self->send(sink, std::move(answers));
-  }};
-}
-
-class http_gateway_test : public ::testing::Test {
+class http_gateway_test : public frontend_fixture {
 protected:
-  void start(api_options api = {}, http_hosts hosts = {}) {
+  /// Without run().
+  void serve_http(api_options api = {}, http_hosts hosts = {}) {
+    make_loop();
     http_gateway_options options;
     options.port = 0;
     options.api = std::move(api);
     options.hosts = std::move(hosts);
     options.limits = limits;
-    options.budget = budget;
-    options.cluster = cluster;
-    auto bound = http_gateway::bind(std::move(options), std::make_shared<prometheus::Registry>());
-    ASSERT_TRUE(bound) << bound.error().detail;
-    gateway = std::move(*bound);
-    node = system.spawn(fake_node, log);
-    actor = gateway->start(system, node);
+    gateway = loop->serve<http_gateway>(std::move(options)).value();
   }
-  void TearDown() override {
-    if (gateway) stop();
-    caf::anon_send_exit(node, caf::exit_reason::user_shutdown);
-    log->sink = nullptr;
-  }
-  /// Ends the gateway and returns how long that took.
-  std::chrono::milliseconds stop() {
-    const auto begin = std::chrono::steady_clock::now();
-    caf::scoped_actor self{system};
-    self->monitor(actor);
-    self->send_exit(actor, caf::exit_reason::user_shutdown);
-    bool down = false;
-    self->receive([&](const caf::down_msg&) { down = true; }, caf::after(10s) >> [] {});
-    EXPECT_TRUE(down);
-    gateway->join();
-    const auto took = std::chrono::steady_clock::now() - begin;
-    actor = nullptr;
-    gateway.reset();
-    return std::chrono::duration_cast<std::chrono::milliseconds>(took);
+  void start(api_options api = {}, http_hosts hosts = {}) {
+    serve_http(std::move(api), std::move(hosts));
+    run();
   }
   static std::string get(std::string_view target) {
     return "GET " + std::string{target} + " HTTP/1.1\r\nHost: t\r\n\r\n";
@@ -140,14 +35,7 @@ protected:
   }
 
   server_limits limits; ///< for start()
-  std::shared_ptr<node_budget> budget = std::make_shared<node_budget>();
-  std::shared_ptr<known_cluster> cluster = std::make_shared<known_cluster>();
-  caf::actor_system_config config;
-  caf::actor_system system{config};
-  std::shared_ptr<node_log> log = std::make_shared<node_log>();
-  std::unique_ptr<http_gateway> gateway;
-  request_handler_actor node;
-  caf::actor actor;
+  http_gateway* gateway = nullptr;
 };
 
 } // namespace troupe::net::test

@@ -1,6 +1,5 @@
-// The gateway as an actor: batches of requests and answers, lost answers, stop and restart.
+// What only HTTP has. frontend_test.cpp has the rest, for every protocol.
 
-#include "net/gateway/password_checks.hpp"
 #include "tests/net/http_gateway_fixture.hpp"
 
 namespace troupe::net::http_gateway_tests {
@@ -23,73 +22,6 @@ TEST_F(http_gateway_test, sends_requests_to_the_node_and_returns_its_answers) {
   std::lock_guard lock{log->mutex};
   EXPECT_EQ(log->batches, (std::vector<std::size_t>{1, 3}))
       << "reads that are parsed in one turn leave in one message, after the write before them";
-}
-
-TEST_F(http_gateway_test, serves_many_clients_at_once) {
-  start();
-  std::vector<std::unique_ptr<http_client>> clients;
-  for (int i = 0; i < 50; ++i) {
-    clients.push_back(std::make_unique<http_client>(gateway->port()));
-    for (int k = 0; k < 20; ++k) {
-      const auto key = "/v1/kv/k" + std::to_string(i) + "-" + std::to_string(k);
-      clients.back()->send(put(key, key) + get(key));
-    }
-  }
-  for (int i = 0; i < 50; ++i)
-    for (int k = 0; k < 20; ++k) {
-      EXPECT_EQ(clients[i]->receive()->status, 201u);
-      EXPECT_EQ(clients[i]->receive()->body, "/v1/kv/k" + std::to_string(i) + "-" + std::to_string(k));
-    }
-}
-
-TEST_F(http_gateway_test, gives_up_on_lost_answers) {
-  api_options api;
-  api.timeout_ms = 100;
-  start(api);
-  http_client client{gateway->port()};
-  client.send(put("/v1/kv/hold", "x") + get("/v1/kv/hold") + get("/v1/kv/other"));
-  const auto write = client.receive();
-  EXPECT_EQ(write->status, 504u);
-  EXPECT_THAT(write->body, HasSubstr("urn:troupe:problem:outcome-unknown"));
-  const auto read = client.receive();
-  EXPECT_EQ(read->status, 504u);
-  EXPECT_THAT(read->body, HasSubstr("urn:troupe:problem:timed-out"));
-  EXPECT_EQ(client.receive()->status, 404u);
-  // Late answers, repeated answers and answers with unknown ids are ignored.
-  auto held = log->take(2);
-  EXPECT_EQ(held[0].timeout_ms, 100u);
-  answer_batch late;
-  for (auto& one : held)
-    for (int i = 0; i < 2; ++i)
-      late.answers.push_back({one.id, refusal{}});
-  late.answers.push_back({UINT64_MAX, refusal{}});
-  late.answers.push_back({0, refusal{}});
-  caf::anon_send(log->sink, std::move(late));
-  client.send(get("/v1/kv/other"));
-  EXPECT_EQ(client.receive()->status, 404u);
-}
-
-TEST_F(http_gateway_test, new_passwords_take_no_place_before_their_token_is_accepted) {
-  start();
-  const std::string body = R"({"password":"a long password"})";
-  const auto change = "PUT /v1/users/hold HTTP/1.1\r\nHost: t\r\nContent-Type: application/json\r\n"
-                      "Content-Length: " +
-                      std::to_string(body.size()) + "\r\n\r\n" + body;
-  constexpr auto count = password_checks::open_max + 1;
-  std::vector<std::unique_ptr<http_client>> clients;
-  while (clients.size() < count)
-    clients.emplace_back(std::make_unique<http_client>(gateway->port()))->send(change);
-  const auto held = log->take(count);
-  ASSERT_EQ(held.size(), count);
-  answer_batch accepted;
-  for (auto& one : held)
-    accepted.answers.push_back({one.id, access_listing{}});
-  caf::anon_send(log->sink, std::move(accepted));
-  // The others are hashed, and then refused by the fake node.
-  const auto finds_no_place = [](auto& client) {
-    return client->receive()->body.find("too many passwords") != std::string::npos;
-  };
-  EXPECT_EQ(std::ranges::count_if(clients, finds_no_place), 1);
 }
 
 TEST_F(http_gateway_test, names_its_cluster_and_refuses_requests_for_another) {
@@ -139,81 +71,51 @@ TEST_F(http_gateway_test, counts_requests) {
   EXPECT_THAT(metrics->body, HasSubstr("troupe_http_connections 1"));
 }
 
-TEST_F(http_gateway_test, answers_open_requests_when_it_stops) {
-  start();
-  http_client writer{gateway->port()};
-  http_client reader{gateway->port()};
-  http_client idle{gateway->port()};
-  writer.send(put("/v1/kv/hold", "x"));
-  log->take(1);
-  reader.send(get("/v1/kv/hold"));
-  log->take(1);
-  EXPECT_LT(stop(), 2s); // it needs half a second, and more on a busy machine
-  const auto write = writer.receive();
-  EXPECT_EQ(write->status, 504u);
-  EXPECT_THAT(write->body, HasSubstr("outcome-unknown"));
-  EXPECT_EQ(reader.receive()->status, 503u);
-  EXPECT_TRUE(idle.ended());
-  EXPECT_TRUE(writer.ended());
-}
+/// Answers /mounted/once with one response, and other paths below /mounted/ with a stream of three parts.
+class counting_mount final : public http_mount, private http_stream_handler {
+public:
+  explicit counting_mount(http_gateway& gateway) : gateway_(gateway) {}
 
-TEST_F(http_gateway_test, delivers_answers_while_it_stops) {
-  start();
+  std::optional<route_family> serves(const http_request& request) const override {
+    return request.target.starts_with("/mounted/") ? std::optional{route_family::bulk} : std::nullopt;
+  }
+  void on_request(http_request&& request, const http_exchange& exchange) override {
+    if (request.target == "/mounted/once") return gateway_.respond(exchange, {200, {}, {}, request.body});
+    token_ = exchange.token;
+    EXPECT_TRUE(gateway_.begin_stream(exchange, {200, {}, {}, std::string{"1"}}, *this, UINT64_MAX));
+  }
+
+private:
+  void on_stream_taken(std::uint64_t id) override {
+    EXPECT_EQ(id, UINT64_MAX);
+    if (++parts_ == 3) return gateway_.server().end_stream(token_, std::to_string(parts_));
+    gateway_.server().stream(token_, std::to_string(parts_));
+  }
+
+  http_gateway& gateway_;
+  request_token token_;
+  int parts_ = 1;
+};
+
+TEST_F(http_gateway_test, serves_mounted_routes_behind_the_same_checks) {
+  http_hosts hosts;
+  hosts.add("t");
+  serve_http({}, hosts);
+  gateway->mount(std::make_shared<counting_mount>(*gateway));
+  run();
   http_client client{gateway->port()};
-  client.send(get("/v1/kv/hold"));
-  const auto held = log->take(1);
-  caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
-  answer_batch answers;
-  answers.answers.push_back({held[0].id, query_result{}});
-  caf::anon_send(log->sink, std::move(answers));
+  client.send(put("/mounted/once", "hello") + put("/mounted/stream", ""));
+  EXPECT_EQ(client.receive()->body, "hello");
+  EXPECT_EQ(client.receive()->status, 200u);
+  for (const auto* part : {"1", "2", "3", ""})
+    EXPECT_EQ(client.receive_chunk(), part);
+  client.send("POST /mounted/once HTTP/1.1\r\nHost: t\r\nOrigin: http://other.example\r\n\r\n"
+              "GET /mounted/once HTTP/1.1\r\nHost: other.example\r\n\r\n" +
+              get("/v1/kv/absent") + get("/metrics"));
+  EXPECT_EQ(client.receive()->status, 403u);
+  EXPECT_EQ(client.receive()->status, 421u);
   EXPECT_EQ(client.receive()->status, 404u);
-}
-
-TEST_F(http_gateway_test, can_be_destroyed_before_it_starts_and_while_it_runs) {
-  {
-    http_gateway_options options;
-    options.port = 0;
-    auto unused = http_gateway::bind(options, std::make_shared<prometheus::Registry>());
-    ASSERT_TRUE(unused);
-  }
-  start();
-  http_client client{gateway->port()};
-  client.send(get("/v1/kv/hold"));
-  log->take(1);
-  gateway.reset();
-  EXPECT_TRUE(client.ended());
-  actor = nullptr;
-}
-
-TEST_F(http_gateway_test, restarts_on_the_same_port) {
-  start();
-  const auto port = gateway->port();
-  {
-    http_client client{port};
-    client.send(get("/v1/kv/hold"));
-    log->take(1);
-    caf::scoped_actor self{system};
-    self->monitor(actor);
-    self->send_exit(actor, caf::exit_reason::kill); // ends the actor without its exit handler
-    self->receive([](const caf::down_msg&) {});
-    EXPECT_TRUE(client.ended());
-  }
-  actor = gateway->start(system, node);
-  EXPECT_EQ(gateway->port(), port);
-  http_client client{port};
-  client.send(put("/v1/kv/a", "x") + get("/v1/kv/a"));
-  EXPECT_EQ(client.receive()->status, 201u);
-  EXPECT_EQ(client.receive()->body, "x");
-}
-
-TEST_F(http_gateway_test, reports_a_port_in_use) {
-  start();
-  http_gateway_options options;
-  options.port = gateway->port();
-  const auto second = http_gateway::bind(options, std::make_shared<prometheus::Registry>());
-  ASSERT_FALSE(second);
-  EXPECT_EQ(second.error().detail,
-            "the HTTP address 127.0.0.1:" + std::to_string(options.port) + " is in use by another process");
+  EXPECT_THAT(client.receive()->body, HasSubstr("troupe_http_requests_total{code=\"2xx\",route=\"bulk\"} 2"));
 }
 
 } // namespace

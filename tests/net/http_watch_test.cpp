@@ -14,17 +14,7 @@ protected:
   /// The fake node leaves requests for these keys to the test.
   static constexpr std::string_view target = "/v1/watch?prefix=hold";
 
-  request asked() {
-    auto held = log->take(1);
-    EXPECT_EQ(held.size(), 1u);
-    return std::move(held.at(0));
-  }
   static const watch_request& wanted(const request& one) { return std::get<watch_request>(one.body); }
-  void answer(const request& one, answer_body body) {
-    answer_batch answers;
-    answers.answers.push_back({one.id, std::move(body)});
-    caf::anon_send(log->sink, std::move(answers));
-  }
   static watch_result quiet(std::uint64_t revision) {
     return {watch_outcome::ok, revision_t{revision}, nullptr, {}};
   }
@@ -143,8 +133,8 @@ TEST_F(http_watch_test, a_reconnection_that_is_refused_for_now_is_told_to_retry)
 }
 
 TEST_F(http_watch_test, a_reconnection_beyond_the_limits_is_told_to_retry) {
-  budget->connections_max = 2;
-  budget->in_flight_max = 1;
+  settings.connections = 2;
+  settings.requests_in_flight = 1;
   limits.linger_timeout = 10s;
   start();
   http_client busy{gateway->port()};

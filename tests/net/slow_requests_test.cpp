@@ -1,6 +1,8 @@
 // The lines of the log about slow requests.
 
-#include "net/gateway/slow_requests.hpp"
+#include "net/frontend/slow_requests.hpp"
+
+#include "net/gateway/metrics.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -13,15 +15,16 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 
 answered_request get_of(std::string_view key) {
-  return {http_method::get, route_family::kv, key, 200, 0, 17, 812'345us};
+  return {"GET", "kv", key, 200, 0, 17, 812'345us};
 }
 
 TEST(slow_requests, begin_at_the_threshold) {
-  EXPECT_FALSE(slow_requests{500ms}.is_slow(route_family::kv, 499'999us));
-  EXPECT_TRUE(slow_requests{500ms}.is_slow(route_family::kv, 500ms));
-  EXPECT_FALSE(slow_requests{500ms}.is_slow(route_family::health, 500ms));
-  EXPECT_FALSE(slow_requests{500ms}.is_slow(route_family::watch, 500ms));
-  EXPECT_FALSE(slow_requests{0ms}.is_slow(route_family::kv, 1h));
+  EXPECT_FALSE(slow_requests{500ms}.is_slow(499'999us));
+  EXPECT_TRUE(slow_requests{500ms}.is_slow(500ms));
+  EXPECT_FALSE(may_be_slow(route_family::health));
+  EXPECT_FALSE(may_be_slow(route_family::watch));
+  EXPECT_TRUE(may_be_slow(route_family::kv));
+  EXPECT_FALSE(slow_requests{0ms}.is_slow(1h));
 }
 
 TEST(slow_requests, are_described_in_one_line) {
@@ -29,7 +32,7 @@ TEST(slow_requests, are_described_in_one_line) {
   EXPECT_EQ(
       slow.line(get_of("users/17")),
       "slow request: method=GET route=kv key=\"users/17\" ms=812 status=200 request_bytes=0 answer_bytes=17");
-  EXPECT_EQ(slow.line({http_method::post, route_family::bulk, {}, 504, 1'000, 99, 6s}),
+  EXPECT_EQ(slow.line({"POST", "bulk", {}, 504, 1'000, 99, 6s}),
             "slow request: method=POST route=bulk ms=6000 status=504 request_bytes=1000 answer_bytes=99");
 }
 

@@ -38,16 +38,23 @@ MAY_INCLUDE = {
     "client/import": ("net/json/", "command", "base"),
     "client/files": ("base",),
     "net/json": ("config/units.hpp", "command", "base"),
+    # Of the code that serves clients, only the event loop in net/frontend knows actors and their messages.
+    "net/transport": ("config/limit_settings.hpp", "base"),
+    **{f"net/{name}": ("config", "command", "base") for name in ("http", "api", "gateway")},
 }
 
 # The layers within a folder: a subfolder listed here may include itself and these directories or headers of its folder.
 SUBFOLDER_MAY_INCLUDE = {
-    # The HTTP server knows no routes, and the routes know no actors. The gateway joins both.
+    # The transport and the front end know no protocol. The HTTP server knows no routes, and the routes know only the
+    # values of the front end. The gateway joins them, without the event loop and its CAF.
     "net/json": (),
     "net/transport": ("net/tls",),
+    "net/frontend": ("net/json", "net/secrets", "net/transport/listener.hpp", "net/transport/node_budget.hpp"),
     "net/http": ("net/json", "net/transport", "net/frontend/request_order.hpp"),
-    "net/api": ("net/http", "net/json", "net/secrets"),
-    "net/gateway": ("net/api", "net/http", "net/json", "net/secrets"),
+    "net/api": ("net/http", "net/json", "net/secrets", "net/frontend/passwords.hpp", "net/frontend/reply_handler.hpp",
+                "net/frontend/watch_sink.hpp"),
+    "net/gateway": ("net/api", "net/http", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
+                    "net/frontend/request_metrics.hpp"),
     "net/embedding": (),
     "net/peers": ("net/tls",),
     "net/secrets": (),

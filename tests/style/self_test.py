@@ -82,6 +82,9 @@ class includes(unittest.TestCase):
     def test_layers_within_a_folder(self):
         for path, name in (("net/http/a.cpp", "net/api/api.hpp"), ("net/http/a.hpp", "net/gateway/gateway.hpp"),
                            ("net/api/a.cpp", "net/gateway/metrics.hpp"), ("net/api/a.cpp", "net/peers/tcp.hpp"),
+                           ("net/transport/a.cpp", "net/http/message.hpp"), ("net/transport/a.cpp", "command/request.hpp"),
+                           ("net/frontend/a.cpp", "net/http/message.hpp"), ("net/frontend/a.cpp", "net/api/api.hpp"),
+                           ("net/gateway/a.cpp", "net/frontend/event_loop.hpp"), ("net/gateway/a.cpp", "messages/requests.hpp"),
                            ("net/gateway/a.cpp", "net/peers/tcp.hpp"), ("net/peers/a.cpp", "net/json/text.hpp")):
             self.assert_refused(path, f'#include "{name}"')
         for path, name in (("net/api/a.cpp", "net/http/message.hpp"), ("net/gateway/a.cpp", "net/api/api.hpp"),

@@ -1,8 +1,5 @@
 #pragma once
 
-#include "net/api/route_family.hpp"
-#include "net/http/message.hpp"
-
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -14,8 +11,8 @@ namespace troupe::net {
 
 /// An answered request, as a line of the log describes it.
 struct answered_request {
-  http_method method = http_method::get;
-  route_family family = route_family::unknown;
+  std::string_view method;
+  std::string_view route;
   std::string_view key; ///< in its address; empty: there is none
   unsigned status = 0;
   std::size_t request_bytes = 0; ///< of its body
@@ -36,11 +33,7 @@ public:
   explicit slow_requests(std::chrono::milliseconds from)
       : from_(from.count() == 0 ? std::chrono::nanoseconds::max() : std::chrono::nanoseconds{from}) {}
 
-  /// Health probes are never slow: they wait for a leader, and the log says already that there is none. Nor
-  /// are watches, which wait for a change.
-  bool is_slow(route_family family, std::chrono::nanoseconds took) const {
-    return took >= from_ && family != route_family::health && family != route_family::watch;
-  }
+  bool is_slow(std::chrono::nanoseconds took) const { return took >= from_; }
   /// The line about a slow request. None: it was only counted.
   std::optional<std::string> line(const answered_request& request);
   /// Call several times in each period: at its end returns the line about the others, if there were any.

@@ -1,4 +1,4 @@
-#include "net/gateway/slow_requests.hpp"
+#include "net/frontend/slow_requests.hpp"
 
 #include "net/json/text.hpp"
 
@@ -23,9 +23,9 @@ std::optional<std::string> slow_requests::line(const answered_request& request) 
   }
   ++lines_;
   std::string text = "slow request: method=";
-  text += to_string(request.method);
+  text += request.method;
   text += " route=";
-  text += to_string(request.family);
+  text += request.route;
   if (request.key.size() > shown_key_bytes_max) {
     append_field(text, " key_bytes=", std::uint64_t{request.key.size()});
   } else if (!request.key.empty()) {

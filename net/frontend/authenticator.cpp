@@ -1,0 +1,164 @@
+#include "net/frontend/authenticator.hpp"
+
+#include "command/codec.hpp"
+#include "net/frontend/lost_answer.hpp"
+#include "net/secrets/secrets.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <utility>
+
+namespace troupe::net {
+
+namespace {
+
+refusal cannot_hash(const error& why) {
+  return {refusal_kind::overloaded, 1'000, why.detail};
+}
+
+refusal invalid_access_change(const error& why) {
+  return {refusal_kind::invalid, 0, why.detail};
+}
+
+} // namespace
+
+void authenticator::login(login_request asked, std::string address, std::uint32_t timeout_ms,
+                          password_handler reply) {
+  if (asked.password.size() > password_bytes_max) return reply({wrong_login()});
+  if (auto valid = validate(access_change{asked.token}); !valid)
+    return reply({invalid_access_change(valid.error())});
+  const auto user = asked.token.user;
+  auto verify = [asked = std::move(asked)](const access_listing& known) -> hashed {
+    auto token = asked.token;
+    token.password = known.users.empty() ? std::nullopt : known.users.front().password;
+    const auto right = verify_password(asked.password, token.password);
+    if (!right) return cannot_hash(right.error());
+    if (!*right) return wrong_login();
+    return access_change{std::move(token)};
+  };
+  const credentials as_member{member_caller};
+  const auto number =
+      admit({user, std::move(address), as_member, timeout_ms, std::move(reply), std::move(verify)});
+  if (!number) return;
+  requests_.submit({0, timeout_ms, access_request{false, user}, as_member}, {.whole_answer = true},
+                   [this, number = *number](answer_body& body) { on_listed(number, body); });
+}
+
+void authenticator::set_password(password_change asked, const credentials& from, std::uint32_t timeout_ms,
+                                 password_handler reply) {
+  auto valid = validate(access_change{asked.user});
+  if (valid) valid = validate_password(asked.password);
+  if (!valid) return reply({invalid_access_change(valid.error())});
+  const auto user = asked.user.name;
+  auto hash = [asked = std::move(asked)](const access_listing&) -> hashed {
+    const auto made = hash_password(asked.password);
+    if (!made) return cannot_hash(made.error());
+    return access_change{put_user{asked.user.name, asked.user.roles, *made}};
+  };
+  // The listing is refused unless the caller may manage users. It is admitted only then, so that strangers
+  // can neither have passwords hashed nor take the slots of administrators.
+  auto next = std::make_unique<check>(check{{}, {}, from, timeout_ms, std::move(reply), std::move(hash)});
+  requests_.submit({0, timeout_ms, access_request{false, user}, from}, {.whole_answer = true},
+                   [this, next = std::move(next)](answer_body& body) {
+                     if (!std::holds_alternative<access_listing>(body)) return next->reply({std::move(body)});
+                     if (const auto number = admit(std::move(*next))) on_listed(*number, body);
+                   });
+}
+
+std::optional<std::uint64_t> authenticator::admit(check&& next) {
+  const auto is_alike = [&](const check& one) { return one.login.empty() == next.login.empty(); };
+  if (std::cmp_greater_equal(std::ranges::count_if(open_, is_alike), open_max)) {
+    next.reply({refusal{refusal_kind::overloaded, 1'000, "too many passwords wait to be checked"}});
+    return std::nullopt;
+  }
+  const auto now = loop_.now();
+  if (!next.login.empty()) {
+    const auto wait = std::max(by_name_.wait(next.login, now), by_address_.wait(next.address, now));
+    if (wait > clock::duration{}) {
+      const auto wait_ms = std::chrono::ceil<std::chrono::milliseconds>(wait).count();
+      next.reply({refusal{refusal_kind::overloaded, static_cast<std::uint32_t>(wait_ms),
+                          "too many logins of this user or from this address have failed or are open"},
+                  true});
+      return std::nullopt;
+    }
+    by_name_.charge(next.login, now);
+    by_address_.charge(next.address, now);
+  }
+  next.deadline = now + std::chrono::milliseconds{next.timeout_ms} + answer_grace;
+  next.number = ++last_number_;
+  open_.push_back(std::move(next));
+  return last_number_;
+}
+
+void authenticator::on_listed(std::uint64_t number, answer_body& body) {
+  const auto found = std::ranges::find(open_, number, &check::number);
+  if (found == open_.end()) return;
+  auto* listing = std::get_if<access_listing>(&body);
+  if (!listing) return take(found).reply({std::move(body)});
+  found->listing = std::move(*listing);
+  hash_next();
+}
+
+void authenticator::hash_next() {
+  if (hashing_ == loop_services::worker_threads) return;
+  for (auto& next : open_) {
+    if (!next.listing) continue;
+    ++hashing_;
+    auto made = std::make_shared<hashed>();
+    loop_.offload(
+        [made, hash = std::move(next.hash), known = std::move(*next.listing)] { *made = hash(known); },
+        [this, made, number = next.number] { on_hashed(number, std::move(*made)); });
+    next.listing.reset();
+    return;
+  }
+}
+
+void authenticator::on_hashed(std::uint64_t number, hashed&& made) {
+  --hashing_;
+  hash_next();
+  const auto found = std::ranges::find(open_, number, &check::number);
+  if (found == open_.end()) return;
+  auto* refused = std::get_if<refusal>(&made);
+  const bool wrong_guess = refused && refused->kind == refusal_kind::unauthenticated;
+  auto done = take(found, wrong_guess);
+  if (wrong_guess) spdlog::warn("login: failed for user={} from={}", done.login, done.address);
+  if (refused) return done.reply({std::move(*refused)});
+  write_request write{encode_command({{}, {}, std::get<access_change>(std::move(made))})};
+  requests_.submit({0, done.timeout_ms, std::move(write), done.from}, {},
+                   [reply = std::move(done.reply), is_login = !done.login.empty()](answer_body& body) {
+                     // The user has gone, or has another password by now.
+                     const auto* result = std::get_if<command_result>(&body);
+                     if (is_login && result && result->code == outcome::user_unknown) body = wrong_login();
+                     reply({std::move(body)});
+                   });
+}
+
+authenticator::check authenticator::take(check_list::iterator done, bool wrong_guess) {
+  auto taken = std::move(*done);
+  open_.erase(done);
+  if (!taken.login.empty() && !wrong_guess) {
+    by_name_.refund(taken.login);
+    by_address_.refund(taken.address);
+  }
+  return taken;
+}
+
+void authenticator::give_up(clock::time_point due, bool stopping) {
+  // Searches anew each time, because a handler may log in again.
+  const auto is_due = [due](const check& one) { return one.deadline <= due; };
+  for (auto late = std::ranges::find_if(open_, is_due); late != open_.end();
+       late = std::ranges::find_if(open_, is_due))
+    take(late).reply({lost_answer(false, stopping)});
+}
+
+void authenticator::time_passed(clock::time_point now) {
+  give_up(now, false);
+  by_name_.time_passed(now);
+  by_address_.time_passed(now);
+}
+
+void authenticator::close() {
+  give_up(clock::time_point::max(), true);
+}
+
+} // namespace troupe::net

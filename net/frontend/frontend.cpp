@@ -1,0 +1,127 @@
+#include "net/frontend/frontend.hpp"
+
+#include "net/json/media_types.hpp"
+#include "net/json/options.hpp"
+
+#include <prometheus/registry.h>
+#include <prometheus/text_serializer.h>
+#include <spdlog/spdlog.h>
+
+namespace troupe::net {
+
+namespace {
+
+constexpr std::chrono::milliseconds deadline_sweep_interval{250};
+/// How long a stop waits for answers, and then until they are written. It must end within half a second.
+constexpr std::chrono::milliseconds stop_answers{200};
+constexpr std::chrono::milliseconds stop_writes{100};
+constexpr std::chrono::milliseconds stop_poll{10};
+
+void warn_if_any(const std::optional<std::string>& line) {
+  if (line) spdlog::warn("{}", *line);
+}
+
+} // namespace
+
+frontend::frontend(loop_services& loop, boost::asio::io_context& context, frontend_options options,
+                   std::shared_ptr<prometheus::Registry> registry)
+    : loop_(loop), context_(context),
+      options_(std::move(options)), bounds_{limits().key_bytes, limits().value_bytes, limits().command_bytes},
+      pages_{static_cast<std::uint32_t>(limits().range_items),
+             static_cast<std::uint32_t>(limits().range_bytes)},
+      registry_(std::move(registry)) {
+  budget_->memory.max = limits().requests_in_flight_bytes;
+  budget_->in_flight_max = limits().requests_in_flight;
+  budget_->connections_max = limits().connections;
+}
+
+result<void> frontend::check_value(media_type type, std::string_view bytes) {
+  return validate_value(type, bytes, json_options{}.json_depth_max);
+}
+
+std::string frontend::metrics_text() {
+  options_.update_metrics();
+  for (const auto& each : protocols_)
+    each->update_metrics();
+  return prometheus::TextSerializer{}.Serialize(registry_->Collect());
+}
+
+void frontend::log_slow(const answered_request& request) {
+  warn_if_any(slow_.line(request));
+}
+
+result<void> frontend::add(std::unique_ptr<protocol> served) {
+  auto listening = served->listen();
+  if (listening) protocols_.push_back(std::move(served));
+  return listening;
+}
+
+result<void> frontend::listen_again() {
+  for (const auto& each : protocols_)
+    if (auto listening = each->listen(); !listening) return listening;
+  return {};
+}
+
+void frontend::start() {
+  requests_.reopen();
+  for (const auto& each : protocols_)
+    each->start();
+  sweep();
+}
+
+void frontend::answered(answer& one) {
+  if (watch_streams::asked(one.id))
+    watches_.answered(one);
+  else
+    requests_.answered(one);
+}
+
+void frontend::sweep() {
+  sweep_timer_ = after(deadline_sweep_interval, [this] {
+    const auto now = loop_.now();
+    requests_.time_passed(now);
+    watches_.time_passed(now);
+    passwords_.time_passed(now);
+    warn_if_any(slow_.time_passed(now));
+    sweep();
+  });
+}
+
+void frontend::stop(std::function<void()> stopped) {
+  if (stop_timer_) return;
+  for (const auto& each : protocols_)
+    each->drain();
+  watches_.end_all();
+  const auto all_answered = [this] { return requests_.empty() && passwords_.empty(); };
+  wait_until(all_answered, loop_.now() + stop_answers, [this, stopped = std::move(stopped)] {
+    give_up();
+    const auto all_written = [this] { return std::ranges::all_of(protocols_, &protocol::idle); };
+    if (all_written()) return stopped();
+    wait_until(all_written, loop_.now() + stop_writes, stopped);
+  });
+}
+
+void frontend::wait_until(std::function<bool()> condition, clock::time_point deadline,
+                          std::function<void()> then) {
+  stop_timer_ = after(stop_poll, [this, condition = std::move(condition), deadline, then = std::move(then)] {
+    if (condition() || loop_.now() >= deadline) return then();
+    wait_until(condition, deadline, then);
+  });
+}
+
+void frontend::give_up() {
+  requests_.close();
+  passwords_.close();
+  watches_.end_all();
+}
+
+void frontend::close() {
+  for (const auto& each : protocols_)
+    each->close();
+  give_up();
+  warn_if_any(slow_.end_period());
+  sweep_timer_.reset();
+  stop_timer_.reset();
+}
+
+} // namespace troupe::net

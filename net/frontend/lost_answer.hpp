@@ -1,0 +1,41 @@
+#pragma once
+
+// What a client is told when the node's answer does not come.
+
+#include "command/request.hpp"
+
+#include <chrono>
+
+namespace troupe::net {
+
+/// The node answers every request within its time-out. An answer that takes this much longer is lost.
+inline constexpr std::chrono::milliseconds answer_grace{1'000};
+
+/// Whether a request may take effect although its answer is lost.
+inline bool may_take_effect(const decltype(request::body)& body) {
+  struct of_kind {
+    bool operator()(const write_request&) const { return true; }
+    bool operator()(const transfer_request&) const { return true; }
+    bool operator()(const member_request&) const { return true; }
+    bool operator()(const renew_leases_request&) const { return true; } // the leases live longer
+    bool operator()(const read_request&) const { return false; }
+    bool operator()(const status_request&) const { return false; }
+    bool operator()(const snapshot_now_request&) const { return false; }
+    bool operator()(const search_request&) const { return false; }
+    bool operator()(const backup_request&) const { return false; }
+    bool operator()(const watch_request&) const { return false; }
+    bool operator()(const access_request&) const { return false; }
+  };
+  return std::visit(of_kind{}, body);
+}
+
+/// Time has run out, or this node is `stopping`.
+inline refusal lost_answer(bool may_take_effect, bool stopping) {
+  if (may_take_effect)
+    return {refusal_kind::outcome_unknown, 1'000,
+            stopping ? "the node stopped before the outcome was known" : "no outcome was known in time"};
+  if (stopping) return {refusal_kind::stopping, 1'000, "the node is stopping; ask another"};
+  return {refusal_kind::timed_out, 1'000, "no answer came in time"};
+}
+
+} // namespace troupe::net

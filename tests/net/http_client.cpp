@@ -47,11 +47,20 @@ http_client::http_client(const server_address& server) : http_client(server.port
   if (!usable) throw std::runtime_error("cannot read the certificates of the client");
   tls_.reset(SSL_new(settings.get()));
   SSL_set_fd(tls_.get(), fd_);
+  SSL_set_alpn_protos(tls_.get(), reinterpret_cast<const unsigned char*>(server.alpn.data()),
+                      static_cast<unsigned>(server.alpn.size()));
   if (SSL_connect(tls_.get()) != 1) shutdown(fd_, SHUT_RDWR);
 }
 
 http_client::~http_client() {
   close(fd_);
+}
+
+std::string http_client::protocol() const {
+  const unsigned char* name = nullptr;
+  unsigned size = 0;
+  SSL_get0_alpn_selected(tls_.get(), &name, &size);
+  return {name, name + size};
 }
 
 bool http_client::send(std::string_view bytes) {

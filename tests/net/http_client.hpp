@@ -21,6 +21,7 @@ struct server_address {
   std::uint16_t port = 0;
   /// For HTTPS: the authority of the server, and if they are not empty, certificate and key of the client.
   std::optional<tls_files> tls;
+  std::string alpn = {}; ///< the protocols to offer, each with its length before it
 };
 
 class http_client {
@@ -32,6 +33,8 @@ public:
   http_client(const http_client&) = delete;
   http_client& operator=(const http_client&) = delete;
 
+  /// What the server has chosen by ALPN.
+  std::string protocol() const;
   /// False when the server has closed the connection.
   bool send(std::string_view bytes);
   void finish_sending();

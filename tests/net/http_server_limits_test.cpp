@@ -11,7 +11,9 @@ namespace {
 using namespace test;
 using ::testing::HasSubstr;
 
-TEST_P(http_server_test, refuses_large_headers_and_bodies) {
+class http_server_limits_test : public http_server_test {};
+
+TEST_P(http_server_limits_test, refuses_large_headers_and_bodies) {
   server_limits limits;
   limits.header_bytes_max = 2'000;
   limits.body_bytes_max = 5'000;
@@ -37,7 +39,7 @@ TEST_P(http_server_test, refuses_large_headers_and_bodies) {
   EXPECT_EQ(client.receive()->status, 200u);
 }
 
-TEST_P(http_server_test, refuses_a_large_header_that_arrives_line_by_line) {
+TEST_P(http_server_limits_test, refuses_a_large_header_that_arrives_line_by_line) {
   server_limits limits;
   limits.header_bytes_max = 2'000;
   start(limits);
@@ -49,7 +51,7 @@ TEST_P(http_server_test, refuses_a_large_header_that_arrives_line_by_line) {
   EXPECT_EQ(counters().bad, 1u);
 }
 
-TEST_P(http_server_test, refuses_invalid_requests) {
+TEST_P(http_server_limits_test, refuses_invalid_requests) {
   start();
   for (std::string bytes :
        {"\x16\x03\x01\x02\x01\x01\x01\xfc garbage\r\n\r\n", "GET\r\n\r\n", "GET / HTTP/2.0\r\n\r\n",
@@ -74,7 +76,7 @@ TEST_P(http_server_test, refuses_invalid_requests) {
   EXPECT_TRUE(client.ended());
 }
 
-TEST_P(http_server_test, closes_slow_and_idle_connections) {
+TEST_P(http_server_limits_test, closes_slow_and_idle_connections) {
   server_limits limits;
   limits.header_timeout = 200ms;
   limits.body_timeout = 200ms;
@@ -96,7 +98,7 @@ TEST_P(http_server_test, closes_slow_and_idle_connections) {
   EXPECT_EQ(patient.receive()->body, "/hold/1");
 }
 
-TEST_P(http_server_test, closes_a_connection_whose_client_does_not_read) {
+TEST_P(http_server_limits_test, closes_a_connection_whose_client_does_not_read) {
   server_limits limits;
   limits.write_timeout = 50ms;
   limits.slowest_pace = 1'000'000'000;
@@ -111,7 +113,7 @@ TEST_P(http_server_test, closes_a_connection_whose_client_does_not_read) {
       eventually([](const server_counters& now) { return now.timed_out == 1 && now.connections == 0; }));
 }
 
-TEST_P(http_server_test, refuses_connections_beyond_the_limit) {
+TEST_P(http_server_limits_test, refuses_connections_beyond_the_limit) {
   budget->connections_max = 200;
   start();
   std::vector<std::unique_ptr<http_client>> clients;
@@ -136,7 +138,7 @@ TEST_P(http_server_test, refuses_connections_beyond_the_limit) {
   EXPECT_EQ(late.receive()->status, 200u);
 }
 
-TEST_P(http_server_test, refuses_requests_beyond_the_limits) {
+TEST_P(http_server_limits_test, refuses_requests_beyond_the_limits) {
   budget->in_flight_max = 2;
   budget->memory.max = 10'000;
   start();
@@ -162,7 +164,7 @@ TEST_P(http_server_test, refuses_requests_beyond_the_limits) {
   EXPECT_EQ(client.receive()->status, 200u);
 }
 
-TEST_P(http_server_test, stops_reading_while_responses_are_unwritten) {
+TEST_P(http_server_limits_test, stops_reading_while_responses_are_unwritten) {
   server_limits limits;
   limits.unwritten_bytes_max = 1'000'000;
   start(limits);
@@ -184,7 +186,7 @@ TEST_P(http_server_test, stops_reading_while_responses_are_unwritten) {
   EXPECT_TRUE(eventually([](const server_counters& now) { return now.memory_bytes == 0; }));
 }
 
-TEST_P(http_server_test, refuses_bodies_and_large_responses_while_the_memory_is_full) {
+TEST_P(http_server_limits_test, refuses_bodies_and_large_responses_while_the_memory_is_full) {
   budget->memory.max = 6 * 1024 * 1024;
   start();
   {
@@ -208,7 +210,7 @@ TEST_P(http_server_test, refuses_bodies_and_large_responses_while_the_memory_is_
 }
 
 /// After mutated requests the server answers or closes the connection, and continues to serve others.
-TEST_P(http_server_test, survives_random_bytes) {
+TEST_P(http_server_limits_test, survives_random_bytes) {
   std::mt19937_64 random{test_seed()};
   server_limits limits;
   limits.header_timeout = limits.body_timeout = limits.idle_timeout = limits.linger_timeout = 20ms;
@@ -253,6 +255,9 @@ TEST_P(http_server_test, survives_random_bytes) {
   EXPECT_TRUE(
       eventually([](const server_counters& now) { return now.in_flight == 0 && now.connections == 0; }));
 }
+
+INSTANTIATE_TEST_SUITE_P(, http_server_limits_test, ::testing::Values(scheme::http, scheme::https),
+                         scheme_name);
 
 } // namespace
 } // namespace troupe::net::http_server_limits_tests

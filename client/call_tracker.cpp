@@ -61,6 +61,13 @@ std::optional<failure_kind> denial_of(refusal_kind kind) {
   return std::nullopt;
 }
 
+failure_kind failure_kind_of(refusal_explanation::kind what) {
+  using kind = refusal_explanation::kind;
+  if (what == kind::compacted) return failure_kind::compacted;
+  if (what == kind::future) return failure_kind::not_reached;
+  return what == kind::conflict ? failure_kind::conflict : failure_kind::invalid;
+}
+
 } // namespace
 
 call_tracker::call_id call_tracker::submit(call c, std::int64_t now_ms) {
@@ -360,14 +367,10 @@ void call_tracker::on_result(call_map::iterator place, command_result& r, std::i
   case outcome::last_administrator:
   case outcome::access_full:
     return fail(place, failure_kind::conflict, std::string{describe_access_outcome(r.code)});
-  case outcome::denied:
-  case outcome::sessions_full:
-  case outcome::idempotency_conflict:
-  case outcome::idempotency_full:
-  case outcome::malformed:
-  case outcome::repeated:
-  case outcome::proposal_forgotten: break;
+  default: break;
   }
+  if (const auto why = explain_refusal(r.code))
+    return fail(place, failure_kind_of(why->what), std::string{why->text});
   --c.unresolved_attempts;
   fail(place, c.unresolved_attempts ? failure_kind::outcome_unknown : failure_kind::invalid,
        "the cluster did not understand the command");

@@ -35,21 +35,16 @@ void lease_origins::cluster_replaced() {
   forget_surplus(former_);
 }
 
-bool lease_origins::is_former(const operation& op) const {
-  key_end end;
-  if (const auto* put = std::get_if<put_operation>(&op)) end = put->end;
-  if (const auto* add = std::get_if<increment_operation>(&op)) end = add->end;
-  if (const auto* touch = std::get_if<touch_operation>(&op)) end = touch->end;
-  return end.when == key_end::kind::lease && former_.contains(end.lease);
+bool lease_origins::is_former(const key_end* end) const {
+  return end && end->when == key_end::kind::lease && former_.contains(end->lease);
 }
 
 bool lease_origins::writes_to_former(const call_body& asked) const {
   if (former_.empty()) return false;
   if (const auto* revoke = std::get_if<revoke_lease>(&asked)) return former_.contains(revoke->id);
   const auto* write = std::get_if<transaction>(&asked);
-  const auto attaches = [this](const operation& op) { return is_former(op); };
   return write &&
-         (std::ranges::any_of(write->success, attaches) || std::ranges::any_of(write->failure, attaches));
+         any_operation(*write, [this](const auto& op) { return this->is_former(op.footprint().expiry); });
 }
 
 renew_leases_request lease_origins::without_former(renew_leases_request asked) const {

@@ -25,7 +25,7 @@ public:
   renew_leases_request without_former(renew_leases_request asked) const;
 
 private:
-  bool is_former(const operation& op) const;
+  bool is_former(const key_end* end) const;
 
   std::set<lease_id> current_;
   std::set<lease_id> former_;

@@ -190,14 +190,36 @@ result<std::vector<answer>> decode_answers(std::string_view bytes) {
   return decode_batch<std::vector<answer>>(bytes, "answers");
 }
 
+namespace {
+
+/// Begins a result that is encoded at levels::rich_transactions. No outcome has this number.
+constexpr char rich_result_mark = '\xff';
+
+/// Whether the first encoding of results would lose something.
+bool is_rich(const command_result& r) {
+  return std::ranges::any_of(r.results, [](const operation_result& one) {
+    return !std::holds_alternative<get_result>(one) &&
+           shows_value(one, [](const key_value&) { return true; });
+  });
+}
+
+} // namespace
+
 std::string encode_result(const command_result& r) {
-  return encode(r);
+  if (!is_rich(r)) return encode(r);
+  std::string out(1, rich_result_mark);
+  encode_to(out, r, levels::rich_transactions);
+  return out;
 }
 std::size_t encoded_size(const command_result& r) {
-  return archived_size(r);
+  return is_rich(r) ? 1 + archived_size(r, levels::rich_transactions) : archived_size(r);
 }
 result<command_result> decode_result(std::string_view bytes) {
-  return decode<command_result>(bytes, "command result");
+  const bool marked = bytes.starts_with(rich_result_mark);
+  auto r = marked ? decode<command_result>(bytes.substr(1), "command result", levels::rich_transactions)
+                  : decode<command_result>(bytes, "command result");
+  if (r && is_rich(*r) != marked) return error{errc::corrupt, "command result: not in its own encoding"};
+  return r;
 }
 
 } // namespace troupe

@@ -10,6 +10,7 @@
 #include "command/limits.hpp"
 #include "command/request.hpp"
 #include "command/search_archive.hpp"
+#include "command/transaction_archive.hpp"
 #include "command/watch_archive.hpp"
 
 namespace troupe {
@@ -19,9 +20,6 @@ constexpr bool is_valid(vector_metric v) {
 }
 constexpr bool is_valid(embedding_provider v) {
   return v <= embedding_provider::http;
-}
-constexpr bool is_valid(outcome v) {
-  return v <= outcome::access_full;
 }
 constexpr bool is_valid(count_mode v) {
   return v <= count_mode::only;
@@ -53,13 +51,6 @@ void serialize_bounded(Archive& ar, std::vector<T>& values, std::size_t count_ma
   } else {
     ar& values;
   }
-}
-
-template <class Archive>
-void serialize(Archive& ar, transaction& v, unsigned) {
-  serialize_bounded(ar, v.compares, limits::operations_max);
-  serialize_bounded(ar, v.success, limits::operations_max - v.compares.size());
-  serialize_bounded(ar, v.failure, limits::operations_max - v.compares.size() - v.success.size());
 }
 
 template <class Archive>
@@ -152,11 +143,6 @@ void serialize(Archive& ar, command& v, unsigned) {
 }
 
 template <class Archive>
-void serialize(Archive& ar, lease_result& v, unsigned) {
-  ar& v.id;
-  ar& v.keys;
-}
-template <class Archive>
 void serialize(Archive& ar, command_result& v, unsigned) {
   ar& v.code;
   ar& v.replayed;
@@ -164,7 +150,7 @@ void serialize(Archive& ar, command_result& v, unsigned) {
   ar& v.succeeded;
   ar& v.revision;
   ar& v.session;
-  serialize_bounded(ar, v.results, limits::operations_max);
+  serialize_results(ar, v.results);
 }
 
 template <class Archive>
@@ -331,7 +317,7 @@ void serialize(Archive& ar, answer& v, unsigned level) {
   ar& v.body;
   // Not with the result itself, whose encoding is also that of sessions and snapshots.
   if (auto* written = std::get_if<command_result>(&v.body); written && level >= levels::search_warnings)
-    ar& written->warnings;
+    ar & written->warnings;
 }
 
 } // namespace troupe

@@ -24,7 +24,10 @@ inline constexpr format_version command_format_version_access = 8; ///< users, r
 inline constexpr format_version command_format_version_author = 9;
 /// Of initial_administrator, retry_embeddings, and a model with prefixes or a passage size.
 inline constexpr format_version command_format_version_level_9 = 10;
-inline constexpr format_version command_format_version_newest = command_format_version_level_9;
+/// Of what feature level 10 adds. A transaction of this version is called rich: its results are never
+/// dropped.
+inline constexpr format_version command_format_version_rich = 11;
+inline constexpr format_version command_format_version_newest = command_format_version_rich;
 
 /// The feature level that brought a version; above feature_level_newest for one of a later build.
 constexpr feature_level level_of_format(format_version version) {
@@ -35,6 +38,7 @@ constexpr feature_level level_of_format(format_version version) {
   case command_format_version_access:
   case command_format_version_author: return levels::access_control;
   case command_format_version_level_9: return levels::embedding_settings;
+  case command_format_version_rich: return levels::rich_transactions;
   default:
     return version <= command_format_version_level ? feature_level_first
                                                    : std::numeric_limits<feature_level>::max();

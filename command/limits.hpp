@@ -13,7 +13,7 @@ namespace troupe::limits {
 /// propose a command.
 inline constexpr std::size_t key_bytes_max = 64 * 1024;
 inline constexpr std::size_t command_bytes_max = 16 * 1024 * 1024;
-/// Compares and operations of one transaction, those of both branches together.
+/// Compares and operations of one transaction, those of all branches and nested transactions together.
 inline constexpr std::size_t operations_max = 100'000;
 /// Keys that the delete_range operations of one transaction may delete together, and the bytes of these keys.
 /// A transaction that would delete more is refused, because a node does nothing else while it applies an
@@ -23,6 +23,15 @@ inline constexpr std::size_t deleted_range_bytes_max = 8 * 1024 * 1024;
 /// Operations delete_range of one branch of a transaction. Each passes over deleted keys that are still in
 /// the history, so many on one range would take long without exceeding the limits above.
 inline constexpr std::size_t range_deletions_max = 16;
+/// In place of that, for a rich transaction (command/format_version.hpp): the ranges that it compares, reads
+/// and deletes on one way through its branches.
+inline constexpr std::size_t ranges_max = 128;
+/// Keys that a transaction may visit to compare, select and sort them. Work on a value counts as one more key
+/// for each scanned_key_bytes.
+inline constexpr std::size_t scanned_keys_max = 1'000'000;
+inline constexpr std::size_t scanned_key_bytes = 64;
+/// Transactions around an operation, the outermost included.
+inline constexpr std::size_t transaction_depth_max = 32;
 
 /// Longest time until a key ends, and of a lease: ten years.
 inline constexpr std::int64_t ttl_ms_max = std::int64_t{3'650} * 24 * 60 * 60 * 1000;
@@ -54,8 +63,10 @@ inline constexpr std::size_t small_result_bytes = 32;
 /// revision only, unless they encode to no more than small_result_bytes.
 inline constexpr std::size_t session_results_bytes_max = 256 * 1024 * 1024;
 /// Bytes of keys and values that the gets of one transaction may return. A transaction that gets more is
-/// applied, but its answer has no results (command_result::truncated).
+/// applied, but its answer has no results (command_result::truncated). A rich one is rolled back instead;
+/// there each key counts result_item_charge bytes more.
 inline constexpr std::size_t result_bytes_max = 16 * 1024 * 1024;
+inline constexpr std::size_t result_item_charge = 64;
 
 /// The newest proposals of each process that are remembered, to detect repetitions. An older proposal that is
 /// repeated is refused. A multiple of 64.

@@ -36,7 +36,64 @@ enum class outcome : std::uint8_t {
   role_in_use,
   last_administrator,
   access_full,
+  // From feature level 10 on; see explain_refusal(). Nothing was applied.
+  result_too_large, ///< beyond limits::result_bytes_max
+  scan_too_large,   ///< beyond limits::ranges_max or limits::scanned_keys_max
+  revision_compacted,
+  revision_in_future,
 };
+
+struct refusal_explanation {
+  enum class kind : std::uint8_t { invalid, conflict, too_large, compacted, future };
+  kind what;
+  std::string_view text; ///< one sentence for people
+};
+
+/// For the outcomes from feature level 10 on, so that protocols and clients need no case for each.
+constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
+  using kind = refusal_explanation::kind;
+  switch (code) {
+  case outcome::result_too_large:
+    return {
+        {kind::too_large, "the results would have more than 16 MiB; nothing was applied. Read less at once"}};
+  case outcome::scan_too_large:
+    return {{kind::too_large, "the transaction would visit more than 128 ranges, a million keys or 64 MB of "
+                              "values; nothing was applied"}};
+  case outcome::revision_compacted:
+    return {{kind::compacted, "the revision is compacted; nothing was applied"}};
+  case outcome::revision_in_future:
+    return {{kind::future, "the revision does not exist yet; nothing was applied"}};
+  case outcome::applied:
+  case outcome::session_unknown:
+  case outcome::sequence_forgotten:
+  case outcome::too_many_outstanding:
+  case outcome::sessions_full:
+  case outcome::idempotency_conflict:
+  case outcome::idempotency_full:
+  case outcome::malformed:
+  case outcome::repeated:
+  case outcome::proposal_forgotten:
+  case outcome::not_a_number:
+  case outcome::counter_overflow:
+  case outcome::range_too_large:
+  case outcome::lease_unknown:
+  case outcome::lease_exists:
+  case outcome::lease_full:
+  case outcome::leases_full:
+  case outcome::denied:
+  case outcome::user_unknown:
+  case outcome::role_unknown:
+  case outcome::token_unknown:
+  case outcome::role_in_use:
+  case outcome::last_administrator:
+  case outcome::access_full: break;
+  }
+  return std::nullopt;
+}
+
+constexpr bool is_valid(outcome v) {
+  return v <= outcome::access_full || explain_refusal(v).has_value();
+}
 
 /// For people: why a change of users, roles or tokens was not applied. Empty for other outcomes.
 constexpr std::string_view describe_access_outcome(outcome code) {

@@ -1,5 +1,7 @@
 #include "command/transaction.hpp"
 
+#include "base/one_of.hpp"
+
 #include <algorithm>
 
 namespace troupe {
@@ -8,12 +10,31 @@ format_version transaction::format() const {
   auto highest = command_format_version;
   for (const auto& c : compares)
     highest = std::max(highest, c.format());
-  for_each_operation(*this, [&](const auto& op) { highest = std::max(highest, op.format()); });
+  const auto of = []<class Op>(const Op& op) {
+    return std::same_as<Op, transaction> ? std::max(op.format(), command_format_version_rich) : op.format();
+  };
+  for (const auto* branch : {&success, &failure})
+    for (const auto& op : *branch)
+      highest = std::max(highest, std::visit(of, op));
   return highest;
 }
 
 bool transaction::may_grow() const {
   return any_operation(*this, [](const auto& op) { return op.may_grow(); });
+}
+
+bool shows_value(const operation_result& result, const std::function<bool(const key_value&)>& test) {
+  return std::visit(
+      [&]<class Result>(const Result& r) {
+        if constexpr (std::same_as<Result, transaction_result>)
+          return std::ranges::any_of(r.results,
+                                     [&](const operation_result& one) { return shows_value(one, test); });
+        else if constexpr (one_of<Result, lease_result, hidden_result>)
+          return false;
+        else
+          return std::ranges::any_of(r.values(), test);
+      },
+      result);
 }
 
 } // namespace troupe

@@ -13,26 +13,39 @@
 #include "command/operations/increment.hpp"
 #include "command/operations/put.hpp"
 #include "command/operations/put_embedding.hpp"
+#include "command/operations/range.hpp"
 #include "command/operations/touch.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <variant>
 #include <vector>
 
 namespace troupe {
 
+struct transaction;
+struct transaction_result;
+
+/// In a rich transaction: in place of a result that would tell of a key which the caller may only write.
+struct hidden_result {
+  bool written = false; ///< the operation gave the transaction a revision
+  friend bool operator==(const hidden_result&, const hidden_result&) = default;
+};
+
 /// The place of an alternative is part of the encoding, so a new one comes last.
-using operation = std::variant<put_operation, delete_operation, get_operation, put_embedding_operation,
-                               increment_operation, delete_range_operation, touch_operation>;
+using operation =
+    std::variant<put_operation, delete_operation, get_operation, put_embedding_operation, increment_operation,
+                 delete_range_operation, touch_operation, range_operation, transaction>;
 
 /// Answers the operation at the same place of the branch that ran.
 using operation_result = std::variant<put_result, delete_result, get_result, put_embedding_result,
-                                      increment_result, delete_range_result, touch_result, lease_result>;
+                                      increment_result, delete_range_result, touch_result, lease_result,
+                                      range_result, transaction_result, hidden_result>;
 
 /// Runs the operations of `success` in order if all compares hold, else those of `failure`. Applied
 /// atomically, at one revision. If it writes a key several times, the last write stays and the version of the
-/// key grows by one.
+/// key grows by one. The compares of a nested transaction, too, see the state before the outermost one.
 struct transaction {
   std::vector<compare> compares;
   std::vector<operation> success;
@@ -41,21 +54,50 @@ struct transaction {
   /// As the traits of an operation, for both branches.
   format_version format() const;
   bool may_grow() const;
+  bool is_rich() const { return format() >= command_format_version_rich; }
 
   friend bool operator==(const transaction&, const transaction&) = default;
 };
 
-/// Calls `test` with each operation of both branches, as its own type, until it returns true.
+/// Answers a nested transaction.
+struct transaction_result {
+  bool succeeded = false; ///< all its compares held
+  std::vector<operation_result> results;
+
+  friend bool operator==(const transaction_result&, const transaction_result&) = default;
+};
+
+/// Calls `test` with each compare and operation of both branches and of nested transactions, as its own type,
+/// until it returns true.
 template <class Test>
-bool any_operation(const transaction& t, Test test) {
-  const auto one = [&](const key_operation auto& op) -> bool { return test(op); };
+bool any_part(const transaction& t, const Test& test) {
+  for (const auto& c : t.compares)
+    if (test(c)) return true;
+  const auto one = [&]<class Op>(const Op& op) -> bool {
+    if constexpr (std::same_as<Op, transaction>) {
+      return any_part(op, test);
+    } else {
+      static_assert(key_operation<Op>);
+      return test(op);
+    }
+  };
   for (const auto* branch : {&t.success, &t.failure})
     for (const auto& op : *branch)
       if (std::visit(one, op)) return true;
   return false;
 }
 
-/// Calls `visit` with each operation of both branches, as its own type.
+/// As any_part(), without the compares.
+template <class Test>
+bool any_operation(const transaction& t, const Test& test) {
+  return any_part(t, [&]<class Part>(const Part& part) -> bool {
+    if constexpr (std::same_as<Part, compare>)
+      return false;
+    else
+      return test(part);
+  });
+}
+
 template <class Visit>
 void for_each_operation(const transaction& t, Visit visit) {
   any_operation(t, [&](const auto& op) {
@@ -63,5 +105,8 @@ void for_each_operation(const transaction& t, Visit visit) {
     return false;
   });
 }
+
+/// Whether `test` holds for a key that a result shows, or one nested in it.
+bool shows_value(const operation_result& result, const std::function<bool(const key_value&)>& test);
 
 } // namespace troupe

@@ -93,33 +93,69 @@ result<void> add_deleted_range(std::vector<key_span>& ranges, const key_span& ra
   return {};
 }
 
-result<void> validate_operations(const std::vector<operation>& operations, const command_bounds& bounds) {
+/// The rule for the branches of a transaction that is not rich.
+result<void> validate_deleted_ranges(const std::vector<operation>& branch) {
   const auto deletes_range = [](auto& op) { return std::holds_alternative<delete_range_operation>(op); };
-  if (const auto count = static_cast<std::size_t>(std::ranges::count_if(operations, deletes_range));
+  if (const auto count = static_cast<std::size_t>(std::ranges::count_if(branch, deletes_range));
       count > limits::range_deletions_max)
     return error{errc::too_large,
                  describe_excess("the transaction", count, limits::range_deletions_max, "ranges to delete")};
   std::vector<key_span> ranges;
-  const auto check = [&](const key_operation auto& op) -> result<void> {
-    if (auto ok = validate_part(op, bounds); !ok) return ok;
-    const auto keys = op.footprint().keys;
-    return keys.is_range ? add_deleted_range(ranges, keys) : result<void>{};
-  };
-  for (auto& op : operations)
-    if (auto ok = std::visit(check, op); !ok) return ok;
+  for (const auto& op : branch)
+    if (const auto* range = std::get_if<delete_range_operation>(&op))
+      if (auto ok = add_deleted_range(ranges, range->footprint().keys); !ok) return ok;
   return {};
 }
 
+struct transaction_shape {
+  std::size_t parts = 0;  ///< compares and operations
+  std::size_t ranges = 0; ///< on the way through the branches that has most
+  std::size_t depth = 0;
+};
+
+transaction_shape shape_of(const auto& part) {
+  return {0, part.footprint().keys.is_range ? 1U : 0U, 0};
+}
+
+transaction_shape shape_of(const transaction& t) {
+  transaction_shape all{t.compares.size() + t.success.size() + t.failure.size(), 0, 1};
+  for (const auto* branch : {&t.success, &t.failure}) {
+    std::size_t ranges = 0;
+    for (const auto& any : *branch) {
+      const auto one = std::visit([](const auto& op) { return shape_of(op); }, any);
+      all.parts += one.parts;
+      all.depth = std::max(all.depth, one.depth + 1);
+      ranges += one.ranges;
+    }
+    all.ranges = std::max(all.ranges, ranges);
+  }
+  for (const auto& c : t.compares)
+    all.ranges += shape_of(c).ranges;
+  return all;
+}
+
+error exceeded(std::size_t count, const char* of, std::size_t limit) {
+  return {errc::too_large, describe_excess("the transaction", count, limit, of)};
+}
+
 result<void> validate_transaction(const transaction& t, const command_bounds& bounds) {
-  auto count = t.compares.size() + t.success.size() + t.failure.size();
-  if (count > limits::operations_max)
-    return error{errc::too_large, "the transaction has " + std::to_string(count) +
-                                      " compares and operations, the limit is " +
-                                      std::to_string(limits::operations_max)};
-  for (auto& c : t.compares)
-    if (auto ok = validate_part(c, bounds); !ok) return ok;
-  if (auto ok = validate_operations(t.success, bounds); !ok) return ok;
-  return validate_operations(t.failure, bounds);
+  const auto shape = shape_of(t);
+  if (shape.parts > limits::operations_max)
+    return exceeded(shape.parts, "compares and operations", limits::operations_max);
+  if (shape.depth > limits::transaction_depth_max)
+    return exceeded(shape.depth, "levels of nesting", limits::transaction_depth_max);
+  result<void> valid;
+  any_part(t, [&](const auto& part) {
+    if (auto ok = validate_part(part, bounds); !ok) valid = std::move(ok);
+    return !valid;
+  });
+  if (!valid || shape.ranges == 0) return valid;
+  if (t.is_rich()) {
+    if (shape.ranges > limits::ranges_max) return exceeded(shape.ranges, "ranges", limits::ranges_max);
+    return {};
+  }
+  if (auto ok = validate_deleted_ranges(t.success); !ok) return ok;
+  return validate_deleted_ranges(t.failure);
 }
 
 struct body_check {

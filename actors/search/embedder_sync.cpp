@@ -50,19 +50,27 @@ void refuse(embedder_pointer self, const shared_write& w, refusal_kind kind, std
 void add_embeddings(std::vector<operation>& branch, model_id model,
                     const std::map<const put_operation*, embedding_attempt>& made) {
   std::map<std::string, const embedding_attempt*> last;
-  const auto note = [&]<key_operation Op>(const Op& op) {
+  // A value that is not known before the entry is applied is embedded afterwards.
+  const auto forget_written = [&](const auto& op) {
     const auto f = op.footprint();
+    if (f.writes != write_kind::value && f.writes != write_kind::embedding) return;
+    auto next = last.lower_bound(std::string{f.keys.start});
+    while (next != last.end() && f.keys.contains(next->first))
+      next = last.erase(next);
+  };
+  const auto note = [&]<class Op>(Op& op) {
     if constexpr (std::same_as<Op, put_operation>) {
       auto found = made.find(&op);
       last[op.key] = found == made.end() ? nullptr : &found->second;
-    } else if (f.writes == write_kind::value || f.writes == write_kind::embedding) {
-      // A value that is computed when the entry is applied is embedded afterwards.
-      auto next = last.lower_bound(std::string{f.keys.start});
-      while (next != last.end() && f.keys.contains(next->first))
-        next = last.erase(next);
+    } else if constexpr (std::same_as<Op, transaction>) {
+      for_each_operation(op, forget_written);
+      add_embeddings(op.success, model, made);
+      add_embeddings(op.failure, model, made);
+    } else {
+      forget_written(op);
     }
   };
-  for (const auto& op : branch)
+  for (auto& op : branch)
     std::visit(note, op);
   const embedding_attempt skipped{attempt_result::nothing, {}, {}};
   for (auto& [key, attempt] : last)

@@ -2,10 +2,16 @@
 
 #include "command/operations/traits.hpp"
 
+#include <vector>
+
 namespace troupe {
 
 struct delete_range_result {
-  std::uint64_t deleted = 0; ///< keys that were there before
+  std::uint64_t deleted = 0;            ///< keys that were there before
+  std::vector<key_value> previous = {}; ///< if they were asked for; ascending
+
+  shown_values values() const { return previous; }
+  bool wrote() const { return deleted != 0; }
   friend bool operator==(const delete_range_result&, const delete_range_result&) = default;
 };
 
@@ -17,9 +23,13 @@ struct delete_range_operation {
   std::string end;
 
   bool contains(std::string_view key) const { return key_span::range(start, end).contains(key); }
+  bool previous = false; ///< asks for delete_range_result::previous
 
   using result_type = delete_range_result;
-  format_version format() const { return command_format_version_delete_range; }
+  format_version format() const {
+    if (previous) return command_format_version_rich;
+    return command_format_version_delete_range;
+  }
   bool may_grow() const { return false; }
   key_footprint footprint() const { return {key_span::range(start, end), true, write_kind::value, nullptr}; }
   result<void> validate(const command_bounds&) const { return {}; }
@@ -28,13 +38,15 @@ struct delete_range_operation {
 };
 
 template <class Archive>
-void serialize(Archive& ar, delete_range_operation& v, unsigned) {
+void serialize(Archive& ar, delete_range_operation& v, unsigned level) {
   serialize_bound(ar, v.start);
   serialize_bound(ar, v.end);
+  if (level >= levels::rich_transactions) ar& v.previous;
 }
 template <class Archive>
-void serialize(Archive& ar, delete_range_result& v, unsigned) {
+void serialize(Archive& ar, delete_range_result& v, unsigned level) {
   ar& v.deleted;
+  if (level >= levels::rich_transactions) ar& v.previous;
 }
 
 } // namespace troupe

@@ -2,12 +2,13 @@
 
 #include "command/operations/traits.hpp"
 
-#include <optional>
-
 namespace troupe {
 
 struct get_result {
   std::optional<key_value> found;
+
+  shown_values values() const { return shown(found); }
+  bool wrote() const { return false; }
   friend bool operator==(const get_result&, const get_result&) = default;
 };
 

@@ -6,6 +6,9 @@ namespace troupe {
 
 struct increment_result {
   std::int64_t value = 0; ///< after the increment
+
+  shown_values values() const { return {}; }
+  bool wrote() const { return true; }
   friend bool operator==(const increment_result&, const increment_result&) = default;
 };
 

@@ -5,7 +5,11 @@
 namespace troupe {
 
 struct put_result {
-  bool created = false; ///< the key was absent before
+  bool created = false;                   ///< the key was absent before
+  std::optional<key_value> previous = {}; ///< if it was asked for, and the key was there
+
+  shown_values values() const { return shown(previous); }
+  bool wrote() const { return true; }
   friend bool operator==(const put_result&, const put_result&) = default;
 };
 
@@ -14,15 +18,18 @@ struct put_operation {
   blob value;
   media_type type = media_type::bytes;
   key_end end = {};
+  bool previous = false; ///< asks for put_result::previous
 
   using result_type = put_result;
   format_version format() const {
+    if (previous) return command_format_version_rich;
     return end == key_end{} ? command_format_version : command_format_version_end;
   }
   bool may_grow() const { return true; }
   /// A lease shows whether its keys are still there.
   key_footprint footprint() const {
-    return {key_span::one(key), end.when == key_end::kind::lease, write_kind::value, &end};
+    const bool reads = previous || end.when == key_end::kind::lease;
+    return {key_span::one(key), reads, write_kind::value, &end};
   }
   result<void> validate(const command_bounds& bounds) const { return validate_value(key, value, bounds); }
 
@@ -35,10 +42,12 @@ void serialize(Archive& ar, put_operation& v, unsigned level) {
   ar& v.value;
   ar& v.type;
   if (level >= levels::expiry) ar& v.end;
+  if (level >= levels::rich_transactions) ar& v.previous;
 }
 template <class Archive>
-void serialize(Archive& ar, put_result& v, unsigned) {
+void serialize(Archive& ar, put_result& v, unsigned level) {
   ar& v.created;
+  if (level >= levels::rich_transactions) ar& v.previous;
 }
 
 } // namespace troupe

@@ -20,6 +20,9 @@ struct put_embedding_result {
   /// snapshots may contain embeddings that are newer than the snapshot (docs/architecture.md, "Derived data:
   /// vectors").
   bool accepted = false;
+
+  shown_values values() const { return {}; }
+  bool wrote() const { return false; }
   friend bool operator==(const put_embedding_result&, const put_embedding_result&) = default;
 };
 

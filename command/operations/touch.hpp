@@ -5,7 +5,11 @@
 namespace troupe {
 
 struct touch_result {
-  bool found = false; ///< the key was there, and has its new end
+  bool found = false;                     ///< the key was there, and has its new end
+  std::optional<key_value> previous = {}; ///< if it was asked for, and the key was there
+
+  shown_values values() const { return shown(previous); }
+  bool wrote() const { return found; }
   friend bool operator==(const touch_result&, const touch_result&) = default;
 };
 
@@ -13,9 +17,13 @@ struct touch_result {
 struct touch_operation {
   std::string key;
   key_end end;
+  bool previous = false; ///< asks for touch_result::previous
 
   using result_type = touch_result;
-  format_version format() const { return command_format_version_end; }
+  format_version format() const {
+    if (previous) return command_format_version_rich;
+    return command_format_version_end;
+  }
   /// Allowed while memory is full, or the keys of others would expire.
   bool may_grow() const { return false; }
   key_footprint footprint() const { return {key_span::one(key), true, write_kind::expiry, &end}; }
@@ -25,13 +33,15 @@ struct touch_operation {
 };
 
 template <class Archive>
-void serialize(Archive& ar, touch_operation& v, unsigned) {
+void serialize(Archive& ar, touch_operation& v, unsigned level) {
   serialize_key(ar, v.key);
   ar& v.end;
+  if (level >= levels::rich_transactions) ar& v.previous;
 }
 template <class Archive>
-void serialize(Archive& ar, touch_result& v, unsigned) {
+void serialize(Archive& ar, touch_result& v, unsigned level) {
   ar& v.found;
+  if (level >= levels::rich_transactions) ar& v.previous;
 }
 
 } // namespace troupe

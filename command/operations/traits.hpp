@@ -11,6 +11,8 @@
 #include "command/limits.hpp"
 
 #include <concepts>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -52,9 +54,15 @@ struct key_footprint {
   const key_end* expiry; ///< that it gives the key; null: none
 };
 
+/// The keys with values that a result shows.
+using shown_values = std::span<const key_value>;
+inline shown_values shown(const std::optional<key_value>& value) {
+  return value ? shown_values{&*value, 1} : shown_values{};
+}
+
 template <class T>
-concept key_operation = requires(const T& op, const command_bounds& bounds) {
-  typename T::result_type;
+concept key_operation = requires(const T& op, const typename T::result_type& answer,
+                                 const command_bounds& bounds) {
   // The oldest version that can encode this value. It decides the feature level (level_of_format).
   { op.format() } -> std::same_as<format_version>;
   // If so, it is refused while memory or disk are full.
@@ -62,6 +70,10 @@ concept key_operation = requires(const T& op, const command_bounds& bounds) {
   { op.footprint() } -> std::same_as<key_footprint>;
   // Checks what is not in the footprint, before the command is proposed.
   { op.validate(bounds) } -> std::same_as<result<void>>;
+  // A repeated request gets them only if its caller may still read them.
+  { answer.values() } -> std::same_as<shown_values>;
+  // Whether the operation gave the transaction a revision.
+  { answer.wrote() } -> std::same_as<bool>;
 };
 
 /// errc::too_large, with a sentence that names the key.

@@ -38,13 +38,16 @@ http_response render_not_applied(const command_result& result) {
   case outcome::role_in_use:
   case outcome::last_administrator:
   case outcome::access_full: return problem(problems::not_possible, describe_access_outcome(result.code));
-  case outcome::applied:
-  case outcome::denied:
-  case outcome::session_unknown:
-  case outcome::sequence_forgotten:
-  case outcome::malformed:
-  case outcome::repeated:
-  case outcome::proposal_forgotten: break;
+  default: break;
+  }
+  if (const auto why = explain_refusal(result.code)) {
+    switch (why->what) {
+    case refusal_explanation::kind::invalid: return problem(problems::bad_body, why->text);
+    case refusal_explanation::kind::future:
+    case refusal_explanation::kind::conflict: return problem(problems::not_possible, why->text);
+    case refusal_explanation::kind::too_large: return problem(problems::too_large, why->text);
+    case refusal_explanation::kind::compacted: return problem(problems::compacted, why->text);
+    }
   }
   return problem(problems::internal, "the cluster did not understand the command; nothing was applied");
 }

@@ -167,6 +167,9 @@ void append_result_of(std::string& out, const touch_result& touched) {
 // These match no operation that JSON can name.
 void append_result_of(std::string&, const put_embedding_result&) {}
 void append_result_of(std::string&, const lease_result&) {}
+void append_result_of(std::string&, const range_result&) {}
+void append_result_of(std::string&, const transaction_result&) {}
+void append_result_of(std::string&, const hidden_result&) {}
 
 } // namespace
 

@@ -14,13 +14,6 @@ constexpr std::size_t version_charge = 64;
 /// Limit of version::number(). Only a manipulated snapshot comes near it.
 constexpr std::uint64_t number_max = (std::uint64_t{1} << 56) - 1;
 
-/// The version that a read at revision `at` sees; null if the key did not exist.
-const version* visible(const version* v, revision_t at) {
-  while (v && v->mod_revision > at)
-    v = v->older;
-  return v && !v->tombstone() ? v : nullptr;
-}
-
 /// The first version of a chain that matters to reads at `from` or later: a value, or the tombstone that ends
 /// one. Putting and deleting a key in one transaction can leave a tombstone directly after another, which has
 /// no meaning of its own.
@@ -35,11 +28,6 @@ const version* first_needed(const version* v, revision_t from) {
 /// The charge for an existing key, without its history.
 std::uint64_t cost_of(std::string_view key, const version& newest) {
   return version_charge + key.size() + newest.value.size();
-}
-
-key_value as_key_value(std::string_view key, const version& v, bool with_value) {
-  return {std::string(key), with_value ? v.value : blob{}, v.type(), v.create_revision, v.mod_revision,
-          v.number()};
 }
 
 } // namespace

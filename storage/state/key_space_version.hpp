@@ -68,6 +68,18 @@ inline end_mark version::end() const {
   return packed_ & wide_bit && !tombstone() ? static_cast<const ending_version*>(this)->end : end_mark{};
 }
 
+/// The version that a read at revision `at` sees; null if the key did not exist.
+inline const version* visible(const version* v, revision_t at) {
+  while (v && v->mod_revision > at)
+    v = v->older;
+  return v && !v->tombstone() ? v : nullptr;
+}
+
+inline key_value as_key_value(std::string_view key, const version& v, bool with_value = true) {
+  return {std::string(key), with_value ? v.value : blob{}, v.type(), v.create_revision, v.mod_revision,
+          v.number()};
+}
+
 /// Allocates objects in slabs, without an allocator header for each, and reuses the last freed first. Slabs
 /// are kept until the pool is destroyed. The destructor frees the slabs only; the owner must destroy every
 /// object.

@@ -31,7 +31,7 @@ public:
   bool may(const transaction& t) {
     const auto is_denied = [this](const auto& part) { return !this->may(part.footprint()); };
     // One that only reads is an entry of the log too.
-    return std::ranges::none_of(t.compares, is_denied) && !any_operation(t, is_denied) && writes_some();
+    return !any_part(t, is_denied) && writes_some();
   }
   bool may(const one_of<open_session, close_session> auto&) {
     return rights_.has(permission::members) || rights_.has(permission::users) || writes_some();

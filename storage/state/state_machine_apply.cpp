@@ -24,8 +24,7 @@ feature_level rules_of(const state_parts& s) {
 command_result recall_for(const access_rights& rights, const blob& remembered) {
   auto r = recall(remembered);
   const auto is_hidden = [&](const operation_result& one) {
-    auto* got = std::get_if<get_result>(&one);
-    return got && got->found && !rights.read.contains(got->found->key);
+    return shows_value(one, [&](const key_value& shown) { return !rights.read.contains(shown.key); });
   };
   if (std::ranges::none_of(r.results, is_hidden)) return r;
   r.results.clear();

@@ -17,10 +17,6 @@ constexpr std::size_t step_cost = 16;
 /// less.
 constexpr std::uint64_t look_back = past_changes::records_max / 8;
 
-key_value value_of(std::string_view key, const version& v) {
-  return {std::string(key), v.value, v.type(), v.create_revision, v.mod_revision, v.number()};
-}
-
 key_event event_of(std::string_view key, const version& v) {
   key_event event;
   if (v.tombstone()) {
@@ -28,9 +24,9 @@ key_event event_of(std::string_view key, const version& v) {
     event.now.key = key;
     event.now.mod_revision = v.mod_revision;
   } else {
-    event.now = value_of(key, v);
+    event.now = as_key_value(key, v);
   }
-  if (v.older && !v.older->tombstone()) event.before = value_of(key, *v.older);
+  if (v.older && !v.older->tombstone()) event.before = as_key_value(key, *v.older);
   return event;
 }
 

@@ -16,10 +16,9 @@ std::size_t bytes_of_number(const command_result& r) {
   if (r.results.size() != 1) return 0;
   auto& only = r.results.front();
   if (std::holds_alternative<lease_result>(only)) return sizeof(lease_result);
-  static_assert(sizeof(increment_result) == sizeof(delete_range_result));
   const bool counted =
       std::holds_alternative<increment_result>(only) || std::holds_alternative<delete_range_result>(only);
-  return counted ? sizeof(increment_result) : 0;
+  return counted ? sizeof(std::uint64_t) : 0;
 }
 
 } // namespace

@@ -16,6 +16,8 @@ enum class refusal_rank { none, value, target, size };
 refusal_rank rank_of(outcome why) {
   switch (why) {
   case outcome::applied: return refusal_rank::none;
+  case outcome::result_too_large:
+  case outcome::scan_too_large:
   case outcome::range_too_large: return refusal_rank::size;
   case outcome::lease_unknown:
   case outcome::lease_full: return refusal_rank::target;
@@ -41,10 +43,9 @@ end_mark expiry_mark(const state_parts& state, std::string_view key, const key_e
 
 } // namespace
 
-write_transaction::write_transaction(state_parts& state, const access_rights& rights, std::size_t operations)
-    : state_(state), keys_(*state.keys), rights_(rights) {
-  journal_.reserve(operations);
-}
+write_transaction::write_transaction(state_parts& state, const transaction& t, const access_rights& rights,
+                                     scan_budget budget)
+    : state_(state), keys_(*state.keys), rights_(rights), rich_(t.is_rich()), budget_(budget) {}
 
 bool write_transaction::put_alone(state_parts& state, put_operation& op) {
   auto& keys = *state.keys;
@@ -56,11 +57,15 @@ bool write_transaction::put_alone(state_parts& state, put_operation& op) {
   return created;
 }
 
-std::optional<key_value> write_transaction::value_for_result(std::string_view key, const version* v) {
+std::optional<key_value> write_transaction::value_for_result(std::string_view key, const version* v,
+                                                             bool with_value) {
   if (!v) return std::nullopt;
-  result_bytes_ += key.size() + v->value.size();
-  if (results_too_large()) return std::nullopt;
-  return key_value{std::string{key}, v->value, v->type(), v->create_revision, v->mod_revision, v->number()};
+  result_bytes_ += key.size() + (with_value ? v->value.size() : 0) + (rich_ ? limits::result_item_charge : 0);
+  if (results_too_large()) {
+    if (rich_) refuse(outcome::result_too_large);
+    return std::nullopt;
+  }
+  return as_key_value(key, *v, with_value);
 }
 
 /// The first call for a lease must come before this transaction changes its keys.
@@ -119,13 +124,16 @@ bool write_transaction::erase(std::string_view key) {
   return true;
 }
 
-std::size_t write_transaction::erase_range(std::string_view start, std::string_view end) {
-  if (ranges_left_ == 0 || !keys_.fits(start, end, deletable_keys_, deletable_bytes_)) {
+std::size_t write_transaction::erase_range(std::string_view start, std::string_view end,
+                                           std::vector<key_value>* previous) {
+  if (rich_ && !budget_.spend_range()) return 0;
+  if ((!rich_ && ranges_left_-- == 0) || !keys_.fits(start, end, deletable_keys_, deletable_bytes_)) {
     refuse(outcome::range_too_large);
     return 0;
   }
-  --ranges_left_;
-  return keys_.erase_range(start, end, [this](std::string_view key, const version& newest) {
+  return keys_.erase_range(start, end, [this, previous](std::string_view key, const version& newest) {
+    if (auto value = previous ? value_for_result(key, &newest) : std::nullopt)
+      previous->push_back(*std::move(value));
     const bool own = newest.mod_revision == writing();
     record(own ? side_effect::kind::erase_own_write : side_effect::kind::erase,
            erased_keys_.emplace_front(key), before_write(newest));
@@ -153,7 +161,7 @@ void write_transaction::refuse(outcome why) {
 }
 
 bool write_transaction::is_decided() const {
-  return rank_of(refusal_) == refusal_rank::size;
+  return rank_of(refusal_) == refusal_rank::size || budget_.exceeded();
 }
 
 void write_transaction::publish(state_parts& state, const side_effect& effect) {
@@ -171,6 +179,7 @@ void write_transaction::publish(state_parts& state, const side_effect& effect) {
 }
 
 outcome write_transaction::finish() {
+  if (budget_.exceeded()) refuse(outcome::scan_too_large);
   if (refusal_ != outcome::applied) {
     std::vector<std::string_view> written;
     written.reserve(journal_.size());

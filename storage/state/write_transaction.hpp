@@ -11,6 +11,7 @@
 #include "command/outcome.hpp"
 #include "storage/state/access_table.hpp"
 #include "storage/state/key_space.hpp"
+#include "storage/state/range_scan.hpp"
 
 #include <forward_list>
 #include <map>
@@ -26,8 +27,9 @@ struct state_parts;
 /// The keys and operations that it is given must stay valid until finish().
 class write_transaction {
 public:
-  /// `operations`: about how many will run.
-  write_transaction(state_parts& state, const access_rights& rights, std::size_t operations);
+  /// `budget`: what the compares of `t` have left.
+  write_transaction(state_parts& state, const transaction& t, const access_rights& rights,
+                    scan_budget budget);
   write_transaction(const write_transaction&) = delete;
   write_transaction& operator=(const write_transaction&) = delete;
 
@@ -37,8 +39,17 @@ public:
 
   /// With the writes of this transaction. Its revision() is the one before them.
   const key_space& keys() const { return keys_; }
-  /// The value for a result; nothing if `v` is null, or if the results are too large by now.
-  std::optional<key_value> value_for_result(std::string_view key, const version* v);
+  /// The revision that the writes get.
+  revision_t writing() const { return keys_.revision() + 1; }
+  /// The transaction is refused when it is exceeded.
+  scan_budget& budget() { return budget_; }
+  /// Whether the result of an operation has to be a hidden_result.
+  bool hides(const key_footprint& f) const {
+    return rich_ && rights_.user && !f.reads && !rights_.read.contains(f.keys.start);
+  }
+  /// The value for a result; nothing if `v` is null, or if the results are too large by now. That refuses a
+  /// rich transaction.
+  std::optional<key_value> value_for_result(std::string_view key, const version* v, bool with_value = true);
   bool results_too_large() const { return result_bytes_ > limits::result_bytes_max; }
 
   /// Call before a write that sets an expiry. Refuses unless its lease exists and has room for the key.
@@ -49,8 +60,9 @@ public:
   void rewrite(std::string_view key, const version& v, const key_end& expiry);
   /// Returns whether the key existed.
   bool erase(std::string_view key);
-  /// Returns the number of deleted keys. Refuses beyond the limits of command/limits.hpp.
-  std::size_t erase_range(std::string_view start, std::string_view end);
+  /// Returns the number of deleted keys. Refuses beyond the limits of command/limits.hpp. Adds their values
+  /// to `previous`, unless it is null.
+  std::size_t erase_range(std::string_view start, std::string_view end, std::vector<key_value>* previous);
   /// Returns put_embedding_result::accepted.
   bool put_embedding(put_embedding_operation& op);
 
@@ -77,8 +89,6 @@ private:
   };
 
   static void publish(state_parts& state, const side_effect& effect);
-  /// The revision that the writes get.
-  revision_t writing() const { return keys_.revision() + 1; }
   revision_t before_write(std::string_view key);
   revision_t before_write(const version& replaced);
   lease_use& use_of(lease_id id);
@@ -87,14 +97,16 @@ private:
   state_parts& state_;
   key_space& keys_;
   const access_rights& rights_;
+  const bool rich_;
+  scan_budget budget_;
   std::vector<side_effect> journal_;
   std::forward_list<std::string> erased_keys_; ///< of ranges, for the journal
   bool wrote_ = false;
   outcome refusal_ = outcome::applied;
 
   // Limits count the keys as they were before the transaction: its own deletes make no room.
-  std::map<lease_id, lease_use> leases_; ///< what they had then, and what admit() has added
-  std::size_t ranges_left_ = limits::range_deletions_max;
+  std::map<lease_id, lease_use> leases_;                  ///< what they had then, and what admit() has added
+  std::size_t ranges_left_ = limits::range_deletions_max; ///< unless it is rich
   std::size_t deletable_keys_ = limits::deleted_range_keys_max;
   std::size_t deletable_bytes_ = limits::deleted_range_bytes_max;
   std::size_t result_bytes_ = 0;

@@ -107,11 +107,15 @@ TEST_F(state_access, each_operation_needs_its_permissions_in_both_branches) {
     bool reads;
     bool writes;
   };
-  const row table[]{
-      {put_of("a/k", "1"), false, true},        {delete_operation{"a/k"}, true, true},
-      {get_operation{"a/k"}, true, false},      {embedded_as("a/k", 1, 1), false, true},
-      {increment_operation{"a/k"}, true, true}, {delete_range_operation{"a/", "a0"}, true, true},
-      {touch_operation{"a/k", {}}, true, true}};
+  const row table[]{{put_of("a/k", "1"), false, true},
+                    {delete_operation{"a/k"}, true, true},
+                    {get_operation{"a/k"}, true, false},
+                    {embedded_as("a/k", 1, 1), false, true},
+                    {increment_operation{"a/k"}, true, true},
+                    {delete_range_operation{"a/", "a0"}, true, true},
+                    {touch_operation{"a/k", {}}, true, true},
+                    {range_operation{"a/", "a0"}, true, false},
+                    {doing(put_operation{"a/k", {}, {}, {}, true}), true, true}};
   static_assert(std::extent_v<decltype(table)> == std::variant_size_v<operation>,
                 "a new operation needs a row");
   turn_on();

@@ -3,7 +3,9 @@
 namespace troupe::storage {
 
 delete_range_result apply_operation(write_transaction& txn, delete_range_operation& op) {
-  return {txn.erase_range(op.start, op.end)};
+  delete_range_result r;
+  r.deleted = txn.erase_range(op.start, op.end, op.previous ? &r.previous : nullptr);
+  return r;
 }
 
 } // namespace troupe::storage

@@ -14,6 +14,8 @@ put_embedding_result apply_operation(write_transaction& txn, put_embedding_opera
 increment_result apply_operation(write_transaction& txn, increment_operation& op);
 delete_range_result apply_operation(write_transaction& txn, delete_range_operation& op);
 touch_result apply_operation(write_transaction& txn, touch_operation& op);
+range_result apply_operation(write_transaction& txn, range_operation& op);
+transaction_result apply_operation(write_transaction& txn, transaction& nested);
 
 /// By the state before the transaction.
 bool holds(const key_space& keys, const compare& c);

@@ -4,7 +4,8 @@ namespace troupe::storage {
 
 put_result apply_operation(write_transaction& txn, put_operation& op) {
   if (!txn.admit(op.key, op.end)) return {};
-  return {txn.put(op.key, std::move(op.value), op.type, op.end)};
+  auto previous = op.previous ? txn.value_for_result(op.key, txn.keys().find(op.key)) : std::nullopt;
+  return {txn.put(op.key, std::move(op.value), op.type, op.end), std::move(previous)};
 }
 
 } // namespace troupe::storage

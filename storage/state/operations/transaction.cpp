@@ -11,7 +11,19 @@ namespace {
 /// The put of the most frequent branch, which cannot be refused; null for other branches.
 put_operation* plain_put_of(std::vector<operation>& branch) {
   auto* put = branch.size() == 1 ? std::get_if<put_operation>(&branch.front()) : nullptr;
-  return put && put->end.when != key_end::kind::lease ? put : nullptr;
+  return put && !put->previous && put->end.when != key_end::kind::lease ? put : nullptr;
+}
+
+template <class Op>
+operation_result run_operation(write_transaction& txn, Op& op) {
+  auto r = apply_operation(txn, op);
+  if constexpr (key_operation<Op>)
+    if (txn.hides(op.footprint())) return hidden_result{r.wrote()};
+  return r;
+}
+
+bool all_hold(const key_space& keys, const transaction& t) {
+  return std::ranges::all_of(t.compares, [&](const compare& c) { return holds(keys, c); });
 }
 
 std::vector<operation_result> run_branch(write_transaction& txn, std::vector<operation>& branch) {
@@ -19,22 +31,29 @@ std::vector<operation_result> run_branch(write_transaction& txn, std::vector<ope
   results.reserve(branch.size());
   for (auto& any : branch) {
     if (txn.is_decided()) break;
-    std::visit([&](auto& op) { results.emplace_back(apply_operation(txn, op)); }, any);
+    std::visit([&](auto& op) { results.push_back(run_operation(txn, op)); }, any);
   }
   return results;
 }
 
 } // namespace
 
+transaction_result apply_operation(write_transaction& txn, transaction& nested) {
+  const bool succeeded = all_hold(txn.keys(), nested);
+  return {succeeded, run_branch(txn, succeeded ? nested.success : nested.failure)};
+}
+
 command_result run_transaction(state_parts& state, transaction& t, const access_rights& rights) {
+  scan_budget budget;
   command_result r;
-  r.succeeded = std::ranges::all_of(t.compares, [&](const compare& c) { return holds(*state.keys, c); });
-  r.truncated = rights.user && hides_results(rights, t);
+  r.succeeded = all_hold(*state.keys, t);
+  const bool hides = rights.user && hides_results(rights, t);
+  r.truncated = hides && !t.is_rich();
   auto& branch = r.succeeded ? t.success : t.failure;
-  if (auto* put = plain_put_of(branch)) {
+  if (auto* put = hides ? nullptr : plain_put_of(branch)) {
     r.results.emplace_back(put_result{write_transaction::put_alone(state, *put)});
   } else {
-    write_transaction txn{state, rights, branch.size()};
+    write_transaction txn{state, t, rights, budget};
     r.results = run_branch(txn, branch);
     if (const auto code = txn.finish(); code != outcome::applied) return state.answer(code);
     r.truncated = r.truncated || txn.results_too_large();

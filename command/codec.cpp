@@ -198,8 +198,8 @@ constexpr char rich_result_mark = '\xff';
 /// Whether the first encoding of results would lose something.
 bool is_rich(const command_result& r) {
   return std::ranges::any_of(r.results, [](const operation_result& one) {
-    return !std::holds_alternative<get_result>(one) &&
-           shows_value(one, [](const key_value&) { return true; });
+    if (const auto* got = std::get_if<get_result>(&one)) return got->found && got->found->lease;
+    return shows_value(one, [](const key_value&) { return true; });
   });
 }
 

@@ -3,6 +3,7 @@
 // A key with its value, as reads return it.
 
 #include "base/blob.hpp"
+#include "base/feature_level.hpp"
 #include "base/ids.hpp"
 
 #include <cstdint>
@@ -25,6 +26,7 @@ struct key_value {
   revision_t create_revision; ///< when the key came into being (since it was last absent)
   revision_t mod_revision;    ///< when this value was written
   std::uint64_t version = 0;  ///< 1 for the first value since create_revision
+  lease_id lease = {}; ///< that the key was attached to in this version; 0: none. From feature level 10 on
 
   friend bool operator==(const key_value&, const key_value&) = default;
 };
@@ -34,13 +36,14 @@ constexpr bool is_valid(media_type v) {
 }
 
 template <class Archive>
-void serialize(Archive& ar, key_value& v, unsigned) {
+void serialize(Archive& ar, key_value& v, unsigned level) {
   ar& v.key;
   ar& v.value;
   ar& v.type;
   ar& v.create_revision;
   ar& v.mod_revision;
   ar& v.version;
+  if (level >= levels::rich_transactions) ar& v.lease;
 }
 
 } // namespace troupe

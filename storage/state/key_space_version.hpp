@@ -76,8 +76,10 @@ inline const version* visible(const version* v, revision_t at) {
 }
 
 inline key_value as_key_value(std::string_view key, const version& v, bool with_value = true) {
-  return {std::string(key), with_value ? v.value : blob{}, v.type(), v.create_revision, v.mod_revision,
-          v.number()};
+  return {std::string(key), with_value ? v.value : blob{},
+          v.type(),         v.create_revision,
+          v.mod_revision,   v.number(),
+          v.end().lease()};
 }
 
 /// Allocates objects in slabs, without an allocator header for each, and reuses the last freed first. Slabs

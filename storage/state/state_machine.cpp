@@ -149,8 +149,7 @@ void answer_lease_keys(const lease_keys_query& q, const key_space& keys, query_r
   answer.more = found.size() > limit;
   if (answer.more) found.pop_back();
   for (auto& key : found) {
-    auto* v = keys.find(key);
-    answer.items.push_back({std::move(key), {}, v->type(), v->create_revision, v->mod_revision, v->number()});
+    answer.items.push_back(as_key_value(key, *keys.find(key), false));
   }
   if (auto* lease = keys.ends().find(q.lease)) answer.leases.push_back(status_of(q.lease, *lease));
 }

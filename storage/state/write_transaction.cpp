@@ -65,7 +65,10 @@ std::optional<key_value> write_transaction::value_for_result(std::string_view ke
     if (rich_) refuse(outcome::result_too_large);
     return std::nullopt;
   }
-  return as_key_value(key, *v, with_value);
+  auto value = as_key_value(key, *v, with_value);
+  // Results are remembered, so they are part of the replicated state.
+  if (state_.level < levels::rich_transactions) value.lease = {};
+  return value;
 }
 
 /// The first call for a lease must come before this transaction changes its keys.

@@ -257,6 +257,7 @@ private:
       bool fresh = v.create_revision == next;
       v = {key, value, type, v.create_revision, next, fresh ? 1 : old->second.version + 1};
     }
+    if (auto fate = made.fates.find(key); fate != made.fates.end()) v.lease = fate->second.lease;
     return created;
   }
 

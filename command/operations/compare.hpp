@@ -9,7 +9,8 @@ enum class compare_target : std::uint8_t {
   mod_revision = 1,
   create_revision = 2,
   version = 3,
-  exists = 4
+  exists = 4,
+  lease = 5 ///< its id; 0 for a key without one
 };
 enum class compare_op : std::uint8_t { equal = 0, not_equal = 1, less = 2, greater = 3 };
 
@@ -21,29 +22,46 @@ struct compare {
   compare_op op = compare_op::equal;
   blob value;               ///< operand when target is value
   std::uint64_t number = 0; ///< operand of every other target; exists compares with 0 or 1
+  /// Makes it a condition on every key k with key <= k < end (empty: no upper bound). A range without keys
+  /// counts as one absent key.
+  std::optional<std::string> end = {};
+  bool must_exist = false; ///< it fails for an absent key, whatever it compares
 
   // As the traits of an operation.
-  format_version format() const { return command_format_version; }
-  key_footprint footprint() const { return {key_span::one(key), true, write_kind::none, nullptr}; }
+  format_version format() const {
+    const bool rich = end || must_exist || target == compare_target::lease;
+    return rich ? command_format_version_rich : command_format_version;
+  }
+  key_footprint footprint() const {
+    return {end ? key_span::range(key, *end) : key_span::one(key), true, write_kind::none, nullptr};
+  }
   result<void> validate(const command_bounds& bounds) const { return validate_value(key, value, bounds); }
 
   friend bool operator==(const compare&, const compare&) = default;
 };
 
 constexpr bool is_valid(compare_target v) {
-  return v <= compare_target::exists;
+  return v <= compare_target::lease;
 }
 constexpr bool is_valid(compare_op v) {
   return v <= compare_op::greater;
 }
 
 template <class Archive>
-void serialize(Archive& ar, compare& v, unsigned) {
-  serialize_key(ar, v.key);
+void serialize(Archive& ar, compare& v, unsigned level) {
+  serialize_bound(ar, v.key);
   ar& v.target;
   ar& v.op;
   ar& v.value;
   ar& v.number;
+  if (level >= levels::rich_transactions) {
+    ar& v.end;
+    ar& v.must_exist;
+  }
+  if constexpr (Archive::is_loading::value) {
+    if (!v.end && v.key.empty()) throw archive_error("empty key");
+    if (v.end && v.end->size() > limits::key_bytes_max) throw archive_error("bound of a range too long");
+  }
 }
 
 } // namespace troupe

@@ -17,8 +17,8 @@ touch_result apply_operation(write_transaction& txn, touch_operation& op);
 range_result apply_operation(write_transaction& txn, range_operation& op);
 transaction_result apply_operation(write_transaction& txn, transaction& nested);
 
-/// By the state before the transaction.
-bool holds(const key_space& keys, const compare& c);
+/// By the state before the transaction. Meaningless if the budget is exceeded.
+bool holds(const key_space& keys, const compare& c, scan_budget& budget);
 
 /// Applies the whole transaction, or nothing of it. Precondition: the caller has the permissions.
 command_result run_transaction(state_parts& state, transaction& t, const access_rights& rights);

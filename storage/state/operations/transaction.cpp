@@ -22,8 +22,8 @@ operation_result run_operation(write_transaction& txn, Op& op) {
   return r;
 }
 
-bool all_hold(const key_space& keys, const transaction& t) {
-  return std::ranges::all_of(t.compares, [&](const compare& c) { return holds(keys, c); });
+bool all_hold(const key_space& keys, const transaction& t, scan_budget& budget) {
+  return std::ranges::all_of(t.compares, [&](const compare& c) { return holds(keys, c, budget); });
 }
 
 std::vector<operation_result> run_branch(write_transaction& txn, std::vector<operation>& branch) {
@@ -39,14 +39,15 @@ std::vector<operation_result> run_branch(write_transaction& txn, std::vector<ope
 } // namespace
 
 transaction_result apply_operation(write_transaction& txn, transaction& nested) {
-  const bool succeeded = all_hold(txn.keys(), nested);
+  const bool succeeded = all_hold(txn.keys(), nested, txn.budget());
   return {succeeded, run_branch(txn, succeeded ? nested.success : nested.failure)};
 }
 
 command_result run_transaction(state_parts& state, transaction& t, const access_rights& rights) {
   scan_budget budget;
   command_result r;
-  r.succeeded = all_hold(*state.keys, t);
+  r.succeeded = all_hold(*state.keys, t, budget);
+  if (budget.exceeded()) return state.answer(outcome::scan_too_large);
   const bool hides = rights.user && hides_results(rights, t);
   r.truncated = hides && !t.is_rich();
   auto& branch = r.succeeded ? t.success : t.failure;

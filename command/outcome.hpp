@@ -41,6 +41,7 @@ enum class outcome : std::uint8_t {
   scan_too_large,   ///< beyond limits::ranges_max or limits::scanned_keys_max
   revision_compacted,
   revision_in_future,
+  key_absent, ///< a write with must_exist found no key
 };
 
 struct refusal_explanation {
@@ -63,6 +64,8 @@ constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
     return {{kind::compacted, "the revision is compacted; nothing was applied"}};
   case outcome::revision_in_future:
     return {{kind::future, "the revision does not exist yet; nothing was applied"}};
+  case outcome::key_absent:
+    return {{kind::conflict, "a key that has to exist does not; nothing was applied"}};
   case outcome::applied:
   case outcome::session_unknown:
   case outcome::sequence_forgotten:

@@ -18,17 +18,18 @@ struct put_operation {
   blob value;
   media_type type = media_type::bytes;
   key_end end = {};
-  bool previous = false; ///< asks for put_result::previous
+  bool previous = false;   ///< asks for put_result::previous
+  bool must_exist = false; ///< an absent key refuses the whole transaction
 
   using result_type = put_result;
   format_version format() const {
-    if (previous) return command_format_version_rich;
+    if (previous || must_exist) return command_format_version_rich;
     return end == key_end{} ? command_format_version : command_format_version_end;
   }
   bool may_grow() const { return true; }
   /// A lease shows whether its keys are still there.
   key_footprint footprint() const {
-    const bool reads = previous || end.when == key_end::kind::lease;
+    const bool reads = previous || must_exist || end.when == key_end::kind::lease;
     return {key_span::one(key), reads, write_kind::value, &end};
   }
   result<void> validate(const command_bounds& bounds) const { return validate_value(key, value, bounds); }
@@ -42,7 +43,9 @@ void serialize(Archive& ar, put_operation& v, unsigned level) {
   ar& v.value;
   ar& v.type;
   if (level >= levels::expiry) ar& v.end;
-  if (level >= levels::rich_transactions) ar& v.previous;
+  if (level < levels::rich_transactions) return;
+  ar& v.previous;
+  ar& v.must_exist;
 }
 template <class Archive>
 void serialize(Archive& ar, put_result& v, unsigned level) {

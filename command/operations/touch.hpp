@@ -17,11 +17,12 @@ struct touch_result {
 struct touch_operation {
   std::string key;
   key_end end;
-  bool previous = false; ///< asks for touch_result::previous
+  bool previous = false;   ///< asks for touch_result::previous
+  bool must_exist = false; ///< an absent key refuses the whole transaction
 
   using result_type = touch_result;
   format_version format() const {
-    if (previous) return command_format_version_rich;
+    if (previous || must_exist) return command_format_version_rich;
     return command_format_version_end;
   }
   /// Allowed while memory is full, or the keys of others would expire.
@@ -36,7 +37,9 @@ template <class Archive>
 void serialize(Archive& ar, touch_operation& v, unsigned level) {
   serialize_key(ar, v.key);
   ar& v.end;
-  if (level >= levels::rich_transactions) ar& v.previous;
+  if (level < levels::rich_transactions) return;
+  ar& v.previous;
+  ar& v.must_exist;
 }
 template <class Archive>
 void serialize(Archive& ar, touch_result& v, unsigned level) {

@@ -19,6 +19,7 @@ refusal_rank rank_of(outcome why) {
   case outcome::result_too_large:
   case outcome::scan_too_large:
   case outcome::range_too_large: return refusal_rank::size;
+  case outcome::key_absent:
   case outcome::lease_unknown:
   case outcome::lease_full: return refusal_rank::target;
   default: return refusal_rank::value;
@@ -75,6 +76,12 @@ std::optional<key_value> write_transaction::value_for_result(std::string_view ke
 write_transaction::lease_use& write_transaction::use_of(lease_id id) {
   const auto& lease = *keys_.ends().find(id);
   return leases_.try_emplace(id, lease_use{lease.keys, lease.key_bytes}).first->second;
+}
+
+bool write_transaction::require(std::string_view key) {
+  if (keys_.find(key)) return true;
+  refuse(outcome::key_absent);
+  return false;
 }
 
 bool write_transaction::admit(std::string_view key, const key_end& expiry) {

@@ -52,6 +52,8 @@ public:
   std::optional<key_value> value_for_result(std::string_view key, const version* v, bool with_value = true);
   bool results_too_large() const { return result_bytes_ > limits::result_bytes_max; }
 
+  /// Refuses unless the key exists.
+  bool require(std::string_view key);
   /// Call before a write that sets an expiry. Refuses unless its lease exists and has room for the key.
   bool admit(std::string_view key, const key_end& expiry);
   /// Returns whether the key was absent.

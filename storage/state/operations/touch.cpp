@@ -3,6 +3,7 @@
 namespace troupe::storage {
 
 touch_result apply_operation(write_transaction& txn, touch_operation& op) {
+  if (op.must_exist && !txn.require(op.key)) return {};
   if (!txn.admit(op.key, op.end)) return {};
   const auto* v = txn.keys().find(op.key);
   if (!v) return {};

@@ -11,7 +11,7 @@ namespace {
 /// The put of the most frequent branch, which cannot be refused; null for other branches.
 put_operation* plain_put_of(std::vector<operation>& branch) {
   auto* put = branch.size() == 1 ? std::get_if<put_operation>(&branch.front()) : nullptr;
-  return put && !put->previous && put->end.when != key_end::kind::lease ? put : nullptr;
+  return put && !put->previous && !put->must_exist && put->end.when != key_end::kind::lease ? put : nullptr;
 }
 
 template <class Op>

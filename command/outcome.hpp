@@ -128,4 +128,8 @@ struct command_result {
   friend bool operator==(const command_result&, const command_result&) = default;
 };
 
+/// The revision of the key space after each operation, in the order of `results`. A nested transaction comes
+/// before its own operations, and has the revision after the last of them. Precondition: not `truncated`.
+std::vector<revision_t> revisions_of_results(const command_result& r);
+
 } // namespace troupe

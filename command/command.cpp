@@ -14,7 +14,10 @@ struct format_of_body {
     return std::visit(*this, any);
   }
   format_version operator()(const transaction& t) const { return t.format(); }
-  format_version operator()(const one_of<open_session, close_session, compact_history> auto&) const {
+  format_version operator()(const compact_history& compact) const {
+    return compact.exact ? command_format_version_rich : command_format_version;
+  }
+  format_version operator()(const one_of<open_session, close_session> auto&) const {
     return command_format_version;
   }
   format_version operator()(const set_embedding& set) const {

@@ -44,6 +44,9 @@ struct close_session {
 /// Compaction cannot be undone by a smaller revision.
 struct compact_history {
   revision_t revision;
+  /// The request of a client, which needs write permission on all keys. It is refused, not clamped, if the
+  /// revision does not exist yet or is not above the compacted one. Part of feature level 10.
+  bool exact = false;
   friend bool operator==(const compact_history&, const compact_history&) = default;
 };
 

@@ -75,8 +75,9 @@ void serialize(Archive& ar, close_session& v, unsigned) {
   ar& v.session;
 }
 template <class Archive>
-void serialize(Archive& ar, compact_history& v, unsigned) {
+void serialize(Archive& ar, compact_history& v, unsigned level) {
   ar& v.revision;
+  if (level >= levels::rich_transactions) ar& v.exact;
 }
 template <class Archive>
 void serialize(Archive& ar, embedding_model& v, unsigned level) {

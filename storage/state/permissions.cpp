@@ -40,9 +40,12 @@ public:
   may(const one_of<grant_lease, revoke_lease, renew_leases_request, lease_query, lease_keys_query> auto&) {
     return writes_some();
   }
-  bool may(const one_of<compact_history, set_embedding, set_memory_alarm, raise_feature_level, expire_keys,
+  bool may(const compact_history& compact) {
+    return compact.exact ? rights_.write.all() || lacks("may not write all keys") : is_member();
+  }
+  bool may(const one_of<set_embedding, set_memory_alarm, raise_feature_level, expire_keys,
                         reset_administrator, initial_administrator> auto&) {
-    return !rights_.user || lacks("is no member of the cluster");
+    return is_member();
   }
   bool may(const access_change& change) { return may(change.what); }
   bool may(const one_of<access_role, remove_role, put_user, remove_user, add_token> auto&) {
@@ -89,6 +92,7 @@ private:
       return rights_.write.covers(keys.start, keys.end) || lacks("may not write all keys of this range");
     return rights_.write.contains(keys.start) || lacks("may not write the key " + quoted_key(keys.start));
   }
+  bool is_member() { return !rights_.user || lacks("is no member of the cluster"); }
   bool writes_some() { return !rights_.write.empty() || lacks("may write no key"); }
   bool has(permission p) {
     return rights_.has(p) || lacks("lacks the permission " + std::string{to_string(p)});

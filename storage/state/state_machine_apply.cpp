@@ -96,9 +96,10 @@ command_result state_parts::apply_idempotent(command& c, const access_rights& ri
   auto r = execute(c, rights);
   // The refusal of a transaction is remembered too: another copy of the request may be applied later, when a
   // value is a number again or a range is smaller, and must not contradict the answer that the client has.
-  // Likewise when a lease with that number has come or gone.
+  // Likewise when a lease with that number has come or gone, or the revision of a compaction has come.
   bool has_run = r.code == outcome::applied || r.code == outcome::lease_unknown ||
-                 r.code == outcome::lease_exists || std::holds_alternative<transaction>(c.body);
+                 r.code == outcome::lease_exists || r.code == outcome::revision_in_future ||
+                 std::holds_alternative<transaction>(c.body);
   if (has_run) idempotency.remember_result(*c.idempotency, r, time_ms);
   return r;
 }
@@ -125,6 +126,9 @@ struct state_parts::executor {
   command_result operator()(const expire_keys& due) const { return s.apply(due); }
   command_result operator()(const access_change& changed) const { return s.apply(changed, author); }
   command_result operator()(const compact_history& compact) const {
+    if (compact.exact && compact.revision > s.keys->revision()) return s.answer(outcome::revision_in_future);
+    if (compact.exact && compact.revision <= s.keys->compacted())
+      return s.answer(outcome::revision_compacted);
     s.keys->compact(compact.revision);
     return applied();
   }

@@ -7,7 +7,7 @@
 namespace troupe {
 
 format_version transaction::format() const {
-  auto highest = command_format_version;
+  auto highest = keep_order ? command_format_version_rich : command_format_version;
   for (const auto& c : compares)
     highest = std::max(highest, c.format());
   const auto of = []<class Op>(const Op& op) {

@@ -50,6 +50,8 @@ struct transaction {
   std::vector<compare> compares;
   std::vector<operation> success;
   std::vector<operation> failure;
+  /// Watchers can tell the order of its writes (key_event::position). Only that of the outermost counts.
+  bool keep_order = false;
 
   /// As the traits of an operation, for both branches.
   format_version format() const;

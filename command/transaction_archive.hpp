@@ -14,6 +14,7 @@ namespace troupe {
 /// What a tree that is being loaded may still have.
 struct tree_budget {
   std::size_t elements;
+  feature_level level = feature_level_first; ///< of the encoding
   std::size_t depth = limits::transaction_depth_max - 1;
 
   /// Reads the count of a vector.
@@ -67,6 +68,7 @@ inline void load_tree(input_archive& ar, transaction& v, tree_budget& left) {
     ar& c;
   load_branch<transaction>(ar, v.success, left);
   load_branch<transaction>(ar, v.failure, left);
+  if (left.level >= levels::rich_transactions) ar& v.keep_order;
 }
 
 inline void load_tree(input_archive& ar, transaction_result& v, tree_budget& left) {
@@ -75,15 +77,16 @@ inline void load_tree(input_archive& ar, transaction_result& v, tree_budget& lef
 }
 
 template <class Archive>
-void serialize(Archive& ar, transaction& v, unsigned) {
+void serialize(Archive& ar, transaction& v, unsigned level) {
   if constexpr (Archive::is_loading::value) {
     constexpr std::size_t shortest_operation = 6;
-    tree_budget left{std::min(limits::operations_max, ar.remaining() / shortest_operation)};
+    tree_budget left{std::min(limits::operations_max, ar.remaining() / shortest_operation), level};
     load_tree(ar, v, left);
   } else {
     ar& v.compares;
     ar& v.success;
     ar& v.failure;
+    if (level >= levels::rich_transactions) ar& v.keep_order;
   }
 }
 

@@ -51,6 +51,9 @@ struct key_event {
   /// After the change. Of a key that is gone: the key alone.
   key_value now;
   std::optional<key_value> before; ///< if it was asked for, and the key was there
+  /// Sorting the events of a revision by it, stably, puts them into the order of the last operations that
+  /// wrote their keys, if the transaction had keep_order. From feature level 10 on.
+  std::uint32_t position = 0;
 
   friend bool operator==(const key_event&, const key_event&) = default;
 };

@@ -43,11 +43,12 @@ void serialize(Archive& ar, watch_request& v, unsigned) {
   ar& v.previous;
 }
 template <class Archive>
-void serialize(Archive& ar, key_event& v, unsigned) {
+void serialize(Archive& ar, key_event& v, unsigned level) {
   ar& v.what;
   ar& v.matching;
   ar& v.now;
   ar& v.before;
+  if (level >= levels::rich_transactions) ar& v.position;
 }
 template <class Archive>
 void serialize(Archive& ar, revision_events& v, unsigned) {

@@ -59,7 +59,7 @@ void watch_table::match(watch_group& group, revision_t revision, const key_event
   if (group.matched.empty() || group.matched.back().revision != revision)
     group.matched.push_back({revision, {}});
   auto& seen = group.matched.back().changes.emplace_back(
-      key_event{e.what, matching, e.now, group.what->previous ? e.before : std::nullopt});
+      key_event{e.what, matching, e.now, group.what->previous ? e.before : std::nullopt, e.position});
   const auto copied = sizeof e + 2 * e.now.key.size(); // values are shared
   step_copies_ += copied;
   page_copies_ += copied;

@@ -61,6 +61,7 @@ struct read_view::impl {
     leases,
     access,
     versions,
+    orders,
     end,
     done
   } at = part::state;
@@ -70,6 +71,7 @@ struct read_view::impl {
   std::size_t next_lease = 0;
   std::size_t next_access_item = 0;
   history_position history;
+  revision_t last_order;
   std::string embedded_key; ///< its older versions may have the same embedding, which is written once
   std::uint64_t records = 0;
   /// Progress of next_items.
@@ -91,6 +93,7 @@ struct read_view::impl {
   void write_leases(std::string& out, std::size_t bytes_max);
   void write_access(std::string& out, std::size_t bytes_max);
   void write_versions(std::string& out, std::size_t bytes_max);
+  void write_key_orders(std::string& out, std::size_t bytes_max);
   void write_end(std::string& out);
 
   template <class... Ts>
@@ -162,6 +165,7 @@ void read_view::impl::write_part(std::string& out, std::size_t bytes_max) {
   case part::leases: return write_leases(out, bytes_max);
   case part::access: return write_access(out, bytes_max);
   case part::versions: return write_versions(out, bytes_max);
+  case part::orders: return write_key_orders(out, bytes_max);
   case part::end: return write_end(out);
   case part::done: return;
   }
@@ -268,7 +272,19 @@ void read_view::impl::write_versions(std::string& out, std::size_t bytes_max) {
     }
     return out.size() < bytes_max;
   });
-  if (history.done) at = part::end;
+  if (history.done) at = part::orders;
+}
+
+void read_view::impl::write_key_orders(std::string& out, std::size_t bytes_max) {
+  while (out.size() < bytes_max) {
+    const auto* order = keys->orders().first_after(std::max(last_order, oldest));
+    if (!order || order->revision > newest) {
+      at = part::end;
+      return;
+    }
+    write(out, snapshot_record::write_order, order->revision, order->positions);
+    last_order = order->revision;
+  }
 }
 
 void read_view::impl::write_end(std::string& out) {

@@ -45,6 +45,7 @@ struct snapshot_loader::impl {
   void read_access_item(input_archive& in);
   void read_version(input_archive& in, snapshot_record kind);
   void read_stored_embedding(input_archive& in);
+  void read_write_order(input_archive& in);
   void settle_value();
   void read_end(input_archive& in);
 };
@@ -94,9 +95,10 @@ int place_of(snapshot_record kind) {
   case snapshot_record::tombstone:
   case snapshot_record::expired_tombstone:
   case snapshot_record::stored_embedding: return static_cast<int>(snapshot_record::idempotency) + 4;
+  case snapshot_record::write_order: return static_cast<int>(snapshot_record::idempotency) + 5;
   case snapshot_record::end: break;
   }
-  return static_cast<int>(snapshot_record::idempotency) + 5;
+  return static_cast<int>(snapshot_record::idempotency) + 6;
 }
 
 } // namespace
@@ -122,6 +124,7 @@ void snapshot_loader::impl::read_record(input_archive& in) {
   case snapshot_record::tombstone:
   case snapshot_record::expired_tombstone: read_version(in, kind); break;
   case snapshot_record::stored_embedding: read_stored_embedding(in); break;
+  case snapshot_record::write_order: read_write_order(in); break;
   case snapshot_record::end: read_end(in); break;
   }
   last_kind = kind;
@@ -271,6 +274,17 @@ void snapshot_loader::impl::read_stored_embedding(input_archive& in) {
   stored_embedding e{std::exchange(fresh_value, {}), {}, {}};
   in >> e.outcome >> e.vectors;
   require(parts->embedding->load(last_key, std::move(e)));
+}
+
+void snapshot_loader::impl::read_write_order(input_archive& in) {
+  require(parts->level >= levels::rich_transactions, "an order of writes below its feature level");
+  write_orders::order order;
+  in >> order.revision >> order.positions;
+  auto& keys = *parts->keys;
+  require(order.revision > keys.compacted() && order.revision <= keys.revision(),
+          "an order of writes outside the history");
+  require(!keys.orders().first_after(order.revision - 1), "orders of writes out of order");
+  keys.orders().add(std::move(order));
 }
 
 void snapshot_loader::impl::read_end(input_archive& in) {

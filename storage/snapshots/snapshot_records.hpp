@@ -35,11 +35,13 @@ enum class snapshot_record : std::uint8_t {
   ending_value = 11,      ///< as `value`, then a u64: storage::end_mark::bits
   expired_tombstone = 12, ///< as `tombstone`, of a key whose end had come
   // From feature level 7 on, between the leases and the values.
-  access = 13,     ///< absent if the access table was never changed
-  access_item = 14 ///< access_table::item
+  access = 13,      ///< absent if the access table was never changed
+  access_item = 14, ///< access_table::item
+  // From feature level 10 on, after the values.
+  write_order = 15 ///< ascending by revision
 };
 constexpr bool is_valid(snapshot_record v) {
-  return v >= snapshot_record::state && v <= snapshot_record::access_item;
+  return v >= snapshot_record::state && v <= snapshot_record::write_order;
 }
 
 struct lease_record {

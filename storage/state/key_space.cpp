@@ -321,10 +321,11 @@ bool key_space::free_some(std::size_t work) {
   for (auto f : read_view_floors_)
     floor = std::min(floor, f);
   if (watch_floor_) floor = std::min(floor, *watch_floor_);
-  const auto before = bytes_;
-  const bool more = free_replaced(floor, work);
-  freed_bytes_ += before - bytes_;
-  return more;
+  const auto before = bytes();
+  const bool more_versions = free_replaced(floor, work);
+  const bool more_orders = orders_.free_some(floor, work);
+  freed_bytes_ += before - bytes();
+  return more_versions || more_orders;
 }
 
 bool key_space::free_replaced(revision_t floor, std::size_t work) {

@@ -14,6 +14,7 @@
 #include "command/query.hpp"
 #include "storage/state/key_ends.hpp"
 #include "storage/state/key_space_version.hpp"
+#include "storage/state/write_orders.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -51,9 +52,9 @@ public:
   revision_t compacted() const { return compacted_; }
   std::uint64_t keys() const { return keys_; }
   /// As state_machine::logical_bytes.
-  std::uint64_t bytes() const { return bytes_ + ends_.bytes(); }
+  std::uint64_t bytes() const { return bytes_ + ends_.bytes() + orders_.bytes(); }
   /// The part of bytes() that compaction to revision() would free: versions that were overwritten or deleted.
-  std::uint64_t history_bytes() const { return bytes_ - newest_bytes_; }
+  std::uint64_t history_bytes() const { return bytes_ - newest_bytes_ + orders_.bytes(); }
   /// Bytes that became history since the space was created or loaded, freed or not.
   std::uint64_t history_bytes_ever() const { return history_bytes() + freed_bytes_; }
 
@@ -100,6 +101,9 @@ public:
   key_ends& ends() { return ends_; }
   /// False: no version has an end, not even an old one.
   bool had_ends() const { return pool_.has_made_ending(); }
+
+  const write_orders& orders() const { return orders_; }
+  write_orders& orders() { return orders_; }
 
   /// Allows freeing the versions that only reads below `at` need. Clamped to [compacted(), revision()].
   void compact(revision_t at);
@@ -153,6 +157,7 @@ private:
   std::unique_ptr<index> index_;
   version_pool pool_;
   key_ends ends_;
+  write_orders orders_;
   /// Versions that replaced another, by mod_revision; also those that widen() has emptied.
   std::deque<version*> replacing_;
   std::optional<revision_t> watch_floor_;

@@ -75,6 +75,11 @@ inline const version* visible(const version* v, revision_t at) {
   return v && !v->tombstone() ? v : nullptr;
 }
 
+/// Whether a version is the tombstone of a key that its own transaction created. It is no event.
+inline bool ends_nothing(const version& v) {
+  return v.tombstone() && (!v.older || v.older->tombstone());
+}
+
 inline key_value as_key_value(std::string_view key, const version& v, bool with_value = true) {
   return {std::string(key), with_value ? v.value : blob{},
           v.type(),         v.create_revision,

@@ -47,6 +47,10 @@ void state_parts::add_events(revision_t at, std::vector<std::string_view>& chang
     bytes += 2 * key.size() + event.now.value.size() + (event.before ? event.before->value.size() : 0);
   }
   changed.clear();
+  const auto* order = keys->orders().first_after(at - 1);
+  if (order && order->revision == at && order->positions.size() == events.changes.size())
+    for (std::size_t i = 0; i < events.changes.size(); ++i)
+      events.changes[i].position = order->positions[i];
   if (!events.changes.empty()) to.events.push_back(std::move(events));
 }
 

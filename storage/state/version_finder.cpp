@@ -15,9 +15,7 @@ const version* version_finder::written_at(const key_space& keys, std::string_vie
     if (auto nearest = known->second.lower_bound(at); nearest != known->second.end()) v = nearest->second;
   for (std::size_t passed = 1; v && v->mod_revision > at; v = v->older, ++passed, ++steps)
     if (passed % stride == 0) shortcuts_[std::string{key}].emplace(v->mod_revision, v);
-  if (!v || v->mod_revision != at) return nullptr;
-  const bool ends_nothing = v->tombstone() && (!v->older || v->older->tombstone());
-  return ends_nothing ? nullptr : v;
+  return v && v->mod_revision == at && !ends_nothing(*v) ? v : nullptr;
 }
 
 } // namespace troupe::storage

@@ -46,7 +46,8 @@ end_mark expiry_mark(const state_parts& state, std::string_view key, const key_e
 
 write_transaction::write_transaction(state_parts& state, const transaction& t, const access_rights& rights,
                                      scan_budget budget)
-    : state_(state), keys_(*state.keys), rights_(rights), rich_(t.is_rich()), budget_(budget) {}
+    : state_(state), keys_(*state.keys), rights_(rights), rich_(t.is_rich()), keeps_order_(t.keep_order),
+      budget_(budget) {}
 
 bool write_transaction::put_alone(state_parts& state, put_operation& op) {
   auto& keys = *state.keys;
@@ -188,6 +189,21 @@ void write_transaction::publish(state_parts& state, const side_effect& effect) {
   if (effect.what != kind::erase_own_write) state.feed.add(state.index, effect.revision, effect.key);
 }
 
+void write_transaction::note_order() {
+  std::map<std::string_view, std::uint32_t> last_writes;
+  std::uint32_t position = 0;
+  for (const auto& effect : journal_) {
+    if (effect.embedding) continue;
+    const auto* v = keys_.versions_of(effect.key);
+    if (v && !ends_nothing(*v)) last_writes[effect.key] = position++;
+  }
+  write_orders::order order{writing(), {}};
+  order.positions.reserve(last_writes.size());
+  for (const auto& written : last_writes)
+    order.positions.push_back(written.second);
+  if (!std::ranges::is_sorted(order.positions)) keys_.orders().add(std::move(order));
+}
+
 outcome write_transaction::finish() {
   if (budget_.exceeded()) refuse(outcome::scan_too_large);
   if (refusal_ != outcome::applied) {
@@ -198,6 +214,7 @@ outcome write_transaction::finish() {
     keys_.rollback(written);
     return refusal_;
   }
+  if (keeps_order_ && journal_.size() > 1) note_order();
   if (wrote_) keys_.commit();
   for (const auto& effect : journal_)
     publish(state_, effect);

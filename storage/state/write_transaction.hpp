@@ -95,11 +95,13 @@ private:
   revision_t before_write(const version& replaced);
   lease_use& use_of(lease_id id);
   void record(side_effect::kind what, std::string_view key, revision_t replaced);
+  void note_order();
 
   state_parts& state_;
   key_space& keys_;
   const access_rights& rights_;
   const bool rich_;
+  const bool keeps_order_;
   scan_budget budget_;
   std::vector<side_effect> journal_;
   std::forward_list<std::string> erased_keys_; ///< of ranges, for the journal

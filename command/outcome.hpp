@@ -42,6 +42,9 @@ enum class outcome : std::uint8_t {
   revision_compacted,
   revision_in_future,
   key_absent, ///< a write with must_exist found no key
+  not_json,   ///< a merge patch found a value that is no JSON
+  bad_patch,
+  value_too_large, ///< beyond merge_patch_operation::value_bytes_max
 };
 
 struct refusal_explanation {
@@ -66,6 +69,13 @@ constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
     return {{kind::future, "the revision does not exist yet; nothing was applied"}};
   case outcome::key_absent:
     return {{kind::conflict, "a key that has to exist does not; nothing was applied"}};
+  case outcome::not_json:
+    return {{kind::conflict, "the value to be patched is no JSON; nothing was applied"}};
+  case outcome::bad_patch:
+    return {{kind::invalid,
+             "the patch is no JSON, or has more than 100,000 members or 1,024 levels; nothing was applied"}};
+  case outcome::value_too_large:
+    return {{kind::too_large, "the patched value would be larger than a value may be; nothing was applied"}};
   case outcome::applied:
   case outcome::session_unknown:
   case outcome::sequence_forgotten:

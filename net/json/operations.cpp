@@ -170,6 +170,7 @@ void append_result_of(std::string&, const lease_result&) {}
 void append_result_of(std::string&, const range_result&) {}
 void append_result_of(std::string&, const transaction_result&) {}
 void append_result_of(std::string&, const hidden_result&) {}
+void append_result_of(std::string&, const merge_patch_result&) {}
 
 } // namespace
 

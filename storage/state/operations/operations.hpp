@@ -16,6 +16,7 @@ delete_range_result apply_operation(write_transaction& txn, delete_range_operati
 touch_result apply_operation(write_transaction& txn, touch_operation& op);
 range_result apply_operation(write_transaction& txn, range_operation& op);
 transaction_result apply_operation(write_transaction& txn, transaction& nested);
+merge_patch_result apply_operation(write_transaction& txn, merge_patch_operation& op);
 
 /// By the state before the transaction. Meaningless if the budget is exceeded.
 bool holds(const key_space& keys, const compare& c, scan_budget& budget);

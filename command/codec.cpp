@@ -116,6 +116,42 @@ bool raises_level(std::string_view command) {
 
 namespace {
 
+/// Whether the first operation of an encoded transaction writes. True also for bytes that are none.
+bool begins_with_write(std::string_view bytes, feature_level level) {
+  try {
+    input_archive ar{bytes, level};
+    std::uint32_t count{};
+    for (ar& count; count > 0; --count) {
+      compare skipped;
+      ar& skipped;
+    }
+    ar& count;
+    if (count == 0) return false;
+    if (next_holds<put_operation, operation>(ar)) return true;
+    transaction first;
+    ar& first.success.emplace_back();
+    return !first.only_reads();
+  } catch (const archive_error&) {
+    return true;
+  }
+}
+
+} // namespace
+
+std::optional<transaction> read_only_transaction(std::string_view command) {
+  // After the version: no session, no idempotency key, the first alternative.
+  constexpr std::string_view plain_transaction{"\0\0\0", 3};
+  if (command.empty() || !command.substr(1).starts_with(plain_transaction)) return std::nullopt;
+  const auto level = level_of_format(static_cast<format_version>(command[0]));
+  if (begins_with_write(command.substr(1 + plain_transaction.size()), level)) return std::nullopt;
+  auto decoded = decode_command(command);
+  auto* t = decoded && !decoded->author ? std::get_if<transaction>(&decoded->body) : nullptr;
+  if (!t || !t->only_reads()) return std::nullopt;
+  return std::move(*t);
+}
+
+namespace {
+
 /// Requests that only nodes which know leases and watches can read.
 bool needs_expiry_level(const request& r) {
   if (const auto* read = std::get_if<read_request>(&r.body))

@@ -39,6 +39,10 @@ feature_level level_needed(std::string_view command);
 /// Whether the command is a raise_feature_level.
 bool raises_level(std::string_view command);
 
+/// The transaction in an encoded command, if it needs no log entry: it only reads, and has neither session,
+/// idempotency key nor author. Most writes are recognised without decoding a value.
+std::optional<transaction> read_only_transaction(std::string_view command);
+
 /// Checks a command against the limits. errc::too_large or errc::invalid_argument with a sentence that names
 /// the key; empty keys are invalid.
 result<void> validate(const command& c, const command_bounds& bounds);

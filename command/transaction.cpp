@@ -23,6 +23,10 @@ bool transaction::may_grow() const {
   return any_operation(*this, [](const auto& op) { return op.may_grow(); });
 }
 
+bool transaction::only_reads() const {
+  return !any_operation(*this, [](const auto& op) { return op.footprint().writes != write_kind::none; });
+}
+
 bool shows_value(const operation_result& result, const std::function<bool(const key_value&)>& test) {
   return std::visit(
       [&]<class Result>(const Result& r) {

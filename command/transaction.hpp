@@ -57,6 +57,7 @@ struct transaction {
   /// As the traits of an operation, for both branches.
   format_version format() const;
   bool may_grow() const;
+  bool only_reads() const;
   bool is_rich() const { return format() >= command_format_version_rich; }
 
   friend bool operator==(const transaction&, const transaction&) = default;

@@ -56,7 +56,7 @@ std::optional<refusal> access_gate::check(request& r) const {
     if (left_ms < r.timeout_ms && shows_keys(r)) r.timeout_ms = static_cast<std::uint32_t>(left_ms);
     r.from.caller = shown->id();
   }
-  return storage::authorize(table, r);
+  return storage::authorize(table, r, ctx_.cluster_level());
 }
 
 bool access_gate::admit(request& r, const answer_sink_actor& caller) {

@@ -1,6 +1,7 @@
 #include "actors/raft/client_reads.hpp"
 
 #include "actors/raft/refusals.hpp"
+#include "command/codec.hpp"
 
 #include <iterator>
 #include <utility>
@@ -31,6 +32,22 @@ void client_reads::accept(const request& r, const read_request& q, const answer_
     ++queries_;
     accepted_.queries.push_back(std::move(routed));
   }
+}
+
+bool client_reads::accept_read_only(const request& r, const write_request& w,
+                                    const answer_sink_actor& caller) {
+  if (ctx_.cluster_level() < levels::rich_transactions) return false;
+  auto t = read_only_transaction(w.command.view());
+  if (!t) return false;
+  if (queries_ >= ctx_.options.reads_max) {
+    ctx_.answers.refuse(caller, r.id, overloaded());
+  } else {
+    ++queries_;
+    routed_query routed{caller, r.id, {}, ctx_.due_in(r.timeout_ms), r.from.caller};
+    routed.read_only = std::make_shared<const transaction>(*std::move(t));
+    accepted_.queries.push_back(std::move(routed));
+  }
+  return true;
 }
 
 void client_reads::accept(const request& r, const search_request& s, const answer_sink_actor& caller) {

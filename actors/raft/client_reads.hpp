@@ -21,6 +21,8 @@ public:
   /// Keeps the read for the next submit(), or refuses it if `options.reads_max` linearizable reads are
   /// waiting.
   void accept(const request& r, const read_request& q, const answer_sink_actor& caller);
+  /// Likewise for a write that needs no log entry, as a linearizable read. False: it needs one.
+  bool accept_read_only(const request& r, const write_request& w, const answer_sink_actor& caller);
   /// Likewise, with `options.searches_max`.
   void accept(const request& r, const search_request& s, const answer_sink_actor& caller);
   /// A watch without `from` begins behind a linearizable read; others need none. Limited like a read.

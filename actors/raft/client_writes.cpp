@@ -22,12 +22,12 @@ constexpr std::size_t batch_bytes = 1u << 20;
 constexpr std::size_t forward_bytes = 16u << 20;
 
 /// Why a command had outcome::denied. The table may have changed since then.
-refusal why_denied(const storage::access_table& table, const pending_write& w) {
+refusal why_denied(const storage_facts& facts, const pending_write& w) {
   if (w.of_member)
     return {refusal_kind::not_ready, 100,
             "this node did not know yet that access control is on; not applied"};
   const auto denied = decode_command(w.command.view()).value();
-  if (auto why = authorize(table, denied)) return *std::move(why);
+  if (auto why = authorize(facts.access, denied, facts.level)) return *std::move(why);
   return {refusal_kind::forbidden, 0,
           std::holds_alternative<revoke_lease>(denied.body) ? "the user may not write all keys of the lease"
                                                             : "the user lacked a permission for this"};
@@ -162,7 +162,7 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
     if (forgotten || copy_refused)
       ctx_.answers.refuse(w->caller, w->id, outcome_unknown());
     else if (result.code == outcome::denied)
-      ctx_.answers.refuse(w->caller, w->id, why_denied(ctx_.facts.access, *w));
+      ctx_.answers.refuse(w->caller, w->id, why_denied(ctx_.facts, *w));
     else
       ctx_.answers.add(w->caller, answer{w->id, std::move(result)});
   }

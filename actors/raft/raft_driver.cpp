@@ -30,6 +30,7 @@ struct request_dispatch {
   const answer_sink_actor& caller;
 
   void operator()(const write_request& write) const {
+    if (to.reads.accept_read_only(r, write, caller)) return;
     if (write.embed)
       to.search.embed(r, caller);
     else

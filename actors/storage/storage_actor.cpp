@@ -19,6 +19,13 @@ std::optional<revision_t> revision_asked(const query& q) {
   return std::visit([](auto& what) { return what.at; }, q);
 }
 
+void answer_transaction(storage_state& s, const routed_query& q) {
+  const auto& access = s.machine->access();
+  if (auto why = authorize(access, q.caller, *q.read_only))
+    return s.answers.refuse(q.sink, q.id, *std::move(why));
+  s.answers.add(q.sink, answer{q.id, s.machine->read(*q.read_only, *access.rights_of(q.caller))});
+}
+
 /// All its keys, not those of one page: where the refusals begin would tell the name of a key.
 bool may_read_lease(const storage::state_machine& m, const storage::access_rights& rights, lease_id lease) {
   if (rights.read.all()) return true;
@@ -33,6 +40,7 @@ void go_on_counting(storage_pointer self) {
 
 /// A read that is counted in steps comes here again with its total, so its permission is checked again.
 void answer_read(storage_pointer self, routed_query q, std::optional<std::uint64_t> counted = {}) {
+  if (q.read_only) return answer_transaction(self->state, q);
   auto& s = self->state;
   const auto& access = s.machine->access();
   if (auto why = authorize(access, q.caller, q.request))

@@ -16,6 +16,7 @@ public:
   permission_check(const access_table& table, const access_rights& rights) : table_(table), rights_(rights) {}
 
   std::string missing;
+  feature_level level = feature_level_newest;
 
   template <class... Ts>
   bool may(const std::variant<Ts...>& any) {
@@ -30,8 +31,9 @@ public:
   // Commands.
   bool may(const transaction& t) {
     const auto is_denied = [this](const auto& part) { return !this->may(part.footprint()); };
-    // One that only reads is an entry of the log too.
-    return !any_part(t, is_denied) && writes_some();
+    if (any_part(t, is_denied)) return false;
+    const bool may_read_only = level >= levels::rich_transactions && !rights_.read.empty();
+    return (may_read_only && t.only_reads()) || writes_some();
   }
   bool may(const one_of<open_session, close_session> auto&) {
     return rights_.has(permission::members) || rights_.has(permission::users) || writes_some();
@@ -102,11 +104,13 @@ private:
   const access_rights& rights_;
 };
 
-std::optional<refusal> check_caller(const access_table& table, caller_id caller, auto allowed) {
+std::optional<refusal> check_caller(const access_table& table, caller_id caller, auto allowed,
+                                    feature_level level = feature_level_newest) {
   const auto* rights = table.rights_of(caller);
   if (!rights) return unauthenticated(caller);
   if (!rights->user) return std::nullopt;
   permission_check check{table, *rights};
+  check.level = level;
   if (allowed(check)) return std::nullopt;
   return refusal{refusal_kind::forbidden, 0, "the user " + rights->name + " " + check.missing};
 }
@@ -119,11 +123,16 @@ refusal unauthenticated(caller_id caller) {
                                      : "the token is not known, or was revoked"};
 }
 
-std::optional<refusal> authorize(const access_table& table, const request& r) {
-  return check_caller(table, r.from.caller, [&](auto& check) { return check.may(r.body); });
+std::optional<refusal> authorize(const access_table& table, const request& r, feature_level level) {
+  return check_caller(
+      table, r.from.caller, [&](auto& check) { return check.may(r.body); }, level);
 }
-std::optional<refusal> authorize(const access_table& table, const command& c) {
-  return check_caller(table, c.author, [&](auto& check) { return check.may(c.body); });
+std::optional<refusal> authorize(const access_table& table, const command& c, feature_level level) {
+  return check_caller(
+      table, c.author, [&](auto& check) { return check.may(c.body); }, level);
+}
+std::optional<refusal> authorize(const access_table& table, caller_id caller, const transaction& t) {
+  return check_caller(table, caller, [&](auto& check) { return check.may(t); });
 }
 std::optional<refusal> authorize(const access_table& table, caller_id caller, const query& q) {
   return check_caller(table, caller, [&](auto& check) { return check.may(q); });

@@ -12,9 +12,12 @@
 namespace troupe::storage {
 
 /// Lets the write of a caller pass who may write any key: the command is checked when it is applied.
-std::optional<refusal> authorize(const access_table& table, const request& r);
+/// `level`: the one in force.
+std::optional<refusal> authorize(const access_table& table, const request& r, feature_level level);
 /// For command::author. Both branches of a transaction count.
-std::optional<refusal> authorize(const access_table& table, const command& c);
+std::optional<refusal> authorize(const access_table& table, const command& c, feature_level level);
+/// For a transaction that is run as a read.
+std::optional<refusal> authorize(const access_table& table, caller_id caller, const transaction& t);
 std::optional<refusal> authorize(const access_table& table, caller_id caller, const query& q);
 std::optional<refusal> authorize(const access_table& table, caller_id caller, const search_request& s);
 /// For reading or watching all keys from `start` to `end`.

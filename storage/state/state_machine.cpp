@@ -6,6 +6,7 @@
 #include "command/codec.hpp"
 #include "command/counted_range.hpp"
 #include "command/limits.hpp"
+#include "storage/state/operations/operations.hpp"
 #include "storage/state/state_machine_parts.hpp"
 
 #include <algorithm>
@@ -224,6 +225,11 @@ query_result state_machine::run(const query& q, std::int64_t now_ms, user_id lea
   if (deliberately(bug::expire_by_own_clock) && std::ranges::any_of(answer.ends, is_over))
     answer.items.clear();
   return answer;
+}
+
+command_result state_machine::read(transaction t, const access_rights& rights) const {
+  TROUPE_ASSERT(t.only_reads(), "only the log changes the state");
+  return run_transaction(*parts_, t, rights);
 }
 
 } // namespace troupe::storage

@@ -70,7 +70,7 @@ command_result state_parts::apply_command(const entry& e) {
   }
   // Only the leader's own commands have no proposal id.
   if (e.from.number == 0 && !decoded->author) decoded->author = member_caller;
-  if (authorize(access, *decoded)) return answer(outcome::denied);
+  if (authorize(access, *decoded, rules_of(*this))) return answer(outcome::denied);
   return apply_once(*decoded, *access.rights_of(decoded->author));
 }
 

@@ -152,6 +152,46 @@ TEST_F(state_access, whoever_may_only_write_does_not_learn_whether_a_key_was_the
   EXPECT_EQ(d.get("k"), "v");
 }
 
+TEST_F(state_access, a_transaction_that_only_reads_needs_no_write_permission_from_level_10_on) {
+  turn_on();
+  const auto reader = user_with({"reader", {"a/"}});
+  const auto reading = doing(get_operation{"a/k"});
+  EXPECT_EQ(as(reader, reading), outcome::denied);
+  d.apply({{}, {}, raise_feature_level{levels::rich_transactions}});
+  EXPECT_EQ(as(reader, reading), outcome::applied);
+  EXPECT_EQ(as(reader, doing(doing(get_operation{"b"}))), outcome::denied);
+  const compare of_others{"a/", compare_target::exists, compare_op::equal, {}, 1, "b"};
+  EXPECT_EQ(as(reader, doing(transaction{{of_others}, {}, {}})), outcome::denied);
+  EXPECT_EQ(as(reader, transaction{{}, {reading}, {delete_operation{"a/k"}}}), outcome::denied);
+  EXPECT_EQ(as(user_with({"nobody"}), transaction{}), outcome::denied);
+}
+
+TEST_F(state_access, a_rich_transaction_hides_only_the_results_of_keys_that_the_caller_may_not_read) {
+  d.apply({{}, {}, raise_feature_level{levels::rich_transactions}});
+  turn_on();
+  const auto who = user_with({"u", {"a/"}, {""}});
+  const auto done = send({{}, {}, transaction{{}, {put_of("b", "v"), put_of("a/k", "v")}, {}, true}, who});
+  EXPECT_FALSE(done.truncated);
+  EXPECT_EQ(done.results, (std::vector<operation_result>{hidden_result{true}, put_result{true}}));
+  EXPECT_EQ(as(who, doing(put_operation{"b", {}, {}, {}, false, true})), outcome::denied)
+      << "must_exist reads";
+
+  const command listing{{}, idempotency_stamp{"list", 1, 2}, doing(doing(range_operation{"a/", "a0"})), who};
+  EXPECT_EQ(send(listing).results, send(listing).results);
+  EXPECT_EQ(change(access_role{"u", {"c/"}, {""}}), outcome::applied);
+  const auto repeated = send({{}, listing.idempotency, doing(put_of("c/k", "v")), who});
+  EXPECT_TRUE(repeated.replayed && repeated.truncated && repeated.results.empty());
+}
+
+TEST_F(state_access, a_compaction_by_a_client_needs_write_permission_on_all_keys) {
+  d.apply({{}, {}, raise_feature_level{levels::rich_transactions}});
+  d.apply(putting("k", "v"));
+  turn_on();
+  const compact_history compaction{d.m.revision(), true};
+  EXPECT_EQ(as(user_with({"some", {""}, {"k"}}), compaction), outcome::denied);
+  EXPECT_EQ(as(user_with({"all", {}, {""}}), compaction), outcome::applied);
+}
+
 TEST_F(state_access, sessions_and_idempotency_keys_belong_to_their_user) {
   turn_on();
   auto ada = user_with({"ada", {""}, {""}});

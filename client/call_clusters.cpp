@@ -23,6 +23,12 @@ auto* lease_query_in(Body& body) {
   return read ? std::get_if<lease_query>(&read->body) : nullptr;
 }
 
+bool sorts_or_filters(const call_body& body) {
+  const auto* read = std::get_if<read_request>(&body);
+  const auto* range = read ? std::get_if<range_query>(&read->body) : nullptr;
+  return range && range->scans();
+}
+
 bool asks_for_count(const call_body& body) {
   const auto* read = std::get_if<read_request>(&body);
   return read && counted_range(read->body);
@@ -81,14 +87,17 @@ void call_tracker::node_belongs_to(cluster_id cluster) {
 bool call_tracker::must_wait(const open_call& c) const {
   if (awaits_cluster()) return !std::holds_alternative<status_request>(c.body);
   const auto* leases = lease_query_in(c.body);
-  return node_level_ == 0 &&
-         ((leases && leases->with_time_left) || asks_for_count(c.body) || asks_for_new_search(c.body));
+  return node_level_ == 0 && ((leases && leases->with_time_left) || asks_for_count(c.body) ||
+                              asks_for_new_search(c.body) || sorts_or_filters(c.body));
 }
 
 std::optional<call_result> call_tracker::result_for_old_node(const open_call& c) const {
   if (node_level_ < levels::search_warnings && asks_for_new_search(c.body))
     return failure{failure_kind::conflict,
                    "the version of the node is too old for this order or for *; upgrade it"};
+  if (node_level_ < levels::rich_transactions && sorts_or_filters(c.body))
+    return failure{failure_kind::conflict,
+                   "the version of the node is too old to sort or filter a range; upgrade it"};
   if (node_level_ >= levels::range_count || !asks_for_count(c.body)) return std::nullopt;
   return failure{failure_kind::conflict, "the version of the node is too old to count keys; upgrade it"};
 }

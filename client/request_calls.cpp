@@ -23,6 +23,8 @@ transaction conditional(const std::string& key, const condition& when) {
 /// Converts every outcome but ok into a failure.
 result<query_result> readable(query_result r) {
   if (r.code == query_outcome::ok) return r;
+  if (r.code == query_outcome::too_large)
+    return failure{failure_kind::invalid, "the range has too many keys to sort or filter them"};
   if (r.code == query_outcome::compacted)
     return failure{failure_kind::compacted,
                    "the oldest revision that can still be read is " + std::to_string(r.compacted.value)};

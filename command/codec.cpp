@@ -167,9 +167,17 @@ bool asks_for_time_left(const request& r) {
   return leases && leases->with_time_left;
 }
 
+bool is_rich_read(const request& r) {
+  const auto* read = std::get_if<read_request>(&r.body);
+  if (!read) return false;
+  const auto* range = std::get_if<range_query>(&read->body);
+  return !read->wait_for_revision || (range && range->scans());
+}
+
 feature_level level_needed(const request& r) {
   if (const auto* read = std::get_if<read_request>(&r.body); read && counted_range(read->body))
     return levels::range_count;
+  if (is_rich_read(r)) return levels::rich_transactions;
   if (asks_for_time_left(r)) return levels::lease_time_left;
   if (std::holds_alternative<access_request>(r.body)) return levels::access_control;
   if (needs_expiry_level(r)) return levels::expiry;

@@ -25,7 +25,7 @@ constexpr bool is_valid(count_mode v) {
   return v <= count_mode::only;
 }
 constexpr bool is_valid(query_outcome v) {
-  return v <= query_outcome::future;
+  return v <= query_outcome::too_large;
 }
 constexpr bool is_valid(refusal_kind v) {
   return v <= refusal_kind::forbidden;
@@ -169,6 +169,9 @@ void serialize(Archive& ar, range_query& v, unsigned level) {
   ar& v.reverse;
   ar& v.at;
   if (level >= levels::range_count) ar& v.count;
+  if (level < levels::rich_transactions) return;
+  ar& v.sort;
+  ar& v.filter;
 }
 template <class Archive>
 void serialize(Archive& ar, lease_query& v, unsigned level) {
@@ -201,9 +204,10 @@ void serialize(Archive& ar, write_request& v, unsigned) {
   ar& v.embed;
 }
 template <class Archive>
-void serialize(Archive& ar, read_request& v, unsigned) {
+void serialize(Archive& ar, read_request& v, unsigned level) {
   ar& v.body;
   ar& v.mode;
+  if (level >= levels::rich_transactions) ar& v.wait_for_revision;
 }
 template <class Archive>
 void serialize(Archive&, status_request&, unsigned) {}

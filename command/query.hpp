@@ -29,7 +29,12 @@ struct range_query {
   bool reverse = false; ///< from the largest key down
   std::optional<revision_t> at;
   count_mode count = count_mode::none;
+  // Part of feature level 10. A page that is sorted by something else than the key cannot be continued.
+  sort_target sort = sort_target::key;
+  revision_filter filter = {}; ///< does not change the count
 
+  /// Whether it may have to visit many more keys than it returns.
+  bool scans() const { return sort != sort_target::key || filter != revision_filter{}; }
   friend bool operator==(const range_query&, const range_query&) = default;
 };
 
@@ -68,6 +73,7 @@ enum class query_outcome : std::uint8_t {
   ok = 0,
   compacted = 1, ///< the revision asked for is older than `compacted`
   future = 2,    ///< the revision asked for does not exist yet
+  too_large = 3, ///< sorting or filtering would visit more than limits::scanned_keys_max keys
 };
 
 /// When a key of an answer ends.

@@ -31,6 +31,9 @@ struct write_request {
 struct read_request {
   query body;
   consistency mode = consistency::linearizable;
+  /// False: a revision that does not exist yet is answered at once, with query_outcome::future. Part of
+  /// feature level 10.
+  bool wait_for_revision = true;
 
   friend bool operator==(const read_request&, const read_request&) = default;
 };

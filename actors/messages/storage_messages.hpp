@@ -84,6 +84,7 @@ struct routed_query {
   caller_id caller = anonymous_caller;
   user_id leases_of = {}; ///< of a renewal: whose leases the leader has renewed; 0: those of all users
   std::shared_ptr<const lease_times> times = {}; ///< for the leases of the answer; null: unknown
+  bool wait_for_revision = true;                 ///< as in read_request
   /// Run in place of `request`, and answered with a command_result. It only reads.
   std::shared_ptr<const transaction> read_only = {};
 };

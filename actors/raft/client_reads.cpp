@@ -24,6 +24,7 @@ void append(std::vector<T>& to, std::vector<T>&& from) {
 
 void client_reads::accept(const request& r, const read_request& q, const answer_sink_actor& caller) {
   routed_query routed{caller, r.id, q.body, ctx_.due_in(r.timeout_ms), r.from.caller};
+  routed.wait_for_revision = q.wait_for_revision;
   if (q.mode == consistency::stale) {
     stale_.queries.push_back(std::move(routed));
   } else if (queries_ >= ctx_.options.reads_max) {

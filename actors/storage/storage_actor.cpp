@@ -56,7 +56,7 @@ void answer_read(storage_pointer self, routed_query q, std::optional<std::uint64
       of && !may_read_lease(*s.machine, rights, of->lease))
     return s.answers.refuse(q.sink, q.id,
                             {refusal_kind::forbidden, 0, "the user may not read all keys of the lease"});
-  if (result.code == query_outcome::future) {
+  if (result.code == query_outcome::future && q.wait_for_revision) {
     auto revision = *revision_asked(q.request);
     s.waiting.until_revision(revision, std::move(q));
     return;

@@ -62,4 +62,21 @@ range_selection select_range(const key_space& keys, const range_operation& wante
   return selected;
 }
 
+query_result answer_by_scan(const key_space& keys, const range_query& q, revision_t at) {
+  const range_operation wanted{q.start, q.end,   std::max(q.limit, 1U), q.keys_only, q.reverse, false,
+                               q.sort,  q.filter};
+  scan_budget budget;
+  const auto selected = select_range(keys, wanted, at, budget);
+  query_result answer{.code = query_outcome::ok, .revision = at, .compacted = keys.compacted(), .items = {}};
+  if (budget.exceeded()) answer.code = query_outcome::too_large;
+  std::size_t bytes = 0;
+  for (const auto& item : selected.items) {
+    bytes += item.key.size() + (q.keys_only ? 0 : item.value->value.size());
+    if (!answer.items.empty() && bytes > q.bytes_max) break;
+    answer.items.push_back(as_key_value(item.key, *item.value, !q.keys_only));
+  }
+  answer.more = selected.more || answer.items.size() < selected.items.size();
+  return answer;
+}
+
 } // namespace troupe::storage

@@ -52,4 +52,7 @@ struct range_selection {
 range_selection select_range(const key_space& keys, const range_operation& wanted, revision_t at,
                              scan_budget& budget);
 
+/// As key_space::range(), with the query's order and filter.
+query_result answer_by_scan(const key_space& keys, const range_query& q, revision_t at);
+
 } // namespace troupe::storage

@@ -186,7 +186,7 @@ query_result run_query(const key_space& keys, const query& q, revision_t oldest,
   }
   if (auto* range = std::get_if<range_query>(&q)) {
     if (range->count == count_mode::only) return {.revision = at, .compacted = oldest, .items = {}};
-    auto answer = keys.range(*range, at);
+    auto answer = range->scans() ? answer_by_scan(keys, *range, at) : keys.range(*range, at);
     answer.compacted = oldest;
     return answer;
   }

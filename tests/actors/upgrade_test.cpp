@@ -70,6 +70,31 @@ TEST_F(upgrade_test, an_operation_of_a_later_level_waits_for_it) {
   }
 }
 
+TEST_F(upgrade_test, a_transaction_that_only_reads_leaves_the_log_when_its_level_has_come) {
+  const auto ask = [&](const request& r) { return wait_for(follower(), follower().ask(r)).value().body; };
+  const auto run = [&](operation op, std::optional<idempotency_stamp> key = {}) {
+    return ask({0, 5'000,
+                write_request{encode_command({{}, std::move(key), transaction{{}, {std::move(op)}, {}}})}});
+  };
+  const auto entries_of = [&](std::optional<idempotency_stamp> key) {
+    const auto value = std::to_string(now);
+    EXPECT_TRUE(put(*leader(), "k", value));
+    const auto before = leader()->status().last;
+    const auto r = std::get<command_result>(run(get_operation{"k"}, std::move(key)));
+    EXPECT_EQ(std::get<get_result>(r.results.at(0)).found.value().value.view(), value);
+    return leader()->status().last.value - before.value;
+  };
+  EXPECT_EQ(entries_of({}), 1U);
+  EXPECT_EQ(std::get<refusal>(run(range_operation{})).kind, refusal_kind::not_possible);
+  for (auto& n : nodes)
+    restart_as(n, levels::rich_transactions), pass(3'000);
+  ASSERT_EQ(levels(), set{levels::rich_transactions});
+  EXPECT_EQ(entries_of({}), 0U);
+  EXPECT_EQ(entries_of(idempotency_stamp{"key", 1, 2}), 1U);
+  const read_request early{get_query{"k", revision_t{1'000}}, consistency::linearizable, false};
+  EXPECT_EQ(std::get<query_result>(ask({0, 5'000, early})).code, query_outcome::future);
+}
+
 TEST_F(upgrade_test, the_level_stays_while_a_member_is_away) {
   restart_as(nodes[0], new_level);
   restart_as(nodes[1], new_level);

@@ -82,6 +82,40 @@ inline std::vector<command> end_commands() {
       {.session = {}, .idempotency = {}, .body = expire_keys{{lease_id{7}, lease_id{9}}, 123'456, 1'000}}};
 }
 
+/// Commands of format version 11, each for one reason.
+inline std::vector<command> rich_commands() {
+  const revision_filter filter{revision_t{1}, revision_t{9}, revision_t{2}, revision_t{8}};
+  const std::vector<operation> operations{
+      put_operation{"k", blob{"v"}, media_type::text, key_end::after(5), true},
+      put_operation{"k", blob{"v"}, media_type::text, key_end::kept(), false, true},
+      touch_operation{"k", {}, true},
+      touch_operation{"k", {}, false, true},
+      delete_operation{"k", true},
+      delete_range_operation{"a", "b", true},
+      range_operation{"a", "", 5, true, true, true, sort_target::mod_revision, filter, revision_t{1}},
+      merge_patch_operation{"k", blob{R"({"a":null})"}, 100},
+      some_transaction()};
+  std::vector<command> all{
+      {{}, {}, compact_history{revision_t{1}, true}},
+      {{}, {}, transaction{{}, {put_operation{"b", {}}, put_operation{"a", {}}}, {}, true}}};
+  for (const auto& op : operations)
+    all.push_back({{}, {}, transaction{{}, {op}, {}}});
+  for (const auto& c : {compare{"", compare_target::version, compare_op::less, {}, 3, "b"},
+                        compare{"k", compare_target::lease, compare_op::equal, {}, 7},
+                        compare{"k", compare_target::value, compare_op::not_equal, blob{"v"}, 0, {}, true}})
+    all.push_back({{}, {}, transaction{{c}, {}, {}}});
+  return all;
+}
+
+inline command_result some_rich_result() {
+  auto leased = some_key_value();
+  leased.lease = lease_id{7};
+  command_result r;
+  r.results = {put_result{false, leased}, hidden_result{true}, merge_patch_result{true},
+               transaction_result{true, {range_result{{leased}, true, 5}, delete_range_result{1, {leased}}}}};
+  return r;
+}
+
 inline std::vector<command> commands() {
   command stamped{.session = session_stamp{session_id{5}, sequence_t{6}, sequence_t{4}},
                   .idempotency = idempotency_stamp{"f81d4fae-7dec", 0x1122334455667788, 0x99aabbccddeeff00},

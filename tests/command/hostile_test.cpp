@@ -85,7 +85,7 @@ void attack_value(const T& value) {
 
 TEST(hostile_input, commands) {
   for (auto& all : {samples::commands(), samples::embedding_commands(), samples::increment_commands(),
-                    samples::delete_range_commands(), samples::end_commands()})
+                    samples::delete_range_commands(), samples::end_commands(), samples::rich_commands()})
     for (auto& c : all)
       attack(std::string{encode_command(c).view()}, decode_command,
              [](const command& v, std::string_view) { return std::string{encode_command(v).view()}; });
@@ -112,8 +112,8 @@ TEST(hostile_input, answers) {
          [](auto& v, std::string_view bytes) { return encode_answers(v, level_of(bytes)); });
 }
 TEST(hostile_input, results) {
-  for (auto& r :
-       {samples::some_result(), samples::some_sums(), samples::some_deletions(), samples::some_ends()})
+  for (auto& r : {samples::some_result(), samples::some_sums(), samples::some_deletions(),
+                  samples::some_ends(), samples::some_rich_result()})
     attack(encode_result(r), decode_result, [](auto& v, std::string_view) { return encode_result(v); });
 }
 

@@ -17,6 +17,7 @@ constexpr command_bounds usual_bounds{4 * 1024, 8 * 1024 * 1024, 16 * 1024 * 102
 
 void run_command(std::string_view bytes) {
   auto decoded = decode_command(bytes);
+  if (read_only_transaction(bytes)) require(decoded && !may_grow(*decoded), "only reads pass the log");
   if (!decoded) return;
   require(encode_command(*decoded).view() == bytes, "nothing has two encodings");
   require(encoded_size(*decoded) == bytes.size(), "the size of a command is known before it is encoded");

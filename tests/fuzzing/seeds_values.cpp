@@ -64,6 +64,17 @@ void make_level_9_seeds(const seed_sink& keep) {
        '\1' + encode_requests({{1, 500, read_request{lease_query{{}, {}, true}}}}));
 }
 
+void make_rich_seeds(const seed_sink& keep) {
+  auto entries = entry_of(0, 1, {{}, {}, raise_feature_level{levels::rich_transactions}});
+  const auto commands = samples::rich_commands();
+  for (std::size_t i = 0; i < commands.size(); ++i) {
+    const auto name = "rich-" + std::to_string(i);
+    keep("commands", name, '\0' + std::string(encode_command(commands[i]).view()));
+    keep("apply", name, entries += entry_of(0, 1, commands[i]));
+  }
+  keep("commands", "result-rich", '\3' + encode_result(samples::some_rich_result()));
+}
+
 void make_access_seeds(const seed_sink& keep) {
   const access_role role{"r", {"a"}, {"a", "b"}, {permission::monitor}};
   const add_token token{{{5, 6, 7, 8}}, "ada", "t", 1, 2, password_hash{}};
@@ -132,6 +143,7 @@ void make_value_seeds(const seed_sink& keep) {
            entry_of(0, 1, {{}, {}, revoke_lease{lease_id{7}}}));
   make_access_seeds(keep);
   make_level_9_seeds(keep);
+  make_rich_seeds(keep);
   keep("apply", "every-command", every);
   keep("apply", "history", history());
   std::string proposals = entry_of(0, 1, {{}, {}, raise_feature_level{2}});

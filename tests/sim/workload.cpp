@@ -92,9 +92,9 @@ std::int64_t balance_of(const std::string& value) {
 } // namespace
 
 const std::vector<std::string>& workload_kinds() {
-  static const std::vector<std::string> kinds{"write", "read",   "cas",      "transfer",
-                                              "bulk",  "append", "text",     "search",
-                                              "count", "clear",  "rollback", "count_keys"};
+  static const std::vector<std::string> kinds{"write",    "read",       "cas",    "transfer", "bulk",
+                                              "append",   "text",       "search", "count",    "clear",
+                                              "rollback", "count_keys", "rich"};
   return kinds;
 }
 
@@ -139,6 +139,7 @@ task workload::of_kind(const std::string& kind) {
   if (kind == "bulk") return bulk();
   if (kind == "clear") return clear();
   if (kind == "rollback") return rollback();
+  if (kind == "rich") return rich();
   if (kind == "append") return append();
   if (kind == "count") return count();
   if (kind == "count_keys") return count_keys();

@@ -62,6 +62,12 @@ private:
   task list_read(const std::string& key);
   std::string fresh();
   std::string filled(std::string value);
+  // workload_transactions.cpp
+  task rich();
+  task swap();
+  task nested_swap(const std::string& key, const std::string& expected);
+  task range_read();
+  task patch();
 
   const scenario& scenario_;
   dice& random_;

@@ -217,6 +217,93 @@ void wait_for_end(int signals, const node_end& end, const supervisor_actor& supe
   }
 }
 
+/// The certificates, by the port that shows them.
+struct port_tls {
+  net::middleman_options peer;
+  net::middleman_options client;
+  std::shared_ptr<const net::tls_credentials> http;
+  std::vector<certificate_watch> certificates;
+};
+
+port_tls tls_of_ports(const certificate_list& credentials, prometheus::Registry& registry) {
+  port_tls tls;
+  for (auto& of_port : credentials) {
+    tls.certificates.emplace_back(of_port, registry);
+    if (of_port->port() == net::tls_port::peer)
+      tls.peer.tls = of_port;
+    else if (of_port->port() == net::tls_port::client)
+      tls.client.tls = of_port;
+    else
+      tls.http = of_port;
+  }
+  return tls;
+}
+
+open_data_options options_of_data(const config::node_config& config, std::mt19937_64& random) {
+  open_data_options o;
+  o.folder = config.data_dir;
+  o.self = config.id;
+  o.fresh_storage = {random(), random()};
+  o.segment_bytes = config.storage.segment_bytes;
+  o.tail_bytes = config.raft.tail_bytes;
+  o.reserve_bytes = config.storage.reserve_bytes;
+  return o;
+}
+
+void log_recovery(const opened_data& opened) {
+  if (!opened.notes.empty()) spdlog::warn("recovery: {}", opened.notes);
+  for (auto& line : opened.recoveries)
+    spdlog::warn("THIS FOLDER WAS REBUILT, acknowledged writes may be missing: {}", line);
+}
+
+[[noreturn]] void end_process(const node_end& end, caf::actor_system& system,
+                              std::shared_ptr<node_parts> parts) {
+  if (end.actors_ended) parts->loop->join();
+  if (end.code != exit_code::clean) std::fprintf(stderr, "trouped: %s\n", end.why.c_str());
+  spdlog::info("ended: code={}", static_cast<int>(end.code));
+  spdlog::default_logger()->flush();
+  if (!end.actors_ended) ::_exit(static_cast<int>(end.code));
+  // All acknowledged writes are on disk and every actor has been told to end. The actor system may still
+  // wait for a socket of a silent peer or a thread inside a sync, longer than an operator should have to
+  // wait; so exit after a deadline.
+  auto deadline = std::chrono::steady_clock::now() + exit_timeout;
+  parts.reset();
+  while (system.registry().running() > 0 && std::chrono::steady_clock::now() < deadline)
+    std::this_thread::sleep_for(std::chrono::milliseconds(2));
+  std::fflush(nullptr);
+  ::_exit(static_cast<int>(end.code));
+}
+
+/// Runs the actors until the node ends, and then ends the process.
+[[noreturn]] void run_actors(std::shared_ptr<node_parts> parts, const char* program, log_output& log,
+                             std::vector<certificate_watch>& certificates) {
+  const auto& config = *parts->config;
+  caf::actor_system_config client_config;
+  if (config.client) configure(client_config, parts->client_middleman, program);
+  caf::actor_system_config system_config;
+  configure(system_config, parts->middleman, program);
+  const int signals = signals_as_descriptor();
+  node_end end;
+  caf::actor_system system{system_config};
+  const auto client_system = config.client ? std::make_unique<caf::actor_system>(client_config) : nullptr;
+  parts->system = &system;
+  parts->client_system = client_system.get();
+  supervisor_options options;
+  options.children = actor_specs(parts);
+  options.prepare_stop = [parts](const supervisor_actor& supervisor) {
+    caf::anon_send(parts->raft, prepare_stop{supervisor});
+  };
+  options.ended = [&end](exit_code code, const std::string& why) { end.announce(code, why, true); };
+  {
+    auto handle = system.spawn(supervisor_behavior, std::move(options));
+    watch(handle, end);
+    watch(system, end);
+    if (client_system) watch(*client_system, end);
+    wait_for_end(signals, end, handle, log, certificates);
+  }
+  end_process(end, system, std::move(parts));
+}
+
 } // namespace
 
 void prepare_signals() {
@@ -235,103 +322,46 @@ exit_code run_node(const config::node_config& config, const char* program) {
   if (!initial_token) return report({exit_code::refused, initial_token.error().detail});
 
   auto registry = std::make_shared<prometheus::Registry>();
-  net::middleman_options middleman;
-  net::middleman_options client_middleman;
   const auto cluster = std::make_shared<known_cluster>();
-  auto gateway_options = options_of_gateway(config);
   const auto credentials = read_certificates(config);
   if (!credentials) return report({exit_code::refused, credentials.error().detail});
-  std::vector<certificate_watch> certificates;
-  for (auto& of_port : *credentials) {
-    certificates.emplace_back(of_port, *registry);
-    if (of_port->port() == net::tls_port::peer)
-      middleman.tls = of_port;
-    else if (of_port->port() == net::tls_port::client)
-      client_middleman.tls = of_port;
-    else
-      gateway_options.tls = of_port;
-  }
+  auto tls = tls_of_ports(*credentials, *registry);
+  auto gateway_options = options_of_gateway(config);
+  gateway_options.tls = tls.http;
   auto loop = std::make_shared<net::event_loop>(options_of_frontend(config, cluster, *registry), registry);
   const auto gateway = loop->serve<net::http_gateway>(std::move(gateway_options));
   if (!gateway) return cannot_listen(gateway.error());
   for (auto& port : {config.peer, config.client.value_or(config.peer)})
     if (auto free = net::check_port_free(port.host, port.port); !free) return cannot_listen(free.error());
-  open_data_options data_options;
-  data_options.folder = config.data_dir;
-  data_options.self = config.id;
-  data_options.fresh_storage = {random(), random()};
-  data_options.segment_bytes = config.storage.segment_bytes;
-  data_options.tail_bytes = config.raft.tail_bytes;
-  data_options.reserve_bytes = config.storage.reserve_bytes;
   auto search = prepare_search(config);
   if (auto* refused = std::get_if<cannot_start>(&search)) return report(*refused);
-  auto data = open_data(real_file_system(), data_options);
+  auto data = open_data(real_file_system(), options_of_data(config, random));
   if (auto* refused = std::get_if<cannot_start>(&data)) return report(*refused);
 
   auto& opened = std::get<opened_data>(data);
   if (const auto& known = opened.record.bootstrap; known.formed) cluster->set(known.accepted->cluster);
-  if (!opened.notes.empty()) spdlog::warn("recovery: {}", opened.notes);
-  for (auto& line : opened.recoveries)
-    spdlog::warn("THIS FOLDER WAS REBUILT, acknowledged writes may be missing: {}", line);
+  log_recovery(opened);
 
   const auto new_admin = prepare_admin_token(config.admin_token_file);
   if (!new_admin) return report({exit_code::refused, new_admin.error().detail});
 
-  caf::actor_system_config client_config;
-  if (config.client) configure(client_config, client_middleman, program);
-  caf::actor_system_config system_config;
-  configure(system_config, middleman, program);
-  const int signals = signals_as_descriptor();
-  node_end end;
-  {
-    caf::actor_system system{system_config};
-    const auto client_system = config.client ? std::make_unique<caf::actor_system>(client_config) : nullptr;
-    auto parts =
-        std::make_shared<node_parts>(node_parts{.system = &system,
-                                                .config = &config,
-                                                .data = std::move(opened),
-                                                .incarnation = incarnation_t{random() | 1},
-                                                .fresh_cluster = {random(), random()},
-                                                .random = random,
-                                                .middleman = middleman,
-                                                .loop = loop,
-                                                .gateway = {loop, *gateway},
-                                                .metrics = std::make_shared<node_metrics>(*registry),
-                                                .search = std::move(std::get<search_setup>(search)),
-                                                .searches = std::make_shared<search_metrics>(*registry),
-                                                .client_system = client_system.get(),
-                                                .client_middleman = client_middleman,
-                                                .new_admin = *new_admin,
-                                                .initial_token = *initial_token,
-                                                .cluster = cluster});
-    supervisor_options options;
-    options.children = actor_specs(parts);
-    options.prepare_stop = [parts](const supervisor_actor& supervisor) {
-      caf::anon_send(parts->raft, prepare_stop{supervisor});
-    };
-    options.ended = [&end](exit_code code, const std::string& why) { end.announce(code, why, true); };
-    {
-      auto handle = system.spawn(supervisor_behavior, std::move(options));
-      watch(handle, end);
-      watch(system, end);
-      if (client_system) watch(*client_system, end);
-      wait_for_end(signals, end, handle, *log, certificates);
-    }
-    if (end.actors_ended) parts->loop->join();
-    if (end.code != exit_code::clean) std::fprintf(stderr, "trouped: %s\n", end.why.c_str());
-    spdlog::info("ended: code={}", static_cast<int>(end.code));
-    spdlog::default_logger()->flush();
-    if (!end.actors_ended) ::_exit(static_cast<int>(end.code));
-    // All acknowledged writes are on disk and every actor has been told to end. The actor system may still
-    // wait for a socket of a silent peer or a thread inside a sync, longer than an operator should have to
-    // wait; so exit after a deadline.
-    auto deadline = std::chrono::steady_clock::now() + exit_timeout;
-    parts.reset();
-    while (system.registry().running() > 0 && std::chrono::steady_clock::now() < deadline)
-      std::this_thread::sleep_for(std::chrono::milliseconds(2));
-    std::fflush(nullptr);
-    ::_exit(static_cast<int>(end.code));
-  }
+  auto parts =
+      std::make_shared<node_parts>(node_parts{.config = &config,
+                                              .data = std::move(opened),
+                                              .incarnation = incarnation_t{random() | 1},
+                                              .fresh_cluster = {random(), random()},
+                                              .random = random,
+                                              .middleman = tls.peer,
+                                              .loop = loop,
+                                              .gateway = {loop, *gateway},
+                                              .metrics = std::make_shared<node_metrics>(*registry),
+                                              .search = std::move(std::get<search_setup>(search)),
+                                              .searches = std::make_shared<search_metrics>(*registry),
+                                              .client_middleman = tls.client,
+                                              .new_admin = *new_admin,
+                                              .initial_token = *initial_token,
+                                              .cluster = cluster});
+  run_actors(std::move(parts), program, *log, tls.certificates);
 }
 
 } // namespace troupe

@@ -55,13 +55,15 @@ cell_kind kind_of_date(const written_date& date, bool expected) {
   return date.separator == '.' ? cell_kind::dotted_date : cell_kind::date_either;
 }
 
-cell_kind classify(std::string_view cell, bool date_expected, std::size_t& fraction_digits) {
+cell_kind classify(std::string_view cell, bool type_given, std::size_t& fraction_digits) {
   if (is_digit(cell.back()))
     if (const auto kind = kind_of_number(cell)) return *kind;
   if (const auto date = read_date(cell)) {
     fraction_digits = std::max(fraction_digits, date->fraction.size());
-    return kind_of_date(*date, date_expected);
+    return kind_of_date(*date, type_given);
   }
+  if (const auto bare = without_unit(cell); bare.size() < cell.size())
+    if (const auto kind = kind_of_number(bare)) return type_given ? *kind : cell_kind::amount;
   constexpr std::size_t longest_word = 9;
   if (cell.size() > longest_word) return cell_kind::text;
   if (is_one_of(cell, missing_marks)) return cell_kind::missing;
@@ -182,6 +184,11 @@ result<column_type> column::likely_type(lone_point point, std::vector<std::strin
   if (is_most(dates())) return date_type();
   if (of(cell_kind::boolean).count > 0 && is_most(count({cell_kind::boolean, cell_kind::no})))
     return column_type::boolean;
+  if (const auto& amounts = of(cell_kind::amount); is_most(amounts.count)) {
+    warnings.push_back("column " + in_quotes(name_) + " stays text, because " + example(amounts) +
+                       " has a unit; " + type_flag(name_, column_type::number) + " stores the numbers alone");
+    return column_type::text;
+  }
   if (!is_most(numbers())) return column_type::text;
   // Postal codes that begin with 0 must not have another type than the others.
   if (const auto& codes = of(cell_kind::code); codes.count > 0) {
@@ -235,7 +242,8 @@ result<void> column::decide(lone_point point, std::vector<std::string>& warnings
 
 bool column::append_typed(std::string& out, std::string_view cell) const {
   if (type_ == column_type::number || type_ == column_type::decimal_comma)
-    return append_cell_number(out, cell, type_ == column_type::number ? '.' : ',') != number_kind::none;
+    return append_cell_number(out, given_ ? without_unit(cell) : cell,
+                              type_ == column_type::number ? '.' : ',') != number_kind::none;
   if (type_ == column_type::boolean) {
     const bool truth = is_one_of(cell, true_words) || is_one_of(cell, short_true_words);
     if (!truth && !is_one_of(cell, false_words) && !is_one_of(cell, short_false_words)) return false;
@@ -261,7 +269,7 @@ result<void> column::append(std::string& out, std::string_view cell, place where
                      " does not have the type " + std::string{to_string(type_)} +
                      "; correct the cell, or use " + type_flag(name_, column_type::text));
   }
-  net::append_json_string(out, cell);
+  net::append_json_string(out, without_formula(cell));
   return {};
 }
 

@@ -22,6 +22,7 @@ enum class cell_kind : std::uint8_t {
   no, ///< a boolean, but also Norway
   code,
   address,
+  amount,       ///< $5 or 12%: a number only if the type is given, because that drops the unit
   number,       ///< 12
   point_number, ///< 1.5
   comma_number, ///< 1,5

@@ -42,6 +42,7 @@ result<void> csv_rows::parse_line(std::string_view line) {
     // Without strictness, libcsv would take all rows up to the next quotation mark for the rest of this cell.
     if (parser_.quoted != 0) {
       broken_quotes_ = true;
+      after_quote_ = line[at];
       const auto begun = line_ == from_.lines() ? "" : " in the row of line " + std::to_string(line_);
       return refusal(net::describe_position(line, at, {from_.lines()}) +
                      ": text follows the quotation mark " + "that closes a cell" + begun +

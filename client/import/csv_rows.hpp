@@ -48,6 +48,8 @@ public:
   bool follows_gap() const { return follows_gap_; }
   /// Whether the error was about quotation marks.
   bool broken_quotes() const { return broken_quotes_; }
+  /// The byte that wrongly follows a closing quotation mark, if that was the error; else 0.
+  char after_quote() const { return after_quote_; }
 
 private:
   result<bool> read_row();
@@ -63,6 +65,7 @@ private:
   bool row_ended_ = false;
   bool follows_gap_ = false;
   bool broken_quotes_ = false;
+  char after_quote_ = 0;
 };
 
 } // namespace troupe::importer

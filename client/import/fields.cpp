@@ -44,6 +44,11 @@ std::string_view without_zero_fraction(std::string_view text) {
   return text.substr(0, point);
 }
 
+std::string_view without_formula(std::string_view text) {
+  if (!text.starts_with("=\"") || text.find('"', 2) != text.size() - 1) return text;
+  return text.substr(2, text.size() - 3);
+}
+
 std::optional<std::size_t> find_name(const std::vector<std::string>& names, std::string_view wanted) {
   auto found = std::ranges::find(names, wanted);
   if (found == names.end())

@@ -22,6 +22,8 @@ bool same_name(std::string_view a, std::string_view b);
 std::string_view trimmed(std::string_view text);
 /// "12" for "12.0", as programs write whole numbers in a column of floats. Other text is returned as it is.
 std::string_view without_zero_fraction(std::string_view text);
+/// 007 for ="007", as exports keep spreadsheets from making it a number. Other text is returned as it is.
+std::string_view without_formula(std::string_view text);
 
 /// The name itself, or else the first that is the same_name().
 std::optional<std::size_t> find_name(const std::vector<std::string>& names, std::string_view wanted);

@@ -118,4 +118,13 @@ number_kind append_cell_number(std::string& out, std::string_view cell, char dec
   return kind;
 }
 
+std::string_view without_unit(std::string_view cell) {
+  constexpr std::array<std::string_view, 5> units{"$", "%", "\u20AC", "\u00A3", "\u00A5"};
+  for (const auto unit : units) {
+    if (cell.starts_with(unit)) return trimmed(cell.substr(unit.size()));
+    if (cell.ends_with(unit)) return trimmed(cell.substr(0, cell.size() - unit.size()));
+  }
+  return cell;
+}
+
 } // namespace troupe::importer

@@ -22,6 +22,7 @@ struct sample_row {
   std::vector<look> cells;
   std::size_t filled = 0;
   std::size_t lines = 1;
+  bool is_comment = false;
   bool is_label = false; ///< "Exported:,2024-03-19"
 };
 using sample_rows = std::vector<sample_row>;
@@ -32,6 +33,7 @@ struct sample {
   sample_rows rows;
   std::optional<error> stopped_by;
   bool broken_quotes = false;
+  char after_quote = 0;
   std::size_t header = 0;
 };
 
@@ -39,7 +41,7 @@ look look_of(std::string_view cell) {
   if (cell.empty()) return look::empty;
   const auto kind = kind_of(cell);
   if (kind == cell_kind::number && cell.size() == 4 && cell >= "1800" && cell <= "2199") return look::year;
-  if (is_number(kind) || kind == cell_kind::code) return look::number;
+  if (is_number(kind) || kind == cell_kind::code || kind == cell_kind::amount) return look::number;
   if (is_date(kind)) return look::date;
   if (kind == cell_kind::missing) return look::missing;
   return kind == cell_kind::boolean ? look::boolean : look::word;
@@ -52,6 +54,7 @@ sample_row describe_row(const csv_rows& row) {
     seen.lines += static_cast<std::size_t>(std::ranges::count(row[i], '\n'));
   }
   seen.filled = row.size() - static_cast<std::size_t>(std::ranges::count(seen.cells, look::empty));
+  seen.is_comment = row[0].starts_with('#');
   seen.is_label = seen.filled == 2 && row[0].ends_with(':') && !row[1].ends_with(':');
   return seen;
 }
@@ -62,21 +65,25 @@ bool could_be_names(const sample_row& row) {
   });
 }
 
-/// Whether a column has a word in this row, and a value of another type in the next one.
+/// Of the next value in this column.
+look look_below(const sample_rows& rows, std::size_t at, std::size_t cell) {
+  for (auto i = at + 1; i < rows.size(); ++i)
+    if (cell < rows[i].cells.size() && rows[i].cells[cell] >= look::word) return rows[i].cells[cell];
+  return look::empty;
+}
+
+/// Whether a column has a word in this row, and a value of another type below it.
 bool heads_values(const sample_rows& rows, std::size_t at) {
-  if (at + 1 >= rows.size()) return false;
-  const auto& below = rows[at + 1].cells;
-  for (std::size_t i = 0; i < std::min(rows[at].cells.size(), below.size()); ++i)
-    if (rows[at].cells[i] == look::word && below[i] > look::word) return true;
+  for (std::size_t i = 0; i < rows[at].cells.size(); ++i)
+    if (rows[at].cells[i] == look::word && look_below(rows, at, i) > look::word) return true;
   return false;
 }
 
-/// Whether this row has values of the same types as the next one.
+/// Whether this row has values of the same types as those below it.
 bool looks_like_record(const sample_rows& rows, std::size_t at) {
-  if (at + 1 >= rows.size() || heads_values(rows, at)) return false;
-  const auto& below = rows[at + 1].cells;
-  for (std::size_t i = 0; i < std::min(rows[at].cells.size(), below.size()); ++i)
-    if (below[i] > look::word && rows[at].cells[i] == below[i]) return true;
+  if (heads_values(rows, at)) return false;
+  for (std::size_t i = 0; i < rows[at].cells.size(); ++i)
+    if (rows[at].cells[i] > look::word && rows[at].cells[i] == look_below(rows, at, i)) return true;
   return false;
 }
 
@@ -107,11 +114,18 @@ std::size_t find_header(const sample_rows& rows) {
   std::size_t full = 0;
   while (rows[full].filled < usual || rows[full].is_label)
     ++full;
+  const auto is_plain_header = [&](std::size_t i) {
+    return i < rows.size() && rows[i].filled >= usual && could_be_names(rows[i]) && heads_values(rows, i);
+  };
+  // Comments may contain the delimiter, but a header may begin with # too.
+  auto after_comments = full;
+  while (after_comments < rows.size() && rows[after_comments].is_comment)
+    ++after_comments;
+  if (after_comments > full && is_plain_header(after_comments)) return after_comments;
   // Above a table of two columns the details are as wide as it is.
   if (usual == 2 && !heads_values(rows, full))
     for (auto i = full + 1; i < std::min(rows.size(), detail_rows_max); ++i)
-      if (rows[i].follows_gap && rows[i].filled >= usual && could_be_names(rows[i]) && heads_values(rows, i))
-        return i;
+      if (rows[i].follows_gap && is_plain_header(i)) return i;
   const auto above = partial_header(rows, full);
   if (!above) return full;
   if (!could_be_names(rows[full]) || looks_like_record(rows, full)) return *above;
@@ -132,6 +146,7 @@ result<sample> take_sample(files::text_reader& from, csv_dialect dialect, std::u
       bytes += row[i].size() + 1;
   }
   taken.broken_quotes = row.broken_quotes();
+  taken.after_quote = row.after_quote();
   return taken;
 }
 
@@ -182,17 +197,29 @@ result<char> announced_delimiter(files::text_reader& from) {
   return delimiter && text.find_first_not_of(padding, 5) == std::string_view::npos ? *delimiter : '\0';
 }
 
+/// Whether the first delimiter is the right one, and has lost only by a mistake in the file: it finds a
+/// header in what the second takes for a title.
+bool lost_by_mistake(const sample& loser, const sample& winner) {
+  return loser.broken_quotes && loser.after_quote != winner.dialect.delimiter && winner.dialect.quotes &&
+         loser.rows[loser.header].line < winner.rows[winner.header].line;
+}
+
 result<sample> best_sample(files::text_reader& from, std::uint64_t first_line, const options& given,
                            std::optional<format> named_as) {
-  std::optional<sample> best;
+  std::vector<sample> fitting;
   // The first wins a tie: text has commas more often than tabs.
   for (const char delimiter : {'\t', ';', ',', '|'}) {
     auto taken = try_delimiter(from, delimiter, first_line, given);
     if (!taken) return taken;
     if (named_as == format::tsv && delimiter != '\t' && taken->header > 0) continue;
-    if (score_of(*taken).first > 0 && (!best || score_of(*taken) > score_of(*best))) best = *std::move(taken);
+    if (score_of(*taken).first > 0) fitting.push_back(*std::move(taken));
   }
-  if (best) return *std::move(best);
+  if (!fitting.empty()) {
+    const auto& best = *std::ranges::max_element(fitting, {}, score_of);
+    const auto wronged =
+        std::ranges::find_if(fitting, [&](const sample& one) { return lost_by_mistake(one, best); });
+    return wronged != fitting.end() ? *wronged : best;
+  }
   auto single = take_sample(from, {named_as == format::tsv ? '\t' : ',', true}, first_line);
   if (!single || single->stopped_by || named_as || given.form || !given.columns.empty()) return single;
   return refusal("neither JSON nor a table with commas, semicolons or tabs. For a single column add --format "

@@ -89,16 +89,29 @@ private:
   struct oddities {
     std::uint64_t short_rows = 0;
     std::uint64_t first_short_line = 0;
+    std::uint64_t header_again_line = 0;
     std::uint64_t totals_line = 0; ///< of the last row
   };
 
   std::optional<std::string_view> key_cell() const {
     if (!key_) return std::nullopt;
-    return *key_ < rows_->size() ? trimmed((*rows_)[*key_]) : std::string_view{};
+    return *key_ < rows_->size() ? without_formula(trimmed((*rows_)[*key_])) : std::string_view{};
+  }
+
+  /// As in files that were joined with cat.
+  bool repeats_header() const {
+    if (!layout_.has_header || rows_->size() < 2 || rows_->size() != layout_.names.size()) return false;
+    for (std::size_t i = 0; i < rows_->size(); ++i)
+      if (trimmed((*rows_)[i]) != layout_.names[i]) return false;
+    return true;
   }
 
   result<bool> next_row() {
-    if (auto more = rows_->next(); !more || !*more) return more;
+    for (;;) {
+      if (auto more = rows_->next(); !more || !*more) return more;
+      if (!repeats_header()) break;
+      if (odd_.header_again_line == 0) odd_.header_again_line = rows_->line();
+    }
     const auto& row = *rows_;
     ++records_;
     // Without quotation marks, the only sign of a line break in a cell is a short row.
@@ -170,6 +183,9 @@ private:
     if (odd_.short_rows > 0)
       warnings.push_back("fewer cells than columns in " + counted(odd_.short_rows, "row") + ", first in " +
                          to_string(place{odd_.first_short_line}) + "; the last fields are left out");
+    if (odd_.header_again_line != 0)
+      warnings.push_back("rows that repeat the header are left out, first in " +
+                         to_string(place{odd_.header_again_line}));
     if (odd_.totals_line != 0)
       warnings.push_back(to_string(place{odd_.totals_line}) +
                          " looks like a row of totals, and is stored as a record; remove it if it is none");

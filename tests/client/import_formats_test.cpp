@@ -62,6 +62,12 @@ TEST(import_types, codes_keep_their_whole_column_as_text) {
   EXPECT_EQ(values_of({"007", "12"}, typed("v=number")), "7|12|");
 }
 
+TEST(import_types, units_are_dropped_only_on_request) {
+  EXPECT_EQ(values_of({"$5", "$1,200.50"}), R"("$5"|"$1,200.50"|)");
+  EXPECT_THAT(read_column({"12%"}).warnings, HasSubstr("--type v=number"));
+  EXPECT_EQ(values_of({"5 \u20AC", "1.200,50 \u20AC"}, typed("v=number")), "5|1200.50|");
+}
+
 TEST(import_types, booleans) {
   EXPECT_EQ(values_of({"TRUE", "false", "Yes", "no", "WAHR"}), "true|false|true|false|true|");
   EXPECT_EQ(values_of({"yes", "no", "maybe"}), R"("yes"|"no"|"maybe"|)");
@@ -115,8 +121,9 @@ TEST(import_types, a_few_other_cells_are_reported) {
 
 TEST(import_tables, finds_the_header) {
   const std::string table = "id,name,n\n1,a,5\n2,b,6\n";
-  for (const std::string above : {"", "Films\n", "Films; all, by name\n\n", "Films,,\n,,\n", "sep=,\n",
-                                  "Exported,2024-03-19\nBy,Ada\n", "By:,Ada,\n", ",Details,\n"}) {
+  for (const std::string above :
+       {"", "Films\n", "Films; all, by name\n\n", "Films,,\n,,\n", "sep=,\n", "Exported,2024-03-19\nBy,Ada\n",
+        "By:,Ada,\n", ",Details,\n", "# by x, y, z\n# two\n"}) {
     const auto read = read_text(above + table);
     EXPECT_THAT(read.records, ElementsAre(R"(1 {"id":1,"name":"a","n":5})", R"(2 {"id":2,"name":"b","n":6})"))
         << above << read.refusal;
@@ -138,6 +145,7 @@ TEST(import_tables, line_breaks_in_cells_do_not_favour_another_delimiter) {
 
 TEST(import_tables, without_a_header) {
   EXPECT_THAT(read_text("1,a\n2,b\n").refusal, HasSubstr("--columns"));
+  EXPECT_THAT(read_text("a,1815\nb,\nc,1900\n").refusal, HasSubstr("--columns"));
   EXPECT_THAT(read_text("7,a\n", {.columns = {"id", "s"}}).records, ElementsAre(R"(7 {"id":7,"s":"a"})"));
 }
 
@@ -159,7 +167,15 @@ TEST(import_tables, odd_names_and_rows_lose_nothing) {
     EXPECT_THAT(read_text(table).refusal, HasSubstr("line 2 has 3 cells, but the header in line 1 has 2"));
 }
 
+TEST(import_tables, joined_exports) {
+  const auto read = read_text("id,v\n=\"007\",a\nid,v\n=\"008\",b\n");
+  EXPECT_THAT(read.records, ElementsAre(R"(007 {"id":"007","v":"a"})", R"(008 {"id":"008","v":"b"})"));
+  EXPECT_THAT(read.warnings, HasSubstr("repeat the header are left out, first in line 3"));
+}
+
 TEST(import_tables, quotation_marks) {
+  EXPECT_THAT(read_text("a;b\nx;\"Al\" Lee, A\ny;Kim, B\nz;Ng, C\n").refusal, HasSubstr("line 2, column 8"));
+  EXPECT_EQ(read_text("All, by name\n\"a\";b\nx;1\ny;2\n").about.delimiter, ';');
   EXPECT_THAT(read_text("a,b\n5\" disk, \" x, \"\"y\"\" \" \n").records,
               ElementsAre(R"(1 {"a":"5\" disk","b":" x, \"y\" "})"));
   EXPECT_THAT(read_text("a,b\n\"Al\" Lee,x\n\"y\",z\n").refusal, HasSubstr("line 2, column 6"));

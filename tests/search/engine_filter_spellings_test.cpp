@@ -9,7 +9,7 @@
 
 #include <map>
 
-namespace troupe::search::filter_spellings_tests {
+namespace troupe::search::engine_filter_spellings_tests {
 namespace {
 
 using ::testing::HasSubstr;
@@ -293,4 +293,4 @@ TEST_F(filter_spellings, of_facets_find_what_was_counted) {
 }
 
 } // namespace
-} // namespace troupe::search::filter_spellings_tests
+} // namespace troupe::search::engine_filter_spellings_tests

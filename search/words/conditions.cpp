@@ -135,6 +135,9 @@ private:
       return done();
     }
     const auto value = in_.value();
+    if (!value && spaced && in_.take("("))
+      return query_problem{"Parentheses follow the colon directly: colour:(red OR blue).", out_.name().begin,
+                           in_.at()};
     if (!value) return negated ? needs_value("!") : no_condition{};
     if (out_.name().text == "_exists_" && !negated) {
       out_ = condition_writer{*value, out_.name().begin};
@@ -176,7 +179,12 @@ private:
     if (equality && in_.take("[")) return list(sign == "!=", true, true);
     auto value = in_.value();
     if (!value) return needs_value(sign);
-    if (equality && is_bare(*value)) add_further_words(*value, {});
+    if (equality && is_bare(*value)) {
+      add_further_words(*value, {});
+      if (value->text.ends_with('*'))
+        return query_problem{":= compares whole strings. The beginning of a word is name:begin*.",
+                             value->begin, value->end};
+    }
     out_.negated_if(sign == "!=", [&] { out_.compare(equality ? "=" : sign, *std::move(value)); });
     return done();
   }
@@ -321,7 +329,8 @@ private:
         });
         return done();
       }
-    if (!capitals) return no_condition{};
+    in_.skip_space();
+    if (!capitals && !in_.rest().starts_with('\'')) return no_condition{};
     return query_problem{
         "IS goes with NULL, TRUE or FALSE. Write name=value to compare, name=\"\" for an empty "
         "string, and -has:name for a field that is missing, null, [] or {}.",

@@ -28,7 +28,9 @@ bool is_pattern_operator(query_scanner& in) {
     if (!ahead.take_any_case(word)) continue;
     ahead.take_any_case("WITH");
     ahead.skip_space();
-    return ahead.at_quote();
+    if (ahead.at_quote()) return true;
+    const auto pattern = ahead.value();
+    return pattern && !ascii::is_digit(pattern->text.front()) && pattern->text.find('%') != std::string::npos;
   }
   if (!in.take("~") && !in.take("!~")) return false;
   in.skip_space();

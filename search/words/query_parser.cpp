@@ -270,7 +270,9 @@ private:
     const auto piece = now();
     ++at_;
     if (piece.tag == type::quoted) return counted(phrase_leaf(piece, field_, words_));
-    if (free_words_ != nullptr && field_.empty()) free_words_->push_back(piece.text);
+    if (free_words_ != nullptr &&
+        (field_.empty() || (is_connective(piece.text) && lexemes_[at_ - 2].tag != type::colon)))
+      free_words_->push_back(piece.text);
     return made(word_leaf(piece, field_, words_));
   }
 

@@ -16,7 +16,8 @@ namespace troupe::search {
 std::variant<query_node, query_problem> parse_query(std::string_view text, analyzer& words);
 
 /// The same language for the `filter` of a search, where an empty text matches everything and a text may only
-/// exclude. Adds to `free_words` the words without a field or quotation marks, as they were typed.
+/// exclude. Adds to `free_words` the words without a field or quotation marks, as they were typed,
+/// and the "or" of `title:(cat or dog)`.
 std::variant<query_node, query_problem> parse_filter(std::string_view text, analyzer& words,
                                                      std::vector<std::string>* free_words = nullptr);
 

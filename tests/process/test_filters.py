@@ -34,7 +34,8 @@ def get(cluster, parameters):
 
 
 def post(cluster, body):
-    return cluster.nodes[0].request("POST", "/v1/search", json.dumps(body).encode(), {"Content-Type": "application/json"})
+    headers = {"Content-Type": "application/json"}
+    return cluster.nodes[0].request("POST", "/v1/search", json.dumps(body).encode(), headers)
 
 
 def keys(answer):

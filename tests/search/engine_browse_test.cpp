@@ -126,6 +126,8 @@ TEST_F(engine_browse, warns_of_unknown_fields) {
                           R"(q: no value has the field "nme"; did you mean "name"?)"));
   EXPECT_THAT(warnings("price gt 5"), ElementsAre(HasSubstr("price=VALUE")));
   EXPECT_THAT(warnings("price=5 or hat"), ElementsAre(HasSubstr("in capitals")));
+  EXPECT_THAT(warnings("name:(owl or hat)"), ElementsAre(HasSubstr("in capitals")));
+  EXPECT_THAT(warnings("name:or"), IsEmpty());
   EXPECT_THAT(warnings("name: owl \"price\" hat"), IsEmpty());
   EXPECT_EQ(warnings("a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1").size(), 8U);
 }

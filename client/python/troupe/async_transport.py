@@ -35,6 +35,7 @@ class _Connection(asyncio.Protocol):
         self._arrived: Optional[asyncio.Future[None]] = None  # done when the answer is complete, or the connection lost
         self.answering = False  # the answer has begun to arrive
         self.closed = False
+        self.error: Exception = NotHttp("the connection was closed")
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self._transport = cast(asyncio.Transport, transport)  # those of uvloop have its methods, but are no subclass
@@ -53,7 +54,8 @@ class _Connection(asyncio.Protocol):
     def connection_lost(self, error: Optional[Exception]) -> None:
         self.closed = True
         self._transport = None  # asyncio fails if it is closed again
-        self._finish(error or NotHttp("the connection was closed"))
+        self.error = error or self.error
+        self._finish(self.error)
 
     def _feed(self, step: Callable[[ResponseReader], None]) -> None:
         if self._reader is None:
@@ -81,15 +83,14 @@ class _Connection(asyncio.Protocol):
 
     def begin(self, head: bytes, body: Optional[bytes]) -> asyncio.Future[None]:
         """Sends a request. When the result is there, end() returns the answer."""
+        # The node may have closed it right after the handshake, for example because it refuses the certificate.
+        if self.closed or self._transport is None or self._transport.is_closing():
+            raise NotSent(self.error)
         self._reader, self.answering = ResponseReader(), False
         self._arrived = asyncio.get_running_loop().create_future()
-        # uvloop raises RuntimeError for a write to a transport that is closing.
-        if self.closed or self._transport is None or self._transport.is_closing():
-            self._finish(NotHttp("the connection was closed"))
-        else:
-            self._transport.write(head)
-            if body and not self._transport.is_closing():
-                self._transport.write(body)
+        self._transport.write(head)
+        if body and not self._transport.is_closing():  # uvloop raises RuntimeError otherwise
+            self._transport.write(body)
         return self._arrived
 
     def end(self) -> Tuple[Answer, bool]:

@@ -82,8 +82,8 @@ void run(std::string_view input) {
   if (auto* problem = std::get_if<query_problem>(&query)) check_place(*problem, ask.query);
   auto filter = parse_filter(ask.filter, words);
   if (auto* problem = std::get_if<query_problem>(&filter)) check_place(*problem, ask.filter);
-  bool readable =
-      !std::holds_alternative<query_problem>(query) && !std::holds_alternative<query_problem>(filter);
+  bool readable = (asks_for_all(ask) || !std::holds_alternative<query_problem>(query)) &&
+                  !std::holds_alternative<query_problem>(filter);
   auto typed = ask;
   typed.syntax = search_syntax::plain;
   typed.as_you_type = input.size() % 2 == 0;

@@ -6,17 +6,28 @@
 
 namespace troupe {
 
-format_version transaction::format() const {
-  auto highest = keep_order ? command_format_version_rich : command_format_version;
-  for (const auto& c : compares)
+namespace {
+
+[[gnu::noinline]] format_version highest_format(const transaction& t) {
+  auto highest = t.keep_order ? command_format_version_rich : command_format_version;
+  for (const auto& c : t.compares)
     highest = std::max(highest, c.format());
   const auto of = []<class Op>(const Op& op) {
     return std::same_as<Op, transaction> ? std::max(op.format(), command_format_version_rich) : op.format();
   };
-  for (const auto* branch : {&success, &failure})
+  for (const auto* branch : {&t.success, &t.failure})
     for (const auto& op : *branch)
       highest = std::max(highest, std::visit(of, op));
   return highest;
+}
+
+} // namespace
+
+format_version transaction::format() const {
+  // Every node asks this of every command, and most commands are one put.
+  if (success.size() == 1 && failure.empty() && compares.empty() && !keep_order)
+    if (const auto* put = std::get_if<put_operation>(&success.front())) return put->format();
+  return highest_format(*this);
 }
 
 bool transaction::may_grow() const {

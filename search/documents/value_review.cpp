@@ -9,6 +9,7 @@
 #include <absl/container/flat_hash_set.h>
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 namespace troupe::search {
@@ -57,7 +58,7 @@ bool is_json_record(std::string_view text) {
 
 /// Whether a Content-Type that is stored as bytes names a textual format, like application/ld+json.
 bool names_textual_format(std::string_view content_type) {
-  if (content_type.empty()) return false;
+  if (content_type.empty() || content_type == "application/octet-stream") return false;
   std::string name{content_type.substr(0, content_type.find(';'))};
   for (auto& c : name)
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
@@ -98,19 +99,25 @@ review review_bytes(const index_scope& scope, const put_operation& put, const va
                            (is_json ? "application/json" : "text/plain"));
 }
 
-void review_branch(const index_scope& scope, const std::vector<operation>& operations,
-                   const value_source& source, write_warnings::branch& out) {
-  std::size_t more = 0;
+/// Which branch of a nested transaction will run is not known here, so both count.
+void review_puts(const index_scope& scope, const std::vector<operation>& operations,
+                 const value_source& source, write_warnings::branch& out) {
   for (const auto& op : operations) {
+    if (const auto* nested = std::get_if<transaction>(&op)) {
+      review_puts(scope, nested->success, source, out);
+      review_puts(scope, nested->failure, source, out);
+    }
     const auto* put = std::get_if<put_operation>(&op);
     auto warning = put ? review_value(scope, *put, source) : std::nullopt;
     if (!warning) continue;
     ++out.counts[static_cast<std::size_t>(warning->cause)];
-    if (out.texts.size() < write_warnings_max)
-      out.texts.push_back(std::move(warning->text));
-    else
-      ++more;
+    if (out.texts.size() < write_warnings_max) out.texts.push_back(std::move(warning->text));
   }
+}
+
+void count_untold(write_warnings::branch& out) {
+  const auto more =
+      std::accumulate(out.counts.begin(), out.counts.end(), std::uint64_t{0}) - out.texts.size();
   if (more > 0) out.texts.push_back("values with further warnings in this write: " + std::to_string(more));
 }
 
@@ -145,9 +152,11 @@ std::optional<value_warning> review_value(const index_scope& scope, const put_op
 std::shared_ptr<const write_warnings> review_write(const index_scope& scope, const transaction& write,
                                                    const value_source& source) {
   write_warnings found;
-  review_branch(scope, write.success, source, found.success);
-  review_branch(scope, write.failure, source, found.failure);
+  review_puts(scope, write.success, source, found.success);
+  if (!write.failure.empty()) review_puts(scope, write.failure, source, found.failure);
   if (found.success.texts.empty() && found.failure.texts.empty()) return nullptr;
+  count_untold(found.success);
+  count_untold(found.failure);
   return std::make_shared<const write_warnings>(std::move(found));
 }
 

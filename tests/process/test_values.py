@@ -95,7 +95,8 @@ def test_whole_numbers_may_have_a_point(node):
     assert post(node, "/v1/incr", {"key": "counter", "by": -2.0})["value"] == -2
     first = {"key": "counter", "target": "version", "op": "==", "value": 1.0}
     assert post(node, "/v1/txn", {"compare": [first]})["succeeded"]
-    assert len(post(node, "/v1/search", {"q": "2", "limit": 1.0})["hits"]) == 1
+    post(node, "/v1/bulk", {"items": [{"key": key, "value": "gnu"} for key in ("gnu1", "gnu2")]})
+    assert len(post(node, "/v1/search", {"q": "gnu", "limit": 1.0})["hits"]) == 1
 
 
 def test_empty_lines_before_requests_are_ignored(node):

@@ -116,6 +116,16 @@ TEST(value_review, warns_of_fields_exactly_when_the_index_drops_one) {
   }
 }
 
+TEST(value_review, includes_nested_transactions) {
+  transaction inner, outer;
+  inner.failure.emplace_back(put_operation{"k", blob{R"({"a":1})"sv}, text});
+  outer.success.emplace_back(inner);
+  const auto found = review_write({}, outer, {});
+  ASSERT_NE(found, nullptr);
+  EXPECT_EQ(found->success.texts.size(), 1U);
+  EXPECT_TRUE(found->failure.texts.empty());
+}
+
 TEST(value_review, bounds_the_warnings_of_each_branch) {
   transaction write;
   write.success.emplace_back(put_operation{"fine", blob{"words"sv}, text});

@@ -21,9 +21,9 @@ bool is_name_start(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || static_cast<std::uint8_t>(c) >= 0x80;
 }
 
-/// Without one a query has no condition on a field. 0xE2 begins the mathematical signs.
+/// Without one a query has neither a condition on a field nor && or ||. 0xE2 begins the mathematical signs.
 bool is_condition_sign(char c) {
-  return c == ':' || c == '<' || c == '=' || c == '>' || c == '\xE2';
+  return c == ':' || c == '<' || c == '=' || c == '>' || c == '&' || c == '|' || c == '!' || c == '\xE2';
 }
 
 std::string shown_bytes(std::size_t n) {
@@ -50,7 +50,7 @@ public:
       if (auto bad = read_one()) return *bad;
     }
     add(lexeme::type::end, at_);
-    if (out_.size() > 2 || is_filter_)
+    if (has_conditions_)
       if (auto bad = mark_connectives(out_, is_filter_)) return *bad;
     return std::move(out_);
   }

@@ -55,7 +55,7 @@ range_selection select_range(const key_space& keys, const range_operation& wante
     std::partial_sort(items.begin(), items.begin() + static_cast<std::ptrdiff_t>(kept), items.end(),
                       [&](const auto& a, const auto& b) {
                         const auto order = order_by(wanted.sort, a, b);
-                        return order == 0 ? a.key < b.key : (order < 0) != wanted.reverse;
+                        return std::is_eq(order) ? a.key < b.key : std::is_lt(order) != wanted.reverse;
                       });
   selected.more = kept < items.size();
   items.resize(kept);

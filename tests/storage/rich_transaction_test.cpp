@@ -40,7 +40,7 @@ struct reference {
                                   v.version, !v.key.empty(),       v.lease.value};
     const auto order = c.target == compare_target::value ? v.value.view() <=> c.value.view()
                                                          : numbers[static_cast<int>(c.target)] <=> c.number;
-    const bool by_op[]{order == 0, order != 0, (order < 0), (order > 0)};
+    const bool by_op[]{std::is_eq(order), std::is_neq(order), std::is_lt(order), std::is_gt(order)};
     return by_op[static_cast<int>(c.op)];
   }
   bool holds(const compare& c) const {
@@ -307,6 +307,7 @@ TEST_F(rich_transaction, is_rolled_back_if_its_results_are_too_large) {
 
 TEST_F(rich_transaction, is_rolled_back_if_it_would_visit_too_much) {
   std::vector<operation> operations;
+  operations.reserve(10'000);
   for (int i = 0; i < 10'000; ++i)
     operations.push_back(put_of("k" + std::to_string(i), ""));
   run(operations);

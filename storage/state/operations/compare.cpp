@@ -9,10 +9,10 @@ namespace {
 
 bool satisfies(std::strong_ordering order, compare_op op) {
   switch (op) {
-  case compare_op::equal: return order == 0;
-  case compare_op::not_equal: return order != 0;
-  case compare_op::less: return order < 0;
-  case compare_op::greater: return order > 0;
+  case compare_op::equal: return std::is_eq(order);
+  case compare_op::not_equal: return std::is_neq(order);
+  case compare_op::less: return std::is_lt(order);
+  case compare_op::greater: return std::is_gt(order);
   }
   return false;
 }

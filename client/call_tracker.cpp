@@ -89,6 +89,11 @@ call_tracker::call_id call_tracker::submit(call c, std::int64_t now_ms) {
   if (*size > 0 && bytes_ > 0 && bytes_ + *size > options_.bytes_max)
     return refuse(failure_kind::unavailable, "too many bytes of this client wait to be written");
   fresh.writes = std::visit([]<class Body>(const Body&) { return command_body<Body>; }, c.body);
+  if (auto* t = std::get_if<transaction>(&c.body); t && t->only_reads()) {
+    // Repeating it is harmless, so it needs no session, and without one it takes no log entry.
+    fresh.writes = false;
+    fresh.command = write_request{encode_command({{}, {}, std::move(*t)})};
+  }
   fresh.embed = c.embed;
   fresh.wait_ms = c.wait_ms;
   fresh.cluster = c.cluster;
@@ -316,7 +321,7 @@ void call_tracker::receive(std::vector<answer> answers, std::int64_t now_ms) {
       if (place->second.stamp && written->code == outcome::applied)
         session_.mark_used(*place->second.stamp, sent_ms);
       on_result(place, *written, now_ms);
-    } else if (place->second.writes) {
+    } else if (place->second.command) {
       give_up(place, "the node answered another question");
     } else {
       std::visit(
@@ -330,7 +335,9 @@ void call_tracker::receive(std::vector<answer> answers, std::int64_t now_ms) {
 
 void call_tracker::on_result(call_map::iterator place, command_result& r, std::int64_t now_ms) {
   auto& c = place->second;
-  if (!c.writes) return fail(place, failure_kind::timed_out, "the node answered another question");
+  if (!c.command) return fail(place, failure_kind::timed_out, "the node answered another question");
+  if (!c.writes && r.code != outcome::applied && !explain_refusal(r.code))
+    return fail(place, failure_kind::unavailable, "the cluster did not run the transaction");
   switch (r.code) {
   case outcome::applied: return finish(place, std::move(r));
   case outcome::session_unknown:

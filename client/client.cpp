@@ -100,6 +100,19 @@ result<erase_range_done> client::erase_range(range_to_delete range) {
   return parts_->ask<erase_range_done>(erase_range_request{std::move(range)});
 }
 
+result<put_done> client::get_and_put(put_request what) {
+  what.previous = true;
+  return parts_->ask<put_done>(std::move(what));
+}
+
+result<erase_done> client::get_and_erase(std::string key, const condition& when) {
+  return parts_->ask<erase_done>(erase_request{std::move(key), when, true});
+}
+
+result<erase_range_done> client::get_and_erase_range(range_to_delete range) {
+  return parts_->ask<erase_range_done>(erase_range_request{std::move(range), true});
+}
+
 result<increment_done> client::increment(std::string key, std::int64_t by, key_end end) {
   return parts_->ask<increment_done>(increment_request{std::move(key), by, end});
 }

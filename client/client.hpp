@@ -52,6 +52,11 @@ public:
   /// if the range is without a bound and `all` is not set, or has more than limits::deleted_range_keys_max
   /// keys; nothing is deleted then.
   result<erase_range_done> erase_range(range_to_delete range);
+  /// As put(), erase() and erase_range(), with `previous` in the result: what was there before. They need
+  /// read permission too.
+  result<put_done> get_and_put(put_request what);
+  result<erase_done> get_and_erase(std::string key, const condition& when = {});
+  result<erase_range_done> get_and_erase_range(range_to_delete range);
   /// Adds to the whole number in a value, atomically; an absent key counts as 0. failure_kind::conflict when
   /// the value is no number or the sum does not fit 64 bits. The counter keeps the end that it has, if none
   /// is given.

@@ -63,6 +63,11 @@ auto single(call_result r, Convert convert) -> result<decltype(convert(Result{},
   return convert(one ? *one : Result{}, done->revision);
 }
 
+bool is_truncated(const call_result& r) {
+  const auto* written = std::get_if<command_result>(&r);
+  return written && written->truncated;
+}
+
 /// A node could not read such a request, and would drop the others of its batch too.
 failure too_many_leases(std::size_t count) {
   return {failure_kind::invalid, describe_excess("the request", count, limits::leases_at_once_max, "leases")};
@@ -72,7 +77,7 @@ failure too_many_leases(std::size_t count) {
 
 result<call> call_of(put_request r) {
   auto t = conditional(r.key, r.when);
-  t.success.emplace_back(put_operation{std::move(r.key), std::move(r.value), r.type, r.end});
+  t.success.emplace_back(put_operation{std::move(r.key), std::move(r.value), r.type, r.end, r.previous});
   return call{.body = std::move(t), .embed = r.embed};
 }
 
@@ -82,13 +87,14 @@ result<call> call_of(get_request r) {
 
 result<call> call_of(erase_request r) {
   auto t = conditional(r.key, r.when);
-  t.success.emplace_back(delete_operation{std::move(r.key)});
+  t.success.emplace_back(delete_operation{std::move(r.key), r.previous});
   return call{.body = std::move(t)};
 }
 
 result<call> call_of(erase_range_request r) {
   auto deletion = deletion_of(std::move(r.range));
   if (!deletion) return failure{failure_kind::invalid, deletion.error().detail};
+  deletion->previous = r.previous;
   transaction t;
   t.success.emplace_back(*std::move(deletion));
   return call{.body = std::move(t)};
@@ -156,10 +162,10 @@ result<call> call_of(call_body r) {
 template <>
 result<put_done> done_of(call_result r) {
   auto* written = std::get_if<command_result>(&r);
-  const bool withheld = written && written->truncated;
+  const bool withheld = is_truncated(r);
   auto warnings = written ? std::move(written->warnings) : std::vector<std::string>{};
   return single<put_result>(std::move(r), [&](const put_result& one, revision_t at) {
-    return put_done{at, one.created, withheld, std::move(warnings)};
+    return put_done{at, one.created, withheld, std::move(warnings), one.previous};
   });
 }
 
@@ -175,15 +181,17 @@ result<get_done> done_of(call_result r) {
 
 template <>
 result<erase_done> done_of(call_result r) {
-  return single<delete_result>(std::move(r), [](const delete_result& one, revision_t at) {
-    return erase_done{at, one.deleted};
+  const bool withheld = is_truncated(r);
+  return single<delete_result>(std::move(r), [withheld](const delete_result& one, revision_t at) {
+    return erase_done{at, one.deleted, one.previous, withheld};
   });
 }
 
 template <>
 result<erase_range_done> done_of(call_result r) {
-  return single<delete_range_result>(std::move(r), [](const delete_range_result& one, revision_t at) {
-    return erase_range_done{at, one.deleted};
+  const bool withheld = is_truncated(r);
+  return single<delete_range_result>(std::move(r), [withheld](const delete_range_result& one, revision_t at) {
+    return erase_range_done{at, one.deleted, one.previous, withheld};
   });
 }
 

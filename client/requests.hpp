@@ -37,12 +37,16 @@ struct put_request {
   bool embed = false;
   /// When the key ends by itself: key_end::after(30'000) ms, key_end::with(lease), or key_end::kept().
   key_end end = {};
+  bool previous = false; ///< asks for put_done::previous, which needs read permission
 };
 struct put_done {
   revision_t revision;
-  bool created = false;                   ///< the key was absent before
-  bool withheld = false;                  ///< `created` says nothing, because the user may not read the key
+  bool created = false; ///< the key was absent before
+  /// `created` and `previous` say nothing: the user may not read the key, or the previous value was too large
+  /// to be remembered for a retry.
+  bool withheld = false;
   std::vector<std::string> warnings = {}; ///< for people: why search will not find the value
+  std::optional<key_value> previous = {};
 };
 
 struct get_request {
@@ -69,10 +73,14 @@ struct touch_done {
 struct erase_request {
   std::string key;
   condition when = {};
+  bool previous = false; ///< asks for erase_done::previous
 };
 struct erase_done {
   revision_t revision;
   bool deleted = false; ///< the key was there before
+  std::optional<key_value> previous = {};
+  bool withheld =
+      false; ///< only `revision` is known: the previous value was too large to be remembered for a retry
 };
 
 /// Deletes all keys of a range, at one revision: erase_range_request{{.prefix = "session/"}}.
@@ -80,10 +88,13 @@ struct erase_done {
 /// limits::deleted_range_keys_max keys; nothing is deleted then.
 struct erase_range_request {
   range_to_delete range;
+  bool previous = false; ///< asks for erase_range_done::previous
 };
 struct erase_range_done {
   revision_t revision;
   std::uint64_t deleted = 0; ///< keys that were there before
+  std::vector<key_value> previous = {};
+  bool withheld = false; ///< as in erase_done
 };
 
 /// Adds to the whole number in a value, atomically; an absent key counts as 0. failure_kind::conflict when

@@ -43,10 +43,48 @@ void add_conditions(CLI::App& command, cli_options& o) {
       ->transform(natural_number);
 }
 
+void add_previous(CLI::App& command, cli_options& o) {
+  command.add_flag("--previous,--prev", o.previous, "print what was there before, as get and scan do");
+}
+
+/// Exactly the stored bytes. On a terminal with a line feed, so that the prompt begins on a new line.
+std::string as_output(const key_value& item) {
+  std::string out{item.value.view()};
+  if (::isatty(STDOUT_FILENO) && !out.ends_with('\n')) out += '\n';
+  return out;
+}
+
+std::string as_scan_line(const key_value& item) {
+  return item.key + "\t" + std::string{item.value.view()} + "\n";
+}
+
+/// What --previous prints as text. An empty output must not pass for an absent key.
+exit_code show_previous(const cli_options& o, const std::string& text, bool withheld, exit_code code) {
+  if (!withheld) return show_change(o, text, code);
+  report(o, "truncated",
+         "the write was applied, but its answer was lost, and what was there before is no longer known");
+  return exit_code::unknown;
+}
+
+exit_code delete_range(const cli_options& o, client& store) {
+  const auto done = o.previous ? store.get_and_erase_range(o.range) : store.erase_range(o.range);
+  if (!done) return say(o, done.error());
+  const auto code = done->deleted > 0 || done->withheld ? exit_code::ok : exit_code::no;
+  if (o.json_output) return show_change(o, erase_range_json(*done), code);
+  if (!o.previous)
+    return show_change(o, at_revision(done->revision) + ", " + std::to_string(done->deleted) + " deleted\n",
+                       code);
+  std::string lines;
+  for (const auto& item : done->previous)
+    lines += as_scan_line(item);
+  return show_previous(o, lines, done->withheld, code);
+}
+
 CLI::App* add_del(CLI::App& app, cli_options& o) {
   auto* del = add_command(app, "del", "delete a key, or all keys of a range at one revision");
   auto* key = del->add_option("KEY", o.key);
   add_conditions(*del, o);
+  add_previous(*del, o);
   auto* prefix = del->add_option("--prefix", o.range.prefix, "all keys that begin so");
   auto* start = del->add_option("--start", o.range.start, "all keys from this one on");
   auto* end = del->add_option("--end", o.range.end, "all keys before this one");
@@ -69,10 +107,13 @@ exit_code run_put(const cli_options& o) {
     type = media_type::json;
   }
   client store{o.endpoints, o.client};
-  auto done = store.put(o.key, *value, type, condition_of(o), o.embed, end_of(o));
+  auto done = o.previous ? store.get_and_put({o.key, blob{*value}, type, condition_of(o), o.embed, end_of(o)})
+                         : store.put(o.key, *value, type, condition_of(o), o.embed, end_of(o));
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
-  if (o.json_output) return show_change(o, put_json(o.key, *done, end_of(o)));
+  if (o.json_output) return show_change(o, put_json(o.key, *done, end_of(o), o.previous));
+  if (o.previous)
+    return show_previous(o, done->previous ? as_output(*done->previous) : "", done->withheld, exit_code::ok);
   return show_change(o, at_revision(done->revision) + (done->withheld  ? ", written\n"
                                                        : done->created ? ", created\n"
                                                                        : ", replaced\n"));
@@ -89,10 +130,7 @@ exit_code run_get(const cli_options& o) {
     return exit_code::no;
   }
   if (o.json_output) return show(o, get_json(*read->found, read->end));
-  std::string out{read->found->value.view()};
-  // Print exactly the stored bytes. On a terminal add a line feed, so that the prompt begins on a new line.
-  if (::isatty(STDOUT_FILENO) && !out.ends_with('\n')) out += '\n';
-  return show(o, out);
+  return show(o, as_output(*read->found));
 }
 
 exit_code run_del(const cli_options& o) {
@@ -102,18 +140,13 @@ exit_code run_del(const cli_options& o) {
     return say(o, {failure_kind::invalid,
                    "KEY is missing; for many keys use --prefix, --start and --end, or --all"});
   client store{o.endpoints, o.client};
-  if (names_range) {
-    auto done = store.erase_range(range);
-    if (!done) return say(o, done.error());
-    const auto code = done->deleted > 0 ? exit_code::ok : exit_code::no;
-    if (o.json_output) return show_change(o, erase_range_json(*done), code);
-    return show_change(o, at_revision(done->revision) + ", " + std::to_string(done->deleted) + " deleted\n",
-                       code);
-  }
-  auto done = store.erase(o.key, condition_of(o));
+  if (names_range) return delete_range(o, store);
+  auto done = o.previous ? store.get_and_erase(o.key, condition_of(o)) : store.erase(o.key, condition_of(o));
   if (!done) return say(o, done.error());
-  const auto code = done->deleted ? exit_code::ok : exit_code::no;
+  const auto code = done->deleted || done->withheld ? exit_code::ok : exit_code::no;
   if (o.json_output) return show_change(o, erase_json(o.key, *done), code);
+  if (o.previous)
+    return show_previous(o, done->previous ? as_output(*done->previous) : "", done->withheld, code);
   return show_change(o, at_revision(done->revision) + (done->deleted ? ", deleted\n" : ", was not there\n"),
                      code);
 }
@@ -145,10 +178,10 @@ exit_code run_txn(const cli_options& o) {
   auto write = transaction_from_json(*text);
   if (!write) return say(o, write.error());
   client store{o.endpoints, o.client};
-  auto done = store.transact(std::move(*write), o.embed);
+  auto done = store.transact(*write, o.embed);
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
-  return show_change(o, transaction_json(*done), done->succeeded ? exit_code::ok : exit_code::no);
+  return show_change(o, transaction_json(*write, *done), done->succeeded ? exit_code::ok : exit_code::no);
 }
 
 exit_code run_scan(const cli_options& o) {
@@ -170,7 +203,7 @@ exit_code run_scan(const cli_options& o) {
       if (o.json_output)
         out += scan_item_json(item, o.keys_only, page->end_of(i));
       else
-        out += o.keys_only ? item.key + "\n" : item.key + "\t" + std::string{item.value.view()} + "\n";
+        out += o.keys_only ? item.key + "\n" : as_scan_line(item);
     }
     if (const auto code = show(o, out); code != exit_code::ok) return code;
     left -= std::min<std::uint64_t>(left, page->items.size());
@@ -200,6 +233,7 @@ void add_key_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actio
   put->add_flag("--bytes", o.value_is_bytes, "the value is bytes; else it is text if it is UTF-8")
       ->excludes(json);
   add_conditions(*put, o);
+  add_previous(*put, o);
   add_end(*put, o, "the key ends after this time; or keep: when it would have ended");
   add_embed(*put, o);
   put->add_flag("--if-absent", o.if_absent, "only if the key does not exist")->excludes("--if-revision");

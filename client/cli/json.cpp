@@ -198,12 +198,12 @@ media_type guess_media_type(std::string_view value) {
   return is_utf8(value) ? media_type::text : media_type::bytes;
 }
 
-std::string put_json(const std::string& key, const put_done& done, const key_end& end) {
+std::string put_json(const std::string& key, const put_done& done, const key_end& end, bool previous) {
   auto r = applied(done.revision);
-  r.results.emplace_back(put_result{done.created});
+  r.results.emplace_back(put_result{done.created, done.previous});
   r.truncated = done.withheld;
   r.warnings = done.warnings;
-  return as_line(net::put_document(key, r, end));
+  return as_line(net::put_document(key, r, end, previous));
 }
 
 std::string touch_json(const std::string& key, const touch_done& done) {
@@ -244,13 +244,14 @@ std::string change_json(const watch_request& asked, revision_t revision, const k
 
 std::string erase_json(const std::string& key, const erase_done& done) {
   auto r = applied(done.revision);
-  r.results.emplace_back(delete_result{done.deleted});
+  r.results.emplace_back(delete_result{done.deleted, done.previous});
+  r.truncated = done.withheld;
   return as_line(net::delete_document(key, r));
 }
 
 std::string erase_range_json(const erase_range_done& done) {
   auto r = applied(done.revision);
-  r.results.emplace_back(delete_range_result{done.deleted});
+  if (!done.withheld) r.results.emplace_back(delete_range_result{done.deleted, done.previous});
   return as_line(net::delete_range_document(r));
 }
 
@@ -298,8 +299,8 @@ std::string bulk_json(std::size_t count, const command_result& result) {
   return as_line(net::bulk_document(count, result));
 }
 
-std::string transaction_json(const command_result& done) {
-  return as_line(net::txn_document(done, json_defaults.txn_answer_bytes_max));
+std::string transaction_json(const transaction& asked, const command_result& done) {
+  return as_line(net::txn_document(done, json_defaults.txn_answer_bytes_max, &asked));
 }
 std::string search_json(const search_request& asked, const search_result& found) {
   return as_line(net::search_document(net::search_view{asked}, found));

@@ -29,7 +29,8 @@ result<void> check_json_value(std::string_view text);
 media_type guess_media_type(std::string_view value);
 
 // Each of these returns one line that ends with a line feed.
-std::string put_json(const std::string& key, const put_done& done, const key_end& end = {});
+std::string put_json(const std::string& key, const put_done& done, const key_end& end = {},
+                     bool previous = false);
 std::string erase_json(const std::string& key, const erase_done& done);
 std::string erase_range_json(const erase_range_done& done);
 std::string increment_json(const std::string& key, const increment_done& done);
@@ -47,7 +48,7 @@ std::string change_json(const watch_request& asked, revision_t revision, const k
 std::string scan_item_json(const key_value& item, bool keys_only, const item_end* end = nullptr);
 std::string count_json(std::uint64_t count, revision_t revision);
 std::string bulk_json(std::size_t count, const command_result& result);
-std::string transaction_json(const command_result& done);
+std::string transaction_json(const transaction& asked, const command_result& done);
 /// `asked` is what the result answers.
 std::string search_json(const search_request& asked, const search_result& found);
 std::string retry_embeddings_json(const command_result& done);

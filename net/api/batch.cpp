@@ -8,6 +8,7 @@
 #include "net/json/operations.hpp"
 #include "net/json/transaction.hpp"
 
+#include <memory>
 #include <utility>
 
 namespace troupe::net {
@@ -25,10 +26,11 @@ struct bulk_answer {
 };
 
 struct txn_answer {
-  std::size_t bytes_max; ///< api_options::txn_answer_bytes_max
+  std::size_t bytes_max;                    ///< api_options::txn_answer_bytes_max
+  std::unique_ptr<const transaction> asked; ///< null unless the document needs it
 
   http_response render(const command_result& result) const {
-    return write_response(result, txn_document(result, bytes_max));
+    return write_response(result, txn_document(result, bytes_max, asked.get()));
   }
 };
 
@@ -68,7 +70,9 @@ parsed<http_call> post_txn(route_request& request) {
   if (!root) return std::move(root).response();
   auto write = read_txn(*root, request.options);
   if (!write) return problem(problems::bad_body, write.error().detail);
-  return write_call(request, std::move(*write), txn_answer{request.options.txn_answer_bytes_max});
+  txn_answer answer{request.options.txn_answer_bytes_max, nullptr};
+  if (reads_keys_only(*write)) answer.asked = std::make_unique<const transaction>(*write);
+  return write_call(request, std::move(*write), std::move(answer));
 }
 
 parsed<http_call> post_incr(route_request& request) {
@@ -122,7 +126,9 @@ constexpr std::string_view post_txn_openapi = R"json(
 "post": {
   "operationId": "postTxn", "tags": ["transactions"],
   "summary": "Compare, then write and read, at one revision",
-  "description": "When all compares hold, `success` runs, otherwise `failure`.",
+  "description": "When all compares hold, `success` runs, otherwise `failure`. A transaction that only
+    reads is a linearizable read: it needs only read permission, and no log entry unless it has an
+    `Idempotency-Key`.",
   "parameters": [
     {"$ref": "#/components/parameters/idempotencyKey"}, {"$ref": "#/components/parameters/embed"}
   ],

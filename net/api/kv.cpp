@@ -91,6 +91,7 @@ struct get_answer {
 struct put_answer {
   std::string key;
   conditional_write::applied_if outcome;
+  bool previous;
   key_end end;
 
   http_response render(const command_result& result) const {
@@ -99,7 +100,8 @@ struct put_answer {
     std::string headers = revision_header(result.revision);
     append_etag(headers, {result.revision});
     append_replayed(headers, result);
-    return json_response(put && put->created ? 201 : 200, put_document(key, result, end), std::move(headers));
+    return json_response(put && put->created ? 201 : 200, put_document(key, result, end, previous),
+                         std::move(headers));
   }
 };
 
@@ -131,12 +133,14 @@ parsed<http_call> get_key(route_request& request) {
 
 parsed<http_call> put_key(route_request& request) {
   const auto& http = request.http;
-  if (auto valid = check_parameters(request.target, {"embed", "ttl", "lease"}); !valid)
+  if (auto valid = check_parameters(request.target, {"embed", "ttl", "lease", "previous"}); !valid)
     return std::move(valid).response();
   auto key = read_key(request);
   if (!key) return std::move(key).response();
   const auto end = end_in_query(request.target);
   if (!end) return end.response();
+  auto previous = read_flag(request.target, "previous");
+  if (!previous) return std::move(previous).response();
   if (auto valid = check_body_headers(http); !valid) return std::move(valid).response();
   auto given = read_conditions(http);
   if (!given) return std::move(given).response();
@@ -146,24 +150,27 @@ parsed<http_call> put_key(route_request& request) {
   auto value = value_in_body(http.content_type, http.body, request.options.json_depth_max);
   if (!value) return std::move(value).response();
 
-  auto write =
-      make_conditional(*key, put_operation{*key, std::move(value->bytes), value->type, *end}, given->get());
-  return write_call(request, std::move(write.what), put_answer{*std::move(key), write.outcome, *end});
+  auto write = make_conditional(
+      *key, put_operation{*key, std::move(value->bytes), value->type, *end, *previous}, given->get());
+  return write_call(request, std::move(write.what),
+                    put_answer{*std::move(key), write.outcome, *previous, *end});
 }
 
 parsed<http_call> delete_key(route_request& request) {
-  if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
+  if (auto valid = check_parameters(request.target, {"previous"}); !valid) return std::move(valid).response();
+  auto previous = read_flag(request.target, "previous");
+  if (!previous) return std::move(previous).response();
   auto key = read_key(request);
   if (!key) return std::move(key).response();
   auto given = read_conditions(request.http);
   if (!given) return std::move(given).response();
 
-  auto write = make_conditional(*key, delete_operation{*key}, given->get());
+  auto write = make_conditional(*key, delete_operation{*key, *previous}, given->get());
   return write_call(request, std::move(write.what), delete_answer{*std::move(key), write.outcome});
 }
 
 parsed<http_call> refuse_put_without_key(route_request& request) {
-  if (auto valid = check_parameters(request.target, {"key", "embed", "ttl", "lease"}); !valid)
+  if (auto valid = check_parameters(request.target, {"key", "embed", "ttl", "lease", "previous"}); !valid)
     return std::move(valid).response();
   return problem(problems::bad_key,
                  "the key is missing: it is a segment of the path, /v1/kv/{key}, or in the "
@@ -215,6 +222,7 @@ constexpr std::string_view put_key_openapi = R"json(
     {"$ref": "#/components/parameters/key"},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"},
     {"$ref": "#/components/parameters/ttl"}, {"$ref": "#/components/parameters/lease"},
+    {"$ref": "#/components/parameters/previous"},
     {"$ref": "#/components/parameters/idempotencyKey"}, {"$ref": "#/components/parameters/embed"}
   ],
   "requestBody": {"$ref": "#/components/requestBodies/Value"},
@@ -231,6 +239,7 @@ constexpr std::string_view delete_key_openapi = R"json(
   "parameters": [
     {"$ref": "#/components/parameters/keyToDelete"},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"},
+    {"$ref": "#/components/parameters/previous"},
     {"$ref": "#/components/parameters/idempotencyKey"}
   ],
   "responses": {
@@ -247,6 +256,7 @@ constexpr std::string_view put_key_in_query_openapi = R"json(
     {"$ref": "#/components/parameters/keyInQuery"},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"},
     {"$ref": "#/components/parameters/ttl"}, {"$ref": "#/components/parameters/lease"},
+    {"$ref": "#/components/parameters/previous"},
     {"$ref": "#/components/parameters/idempotencyKey"}, {"$ref": "#/components/parameters/embed"}
   ],
   "requestBody": {"$ref": "#/components/requestBodies/Value"},
@@ -264,7 +274,7 @@ constexpr route kv_table[]{
      write_errors(errors::not_possible, errors::precondition_failed, errors::uri_too_long,
                   errors::memory_full)},
     {http_method::del, "/v1/kv/{key}", route_family::kv, delete_key, delete_key_openapi,
-     write_errors(errors::precondition_failed, errors::uri_too_long)},
+     write_errors(errors::not_possible, errors::precondition_failed, errors::uri_too_long)},
     // Requests with ?key= are served by the routes above (net/api/api.cpp), and GET and DELETE without it by
     // net/api/range.cpp.
     {http_method::put, "/v1/kv", route_family::kv, refuse_put_without_key, put_key_in_query_openapi,

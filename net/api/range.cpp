@@ -158,17 +158,20 @@ struct delete_range_answer {
 parsed<http_call> delete_range(route_request& request) {
   const auto& target = request.target;
   // A single "key" selects another route (net/api/api.cpp).
-  if (auto valid = check_parameters(target, {"key", "prefix", "start", "end", "all"}); !valid)
+  if (auto valid = check_parameters(target, {"key", "prefix", "start", "end", "all", "previous"}); !valid)
     return std::move(valid).response();
   if (request.http.if_match || request.http.if_none_match)
     return problem(problems::bad_header, "If-Match and If-None-Match are for one key, not for a range");
   auto all = read_flag(target, "all");
   if (!all) return std::move(all).response();
+  auto previous = read_flag(target, "previous");
+  if (!previous) return std::move(previous).response();
   const auto bound = [&](std::string_view name) {
     return std::optional<std::string>{target.parameter(name)};
   };
   auto deletion = deletion_of({bound("prefix"), bound("start"), bound("end"), *all});
   if (!deletion) return problem(problems::bad_parameter, deletion.error().detail);
+  deletion->previous = *previous;
   transaction write;
   write.success.emplace_back(std::move(*deletion));
   return write_call(request, std::move(write), delete_range_answer{});
@@ -237,7 +240,7 @@ constexpr std::string_view delete_range_openapi = R"json(
     {"name": "all", "in": "query", "description": "The range may be without a bound: all keys",
      "schema": {"type": "boolean"}},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"},
-    {"$ref": "#/components/parameters/idempotencyKey"}
+    {"$ref": "#/components/parameters/previous"}, {"$ref": "#/components/parameters/idempotencyKey"}
   ],
   "responses": {
     "200": {

@@ -20,10 +20,16 @@ const Result* first_result(const command_result& result) {
 
 /// Appends {"key":..,"value":..,...}, without "value" when `keys_only`, and with its end unless that is null.
 void append_envelope(std::string& out, const key_value& item, bool keys_only, const item_end* end = nullptr);
+/// Appends an array of them.
+void append_envelopes(std::string& out, const std::vector<key_value>& items, bool keys_only);
+/// Append the member "previous" with a comma before it, unless nothing was there.
+void append_previous(std::string& out, const std::optional<key_value>& previous);
+void append_previous(std::string& out, const std::vector<key_value>& previous);
 /// One key with its value: {"key":..,"value":..,"media_type":..,...}. `end` may be null.
 std::string value_document(const key_value& item, const item_end* end = nullptr);
-/// `end` is what the write said about the end of the key.
-std::string put_document(std::string_view key, const command_result& result, const key_end& end = {});
+/// `end` is what the write said about the end of the key. `previous`: it asked for the previous value.
+std::string put_document(std::string_view key, const command_result& result, const key_end& end = {},
+                         bool previous = false);
 std::string delete_document(std::string_view key, const command_result& result);
 std::string increment_document(std::string_view key, const command_result& result);
 std::string touch_document(std::string_view key, revision_t revision, bool found);
@@ -34,8 +40,9 @@ std::string bulk_document(std::size_t count, const command_result& result);
 /// Appends the member "warnings" with a comma before it, unless there are none.
 void append_warnings(std::string& out, const command_result& result);
 /// Results with more than `bytes_max` bytes of keys and values are left out, and the document says
-/// "truncated".
-std::string txn_document(const command_result& result, std::size_t bytes_max);
+/// "truncated". `asked` may be null unless reads_keys_only() (net/json/transaction.hpp).
+std::string txn_document(const command_result& result, std::size_t bytes_max,
+                         const transaction* asked = nullptr);
 
 std::string grant_document(std::int64_t ttl_ms, const command_result& result);
 std::string revoke_document(lease_id lease, const command_result& result);

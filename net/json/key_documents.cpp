@@ -25,13 +25,35 @@ void append_envelope(std::string& out, const key_value& item, bool keys_only, co
   out += '}';
 }
 
+void append_envelopes(std::string& out, const std::vector<key_value>& items, bool keys_only) {
+  out += '[';
+  for (const auto& item : items) {
+    if (&item != &items.front()) out += ',';
+    append_envelope(out, item, keys_only);
+  }
+  out += ']';
+}
+
+void append_previous(std::string& out, const std::optional<key_value>& previous) {
+  if (!previous) return;
+  out += ",\"previous\":";
+  append_envelope(out, *previous, false);
+}
+
+void append_previous(std::string& out, const std::vector<key_value>& previous) {
+  if (previous.empty()) return;
+  out += ",\"previous\":";
+  append_envelopes(out, previous, false);
+}
+
 std::string value_document(const key_value& item, const item_end* end) {
   std::string document;
   append_envelope(document, item, false, end);
   return document;
 }
 
-std::string put_document(std::string_view key, const command_result& result, const key_end& end) {
+std::string put_document(std::string_view key, const command_result& result, const key_end& end,
+                         bool previous) {
   const auto* put = first_result<put_result>(result);
   std::string document = "{\"key\":";
   append_json_bytes(document, key);
@@ -39,6 +61,8 @@ std::string put_document(std::string_view key, const command_result& result, con
   append_number(document, result.revision.value);
   // A caller that may not read the key is not told.
   if (!result.truncated) document += put && put->created ? ",\"created\":true" : ",\"created\":false";
+  if (put) append_previous(document, put->previous);
+  if (previous && result.truncated) document += ",\"truncated\":true";
   append_end(document, end);
   append_warnings(document, result);
   document += '}';
@@ -49,7 +73,11 @@ std::string delete_document(std::string_view key, const command_result& result) 
   const auto* gone = first_result<delete_result>(result);
   std::string document = "{\"key\":";
   append_json_bytes(document, key);
-  document += gone && gone->deleted ? ",\"deleted\":true" : ",\"deleted\":false";
+  if (result.truncated)
+    document += ",\"deleted\":null,\"truncated\":true";
+  else
+    document += gone && gone->deleted ? ",\"deleted\":true" : ",\"deleted\":false";
+  if (gone) append_previous(document, gone->previous);
   document += ",\"revision\":";
   append_number(document, result.revision.value);
   document += '}';
@@ -68,10 +96,12 @@ std::string count_document(std::uint64_t count, revision_t revision) {
 std::string delete_range_document(const command_result& result) {
   const auto* gone = first_result<delete_range_result>(result);
   std::string document = "{\"deleted\":";
-  if (gone)
+  if (gone) {
     append_number(document, gone->deleted);
-  else
-    document += "null"; // the result was not remembered for this retry
+    append_previous(document, gone->previous);
+  } else {
+    document += "null,\"truncated\":true"; // the result was not remembered for this retry
+  }
   document += ",\"revision\":";
   append_number(document, result.revision.value);
   document += '}';

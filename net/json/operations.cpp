@@ -7,6 +7,7 @@
 #include "net/json/media_types.hpp"
 #include "net/json/members.hpp"
 #include "net/json/text.hpp"
+#include "net/json/transaction.hpp"
 
 #include <algorithm>
 #include <array>
@@ -54,12 +55,19 @@ result<void> append(result<Operation>&& read, std::vector<operation>& into) {
   return {};
 }
 
-result<delete_range_operation> read_range_deletion(json_node& node, const std::string& where) {
-  auto found = members(node, std::array<std::string_view, 4>{"prefix", "start", "end", "all"}, where);
-  if (!found) return found.error();
+/// A member that is true or false; false if it is missing.
+result<bool> flag_in(const json_node* node, std::string_view name, const std::string& where) {
+  if (node && node->tag != kind::boolean)
+    return wrong(where, "\"" + std::string{name} + "\" must be true or false");
+  return node && node->truth;
+}
+
+/// The members "prefix", "start" and "end", which come first in `found`.
+template <std::size_t N>
+result<range_to_delete> bounds_in(const std::array<json_node*, N>& found, const std::string& where) {
   range_to_delete range;
   const std::pair<json_node*, std::optional<std::string>*> bounds[]{
-      {(*found)[0], &range.prefix}, {(*found)[1], &range.start}, {(*found)[2], &range.end}};
+      {found[0], &range.prefix}, {found[1], &range.start}, {found[2], &range.end}};
   for (auto& [given, bound] : bounds) {
     if (!given) continue;
     *bound = read_json_bytes(*given);
@@ -67,23 +75,90 @@ result<delete_range_operation> read_range_deletion(json_node& node, const std::s
       return wrong(where,
                    "\"prefix\", \"start\" and \"end\" must be strings, or objects with only \"base64\"");
   }
-  if (const auto* all = (*found)[3]) {
-    if (all->tag != json_node::kind::boolean) return wrong(where, "\"all\" must be true or false");
-    range.all = all->truth;
-  }
-  auto deletion = deletion_of(std::move(range));
+  return range;
+}
+
+result<delete_range_operation> read_range_deletion(json_node& node, const std::string& where) {
+  auto found =
+      members(node, std::array<std::string_view, 5>{"prefix", "start", "end", "all", "previous"}, where);
+  if (!found) return found.error();
+  auto range = bounds_in(*found, where);
+  if (!range) return range.error();
+  const auto all = flag_in((*found)[3], "all", where);
+  if (!all) return all.error();
+  range->all = *all;
+  const auto previous = flag_in((*found)[4], "previous", where);
+  if (!previous) return previous.error();
+  auto deletion = deletion_of(*std::move(range));
   if (!deletion) return wrong(where, deletion.error().detail);
+  deletion->previous = *previous;
   return deletion;
 }
 
-/// Reads {"key"}.
-template <class Operation>
-result<Operation> read_key_only(json_node& node, const std::string& where) {
+result<range_operation> read_range_read(json_node& node, const std::string& where) {
+  constexpr std::array<std::string_view, 7> names{"prefix",    "start",   "end",  "limit",
+                                                  "keys_only", "reverse", "count"};
+  auto found = members(node, names, where);
+  if (!found) return found.error();
+  const auto bounds = bounds_in(*found, where);
+  if (!bounds) return bounds.error();
+  range_operation range{bounds->start.value_or(""), bounds->end.value_or("")};
+  if (!range.end.empty() && range.start > range.end) return wrong(where, "start comes after end");
+  if (bounds->prefix) narrow_to_prefix(range.start, range.end, *bounds->prefix);
+  if (const auto* limit = (*found)[3]) {
+    const auto number =
+        limit->tag == kind::number ? parse_u64(without_zero_fraction(limit->text)) : std::nullopt;
+    if (!number) return wrong(where, "\"limit\" must be a whole number that is not negative");
+    range.limit = static_cast<std::uint32_t>(std::min<std::uint64_t>(*number, UINT32_MAX));
+  }
+  std::size_t place = 4;
+  for (bool* flag : {&range.keys_only, &range.reverse, &range.count}) {
+    const auto given = flag_in((*found)[place], names[place], where);
+    if (!given) return given.error();
+    *flag = *given;
+    ++place;
+  }
+  return range;
+}
+
+result<delete_operation> read_deletion(json_node& node, const std::string& where) {
+  auto found = members(node, std::array<std::string_view, 2>{"key", "previous"}, where);
+  if (!found) return found.error();
+  auto key = read_key((*found)[0], where);
+  if (!key) return key.error();
+  const auto previous = flag_in((*found)[1], "previous", where);
+  if (!previous) return previous.error();
+  return delete_operation{*std::move(key), *previous};
+}
+
+/// An item of a bulk has no result, so read_put() does not know "previous".
+result<void> read_put_in_txn(json_node& node, const std::string& where, const json_options& options,
+                             std::vector<operation>& into) {
+  result<bool> previous = false;
+  if (const auto named = std::ranges::find(node.names, "previous"); named != node.names.end()) {
+    const auto member = node.children.begin() + (named - node.names.begin());
+    previous = flag_in(&*member, "previous", where);
+    node.children.erase(member);
+    node.names.erase(named);
+  }
+  if (!previous) return previous.error();
+  const auto place = into.size();
+  if (auto read = read_put(node, where, options, into); !read) return read;
+  std::get<put_operation>(into[place]).previous = *previous;
+  return {};
+}
+
+result<void> read_nested(json_node& node, const std::string& where, const json_options& options,
+                         std::vector<operation>& into) {
+  return append(read_txn_at(node, where, options), into);
+}
+
+result<get_operation> read_get(json_node& node, const std::string& where) {
   auto named = members(node, std::array<std::string_view, 1>{"key"}, where);
   if (!named) return named.error();
   auto key = read_key((*named)[0], where);
   if (!key) return key.error();
-  return Operation{std::move(*key)};
+  return get_operation{*std::move(key)};
 }
 
 /// Makes an operation_form::read of a function that returns one operation.
@@ -101,12 +176,14 @@ struct operation_form {
 };
 
 constexpr std::array operation_forms{
-    operation_form{"put", read_put},
-    operation_form{"delete", read_one<read_key_only<delete_operation>>},
-    operation_form{"get", read_one<read_key_only<get_operation>>},
+    operation_form{"put", read_put_in_txn},
+    operation_form{"delete", read_one<read_deletion>},
+    operation_form{"get", read_one<read_get>},
     operation_form{"incr", read_one<read_increment>},
     operation_form{"delete_range", read_one<read_range_deletion>},
     operation_form{"touch", read_one<read_touch>},
+    operation_form{"range", read_one<read_range_read>},
+    operation_form{"txn", read_nested},
 };
 
 constexpr auto operation_names = [] {
@@ -115,7 +192,7 @@ constexpr auto operation_names = [] {
   return names;
 }();
 
-/// "put", "delete", ... and "touch"
+/// "put", "delete", ... and "txn"
 std::string operation_names_text() {
   std::string text;
   for (const auto& name : operation_names) {
@@ -132,11 +209,20 @@ void append_element(std::string& out, std::string_view text) {
 }
 
 void append_result_of(std::string& out, const put_result& put) {
-  append_element(out, put.created ? "{\"put\":{\"created\":true}}" : "{\"put\":{\"created\":false}}");
+  append_element(out, put.created ? "{\"put\":{\"created\":true" : "{\"put\":{\"created\":false");
+  append_previous(out, put.previous);
+  out += "}}";
+}
+
+/// Of a put: that of a stored embedding has written nothing.
+void append_result_of(std::string& out, const hidden_result& hidden) {
+  if (hidden.written) append_element(out, "{\"put\":{}}");
 }
 
 void append_result_of(std::string& out, const delete_result& gone) {
-  append_element(out, gone.deleted ? "{\"delete\":{\"deleted\":true}}" : "{\"delete\":{\"deleted\":false}}");
+  append_element(out, gone.deleted ? "{\"delete\":{\"deleted\":true" : "{\"delete\":{\"deleted\":false");
+  append_previous(out, gone.previous);
+  out += "}}";
 }
 
 void append_result_of(std::string& out, const get_result& got) {
@@ -157,6 +243,7 @@ void append_result_of(std::string& out, const increment_result& counted) {
 void append_result_of(std::string& out, const delete_range_result& range) {
   append_element(out, "{\"delete_range\":{\"deleted\":");
   append_number(out, range.deleted);
+  append_previous(out, range.previous);
   out += "}}";
 }
 
@@ -167,10 +254,21 @@ void append_result_of(std::string& out, const touch_result& touched) {
 // These match no operation that JSON can name.
 void append_result_of(std::string&, const put_embedding_result&) {}
 void append_result_of(std::string&, const lease_result&) {}
-void append_result_of(std::string&, const range_result&) {}
-void append_result_of(std::string&, const transaction_result&) {}
-void append_result_of(std::string&, const hidden_result&) {}
 void append_result_of(std::string&, const merge_patch_result&) {}
+
+void append_range_result(std::string& out, const range_result& range, const range_operation* asked) {
+  append_element(out, "{\"range\":{\"items\":");
+  append_envelopes(out, range.items, asked && asked->keys_only);
+  out += range.more ? ",\"more\":true" : ",\"more\":false";
+  if (range.count) append_field(out, ",\"count\":", *range.count);
+  out += "}}";
+}
+
+void append_nested_result(std::string& out, const transaction_result& nested, const transaction* asked) {
+  append_element(out, nested.succeeded ? "{\"txn\":{\"succeeded\":true" : "{\"txn\":{\"succeeded\":false");
+  append_results(out, nested.succeeded, nested.results, asked);
+  out += "}}";
+}
 
 } // namespace
 
@@ -250,8 +348,23 @@ result<void> read_operation(json_node& node, const std::string& where, const jso
   return form.read(node.children.front(), where + "." + name, options, into);
 }
 
-void append_result(std::string& out, const operation_result& one) {
-  std::visit([&](const auto& what) { append_result_of(out, what); }, one);
+void append_results(std::string& out, bool succeeded, const std::vector<operation_result>& results,
+                    const transaction* asked) {
+  const auto* branch = !asked ? nullptr : succeeded ? &asked->success : &asked->failure;
+  out += ",\"results\":[";
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    const operation* op = branch && i < branch->size() ? &(*branch)[i] : nullptr;
+    const auto append_one = [&]<class Result>(const Result& what) {
+      if constexpr (std::same_as<Result, range_result>)
+        append_range_result(out, what, std::get_if<range_operation>(op));
+      else if constexpr (std::same_as<Result, transaction_result>)
+        append_nested_result(out, what, std::get_if<transaction>(op));
+      else
+        append_result_of(out, what);
+    };
+    std::visit(append_one, results[i]);
+  }
+  out += ']';
 }
 
 } // namespace troupe::net

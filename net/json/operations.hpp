@@ -25,8 +25,9 @@ result<touch_operation> read_touch(json_node& node, const std::string& where);
 result<void> read_operation(json_node& node, const std::string& where, const json_options& options,
                             std::vector<operation>& into);
 
-/// Appends the result of an operation to a list. Leaves out stored embeddings: the node or read_put() added
-/// them, so they match no operation of the client.
-void append_result(std::string& out, const operation_result& one);
+/// Appends the member "results", with a comma before it. Leaves out stored embeddings: the node or read_put()
+/// added them, so they match no operation of the client. `asked`: as for txn_document().
+void append_results(std::string& out, bool succeeded, const std::vector<operation_result>& results,
+                    const transaction* asked);
 
 } // namespace troupe::net

@@ -123,28 +123,44 @@ std::size_t count_items(const transaction& bulk) {
 }
 
 result<transaction> read_txn(json_node& root, const json_options& options) {
-  auto found = members(root, std::array<std::string_view, 3>{"compare", "success", "failure"}, "the body");
+  return read_txn_at(root, {}, options);
+}
+
+result<transaction> read_txn_at(json_node& root, const std::string& place, const json_options& options) {
+  const auto path = place.empty() ? place : place + ".";
+  auto found = members(root, std::array<std::string_view, 3>{"compare", "success", "failure"},
+                       place.empty() ? "the body" : place);
   if (!found) return found.error();
   auto [compares, success, failure] = *found;
   transaction write;
-  auto read = read_each(compares, "compare", [&](json_node& node, const std::string& where) -> result<void> {
-    auto condition = read_compare(node, where);
-    if (!condition) return condition.error();
-    write.compares.push_back(std::move(*condition));
-    return {};
-  });
+  auto read =
+      read_each(compares, path + "compare", [&](json_node& node, const std::string& where) -> result<void> {
+        auto condition = read_compare(node, where);
+        if (!condition) return condition.error();
+        write.compares.push_back(std::move(*condition));
+        return {};
+      });
   if (!read) return read.error();
   const auto into = [&](std::vector<operation>& branch) {
     return [&branch, &options](json_node& node, const std::string& where) {
       return read_operation(node, where, options, branch);
     };
   };
-  if (read = read_each(success, "success", into(write.success)); !read) return read.error();
-  if (read = read_each(failure, "failure", into(write.failure)); !read) return read.error();
+  if (read = read_each(success, path + "success", into(write.success)); !read) return read.error();
+  if (read = read_each(failure, path + "failure", into(write.failure)); !read) return read.error();
   return write;
 }
 
-std::string txn_document(const command_result& result, std::size_t bytes_max) {
+bool reads_keys_only(const transaction& asked) {
+  return any_operation(asked, []<class Op>(const Op& op) {
+    if constexpr (std::same_as<Op, range_operation>)
+      return op.keys_only;
+    else
+      return false;
+  });
+}
+
+std::string txn_document(const command_result& result, std::size_t bytes_max, const transaction* asked) {
   std::string document =
       result.succeeded ? "{\"succeeded\":true,\"revision\":" : "{\"succeeded\":false,\"revision\":";
   append_number(document, result.revision.value);
@@ -153,10 +169,8 @@ std::string txn_document(const command_result& result, std::size_t bytes_max) {
   if (result.truncated || answer_bytes(result) > bytes_max) {
     document += ",\"results\":[],\"truncated\":true}";
   } else {
-    document += ",\"results\":[";
-    for (auto& one : result.results)
-      append_result(document, one);
-    document += "]}";
+    append_results(document, result.succeeded, result.results, asked);
+    document += '}';
   }
   return document;
 }

@@ -92,6 +92,9 @@ def transactions(api):
     api("POST /v1/touch", {"key": "none"}, 404)
     operations = [{name: {"key": key}} for key in ("count", "none") for name in ("get", "touch", "incr", "delete")]
     operations += [{"put": {"key": "null", "value": None}}, {"delete_range": {"prefix": "", "end": "a", "all": True}}]
+    rich = [{"put": {"key": "null", "value": 1, "previous": True}}, {"range": {"limit": 1, "count": True}},
+            {"delete": {"key": "null", "previous": True}}]
+    operations += [*rich, {"txn": {"success": rich}}]
     api("POST /v1/txn", {"compare": [{"key": "count", "target": "exists", "op": "==", "value": True}],
                          "success": operations})
 

@@ -1,0 +1,129 @@
+"""Range reads, nesting and previous values, over HTTP and with the command line."""
+
+import json
+
+import pytest
+from support.access import ask, manage, new_user, start_with_access_control
+from support.cli import DENIED, NO, Cli, peers
+from support.cluster import Cluster
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("transactions"), settings={"limits": {"value_bytes": "1MiB"}}) as made:
+        start_with_access_control(made).wait_feature_level(10)
+        yield made
+
+
+def cli_of(cluster, token=None):
+    cli = Cli(peers(cluster))
+    cli.environment["TROUPE_TOKEN"] = token or cluster.token
+    return cli
+
+
+@pytest.fixture(params=["http", "cli"])
+def txn(cluster, request):
+    """txn(operation, ...) returns the results."""
+    def run(*operations, token=None):
+        body = {"success": operations}
+        if request.param == "http":
+            return ask(cluster.follower(), token or cluster.token, "POST /v1/txn", body, 200)["results"]
+        return json.loads(cli_of(cluster, token).ok("txn", stdin=json.dumps(body).encode()))["results"]
+
+    return run
+
+
+def fill(cluster, prefix, count=3):
+    manage(cluster, f"DELETE /v1/kv?prefix={prefix}")
+    manage(cluster, "POST /v1/bulk", {"items": [{"key": f"{prefix}{number}", "value": number} for number in range(count)]})
+
+
+def values(items):
+    return [item["value"] for item in items]
+
+
+def test_a_range_sees_earlier_writes(cluster, txn):
+    fill(cluster, "r/")
+    _, whole, last, counted = txn({"put": {"key": "r/3", "value": 3}}, {"range": {"prefix": "r/", "start": "r/1"}},
+                                  {"range": {"prefix": "r/", "limit": 1, "reverse": True, "keys_only": True}},
+                                  {"range": {"prefix": "r/", "limit": 0, "count": True}})
+    assert (values(whole["range"]["items"]), whole["range"]["more"]) == ([1, 2, 3], False)
+    (item,) = last["range"]["items"]
+    assert item["key"] == "r/3" and "value" not in item and last["range"]["more"]
+    assert counted == {"range": {"items": [], "more": True, "count": 4}}
+
+
+def test_a_nested_transaction_compares_the_state_before(cluster, txn):
+    fill(cluster, "n/", 1)
+    inner = {"compare": [{"key": "n/new", "target": "exists", "op": "==", "value": True}],
+             "failure": [{"range": {"prefix": "n/new", "keys_only": True}}, {"delete": {"key": "n/0", "previous": True}}]}
+    nested = txn({"put": {"key": "n/new", "value": 1}}, {"txn": inner})[1]["txn"]
+    listed, deleted = nested["results"]
+    assert not nested["succeeded"] and deleted["delete"]["previous"]["value"] == 0
+    assert ["value" in item for item in listed["range"]["items"]] == [False]
+
+
+def test_previous_values(cluster, txn):
+    fill(cluster, "p/")
+    old, new, rest = txn({"put": {"key": "p/0", "value": 7, "previous": True}}, {"put": {"key": "p/3", "value": 3, "previous": True}},
+                         {"delete_range": {"prefix": "p/", "previous": True}})
+    assert (old["put"]["previous"]["value"], new) == (0, {"put": {"created": True}})
+    assert values(rest["delete_range"]["previous"]) == [7, 1, 2, 3]
+
+
+def test_previous_values_of_single_writes(cluster):
+    fill(cluster, "s/")
+    assert manage(cluster, "PUT /v1/kv?key=s/0&previous=true", 7)["previous"]["value"] == 0
+    assert manage(cluster, "DELETE /v1/kv/s%2F0?previous=true")["previous"]["value"] == 7
+    assert "previous" not in manage(cluster, "DELETE /v1/kv/s%2F0?previous=true")
+    assert values(manage(cluster, "DELETE /v1/kv?prefix=s/&previous=true")["previous"]) == [1, 2]
+    fill(cluster, "s/")
+    cli = cli_of(cluster)
+    assert [cli.ok("put", key, "new", "--previous") for key in ("s/0", "s/3")] == [b"0", b""]
+    assert cli.ok("del", "s/0", "--prev") == b"new"
+    assert cli("del", "s/0", "--previous")[:2] == (NO, b"")
+    assert json.loads(cli.ok("--output", "json", "del", "s/3", "--previous"))["previous"]["value"] == "new"
+    assert cli.ok("del", "--prefix", "s/", "--previous") == b"s/1\t1\ns/2\t2\n"
+
+
+def test_a_retry_says_when_the_previous_value_was_not_remembered(cluster):
+    manage(cluster, "PUT /v1/kv/long", "x" * 5000, 201)
+    first, again = (ask(cluster.leader(), cluster.token, "DELETE /v1/kv/long?previous=true", None, 200, {"Idempotency-Key": "long"})
+                    for _ in range(2))
+    assert first["deleted"] and len(first["previous"]["value"]) == 5000
+    assert again == {"key": "long", "deleted": None, "truncated": True, "revision": first["revision"]}
+
+
+def test_reading_needs_only_read_permission_and_no_log_entry(cluster, txn):
+    fill(cluster, "o/")
+    token = new_user(cluster, read=["o/"])["token"]
+    before = cluster.leader().status()["last_index"]
+    for _ in range(10):
+        assert values(txn({"range": {"prefix": "o/"}}, token=token)[0]["range"]["items"]) == [0, 1, 2]
+    assert cluster.leader().status()["last_index"] < before + 5, "the leader may write an entry of its own"
+    for body in ({"success": [{"range": {"prefix": "o"}}]}, {"failure": [{"txn": {"success": [{"delete": {"key": "o/0"}}]}}]}):
+        ask(cluster.follower(), token, "POST /v1/txn", body, 403)
+        cli_of(cluster, token).refused("txn", stdin=json.dumps(body).encode(), code=DENIED)
+
+
+def test_whoever_may_only_write_learns_nothing(cluster, txn):
+    token = new_user(cluster, read=["b/open"], write=["b/"])["token"]
+    ask(cluster.leader(), token, "PUT /v1/kv?key=b/secret&previous=true", 1, 403)
+    assert txn({"put": {"key": "b/secret", "value": 1}}, {"range": {"prefix": "b/open"}}, token=token)[0] == {"put": {}}
+
+
+def test_too_large_a_result_applies_nothing(cluster):
+    manage(cluster, "PUT /v1/kv/large", "x" * 1_000_000, 201)
+    body = {"success": [{"put": {"key": "witness", "value": 1}}, *[{"range": {"prefix": "large"}}] * 17]}
+    assert "16 MiB" in manage(cluster, "POST /v1/txn", body, 413)["detail"]
+    manage(cluster, "GET /v1/kv/witness", status=404)
+
+
+@pytest.mark.parametrize("operation, words", [
+    ({"range": {"limit": -1}}, 'success[0].range: "limit"'),
+    ({"range": {"start": "b", "end": "a"}}, "start comes after end"),
+    ({"put": {"key": "k", "value": 1, "previous": "yes"}}, '"previous" must be true or false'),
+    ({"txn": {"failure": [{"get": {}}]}}, "success[0].txn.failure[0].get"),
+])
+def test_a_mistake_is_named(cluster, operation, words):
+    assert words in manage(cluster, "POST /v1/txn", {"success": [operation]}, 400)["detail"]

@@ -25,6 +25,13 @@ constexpr std::string_view to_string(http_method method) {
   return names[static_cast<std::size_t>(method)];
 }
 
+constexpr http_method method_named(std::string_view name) {
+  auto method = http_method::get;
+  while (method != http_method::other && to_string(method) != name)
+    method = static_cast<http_method>(static_cast<std::uint8_t>(method) + 1);
+  return method;
+}
+
 /// Whether a request with this method changes nothing (RFC 9110, section 9.2.1).
 constexpr bool is_safe(http_method method) {
   return method == http_method::get || method == http_method::head;

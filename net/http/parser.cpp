@@ -52,16 +52,9 @@ void request_parser::set_sender() {
   }
 }
 
-void request_parser::on_request_impl(verb method, string_view, string_view target, int version, error_code&) {
+void request_parser::on_request_impl(verb, string_view name, string_view target, int version, error_code&) {
   version_ = version;
-  switch (method) {
-  case verb::get: request_.method = http_method::get; break;
-  case verb::head: request_.method = http_method::head; break;
-  case verb::put: request_.method = http_method::put; break;
-  case verb::post: request_.method = http_method::post; break;
-  case verb::delete_: request_.method = http_method::del; break;
-  default: request_.method = http_method::other;
-  }
+  request_.method = method_named({name.data(), name.size()});
   request_.target = std::string{target.data(), target.size()};
   if (target.starts_with('/')) return;
   if (const auto host = authority_of(request_.target); !host.empty()) set_host(host);

@@ -37,7 +37,7 @@ std::optional<refusal> check(const client_endpoint_options& o, request& r) {
   if (auto bad = check_names(r)) return bad;
   auto* write = std::get_if<write_request>(&r.body);
   if (!write) return std::nullopt;
-  auto decoded = decode_checked(write->command.view(), o.bounds);
+  auto decoded = decode_checked(write->command, o.bounds);
   if (!decoded) return invalid(decoded.error());
   if (auto* values = std::get_if<transaction>(&decoded->body); values && o.review)
     write->warnings = o.review(*values, {});

@@ -7,10 +7,11 @@
 
 namespace troupe {
 
-/// Checks a command and encodes it. The errors are those of validate().
+/// Checks a command and encodes it. The errors are those of validate(). An operation that carries a size
+/// limit for its value gets this node's, if that is lower: a client does not know it.
 result<blob> encode_checked(const command& proposed, const command_bounds& bounds);
-/// The same check for a command that a client has encoded.
-result<command> decode_checked(std::string_view encoded, const command_bounds& bounds);
+/// The same for a command that a client has encoded, which is encoded anew if a limit is lowered.
+result<command> decode_checked(blob& encoded, const command_bounds& bounds);
 
 struct page_limits {
   std::uint32_t items_max = 0;

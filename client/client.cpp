@@ -117,6 +117,13 @@ result<increment_done> client::increment(std::string key, std::int64_t by, key_e
   return parts_->ask<increment_done>(increment_request{std::move(key), by, end});
 }
 
+result<patch_done> client::patch(std::string key, std::string_view patch, const condition& when) {
+  if (patch.size() > limits::command_bytes_max)
+    return failure{failure_kind::invalid,
+                   describe_excess("the patch", patch.size(), limits::command_bytes_max)};
+  return parts_->ask<patch_done>(patch_request{std::move(key), blob{patch}, when});
+}
+
 result<touch_done> client::touch(std::string key, key_end end) {
   return parts_->ask<touch_done>(touch_request{std::move(key), end});
 }

@@ -61,6 +61,9 @@ public:
   /// the value is no number or the sum does not fit 64 bits. The counter keeps the end that it has, if none
   /// is given.
   result<increment_done> increment(std::string key, std::int64_t by = 1, key_end end = key_end::kept());
+  /// Changes a JSON value by a JSON Merge Patch (RFC 7396), atomically; an absent key is created. The key
+  /// keeps its expiry. failure_kind::conflict if the value is no JSON.
+  result<patch_done> patch(std::string key, std::string_view patch, const condition& when = {});
   /// Gives a key another end, and leaves its value.
   result<touch_done> touch(std::string key, key_end end = {});
   /// Writes all or nothing, at one revision.

@@ -361,6 +361,7 @@ connection_actor::behavior_type connection(self_pointer self, connection_options
       accept<increment_request, increment_done>(self),
       accept<touch_request, touch_done>(self),
       accept<bulk_request, bulk_done>(self),
+      accept<patch_request, patch_done>(self),
       accept<transaction_request, command_result>(self),
       accept<scan_request, query_result>(self),
       accept<grant_lease, lease_granted>(self),

@@ -112,6 +112,14 @@ result<call> call_of(touch_request r) {
   return call{.body = std::move(t)};
 }
 
+result<call> call_of(patch_request r) {
+  auto t = conditional(r.key, r.when);
+  // The node lowers the limit to its own.
+  t.success.emplace_back(
+      merge_patch_operation{std::move(r.key), std::move(r.patch), limits::command_bytes_max});
+  return call{.body = std::move(t)};
+}
+
 result<call> call_of(renew_request r) {
   if (r.leases.size() > limits::leases_at_once_max) return too_many_leases(r.leases.size());
   return call{.body = renew_leases_request{std::move(r.leases)},
@@ -206,6 +214,13 @@ template <>
 result<touch_done> done_of(call_result r) {
   return single<touch_result>(std::move(r), [](const touch_result& one, revision_t at) {
     return touch_done{at, one.found};
+  });
+}
+
+template <>
+result<patch_done> done_of(call_result r) {
+  return single<merge_patch_result>(std::move(r), [](const merge_patch_result& one, revision_t at) {
+    return patch_done{at, one.created};
   });
 }
 

@@ -17,6 +17,7 @@ result<call> call_of(erase_request r);
 result<call> call_of(erase_range_request r);
 result<call> call_of(increment_request r);
 result<call> call_of(touch_request r);
+result<call> call_of(patch_request r);
 result<call> call_of(lease_query r);
 result<call> call_of(renew_request r);
 result<call> call_of(watch_step r);
@@ -65,6 +66,8 @@ template <>
 result<increment_done> done_of(call_result r);
 template <>
 result<touch_done> done_of(call_result r);
+template <>
+result<patch_done> done_of(call_result r);
 template <>
 result<lease_granted> done_of(call_result r);
 template <>

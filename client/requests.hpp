@@ -60,6 +60,18 @@ struct get_done {
   std::optional<item_end> end = {};
 };
 
+/// Changes a JSON value by a JSON Merge Patch (RFC 7396), atomically; an absent key is created. The key keeps
+/// its expiry. failure_kind::conflict if the value is no JSON.
+struct patch_request {
+  std::string key;
+  blob patch;
+  condition when = {};
+};
+struct patch_done {
+  revision_t revision;
+  bool created = false; ///< the key was absent before
+};
+
 /// Gives a key another end, and leaves its value.
 struct touch_request {
   std::string key;

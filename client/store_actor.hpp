@@ -49,6 +49,7 @@ using store_actor = caf::typed_actor<
     caf::replies_to<erase_range_request>::with<erase_range_done>,
     caf::replies_to<increment_request>::with<increment_done>,
     caf::replies_to<touch_request>::with<touch_done>, caf::replies_to<bulk_request>::with<bulk_done>,
+    caf::replies_to<patch_request>::with<patch_done>,
     caf::replies_to<transaction_request>::with<command_result>,
     caf::replies_to<scan_request>::with<query_result>, caf::replies_to<grant_lease>::with<lease_granted>,
     caf::replies_to<revoke_lease>::with<lease_revoked>,
@@ -116,6 +117,8 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::increment_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::increment_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::touch_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::touch_done)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::patch_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::patch_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::grant_lease)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::lease_granted)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::revoke_lease)

@@ -80,6 +80,29 @@ exit_code delete_range(const cli_options& o, client& store) {
   return show_previous(o, lines, done->withheld, code);
 }
 
+exit_code run_patch(const cli_options& o) {
+  const bool in_argument = o.file.empty() && o.value && *o.value != "-";
+  const auto patch = in_argument ? result<std::string>{*o.value} : read_text(o.file, "PATCH", o.encoding);
+  if (!patch) return say(o, patch.error());
+  if (auto fine = check_json_value(*patch); !fine) return say(o, fine.error());
+  client store{o.endpoints, o.client};
+  const auto done = store.patch(o.key, *patch, condition_of(o));
+  if (!done) return say(o, done.error());
+  if (o.json_output) return show_change(o, put_json(o.key, {done->revision, done->created}));
+  return show_change(o, at_revision(done->revision) + (done->created ? ", created\n" : ", patched\n"));
+}
+
+CLI::App* add_patch(CLI::App& app, cli_options& o) {
+  auto* patch = add_command(app, "patch", "change members of a JSON value; null removes one");
+  patch->add_option("KEY", o.key)->required();
+  auto* text = patch->add_option("PATCH", o.value,
+                                 "a JSON Merge Patch; standard input if it is -, or missing and piped in");
+  patch->add_option("--file", o.file, "take the patch from this file")->check(not_empty)->excludes(text);
+  add_encoding_option(patch, o.encoding);
+  add_conditions(*patch, o);
+  return patch;
+}
+
 CLI::App* add_del(CLI::App& app, cli_options& o) {
   auto* del = add_command(app, "del", "delete a key, or all keys of a range at one revision");
   auto* key = del->add_option("KEY", o.key);
@@ -245,6 +268,7 @@ void add_key_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actio
   get->add_flag("--json", raw.json, "with revisions and media type, as JSON");
   actions[get] = run_get;
 
+  actions[add_patch(app, o)] = run_patch;
   actions[add_del(app, o)] = run_del;
 
   auto* incr = add_command(app, "incr", "add to the whole number in a value, and print the sum");

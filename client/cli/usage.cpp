@@ -8,11 +8,12 @@ namespace troupe::client {
 namespace {
 
 /// Names of commands in this and other programs, one list for each meaning. A blank surrounds each name.
-constexpr std::array<std::string_view, 12> same_meaning{
+constexpr std::array<std::string_view, 13> same_meaning{
     " put set store write insert ",
     " get read cat show fetch ",
     " del delete remove rm erase unset ",
     " scan list ls keys range export dump ",
+    " patch merge update ",
     " search find query ",
     " incr increment inc incrby ",
     " bulk import load batch ",

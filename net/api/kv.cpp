@@ -1,7 +1,8 @@
-// GET, PUT and DELETE /v1/kv/{key}
+// GET, PUT, PATCH and DELETE /v1/kv/{key}
 
 #include "base/excess.hpp"
 #include "net/api/body.hpp"
+#include "net/api/charset.hpp"
 #include "net/api/conditions.hpp"
 #include "net/api/ends.hpp"
 #include "net/api/parameters.hpp"
@@ -105,6 +106,18 @@ struct put_answer {
   }
 };
 
+struct patch_answer {
+  std::string key;
+  conditional_write::applied_if outcome;
+
+  /// That of a put.
+  http_response render(command_result result) const {
+    if (const auto* patched = first_result<merge_patch_result>(result))
+      result.results.front() = put_result{patched->created};
+    return put_answer{key, outcome, false, {}}.render(result);
+  }
+};
+
 struct delete_answer {
   std::string key;
   conditional_write::applied_if outcome;
@@ -156,6 +169,30 @@ parsed<http_call> put_key(route_request& request) {
                     put_answer{*std::move(key), write.outcome, *previous, *end});
 }
 
+parsed<http_call> patch_key(route_request& request) {
+  const auto& http = request.http;
+  if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
+  auto key = read_key(request);
+  if (!key) return std::move(key).response();
+  const auto type = essence(http.content_type.value_or(""));
+  if (type != "application/merge-patch+json" && type != "application/json")
+    return problem(
+        problems::unsupported_media_type,
+        "a patch is a JSON Merge Patch, with the header Content-Type: application/merge-patch+json",
+        "Accept-Patch: application/merge-patch+json\r\n");
+  if (auto valid = check_body_headers(http); !valid) return std::move(valid).response();
+  auto given = read_conditions(http);
+  if (!given) return std::move(given).response();
+  const auto converted = json_from_latin1(*http.content_type, http.body);
+  const auto patch = converted ? std::string_view{*converted} : without_byte_order_mark(http.body);
+  if (auto valid = check_value(media_type::json, patch, request.options.json_depth_max); !valid)
+    return std::move(valid).response();
+
+  const auto bytes_max = static_cast<std::uint32_t>(request.options.bounds.value_bytes_max);
+  auto write = make_conditional(*key, merge_patch_operation{*key, blob{patch}, bytes_max}, given->get());
+  return write_call(request, std::move(write.what), patch_answer{*std::move(key), write.outcome});
+}
+
 parsed<http_call> delete_key(route_request& request) {
   if (auto valid = check_parameters(request.target, {"previous"}); !valid) return std::move(valid).response();
   auto previous = read_flag(request.target, "previous");
@@ -169,7 +206,7 @@ parsed<http_call> delete_key(route_request& request) {
   return write_call(request, std::move(write.what), delete_answer{*std::move(key), write.outcome});
 }
 
-parsed<http_call> refuse_put_without_key(route_request& request) {
+parsed<http_call> refuse_without_key(route_request& request) {
   if (auto valid = check_parameters(request.target, {"key", "embed", "ttl", "lease", "previous"}); !valid)
     return std::move(valid).response();
   return problem(problems::bad_key,
@@ -267,6 +304,44 @@ constexpr std::string_view put_key_in_query_openapi = R"json(
 }
 )json";
 
+constexpr std::string_view patch_key_openapi = R"json(
+"patch": {
+  "operationId": "patchKey", "tags": ["keys"], "summary": "Change a part of a JSON value",
+  "description": "The body is a JSON Merge Patch (RFC 7396): its members replace those of the value, and
+    `null` removes one. An absent key is created. The key keeps its TTL, and what the patch does not name
+    keeps its bytes. A value that is no JSON is refused with 409.",
+  "parameters": [
+    {"name": "key", "in": "path", "required": true, "schema": {"type": "string", "minLength": 1},
+     "description": "The key as it is: this page encodes it", "example": "user/5"},
+    {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"},
+    {"$ref": "#/components/parameters/idempotencyKey"}
+  ],
+  "requestBody": {"$ref": "#/components/requestBodies/MergePatch"},
+  "responses": {
+    "200": {"$ref": "#/components/responses/Replaced"},
+    "201": {"$ref": "#/components/responses/Created"}
+  }
+}
+)json";
+
+constexpr std::string_view patch_key_in_query_openapi = R"json(
+"patch": {
+  "operationId": "patchKeyInQuery", "tags": ["keys in the query"], "summary": "Change a part of a JSON value",
+  "description": "The same as `PATCH /v1/kv/{key}`.",
+  "parameters": [
+    {"name": "key", "in": "query", "required": true, "schema": {"type": "string", "minLength": 1},
+     "description": "The key as it is: this page encodes it", "example": "user/5"},
+    {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"},
+    {"$ref": "#/components/parameters/idempotencyKey"}
+  ],
+  "requestBody": {"$ref": "#/components/requestBodies/MergePatch"},
+  "responses": {
+    "200": {"$ref": "#/components/responses/Replaced"},
+    "201": {"$ref": "#/components/responses/Created"}
+  }
+}
+)json";
+
 constexpr route kv_table[]{
     {http_method::get, "/v1/kv/{key}", route_family::kv, get_key, get_key_openapi,
      read_errors(errors::not_found, errors::compacted, errors::precondition_failed, errors::uri_too_long)},
@@ -275,9 +350,15 @@ constexpr route kv_table[]{
                   errors::memory_full)},
     {http_method::del, "/v1/kv/{key}", route_family::kv, delete_key, delete_key_openapi,
      write_errors(errors::not_possible, errors::precondition_failed, errors::uri_too_long)},
+    {http_method::patch, "/v1/kv/{key}", route_family::kv, patch_key, patch_key_openapi,
+     write_errors(errors::not_possible, errors::precondition_failed, errors::uri_too_long,
+                  errors::memory_full)},
     // Requests with ?key= are served by the routes above (net/api/api.cpp), and GET and DELETE without it by
     // net/api/range.cpp.
-    {http_method::put, "/v1/kv", route_family::kv, refuse_put_without_key, put_key_in_query_openapi,
+    {http_method::put, "/v1/kv", route_family::kv, refuse_without_key, put_key_in_query_openapi,
+     write_errors(errors::not_possible, errors::precondition_failed, errors::uri_too_long,
+                  errors::memory_full)},
+    {http_method::patch, "/v1/kv", route_family::kv, refuse_without_key, patch_key_in_query_openapi,
      write_errors(errors::not_possible, errors::precondition_failed, errors::uri_too_long,
                   errors::memory_full)},
 };

@@ -16,12 +16,13 @@
 
 namespace troupe::net {
 
-enum class http_method : std::uint8_t { get, head, put, post, del, other };
-inline constexpr std::size_t http_methods = 6;
+enum class http_method : std::uint8_t { get, head, put, post, del, patch, other };
+inline constexpr std::size_t http_methods = 7;
 
 /// As in a request; "other" for all that no route takes.
 constexpr std::string_view to_string(http_method method) {
-  constexpr std::array<std::string_view, http_methods> names{"GET", "HEAD", "PUT", "POST", "DELETE", "other"};
+  constexpr std::array<std::string_view, http_methods> names{"GET",    "HEAD",  "PUT",  "POST",
+                                                             "DELETE", "PATCH", "other"};
   return names[static_cast<std::size_t>(method)];
 }
 

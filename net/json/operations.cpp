@@ -148,6 +148,26 @@ result<void> read_put_in_txn(json_node& node, const std::string& where, const js
   return {};
 }
 
+result<void> read_merge_patch(json_node& node, const std::string& where, const json_options& options,
+                              std::vector<operation>& into) {
+  auto found = members(node, std::array<std::string_view, 2>{"key", "value"}, where);
+  if (!found) return found.error();
+  auto key = read_key((*found)[0], where);
+  if (!key) return key.error();
+  const auto* value = (*found)[1];
+  if (!value) return wrong(where, "\"value\", the patch, is missing");
+  std::string patch;
+  if (value->type == media_type::text)
+    append_json_string(patch, value->text);
+  else
+    patch = value->text;
+  if (value->type == media_type::bytes && !check_json(patch, options.json_depth_max))
+    return wrong(where, "the bytes in \"base64\" are not valid JSON");
+  // The node that is asked lowers the limit to its own.
+  into.emplace_back(merge_patch_operation{*std::move(key), blob{patch}, limits::command_bytes_max});
+  return {};
+}
+
 result<void> read_nested(json_node& node, const std::string& where, const json_options& options,
                          std::vector<operation>& into) {
   return append(read_txn_at(node, where, options), into);
@@ -183,6 +203,7 @@ constexpr std::array operation_forms{
     operation_form{"delete_range", read_one<read_range_deletion>},
     operation_form{"touch", read_one<read_touch>},
     operation_form{"range", read_one<read_range_read>},
+    operation_form{"patch", read_merge_patch},
     operation_form{"txn", read_nested},
 };
 
@@ -251,10 +272,13 @@ void append_result_of(std::string& out, const touch_result& touched) {
   append_element(out, touched.found ? "{\"touch\":{\"found\":true}}" : "{\"touch\":{\"found\":false}}");
 }
 
+void append_result_of(std::string& out, const merge_patch_result& patched) {
+  append_element(out, patched.created ? "{\"patch\":{\"created\":true}}" : "{\"patch\":{\"created\":false}}");
+}
+
 // These match no operation that JSON can name.
 void append_result_of(std::string&, const put_embedding_result&) {}
 void append_result_of(std::string&, const lease_result&) {}
-void append_result_of(std::string&, const merge_patch_result&) {}
 
 void append_range_result(std::string& out, const range_result& range, const range_operation* asked) {
   append_element(out, "{\"range\":{\"items\":");

@@ -220,7 +220,7 @@ def ask_wrongly(call):
     as_json_value = {"Content-Type": "application/json"}
     call("GET /v1/nothing", status=404)
     call("DELETE /v1/kv/absent")
-    call("PATCH /v1/kv/t", b"", status=405)
+    call("POST /v1/kv/t", b"", status=405)
     call("GET /v1/kv?limt=1", status=400)
     call("DELETE /v1/kv?prefix=", status=400)
     call("PUT /v1/kv/t", b"{", headers=as_json_value, status=400)

@@ -21,6 +21,7 @@ OPENINGS = ("data-directory", "backup-as-new-cluster", "backup-into-running-clus
 
 # Answers that were wrong: request line -> (words of its entry in CHANGELOG.md, the right answer).
 CORRECTIONS = {
+    "PATCH /v1/kv/t": ("PATCH /v1/kv/{key}", {"status": 415, "headers": {}, "body": {"status": 415}}),
     "PUT /v1/kv/fragment": ("Content-Range", {"status": 400, "headers": {}, "body": {"status": 400}}),
 }
 

@@ -219,7 +219,7 @@ TEST_F(http_api_test, refuses_bad_requests_with_the_right_problem) {
 
 TEST_F(http_api_test, names_the_allowed_methods) {
   EXPECT_THAT(refused(make(http_method::post, "/v1/kv/a")).headers,
-              HasSubstr("Allow: GET, HEAD, PUT, DELETE\r\n"));
+              HasSubstr("Allow: GET, HEAD, PUT, DELETE, PATCH\r\n"));
   EXPECT_THAT(refused(get("/v1/txn")).headers, HasSubstr("Allow: POST\r\n"));
 }
 

@@ -26,6 +26,7 @@ std::string method_name(http_method method) {
   case http_method::put: return "put";
   case http_method::post: return "post";
   case http_method::del: return "delete";
+  case http_method::patch: return "patch";
   default: return "?";
   }
 }

@@ -35,6 +35,8 @@ PARAMETERS = {"/v1/kv/": "a", "/v1/leases/": "99", "/v1/tokens/": "0123456789abc
 EXAMPLES = {
     "PUT /v1/kv/{key}": ("", 1),
     "PUT /v1/kv": ("?key=a", 1),
+    "PATCH /v1/kv/{key}": ("", {}),
+    "PATCH /v1/kv": ("?key=a", {}),
     "GET /v1/kv": ("?prefix=a", None),
     "DELETE /v1/kv": ("?prefix=a", None),
     "POST /v1/bulk": ("", {"items": [{"key": "a", "value": 1}]}),

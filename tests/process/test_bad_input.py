@@ -141,10 +141,10 @@ def test_404(node):
 
 def test_405_names_what_is_allowed(node):
     for method, target, allowed in (
-        ("POST", "/v1/kv/a", {"GET", "HEAD", "PUT", "DELETE"}),
-        ("POST", "/v1/kv", {"GET", "HEAD", "PUT", "DELETE"}),
+        ("POST", "/v1/kv/a", {"GET", "HEAD", "PUT", "DELETE", "PATCH"}),
+        ("POST", "/v1/kv", {"GET", "HEAD", "PUT", "DELETE", "PATCH"}),
         ("GET", "/v1/bulk", {"POST"}),
-        ("PATCH", "/v1/kv/a", {"GET", "HEAD", "PUT", "DELETE"}),
+        ("OPTIONS", "/v1/kv/a", {"GET", "HEAD", "PUT", "DELETE", "PATCH"}),
     ):
         answer = node.request(method, target)
         check_problem(answer, 405)

@@ -63,6 +63,10 @@ def keys(api):
             api(at("DELETE", "text"), headers=once, schema="DeleteResult" if number else None)
         api(at("DELETE", "json"), status=422, headers=once)
         api(at("GET", "text"), status=404)
+        for status in (201, 200):
+            api(at("PATCH", "patched"), {"a": 1, "b": None}, status)
+        api(at("PATCH", "patched"), {}, 412, {"If-None-Match": "*"})
+        api(at("PATCH", "patched"), b"{}", 415)
         api(at("PUT", "large"), bytes(70_000), 413)
         api(at("PUT", "text"), b"x", 415, {"Content-Encoding": "gzip"})
         api(at("PUT", "text", "lease=404"), b"x", 409)
@@ -94,7 +98,7 @@ def transactions(api):
     operations += [{"put": {"key": "null", "value": None}}, {"delete_range": {"prefix": "", "end": "a", "all": True}}]
     rich = [{"put": {"key": "null", "value": 1, "previous": True}}, {"range": {"limit": 1, "count": True}},
             {"delete": {"key": "null", "previous": True}}]
-    operations += [*rich, {"txn": {"success": rich}}]
+    operations += [*rich, {"patch": {"key": "patched", "value": {"a": 1}}}, {"txn": {"success": rich}}]
     api("POST /v1/txn", {"compare": [{"key": "count", "target": "exists", "op": "==", "value": True}],
                          "success": operations})
 

@@ -1,10 +1,11 @@
-"""Range reads, nesting and previous values, over HTTP and with the command line."""
+"""Range reads, nesting, previous values and patches, over HTTP and with the command line."""
 
 import json
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from support.access import ask, manage, new_user, start_with_access_control
-from support.cli import DENIED, NO, Cli, peers
+from support.cli import DENIED, INVALID, NO, Cli, peers
 from support.cluster import Cluster
 
 
@@ -35,7 +36,8 @@ def txn(cluster, request):
 
 def fill(cluster, prefix, count=3):
     manage(cluster, f"DELETE /v1/kv?prefix={prefix}")
-    manage(cluster, "POST /v1/bulk", {"items": [{"key": f"{prefix}{number}", "value": number} for number in range(count)]})
+    items = [{"key": f"{prefix}{number}", "value": number} for number in range(count)]
+    manage(cluster, "POST /v1/bulk", {"items": items})
 
 
 def values(items):
@@ -56,7 +58,8 @@ def test_a_range_sees_earlier_writes(cluster, txn):
 def test_a_nested_transaction_compares_the_state_before(cluster, txn):
     fill(cluster, "n/", 1)
     inner = {"compare": [{"key": "n/new", "target": "exists", "op": "==", "value": True}],
-             "failure": [{"range": {"prefix": "n/new", "keys_only": True}}, {"delete": {"key": "n/0", "previous": True}}]}
+             "failure": [{"range": {"prefix": "n/new", "keys_only": True}},
+                         {"delete": {"key": "n/0", "previous": True}}]}
     nested = txn({"put": {"key": "n/new", "value": 1}}, {"txn": inner})[1]["txn"]
     listed, deleted = nested["results"]
     assert not nested["succeeded"] and deleted["delete"]["previous"]["value"] == 0
@@ -65,7 +68,8 @@ def test_a_nested_transaction_compares_the_state_before(cluster, txn):
 
 def test_previous_values(cluster, txn):
     fill(cluster, "p/")
-    old, new, rest = txn({"put": {"key": "p/0", "value": 7, "previous": True}}, {"put": {"key": "p/3", "value": 3, "previous": True}},
+    old, new, rest = txn({"put": {"key": "p/0", "value": 7, "previous": True}},
+                         {"put": {"key": "p/3", "value": 3, "previous": True}},
                          {"delete_range": {"prefix": "p/", "previous": True}})
     assert (old["put"]["previous"]["value"], new) == (0, {"put": {"created": True}})
     assert values(rest["delete_range"]["previous"]) == [7, 1, 2, 3]
@@ -88,7 +92,8 @@ def test_previous_values_of_single_writes(cluster):
 
 def test_a_retry_says_when_the_previous_value_was_not_remembered(cluster):
     manage(cluster, "PUT /v1/kv/long", "x" * 5000, 201)
-    first, again = (ask(cluster.leader(), cluster.token, "DELETE /v1/kv/long?previous=true", None, 200, {"Idempotency-Key": "long"})
+    once = {"Idempotency-Key": "long"}
+    first, again = (ask(cluster.leader(), cluster.token, "DELETE /v1/kv/long?previous=true", None, 200, once)
                     for _ in range(2))
     assert first["deleted"] and len(first["previous"]["value"]) == 5000
     assert again == {"key": "long", "deleted": None, "truncated": True, "revision": first["revision"]}
@@ -101,7 +106,8 @@ def test_reading_needs_only_read_permission_and_no_log_entry(cluster, txn):
     for _ in range(10):
         assert values(txn({"range": {"prefix": "o/"}}, token=token)[0]["range"]["items"]) == [0, 1, 2]
     assert cluster.leader().status()["last_index"] < before + 5, "the leader may write an entry of its own"
-    for body in ({"success": [{"range": {"prefix": "o"}}]}, {"failure": [{"txn": {"success": [{"delete": {"key": "o/0"}}]}}]}):
+    for body in ({"success": [{"range": {"prefix": "o"}}]},
+                 {"failure": [{"txn": {"success": [{"delete": {"key": "o/0"}}]}}]}):
         ask(cluster.follower(), token, "POST /v1/txn", body, 403)
         cli_of(cluster, token).refused("txn", stdin=json.dumps(body).encode(), code=DENIED)
 
@@ -127,3 +133,55 @@ def test_too_large_a_result_applies_nothing(cluster):
 ])
 def test_a_mistake_is_named(cluster, operation, words):
     assert words in manage(cluster, "POST /v1/txn", {"success": [operation]}, 400)["detail"]
+
+
+MERGE_PATCH = {"Content-Type": "application/merge-patch+json"}
+
+
+def test_a_patch_keeps_the_ttl_and_the_bytes_of_the_rest(cluster):
+    node = cluster.follower()
+    tag = node.request("PUT", "/v1/kv/doc?ttl=1h", '{"price": 1.10, "id": 12345678901234567890123, "old": 1}',
+                       {"Content-Type": "application/json"}).headers["ETag"]
+    headers = {**MERGE_PATCH, "If-Match": tag}
+    patched, late = (node.request("PATCH", "/v1/kv/doc", '{"old":null,"new":{"a":2.50}}', headers) for _ in range(2))
+    assert (patched.status, patched.json()["created"], late.status) == (200, False, 412)
+    read = node.request("GET", "/v1/kv/doc")
+    assert read.body == b'{"price": 1.10, "id": 12345678901234567890123, "new":{"a":2.50}}'
+    assert read.headers["ETag"] == patched.headers["ETag"] and int(read.headers["Troupe-TTL-Ms"]) > 3_000_000
+
+
+def test_concurrent_patches_lose_nothing(cluster):
+    def patch(number):
+        node = cluster.nodes[number % 3]
+        return node.request("PATCH", "/v1/kv?key=shared", json.dumps({number: True}), MERGE_PATCH).status
+
+    with ThreadPoolExecutor(6) as pool:
+        assert sorted(pool.map(patch, range(30))) == [200] * 29 + [201]
+    assert len(manage(cluster, "GET /v1/kv/shared")) == 30
+
+
+def test_a_patch_in_a_transaction(cluster, txn):
+    _, patched, read = txn({"put": {"key": "t", "value": {"a": 1, "b": 2}}},
+                           {"patch": {"key": "t", "value": {"a": None}}},
+                           {"get": {"key": "t"}})
+    assert (patched, read["get"]["value"]) == ({"patch": {"created": False}}, {"b": 2})
+
+
+def test_patches_that_are_refused(cluster):
+    node, cli = cluster.leader(), cli_of(cluster)
+    other = node.request("PATCH", "/v1/kv/k", "[]", {"Content-Type": "application/json-patch+json"})
+    assert (other.status, other.headers["Accept-Patch"]) == (415, "application/merge-patch+json")
+    assert node.request("PATCH", "/v1/kv/k", "{", MERGE_PATCH).status == 400
+    assert "line 1" in cli.refused("patch", "k", "{", code=INVALID)
+    cli.ok("put", "words", "no JSON")
+    assert "no JSON" in manage(cluster, "PATCH /v1/kv/words", {}, 409)["detail"]
+    cli.refused("patch", "words", "{}", code=NO)
+
+    half = "x" * 600_000
+    assert b"created" in cli.ok("patch", "grows", stdin=json.dumps({"a": half}).encode())
+    manage(cluster, "PATCH /v1/kv/grows", {"b": half}, 413)
+    nested = {"txn": {"success": [{"patch": {"key": "grows", "value": {"b": half}}}]}}
+    manage(cluster, "POST /v1/txn", {"success": [nested]}, 413)
+    assert "larger" in cli.refused("patch", "grows", stdin=json.dumps({"b": half}).encode(), code=INVALID)
+    assert b"patched" in cli.ok("patch", "grows", '{"a":null,"c":1}')
+    assert cli.ok("get", "grows") == b'{"c":1}'

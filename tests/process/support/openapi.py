@@ -41,8 +41,12 @@ class Description:
         _, _, kind, name = node["$ref"].split("/")
         return self.resolve(self.document["components"][kind][name])
 
-    def json_schema(self, schema: dict[str, Any]) -> dict[str, Any]:
+    def json_schema(self, schema: dict[str, Any], around: tuple[str, ...] = ()) -> dict[str, Any]:
         """A schema of OpenAPI 3.0 as one of JSON Schema, in which members that are not described are errors."""
+        if "$ref" in schema:
+            around = (*around, schema["$ref"])
+            if around.count(schema["$ref"]) > 3:  # transactions nest; no test goes deeper
+                return {}
         schema = dict(self.resolve(schema))
         # Its parts are objects with different members, so each alone would refuse those of the others.
         for part in map(self.resolve, schema.pop("allOf", [])):
@@ -52,13 +56,13 @@ class Description:
         if schema.pop("nullable", False):
             schema["type"] = [schema["type"], "null"]
         if "properties" in schema:
-            schema["properties"] = {name: self.json_schema(one) for name, one in schema["properties"].items()}
+            schema["properties"] = {name: self.json_schema(one, around) for name, one in schema["properties"].items()}
             schema.setdefault("additionalProperties", False)
         for name in ("items", "additionalProperties"):
             if isinstance(schema.get(name), dict):
-                schema[name] = self.json_schema(schema[name])
+                schema[name] = self.json_schema(schema[name], around)
         for name in {"oneOf", "anyOf"} & schema.keys():
-            schema[name] = [self.json_schema(one) for one in schema[name]]
+            schema[name] = [self.json_schema(one, around) for one in schema[name]]
         return schema
 
     def validate(self, value: Any, schema: dict[str, Any]) -> None:

@@ -1,7 +1,6 @@
 #include "config/load.hpp"
 #include "config/schema.hpp"
 #include "config/units.hpp"
-#include "config/url.hpp"
 
 namespace troupe::config {
 namespace {
@@ -85,7 +84,7 @@ std::string embedding_of(const settings& all) {
     out.append(key).append(" = ").append(toml_text(value)) += '\n';
   };
   if (e.provider == builtin) text("model_file", e.model_file);
-  if (e.provider == http) text("url", without_query(e.url));
+  if (e.provider == http) text("url", e.url);
   if (e.provider == http && !e.api_key_file.empty()) text("api_key_file", e.api_key_file);
   if (!e.api_key_header.empty()) text("api_key_header", e.api_key_header);
   if (!e.proxy.empty()) text("proxy", without_password(e.proxy));

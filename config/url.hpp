@@ -19,7 +19,7 @@ struct url_parts {
 /// Nothing if the text does not begin with a scheme and "://". The parts refer to the text.
 std::optional<url_parts> split_url(std::string_view text);
 
-/// For messages and descriptions: a query string may have a key in it.
+/// For messages: a query string may have a key in it.
 std::string without_query(std::string_view url);
 
 } // namespace troupe::config

@@ -101,7 +101,6 @@ concurrent_requests = 4
   start.files["c.toml"] = text;
   const auto described = of(describe(*start.load()));
   e.proxy = "http://me:***@proxy:3128";
-  e.url = "https://h/v1?***";
   EXPECT_EQ(described.embedding, e);
   EXPECT_EQ(described.search.default_syntax, search_syntax::query);
 }

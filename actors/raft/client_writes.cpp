@@ -33,6 +33,20 @@ refusal why_denied(const storage_facts& facts, const pending_write& w) {
                                                             : "the user lacked a permission for this"};
 }
 
+/// As pending_write::computed_bytes. Only the state knows how large the values are.
+std::size_t computed_bytes_of(std::string_view command) {
+  if (level_needed(command) < levels::rich_transactions) return 0;
+  const auto decoded = decode_command(command);
+  const auto* t = decoded ? std::get_if<transaction>(&decoded->body) : nullptr;
+  if (!t) return 0;
+  std::size_t bytes = 0;
+  for_each_operation(*t, [&]<class Op>(const Op& op) {
+    if constexpr (requires { op.value_bytes_max; }) bytes += op.value_bytes_max;
+  });
+  // A transaction that computes more is rolled back.
+  return std::min(bytes, limits::scanned_keys_max * limits::scanned_key_bytes);
+}
+
 } // namespace
 
 client_writes::client_writes(raft_context& ctx)
@@ -51,19 +65,26 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   p.id = r.id;
   p.command = r.from.caller && level >= levels::access_control ? with_author(w.command.view(), r.from.caller)
                                                                : w.command;
+  p.computed_bytes = computed_bytes_of(w.command.view());
   p.warnings = w.warnings;
   p.of_member = r.from.caller == member_caller;
   p.due = ctx_.due_in(r.timeout_ms);
   p.no_leader = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
-  if (auto number = pending_.add(std::move(p), ctx_.core ? ctx_.core->commit() : index_t{}))
-    accepted_.push_back(*number);
-  else
-    ctx_.answers.refuse(caller, r.id, overloaded());
+  const auto number = pending_.add(std::move(p), ctx_.core ? ctx_.core->commit() : index_t{});
+  if (!number) return ctx_.answers.refuse(caller, r.id, overloaded());
+  accepted_.push_back(*number);
 }
 
 void client_writes::submit_accepted() {
   submit(accepted_);
   accepted_.clear();
+  submit_held();
+}
+
+/// Repeatedly, because those that are refused leave their room at once.
+void client_writes::submit_held() {
+  for (auto released = pending_.release_held(); !released.empty(); released = pending_.release_held())
+    submit(released);
 }
 
 void client_writes::submit(const std::vector<std::uint64_t>& numbers) {
@@ -81,7 +102,7 @@ void client_writes::propose(const std::vector<std::uint64_t>& numbers) {
     std::vector<raft::proposal> batch;
     for (std::size_t bytes = 0; next < numbers.size() && bytes < batch_bytes; ++next) {
       auto* w = pending_.find(numbers[next]);
-      if (!w) continue;
+      if (!w || w->state == pending_write::phase::held) continue;
       if (auto reached = limit_for(ctx_, w->command); reached != resource_limit::none) {
         refuse_if_resolved(numbers[next], reached);
         continue;
@@ -117,7 +138,7 @@ void client_writes::forward(const std::vector<std::uint64_t>& numbers, const con
   std::size_t total = 0;
   for (auto number : numbers) {
     auto* w = pending_.find(number);
-    if (!w) continue;
+    if (!w || w->state == pending_write::phase::held) continue;
     if (total > forward_bytes) break; // the rest is still waiting, and submitted again soon
     if (bytes >= batch_bytes) {
       out.messages.emplace_back(forward_proposals{ctx_.core->term(), {}});
@@ -147,6 +168,7 @@ void client_writes::forward_refused(const forward_refusal& r) {
     else
       w->state = pending_write::phase::waiting;
   }
+  submit_held();
 }
 
 void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>>& results) {
@@ -166,6 +188,7 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
     else
       ctx_.answers.add(w->caller, answer{w->id, std::move(result)});
   }
+  submit_held();
 }
 
 void client_writes::add_warnings(const write_warnings& found, command_result& result) {
@@ -177,8 +200,13 @@ void client_writes::add_warnings(const write_warnings& found, command_result& re
 }
 
 void client_writes::refuse_overdue() {
-  for (auto& [w, not_applied] : pending_.remove_overdue(ctx_.now_ms))
-    ctx_.answers.refuse(w.caller, w.id, not_applied ? no_leader_known(ctx_) : outcome_unknown());
+  for (auto& [w, not_applied] : pending_.remove_overdue(ctx_.now_ms)) {
+    if (w.state == pending_write::phase::held)
+      ctx_.answers.refuse(w.caller, w.id, overloaded());
+    else
+      ctx_.answers.refuse(w.caller, w.id, not_applied ? no_leader_known(ctx_) : outcome_unknown());
+  }
+  submit_held();
 }
 
 void propose_forwarded(raft_context& ctx, const node_id& from, forward_proposals& batch) {

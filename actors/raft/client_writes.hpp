@@ -36,6 +36,7 @@ public:
 
 private:
   void submit(const std::vector<std::uint64_t>& numbers);
+  void submit_held();
   void propose(const std::vector<std::uint64_t>& numbers);
   void forward(const std::vector<std::uint64_t>& numbers, const connected_peer& leader);
   void add_warnings(const write_warnings& found, command_result& result);

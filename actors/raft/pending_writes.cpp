@@ -27,14 +27,40 @@ std::optional<std::uint64_t> pending_writes::add(pending_write w, index_t commit
   auto number = next_number(committed);
   if (proposal_number::index_before(number) > committed) return std::nullopt;
   bytes_ += w.command.size();
+  if (held_.empty() && has_room_for(w)) {
+    computed_bytes_ += w.computed_bytes;
+  } else {
+    w.state = pending_write::phase::held;
+    held_.insert(number);
+  }
   writes_.emplace(number, std::move(w));
   last_number_ = number;
   renew_ = false;
   return number;
 }
 
+bool pending_writes::has_room_for(const pending_write& w) const {
+  return computed_bytes_ == 0 || computed_bytes_ + w.computed_bytes <= bytes_max_;
+}
+
+std::vector<std::uint64_t> pending_writes::release_held() {
+  std::vector<std::uint64_t> out;
+  for (auto next = held_.begin(); next != held_.end(); next = held_.erase(next)) {
+    auto& w = writes_.at(*next);
+    if (!has_room_for(w)) break;
+    computed_bytes_ += w.computed_bytes;
+    w.state = pending_write::phase::waiting;
+    out.push_back(*next);
+  }
+  return out;
+}
+
 void pending_writes::forget(std::uint64_t number, const pending_write& w) {
   bytes_ -= w.command.size();
+  if (w.state == pending_write::phase::held)
+    held_.erase(number);
+  else
+    computed_bytes_ -= w.computed_bytes;
   if (w.unresolved_attempts != 0) last_unresolved_ = std::max(last_unresolved_, number);
 }
 
@@ -62,7 +88,7 @@ std::vector<std::uint64_t> pending_writes::waiting() const {
 
 void pending_writes::leader_lost() {
   for (auto& [number, w] : writes_)
-    w.state = pending_write::phase::waiting;
+    if (w.state != pending_write::phase::held) w.state = pending_write::phase::waiting;
 }
 
 bool pending_writes::is_overdue(pending_write& w, std::int64_t now_ms) {

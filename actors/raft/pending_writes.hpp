@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <vector>
 
@@ -15,6 +16,7 @@ namespace troupe {
 
 struct pending_write {
   enum class phase {
+    held,     ///< until earlier writes leave room for its computed_bytes, or for those of one before it
     waiting,  ///< for a leader to be known
     proposed, ///< in this node's log
     forwarded ///< sent to the leader
@@ -23,6 +25,8 @@ struct pending_write {
   answer_sink_actor caller;
   std::uint64_t id = 0; ///< the caller's request id
   blob command;
+  /// The most that the values which it computes from stored ones, as a patch does, can add to the state.
+  std::size_t computed_bytes = 0;
   std::shared_ptr<const write_warnings> warnings; ///< for the answer; null: none
   bool of_member = false;                         ///< its caller is member_caller
   phase state = phase::waiting;
@@ -34,7 +38,9 @@ struct pending_write {
   deadline due;
 };
 
-/// Bounded by count and bytes. One owner.
+/// Bounded by count and bytes. The memory alarm stops only writes that are not proposed yet, so the computed
+/// bytes of the others have the same bound. They are mostly far too high an estimate: a write beyond it is
+/// not refused but held, and later ones behind it, to keep their order. One owner.
 class pending_writes {
 public:
   pending_writes(std::size_t count_max, std::size_t bytes_max)
@@ -50,6 +56,8 @@ public:
   /// Removes and returns the write; none if it was answered before.
   std::optional<pending_write> remove(std::uint64_t number);
 
+  /// The held writes that have room now, in their order. They go on to wait for a leader.
+  std::vector<std::uint64_t> release_held();
   /// The numbers of writes that wait for a leader, in the order in which they were accepted.
   std::vector<std::uint64_t> waiting() const;
   /// The leader, or the link to it, is gone. What was proposed or sent may be lost, so every write waits to
@@ -69,11 +77,14 @@ private:
   static bool is_overdue(pending_write& w, std::int64_t now_ms);
 
   std::uint64_t next_number(index_t committed) const;
+  bool has_room_for(const pending_write& w) const;
   void forget(std::uint64_t number, const pending_write& w);
 
   std::size_t count_max_;
   std::size_t bytes_max_;
   std::size_t bytes_ = 0;
+  std::size_t computed_bytes_ = 0; ///< of the writes that are not held
+  std::set<std::uint64_t> held_;
   std::uint64_t last_number_ = 0;
   bool renew_ = false;
   std::uint64_t last_unresolved_ = 0; ///< the largest number of a removed write that may be in a log

@@ -15,6 +15,14 @@ protected:
     writes.accept(r, std::get<write_request>(r.body), {});
     writes.submit_accepted();
   }
+  /// Of a value that may have 8 MiB, so that 32 fill writes_bytes_max.
+  void accept_patches(std::uint64_t count) {
+    const command c{{}, {}, transaction{{}, {merge_patch_operation{"k", blob{"{}"}}}, {}}};
+    for (auto* node : {&n1, &n2})
+      node->ctx.facts.level = levels::rich_transactions;
+    for (std::uint64_t id = 1; id <= count; ++id)
+      accept({id, 5'000, write_request{encode_command(c)}});
+  }
   void time_is(std::int64_t ms) {
     n1.ctx.now_ms = ms;
     writes.refuse_overdue();
@@ -179,6 +187,50 @@ TEST_F(raft_writes_test, the_leader_tells_a_follower_which_limit_is_reached) {
   EXPECT_EQ(refused[0].of, resource_limit::memory);
   writes.forward_refused(refused[0]);
   EXPECT_EQ(n1.refusal_of(7), refusal_kind::memory_full);
+}
+
+TEST_F(raft_writes_test, patches_take_turns_by_what_they_may_allocate_and_keep_their_order) {
+  group.elect("n1");
+  n1.applied.clear();
+  accept_patches(256);
+  accept(257);
+  for (int round = 0; round < 8; ++round) {
+    group.settle();
+    EXPECT_EQ(n1.applied.size(), round < 7 ? 32U : 33U);
+    apply();
+  }
+  for (std::uint64_t id = 1; id <= 257; ++id) {
+    ASSERT_TRUE(is_applied(id)) << id;
+    EXPECT_EQ(n1.out.answers.at(id - 1).id, id);
+  }
+}
+
+TEST_F(raft_writes_test, the_memory_alarm_stops_patches_that_are_held) {
+  group.elect("n1");
+  accept_patches(100);
+  accept({101, 5'000, write_request{encode_command(storage::testing::deleting("k"))}});
+  n1.ctx.facts.memory_alarm = true;
+  apply();
+  EXPECT_TRUE(is_applied(32));
+  EXPECT_EQ(n1.refusal_of(33), refusal_kind::memory_full);
+  EXPECT_EQ(n1.refusal_of(100), refusal_kind::memory_full);
+  apply();
+  EXPECT_TRUE(is_applied(101));
+}
+
+TEST_F(raft_writes_test, a_follower_holds_patches_too_and_knows_that_they_are_not_applied) {
+  group.elect("n2");
+  accept_patches(33);
+  EXPECT_EQ(n1.out.drain<forward_proposals>("n2").size(), 32U);
+  writes.leader_lost();
+  writes.submit_waiting();
+  EXPECT_EQ(n1.out.drain<forward_proposals>("n2").at(0).proposals.size(), 32U);
+  time_is(1'000);
+  time_is(6'000);
+  EXPECT_EQ(n1.refusal_of(32), refusal_kind::outcome_unknown);
+  EXPECT_EQ(n1.refusal_of(33), refusal_kind::overloaded);
+  accept(34);
+  EXPECT_EQ(deliver_to_n2(), 1U) << "nothing is held any more";
 }
 
 TEST_F(raft_writes_test, a_copy_that_was_refused_says_nothing_of_the_other_copy) {

@@ -26,12 +26,12 @@ key_counts::key_counts(const key_set& keys) : keys_(keys) {
 }
 
 void key_counts::changed(const key_probe& key, int slots, int existing, revision_t at) {
-  adjust(key, slots, existing);
+  adjust(key, slots, existing, at);
   if (existing != 0) log_.add(at, key.bytes, existing > 0, keys_.size());
 }
 
 void key_counts::loaded(const key_probe& key, bool exists, revision_t at) {
-  adjust(key, 1, exists ? 1 : 0);
+  adjust(key, 1, exists ? 1 : 0, at);
   log_.begin_after(at);
 }
 
@@ -47,11 +47,12 @@ bool key_counts::holds(std::size_t place, const key_probe& key) const {
          (place + 1 == partitions_.size() || compare_keys{}(partitions_[place + 1].from, key) > 0);
 }
 
-void key_counts::adjust(const key_probe& key, int slots, int existing) {
+void key_counts::adjust(const key_probe& key, int slots, int existing, revision_t at) {
   if (!holds(recent_, key)) recent_ = partition_of(key);
   const auto place = recent_;
   auto& tally = partitions_[place].tally;
   tally += {static_cast<std::uint64_t>(slots), static_cast<std::uint64_t>(existing)}; // -1 wraps around
+  if (slots > 0 || existing != 0) partitions_[place].changed = std::max(partitions_[place].changed, at);
   if (tally.slots > partition_slots_max) split(place);
   if (slots >= 0) return;
   merge_with_next(place);
@@ -65,7 +66,8 @@ void key_counts::split(std::size_t place) {
   for (; lower.slots < partition_slots_max / 2; ++slot)
     lower += tally_of(*slot);
   partition upper{compact_key{separator_of(std::prev(slot)->key.view(), slot->key.view())},
-                  {whole.tally.slots - lower.slots, whole.tally.existing - lower.existing}};
+                  {whole.tally.slots - lower.slots, whole.tally.existing - lower.existing},
+                  whole.changed};
   whole.tally = lower;
   partitions_.insert(partitions_.begin() + static_cast<std::ptrdiff_t>(place + 1), std::move(upper));
 }
@@ -77,7 +79,27 @@ void key_counts::merge_with_next(std::size_t place) {
   const auto& upper = partitions_[place + 1].tally;
   if (lower.slots + upper.slots > partition_slots_max / 2) return;
   lower += upper;
+  partitions_[place].changed = std::max(partitions_[place].changed, partitions_[place + 1].changed);
   partitions_.erase(partitions_.begin() + static_cast<std::ptrdiff_t>(place + 1));
+}
+
+key_counts::iterator key_counts::skip_deleted(iterator slot, iterator last, revision_t at) const {
+  auto place = partition_of(key_probe{slot->key.view()});
+  if (!partitions_[place].is_empty_since(at)) return std::next(slot);
+  while (place < partitions_.size() && partitions_[place].is_empty_since(at))
+    ++place;
+  if (place == partitions_.size()) return last;
+  const auto from = partitions_[place].from.view();
+  return last != keys_.end() && last->key.view() < from ? last : keys_.lower_bound(key_probe{from});
+}
+
+key_counts::iterator key_counts::skip_deleted_back(iterator first, iterator slot, revision_t at) const {
+  auto place = partition_of(key_probe{slot->key.view()});
+  if (!partitions_[place].is_empty_since(at)) return slot;
+  while (place > 0 && partitions_[place - 1].is_empty_since(at))
+    --place;
+  const auto from = partitions_[place].from.view();
+  return first->key.view() >= from ? first : keys_.lower_bound(key_probe{from});
 }
 
 key_tally key_counts::walk(std::string_view start, std::string_view end) const {

@@ -48,6 +48,15 @@ public:
   /// The keys k with start <= k < end (empty end: no upper bound), by their newest versions.
   key_tally tally(std::string_view start, std::string_view end) const;
 
+  /// For a walk over the keys that exist at `at` or now, which has come to `slot` and found none there: the
+  /// slot to go on with, at most `last`. It lies behind the partitions that have only older deletions.
+  using iterator = key_set::const_iterator;
+  iterator skip_deleted(iterator slot, iterator last, revision_t at) const;
+  /// Likewise towards `first`: the walk goes on before the result.
+  iterator skip_deleted_back(iterator first, iterator slot, revision_t at) const;
+  /// These cost a lookup, so a walk calls them only for one in so many slots.
+  static constexpr std::size_t skip_period = 64;
+
   const key_set& keys() const { return keys_; }
   const existence_log& log() const { return log_; }
   std::size_t partitions() const { return partitions_.size(); }
@@ -56,12 +65,15 @@ private:
   struct partition {
     compact_key from; ///< it reaches to the next partition's
     key_tally tally;
+    revision_t changed = {}; ///< no key of it was created or deleted later
+
+    bool is_empty_since(revision_t at) const { return tally.existing == 0 && changed <= at; }
   };
 
   std::size_t partition_of(const key_probe& key) const;
   bool holds(std::size_t place, const key_probe& key) const;
   key_tally walk(std::string_view start, std::string_view end) const;
-  void adjust(const key_probe& key, int slots, int existing);
+  void adjust(const key_probe& key, int slots, int existing, revision_t at);
   void split(std::size_t place);
   void merge_with_next(std::size_t place);
 

@@ -117,12 +117,17 @@ const key_counts& key_space::counts() const {
 bool key_space::fits(std::string_view start, std::string_view end, std::size_t& keys_left,
                      std::size_t& bytes_left) const {
   auto [place, last] = index_->range(start, end);
-  for (; place != last; ++place) {
-    if (!visible(place->newest, revision_)) continue;
+  for (std::size_t absent = 0; place != last;) {
+    if (!visible(place->newest, revision_)) {
+      const bool skips = ++absent % key_counts::skip_period == 0;
+      place = skips ? index_->counts.skip_deleted(place, last, revision_) : std::next(place);
+      continue;
+    }
     const auto size = place->key.view().size();
     if (keys_left == 0 || bytes_left < size) return false;
     --keys_left;
     bytes_left -= size;
+    ++place;
   }
   return true;
 }
@@ -240,13 +245,15 @@ std::size_t key_space::erase_ended(end_mark from, end_mark to, std::size_t keys_
 std::size_t key_space::erase_range(std::string_view start, std::string_view end,
                                    const erase_visitor& before) {
   auto& keys = index_->keys;
-  auto place = keys.lower_bound(key_probe{start});
+  key_counts::iterator place = keys.lower_bound(key_probe{start});
   const key_probe bound{end};
   std::size_t erased = 0;
+  std::size_t absent = 0;
   while (place != keys.end() && (end.empty() || compare_keys{}(*place, bound) < 0)) {
     const bool spared = deliberately(bug::spare_newest_of_range) && place->newest->mod_revision == revision_;
     if (place->newest->tombstone() || spared) {
-      ++place;
+      const bool skips = ++absent % key_counts::skip_period == 0;
+      place = skips ? index_->counts.skip_deleted(place, keys.end(), revision_ + 1) : std::next(place);
       continue;
     }
     before(place->key.view(), *place->newest);

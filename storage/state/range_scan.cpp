@@ -26,13 +26,21 @@ std::strong_ordering order_by(sort_target target, const range_selection::item& a
 void scan_range(const key_space& keys, key_span range, revision_t at, bool reverse, scan_budget& budget,
                 const version_visitor& visit) {
   if (!budget.spend_range() || (!range.end.empty() && range.start >= range.end)) return;
-  const auto& map = keys.counts().keys();
+  const auto& counts = keys.counts();
+  const auto& map = counts.keys();
   auto first = map.lower_bound(key_probe{range.start});
   auto last = range.end.empty() ? map.end() : map.lower_bound(key_probe{range.end});
-  while (first != last) {
-    const auto& slot = reverse ? *--last : *first++;
-    const auto* v = visible(slot.newest, at);
-    if (v && !(budget.spend_keys(1) && visit(slot.key.view(), *v))) return;
+  for (std::size_t deleted = 0; first != last;) {
+    const auto slot = reverse ? --last : first++;
+    const auto* v = visible(slot->newest, at);
+    if (v || !slot->newest->tombstone()) { // a key that was created after `at` costs as much
+      if (!budget.spend_keys(1) || (v && !visit(slot->key.view(), *v))) return;
+    } else if (++deleted % key_counts::skip_period == 0) {
+      if (reverse)
+        last = counts.skip_deleted_back(first, slot, at);
+      else
+        first = counts.skip_deleted(slot, last, at);
+    }
   }
 }
 

@@ -2,6 +2,7 @@
 
 #include "storage/state/key_counts.hpp"
 #include "storage/state/key_space.hpp"
+#include "storage/state/range_scan.hpp"
 #include "tests/seed.hpp"
 
 #include <gtest/gtest.h>
@@ -189,6 +190,42 @@ TEST(range_count, agrees_with_a_scan_through_writes_compaction_and_snapshots) {
     }
     ASSERT_EQ(count.total(), expected) << round;
   }
+}
+
+TEST(deleted_keys, are_skipped_by_partitions_where_no_read_can_see_them) {
+  key_space keys;
+  put(keys, 0, 12 * partition);
+  erase(keys, 10, 5 * partition);
+  erase(keys, 5 * partition + 1, 11 * partition);
+  const auto& map = keys.counts().keys();
+  const auto slot = map.lower_bound(key_probe{key(2 * partition)});
+  EXPECT_GT(keys.counts().skip_deleted(slot, map.end(), keys.revision())->key.view(), key(4 * partition));
+  EXPECT_LT(keys.counts().skip_deleted_back(map.begin(), slot, keys.revision())->key.view(), key(partition));
+
+  const auto copy = reloaded(keys);
+  const std::pair<std::size_t, std::size_t> ranges[]{{0, 12 * partition},
+                                                     {partition, 3 * partition},
+                                                     {2 * partition, 8 * partition},
+                                                     {7 * partition, 11 * partition + 5}};
+  for (const auto* space : {&keys, copy.get()})
+    for (const auto& range : ranges)
+      for (const std::uint64_t at : {1U, 2U, 3U})
+        for (const bool reverse : {false, true}) {
+          const auto start = key(range.first);
+          const auto end = key(range.second);
+          std::uint64_t found = 0;
+          scan_budget budget;
+          scan_range(*space, key_span::range(start, end), revision_t{at}, reverse, budget,
+                     [&](std::string_view, const version&) { return ++found > 0; });
+          EXPECT_EQ(found, scanned(*space, start, end, revision_t{at})) << start << " at " << at;
+        }
+
+  const std::size_t existing = 11 + partition;
+  EXPECT_EQ(keys.erase_range("", "", [](auto, auto&) {}), existing);
+  std::size_t keys_left = existing;
+  std::size_t bytes_left = SIZE_MAX;
+  EXPECT_TRUE(keys.fits("", "", keys_left, bytes_left));
+  EXPECT_EQ(keys_left, 0U) << "deletions that are not committed still count";
 }
 
 } // namespace

@@ -323,6 +323,42 @@ TEST_F(rich_transaction, is_rolled_back_if_it_would_visit_too_much) {
   EXPECT_FALSE(d.get("new"));
 }
 
+TEST_F(rich_transaction, a_range_at_an_older_revision_pays_for_the_keys_that_were_created_since) {
+  d.apply(putting("z", "v"));
+  range_operation old{"", "", 1};
+  old.at = d.m.revision();
+  std::vector<operation> puts;
+  puts.reserve(10'000);
+  for (int i = 0; i < 10'000; ++i)
+    puts.push_back(put_of("k" + std::to_string(i), ""));
+  run(puts);
+  EXPECT_EQ(run(std::vector<operation>(99, old)).code, outcome::applied);
+  EXPECT_EQ(run(std::vector<operation>(100, old)).code, outcome::scan_too_large);
+  old.reverse = true;
+  d.apply(putting("y", "v"));
+  d.apply(putting("zz", "v"));
+  old.at = d.m.revision();
+  d.apply(putting("zzz", "v"));
+  EXPECT_EQ(run(std::vector<operation>(128, old)).code, outcome::applied) << "a page pays for what it passes";
+}
+
+TEST_F(rich_transaction, a_count_at_an_older_revision_pays_for_the_keys_of_now_or_of_then) {
+  d.apply(putting("a", "v"));
+  range_operation count{"", "", 0, false, false, true};
+  count.at = d.m.revision();
+  std::vector<operation> puts;
+  puts.reserve(10'000);
+  for (int i = 0; i < 10'000; ++i)
+    puts.push_back(put_of("k" + std::to_string(i), ""));
+  const auto full = run(puts).revision;
+  EXPECT_EQ(std::get<range_result>(run({count}).results.at(0)).count, 1U);
+  EXPECT_EQ(run(std::vector<operation>(100, count)).code, outcome::scan_too_large);
+  run({delete_range_operation{"k", "l"}});
+  count.at = full;
+  EXPECT_EQ(std::get<range_result>(run({count}).results.at(0)).count, 10'001U);
+  EXPECT_EQ(run(std::vector<operation>(100, count)).code, outcome::scan_too_large);
+}
+
 TEST_F(rich_transaction, a_compaction_of_a_client_names_a_revision_that_can_be_compacted) {
   const auto compact = [&](std::uint64_t at) {
     return d.apply({{}, {}, compact_history{revision_t{at}, true}}).code;

@@ -17,8 +17,12 @@ range_result apply_operation(write_transaction& txn, range_operation& op) {
     r.items.push_back(*std::move(value));
   }
   if (!op.count) return r;
-  r.count = op.at ? count_at(keys, op.start, op.end, *op.at) : keys.count(op.start, op.end);
-  if (op.at && *op.at < keys.revision()) txn.budget().spend_keys(*r.count); // it may have walked the range
+  const auto now = keys.count(op.start, op.end);
+  r.count = now;
+  // A count at a revision may walk the keys of now and of then. Whether it does differs between nodes.
+  if (!op.at || !txn.budget().spend_keys(now)) return r;
+  r.count = count_at(keys, op.start, op.end, *op.at);
+  if (*r.count > now) txn.budget().spend_keys(*r.count - now);
   return r;
 }
 

@@ -45,36 +45,53 @@ void refuse(embedder_pointer self, const shared_write& w, refusal_kind kind, std
   s.answers.flush(static_cast<embedder_actor::base*>(self));
 }
 
-/// Adds a stored embedding for each key that the branch puts, for its last put only, which is the value that
-/// stays. Keys for which the client itself stores an embedding are left out.
-void add_embeddings(std::vector<operation>& branch, model_id model,
-                    const std::map<const put_operation*, embedding_attempt>& made) {
-  std::map<std::string, const embedding_attempt*> last;
-  // A value that is not known before the entry is applied is embedded afterwards.
-  const auto forget_written = [&](const auto& op) {
+/// By key: those of the values that were put last.
+using due_embeddings = std::map<std::string, put_embedding_operation>;
+
+/// Takes the embeddings of the keys to which `nested` may give another value. A range is only ever deleted,
+/// and the embedding of a deleted key is ignored.
+due_embeddings take_written(due_embeddings& due, const transaction& nested) {
+  due_embeddings taken;
+  for_each_operation(nested, [&](const auto& op) {
     const auto f = op.footprint();
-    if (f.writes != write_kind::value && f.writes != write_kind::embedding) return;
-    auto next = last.lower_bound(std::string{f.keys.start});
-    while (next != last.end() && f.keys.contains(next->first))
-      next = last.erase(next);
-  };
+    if (f.writes != write_kind::none && !f.keys.is_range)
+      taken.insert(due.extract(std::string{f.keys.start}));
+  });
+  return taken;
+}
+
+/// Adds a stored embedding for each key that the branch puts, for its last put only, which is the value that
+/// stays. Keys for which the client itself stores an embedding are left out. All come at the end of a branch,
+/// so that the results of the client's operations keep their places. `due`: of puts before the branch.
+void add_embeddings(std::vector<operation>& branch, model_id model,
+                    const std::map<const put_operation*, embedding_attempt>& made, due_embeddings due = {}) {
+  const embedding_attempt skipped{attempt_result::nothing, {}, {}};
   const auto note = [&]<class Op>(Op& op) {
     if constexpr (std::same_as<Op, put_operation>) {
-      auto found = made.find(&op);
-      last[op.key] = found == made.end() ? nullptr : &found->second;
+      const auto found = made.find(&op);
+      due[op.key] = embedding_of(op.key, {}, model, found == made.end() ? skipped : found->second);
     } else if constexpr (std::same_as<Op, transaction>) {
-      for_each_operation(op, forget_written);
-      add_embeddings(op.success, model, made);
-      add_embeddings(op.failure, model, made);
+      // Only the branch that runs knows whether these values stay.
+      auto inherited = take_written(due, op);
+      add_embeddings(op.success, model, made, inherited);
+      add_embeddings(op.failure, model, made, std::move(inherited));
     } else {
-      forget_written(op);
+      // A value that is not known before the entry is applied is embedded afterwards.
+      const auto f = op.footprint();
+      if (f.writes != write_kind::value && f.writes != write_kind::embedding) return;
+      auto next = due.lower_bound(std::string{f.keys.start});
+      while (next != due.end() && f.keys.contains(next->first))
+        next = due.erase(next);
     }
   };
   for (auto& op : branch)
     std::visit(note, op);
-  const embedding_attempt skipped{attempt_result::nothing, {}, {}};
-  for (auto& [key, attempt] : last)
-    branch.emplace_back(embedding_of(key, {}, model, attempt ? *attempt : skipped));
+  for (auto& entry : due)
+    branch.emplace_back(std::move(entry.second));
+}
+
+bool has_patch(const transaction& t) {
+  return any_operation(t, []<class Op>(const Op&) { return std::same_as<Op, merge_patch_operation>; });
 }
 
 void propose(embedder_pointer self, const shared_write& w, model_id model,
@@ -177,6 +194,12 @@ void embed_and_write(embedder_pointer self, embed_writes& batch, const answer_si
     auto decoded = decode_command(std::get<write_request>(w->received.body).command.view());
     if (!decoded || !std::holds_alternative<transaction>(decoded->body)) {
       refuse(self, w, refusal_kind::invalid, "only a transaction can be embedded");
+      continue;
+    }
+    if (has_patch(std::get<transaction>(decoded->body))) {
+      refuse(self, w, refusal_kind::invalid,
+             "the result of a patch is not known before it is applied: write without embed=sync, and search "
+             "with vectors=wait (wait_vectors)");
       continue;
     }
     w->what = std::move(*decoded);

@@ -9,6 +9,8 @@
 #include "tests/actors/fake_model.hpp"
 #include "tests/actors/search_samples.hpp"
 
+#include <functional>
+
 namespace troupe::test::embedder_tests {
 namespace {
 
@@ -386,6 +388,49 @@ TEST_F(embedder_sync, only_the_value_that_stays_is_embedded) {
   EXPECT_EQ(a.key, "a");
   auto expected = fake_model{16}.embed("second");
   EXPECT_EQ(decode_vectors(a.vectors.view(), 16)->vectors, expected->vectors);
+}
+
+TEST_F(embedder_sync, the_vector_is_that_of_the_nested_branch_that_runs) {
+  start(options_of(test_model()));
+  lead();
+  settle();
+  apply({{}, {}, raise_feature_level{levels::rich_transactions}});
+  const auto other = storage::testing::put_of("a", "inner", media_type::text);
+  const std::pair<transaction, std::string> cases[]{{{{}, {}, {delete_operation{"a"}}}, "outer"},
+                                                    {{{}, {}, {delete_range_operation{"a", "b"}}}, "outer"},
+                                                    {{{}, {transaction{{}, {}, {other}}}, {}}, "outer"},
+                                                    {{{}, {other}, {}}, "inner"},
+                                                    {{{}, {delete_range_operation{"a", "b"}}, {}}, ""}};
+  for (const auto& [nested, stays] : cases) {
+    auto c = putting_text("a", "outer");
+    std::get<transaction>(c.body).success.emplace_back(nested);
+    write(c);
+    const auto p = proposed();
+    const auto& t = std::get<transaction>(p.at(0).what.body);
+    EXPECT_TRUE(std::holds_alternative<transaction>(t.success.at(1))) << "results keep their places";
+    apply(p[0].what);
+    EXPECT_EQ(machine->pending_vectors(), 0u) << stays;
+    if (stays.empty()) continue;
+    const put_embedding_operation* last = nullptr;
+    const std::function<void(const transaction&)> follow = [&](const transaction& running) {
+      for (const auto& op : running.success) {
+        if (const auto* inner = std::get_if<transaction>(&op)) follow(*inner);
+        if (const auto* embedding = std::get_if<put_embedding_operation>(&op)) last = embedding;
+      }
+    };
+    follow(t);
+    ASSERT_TRUE(last);
+    EXPECT_EQ(decode_vectors(last->vectors.view(), 16)->vectors, fake_model{16}.embed(stays)->vectors);
+  }
+}
+
+TEST_F(embedder_sync, is_refused_with_a_patch) {
+  start(options_of(test_model()));
+  write({{}, {}, transaction{{}, {transaction{{}, {}, {merge_patch_operation{"a", blob{"{}"}}}}}, {}}});
+  const auto r = refused();
+  ASSERT_TRUE(r);
+  EXPECT_EQ(r->kind, refusal_kind::invalid);
+  EXPECT_NE(r->detail.find("vectors=wait"), std::string::npos);
 }
 
 TEST_F(embedder_sync, is_refused_while_the_cluster_has_another_model) {

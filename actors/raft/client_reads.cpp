@@ -20,6 +20,32 @@ void append(std::vector<T>& to, std::vector<T>&& from) {
     to.insert(to.end(), std::move_iterator{from.begin()}, std::move_iterator{from.end()});
 }
 
+/// What the compares and operations take in memory, without the bytes of their keys and values.
+std::size_t bytes_of_parts(const transaction& t) {
+  auto bytes = t.compares.capacity() * sizeof(compare);
+  for (const auto* branch : {&t.success, &t.failure}) {
+    bytes += branch->capacity() * sizeof(operation);
+    for (const auto& op : *branch)
+      if (const auto* nested = std::get_if<transaction>(&op)) bytes += bytes_of_parts(*nested);
+  }
+  return bytes;
+}
+
+/// Adds its bytes to a sum as long as it exists.
+struct charged_transaction {
+  charged_transaction(transaction t, std::size_t size, std::shared_ptr<std::atomic<std::size_t>> to)
+      : what(std::move(t)), bytes(size), sum(std::move(to)) {
+    *sum += bytes;
+  }
+  charged_transaction(const charged_transaction&) = delete;
+  charged_transaction& operator=(const charged_transaction&) = delete;
+  ~charged_transaction() { *sum -= bytes; }
+
+  transaction what;
+  std::size_t bytes;
+  std::shared_ptr<std::atomic<std::size_t>> sum;
+};
+
 } // namespace
 
 void client_reads::accept(const request& r, const read_request& q, const answer_sink_actor& caller) {
@@ -40,12 +66,15 @@ bool client_reads::accept_read_only(const request& r, const write_request& w,
   if (ctx_.cluster_level() < levels::rich_transactions) return false;
   auto t = read_only_transaction(w.command.view());
   if (!t) return false;
-  if (queries_ >= ctx_.options.reads_max) {
+  const auto bytes = w.command.size() + bytes_of_parts(*t);
+  const auto held = read_only_bytes_->load();
+  if (queries_ >= ctx_.options.reads_max || (held != 0 && held + bytes > ctx_.options.writes_bytes_max)) {
     ctx_.answers.refuse(caller, r.id, overloaded());
   } else {
     ++queries_;
     routed_query routed{caller, r.id, {}, ctx_.due_in(r.timeout_ms), r.from.caller};
-    routed.read_only = std::make_shared<const transaction>(*std::move(t));
+    const auto charged = std::make_shared<charged_transaction>(*std::move(t), bytes, read_only_bytes_);
+    routed.read_only = std::shared_ptr<const transaction>{charged, &charged->what};
     accepted_.queries.push_back(std::move(routed));
   }
   return true;

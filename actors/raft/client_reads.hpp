@@ -6,8 +6,10 @@
 
 #include "actors/raft/raft_context.hpp"
 
+#include <atomic>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <variant>
 #include <vector>
@@ -22,6 +24,7 @@ public:
   /// waiting.
   void accept(const request& r, const read_request& q, const answer_sink_actor& caller);
   /// Likewise for a write that needs no log entry, as a linearizable read. False: it needs one.
+  /// Such transactions are also refused beyond `options.writes_bytes_max`, decoded.
   bool accept_read_only(const request& r, const write_request& w, const answer_sink_actor& caller);
   /// Likewise, with `options.searches_max`.
   void accept(const request& r, const search_request& s, const answer_sink_actor& caller);
@@ -75,6 +78,8 @@ private:
   std::size_t searches_ = 0;        ///< likewise
   std::optional<deadline> cut_off_; ///< while there is a reason to end the watches
   bool hub_may_wait_ = false;       ///< it has got watches since they were last ended
+  /// Of the read-only transactions that exist, here or in the storage actor, whose thread frees them.
+  std::shared_ptr<std::atomic<std::size_t>> read_only_bytes_ = std::make_shared<std::atomic<std::size_t>>(0);
 };
 
 } // namespace troupe

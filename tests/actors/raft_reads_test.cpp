@@ -140,6 +140,29 @@ TEST_F(raft_reads_test, the_number_of_waiting_reads_is_bounded) {
   EXPECT_FALSE(n1.answer_to(6)) << "those whose time is over leave room";
 }
 
+TEST_F(raft_reads_test, read_only_transactions_are_bounded_by_their_decoded_size) {
+  const transaction gets{{}, std::vector<operation>(1'000, get_operation{"k"}), {}};
+  const write_request w{encode_command({{}, {}, transaction{{}, {gets}, {}}})};
+  raft_options o = n1.ctx.options;
+  o.writes_bytes_max = 1'500 * sizeof(operation);
+  ASSERT_LT(3 * w.command.size(), o.writes_bytes_max);
+  raft_context small{o, n1.out, {}};
+  small.facts.level = levels::rich_transactions;
+  client_reads few{small};
+  const auto accept_one = [&](std::uint64_t id) {
+    EXPECT_TRUE(few.accept_read_only({id, 100, w}, w, {}));
+    small.answers.flush(&small.out);
+  };
+  accept_one(1);
+  accept_one(2);
+  EXPECT_FALSE(n1.answer_to(1));
+  EXPECT_EQ(n1.refusal_of(2), refusal_kind::overloaded);
+  for (small.now_ms = 100; small.now_ms <= 200; small.now_ms += 100)
+    few.refuse_overdue();
+  accept_one(3);
+  EXPECT_FALSE(n1.answer_to(3)) << "one that is gone leaves room";
+}
+
 TEST_F(raft_reads_test, while_the_cluster_forms_the_reason_names_what_is_missing) {
   raft_context forming{n1.ctx.options, n1.out, {}};
   forming.forming = {{member_status{}}, "n3 at n3:7000", "n2 lists other nodes"};

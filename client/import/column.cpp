@@ -109,7 +109,10 @@ void column::observe(std::string_view cell, place where) {
   constexpr std::size_t example_bytes_max = 100;
   ++cells_;
   if (given_ == column_type::text) return;
-  auto& cells = tallies_[static_cast<std::size_t>(classify(cell, given_.has_value(), fraction_digits_))];
+  const auto kind = classify(cell, given_.has_value(), fraction_digits_);
+  auto& cells = tallies_[static_cast<std::size_t>(kind)];
+  if (!cells.has_two_marks && (kind == cell_kind::point_number || kind == cell_kind::comma_number))
+    cells.has_two_marks = std::ranges::count_if(cell, [](char c) { return c == '.' || c == ','; }) > 1;
   if (cells.count++ > 0) return;
   cells.first = where;
   cells.example = cut_utf8(cell, example_bytes_max);
@@ -132,6 +135,12 @@ std::uint64_t column::dates() const {
   return count({date, dmy_date, mdy_date, date_either, dotted_date, short_date});
 }
 
+bool column::proves(cell_kind kind) const {
+  const auto& cells = of(kind);
+  return cells.count > 0 &&
+         (cells.has_two_marks || cells.count >= count({cell_kind::point_either, cell_kind::comma_either}));
+}
+
 std::string column::example(const tally& cells) {
   return in_quotes(cells.example) + " in " + to_string(cells.first);
 }
@@ -141,21 +150,27 @@ error column::ambiguous(const std::string& why, const std::string& choices) cons
                  ", or " + type_flag(name_, column_type::text));
 }
 
-result<column_type> column::number_type(lone_point point, std::vector<std::string>& warnings) const {
+result<column_type> column::number_type(usual_mark mark, std::vector<std::string>& warnings) const {
   const auto& points = of(cell_kind::point_number);
   const auto& commas = of(cell_kind::comma_number);
   const auto& lone_points = of(cell_kind::point_either);
   const auto& lone_commas = of(cell_kind::comma_either);
   const auto likelier = commas.count > points.count ? column_type::decimal_comma : column_type::number;
-  if (given_ || lone_points.count + lone_commas.count == 0 || (points.count == 0) != (commas.count == 0))
-    return likelier;
+  if (given_ || lone_points.count + lone_commas.count == 0) return likelier;
   const auto choices = type_flag(name_, column_type::number) + " for a decimal point, " +
                        type_flag(name_, column_type::decimal_comma) + " for a decimal comma";
-  if (points.count > 0) return ambiguous("it has " + example(points) + " and " + example(commas), choices);
+  if (points.count > 0 && commas.count > 0)
+    return ambiguous("it has " + example(points) + " and " + example(commas), choices);
   const auto why = example(lone_commas.count > 0 ? lone_commas : lone_points) +
                    " may have a decimal mark or a thousands separator";
-  if (lone_commas.count > 0 || point == lone_point::ambiguous) return ambiguous(why, choices);
-  if (point == lone_point::decimal_with_warning)
+  const bool assumes_point = mark == usual_mark::point || mark == usual_mark::unknown;
+  if (points.count + commas.count > 0) {
+    const auto deciding = points.count > 0 ? cell_kind::point_number : cell_kind::comma_number;
+    if (proves(deciding) || (points.count > 0 ? assumes_point : mark == usual_mark::comma)) return likelier;
+    return ambiguous(why + ", and " + example(of(deciding)) + " may be a typing mistake", choices);
+  }
+  if (lone_commas.count > 0 || !assumes_point) return ambiguous(why, choices);
+  if (mark == usual_mark::unknown)
     warnings.push_back("column " + in_quotes(name_) + ": " + example(lone_points) +
                        " is read with a decimal point; if points separate thousands, add " +
                        type_flag(name_, column_type::decimal_comma));
@@ -178,7 +193,7 @@ result<column_type> column::date_type() const {
   return days.count + of(cell_kind::dotted_date).count > 0 ? column_type::date_dmy : column_type::date;
 }
 
-result<column_type> column::likely_type(lone_point point, std::vector<std::string>& warnings) const {
+result<column_type> column::likely_type(usual_mark mark, std::vector<std::string>& warnings) const {
   const auto values = cells_ - of(cell_kind::missing).count;
   const auto is_most = [values](std::uint64_t some) { return some > 0 && 2 * some >= values; };
   if (is_most(dates())) return date_type();
@@ -197,7 +212,7 @@ result<column_type> column::likely_type(lone_point point, std::vector<std::strin
                        " converts it all the same");
     return column_type::text;
   }
-  return number_type(point, warnings);
+  return number_type(mark, warnings);
 }
 
 column::tally column::misfits(column_type type) const {
@@ -213,9 +228,9 @@ column::tally column::misfits(column_type type) const {
   return all;
 }
 
-result<void> column::decide(lone_point point, std::vector<std::string>& warnings) {
-  const auto type = !given_                          ? likely_type(point, warnings)
-                    : *given_ == column_type::number ? number_type(point, warnings)
+result<void> column::decide(usual_mark mark, std::vector<std::string>& warnings) {
+  const auto type = !given_                          ? likely_type(mark, warnings)
+                    : *given_ == column_type::number ? number_type(mark, warnings)
                     : *given_ == column_type::date   ? date_type()
                                                      : result<column_type>{*given_};
   if (!type) return type.error();

@@ -43,15 +43,15 @@ bool is_date(cell_kind kind);
 /// First observe() every cell, then decide(), then append().
 class column {
 public:
-  /// What a column of nothing but numbers like 1.234 means.
-  enum class lone_point : std::uint8_t { decimal, decimal_with_warning, ambiguous };
+  /// The decimal mark that the rest of the file suggests.
+  enum class usual_mark : std::uint8_t { point, comma, both, unknown };
 
   column(std::string name, std::optional<column_type> given) : name_(std::move(name)), given_(given) {}
 
   /// `cell`: trimmed, and not empty.
   void observe(std::string_view cell, place where);
   /// Fails if the column can be read in two ways.
-  result<void> decide(lone_point point, std::vector<std::string>& warnings);
+  result<void> decide(usual_mark mark, std::vector<std::string>& warnings);
   /// Appends the cell as a JSON value, or nothing if it is empty or marks a missing value. A cell of another
   /// type is appended as text, or refused if the type was given.
   result<void> append(std::string& out, std::string_view cell, place where) const;
@@ -69,6 +69,7 @@ private:
   /// The cells of one kind.
   struct tally {
     std::uint64_t count = 0;
+    bool has_two_marks = false; ///< in one of them: 1,234.5
     place first;
     std::string example;
   };
@@ -79,13 +80,15 @@ private:
   std::uint64_t count(kinds some) const;
   std::uint64_t numbers() const;
   std::uint64_t dates() const;
-  bool shows(cell_kind kind) const { return of(kind).count > 0 && 2 * numbers() > cells_; }
+  bool shows(cell_kind kind) const { return proves(kind) && 2 * numbers() > cells_; }
+  /// Whether the numbers of this kind are more than typing mistakes among those like 1,234.
+  bool proves(cell_kind kind) const;
   /// `"1,5" in line 7`
   static std::string example(const tally& cells);
   error ambiguous(const std::string& why, const std::string& choices) const;
-  result<column_type> number_type(lone_point point, std::vector<std::string>& warnings) const;
+  result<column_type> number_type(usual_mark mark, std::vector<std::string>& warnings) const;
   result<column_type> date_type() const;
-  result<column_type> likely_type(lone_point point, std::vector<std::string>& warnings) const;
+  result<column_type> likely_type(usual_mark mark, std::vector<std::string>& warnings) const;
   /// The cells that are neither of this type nor missing.
   tally misfits(column_type type) const;
   bool append_typed(std::string& out, std::string_view cell) const;

@@ -144,7 +144,7 @@ private:
     for (const auto& name : names_) {
       auto& one = fields_.at(name);
       if (one.has_given_type) {
-        if (auto decided = one.strings.decide(column::lone_point::decimal, warnings); !decided)
+        if (auto decided = one.strings.decide(column::usual_mark::point, warnings); !decided)
           return decided;
         describe().columns.emplace_back(name, one.strings.type());
       } else if (name != about().key_field && one.strings.cells() > 0 &&

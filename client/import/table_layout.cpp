@@ -4,6 +4,7 @@
 #include "client/import/fields.hpp"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 namespace troupe::importer {
@@ -24,6 +25,7 @@ struct sample_row {
   std::size_t lines = 1;
   bool is_comment = false;
   bool is_label = false; ///< "Exported:,2024-03-19"
+  std::string text = {}; ///< of its first cell that has one, in quotation marks
 };
 using sample_rows = std::vector<sample_row>;
 
@@ -51,6 +53,7 @@ sample_row describe_row(const csv_rows& row) {
   sample_row seen{row.line(), row.follows_gap(), {}};
   for (std::size_t i = 0; i < row.size(); ++i) {
     seen.cells.push_back(look_of(trimmed(row[i])));
+    if (seen.text.empty() && seen.cells.back() != look::empty) seen.text = in_quotes(trimmed(row[i]));
     seen.lines += static_cast<std::size_t>(std::ranges::count(row[i], '\n'));
   }
   seen.filled = row.size() - static_cast<std::size_t>(std::ranges::count(seen.cells, look::empty));
@@ -122,8 +125,8 @@ std::size_t find_header(const sample_rows& rows) {
   while (after_comments < rows.size() && rows[after_comments].is_comment)
     ++after_comments;
   if (after_comments > full && is_plain_header(after_comments)) return after_comments;
-  // Above a table of two columns the details are as wide as it is.
-  if (usual == 2 && !heads_values(rows, full))
+  // Titles and details may be as wide as the table.
+  if (!heads_values(rows, full))
     for (auto i = full + 1; i < std::min(rows.size(), detail_rows_max); ++i)
       if (rows[i].follows_gap && is_plain_header(i)) return i;
   const auto above = partial_header(rows, full);
@@ -131,6 +134,24 @@ std::size_t find_header(const sample_rows& rows) {
   if (!could_be_names(rows[full]) || looks_like_record(rows, full)) return *above;
   if (heads_values(rows, full) || (rows[full].follows_gap && full == *above + 1)) return full;
   return 2 * rows[*above].filled > usual ? *above : full;
+}
+
+/// Empty if the types of the cells or an empty row confirm the header.
+std::string doubt_about(const sample_rows& rows, std::size_t header) {
+  const auto line = [&](std::size_t i) { return std::to_string(rows[i].line); };
+  const auto taken = "line " + line(header) + " is taken for the header";
+  const bool confirmed = heads_values(rows, header);
+  const auto wide_rows_above =
+      std::ranges::count_if(std::span{rows}.first(header), [&](const sample_row& row) {
+        return row.filled > 2 && row.filled >= rows[header].filled && !row.is_comment;
+      });
+  if (header > 0 && ((!confirmed && !rows[header].follows_gap) || wide_rows_above > 1))
+    return taken + ", leaving out " + counted(header, "row") + " from " + rows[0].text + " in line " +
+           line(0) + " on; if that is the header, add --header-line " + line(0);
+  if (const auto next = header + 1; !confirmed && next < rows.size() && rows[next].follows_gap &&
+                                    rows[next].filled >= rows[header].filled && could_be_names(rows[next]))
+    return taken + ", but an empty row follows it; if it is a title, add --header-line " + line(next);
+  return {};
 }
 
 result<sample> take_sample(files::text_reader& from, csv_dialect dialect, std::uint64_t first_line) {
@@ -264,6 +285,7 @@ result<table_layout> detect_layout(files::text_reader& from, const options& give
   auto names = read_names(from, layout);
   if (!names) return names.error();
   layout.names = *std::move(names);
+  if (given.header_line == 0) layout.doubt = doubt_about(taken->rows, taken->header);
   return layout;
 }
 

@@ -16,6 +16,7 @@ struct table_layout {
   std::uint64_t first_line = 1; ///< of the header, or else of the records
   bool has_header = false;
   std::vector<std::string> names; ///< as they are written: some may be empty or repeated
+  std::string doubt = {};         ///< a warning, if the header may be another row
 };
 
 /// `named_as`: csv or tsv if the name of the file says so. Without that or an option, text that has no

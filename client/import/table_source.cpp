@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace troupe::importer {
 
@@ -30,6 +31,27 @@ bool is_word_for_total(std::string_view cell) {
   if (cell.ends_with(':')) cell.remove_suffix(1);
   const std::array<std::string_view, 6> totals{"total", "totals", "grand total", "sum", "summe", "gesamt"};
   return std::ranges::any_of(totals, [cell](std::string_view word) { return same_name(cell, word); });
+}
+
+/// Whether each line of a row with line breaks would be a row of `width` cells without its quotation marks.
+bool lines_are_rows(const csv_rows& row, char delimiter, std::size_t width) {
+  std::size_t cells = 0;
+  for (std::size_t i = 0; i < row.size(); ++i) {
+    ++cells;
+    if (row[i].find('\n') == std::string_view::npos) continue;
+    char last = 0;
+    for (const char c : row[i]) {
+      if (c == delimiter) ++cells;
+      if (c == '\n' && last != '\n' && std::exchange(cells, 1) != width) return false;
+      last = c;
+    }
+  }
+  return width > 1 && cells == width;
+}
+
+bool is_mail_or_web_address(std::string_view cell) {
+  const auto at = cell.find('@', 1);
+  return cell.find("://") != std::string_view::npos || cell.find('.', at) != std::string_view::npos;
 }
 
 class table_file final : public text_source {
@@ -91,6 +113,9 @@ private:
     std::uint64_t first_short_line = 0;
     std::uint64_t header_again_line = 0;
     std::uint64_t totals_line = 0; ///< of the last row
+    std::uint64_t joined_rows = 0; ///< whose lines look like rows
+    std::pair<std::uint64_t, std::uint64_t> first_joined_lines;
+    std::string name_as_value; ///< a name of the header that its column has too
   };
 
   std::optional<std::string_view> key_cell() const {
@@ -145,6 +170,22 @@ private:
     return {};
   }
 
+  void observe_lines(const csv_rows& row) {
+    const auto last = reader().lines();
+    if (last != row.line() && lines_are_rows(row, layout_.dialect.delimiter, columns_.size()) &&
+        odd_.joined_rows++ == 0)
+      odd_.first_joined_lines = {row.line(), last};
+  }
+
+  void observe_cells(const csv_rows& row) {
+    for (std::size_t i = 0; i < std::min(row.size(), columns_.size()); ++i) {
+      const auto cell = trimmed(row[i]);
+      if (cell.empty()) continue;
+      columns_[i].observe(cell, {row.line()});
+      if (cell == layout_.names[i]) odd_.name_as_value = cell;
+    }
+  }
+
   result<void> observe_rows(const progress_sink& progress) {
     if (auto made = make_columns(); !made) return made;
     if (auto rewound = rewind(); !rewound) return rewound;
@@ -158,8 +199,8 @@ private:
       if (!more) return more.error();
       if (!*more) return {};
       const auto& row = *rows_;
-      for (std::size_t i = 0; i < std::min(row.size(), columns_.size()); ++i)
-        if (const auto cell = trimmed(row[i]); !cell.empty()) columns_[i].observe(cell, {row.line()});
+      observe_cells(row);
+      observe_lines(row);
       if (row.size() < named && odd_.short_rows++ == 0) odd_.first_short_line = row.line();
       const bool totals = is_word_for_total(row[0]) || (row.size() > 1 && is_word_for_total(row[1]));
       odd_.totals_line = totals ? row.line() : 0;
@@ -170,16 +211,35 @@ private:
   }
 
   /// Spreadsheets separate cells by semicolons where numbers have a decimal comma.
-  column::lone_point meaning_of_lone_points() const {
-    using enum column::lone_point;
-    if (std::ranges::any_of(columns_, &column::shows_decimal_comma)) return ambiguous;
-    if (layout_.dialect.delimiter == ',' || std::ranges::any_of(columns_, &column::shows_decimal_point))
-      return decimal;
-    return layout_.dialect.delimiter == ';' ? ambiguous : decimal_with_warning;
+  column::usual_mark usual_mark() const {
+    using enum column::usual_mark;
+    const bool points = std::ranges::any_of(columns_, &column::shows_decimal_point);
+    if (std::ranges::any_of(columns_, &column::shows_decimal_comma)) return points ? both : comma;
+    if (points || layout_.dialect.delimiter == ',') return point;
+    return layout_.dialect.delimiter == ';' ? comma : unknown;
   }
 
-  result<void> decide_columns() {
+  /// In a table of text no types tell the header from a record.
+  void report_header_like_record() {
+    const auto is_text = [](const column& one) { return one.type() == column_type::text; };
+    if (!layout_.has_header || given().header_line != 0 || !std::ranges::all_of(columns_, is_text)) return;
+    const auto address = std::ranges::find_if(layout_.names, is_mail_or_web_address);
+    const auto& sign = address != layout_.names.end() ? *address : odd_.name_as_value;
+    if (!sign.empty())
+      describe().warnings.push_back(to_string(place{layout_.first_line}) + " is taken for the header, but " +
+                                    in_quotes(sign) +
+                                    " looks like a value; if it is a record, add --columns A,B,C");
+  }
+
+  void report_odd_rows() {
     auto& warnings = describe().warnings;
+    if (!layout_.doubt.empty()) warnings.push_back(layout_.doubt);
+    if (odd_.joined_rows > 0)
+      warnings.push_back("quotation marks join lines that look like rows in " +
+                         counted(odd_.joined_rows, "record") + ", first lines " +
+                         std::to_string(odd_.first_joined_lines.first) + " to " +
+                         std::to_string(odd_.first_joined_lines.second) +
+                         "; if a mark is text, put its cell in quotation marks and double it");
     if (odd_.short_rows > 0)
       warnings.push_back("fewer cells than columns in " + counted(odd_.short_rows, "row") + ", first in " +
                          to_string(place{odd_.first_short_line}) + "; the last fields are left out");
@@ -189,11 +249,16 @@ private:
     if (odd_.totals_line != 0)
       warnings.push_back(to_string(place{odd_.totals_line}) +
                          " looks like a row of totals, and is stored as a record; remove it if it is none");
-    const auto point = meaning_of_lone_points();
+  }
+
+  result<void> decide_columns() {
+    report_odd_rows();
+    auto& warnings = describe().warnings;
+    const auto mark = usual_mark();
     std::string ambiguities;
     for (std::size_t i = 0; i < columns_.size(); ++i) {
       auto& one = columns_[i];
-      if (const auto decided = one.decide(point, warnings); !decided)
+      if (const auto decided = one.decide(mark, warnings); !decided)
         ambiguities += (ambiguities.empty() ? "" : "\n") + decided.error().detail;
       const auto& written = layout_.names[i];
       if (one.cells() == 0 && written.empty()) continue;
@@ -204,6 +269,7 @@ private:
                            ", and is stored as " + in_quotes(one.name()));
     }
     if (!ambiguities.empty()) return refusal(ambiguities);
+    report_header_like_record();
     whole_keys_ = whole_keys_ && key_ && columns_[*key_].type() == column_type::number;
     return {};
   }

@@ -1,6 +1,7 @@
 // Random tables, written in random dialects, are read back as the same records.
 
 #include "base/utf8.hpp"
+#include "client/import/column.hpp"
 #include "net/json/text.hpp"
 #include "tests/client/import_fixture.hpp"
 #include "tests/seed.hpp"
@@ -8,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include <random>
+#include <utility>
 
 namespace troupe::importer::import_dialects_tests {
 namespace {
@@ -160,6 +162,17 @@ private:
     return {sign + grouped + mark + fraction, sign + whole + "." + fraction};
   }
 
+  /// The first cell of a column outweighs one like 1,234, but not two.
+  cell make_decidable_number(std::size_t style, bool decisive) {
+    if (decisive) has_ambiguous_number_ = false;
+    for (;;) {
+      auto made = make_number(style, decisive);
+      const auto kind = kind_of(made.written);
+      const bool ambiguous = kind == cell_kind::point_either || kind == cell_kind::comma_either;
+      if (!ambiguous || !std::exchange(has_ambiguous_number_, true)) return made;
+    }
+  }
+
   cell make_date(std::size_t style, bool decisive) {
     const std::vector<std::string> months{"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                           "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
@@ -181,7 +194,7 @@ private:
   }
 
   cell make_cell(std::size_t type, std::size_t style, bool decisive) {
-    if (type == 0) return make_number(style, decisive);
+    if (type == 0) return make_decidable_number(style, decisive);
     if (type == 1) return make_date(style, decisive);
     if (type == 2 && (decisive || one_in(2))) return {any_of({"true", "TRUE", "Yes"}), "true"};
     if (type == 2) return {any_of({"false", "False", "no"}), "false"};
@@ -191,6 +204,7 @@ private:
   }
 
   std::mt19937_64 random_;
+  bool has_ambiguous_number_ = false;
 };
 
 void expect_same_records(std::string (table_maker::*write)(const table&), int tables) {

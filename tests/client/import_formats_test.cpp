@@ -105,6 +105,18 @@ TEST(import_types, two_readings_are_refused_until_a_type_is_given) {
   EXPECT_THAT(values_of({"1"}, typed("u=number")), HasSubstr("no column is named \"u\"; there are \"v\""));
 }
 
+TEST(import_types, a_typing_mistake_does_not_decide_the_decimal_mark) {
+  EXPECT_THAT(values_of({"1,234", "2,500", "12,000", "1,000", "12,34"}),
+              AllOf(HasSubstr("\"12,34\" in line 6"), HasSubstr("--type v=number")));
+  EXPECT_THAT(values_of({"1.234", "2.500", "12,34"}), HasSubstr("\"12,34\" in line 4"));
+  EXPECT_THAT(read_text("v;w\n1.234;x\n2.500;x\n12.34;x\n").refusal, HasSubstr("\"12.34\" in line 4"));
+  EXPECT_EQ(values_of({"1.234", "2.345", "3.5"}), "1.234|2.345|3.5|");
+  EXPECT_EQ(values_of({"1,234", "2,500", "3.5"}), "1234|2500|3.5|");
+  EXPECT_EQ(values_of({"1.234", "2.500", "1.000,5"}), "1234|2500|1000.5|");
+  for (const auto* table : {"v;w\n1,234;x\n2,345;x\n3,5;x\n", "v\tw\n1,234\t1,5\n2,345\t2\n3,5\t3\n"})
+    EXPECT_THAT(read_text(table).records, testing::Contains(HasSubstr(R"({"v":1.234,)"))) << table;
+}
+
 TEST(import_types, the_last_cell_of_a_long_column_counts) {
   texts cells(5'000, "03/04/2024");
   cells.emplace_back("04/13/2024");
@@ -123,7 +135,7 @@ TEST(import_tables, finds_the_header) {
   const std::string table = "id,name,n\n1,a,5\n2,b,6\n";
   for (const std::string above :
        {"", "Films\n", "Films; all, by name\n\n", "Films,,\n,,\n", "sep=,\n", "Exported,2024-03-19\nBy,Ada\n",
-        "By:,Ada,\n", ",Details,\n", "# by x, y, z\n# two\n"}) {
+        "By:,Ada,\n", ",Details,\n", "# by x, y, z\n# two\n", "Sales report,Q1 2024,draft\n\n"}) {
     const auto read = read_text(above + table);
     EXPECT_THAT(read.records, ElementsAre(R"(1 {"id":1,"name":"a","n":5})", R"(2 {"id":2,"name":"b","n":6})"))
         << above << read.refusal;
@@ -135,6 +147,27 @@ TEST(import_tables, finds_the_header) {
   EXPECT_THAT(read_text(",a\n0,x\n").records, ElementsAre(R"(1 {"column_1":0,"a":"x"})"));
   EXPECT_THAT(read_text("a,b\nc,d\ne,f\n", {.header_line = 2}).records,
               ElementsAre(R"(1 {"c":"e","d":"f"})"));
+}
+
+TEST(import_tables, a_doubtful_header_is_reported) {
+  for (const auto* table :
+       {"name\nSmith, Ada\nJones, Bob\nMiller, Cy\n", "name,,,\nAda,Paris,x,y\nBob,Rome,u,v\n",
+        "name,size,w\nAda,small,x\n\nBob,large,y\nCy,5,z\n"})
+    EXPECT_THAT(read_text(table).warnings,
+                AllOf(HasSubstr("\"name\" in line 1"), HasSubstr("--header-line 1")));
+  const std::string table = "name,city,land\nAda,Paris,France\nBob,Rome,Italy\n";
+  EXPECT_THAT(read_text("Sales report,Q1 2024,draft\n\n" + table).warnings, HasSubstr("--header-line 3"));
+  EXPECT_EQ(read_text("People\n\n" + table).warnings, "");
+  EXPECT_EQ(read_text("People\n" + table, {.header_line = 2}).warnings, "");
+  EXPECT_THAT(read_text("Ada,Paris\nBob,Paris\n").warnings, HasSubstr("\"Paris\" looks like a value"));
+  EXPECT_THAT(read_text("Ada,a@example.com\nBob,b@example.com\n").warnings, HasSubstr("--columns"));
+}
+
+TEST(import_tables, rows_between_stray_quotation_marks_are_reported) {
+  for (const auto* table : {"id\tv\n1\t\"said hi\n2\tx\n3\theight 5\"\n4\ty\n",
+                            "id,v,w\n1,\"said hi,a\n2,x,b\n3,height 5\",c\n4,y,d\n"})
+    EXPECT_THAT(read_text(table).warnings, HasSubstr("lines 2 to 4")) << table;
+  EXPECT_EQ(read_text("id,v\n1,\"Dear Ada,\nhello\"\n2,\"a\nb\"\n").warnings, "");
 }
 
 TEST(import_tables, line_breaks_in_cells_do_not_favour_another_delimiter) {

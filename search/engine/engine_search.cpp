@@ -2,6 +2,7 @@
 #include "search/engine/engine_impl.hpp"
 #include "search/engine/passage_snippet.hpp"
 #include "search/text/highlighter.hpp"
+#include "search/text/known_fields.hpp"
 #include "search/words/query_parser.hpp"
 
 #include <algorithm>
@@ -20,6 +21,17 @@ bool wants_vectors(const search_request& request) {
 
 search_result bad_syntax(std::string part, const query_problem& what) {
   return bad_search(std::move(part), what.detail, what.begin, what.end);
+}
+
+/// `value is null` is three words if no value has such a field. The parser has marked them with its name.
+void drop_conditions_without_field(query_node& filter, const known_fields& known) {
+  if (filter.tag == query_node::type::any_of) {
+    const auto& words = filter.children.back();
+    if (words.tag == query_node::type::all_of && !words.text.empty() && !known.contains_path(words.text))
+      filter.children.erase(filter.children.begin());
+  }
+  for (auto& child : filter.children)
+    drop_conditions_without_field(child, known);
 }
 
 } // namespace
@@ -106,6 +118,7 @@ std::optional<search_result> engine::impl::parse(plan& p) const {
     auto filter = parse_filter(request.filter, text->words(), &p.filter_words);
     if (auto wrong = std::get_if<query_problem>(&filter)) return bad_syntax("filter", *wrong);
     p.filter = std::get<query_node>(std::move(filter));
+    drop_conditions_without_field(*p.filter, {text->inverted(), p.view});
     p.within = text->matches(p.matching(*p.filter));
   }
   if (text && !request.sort.empty())

@@ -1,9 +1,11 @@
 // Warnings about names in a search that were probably meant otherwise.
 
+#include "base/ascii.hpp"
 #include "base/utf8.hpp"
 #include "search/engine/engine_impl.hpp"
 #include "search/text/known_fields.hpp"
 #include "search/words/query_lexer.hpp"
+#include "search/words/query_scanner.hpp"
 
 #include <algorithm>
 
@@ -13,6 +15,19 @@ namespace {
 
 /// Of one answer: each may be compared with all names of fields.
 constexpr std::size_t search_warnings_max = 8;
+
+bool names_a_field(const query_node& tree) {
+  return !tree.field.empty() || std::ranges::any_of(tree.children, names_a_field);
+}
+
+/// What was probably meant by a string that no value has. Empty: it has no sign of another language.
+std::string_view advice_for_string(std::string_view text) {
+  if (text.find_first_of("|,") != std::string_view::npos)
+    return "one of several is written as colour IN [red, blue]";
+  if (text.find_first_of("*~") != std::string_view::npos)
+    return "write name:word for a word in a field, and name:begin* for the beginning of one";
+  return query_scanner{text, 0}.at_quote() ? "its quotation mark has no partner" : "";
+}
 
 class warning_list {
 public:
@@ -41,6 +56,45 @@ public:
       out_.push_back(begin + "as an operator it is written in capitals");
     else if (known_.contains(word))
       out_.push_back(begin + "for the field write " + word + "=VALUE or has:" + word);
+    else if (word.starts_with('!') && is_field_name(word.substr(1)))
+      out_.push_back(begin + "write name=false for a boolean, -has:name for a missing field, and -word to "
+                             "exclude a word");
+  }
+
+  /// `where price>5 limit 1`
+  void check_clauses(const std::vector<std::string>& words) {
+    for (std::size_t i = 0; i < words.size(); ++i) {
+      const auto is = [&](std::size_t at, std::string_view clause) {
+        return at < words.size() && ascii::equal_ignoring_case(words[at], clause);
+      };
+      const bool is_clause =
+          is(i, "where") || is(i, "limit") || is(i, "offset") || (is(i, "order") && is(i + 1, "by"));
+      if (is_clause && is_first("clause", {}))
+        out_.push_back("filter: " + shown(words[i]) +
+                       " is looked for as a word; a filter has only conditions, such as price<20 colour=red, "
+                       "and sort, limit and offset are parameters of their own");
+    }
+  }
+
+  /// `colour=red|blue`, `name=Spi*`, and `value is null` without its condition. finds(node): whether a
+  /// readable value matches.
+  template <class Finds>
+  void check_conditions(const query_node& tree, const Finds& finds) {
+    if (tree.tag == query_node::type::any_of && tree.children.size() == 1 &&
+        is_first("words", tree.children.front().text))
+      out_.push_back("filter: " + shown(tree.children.front().text) +
+                     " and what follows are looked for as words; a condition is written in capitals, as in "
+                     "name IS NULL");
+    for (const auto& child : tree.children)
+      check_conditions(child, finds);
+    const auto advice = tree.tag == query_node::type::keyword ? advice_for_string(tree.text) : "";
+    if (advice.empty()) return;
+    auto equal = tree;
+    equal.op = query_node::comparison::equal;
+    equal.negated = false;
+    if (!finds(equal) && is_first("string", tree.text))
+      out_.push_back("filter: no value has the whole string " + shown(tree.text) + " in " +
+                     shown(tree.field) + "; " + std::string{advice});
   }
 
   std::vector<std::string> take() { return std::move(out_); }
@@ -77,8 +131,15 @@ std::vector<std::string> engine::impl::warnings(const plan& p) const {
     for (const auto& field : p.fields)
       list.check_field("fields", field.name);
   if (by_words && p.query && request.syntax == search_syntax::query) list.check_fields("q", *p.query);
+  if (!p.filter) return list.take();
   for (const auto& word : p.filter_words)
     list.check_word(word);
+  if (names_a_field(*p.filter)) list.check_clauses(p.filter_words);
+  list.check_conditions(*p.filter, [&](const query_node& wanted) {
+    auto ask = p.matching(wanted);
+    ask.within = nullptr;
+    return !text->matches(ask).empty();
+  });
   return list.take();
 }
 

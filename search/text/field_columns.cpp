@@ -26,6 +26,21 @@ bool holds(query_node::comparison op, const T& left, const T& right) {
   return false;
 }
 
+/// Compares the time that a text spells with that of the node.
+bool holds_for_time(const query_node& node, std::string_view text) {
+  const auto time = parse_rfc3339(text);
+  if (!time) return node.op == query_node::comparison::not_equal;
+  if (const auto rounded = static_cast<double>(*time); rounded != node.number.nearest)
+    return holds(node.op, rounded, node.number.nearest);
+  // Sorting knows all digits.
+  const doc_id both[]{0, 1};
+  sort_column exact{both, false};
+  exact.add_string(0, text);
+  exact.add_string(1, node.text);
+  const auto order = exact.compare(0, 1);
+  return holds(node.op, std::is_gt(order), std::is_lt(order));
+}
+
 template <class T>
 struct value_count {
   T value;
@@ -162,11 +177,7 @@ void field_columns::matches(const slot_table& slots, field_number f, const query
     std::unordered_map<term_id, bool> known;
     scan(c.keywords, [&](term_id v) {
       const auto [at, is_new] = known.try_emplace(v, false);
-      if (is_new) {
-        const auto time = parse_rfc3339(keywords_.text(v));
-        at->second = time ? holds(node.op, static_cast<double>(*time), node.number.nearest)
-                          : node.op == query_node::comparison::not_equal;
-      }
+      if (is_new) at->second = holds_for_time(node, keywords_.text(v));
       return at->second;
     });
     break;

@@ -31,10 +31,22 @@ std::string sortable_time(std::int64_t microseconds_since_1970) {
   return out;
 }
 
+/// The digits of a time beyond the microseconds, without zeros at their end.
+std::string_view finer_digits(std::string_view time) {
+  constexpr std::size_t microsecond_digits = 6;
+  const auto mark = time.find_first_of(".,");
+  if (mark == std::string_view::npos) return {};
+  auto digits = time.substr(mark + 1);
+  digits = digits.substr(0, digits.find_first_not_of("0123456789"));
+  digits.remove_prefix(std::min(digits.size(), microsecond_digits));
+  return digits.substr(0, digits.find_last_not_of('0') + 1);
+}
+
 } // namespace
 
 void sort_column::add_string(doc_id d, std::string_view value) {
-  if (const auto time = parse_rfc3339(value)) value = times_.emplace_back(sortable_time(*time));
+  if (const auto time = parse_rfc3339(value))
+    value = times_.emplace_back(sortable_time(*time).append(finer_digits(value)));
   add(d, {kind::string, 0, value});
 }
 

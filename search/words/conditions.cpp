@@ -7,6 +7,8 @@
 #include "search/words/foreign_syntax.hpp"
 #include "search/words/query_scanner.hpp"
 
+#include <algorithm>
+#include <array>
 #include <cmath>
 #include <optional>
 #include <utility>
@@ -153,7 +155,7 @@ private:
     return done();
   }
 
-  /// `colour: red` is about a field in values that have it, and two words in the others.
+  /// `colour: red` is about a field, or two words of a text.
   condition words_or_punctuation(const lexeme& value) {
     const bool begins_another = value.text.find_first_of("=<>:") != std::string::npos ||
                                 (value.text.starts_with('-') && !is_json_number(value.text)) ||
@@ -165,8 +167,6 @@ private:
     out_.open();
     write_match(value);
     out_.either();
-    out_.minus();
-    out_.has();
     out_.add(std::move(name));
     out_.add(value);
     out_.close();
@@ -371,6 +371,49 @@ private:
   bool in_filter_;
 };
 
+/// `in` is behind a name.
+bool at_lowercase_predicate(query_scanner in) {
+  return std::ranges::any_of(std::array{"IS", "IN", "BETWEEN", "NOT"}, [&](const char* word) {
+    return query_scanner{in}.take_any_case(word) && !query_scanner{in}.take_capitals(word);
+  });
+}
+
+/// All words that `in` has left, as lexemes that the parser cannot refuse. None if they are a long list.
+std::vector<lexeme> as_plain_words(query_scanner in) {
+  constexpr std::size_t words_max = 16;
+  std::vector<lexeme> words;
+  while (words.size() <= words_max) {
+    if (in.take("(") || in.take(")")) continue;
+    auto word = in.value();
+    if (!word) return words;
+    const std::string_view text = word->text;
+    const bool is_prefix = text.size() > 1 && text.ends_with('*') &&
+                           std::ranges::all_of(text.substr(0, text.size() - 1), ascii::is_letter);
+    if (!is_prefix) word->tag = lexeme::type::quoted;
+    words.push_back(*std::move(word));
+  }
+  return {};
+}
+
+/// `made in (china)` is `(made=china OR -has:made made in china)`. This OR is `loose`: the parser marks its
+/// node, so that a search can drop the condition if no value has the field.
+std::vector<lexeme> condition_or_words(std::vector<lexeme> read, const lexeme& name, std::string_view text) {
+  const auto end = read.back().end;
+  auto words = as_plain_words({text.substr(0, end), name.begin});
+  if (words.empty()) return read;
+  condition_writer out{name, name.begin};
+  out.open();
+  for (auto& one : read)
+    out.add(std::move(one));
+  out.add({lexeme::type::either, "OR", name.begin, end, true});
+  out.minus();
+  out.has();
+  for (auto& one : words)
+    out.add(std::move(one));
+  out.close();
+  return out.take(end);
+}
+
 } // namespace
 
 condition read_condition(std::string_view text, std::size_t at, bool in_filter) {
@@ -386,7 +429,10 @@ condition read_condition(std::string_view text, std::size_t at, bool in_filter) 
   }
   auto name = in.name();
   if (!name) return no_condition{};
-  return condition_reader{in, *std::move(name), begin, in_filter}.after_name();
+  auto read = condition_reader{in, *name, begin, in_filter}.after_name();
+  if (auto* lexemes = std::get_if<std::vector<lexeme>>(&read); lexemes && at_lowercase_predicate(in))
+    return condition_or_words(std::move(*lexemes), *name, text);
+  return read;
 }
 
 } // namespace troupe::search

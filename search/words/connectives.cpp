@@ -10,7 +10,7 @@ class connective_marker {
 public:
   connective_marker(std::vector<lexeme>& all, bool in_filter) : all_(all), in_filter_(in_filter) {}
 
-  std::optional<query_problem> run() {
+  void run() {
     for (std::size_t i = 0; all_[i].tag != type::end; ++i) {
       if (!is_free_word(i)) continue;
       auto& one = all_[i];
@@ -24,13 +24,8 @@ public:
         if (follows_condition(i) && begins_condition(i + 1)) one.tag = type::either;
       } else if (negates(i)) {
         one.tag = type::without;
-      } else if (text == "!" && in_filter_ && all_[i + 1].tag == type::word && touches_next(i)) {
-        return query_problem{"! stands in front of a comparison or parentheses. Write in_stock=false for a "
-                             "boolean, -has:name for a missing field, and -word to exclude a word.",
-                             one.begin, all_[i + 1].end};
       }
     }
-    return std::nullopt;
   }
 
 private:
@@ -93,7 +88,8 @@ private:
 } // namespace
 
 std::optional<query_problem> mark_connectives(std::vector<lexeme>& lexemes, bool in_filter) {
-  return connective_marker{lexemes, in_filter}.run();
+  connective_marker{lexemes, in_filter}.run();
+  return std::nullopt;
 }
 
 } // namespace troupe::search

@@ -142,6 +142,7 @@ leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& val
   if (const auto time = bare || ordered ? parse_rfc3339(value.text) : std::nullopt) {
     node.tag = type::time;
     node.number = static_cast<double>(*time);
+    node.text = value.text; // it may be finer than a microsecond
     return node;
   }
   if (ordered)

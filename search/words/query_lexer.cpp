@@ -84,7 +84,7 @@ private:
     // The value of a comparison is read as one word, signs and colons included.
     const bool value = last_is(type::compare);
     const char c = text_[at_];
-    if (has_conditions_ && !value && !last_is(type::colon)) {
+    if (has_conditions_ && !value && !last_is(type::colon) && field_depth_ == 0) {
       auto read = read_condition(text_, at_, is_filter_);
       if (auto* wrong = std::get_if<query_problem>(&read); wrong != nullptr && is_filter_)
         return std::move(*wrong);
@@ -101,6 +101,8 @@ private:
     }
     if (c == '"') return read_quoted();
     if (c == '(' || c == ')') {
+      if (c == '(' && (field_depth_ > 0 || last_is(type::colon))) ++field_depth_;
+      if (c == ')' && field_depth_ > 0) --field_depth_;
       ++at_;
       add(c == '(' ? type::open : type::close, begin);
       return std::nullopt;
@@ -142,7 +144,11 @@ private:
   /// Whether the next character is no part of the word behind it: `!price<5`, `+title:fox`, not `!important`.
   bool is_sign_before_item() const {
     query_scanner in{text_, at_ + 1};
-    return in.name() && (is_filter_ || binds_at(in.at()) || !in.comparison().empty());
+    const auto name = in.name();
+    if (!name) return false;
+    if (binds_at(in.at()) || !in.comparison().empty()) return true;
+    return is_filter_ && (text_[at_] == '+' || name->tag == type::quoted ||
+                          !std::holds_alternative<no_condition>(read_condition(text_, at_ + 1, true)));
   }
 
   template <class Stop>
@@ -208,6 +214,7 @@ private:
   bool is_filter_;
   bool has_conditions_;
   std::size_t at_ = 0;
+  std::size_t field_depth_ = 0; ///< of parentheses in `title:(...)`, which has only words
   std::vector<lexeme> out_;
 };
 

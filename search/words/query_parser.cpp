@@ -85,12 +85,14 @@ private:
 
   parsed read_any(std::size_t depth) {
     std::vector<query_node> ways;
+    bool or_words = false;
     while (true) {
       auto way = read_all(depth);
       if (!way) return std::nullopt;
       ways.push_back(std::move(*way));
       if (now().tag != type::either) break;
       const auto op = now();
+      or_words = op.loose;
       ++at_;
       if (at_end_of_group() || at_operator()) return fail_between(op);
     }
@@ -101,6 +103,8 @@ private:
     if (rest == ways.begin()) return std::move(ways.front());
     ways.erase(rest, ways.end());
     if (ways.size() == 1) return std::move(ways.front());
+    // The words of `name is null` begin with -has:name, and have the name as their `text`.
+    if (auto& words = ways.back(); or_words) words.text = words.children.front().field;
     return counted(group(node_type::any_of, std::move(ways), begin, end), 1);
   }
 

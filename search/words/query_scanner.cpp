@@ -156,11 +156,11 @@ void query_scanner::skip_bare(std::string_view stops) {
 std::optional<lexeme> query_scanner::value(std::string_view stops) {
   auto ahead = *this;
   ahead.skip_space();
-  if (ahead.at_quote()) {
-    auto found = ahead.quoted();
-    if (found) at_ = ahead.at_;
+  if (auto found = ahead.quoted()) {
+    at_ = ahead.at_;
     return found;
   }
+  // Other marks than " are text if they have no partner: 'til
   const auto begin = ahead.at_;
   const auto is_time = [&] { return parse_rfc3339(text_.substr(begin, ahead.at_ - begin)).has_value(); };
   ahead.skip_bare(stops);

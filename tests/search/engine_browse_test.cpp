@@ -132,6 +132,25 @@ TEST_F(engine_browse, warns_of_unknown_fields) {
   EXPECT_EQ(warnings("a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1").size(), 8U);
 }
 
+TEST_F(engine_browse, warns_of_other_languages_that_are_valid_filters) {
+  put_json(shop, "d", R"({"name":"x|y*"})", 4);
+  for (const auto& [filter, says] : {std::pair{"where price>5", "price<20 colour=red"},
+                                     {"price>5 LIMIT 1", "parameters"},
+                                     {"name=~owl", "name:word"},
+                                     {"name=ow*", "name:begin*"},
+                                     {"name=owl|hat", "IN [red, blue]"},
+                                     {"name!=owl,hat", "IN [red, blue]"},
+                                     {"name='owl", "no partner"},
+                                     {"!new", "name=false"}})
+    EXPECT_THAT(warnings(filter), ElementsAre(HasSubstr(says))) << filter;
+  EXPECT_THAT(warnings("prize is null"), ElementsAre(HasSubstr("did you mean"), HasSubstr("IS NULL")));
+  for (const auto* filter : {"name=x|y* price=5", "speed limit", "price is null", "author is null"})
+    EXPECT_THAT(warnings(filter), IsEmpty()) << filter;
+  const key_ranges readable{{"a"}};
+  EXPECT_THAT(warnings("name=x|y*", &readable), ElementsAre(HasSubstr("whole string")));
+  EXPECT_THAT(warnings("author is null", &readable), ::testing::Contains(HasSubstr("as words")));
+}
+
 TEST_F(engine_browse, warns_as_if_there_were_only_the_readable_keys) {
   const key_ranges readable{{"a"}};
   EXPECT_THAT(warnings("author.born=1 has:author author.borm=1 author.born", &readable),

@@ -63,7 +63,12 @@ protected:
     }
   }
 
-  const std::map<std::string, std::string> values{
+  void add(const std::string& key, const std::string& json) {
+    values[key] = json;
+    put_json(shop, key, json, 1);
+  }
+
+  std::map<std::string, std::string> values{
       {"a", R"({"colour":"red","price":5,"new":true,"tags":["x","y"],"zip":"12345","by":"O'Brien","t":-5,
                 "made":"2024-03-09 10:00:00+00","in stock":1})"},
       {"b", R"({"colour":"blue","price":20,"new":false,"tags":["y"],"zip":12345,"t":5,"flag":"TRUE",
@@ -228,6 +233,45 @@ TEST_F(filter_spellings, that_were_right_before) {
                {"price <= 20 light", "c"}});
 }
 
+TEST_F(filter_spellings, that_are_also_sentences_find_them) {
+  add("e", R"({"text":"this is true: value is null, key not in (cache), timeout between 1 and 5"})");
+  add("f", R"({"text":"error: timeout !important","error":"E5","band":"'til"})");
+  expect_keys({{"made in (china)", "d"},
+               {"made in (chin*)", "d"},
+               {"made IN (china)", ""},
+               {"this is true", "e"},
+               {"timeout between 1 and 5", "e"},
+               {"text:(value is null)", "e"},
+               {"text:(error: timeout) band='til", "f"},
+               {"error: timeout", "f"},
+               {"!important", "f"},
+               {"-!important", "abcde"},
+               {"!colour is null", "abc"},
+               {"colour in ('*a=b~', red)", "a"},
+               {"value IS NULL", "abcdef"},
+               {"price is null", "def"}});
+  // A watch cannot know that no value has these fields.
+  EXPECT_EQ(searched("value is null"), "e");
+  EXPECT_EQ(searched("key not in (cache) OR price=5"), "ae");
+  EXPECT_EQ(searched("-(value is null)"), "abcdf");
+  EXPECT_EQ(watched("value is null"), "abcdef");
+}
+
+TEST_F(filter_spellings, of_times_keep_all_digits) {
+  add("e", R"({"at":"2024-03-01T00:00:00.1234568Z"})");
+  add("f", R"({"at":"2024-03-01T01:00:00.123456700+01:00"})");
+  add("g", R"({"at":"2024-03-01T00:00:00.123456Z"})");
+  expect_keys({{"at=2024-03-01T00:00:00.1234567Z", "f"},
+               {"at!=2024-03-01T00:00:00.1234567Z", "eg"},
+               {"at>2024-03-01T00:00:00.1234567Z", "e"},
+               {"at<=2024-03-01T00:00:00.1234567Z", "fg"},
+               {"at=2024-03-01T00:00:00.123456000Z", "g"}});
+  search_request ask;
+  ask.filter = "has:at";
+  ask.sort = "at";
+  EXPECT_EQ(keys_of(answer_of(shop, ask)), (keys{"g", "f", "e"}));
+}
+
 TEST_F(filter_spellings, without_an_equal_are_refused_with_ours) {
   const std::vector<spelling> table{{"colour LIKE 'r%'", "name:begin*"},
                                     {"colour not like \"%e\"", "name:begin*"},
@@ -245,7 +289,6 @@ TEST_F(filter_spellings, without_an_equal_are_refused_with_ours) {
                                     {"'x' in tags", "tags=\"red\""},
                                     {"tags IS EMPTY", "-has:name"},
                                     {"tags IS NOT EMPTY", "-has:name"},
-                                    {"!new", "in_stock=false"},
                                     {"price=>5", ">="},
                                     {"price>1 AND <5", "price>1 AND price<5"},
                                     {"price>1 and <5", "price>1 AND price<5"},
@@ -258,7 +301,7 @@ TEST_F(filter_spellings, without_an_equal_are_refused_with_ours) {
                                     {"colour IN (light blue)", "IN [red, \"light blue\"]"},
                                     {"colour BETWEEN a AND c", "price>=1 price<=5"},
                                     {"colour:[a TO c]", "with a number"},
-                                    {"colour='red", "no partner"},
+                                    {"colour=\"red", "no partner"},
                                     {"colour=red ||", "stands between"},
                                     {"made>'2024-03-01'::date", "A condition ends here"},
                                     {"made>2024-03-01T12:00:00 01:00", "%2B"},

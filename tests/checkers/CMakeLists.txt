@@ -1,7 +1,7 @@
 # Judges histories of what clients did; knows nothing of the code that it judges but how errors are told.
 add_library(troupe_checkers STATIC
   accounts.cpp check.cpp component.cpp counters.cpp final_reads.cpp history.cpp history_text.cpp linearizability.cpp lists.cpp order_search.cpp
-  range_counts.cpp revisions.cpp searches.cpp timeline.cpp)
+  range_counts.cpp range_reads.cpp revisions.cpp searches.cpp timeline.cpp)
 target_link_libraries(troupe_checkers PUBLIC troupe::base PRIVATE troupe_warnings)
 add_library(troupe::checkers ALIAS troupe_checkers)
 

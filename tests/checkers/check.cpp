@@ -1,5 +1,6 @@
 #include "tests/checkers/check.hpp"
 #include "tests/checkers/counters.hpp"
+#include "tests/checkers/range_reads.hpp"
 
 #include <algorithm>
 #include <string>
@@ -55,8 +56,8 @@ void report::merge(report other) {
 }
 
 report check_all(const history& recorded, const check_limits& limits) {
-  const auto h = with_sums(recorded);
   report r;
+  const auto h = with_range_reads(with_sums(recorded), r);
   check_recording(h, r);
   r.merge(check_final_reads(h));
   r.merge(check_accounts(h));

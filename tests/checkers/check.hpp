@@ -17,7 +17,7 @@ struct check_limits {
   std::size_t states_max = 4'000'000;
 };
 
-/// All states that get, put, erase, cas, txn, transfer, snapshot, and final_read have read are explained by
+/// All states that operations on keys, other than lists, searches and counts, have read are explained by
 /// one order of all operations that respects real time (strict serializability). The search is that of Wing
 /// and Gong with the remembered states of Lowe, "Testing for linearizability" (2017). Because linearizability
 /// is local (Herlihy and Wing 1990), keys that no operation ties together are checked separately. Revisions
@@ -52,8 +52,9 @@ report check_revisions(const history& h);
 /// a known revision may have come at any. check_revisions() sees to it that R is recent enough.
 report check_range_counts(const history& h);
 
-/// Runs all of the above on the history with_sums(). Also reports, as a violation of the rule "history", what
-/// no client can have recorded: a client with two operations at once, or a return before its call.
+/// Runs all of the above on the history with_sums() and with_range_reads(). Also reports, as a violation of
+/// the rule "history", what no client can have recorded: a client with two operations at once, or a return
+/// before its call.
 report check_all(const history& h, const check_limits& limits = {});
 
 /// The report as text: the verdict, the findings, and the operations of each.

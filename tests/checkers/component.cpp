@@ -231,7 +231,7 @@ std::vector<std::uint64_t> known_revisions(const history& h) {
 
 bool agrees(const step& s, const key_state& state) {
   for (const auto& c : s.reads)
-    if (state[c.key] != c.value) return false;
+    if (!is_held(c, state[c.key])) return false;
   return std::all_of(s.expected.begin(), s.expected.end(),
                      [&](const step_cell& c) { return is_held(c, state[c.key]); }) == s.matched;
 }

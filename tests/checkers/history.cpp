@@ -59,6 +59,12 @@ std::string_view to_string(operation_kind kind) {
   case operation_kind::count: return "count";
   case operation_kind::past_count: return "past_count";
   case operation_kind::final_read: return "final";
+  case operation_kind::exchange: return "exchange";
+  case operation_kind::take: return "take";
+  case operation_kind::take_range: return "take_range";
+  case operation_kind::range: return "range";
+  case operation_kind::nested: return "nested";
+  case operation_kind::read_txn: return "read_txn";
   }
   return "?";
 }
@@ -196,6 +202,9 @@ std::string describe(const operation& op) {
   if (!op.matched) out.append(" (did not hold)");
   add_cells(out, "writes", op.writes, " = ");
   add_cells(out, "reads", op.reads, " is ");
+  if (op.shape.limit != 0) out.append(" limit ").append(std::to_string(op.shape.limit));
+  if (op.shape.reverse) out.append(" reverse");
+  if (op.shape.more) out.append(" and more");
   if (is_count(op.kind)) out.append(" is ").append(std::to_string(op.count));
   if (op.kind == operation_kind::list) out.append(" with ").append(std::to_string(op.elements.size()));
   for (const auto& element : op.elements) {

@@ -36,11 +36,18 @@ enum class operation_kind {
   count,       ///< linearizable: the number of keys under the prefix `word`
   past_count,  ///< the same at a revision that the client chose
   final_read,  ///< a node's whole state under a prefix when all faults are healed and all clients have ended
+  exchange,    ///< a put that reads the previous value
+  take,        ///< an erase that reads the previous value
+  take_range,  ///< an erase_range that reads the previous values
+  range,       ///< a txn that reads the prefix `word` after its writes; `reads` are the items as answered
+  nested,      ///< a txn whose compares and writes are spread over nested ones; reads if they do not hold
+  read_txn,    ///< a txn that compares and reads, and writes in neither branch
 };
 std::string_view to_string(operation_kind kind);
 /// Whether the answer tells if anything was deleted (operation::matched), and so took a revision.
 constexpr bool is_erase(operation_kind kind) {
-  return kind == operation_kind::erase || kind == operation_kind::erase_range;
+  return kind == operation_kind::erase || kind == operation_kind::erase_range ||
+         kind == operation_kind::take || kind == operation_kind::take_range;
 }
 constexpr bool is_count(operation_kind kind) {
   return kind == operation_kind::count || kind == operation_kind::past_count;
@@ -58,9 +65,19 @@ struct cell {
   std::string key{};
   std::optional<std::string> value{}; ///< none: absent, or deleted
   std::uint64_t revision = 0;         ///< of reads: the mod revision; 0: not known, or absent
-  bool anything = false;              ///< of expected: any value matches, but the key has to be present
+  bool anything = false;              ///< of expected, and of a range of keys only: present, with any value
 
   friend bool operator==(const cell&, const cell&) = default;
+};
+
+/// How a range was read.
+struct range_shape {
+  std::uint32_t limit = 0; ///< 0: none
+  bool reverse = false;
+  bool keys_only = false;
+  bool more = false; ///< of the answer: the limit left keys out
+
+  friend bool operator==(const range_shape&, const range_shape&) = default;
 };
 
 /// Times may have any unit. An operation precedes another when it returned before the other was called; equal
@@ -78,10 +95,11 @@ struct operation {
   std::vector<cell> reads;           ///< of a search the hits, without values
   std::string key;                   ///< of increment, append and list
   std::vector<std::string> elements; ///< of list
-  /// Of append the element, of search the word, of erase_range, counts and final_read the prefix.
+  /// Of append the element, of search the word, of ranges, counts and final_read the prefix.
   std::string word;
   std::string node;        ///< the node that was asked; may be empty, except for final_read
   std::uint64_t count = 0; ///< of count and past_count
+  range_shape shape;       ///< of range
 
   friend bool operator==(const operation&, const operation&) = default;
 };

@@ -13,8 +13,15 @@ constexpr std::array kinds{
     operation_kind::erase_range, operation_kind::cas,        operation_kind::txn,
     operation_kind::transfer,    operation_kind::snapshot,   operation_kind::increment,
     operation_kind::append,      operation_kind::list,       operation_kind::search,
-    operation_kind::count,       operation_kind::past_count, operation_kind::final_read};
+    operation_kind::count,       operation_kind::past_count, operation_kind::final_read,
+    operation_kind::exchange,    operation_kind::take,       operation_kind::take_range,
+    operation_kind::range,       operation_kind::nested,     operation_kind::read_txn};
 constexpr std::array outcomes{outcome_kind::ok, outcome_kind::failed, outcome_kind::unknown};
+
+constexpr std::array<std::pair<std::string_view, bool range_shape::*>, 3> shape_flags{
+    {{"reverse", &range_shape::reverse},
+     {"keys_only", &range_shape::keys_only},
+     {"more", &range_shape::more}}};
 
 bool stands_for_itself(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '.' ||
@@ -125,6 +132,9 @@ bool parse_hit(std::string_view text, cell& out) {
 /// Reads one of the words after the fixed ones.
 bool parse_detail(std::string_view word, operation& op) {
   if (word == "unmatched") return std::exchange(op.matched, false);
+  const bool is_range = op.kind == operation_kind::range;
+  for (const auto& [name, flag] : shape_flags)
+    if (word == name) return is_range && !std::exchange(op.shape.*flag, true);
   if (word.size() < 2 || word[1] != ':') return false;
   const auto rest = word.substr(2);
   cell c;
@@ -138,7 +148,7 @@ bool parse_detail(std::string_view word, operation& op) {
     op.writes.push_back(std::move(c));
     return true;
   case 'r':
-    if (!parse_cell(rest, c) || c.anything || op.kind == operation_kind::search) return false;
+    if (!parse_cell(rest, c) || (c.anything && !is_range) || op.kind == operation_kind::search) return false;
     op.reads.push_back(std::move(c));
     return true;
   case 'h':
@@ -149,6 +159,7 @@ bool parse_detail(std::string_view word, operation& op) {
   case 'q': return op.word.empty() && parse_escaped(rest, op.word);
   case 'n': return op.node.empty() && parse_escaped(rest, op.node);
   case 't': return is_count(op.kind) && op.count == 0 && parse_number(rest, op.count);
+  case 'l': return is_range && op.shape.limit == 0 && parse_number(rest, op.shape.limit);
   case 'e': return op.kind == operation_kind::list && parse_escaped(rest, op.elements.emplace_back());
   default: return false;
   }
@@ -197,6 +208,9 @@ std::string format_operation(const operation& op) {
     add_word(out, " e:", element);
   if (!op.word.empty()) add_word(out, " q:", op.word);
   if (op.count != 0) out.append(" t:").append(std::to_string(op.count));
+  if (op.shape.limit != 0) out.append(" l:").append(std::to_string(op.shape.limit));
+  for (const auto& [name, flag] : shape_flags)
+    if (op.shape.*flag) out.append(" ").append(name);
   if (!op.node.empty()) add_word(out, " n:", op.node);
   out += '\n';
   return out;

@@ -17,8 +17,9 @@
 //   h:KEY          hit of a search; h:KEY@REVISION
 //   k:KEY          key of increment, append and list
 //   e:ELEMENT      element of list, in order
-//   q:WORD         element of append, word of search, prefix of erase_range, counts and final_read
+//   q:WORD         element of append, word of search, prefix of ranges, counts and final_read
 //   t:NUMBER       total of count and past_count; 0 without it
+//   l:NUMBER       limit of range; also the words reverse, keys_only (its reads are r:KEY=*) and more
 //   n:NODE         who was asked
 //
 // KEY, VALUE, PREFIX and so on are bytes as they are if they are letters, digits or one of - . _ ~ / : and

@@ -22,6 +22,11 @@ bool takes_a_revision(const operation& op) {
   return std::any_of(op.writes.begin(), op.writes.end(), [](const cell& c) { return c.value.has_value(); });
 }
 
+/// A write reads the state before its own revision.
+std::uint64_t revision_read(const operation& op) {
+  return takes_a_revision(op) ? op.revision - 1 : op.revision;
+}
+
 class revision_check {
 public:
   revision_check(const history& h, report& r) : ops_(h.operations), report_(r) {}
@@ -99,7 +104,8 @@ private:
     for (const auto& c : op.reads) {
       if (c.revision != 0) check_origin(op, i, c);
       // The hits of a search say nothing about keys that it did not find.
-      if (op.revision != 0 && (c.revision != 0 || (!c.value && op.kind != operation_kind::search)))
+      if (op.revision != 0 &&
+          (c.revision != 0 || (!c.value && !c.anything && op.kind != operation_kind::search)))
         check_not_older(op, i, c);
     }
   }
@@ -112,8 +118,8 @@ private:
   }
 
   void check_origin(const operation& op, std::size_t i, const cell& c) {
-    if (op.revision != 0 && c.revision > op.revision)
-      wrong(i, c, "newer than the revision that was read, " + std::to_string(op.revision), {});
+    if (op.revision != 0 && c.revision > revision_read(op))
+      wrong(i, c, "newer than the revision that was read, " + std::to_string(revision_read(op)), {});
     if (const auto writer = by_revision_.find(c.revision); writer != by_revision_.end()) {
       const auto& key_writes = by_key_[c.key];
       const auto own = key_writes.find(c.revision);
@@ -124,7 +130,8 @@ private:
       else if (op.kind == operation_kind::search &&
                !(own->second.value && has_word(*own->second.value, op.word)))
         wrong(i, c, "that revision's write does not match the search", {writer->second});
-      else if (op.kind != operation_kind::search && own->second.value != view(c.value))
+      else if (op.kind != operation_kind::search &&
+               (c.anything ? !own->second.value : own->second.value != view(c.value)))
         wrong(i, c, "that revision wrote another value", {writer->second});
       return;
     }
@@ -149,7 +156,7 @@ private:
   void check_not_older(const operation& op, std::size_t i, const cell& c) {
     const auto key_writes = by_key_.find(c.key);
     if (key_writes == by_key_.end()) return;
-    auto later = key_writes->second.upper_bound(op.revision);
+    auto later = key_writes->second.upper_bound(revision_read(op));
     if (later == key_writes->second.begin()) return;
     const auto& [revision, w] = *std::prev(later);
     if (revision <= c.revision) return;
@@ -159,7 +166,7 @@ private:
       if (deleted != deleted_since_.end() && deleted->second <= op.returned) return;
     }
     wrong(i, c,
-          "a read at revision " + std::to_string(op.revision) + " missed the write of revision " +
+          "a read at revision " + std::to_string(revision_read(op)) + " missed the write of revision " +
               std::to_string(revision),
           {w.source});
   }

@@ -10,13 +10,15 @@ from urllib.parse import quote, urlencode
 
 from support.programs import program
 
+from . import transactions
 from .nodes import HTTP_PORT, with_token
-from .records import ABSENT, ANYTHING
+from .records import ABSENT
 
 NO_EFFECT = {503, 507}
 # Refusals of newer operations while the cluster is below their feature level, by this version and by earlier ones.
 BELOW_LEVEL = {"increment": {"not-possible", "no-such-route"}, "erase_range": {"not-possible", "bad-parameter", "method-not-allowed"},
-               "count": {"bad-parameter"}, "past_count": {"bad-parameter", "compacted"}}
+               "count": {"bad-parameter"}, "past_count": {"bad-parameter", "compacted"},
+               **dict.fromkeys(transactions.KINDS, {"not-possible", "bad-parameter", "bad-body", "method-not-allowed"})}
 
 
 class UnexpectedAnswer(RuntimeError):
@@ -93,6 +95,8 @@ class HttpBackend:
 
     def _request(self, operation):
         kind = operation.kind
+        if kind in transactions.KINDS:
+            return transactions.request_of(operation)
         if kind == "get" or kind == "list":
             return "GET", "/v1/kv/" + quote(operation.key or operation.reads[0][0], safe="") + self._get_options
         if kind == "put":
@@ -118,21 +122,16 @@ class HttpBackend:
 
     @staticmethod
     def _transaction(operation):
-        def compare(key, value):
-            if value is ABSENT or value is ANYTHING:
-                return {"key": key, "target": "exists", "op": "==", "value": value is ANYTHING}
-            return {"key": key, "target": "value", "op": "==", "value": value}
-
-        def write(key, value):
-            return {"delete": {"key": key}} if value is ABSENT else {"put": {"key": key, "value": value}}
-
-        return {"compare": [compare(*cell) for cell in operation.expected], "success": [write(*cell) for cell in operation.writes], "failure": []}
+        return {"compare": [transactions.compare_of(*cell) for cell in operation.expected],
+                "success": [transactions.write_of(*cell) for cell in operation.writes], "failure": []}
 
     @staticmethod
     def _take(operation, status, headers, body):
         kind = operation.kind
         operation.revision = int(headers.get("Troupe-Revision") or 0)
-        if kind in ("get", "list"):
+        if kind in transactions.KINDS:
+            transactions.take_answer(operation, json.loads(body))
+        elif kind in ("get", "list"):
             key = operation.key or operation.reads[0][0]
             found = status == 200
             operation.reads = [(key, body.decode() if found else ABSENT, int(headers["ETag"].strip('"')) if found else 0)]

@@ -7,6 +7,7 @@
 #include "client/client.hpp"
 #include "client/recipes.hpp"
 #include "tests/checkers/history_text.hpp"
+#include "tests/nemesis_lib/caf_transactions.hpp"
 
 #include <charconv>
 #include <iostream>
@@ -42,6 +43,12 @@ public:
     case operation_kind::search: search(op); return;
     case operation_kind::increment: increment(op); return;
     case operation_kind::erase_range: erase_range(op); return;
+    case operation_kind::exchange:
+    case operation_kind::take:
+    case operation_kind::take_range:
+    case operation_kind::range:
+    case operation_kind::nested:
+    case operation_kind::read_txn: transact(op); return;
     default: write(op);
     }
   }
@@ -144,31 +151,26 @@ private:
     op.revision = done->revision.value;
   }
 
+  void transact(checkers::operation& op) {
+    const auto done = store_.transact(nemesis::transaction_of(op));
+    if (!done) return newer_refused(op, done.error(), !op.writes.empty());
+    if (!nemesis::take_results(op, *done)) throw unexpected{"a transaction has the results of another"};
+  }
+
   /// Operations of newer feature levels are refused while the cluster is below that level, or by a node of an
   /// earlier version. The same operations over HTTP would show another reason.
-  static void newer_refused(checkers::operation& op, const client::failure& f) {
+  static void newer_refused(checkers::operation& op, const client::failure& f, bool writes = true) {
     if (f.kind != client::failure_kind::conflict && f.kind != client::failure_kind::invalid)
-      return refused(op, f, true);
+      return refused(op, f, writes);
     op.outcome = outcome_kind::failed;
   }
 
   void write(checkers::operation& op) {
     transaction what;
-    for (const auto& c : op.expected) {
-      compare condition{.key = c.key, .value = {}};
-      if (c.value && !c.anything) {
-        condition.target = compare_target::value;
-        condition.value = blob(*c.value);
-      } else {
-        condition.number = c.anything ? 1 : 0;
-      }
-      what.compares.push_back(std::move(condition));
-    }
+    for (const auto& c : op.expected)
+      what.compares.push_back(nemesis::compare_of(c));
     for (const auto& c : op.writes)
-      if (c.value)
-        what.success.push_back(put_operation{c.key, blob(*c.value), media_type::text});
-      else
-        what.success.push_back(delete_operation{c.key});
+      what.success.push_back(nemesis::write_of(c));
     const auto done = store_.transact(std::move(what));
     if (!done) return refused(op, done.error(), true);
     op.outcome = outcome_kind::ok;

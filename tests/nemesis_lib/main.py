@@ -15,7 +15,7 @@ from urllib.parse import urlencode
 
 from support.programs import build_missing, program
 
-from . import access
+from . import access, transactions
 from .backends import CafBackend, HttpBackend
 from .faults import FAULTS, World
 from .lock_history import LockHistory
@@ -100,6 +100,11 @@ class Run:
         self.problems += self.shared.errors + self.locks.judge()
         if self.holders and not self.locks.writes():
             self.problems.append("nothing was written under a lock, so locks were not tested")
+        if level >= transactions.LEVEL:
+            # Refusals below a feature level are recorded as failures, which no checker objects to.
+            counts = self.recorder.counts
+            self.problems += [f"every {kind} failed, so it was not tested" for kind in (*transactions.KINDS, "count", "past_count")
+                              if counts[kind, "failed"] >= 20 and not counts[kind, "ok"]]
 
     def _open_accounts(self):
         client, backend = self.recorder.new_client(), HttpBackend(self.cluster.nodes, 0)
@@ -208,7 +213,7 @@ def print_result(run, lost, seconds):
     total = sum(run.recorder.counts.values())
     print(f"operations: {total}")
     for kind in sorted({kind for kind, _ in run.recorder.counts}):
-        print(f"  {kind:9}" + "".join(f"{run.recorder.counts[kind, outcome]:9} {outcome}" for outcome in ("ok", "failed", "unknown")))
+        print(f"  {kind:10}" + "".join(f"{run.recorder.counts[kind, outcome]:9} {outcome}" for outcome in ("ok", "failed", "unknown")))
     if run.holders:
         print(f"locks: {run.locks.summary()}")
     if run.world.large_values.sent:

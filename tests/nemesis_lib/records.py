@@ -39,6 +39,10 @@ class Operation:
     matched: bool = True
     revision: int = 0
     count: int = 0
+    limit: int = 0
+    reverse: bool = False
+    keys_only: bool = False
+    more: bool = False
 
     def line(self, client, called, returned):
         words = [self.kind, str(client), self.outcome, str(called), str(returned), str(self.revision)]
@@ -51,6 +55,8 @@ class Operation:
         words += [f"e:{escaped(element)}" for element in self.elements]
         words += [f"q:{escaped(self.word)}"] if self.word else []
         words += [f"t:{self.count}"] if self.count else []
+        words += [f"l:{self.limit}"] if self.limit else []
+        words += [flag for flag in ("reverse", "keys_only", "more") if getattr(self, flag)]
         words += [f"n:{escaped(self.node)}"] if self.node else []
         return " ".join(words) + "\n"
 
@@ -64,12 +70,13 @@ class Operation:
         words = line.split()
         self.outcome, self.revision = words[2], int(words[5])
         self.matched = "unmatched" not in words
+        self.more = "more" in words
         self.reads, self.hits = [], []
         for word in words[6:]:
             if word.startswith("r:"):
                 cell, _, revision = word[2:].partition("@")
                 key, _, value = cell.partition("=")
-                self.reads.append((unescaped(key), ABSENT if value == "!" else unescaped(value), int(revision or 0)))
+                self.reads.append((unescaped(key), {"!": ABSENT, "*": ANYTHING}.get(value, unescaped(value)), int(revision or 0)))
             elif word.startswith("h:"):
                 key, _, revision = word[2:].partition("@")
                 self.hits.append((unescaped(key), int(revision or 0)))

@@ -1,4 +1,4 @@
-"""Clients that mix registers, transfers, counters, ranges, counts, lists, unique puts and searches, and record each answer."""
+"""Clients that mix registers, transactions, transfers, counters, ranges, counts, lists, unique puts and searches, and record each answer."""
 
 import random
 import threading
@@ -10,11 +10,12 @@ ACCOUNTS = [f"acct/{number}" for number in range(6)]
 OPENING = 100
 REGISTERS = [f"reg/{number}" for number in range(8)]
 GROUP = [f"group/{number}" for number in range(3)]  # written and deleted together
+SLOTS = [f"slot/{number}" for number in range(4)]  # for previous values, range reads and nesting
 COUNTERS = [f"count/{number}" for number in range(4)]
 LISTS = 3
 LIST_LENGTH = 60  # a new list begins at this length, so that values stay small
 WORDS = 20  # this many unique puts share a word that is searched for
-FINAL_PREFIXES = ("reg/", "acct/", "count/", "group/", "uniq/")
+FINAL_PREFIXES = ("reg/", "acct/", "count/", "group/", "slot/", "uniq/")
 
 
 class Shared:
@@ -49,7 +50,7 @@ class Client(threading.Thread):
 
     def run(self):
         steps = [(self._register, 35), (self._transfer, 15), (self._append, 20), (self._unique, 15), (self._search, 10), (self._snapshot, 5),
-                 (self._count, 10), (self._group, 10), (self._count_keys, 4)]
+                 (self._count, 10), (self._group, 10), (self._count_keys, 4), (self._exchange, 8), (self._range, 6), (self._nested, 6)]
         kinds, weights = zip(*steps)
         try:
             while not self._shared.stop.is_set():
@@ -65,6 +66,8 @@ class Client(threading.Thread):
         called = now()
         self._backend.execute(operation)
         returned = now()
+        if operation.outcome == "unknown":
+            operation.reads = []  # the keys that it would have read
         if record:
             self._shared.recorder.record(self._id, operation, called, returned)
         return called, returned
@@ -123,7 +126,29 @@ class Client(threading.Thread):
             value = self._value()
             self.perform(Operation("txn", writes=[(key, value) for key in GROUP]))
         else:
-            self.perform(Operation("erase_range", expected=[(key, ANYTHING) for key in GROUP], writes=[(key, ABSENT) for key in GROUP], word="group/"))
+            kind = self._random.choice(("erase_range", "take_range"))
+            self.perform(Operation(kind, expected=[(key, ANYTHING) for key in GROUP], writes=[(key, ABSENT) for key in GROUP], word="group/"))
+
+    def _exchange(self):
+        key = self._random.choice(SLOTS)
+        if self._random.random() < 0.6:
+            self.perform(Operation("exchange", writes=[(key, self._value())]))
+        else:
+            self.perform(Operation("take", expected=[(key, ANYTHING)], writes=[(key, ABSENT)]))
+
+    def _range(self):
+        writes = [(self._random.choice(SLOTS), self._value())] if self._random.random() < 0.3 else []
+        self.perform(Operation("range", word="slot/", writes=writes, limit=self._random.randrange(len(SLOTS)),
+                               reverse=self._random.random() < 0.5, keys_only=self._random.random() < 0.3))
+
+    def _nested(self):
+        """Reads two keys in a transaction, and replaces both unless one has changed."""
+        keys = self._random.sample(SLOTS, 2)
+        read = Operation("read_txn", expected=[(keys[0], ANYTHING)], reads=[(key, ABSENT, 0) for key in keys])
+        self.perform(read)
+        if read.outcome == "ok":
+            self.perform(Operation("nested", expected=[(key, value) for key, value, _ in read.reads],
+                                   writes=[(key, self._value()) for key in keys], reads=[(key, ABSENT, 0) for key in keys]))
 
     def _count_keys(self):
         """Now, and then at the revision of the count before."""

@@ -65,6 +65,7 @@ std::string_view to_string(operation_kind kind) {
   case operation_kind::range: return "range";
   case operation_kind::nested: return "nested";
   case operation_kind::read_txn: return "read_txn";
+  case operation_kind::patch: return "patch";
   }
   return "?";
 }

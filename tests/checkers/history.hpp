@@ -42,6 +42,7 @@ enum class operation_kind {
   range,       ///< a txn that reads the prefix `word` after its writes; `reads` are the items as answered
   nested,      ///< a txn whose compares and writes are spread over nested ones; reads if they do not hold
   read_txn,    ///< a txn that compares and reads, and writes in neither branch
+  patch,       ///< the merge patch `word` of the document `key`; each member is a cell, KEY/MEMBER
 };
 std::string_view to_string(operation_kind kind);
 /// Whether the answer tells if anything was deleted (operation::matched), and so took a revision.

@@ -15,7 +15,8 @@ constexpr std::array kinds{
     operation_kind::append,      operation_kind::list,       operation_kind::search,
     operation_kind::count,       operation_kind::past_count, operation_kind::final_read,
     operation_kind::exchange,    operation_kind::take,       operation_kind::take_range,
-    operation_kind::range,       operation_kind::nested,     operation_kind::read_txn};
+    operation_kind::range,       operation_kind::nested,     operation_kind::read_txn,
+    operation_kind::patch};
 constexpr std::array outcomes{outcome_kind::ok, outcome_kind::failed, outcome_kind::unknown};
 
 constexpr std::array<std::pair<std::string_view, bool range_shape::*>, 3> shape_flags{

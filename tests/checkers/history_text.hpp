@@ -15,9 +15,9 @@
 //   w:KEY=VALUE    write; ! deletes
 //   r:KEY=VALUE    read; ! is absent. r:KEY=VALUE@REVISION with the mod revision
 //   h:KEY          hit of a search; h:KEY@REVISION
-//   k:KEY          key of increment, append and list
+//   k:KEY          key of increment, append, list and patch
 //   e:ELEMENT      element of list, in order
-//   q:WORD         element of append, word of search, prefix of ranges, counts and final_read
+//   q:WORD         element of append, word of search, JSON of patch, prefix of ranges, counts and final_read
 //   t:NUMBER       total of count and past_count; 0 without it
 //   l:NUMBER       limit of range; also the words reverse, keys_only (its reads are r:KEY=*) and more
 //   n:NODE         who was asked

@@ -1,5 +1,5 @@
-// Previous values, range reads, nesting and transactions that only read. Histories are given as text, as
-// tests/nemesis records them.
+// Previous values, range reads, nesting, patches and transactions that only read. Histories are given as
+// text, as tests/nemesis records them.
 
 #include "tests/checkers/checker_support.hpp"
 #include "tests/checkers/history_text.hpp"
@@ -105,6 +105,22 @@ TEST(reading_transactions, are_linearizable) {
   bad("read_txn 2 ok 10 11 5 c:k/1=a r:k/1=b@4 r:k/2=!");
   bad("read_txn 2 ok 10 11 0 c:k/1=a r:k/1=a r:k/2=a");
   bad("read_txn 2 ok 10 11 4 c:k/1=b r:k/1=b@4 r:k/2=a@1", "revisions");
+}
+
+// Here k is a document with the members 1 to 4.
+TEST(patches, change_the_members_that_they_name_and_no_others) {
+  const std::string two = "patch 2 ok 10 20 6 w:k/1=x w:k/3=! k:k\npatch 3 ok 10 20 7 w:k/2=y k:k\n";
+  good(two + "snapshot 2 ok 21 22 7 r:k/1=x r:k/2=y r:k/3=! r:k/4=d");
+  bad(two + "snapshot 2 ok 21 22 7 r:k/1=b r:k/2=y r:k/3=c r:k/4=d");
+  bad(two + "snapshot 2 ok 21 22 7 r:k/1=x r:k/2=y r:k/3=c r:k/4=d");
+  bad(two + "snapshot 2 ok 21 22 7 r:k/1=x r:k/2=y r:k/3=! r:k/4=!", "revisions");
+}
+
+TEST(patches, are_applied_only_if_their_condition_holds) {
+  good("patch 2 ok 10 11 6 c:k/1=b c:k/2=! w:k/2=x k:k");
+  good("patch 2 ok 10 11 5 c:k/1=a c:k/2=a unmatched w:k/2=x k:k");
+  bad("patch 2 ok 10 11 6 c:k/1=a c:k/2=a w:k/2=x k:k");
+  bad("patch 2 ok 10 11 5 c:k/1=b c:k/2=! unmatched w:k/2=x k:k");
 }
 
 } // namespace

@@ -129,7 +129,7 @@ class HttpBackend:
     def _take(operation, status, headers, body):
         kind = operation.kind
         operation.revision = int(headers.get("Troupe-Revision") or 0)
-        if kind in transactions.KINDS:
+        if kind in transactions.KINDS and status != 412:
             transactions.take_answer(operation, json.loads(body))
         elif kind in ("get", "list"):
             key = operation.key or operation.reads[0][0]

@@ -48,6 +48,7 @@ public:
     case operation_kind::take_range:
     case operation_kind::range:
     case operation_kind::nested:
+    case operation_kind::patch:
     case operation_kind::read_txn: transact(op); return;
     default: write(op);
     }

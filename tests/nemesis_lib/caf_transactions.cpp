@@ -44,6 +44,14 @@ transaction range_of(const checkers::operation& op) {
   return t;
 }
 
+/// With `expected`, the document must still have the mod revision op.revision.
+transaction patch_of(const checkers::operation& op) {
+  transaction t{{}, {merge_patch_operation{op.key, blob(op.word)}}, {}};
+  if (!op.expected.empty())
+    t.compares.push_back({op.key, compare_target::mod_revision, compare_op::equal, {}, op.revision});
+  return t;
+}
+
 cell read_of(const key_value& item) {
   return {.key = item.key, .value = std::string(item.value.view()), .revision = item.mod_revision.value};
 }
@@ -141,6 +149,7 @@ transaction transaction_of(const checkers::operation& op) {
     return {{}, {delete_range_operation{op.word, prefix_end(op.word), true}}, {}};
   case operation_kind::range: return range_of(op);
   case operation_kind::nested: return nested_of(op);
+  case operation_kind::patch: return patch_of(op);
   default: return {{compare_of(op.expected.at(0))}, gets_of(op.reads), gets_of(op.reads)};
   }
 }
@@ -149,6 +158,7 @@ bool take_results(checkers::operation& op, const command_result& answer) {
   op.outcome = checkers::outcome_kind::ok;
   op.revision = answer.revision.value;
   const auto& results = innermost_results(answer, op.matched);
+  if (op.kind == operation_kind::patch) return results.size() == (op.matched ? 1U : 0U);
   if (op.kind == operation_kind::nested || op.kind == operation_kind::read_txn) return take_gets(op, results);
   return !results.empty() && take_result(op, results.back());
 }

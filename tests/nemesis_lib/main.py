@@ -23,7 +23,7 @@ from .locks import LEASES_LEVEL, LockClient, wait_without_leases
 from .network import CannotIsolate, Network
 from .nodes import Cluster
 from .records import Operation, Recorder, now
-from .workload import ACCOUNTS, FINAL_PREFIXES, OPENING, Client, Shared, opening
+from .workload import ACCOUNTS, FINAL_PREFIXES, OPENING, Client, Shared, cells_of, opening
 
 PROGRAMS = ["bin/trouped", "tests/check_history", "tests/nemesis_client", "lib/libslowsync.so", "lib/libshiftedclock.so"]
 
@@ -151,7 +151,7 @@ class Run:
             for prefix in FINAL_PREFIXES:
                 cells, revision, called, returned = states[node.id]
                 read = Operation("final", node=node.id, word=prefix, revision=revision,
-                                 reads=[(key, value, mod) for key, (value, mod) in cells.items() if key.startswith(prefix)])
+                                 reads=[cell for key, found in cells.items() if key.startswith(prefix) for cell in cells_of(key, *found)])
                 self.recorder.record(self.recorder.new_client(), read, called, returned)
         first = states[self.cluster.nodes[0].id]
         for name, state in states.items():

@@ -43,6 +43,7 @@ class Operation:
     reverse: bool = False
     keys_only: bool = False
     more: bool = False
+    in_txn: bool = False  # of a patch over HTTP; not recorded
 
     def line(self, client, called, returned):
         words = [self.kind, str(client), self.outcome, str(called), str(returned), str(self.revision)]

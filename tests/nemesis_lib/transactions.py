@@ -1,4 +1,7 @@
-"""Previous values, range reads, nesting and transactions that only read, over HTTP. caf_transactions.cpp sends the same."""
+"""Previous values, range reads, nesting, patches and transactions that only read, over HTTP.
+
+caf_transactions.cpp sends the same through the C++ client library.
+"""
 
 import json
 from typing import Any
@@ -7,7 +10,7 @@ from urllib.parse import quote, urlencode
 from .records import ABSENT, ANYTHING, Operation
 
 LEVEL = 10  # of features
-KINDS = ("exchange", "take", "take_range", "range", "nested", "read_txn")
+KINDS = ("exchange", "take", "take_range", "range", "nested", "read_txn", "patch")
 
 Json = dict[str, Any]
 Request = tuple[str, str, bytes | None, dict[str, str]]
@@ -26,6 +29,11 @@ def write_of(key: str, value: object) -> Json:
 def request_of(operation: Operation) -> Request:
     if operation.kind == "take_range":
         return "DELETE", "/v1/kv?" + urlencode({"prefix": operation.word, "previous": "true"}), None, {}
+    if operation.kind == "patch" and not operation.in_txn:
+        headers = {"Content-Type": "application/merge-patch+json"}
+        if operation.expected:
+            headers.update({"If-Match": f'"{operation.revision}"'} if operation.revision else {"If-None-Match": "*"})
+        return "PATCH", "/v1/kv/" + quote(operation.key, safe=""), operation.word.encode(), headers
     if operation.kind in ("exchange", "take"):
         key, value = operation.writes[0]
         target = f"/v1/kv/{quote(key, safe='')}?previous=true"
@@ -36,6 +44,10 @@ def request_of(operation: Operation) -> Request:
 
 
 def _body_of(operation: Operation) -> Json:
+    if operation.kind == "patch":
+        unchanged = {"key": operation.key, "target": "mod_revision", "op": "==", "value": operation.revision}
+        patch = {"key": operation.key, "value": json.loads(operation.word)}
+        return {"compare": [unchanged] if operation.expected else [], "success": [{"patch": patch}]}
     compares = [compare_of(*cell) for cell in operation.expected]
     writes = [write_of(*cell) for cell in operation.writes]
     gets = [{"get": {"key": key}} for key, _, _ in operation.reads]
@@ -57,6 +69,8 @@ def take_answer(operation: Operation, answer: Json) -> None:
         operation.reads, operation.more = [_read_of(item) for item in found["items"]], found["more"]
     elif operation.kind in ("nested", "read_txn"):
         _take_gets(operation, answer)
+    elif operation.kind == "patch":
+        operation.matched = answer["succeeded"] if operation.in_txn else True
     else:
         _take_previous(operation, answer)
 

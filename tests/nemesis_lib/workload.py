@@ -1,5 +1,6 @@
-"""Clients that mix registers, transactions, transfers, counters, ranges, counts, lists, unique puts and searches, and record each answer."""
+"""Clients that mix registers, transactions, patches, transfers, counters, ranges, counts, lists, unique puts and searches, and record each answer."""
 
+import json
 import random
 import threading
 import time
@@ -11,11 +12,13 @@ OPENING = 100
 REGISTERS = [f"reg/{number}" for number in range(8)]
 GROUP = [f"group/{number}" for number in range(3)]  # written and deleted together
 SLOTS = [f"slot/{number}" for number in range(4)]  # for previous values, range reads and nesting
+DOCUMENTS = [f"doc/{number}" for number in range(2)]
+MEMBERS = ("a", "b", "c")
 COUNTERS = [f"count/{number}" for number in range(4)]
 LISTS = 3
 LIST_LENGTH = 60  # a new list begins at this length, so that values stay small
 WORDS = 20  # this many unique puts share a word that is searched for
-FINAL_PREFIXES = ("reg/", "acct/", "count/", "group/", "slot/", "uniq/")
+FINAL_PREFIXES = ("reg/", "acct/", "count/", "doc/", "group/", "slot/", "uniq/")
 
 
 class Shared:
@@ -36,6 +39,14 @@ def opening():
     return Operation("txn", writes=[(key, f"{OPENING} opening") for key in ACCOUNTS])
 
 
+def cells_of(key, value, revision):
+    """A value as the history has it. Each member of a document is a cell, so that a patch writes only some."""
+    if key not in DOCUMENTS:
+        return [(key, value, revision)]
+    found = {name: str(member) for name, member in json.loads(value or "{}").items()}  # a null that stayed is not absent
+    return [(f"{key}/{name}", found.get(name, ABSENT), 0) for name in sorted({*MEMBERS, *found})]
+
+
 class Client(threading.Thread):
     def __init__(self, shared, backend, seed, pause):
         super().__init__(daemon=True)
@@ -50,7 +61,8 @@ class Client(threading.Thread):
 
     def run(self):
         steps = [(self._register, 35), (self._transfer, 15), (self._append, 20), (self._unique, 15), (self._search, 10), (self._snapshot, 5),
-                 (self._count, 10), (self._group, 10), (self._count_keys, 4), (self._exchange, 8), (self._range, 6), (self._nested, 6)]
+                 (self._count, 10), (self._group, 10), (self._count_keys, 4), (self._exchange, 8), (self._range, 6), (self._nested, 6),
+                 (self._patch, 8)]
         kinds, weights = zip(*steps)
         try:
             while not self._shared.stop.is_set():
@@ -149,6 +161,23 @@ class Client(threading.Thread):
         if read.outcome == "ok":
             self.perform(Operation("nested", expected=[(key, value) for key, value, _ in read.reads],
                                    writes=[(key, self._value()) for key in keys], reads=[(key, ABSENT, 0) for key in keys]))
+
+    def _patch(self):
+        """Sets one member and may remove another. No two states of a document are equal, so its members stand for its revision."""
+        key = self._random.choice(DOCUMENTS)
+        names = self._random.sample(MEMBERS, self._random.choice((1, 2)))
+        members = dict(zip(names, (self._value(), ABSENT)))
+        patch = Operation("patch", key=key, word=json.dumps(members), in_txn=self._random.random() < 0.3,
+                          writes=[(f"{key}/{name}", value) for name, value in members.items()])
+        if self._random.random() < 0.5:
+            read = Operation("get", reads=[(key, ABSENT, 0)])
+            called, returned = self.perform(read, record=False)
+            if read.outcome != "ok":
+                return
+            cells = cells_of(*read.reads[0])
+            self._shared.recorder.record(self._id, Operation("snapshot", reads=cells, revision=read.revision, node=read.node), called, returned)
+            patch.expected, patch.revision = [(member, value) for member, value, _ in cells], read.reads[0][2]
+        self.perform(patch)
 
     def _count_keys(self):
         """Now, and then at the revision of the count before."""

@@ -17,6 +17,7 @@ from .errors import (
     NotFound,
     OtherCluster,
     OutcomeUnknown,
+    ResultLost,
     ServerError,
     TooLarge,
     TroupeError,
@@ -26,7 +27,7 @@ from .errors import (
 from .leasing import LeaseStatus
 from .protocol import Item
 from .search import Correction, FacetValue, Highlight, Hit, SearchResult, quoted
-from .transactions import Compare, Delete, DeleteRange, Get, Incr, Put, Touch, TxnResult
+from .transactions import Compare, Delete, DeleteRange, Get, Incr, Put, Range, RangeResult, Touch, Txn, TxnResult
 
 __all__ = [
     "AsyncDatabaseClient",
@@ -56,12 +57,16 @@ __all__ = [
     "OtherCluster",
     "OutcomeUnknown",
     "Put",
+    "Range",
+    "RangeResult",
+    "ResultLost",
     "SearchResult",
     "ServerError",
     "Token",
     "TooLarge",
     "Touch",
     "TroupeError",
+    "Txn",
     "TxnResult",
     "Unauthenticated",
     "Unavailable",

@@ -17,7 +17,7 @@ from typing import (
     Union,
 )
 
-from . import access, leasing, protocol, search, transactions
+from . import access, leasing, previous, protocol, search, transactions
 from .access import Token
 from .async_lease import AsyncLease
 from .async_lock import AsyncLock
@@ -33,7 +33,7 @@ from .protocol import Item
 from .retries import Request
 from .search import Facet, SearchResult
 from .settings import settings_of
-from .transactions import Compare, Incr, Operation, TxnResult
+from .transactions import Compare, Incr, Operation, Txn, TxnResult
 from .values import Key
 
 
@@ -144,6 +144,33 @@ class AsyncDatabaseClient:
         answer = await self._transport.call(protocol.delete_range(prefix, start, end, all))
         return int(protocol.field(protocol.json_in(answer), "deleted"))
 
+    async def get_and_set(
+        self,
+        key: Key,
+        value: Any,
+        *,
+        ttl: Optional[Duration] = None,
+        lease: Union[int, AsyncLease, None] = None,
+        if_revision: Optional[int] = None,
+        if_absent: bool = False,
+        embed: bool = False,
+    ) -> Optional[Item]:
+        """As ``set``, but returns what the key had before, or None. Needs read permission too, and may raise ResultLost."""
+        request = previous.ask(protocol.put(key, value, if_revision, if_absent, embed, ttl, lease))
+        return previous.of_put(previous.result_in(await self._call_with(lease, request)))
+
+    async def get_and_delete(self, key: Key, *, if_revision: Optional[int] = None) -> Optional[Item]:
+        """As ``delete``, but returns what the key had, or None. May raise ResultLost."""
+        request = previous.ask(protocol.delete(key, if_revision))
+        return previous.of_delete(previous.result_in(await self._transport.call(request)))
+
+    async def get_and_delete_range(
+        self, prefix: Optional[Key] = None, *, start: Optional[Key] = None, end: Optional[Key] = None, all: bool = False
+    ) -> List[Item]:
+        """As ``delete_range``, but returns what the keys had. Raises TooLarge beyond 16 MiB, and may raise ResultLost."""
+        request = previous.ask(protocol.delete_range(prefix, start, end, all))
+        return previous.of_delete_range(previous.result_in(await self._transport.call(request)))
+
     async def incr(
         self, key: Key, by: int = 1, *, ttl: Optional[Duration] = None, lease: Union[int, AsyncLease, None] = None
     ) -> int:
@@ -205,12 +232,13 @@ class AsyncDatabaseClient:
     ) -> TxnResult:
         """Runs the operations ``success`` if all compares hold, otherwise ``failure``, atomically and at one revision.
 
-        Operations are Put, Delete, DeleteRange, Get, Incr and Touch; each sees the effects of those before it.
+        Operations are Put, Delete, DeleteRange, Get, Range, Incr, Touch and Txn; each sees the effects of those before it.
         """
-        compare, success, failure = list(compare), list(success), list(failure)
-        request = transactions.request_of(compare, success, failure, embed)
-        leases = [getattr(operation, "lease", None) for operation in success + failure]
-        locks = [one for one in compare if one.cluster is not None]
+        asked = Txn(compare, success, failure)
+        request = transactions.request_of(asked, embed)
+        parts = list(transactions.parts_of(asked))
+        leases = [getattr(one, "lease", None) for one in parts]
+        locks = [one for one in parts if isinstance(one, Compare) and one.cluster is not None]
         try:
             cluster = self._origins.of_all(leases, [one.cluster for one in locks])
         except OtherCluster:
@@ -218,11 +246,12 @@ class AsyncDatabaseClient:
                 raise  # so a lease is the outdated one
         else:
             try:
-                return transactions.result_in(await self._transport.call(request.only_in(cluster)))
+                return transactions.result_in(await self._transport.call(request.only_in(cluster)), asked)
             except OtherCluster:
                 if not locks:
                     raise
-        return await self.txn(transactions.in_other_cluster(compare), (), failure, embed=embed)
+        asked = transactions.in_other_cluster(asked)
+        return await self.txn(asked.compare, asked.success, asked.failure, embed=embed)
 
     async def _of_this_cluster(self, locks: List[Compare]) -> bool:
         """Whether the cluster that answers gave all these locks. Writes nothing."""
@@ -230,7 +259,7 @@ class AsyncDatabaseClient:
         if len(clusters) != 1:
             return not clusters
         try:
-            protocol.json_in(await self._transport.call(transactions.request_of(locks, (), (), False).only_in(clusters.pop())))
+            protocol.json_in(await self._transport.call(transactions.request_of(Txn(locks)).only_in(clusters.pop())))
         except OtherCluster:
             return False
         return True
@@ -368,8 +397,8 @@ class AsyncDatabaseClient:
         # A transaction can neither compare nor read a TTL.
         counter = await self.get_item(key)
         endless = counter is not None and counter.ttl is None and counter.lease is None
-        count = transactions.request_of([Compare(key, "exists", "==", False)], [begin], [begin if endless else Incr(key)], False)
-        counted = transactions.result_in(await self._transport.call(count, within=deadline.left))
+        count = Txn([Compare(key, "exists", "==", False)], [begin], [begin if endless else Incr(key)])
+        counted = transactions.result_in(await self._transport.call(transactions.request_of(count), within=deadline.left), count)
         return bool(counted.results[0] <= limit)
 
     async def search(

@@ -101,6 +101,12 @@ class OutcomeUnknown(TroupeError):
     """A write was sent but no answer arrived before the deadline: it may or may not have been applied."""
 
 
+class ResultLost(TroupeError):
+    """The write was applied, at ``revision``. Its answer was lost, and the previous value was too large to keep for a retry."""
+
+    revision: Optional[int] = None
+
+
 class ServerError(TroupeError):
     """A node sent an answer that does not conform to the interface."""
 

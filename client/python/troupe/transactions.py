@@ -5,13 +5,13 @@ from __future__ import annotations
 import base64
 import dataclasses
 from dataclasses import dataclass
-from typing import Any, Dict, Iterable, List, Optional, Sequence, Tuple, Union
+from typing import Any, Dict, Iterable, Iterator, List, Optional, Sequence, Tuple, Union
 
-from . import values
+from . import previous, values
 from .ends import Duration, end_of
 from .errors import InvalidRequest, ServerError
 from .http1 import Answer
-from .protocol import bounds_to_delete, embed_query, field, item_of, json_in, post
+from .protocol import Item, bounds_to_delete, embed_query, field, item_of, json_in, post
 from .retries import Request
 from .search import floats
 from .values import Key, whole_number
@@ -36,30 +36,36 @@ class Compare:
 
 @dataclass(frozen=True)
 class Put:
-    """Stores a value. Its result says whether the key was absent before."""
+    """Stores a value. Its result says whether the key was absent before; with ``previous`` it is the Item before, or None."""
 
     key: Key
     value: Any
     vector: Optional[Sequence[float]] = None
     ttl: Optional[Duration] = None  #: as in ``set``
     lease: Any = None
+    previous: bool = False
 
 
 @dataclass(frozen=True)
 class Delete:
-    """Deletes a key. Its result says whether the key existed."""
+    """Deletes a key. Its result says whether the key existed; with ``previous`` it is the deleted Item, or None."""
 
     key: Key
+    previous: bool = False
 
 
 @dataclass(frozen=True)
 class DeleteRange:
-    """Deletes a range, as ``delete_range`` of the client does. Its result is the number of keys that existed."""
+    """Deletes a range, as ``delete_range`` of the client does. Its result is the number of keys that existed.
+
+    With ``previous`` it is the list of their Items.
+    """
 
     prefix: Optional[Key] = None
     start: Optional[Key] = None
     end: Optional[Key] = None
     all: bool = False
+    previous: bool = False
 
 
 @dataclass(frozen=True)
@@ -88,7 +94,40 @@ class Touch:
     lease: Any = None
 
 
-Operation = Union[Put, Delete, DeleteRange, Get, Incr, Touch]
+@dataclass(frozen=True)
+class Range:
+    """Reads the keys that ``scan`` would show, after the operations before it. Its result is a RangeResult."""
+
+    prefix: Key = ""
+    start: Optional[Key] = None
+    end: Optional[Key] = None
+    limit: Optional[int] = None
+    reverse: bool = False
+    keys_only: bool = False
+    count: bool = False
+
+
+@dataclass(frozen=True)
+class RangeResult:
+    items: Tuple[Item, ...]  #: with ``keys_only`` their values are None
+    more: bool  #: the limit has left keys out
+    count: Optional[int] = None  #: if asked for: all keys of the range, regardless of the limit
+
+
+@dataclass(frozen=True)
+class Txn:
+    """A transaction inside another. Its compares see the state before the outermost one. Its result is a TxnResult."""
+
+    compare: Iterable[Compare] = ()
+    success: Iterable[Operation] = ()
+    failure: Iterable[Operation] = ()
+
+    def __post_init__(self) -> None:
+        for name in ("compare", "success", "failure"):
+            object.__setattr__(self, name, tuple(getattr(self, name)))  # each is read more than once
+
+
+Operation = Union[Put, Delete, DeleteRange, Get, Incr, Touch, Range, Txn]
 
 
 @dataclass(frozen=True)
@@ -106,17 +145,49 @@ class TxnResult:
         return self.succeeded
 
 
-def request_of(compare: Iterable[Compare], success: Iterable[Operation], failure: Iterable[Operation], embed: bool) -> Request:
-    branches = {"success": list(success), "failure": list(failure)}
-    body: Dict[str, Any] = {"compare": [_compare(one) for one in compare]}
-    body.update((name, [_operation(one) for one in operations]) for name, operations in branches.items())
-    writes = any(not isinstance(one, Get) for operations in branches.values() for one in operations)
+def request_of(txn: Txn, embed: bool = False) -> Request:
+    body = _body(txn)
+    # Without an idempotency key, a transaction that only reads takes no log entry.
+    writes = any(not isinstance(one, (Compare, Get, Range)) for one in parts_of(txn))
     return post("/v1/txn" + embed_query(embed), body, write=writes)
 
 
-def in_other_cluster(compare: Iterable[Compare]) -> List[Compare]:
-    """The same conditions, with one that never holds for each that is about a cluster that is gone."""
-    return [one if one.cluster is None else Compare(one.key, "version", "<", 0) for one in compare]
+def parts_of(txn: Txn) -> Iterator[Any]:
+    """The compares and operations of both branches. A nested transaction is replaced by its own."""
+    for one in (*txn.compare, *txn.success, *txn.failure):
+        yield from parts_of(one) if isinstance(one, Txn) else (one,)
+
+
+def in_other_cluster(txn: Txn) -> Txn:
+    """The same, with a condition that never holds for each that is about a cluster that is gone."""
+
+    def branch(operations: Iterable[Operation]) -> List[Operation]:
+        return [in_other_cluster(one) if isinstance(one, Txn) else one for one in operations]
+
+    compare = [one if one.cluster is None else Compare(one.key, "version", "<", 0) for one in txn.compare]
+    may_succeed = all(one.cluster is None for one in txn.compare)
+    return Txn(compare, branch(txn.success) if may_succeed else (), branch(txn.failure))
+
+
+def _body(txn: Txn) -> Dict[str, Any]:
+    return {
+        "compare": [_compare(one) for one in txn.compare],
+        "success": [_operation(one) for one in txn.success],
+        "failure": [_operation(one) for one in txn.failure],
+    }
+
+
+def _flags(one: Operation, *names: str) -> Dict[str, bool]:
+    """Only those that are set, because older nodes refuse members that they do not know."""
+    return {name: True for name in names if getattr(one, name)}
+
+
+def _range(one: Range) -> Dict[str, Any]:
+    bounds = {"prefix": one.prefix or None, "start": one.start, "end": one.end}
+    shown: Dict[str, Any] = {name: values.key_in_json(key) for name, key in bounds.items() if key is not None}
+    if one.limit is not None:
+        shown["limit"] = whole_number("limit", one.limit)
+    return {**shown, **_flags(one, "reverse", "keys_only", "count")}
 
 
 def _compare(one: Compare) -> Dict[str, Any]:
@@ -134,34 +205,52 @@ def _operation(one: Operation) -> Dict[str, Any]:
         item = {**values.bulk_item(one.key, one.value), **end_of(one.ttl, one.lease)}
         if one.vector is not None:
             item["vector"] = floats(one.vector, f"the vector of {one.key!r}")
-        return {"put": item}
+        return {"put": {**item, **_flags(one, "previous")}}
     if isinstance(one, Delete):
-        return {"delete": {"key": values.key_in_json(one.key)}}
+        return {"delete": {"key": values.key_in_json(one.key), **_flags(one, "previous")}}
     if isinstance(one, DeleteRange):
         bounds = bounds_to_delete(one.prefix, one.start, one.end, one.all)
-        return {"delete_range": {**{name: values.key_in_json(key) for name, key in bounds.items()}, "all": bool(one.all)}}
+        shown = {name: values.key_in_json(key) for name, key in bounds.items()}
+        return {"delete_range": {**shown, "all": bool(one.all), **_flags(one, "previous")}}
     if isinstance(one, Get):
         return {"get": {"key": values.key_in_json(one.key)}}
     if isinstance(one, Incr):
         return {"incr": {"key": values.key_in_json(one.key), "by": whole_number("by", one.by), **end_of(one.ttl, one.lease)}}
     if isinstance(one, Touch):
         return {"touch": {"key": values.key_in_json(one.key), **end_of(one.ttl, one.lease)}}
-    raise InvalidRequest(f"an operation is a Put, Delete, DeleteRange, Get, Incr or Touch, and not {one!r}")
+    if isinstance(one, Range):
+        return {"range": _range(one)}
+    if isinstance(one, Txn):
+        return {"txn": _body(one)}
+    raise InvalidRequest(f"an operation is a Put, Delete, DeleteRange, Get, Incr, Touch, Range or Txn, and not {one!r}")
 
 
-def result_in(answer: Answer) -> TxnResult:
+def result_in(answer: Answer, asked: Txn) -> TxnResult:
     parsed = json_in(answer)
-    results: List[Any] = [_result(one) for one in field(parsed, "results")]
-    return TxnResult(
-        bool(field(parsed, "succeeded")),
-        int(field(parsed, "revision")),
-        tuple(results),
-        bool(parsed.get("truncated")),
-        warnings=log_warnings(parsed),
-    )
+    result = _txn_result(parsed, asked, int(field(parsed, "revision")))
+    return dataclasses.replace(result, truncated=bool(parsed.get("truncated")), warnings=log_warnings(parsed))
 
 
-def _result(one: Dict[str, Any]) -> Any:
+def _txn_result(shown: Dict[str, Any], asked: Txn, revision: int) -> TxnResult:
+    succeeded = bool(field(shown, "succeeded"))
+    ran = zip(field(shown, "results"), asked.success if succeeded else asked.failure)
+    return TxnResult(succeeded, revision, tuple(_result(one, operation, revision) for one, operation in ran))
+
+
+def _result(one: Dict[str, Any], asked: Operation, revision: int) -> Any:
+    if isinstance(asked, Txn):
+        return _txn_result(field(one, "txn"), asked, revision)
+    if isinstance(asked, Range):
+        shown = field(one, "range")
+        return RangeResult(tuple(map(item_of, field(shown, "items"))), bool(field(shown, "more")), shown.get("count"))
+    if isinstance(asked, Put) and asked.previous:
+        return previous.of_put(field(one, "put"))
+    if isinstance(asked, Delete) and asked.previous:
+        return previous.of_delete(field(one, "delete"))
+    if isinstance(asked, DeleteRange) and asked.previous:
+        return previous.of_delete_range(field(one, "delete_range"))
+    if one.get("put") == {}:
+        return None  # the user may not read the key
     if "get" in one:
         return None if one["get"] is None else item_of(one["get"])
     for name, member in (("put", "created"), ("delete", "deleted"), ("delete_range", "deleted"), ("incr", "value"), ("touch", "found")):

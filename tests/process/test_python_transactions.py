@@ -1,0 +1,110 @@
+"""The Python client with real nodes: range reads, nesting and previous values."""
+
+import pytest
+from blocking import BlockingAsyncClient
+from support.access import new_user, start_with_access_control
+from support.cluster import Cluster
+
+from troupe import (
+    Compare,
+    Conflict,
+    DatabaseClient,
+    Delete,
+    DeleteRange,
+    Forbidden,
+    Get,
+    Put,
+    Range,
+    RangeResult,
+    Txn,
+)
+
+NOT_UTF8 = b"r/\xff"
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("python-transactions")) as made:
+        start_with_access_control(made).wait_feature_level(10)
+        yield made
+
+
+@pytest.fixture(params=[DatabaseClient, BlockingAsyncClient], ids=["blocking", "asyncio"])
+def db(cluster, request):
+    with request.param(nodes=cluster.addresses, timeout=20, token=cluster.token) as client:
+        client.delete_range(all=True)
+        client.bulk_set({"r/1": 1, "r/2": None, NOT_UTF8: b"\x00"})
+        yield client
+
+
+def pairs(items):
+    return [(item.key, item.value) for item in items]
+
+
+def test_a_range_sees_earlier_writes(db):
+    operations = [
+        Put("r/0", "new"),
+        Range("r/"),
+        Range("r/", limit=2, reverse=True, keys_only=True),
+        Range(start="r/1", end=NOT_UTF8, limit=0, count=True),
+        Range("none/"),
+    ]
+    _, whole, last, counted, empty = db.txn(success=operations).results
+    assert pairs(whole.items) == [("r/0", "new"), ("r/1", 1), ("r/2", None), (NOT_UTF8, b"\x00")]
+    assert whole.items[1] == db.get_item("r/1") and not whole.more
+    assert (pairs(last.items), last.more) == ([(NOT_UTF8, None), ("r/2", None)], True)
+    assert (counted, empty) == (RangeResult((), True, 2), RangeResult((), False))
+
+
+def test_a_nested_transaction_compares_the_state_before(db):
+    inner = Txn([Compare("new", "exists", "==", True)], failure=(Delete(key, previous=True) for key in ["r/1"]))
+    result = db.txn(success=[Put("new", 1), Txn(success=[inner, Get("new")])])
+    innermost, read = result.results[1].results
+    assert result and result.results[1] and not innermost and innermost.revision == result.revision
+    assert pairs([*innermost.results, read]) == [("r/1", 1), ("new", 1)]
+
+
+def test_a_nested_transaction_knows_locks_and_leases(db):
+    with db.lock("nested") as lock, db.lease() as lease:
+        guarded = Txn([lock.held], [Put("guarded", 1, lease=lease)], [Get("r/1")])
+        assert db.txn(success=[guarded]).results[0].succeeded and db.get_item("guarded").lease == lease.id
+        foreign = Compare("r/1", "exists", "==", True, cluster="0" * len(lock.cluster_id))
+        result = db.txn(success=[Put("outer", 1), Txn([foreign], [Put("inner", 1)])])
+    assert result and not result.results[1] and (db.get("outer"), db.get("inner")) == (1, None)
+
+
+def test_previous_values_of_single_writes(db):
+    before = db.get_item("r/2")
+    assert db.get_and_set("r/2", "two", ttl=60) == before and db.get_item("r/2").ttl > 0
+    assert db.get_and_set("r/3", 3, if_absent=True) is None
+    with pytest.raises(Conflict):
+        db.get_and_delete("r/2", if_revision=before.mod_revision)
+    assert (db.get_and_delete("r/2").value, db.get_and_delete("r/2")) == ("two", None)
+    assert pairs(db.get_and_delete_range("r/")) == [("r/1", 1), ("r/3", 3), (NOT_UTF8, b"\x00")]
+    assert db.get_and_delete_range("r/") == []
+
+
+def test_previous_values_in_a_transaction(db):
+    operations = [Put("r/1", 2, previous=True), Delete("r/1", previous=True), DeleteRange("r/", previous=True)]
+    put, deleted, rest = db.txn(success=operations).results
+    assert pairs([put, deleted, *rest]) == [("r/1", 1), ("r/1", 2), ("r/2", None), (NOT_UTF8, b"\x00")]
+    assert db.txn(success=[*operations[::-1], Put("r/1", 3)]).results == ([], None, None, False)
+
+
+def test_reading_needs_only_read_permission_and_no_log_entry(cluster, db):
+    with DatabaseClient(nodes=cluster.addresses, token=new_user(cluster, read=["r/"])["token"]) as reader:
+        before = cluster.leader().status()["last_index"]
+        for _ in range(10):
+            assert len(reader.txn(success=[Txn(success=[Range("r/")])]).results[0].results[0].items) == 3
+        assert cluster.leader().status()["last_index"] < before + 5, "the leader may write an entry of its own"
+        with pytest.raises(Forbidden):
+            reader.txn(failure=[Txn(failure=[Delete("r/1")])])
+
+
+def test_whoever_may_only_write_learns_nothing(cluster, db):
+    token = new_user(cluster, read=["r/1"], write=["r/"])["token"]
+    with DatabaseClient(nodes=cluster.addresses, token=token) as writer:
+        with pytest.raises(Forbidden):
+            writer.get_and_set("r/2", 2)
+        hidden, read = writer.txn(success=[Put("r/2", 2), Range("r/1")]).results
+    assert hidden is None and pairs(read.items) == [("r/1", 1)]

@@ -1,4 +1,4 @@
-"""The Python client with real nodes: range reads, nesting and previous values."""
+"""The Python client with real nodes: range reads, nesting, previous values and patches."""
 
 import pytest
 from blocking import BlockingAsyncClient
@@ -13,6 +13,8 @@ from troupe import (
     DeleteRange,
     Forbidden,
     Get,
+    InvalidRequest,
+    Patch,
     Put,
     Range,
     RangeResult,
@@ -108,3 +110,36 @@ def test_whoever_may_only_write_learns_nothing(cluster, db):
             writer.get_and_set("r/2", 2)
         hidden, read = writer.txn(success=[Put("r/2", 2), Range("r/1")]).results
     assert hidden is None and pairs(read.items) == [("r/1", 1)]
+
+
+def test_a_patch_changes_what_it_names(db):
+    db.set("doc", {"stays": 2**70, "goes": 1, "inner": {"a": 1}}, ttl=3600)
+    revision = db.patch("doc", {"goes": None, "inner": {"b": [0.5, None]}})
+    item = db.get_item("doc")
+    assert item.value == {"stays": 2**70, "inner": {"a": 1, "b": [0.5, None]}}
+    assert item.mod_revision == revision and item.ttl > 3000
+
+
+def test_conditions_of_a_patch(db):
+    first = db.patch("doc", {"a": 1}, if_absent=True)
+    db.patch("doc", {"b": 2}, if_revision=first)
+    for condition in ({"if_absent": True}, {"if_revision": first}):
+        with pytest.raises(Conflict):
+            db.patch("doc", {"c": 3}, **condition)
+    assert db.get("doc") == {"a": 1, "b": 2}
+
+
+@pytest.mark.parametrize("changes", [{"a": 1}, {"a": 0.1, "b": 2**70}, {"base64": "e30="}, {}], ids=repr)
+def test_a_patch_in_a_transaction(db, changes):
+    created, again, read = db.txn(success=[Patch("doc", {"old": 1}), Patch("doc", changes), Get("doc")]).results
+    assert (created, again, read.value) == (True, False, {"old": 1, **changes})
+
+
+def test_patches_that_are_refused(db):
+    with pytest.raises(Conflict, match="no JSON"):
+        db.txn(success=[Put("witness", 1), Patch(NOT_UTF8, {"a": 1})])
+    with pytest.raises(InvalidRequest, match="is a dict"):
+        db.patch("r/1", '{"a": 1}')
+    with pytest.raises(InvalidRequest, match="is a dict"):
+        db.txn(success=[Patch("r/1", None)])
+    assert (db.get("witness"), db.get("r/1")) == (None, 1)

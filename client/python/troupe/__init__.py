@@ -27,7 +27,7 @@ from .errors import (
 from .leasing import LeaseStatus
 from .protocol import Item
 from .search import Correction, FacetValue, Highlight, Hit, SearchResult, quoted
-from .transactions import Compare, Delete, DeleteRange, Get, Incr, Put, Range, RangeResult, Touch, Txn, TxnResult
+from .transactions import Compare, Delete, DeleteRange, Get, Incr, Patch, Put, Range, RangeResult, Touch, Txn, TxnResult
 
 __all__ = [
     "AsyncDatabaseClient",
@@ -56,6 +56,7 @@ __all__ = [
     "NotFound",
     "OtherCluster",
     "OutcomeUnknown",
+    "Patch",
     "Put",
     "Range",
     "RangeResult",

@@ -143,6 +143,14 @@ class DatabaseClient:
         answer = self._transport.call(protocol.delete_range(prefix, start, end, all))
         return int(protocol.field(protocol.json_in(answer), "deleted"))
 
+    def patch(self, key: Key, changes: Dict[str, Any], *, if_revision: Optional[int] = None, if_absent: bool = False) -> int:
+        """Changes members of a JSON value, atomically, by a JSON Merge Patch (RFC 7396). Returns the revision.
+
+        None removes a member, a dict is merged, and anything else replaces it. An absent key is created; otherwise the key keeps
+        its TTL or lease. The conditions are those of ``set``. Raises Conflict if the value is no JSON.
+        """
+        return protocol.written_revision(self._transport.call(protocol.patch(key, changes, if_revision, if_absent)))
+
     def get_and_set(
         self,
         key: Key,
@@ -231,7 +239,7 @@ class DatabaseClient:
     ) -> TxnResult:
         """Runs the operations ``success`` if all compares hold, otherwise ``failure``, atomically and at one revision.
 
-        Operations are Put, Delete, DeleteRange, Get, Range, Incr, Touch and Txn; each sees the effects of those before it.
+        Operations are Put, Patch, Delete, DeleteRange, Get, Range, Incr, Touch and Txn; each sees the effects of those before it.
         """
         asked = Txn(compare, success, failure)
         request = transactions.request_of(asked, embed)

@@ -60,6 +60,18 @@ def put(
     return Request("PUT", _key_path(key) + _query(query), body, headers, write=True)
 
 
+def patch(key: Key, changes: Dict[str, Any], if_revision: Optional[int], if_absent: bool) -> Request:
+    headers = {"Content-Type": "application/merge-patch+json", **_conditions(if_revision, if_absent)}
+    return Request("PATCH", _key_path(key), values.encode(merge_patch(changes))[1], headers, write=True)
+
+
+def merge_patch(changes: Any) -> Dict[str, Any]:
+    """Refuses all but a dict: anything else, such as the text of json.dumps, would replace the whole value."""
+    if not isinstance(changes, dict):
+        raise InvalidRequest(f"a patch is a dict, and not {type(changes).__name__}; set() replaces a whole value")
+    return changes
+
+
 def touch(key: Key, ttl: Optional[Duration], lease: Any) -> Request:
     return post("/v1/touch", {"key": values.key_in_json(key), **end_of(ttl, lease)})
 

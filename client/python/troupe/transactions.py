@@ -11,7 +11,7 @@ from . import previous, values
 from .ends import Duration, end_of
 from .errors import InvalidRequest, ServerError
 from .http1 import Answer
-from .protocol import Item, bounds_to_delete, embed_query, field, item_of, json_in, post
+from .protocol import Item, bounds_to_delete, embed_query, field, item_of, json_in, merge_patch, post
 from .retries import Request
 from .search import floats
 from .values import Key, whole_number
@@ -95,6 +95,14 @@ class Touch:
 
 
 @dataclass(frozen=True)
+class Patch:
+    """Changes a JSON value, as ``patch`` of the client does. Its result says whether the key was absent before."""
+
+    key: Key
+    changes: Dict[str, Any]
+
+
+@dataclass(frozen=True)
 class Range:
     """Reads the keys that ``scan`` would show, after the operations before it. Its result is a RangeResult."""
 
@@ -127,7 +135,7 @@ class Txn:
             object.__setattr__(self, name, tuple(getattr(self, name)))  # each is read more than once
 
 
-Operation = Union[Put, Delete, DeleteRange, Get, Incr, Touch, Range, Txn]
+Operation = Union[Put, Delete, DeleteRange, Get, Incr, Touch, Patch, Range, Txn]
 
 
 @dataclass(frozen=True)
@@ -218,11 +226,14 @@ def _operation(one: Operation) -> Dict[str, Any]:
         return {"incr": {"key": values.key_in_json(one.key), "by": whole_number("by", one.by), **end_of(one.ttl, one.lease)}}
     if isinstance(one, Touch):
         return {"touch": {"key": values.key_in_json(one.key), **end_of(one.ttl, one.lease)}}
+    if isinstance(one, Patch):
+        item = values.bulk_item(one.key, merge_patch(one.changes))
+        return {"patch": {"key": item["key"], "value": item["value"]}}
     if isinstance(one, Range):
         return {"range": _range(one)}
     if isinstance(one, Txn):
         return {"txn": _body(one)}
-    raise InvalidRequest(f"an operation is a Put, Delete, DeleteRange, Get, Incr, Touch, Range or Txn, and not {one!r}")
+    raise InvalidRequest(f"an operation is a Put, Delete, DeleteRange, Get, Incr, Touch, Patch, Range or Txn, and not {one!r}")
 
 
 def result_in(answer: Answer, asked: Txn) -> TxnResult:
@@ -253,6 +264,8 @@ def _result(one: Dict[str, Any], asked: Operation, revision: int) -> Any:
         return None  # the user may not read the key
     if "get" in one:
         return None if one["get"] is None else item_of(one["get"])
+    if "patch" in one:
+        return field(one["patch"], "created")
     for name, member in (("put", "created"), ("delete", "deleted"), ("delete_range", "deleted"), ("incr", "value"), ("touch", "found")):
         if name in one:
             return field(one[name], member)

@@ -87,9 +87,8 @@ private:
 
 } // namespace
 
-std::optional<query_problem> mark_connectives(std::vector<lexeme>& lexemes, bool in_filter) {
+void mark_connectives(std::vector<lexeme>& lexemes, bool in_filter) {
   connective_marker{lexemes, in_filter}.run();
-  return std::nullopt;
 }
 
 } // namespace troupe::search

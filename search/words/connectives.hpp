@@ -12,6 +12,6 @@ namespace troupe::search {
 
 /// Turns words into operators: && and || between any two items; and, or, & and | between conditions on
 /// fields; not, ! and ~ before one. The last lexeme must have type `end`.
-std::optional<query_problem> mark_connectives(std::vector<lexeme>& lexemes, bool in_filter);
+void mark_connectives(std::vector<lexeme>& lexemes, bool in_filter);
 
 } // namespace troupe::search

@@ -50,8 +50,7 @@ public:
       if (auto bad = read_one()) return *bad;
     }
     add(lexeme::type::end, at_);
-    if (has_conditions_)
-      if (auto bad = mark_connectives(out_, is_filter_)) return *bad;
+    if (has_conditions_) mark_connectives(out_, is_filter_);
     return std::move(out_);
   }
 

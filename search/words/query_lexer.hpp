@@ -31,6 +31,7 @@ struct lexeme {
   std::uint32_t begin = 0;
   std::uint32_t end = 0;
   /// Of a value: it is the number, boolean or time that it spells, and the string as well, like '20'.
+  /// Of an OR: it joins a condition in lowercase and the same text as words (search/words/conditions.cpp).
   bool loose = false;
 };
 

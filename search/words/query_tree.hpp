@@ -37,6 +37,7 @@ struct query_node {
   bool more_first = false; ///< of any_of: each child that matches counts, however long the document is
   bool all_first = false;  ///< with more_first: documents that match all children rank above the others
   std::string field;       ///< of text nodes: only in this JSON field; empty: in every text
+  /// See `type`. Of a time: as written. Of the all_of that reads `name is null` as words: the name.
   std::string text;
   std::vector<std::string> terms;
   std::vector<std::uint32_t> positions;

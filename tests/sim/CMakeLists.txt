@@ -1,6 +1,6 @@
 # Whole clusters of real actors, deterministic: docs/testing.md.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
-add_executable(cluster_simulation ${sources})
+add_executable(cluster_simulation ${sources} ../nemesis_lib/caf_transactions.cpp)
 target_link_libraries(cluster_simulation PRIVATE troupe::node_data troupe::checkers tomlplusplus::tomlplusplus troupe_warnings)
 target_compile_definitions(cluster_simulation PRIVATE TROUPE_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}")
 target_precompile_headers(cluster_simulation PRIVATE <caf/all.hpp> <caf/scheduler/test_coordinator.hpp>)

@@ -2,6 +2,32 @@
 
 namespace troupe::simulation {
 
+void coverage::answered(const checkers::operation& op) {
+  using kind = checkers::operation_kind;
+  const auto note = [this](bool taken, const char* path) {
+    if (taken) reached(path);
+  };
+  const bool values = !op.reads.empty() && op.reads.front().value;
+  switch (op.kind) {
+  case kind::exchange: return note(values, "previous value of a put");
+  case kind::take: return note(values, "previous value of a delete");
+  case kind::take_range: return note(values, "previous values of a deleted range");
+  case kind::count: return note(op.count != 0, "keys counted at the newest revision");
+  case kind::read_txn:
+    return reached(op.matched ? "read-only transaction held" : "read-only transaction failed");
+  case kind::nested: return reached(op.matched ? "nested compares held" : "nested compare failed");
+  case kind::patch:
+    if (op.expected.empty()) return reached("patch without a condition");
+    return reached(op.matched ? "condition of a patch held" : "condition of a patch failed");
+  case kind::range:
+    note(op.reads.size() > 1, op.shape.reverse ? "range read descending" : "range read ascending");
+    note(op.shape.more, "range cut by its limit");
+    note(values && op.shape.keys_only, "range of keys only");
+    return note(values && !op.writes.empty(), "range read after a write of its transaction");
+  default: return;
+  }
+}
+
 const std::vector<std::string>& coverage::required() {
   static const std::vector<std::string> paths{
       "leader elected",
@@ -32,6 +58,22 @@ const std::vector<std::string>& coverage::required() {
       "transaction rolled back",
       "operation count ok",
       "keys counted at an older revision",
+      "keys counted at the newest revision",
+      "previous value of a put",
+      "previous value of a delete",
+      "previous values of a deleted range",
+      "range read ascending",
+      "range read descending",
+      "range cut by its limit",
+      "range of keys only",
+      "range read after a write of its transaction",
+      "read-only transaction held",
+      "read-only transaction failed",
+      "nested compares held",
+      "nested compare failed",
+      "patch without a condition",
+      "condition of a patch held",
+      "condition of a patch failed",
       "frame lost",
       "frame lost in a partition",
       "frame repeated",

@@ -187,6 +187,7 @@ void client::finish(checkers::outcome_kind outcome) {
   op.returned = around_.moment();
   around_.reached(std::string("operation ") + std::string(checkers::to_string(op.kind)) + " " +
                   std::string(checkers::to_string(outcome)));
+  if (outcome == checkers::outcome_kind::ok) around_.seen.answered(op);
   if (around_.log.verbose()) around_.say("c" + std::to_string(number_) + " " + checkers::describe(op));
   if (current_->recorded) history_.operations.push_back(std::move(op));
   current_.reset();

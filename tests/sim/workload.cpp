@@ -300,6 +300,10 @@ task workload::clear() {
     keys.push_back(key_of("b/", i));
   task t{checkers::make_erase_range(prefix, keys),
          transaction{{}, {delete_range_operation{prefix, prefix_end(prefix)}}, {}}};
+  if (scenario_.workload.contains("rich") && random_.one_in(3)) {
+    t.op.kind = checkers::operation_kind::take_range;
+    return translated(std::move(t.op));
+  }
   t.wrote = [this](checkers::operation& op, const command_result& r) {
     auto* gone = r.results.size() == 1 ? std::get_if<delete_range_result>(&r.results[0]) : nullptr;
     if (!gone) return violated_("a deletion of a range is answered without its number of keys");

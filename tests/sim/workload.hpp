@@ -40,6 +40,8 @@ public:
 
   /// The accounts, for the checkers.
   static std::vector<checkers::account_group> accounts();
+  /// A stored value as the history has it: one cell, or one for each member of a patched document.
+  static std::vector<checkers::cell> cells_of(const key_value& kv);
 
 private:
   task of_kind(const std::string& kind);
@@ -64,10 +66,12 @@ private:
   std::string filled(std::string value);
   // workload_transactions.cpp
   task rich();
-  task swap();
-  task nested_swap(const std::string& key, const std::string& expected);
+  task translated(checkers::operation op);
+  task exchange();
   task range_read();
-  task patch();
+  task read_then_nested();
+  task read_then_patch();
+  checkers::operation patch_of(const std::string& key);
 
   const scenario& scenario_;
   dice& random_;

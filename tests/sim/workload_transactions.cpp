@@ -1,100 +1,173 @@
-// The operations that use what feature level 10 adds to transactions.
+// The operations that use what feature level 10 adds to transactions. They are translated like those of the
+// nemesis clients, and judged by the checkers.
 
+#include "tests/nemesis_lib/caf_transactions.hpp"
 #include "tests/sim/workload.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace troupe::simulation {
 
 namespace {
 
-constexpr std::size_t exchanged_keys = 3;
+using checkers::operation_kind;
+
+constexpr std::size_t exchanged_keys = 4;
+constexpr std::size_t documents = 2;
+constexpr std::string_view document_prefix = "d/";
+constexpr std::string_view member_names = "abc";
 
 std::string exchanged_key(std::size_t n) {
   return "x/" + std::to_string(n);
 }
 
-/// Values of these keys have one form, so that a patch of "v" determines the whole result.
-std::string document_with(const std::string& value) {
-  return R"({"v":")" + value + R"("})";
+/// Two different numbers below `limit`.
+std::pair<std::size_t, std::size_t> two_below(dice& random, std::size_t limit) {
+  const auto first = random.below(limit);
+  return {first, (first + 1 + random.below(limit - 1)) % limit};
 }
 
-/// Null unless the transaction has exactly one result, of this type.
-template <class Result>
-const Result* only_result(const std::vector<operation_result>& results) {
-  return results.size() == 1 ? std::get_if<Result>(&results.front()) : nullptr;
+checkers::operation as_kind(operation_kind kind, checkers::operation op) {
+  op.kind = kind;
+  return op;
+}
+
+/// A cell KEY/MEMBER with the bytes of each member, absent ones too. Values are numbers. Whatever else a
+/// document contains becomes a cell that nobody has written.
+std::vector<checkers::cell> member_cells(const std::string& key, std::string_view document) {
+  std::map<std::string, std::optional<std::string>> members;
+  for (const char name : member_names)
+    members.try_emplace(std::string(1, name));
+  for (std::size_t at = 1; at < document.size();) {
+    const auto end = std::min(document.find(',', at), document.size() - 1);
+    const auto part = document.substr(at, end - at);
+    const bool named = part.size() > 4 && part[0] == '"' && part.substr(2, 2) == "\":";
+    if (named && !members[std::string(1, part[1])])
+      members[std::string(1, part[1])] = part.substr(4);
+    else
+      members["malformed"] = document;
+    at = end + 1;
+  }
+  if (!document.empty() && (document.front() != '{' || document.back() != '}'))
+    members["malformed"] = document;
+  std::vector<checkers::cell> cells;
+  cells.reserve(members.size());
+  for (const auto& [name, value] : members)
+    cells.push_back({.key = std::string(key).append("/").append(name), .value = value});
+  return cells;
 }
 
 } // namespace
 
+std::vector<checkers::cell> workload::cells_of(const key_value& kv) {
+  if (kv.key.starts_with(document_prefix)) return member_cells(kv.key, kv.value.view());
+  return {{.key = kv.key, .value = std::string(kv.value.view()), .revision = kv.mod_revision.value}};
+}
+
 task workload::rich() {
-  if (random_.one_in(3)) return range_read();
-  return random_.one_in(3) ? patch() : swap();
+  switch (random_.below(4)) {
+  case 0: return exchange();
+  case 1: return range_read();
+  case 2: return read_then_nested();
+  default: return read_then_patch();
+  }
 }
 
-/// With its previous value a put is a compare-and-set that has held.
-task workload::swap() {
+/// `op.reads` names the keys to get. They enter the history only with an answer.
+task workload::translated(checkers::operation op) {
+  task t{op, nemesis::transaction_of(op)};
+  t.op.reads.clear();
+  t.op.revision = 0;
+  t.wrote = [this, gets = std::move(op.reads)](checkers::operation& answered, const command_result& r) {
+    answered.reads = gets;
+    if (!nemesis::take_results(answered, r))
+      violated_("results that do not fit their transaction: " + checkers::describe(answered));
+  };
+  return t;
+}
+
+/// A put or a delete, with the previous value.
+task workload::exchange() {
   const auto key = exchanged_key(random_.below(exchanged_keys));
-  const auto value = document_with(fresh());
-  const put_operation put{key, blob{value}, media_type::json, {}, true};
-  task t{checkers::make_put(key, value), transaction{{}, {put}, {}}};
-  t.wrote = [this, key, value](checkers::operation& op, const command_result& r) {
-    const auto* done = only_result<put_result>(r.results);
-    if (!done) return violated_("a put is answered without its previous value");
-    op.kind = checkers::operation_kind::cas;
-    op.expected = {{key}};
-    if (done->previous) op.expected[0].value = done->previous->value.view();
-    op.revision = r.revision.value;
-    if (random_.one_in(2)) follow_ups_.push_back(nested_swap(key, value));
-  };
-  return t;
+  if (random_.one_in(3)) return translated(as_kind(operation_kind::take, checkers::make_erase(key)));
+  return translated(as_kind(operation_kind::exchange, checkers::make_put(key, fresh())));
 }
 
-/// A compare-and-set inside another transaction.
-task workload::nested_swap(const std::string& key, const std::string& expected) {
-  const auto value = document_with(fresh());
-  const transaction inner{{{key, compare_target::value, compare_op::equal, blob{expected}}},
-                          {put_operation{key, blob{value}, media_type::json}},
-                          {}};
-  task t{checkers::make_cas(key, expected, value), transaction{{}, {inner}, {}}};
-  t.wrote = [this](checkers::operation& op, const command_result& r) {
-    const auto* nested = only_result<transaction_result>(r.results);
-    if (!nested) return violated_("a nested transaction is answered without its result");
-    op.matched = nested->succeeded;
-    op.revision = op.matched ? r.revision.value : 0;
-  };
-  return t;
-}
-
-/// It passes through the log only for the clients that have a session or idempotency keys.
+/// Without a write of its own it passes through the log only for clients with a session or idempotency keys.
 task workload::range_read() {
-  range_operation all{"x/", prefix_end("x/")};
-  all.reverse = random_.one_in(2);
-  all.count = true;
-  task t{checkers::make_snapshot({}), transaction{{}, {all}, {}}};
-  t.wrote = [this](checkers::operation& op, const command_result& r) {
-    const auto* range = only_result<range_result>(r.results);
-    if (!range || range->count != range->items.size())
-      return violated_("a range is answered without its keys");
-    op.revision = r.revision.value;
-    for (std::size_t n = 0; n < exchanged_keys; ++n) {
-      auto& cell = op.reads.emplace_back(checkers::cell{exchanged_key(n)});
-      const auto found = std::ranges::find(range->items, cell.key, &key_value::key);
-      if (found == range->items.end()) continue;
-      cell.value = found->value.view();
-      cell.revision = found->mod_revision.value;
-    }
+  auto op = as_kind(operation_kind::range, {});
+  op.word = "x/";
+  op.shape.limit = static_cast<std::uint32_t>(random_.below(exchanged_keys));
+  op.shape.reverse = random_.one_in(2);
+  op.shape.keys_only = random_.one_in(3);
+  if (random_.one_in(3))
+    op.writes = {{.key = exchanged_key(random_.below(exchanged_keys)), .value = fresh()}};
+  auto t = translated(std::move(op));
+  std::get<range_operation>(std::get<transaction>(t.what).success.back()).count = true;
+  t.wrote = [this, take = t.wrote](checkers::operation& answered, const command_result& r) {
+    take(answered, r);
+    const auto* range = r.results.empty() ? nullptr : std::get_if<range_result>(&r.results.back());
+    if (!range || !range->count) return violated_("a range is answered without its count");
+    const auto count = *range->count;
+    const auto shown = range->items.size();
+    if (count < shown || count > exchanged_keys || range->more != (count > shown))
+      violated_("a range counts " + std::to_string(count) + " keys: " + checkers::describe(answered));
   };
   return t;
 }
 
-task workload::patch() {
-  const auto key = exchanged_key(random_.below(exchanged_keys));
-  const auto value = fresh();
-  const merge_patch_operation change{key, blob{R"({"absent":null,"v":")" + value + R"("})"}, 1'000};
-  task t{checkers::make_put(key, document_with(value)), transaction{{}, {change}, {}}};
-  t.wrote = [](checkers::operation& op, const command_result& r) { op.revision = r.revision.value; };
+/// Reads two keys in a transaction, and replaces both in nested ones unless one has changed.
+task workload::read_then_nested() {
+  const auto [first, second] = two_below(random_, exchanged_keys);
+  auto read = as_kind(operation_kind::read_txn, {});
+  read.reads = {{.key = exchanged_key(first)}, {.key = exchanged_key(second)}};
+  read.expected = {{.key = exchanged_key(first), .anything = true}};
+  auto t = translated(std::move(read));
+  t.wrote = [this, take = t.wrote](checkers::operation& answered, const command_result& r) {
+    take(answered, r);
+    auto replace = as_kind(operation_kind::nested, {});
+    for (const auto& c : answered.reads) {
+      replace.expected.push_back({.key = c.key, .value = c.value});
+      replace.writes.push_back({.key = c.key, .value = fresh()});
+      replace.reads.push_back({.key = c.key});
+    }
+    follow_ups_.push_back(translated(std::move(replace)));
+  };
   return t;
+}
+
+/// The read shows whether earlier patches left the other members alone. No two states of a document are
+/// equal, so its members stand for its revision in the condition.
+task workload::read_then_patch() {
+  const auto key = std::string(document_prefix) + std::to_string(random_.below(documents));
+  task t{checkers::make_snapshot({}), read_request{get_query{key, {}}, consistency::linearizable}};
+  t.read = [this, key](checkers::operation& op, const query_result& r) {
+    op.revision = r.revision.value;
+    op.reads = member_cells(key, r.items.empty() ? std::string_view{} : r.items[0].value.view());
+    auto change = patch_of(key);
+    if (random_.one_in(2)) {
+      change.expected = op.reads;
+      change.revision = r.items.empty() ? 0 : r.items[0].mod_revision.value;
+    }
+    follow_ups_.push_back(translated(std::move(change)));
+  };
+  return t;
+}
+
+/// Sets one member and may remove another. A number would lose its last zero if it were printed anew.
+checkers::operation workload::patch_of(const std::string& key) {
+  const auto [set, removed] = two_below(random_, member_names.size());
+  const auto number = std::to_string(client_) + "." + std::to_string(++made_) + "0";
+  auto op = as_kind(operation_kind::patch, checkers::make_put(key + "/" + member_names[set], number));
+  op.key = key;
+  op.word = std::string("{\"") + member_names[set] + "\":" + number;
+  if (random_.one_in(3)) {
+    op.writes.push_back({.key = key + "/" + member_names[removed]});
+    op.word += std::string(",\"") + member_names[removed] + "\":null";
+  }
+  op.word += '}';
+  return op;
 }
 
 } // namespace troupe::simulation

@@ -201,7 +201,7 @@ void world::compare_states() {
 /// Reads everything that every node holds in the end, for the checkers.
 void world::read_everything() {
   for (auto* n : cluster_.members())
-    for (auto* prefix : {"r/", "c/", "a/", "b/", "n/", "s/"}) {
+    for (auto* prefix : {"r/", "c/", "a/", "b/", "n/", "s/", "x/", "d/"}) {
       range_query all;
       all.start = prefix;
       all.end = prefix_end(prefix);
@@ -209,13 +209,9 @@ void world::read_everything() {
       all.bytes_max = 1u << 30;
       std::vector<checkers::cell> cells;
       auto found = n->machine()->run(all);
-      for (auto& kv : found.items) {
-        checkers::cell c;
-        c.key = kv.key;
-        c.value = std::string(kv.value.view());
-        c.revision = kv.mod_revision.value;
-        cells.push_back(std::move(c));
-      }
+      for (auto& kv : found.items)
+        for (auto& c : workload::cells_of(kv))
+          cells.push_back(std::move(c));
       auto op = checkers::make_final_read(n->name(), prefix, std::move(cells));
       op.client = 1'000 + n->number();
       op.called = around_.moment();

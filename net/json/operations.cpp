@@ -1,5 +1,6 @@
 #include "net/json/operations.hpp"
 
+#include "base/ascii.hpp"
 #include "command/limits.hpp"
 #include "command/vectors.hpp"
 #include "net/json/documents.hpp"
@@ -161,8 +162,11 @@ result<void> read_merge_patch(json_node& node, const std::string& where, const j
     append_json_string(patch, value->text);
   else
     patch = value->text;
-  if (value->type == media_type::bytes && !check_json(patch, options.json_depth_max))
-    return wrong(where, "the bytes in \"base64\" are not valid JSON");
+  // Anything but an object would replace the whole value, where the caller may have meant a member "base64".
+  if (value->type == media_type::bytes &&
+      !(check_json(patch, options.json_depth_max) && ascii::trimmed(patch).starts_with('{')))
+    return wrong(where, "the bytes in \"base64\" are no JSON object. To change only a member of that name, "
+                        "send the whole patch as base64");
   // The node that is asked lowers the limit to its own.
   into.emplace_back(merge_patch_operation{*std::move(key), blob{patch}, limits::command_bytes_max});
   return {};

@@ -1,5 +1,6 @@
 """Range reads, nesting, previous values and patches, over HTTP and with the command line."""
 
+import base64
 import json
 from concurrent.futures import ThreadPoolExecutor
 
@@ -165,6 +166,16 @@ def test_a_patch_in_a_transaction(cluster, txn):
                            {"patch": {"key": "t", "value": {"a": None}}},
                            {"get": {"key": "t"}})
     assert (patched, read["get"]["value"]) == ({"patch": {"created": False}}, {"b": 2})
+
+
+def test_a_patch_of_a_member_named_base64_does_not_replace_the_value(cluster):
+    def patch(value, status):
+        ask(cluster.leader(), cluster.token, "POST /v1/txn", {"success": [
+            {"put": {"key": "image", "value": {"name": "dot"}}}, {"patch": {"key": "image", "value": value}}]}, status)
+
+    patch({"base64": "MTIz"}, 400)
+    patch({"base64": base64.b64encode(b'{"base64":"MTIz"}').decode()}, 200)
+    assert manage(cluster, "GET /v1/kv/image") == {"name": "dot", "base64": "MTIz"}
 
 
 def test_patches_that_are_refused(cluster):

@@ -8,16 +8,10 @@ namespace troupe {
 
 namespace {
 
-/// Computes a value when it is applied, and so carries the limit of its size.
-template <class Op>
-concept carries_value_limit = requires(Op op) {
-  op.value_bytes_max;
-};
-
 bool allows_more(const command& c, std::size_t value_bytes_max) {
   const auto* t = std::get_if<transaction>(&c.body);
   return t && any_operation(*t, [&]<class Op>(const Op& op) {
-           if constexpr (carries_value_limit<Op>)
+           if constexpr (computes_value<Op>)
              return op.value_bytes_max > value_bytes_max;
            else
              return false;
@@ -28,7 +22,7 @@ void lower_value_limits(transaction& t, std::size_t value_bytes_max) {
   const auto lower = [&]<class Op>(Op& op) {
     if constexpr (std::same_as<Op, transaction>)
       lower_value_limits(op, value_bytes_max);
-    else if constexpr (carries_value_limit<Op>)
+    else if constexpr (computes_value<Op>)
       op.value_bytes_max =
           static_cast<std::uint32_t>(std::min<std::size_t>(op.value_bytes_max, value_bytes_max));
   };

@@ -41,7 +41,7 @@ std::size_t computed_bytes_of(std::string_view command) {
   if (!t) return 0;
   std::size_t bytes = 0;
   for_each_operation(*t, [&]<class Op>(const Op& op) {
-    if constexpr (requires { op.value_bytes_max; }) bytes += op.value_bytes_max;
+    if constexpr (computes_value<Op>) bytes += op.value_bytes_max;
   });
   // A transaction that computes more is rolled back.
   return std::min(bytes, limits::scanned_keys_max * limits::scanned_key_bytes);

@@ -90,8 +90,8 @@ void add_embeddings(std::vector<operation>& branch, model_id model,
     branch.emplace_back(std::move(entry.second));
 }
 
-bool has_patch(const transaction& t) {
-  return any_operation(t, []<class Op>(const Op&) { return std::same_as<Op, merge_patch_operation>; });
+bool computes_values(const transaction& t) {
+  return any_operation(t, []<class Op>(const Op&) { return computes_value<Op>; });
 }
 
 void propose(embedder_pointer self, const shared_write& w, model_id model,
@@ -196,7 +196,7 @@ void embed_and_write(embedder_pointer self, embed_writes& batch, const answer_si
       refuse(self, w, refusal_kind::invalid, "only a transaction can be embedded");
       continue;
     }
-    if (has_patch(std::get<transaction>(decoded->body))) {
+    if (computes_values(std::get<transaction>(decoded->body))) {
       refuse(self, w, refusal_kind::invalid,
              "the result of a patch is not known before it is applied: write without embed=sync, and search "
              "with vectors=wait (wait_vectors)");

@@ -76,6 +76,12 @@ concept key_operation = requires(const T& op, const typename T::result_type& ans
   { answer.wrote() } -> std::same_as<bool>;
 };
 
+/// Computes a value of any size when it is applied, and so carries the limit of that size.
+template <class T>
+concept computes_value = requires(T op) {
+  op.value_bytes_max;
+};
+
 /// errc::too_large, with a sentence that names the key.
 result<void> validate_value(std::string_view key, const blob& value, const command_bounds& bounds);
 

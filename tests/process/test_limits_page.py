@@ -43,7 +43,7 @@ ROWS = {
     "tokens": "tokens_max user_tokens_max",
     "line of a file with a password or token": "client/files/secret_file.hpp:secret_line_bytes_max",
     "unanswered writes": "actors/raft/raft_actor.hpp:writes_max actors/raft/raft_actor.hpp:writes_bytes_max",
-    "results of patches that are not applied yet": "actors/raft/raft_actor.hpp:writes_bytes_max",
+    "results of patches that a node has not answered yet": "actors/raft/raft_actor.hpp:writes_bytes_max",
     "waiting read-only transactions": "actors/raft/raft_actor.hpp:writes_bytes_max",
     "backups read from a node": "actors/storage/backup_files.hpp:open_max",
     "read views": "storage/snapshots/read_view.hpp:read_views_max",

@@ -7,7 +7,7 @@ namespace troupe::net {
 /// Bytes of the requests and of the unwritten answers of all connections. Answers are always counted, so
 /// `used` may exceed `max`: ask can_hold() before making a large one.
 struct memory_budget {
-  static constexpr std::size_t small_answer = 16 * 1024;
+  static constexpr std::size_t small_answer = std::size_t{16} * 1024;
 
   std::size_t used = 0;
   std::size_t max = 0;

@@ -12,8 +12,8 @@ namespace troupe::search {
 
 /// Which values are indexed. Other values are not found and take no memory.
 struct index_scope {
-  std::vector<std::string> prefixes;         ///< keys that begin with one of these; empty: all keys
-  std::size_t value_bytes_max = 1024 * 1024; ///< longer values are not indexed
+  std::vector<std::string> prefixes; ///< keys that begin with one of these; empty: all keys
+  std::size_t value_bytes_max = std::size_t{1024} * 1024; ///< longer values are not indexed
   bool text_values = true;
   bool json_values = true;
   /// The key whose value is the synonyms (search/words/synonyms.hpp), and is not searched itself; empty:

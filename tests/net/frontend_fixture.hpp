@@ -57,7 +57,7 @@ inline std::string key_of(const request& asked) {
 inline request_handler_actor::behavior_type fake_node(request_handler_actor::pointer self,
                                                       std::shared_ptr<node_log> log) {
   auto values = std::make_shared<std::map<std::string, blob>>();
-  return {[=](request_batch& batch, const answer_sink_actor& sink) {
+  return {[self, values, log = std::move(log)](request_batch& batch, const answer_sink_actor& sink) {
     answer_batch answers;
     std::lock_guard lock{log->mutex};
     log->batches.push_back(batch.requests.size());

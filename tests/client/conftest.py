@@ -5,6 +5,7 @@ import pytest
 
 # Helpers that start and stop real nodes.
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "client" / "python"))
 pytest.register_assert_rewrite("support.cli", "support.cluster", "support.deadline")
 
 

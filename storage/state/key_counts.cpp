@@ -105,14 +105,14 @@ key_counts::iterator key_counts::skip_deleted_back(iterator first, iterator slot
 key_tally key_counts::walk(std::string_view start, std::string_view end) const {
   key_tally sum;
   const auto last = end.empty() ? keys_.end() : keys_.lower_bound(key_probe{end});
-  for (auto slot = keys_.lower_bound(key_probe{start}); slot != last; ++slot)
+  for (auto slot = start.empty() ? keys_.begin() : keys_.lower_bound(key_probe{start}); slot != last; ++slot)
     sum += tally_of(*slot);
   return sum;
 }
 
 key_tally key_counts::tally(std::string_view start, std::string_view end) const {
   if (!end.empty() && start >= end) return {};
-  const auto first = partition_of(key_probe{start});
+  const auto first = start.empty() ? 0 : partition_of(key_probe{start});
   const auto last = end.empty() ? partitions_.size() - 1 : partition_of(key_probe{end});
   if (first == last) return walk(start, end);
   auto sum = walk(start, partitions_[first + 1].from.view());

@@ -17,7 +17,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 10;
+inline constexpr feature_level feature_level_newest = 11;
 
 /// The level that brought each feature. Features that came together share a number.
 namespace levels {

@@ -284,7 +284,7 @@ groups:
 
       # The number is the newest feature level of this version.
       - alert: TroupeFeatureLevelHeld
-        expr: max by (job) (troupe_feature_level) < 10
+        expr: max by (job) (troupe_feature_level) < 11
         for: 3d
         labels: { severity: info }
         annotations:

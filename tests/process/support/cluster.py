@@ -100,6 +100,7 @@ class Node:
         self.id = node_id
         self.http_port = http_port
         self.peer_port = peer_port
+        self.etcd_port = None  # of the gRPC port, if the cluster has `etcd=True`
         self.data_dir = cluster.folder / node_id
         self.log_path = cluster.folder / f"{node_id}.log"
         self.config_path = cluster.config_path
@@ -115,6 +116,11 @@ class Node:
     @property
     def url(self):
         return f"{'https' if self.cluster.tls else 'http'}://{self.address}"
+
+    @property
+    def etcd_address(self):
+        assert self.etcd_port, "the cluster was made without etcd=True"
+        return f"127.0.0.1:{self.etcd_port}"
 
     def start(self, environment=None):
         assert not self.running(), f"{self.id} runs already"
@@ -180,9 +186,10 @@ class Cluster:
 
     `settings` are tables of the cluster file: {"storage": {"segment_bytes": "64KiB"}}.
     `environment` is added to that of every node. `build`: folder of the build whose server runs, as program() has it.
+    `etcd`: each node has a port for etcd's clients; the tables "etcd.tls" and "etcd" of `settings` are its settings.
     """
 
-    def __init__(self, folder, size=3, settings=None, environment=None, build=None):
+    def __init__(self, folder, size=3, settings=None, environment=None, build=None, etcd=False):
         self.folder = pathlib.Path(folder)
         self.folder.mkdir(parents=True, exist_ok=True)
         self.environment = environment or {}
@@ -191,6 +198,8 @@ class Cluster:
         self.token = None  # for requests, if access control is on
         self.config_path = self.folder / "cluster.toml"
         self.nodes = [Node(self, f"n{number + 1}", free_port(), free_port()) for number in range(size)]
+        for node in self.nodes if etcd else []:
+            node.etcd_port = free_port()
         self.config_path.write_text(self._config_text(settings or {}), encoding="utf-8")
 
     def _config_text(self, settings):
@@ -201,6 +210,7 @@ class Cluster:
                 f'id = "{node.id}"',
                 f'peer = "127.0.0.1:{node.peer_port}"',
                 f'http = "127.0.0.1:{node.http_port}"',
+                *([f'etcd = "{node.etcd_address}"'] if node.etcd_port else []),
                 f'data_dir = "{node.data_dir}"',
                 "",
             ]

@@ -123,14 +123,15 @@ struct embedding_settings {
   std::uint64_t retries = 3;                    ///< http: attempts after the first one
   bool replace = false; ///< may drop vectors of clients for another model, and all vectors for provider none
   std::uint64_t passage_bytes = 2'000;    ///< http: longer texts are split into passages
-  std::string query_prefix;               ///< http: sent in front of each query
-  std::string document_prefix;            ///< http: sent in front of each passage of a value
+  std::string query_prefix;               ///< http, model_dir: put in front of each query
+  std::string document_prefix;            ///< http, model_dir: put in front of each passage of a value
   bool send_dimensions = false;           ///< http: requests have `dimension` as their member "dimensions"
   std::uint64_t batch_values = 32;        ///< http: the most values in a batch, and passages in a request
   std::uint64_t concurrent_requests = 32; ///< http: for queries, and as many for writes with embed=sync
   std::string api_key_header; ///< http: the header that has the bare key; empty: Authorization, as a bearer
   std::string proxy;          ///< http: its URL; empty: none
   std::string ca_file;        ///< http: the authorities to trust, as PEM; empty: those of the system
+  std::string model_dir = {}; ///< builtin: a BERT model in the Hugging Face layout, in place of model_file
 
   friend bool operator==(const embedding_settings&, const embedding_settings&) = default;
 };

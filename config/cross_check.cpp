@@ -107,12 +107,22 @@ struct provider_key {
   bool needed;
 };
 
+void check_builtin(draft& all) {
+  const bool has_dir = all.set_at.contains("embedding.model_dir");
+  if (has_dir && all.set_at.contains("embedding.model_file"))
+    all.problems.add(all.where("embedding.model_dir"), "and model_file both name a model; remove one");
+  for (const std::string name : {"embedding.query_prefix", "embedding.document_prefix"})
+    if (!has_dir && all.set_at.contains(name) && !all.problems.blames(all.where(name)))
+      all.problems.add(all.where(name), "needs model_dir, or provider = \"http\"");
+}
+
 void check_embedding(draft& all) {
   using enum embedding_provider;
   const auto& e = all.shared.embedding;
   const std::string_view provider_at = "embedding.provider";
   if (all.problems.blames(all.where(provider_at))) return;
   const provider_key keys[] = {{"model_file", {builtin}, false},
+                               {"model_dir", {builtin}, false},
                                {"name", {client, http}, true},
                                {"dimension", {client, http}, true},
                                {"metric", {client, http}, false},
@@ -121,8 +131,8 @@ void check_embedding(draft& all) {
                                {"timeout", {http}, false},
                                {"retries", {http}, false},
                                {"passage_bytes", {http}, false},
-                               {"query_prefix", {http}, false},
-                               {"document_prefix", {http}, false},
+                               {"query_prefix", {builtin, http}, false},
+                               {"document_prefix", {builtin, http}, false},
                                {"send_dimensions", {http}, false},
                                {"batch_values", {http}, false},
                                {"concurrent_requests", {http}, false},
@@ -144,6 +154,7 @@ void check_embedding(draft& all) {
                                             in_quotes(to_string(e.provider)));
     }
   }
+  if (e.provider == builtin) check_builtin(all);
   if (e.provider == http && !e.api_key_header.empty() && !all.set_at.contains("embedding.api_key_file"))
     all.problems.add(all.where("embedding.api_key_header"), "needs api_key_file");
 }

@@ -83,7 +83,8 @@ std::string embedding_of(const settings& all) {
   const auto text = [&](std::string_view key, std::string_view value) {
     out.append(key).append(" = ").append(toml_text(value)) += '\n';
   };
-  if (e.provider == builtin) text("model_file", e.model_file);
+  if (e.provider == builtin && e.model_dir.empty()) text("model_file", e.model_file);
+  if (!e.model_dir.empty()) text("model_dir", e.model_dir);
   if (e.provider == http) text("url", e.url);
   if (e.provider == http && !e.api_key_file.empty()) text("api_key_file", e.api_key_file);
   if (!e.api_key_header.empty()) text("api_key_header", e.api_key_header);

@@ -216,6 +216,8 @@ private:
       parse_into(text(), parse_model_name, where, embedding.name);
     else if (key == "model_file")
       parse_into(text(), parse_path, where, embedding.model_file);
+    else if (key == "model_dir")
+      parse_into(text(), parse_path, where, embedding.model_dir);
     else if (key == "api_key_file")
       parse_into(text(), parse_path, where, embedding.api_key_file);
     else if (key == "url")

@@ -158,9 +158,9 @@ constexpr std::array<std::string_view, 3> tls_keys{"certificate", "key", "ca"};
 constexpr std::array<std::string_view, 2> log_words{"level", "file"};
 constexpr std::array<std::string_view, 4> search_words{"prefixes", "language", "synonyms_key",
                                                        "default_syntax"};
-constexpr std::array<std::string_view, 11> embedding_words{
-    "provider",       "model_file", "name",    "url",          "metric",         "api_key_file",
-    "api_key_header", "proxy",      "ca_file", "query_prefix", "document_prefix"};
+constexpr std::array<std::string_view, 12> embedding_words{
+    "provider",     "model_file",     "model_dir", "name",    "url",          "metric",
+    "api_key_file", "api_key_header", "proxy",     "ca_file", "query_prefix", "document_prefix"};
 
 constexpr std::array<renamed_key, 4> renamed{{{"embedding", "maker", "provider"},
                                               {"search", "hnsw_links", "hnsw_m"},

@@ -74,6 +74,7 @@ TEST(describe, what_it_prints_of_search_can_be_read_back) {
       "[embedding]\nprovider = \"none\"\n",
       "[embedding]\nprovider = \"none\"\nreplace = true\n",
       "[embedding]\nprovider = \"builtin\"\nmodel_file = \"m.troupe-model\"\n",
+      "[embedding]\nprovider = \"builtin\"\nmodel_dir = \"e5\"\ndocument_prefix = \"passage: \"\n",
       "[embedding]\nprovider = \"client\"\nname = \"m@1\"\ndimension = 384\nmetric = \"l2\"\n",
       "[embedding]\nprovider = \"http\"\nname = \"m\"\ndimension = 4096\nurl = "
       "\"https://h/v1/embeddings?a=b\"\n"

@@ -44,6 +44,10 @@ TEST(search_settings, each_provider_has_its_keys) {
   EXPECT_EQ(builtin.provider, embedding_provider::builtin);
   EXPECT_EQ(builtin.model_file, "m");
   EXPECT_EQ(of("[embedding]\nprovider = \"builtin\"\n").embedding.model_file, "") << "the installed one";
+  const auto bert =
+      of("[embedding]\nprovider = \"builtin\"\nmodel_dir = \"e5\"\nquery_prefix = \"query: \"\n").embedding;
+  EXPECT_EQ(bert.model_dir, "e5");
+  EXPECT_EQ(bert.query_prefix, "query: ");
   const auto client =
       of("[embedding]\nprovider = \"client\"\nname = \"mine@2\"\ndimension = 3\nmetric = \"inner_product\"\n")
           .embedding;
@@ -159,7 +163,11 @@ TEST(search_settings, mistakes_are_named) {
       {"[embedding]\napi_key_header = \"Host\"\n", "cannot carry the key"},
       {"[embedding]\nprovider = \"http\"\napi_key_header = \"k\"\n", "api_key_header: needs api_key_file"},
       {"[embedding]\nquery_prefix = \"" + std::string(1'025, 'q') + "\"\n", "is longer than 1024 bytes"},
-      {"[embedding]\nprovider = \"builtin\"\nquery_prefix = \"q\"\n", "belongs to provider = \"http\""},
+      {"[embedding]\nprovider = \"builtin\"\nquery_prefix = \"q\"\n",
+       "needs model_dir, or provider = \"http\""},
+      {"[embedding]\nprovider = \"builtin\"\nmodel_file = \"m\"\nmodel_dir = \"d\"\n",
+       "c.toml:4: embedding.model_dir: and model_file both name a model"},
+      {"[embedding]\nmodel_dir = \"d\"\n", "embedding.model_dir: belongs to provider = \"builtin\""},
   };
   for (const auto& [text, problem] : cases)
     EXPECT_THAT(problems_of(text), HasSubstr(problem)) << text;

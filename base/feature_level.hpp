@@ -42,6 +42,7 @@ inline constexpr feature_level search_warnings = 10;   ///< and browsing, and se
 inline constexpr feature_level rich_transactions = 10; ///< range reads, nesting, previous values
 inline constexpr feature_level range_count = 10;
 inline constexpr feature_level merge_patch = 10;
+inline constexpr feature_level result_pages = 11; ///< distinct, chosen fields, several searches at once
 
 } // namespace levels
 

@@ -39,6 +39,11 @@ bool asks_for_new_search(const call_body& body) {
   return search != nullptr && is_misread_below_level_10(*search);
 }
 
+bool asks_for_result_page(const call_body& body) {
+  const auto* search = std::get_if<search_request>(&body);
+  return search != nullptr && needs_level_11(*search);
+}
+
 } // namespace
 
 void call_tracker::node_answered(feature_level level, cluster_id cluster) {
@@ -87,11 +92,15 @@ void call_tracker::node_belongs_to(cluster_id cluster) {
 bool call_tracker::must_wait(const open_call& c) const {
   if (awaits_cluster()) return !std::holds_alternative<status_request>(c.body);
   const auto* leases = lease_query_in(c.body);
-  return node_level_ == 0 && ((leases && leases->with_time_left) || asks_for_count(c.body) ||
-                              asks_for_new_search(c.body) || sorts_or_filters(c.body));
+  return node_level_ == 0 &&
+         ((leases && leases->with_time_left) || asks_for_count(c.body) || asks_for_new_search(c.body) ||
+          asks_for_result_page(c.body) || sorts_or_filters(c.body));
 }
 
 std::optional<call_result> call_tracker::result_for_old_node(const open_call& c) const {
+  if (node_level_ < levels::result_pages && asks_for_result_page(c.body))
+    return failure{failure_kind::conflict,
+                   "the version of the node is too old for the options of this search; upgrade it"};
   if (node_level_ < levels::search_warnings && asks_for_new_search(c.body))
     return failure{failure_kind::conflict,
                    "the version of the node is too old for this order or for *; upgrade it"};

@@ -7,6 +7,7 @@
 #include "client/request_calls.hpp"
 #include "client/store_actor.hpp"
 #include "command/limits.hpp"
+#include "command/several_searches.hpp"
 
 #include <caf/all.hpp>
 
@@ -199,6 +200,13 @@ result<std::vector<lease_status>> client::leases(lease_id after) {
 
 result<search_result> client::search(search_request what) {
   return parts_->ask<search_result>(std::move(what));
+}
+
+result<std::vector<search_result>> client::search_many(std::vector<search_request> searches) {
+  if (searches.empty()) return std::vector<search_result>{};
+  auto found = search(join_searches(std::move(searches)));
+  if (!found) return found.error();
+  return split_results(*std::move(found));
 }
 
 result<cluster_status> client::status() {

@@ -99,6 +99,9 @@ public:
   /// revision), cursor_gone. A cursor is valid only on the node that returned it, so set
   /// client_options::prefer_leader to false when you read several pages.
   result<search_result> search(search_request what);
+  /// Up to 32 searches without cursors, at one revision, which is as fresh as the most demanding of them
+  /// asks. If one fails, all do.
+  result<std::vector<search_result>> search_many(std::vector<search_request> searches);
   /// Lets the nodes embed again the values that search_status::failed counts. failure_kind::conflict below
   /// feature level 9.
   result<command_result> retry_embeddings();

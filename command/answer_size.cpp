@@ -38,6 +38,8 @@ struct answer_estimator {
       for (const auto& snippet : hit.highlights)
         size.overhead += snippet.text.size() + 8 * snippet.marks.size() + item_overhead;
     }
+    for (const auto& other : found.further)
+      (*this)(other);
   }
   void operator()(const watch_result& seen) {
     if (!seen.events) return;

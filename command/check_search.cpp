@@ -2,6 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "command/limits.hpp"
+#include "command/several_searches.hpp"
 #include "command/sort_text.hpp"
 
 #include <algorithm>
@@ -79,8 +80,8 @@ problem check_fields(const search_request& r) {
 
 problem check_sort(const search_request& r) {
   if (r.sort.empty()) return r.then_by.empty() ? problem{} : bad("sort", "further keys need a first one");
-  if (r.mode != search_mode::text && !browses(r))
-    return bad("sort", "only a search by words can be ordered by a field");
+  if (r.mode == search_mode::semantic && !browses(r))
+    return bad("sort", "a search by meaning alone cannot be ordered by a field; ask with mode hybrid");
   if (const auto keys = r.then_by.size() + 1; keys > limits::sort_keys_max)
     return bad("sort", "there are " + std::to_string(keys) + " keys, the limit is " +
                            std::to_string(limits::sort_keys_max));
@@ -107,12 +108,47 @@ problem check_query(const search_request& r) {
   return r.vector.empty() ? bad("q", "a search by meaning needs a text or a vector") : problem{};
 }
 
+problem check_page_options(const search_request& r) {
+  if (r.relevant && r.mode == search_mode::text)
+    return bad("relevant", "a search by words finds nothing else; ask with mode semantic or hybrid");
+  if (r.fill > limits::search_results_max)
+    return bad("fill", "it is at most " + std::to_string(limits::search_results_max));
+  if (auto wrong = check_length("collection", r.collection, limits::search_query_bytes_max)) return wrong;
+  if (auto wrong = check_length("distinct", r.distinct, limits::search_query_bytes_max)) return wrong;
+  if (auto wrong = check_count("select", r.select.size(), limits::search_fields_max)) return wrong;
+  for (auto& field : r.select)
+    if (auto wrong = check_name("select", field)) return wrong;
+  return {};
+}
+
+/// Without the further searches.
+problem check_one_search(const search_request& r) {
+  if (auto wrong = check_page(r)) return wrong;
+  if (!r.cursor.empty()) return {};
+  if (auto wrong = check_query(r)) return wrong;
+  if (auto wrong = check_length("filter", r.filter, limits::search_query_bytes_max)) return wrong;
+  if (auto wrong = check_length("prefix", r.prefix, limits::key_bytes_max)) return wrong;
+  if (auto wrong = check_weights(r)) return wrong;
+  if (auto wrong = check_similarity(r)) return wrong;
+  if (auto wrong = check_sort(r)) return wrong;
+  if (auto wrong = check_page_options(r)) return wrong;
+  return check_fields(r);
+}
+
+problem check_one_of_several(const search_request& r, bool is_first) {
+  if (r.paged || !r.cursor.empty())
+    return bad(r.paged ? "paged" : "cursor", "one of several searches has no cursor; use offset");
+  if (!is_first && !r.further.empty()) return bad("further", "searches cannot be nested");
+  return check_one_search(r);
+}
+
 } // namespace
 
 bool asks_for_all(const search_request& r) {
   const auto text = ascii::trimmed(r.query);
   if (!text.empty()) return text == "*" || text == "*:*";
-  return !r.filter.empty() || !r.facets.empty() || !r.sort.empty() || !r.prefix.empty();
+  return !r.filter.empty() || !r.facets.empty() || !r.sort.empty() || !r.prefix.empty() ||
+         !r.collection.empty() || !r.distinct.empty();
 }
 
 bool browses(const search_request& r) {
@@ -124,16 +160,18 @@ bool is_misread_below_level_10(const search_request& r) {
          (r.syntax == search_syntax::plain && !r.query.empty() && asks_for_all(r));
 }
 
+bool needs_level_11(const search_request& r) {
+  return !r.collection.empty() || !r.distinct.empty() || !r.select.empty() || r.relevant || r.fill ||
+         !r.further.empty() || (r.mode == search_mode::hybrid && !r.sort.empty() && !browses(r));
+}
+
 std::optional<search_result> check_search(const search_request& r) {
-  if (auto wrong = check_page(r)) return wrong;
-  if (!r.cursor.empty()) return {};
-  if (auto wrong = check_query(r)) return wrong;
-  if (auto wrong = check_length("filter", r.filter, limits::search_query_bytes_max)) return wrong;
-  if (auto wrong = check_length("prefix", r.prefix, limits::key_bytes_max)) return wrong;
-  if (auto wrong = check_weights(r)) return wrong;
-  if (auto wrong = check_similarity(r)) return wrong;
-  if (auto wrong = check_sort(r)) return wrong;
-  return check_fields(r);
+  if (r.further.empty()) return check_one_search(r);
+  if (auto wrong = check_count("searches", search_count(r), limits::searches_at_once_max)) return wrong;
+  for (std::size_t i = 0; i < search_count(r); ++i)
+    if (auto wrong = check_one_of_several(search_at(r, i), i == 0))
+      return failure_of_search(i, *std::move(wrong));
+  return {};
 }
 
 } // namespace troupe

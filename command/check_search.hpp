@@ -14,11 +14,14 @@ namespace troupe {
 /// checks the syntax of query and filter and the dimension of the vector.
 std::optional<search_result> check_search(const search_request& r);
 
-/// Whether the query stands for all values: it is *, or blank beside a filter, facets, an order or a prefix.
+/// Whether the query stands for all values: it is *, or blank beside a filter, facets, an order, a prefix, a
+/// collection or `distinct`.
 bool asks_for_all(const search_request& r);
 /// Whether there is no vector either. Such a search is answered in text mode, whatever mode it names.
 bool browses(const search_request& r);
 /// Whether an older node would order by the first key alone, or find nothing for a plain *.
 bool is_misread_below_level_10(const search_request& r);
+/// Whether an older node would ignore a part of the request, or refuse it.
+bool needs_level_11(const search_request& r);
 
 } // namespace troupe

@@ -130,6 +130,8 @@ inline constexpr std::size_t search_fields_max = 64;
 inline constexpr double field_weight_max = 1'000;
 inline constexpr std::size_t search_facets_max = 16;
 inline constexpr std::size_t sort_keys_max = 4;
+/// Searches of one request.
+inline constexpr std::size_t searches_at_once_max = 32;
 /// Values that one facet lists.
 inline constexpr std::uint32_t facet_values_max = 1'000;
 /// Bytes of keys, values and snippets in one answer. A page that would be larger ends early; its cursor

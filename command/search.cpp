@@ -2,9 +2,27 @@
 
 #include "command/limits.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 namespace troupe {
+
+namespace {
+
+void append_as_html(std::string& out, std::string_view text) {
+  for (const char c : text) {
+    switch (c) {
+    case '&': out += "&amp;"; break;
+    case '<': out += "&lt;"; break;
+    case '>': out += "&gt;"; break;
+    case '"': out += "&quot;"; break;
+    case '\'': out += "&#39;"; break;
+    default: out += c;
+    }
+  }
+}
+
+} // namespace
 
 weighted_field read_weighted_field(std::string text) {
   const auto sign = text.rfind('^');
@@ -16,6 +34,28 @@ weighted_field read_weighted_field(std::string text) {
     return {std::move(text)};
   text.resize(sign);
   return {std::move(text), weight};
+}
+
+std::uint32_t fill_of(const search_request& request) {
+  constexpr std::uint32_t least = 10;
+  const bool by_score = request.sort.empty() || request.sort == sort_by_score;
+  return request.fill.value_or(by_score ? std::max(least, request.limit) : least);
+}
+
+std::string html_of(const search_snippet& snippet) {
+  const std::string_view text = snippet.text;
+  std::string out;
+  std::size_t at = 0;
+  for (const auto& [begin, end] : snippet.marks) {
+    if (begin < at || end < begin || end > text.size()) continue;
+    append_as_html(out, text.substr(at, begin - at));
+    out += "<mark>";
+    append_as_html(out, text.substr(begin, end - begin));
+    out += "</mark>";
+    at = end;
+  }
+  append_as_html(out, text.substr(at));
+  return out;
 }
 
 } // namespace troupe

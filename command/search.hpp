@@ -71,8 +71,8 @@ struct search_request {
   std::string prefix;              ///< of keys
   std::vector<std::string> fields; ///< each as read_weighted_field() takes it
   std::vector<facet_request> facets;
-  /// Text mode: the hits are ordered by the values of this field, not by score; empty: by score. Or
-  /// sort_by_revision. Values without the field come last.
+  /// Text and hybrid mode: the hits are ordered by the values of this field, not by score; empty: by score.
+  /// Or sort_by_revision. Values without the field come last.
   std::string sort;
   bool descending = false;  ///< with sort
   std::uint32_t limit = 10; ///< 1 to limits::search_limit_max
@@ -96,9 +96,25 @@ struct search_request {
   /// Set by read_sort() where its text may also be the name of one field, such as "short desc". If a readable
   /// value has that field, this key replaces all others.
   std::optional<sort_key> literal_sort = {};
+  // The members below are part of feature level 11.
+  std::string collection = {}; ///< empty: all keys
+  /// Of the values that are equal in this field only the first is a hit. Total and facets count such groups.
+  std::string distinct = {};
+  /// A hit that is a JSON object has only these members, named by their paths; empty: all.
+  std::vector<std::string> select = {};
+  /// Semantic and hybrid: only near values are found by meaning, and counted. `sort` implies it.
+  bool relevant = false;
+  /// Plain: values with some of the words follow where fewer than this many have all. None: see fill_of().
+  std::optional<std::uint32_t> fill = {};
+  /// Searches that are answered with this one, at the same revision. See command/several_searches.hpp.
+  std::vector<search_request> further = {};
 
   friend bool operator==(const search_request&, const search_request&) = default;
 };
+
+/// search_request::fill, or its default: the size of the page, at least 10. With a field to sort by it is 10,
+/// because partial matches then stand among the others.
+std::uint32_t fill_of(const search_request& request);
 
 /// A piece of a value with the matching words marked.
 struct search_snippet {
@@ -109,6 +125,9 @@ struct search_snippet {
 
   friend bool operator==(const search_snippet&, const search_snippet&) = default;
 };
+
+/// The text escaped for HTML, with <mark> and </mark> around each match.
+std::string html_of(const search_snippet& snippet);
 
 /// One addend of a BM25 score.
 struct score_addend {
@@ -175,6 +194,15 @@ struct facet_result {
   friend bool operator==(const facet_result&, const facet_result&) = default;
 };
 
+/// The least and the greatest number that the matches have in the field of a facet.
+struct facet_range {
+  std::string field;
+  double min = 0;
+  double max = 0;
+
+  friend bool operator==(const facet_range&, const facet_range&) = default;
+};
+
 enum class search_outcome : std::uint8_t {
   ok = 0,
   bad_request = 1, ///< `part`, `detail`, `begin` and `end` say what is wrong
@@ -202,6 +230,9 @@ struct search_result {
   std::uint32_t end = 0;
   /// One sentence for each field that the request names and no readable value has.
   std::vector<std::string> warnings = {};
+  // The members below are part of feature level 11.
+  std::vector<facet_range> facet_stats = {}; ///< of the facets with numbers, in the order of the request
+  std::vector<search_result> further = {};   ///< to search_request::further, if the code is ok
 
   friend bool operator==(const search_result&, const search_result&) = default;
 };

@@ -51,6 +51,20 @@ void serialize_floats(Archive& ar, std::vector<float>& values) {
   }
 }
 
+/// Encodes a list like any vector, with `each` for the elements.
+template <class Archive, class T, class Each>
+void serialize_list(Archive& ar, std::vector<T>& list, Each each) {
+  auto count = static_cast<std::uint32_t>(list.size());
+  ar& count;
+  if constexpr (Archive::is_loading::value) {
+    for (list.clear(); count > 0; --count)
+      each(list.emplace_back());
+  } else {
+    for (auto& element : list)
+      each(element);
+  }
+}
+
 template <class Archive>
 void serialize(Archive& ar, facet_request& v, unsigned) {
   ar& v.field;
@@ -61,8 +75,9 @@ void serialize(Archive& ar, sort_key& v, unsigned) {
   ar& v.field;
   ar& v.descending;
 }
+/// Without the further searches, so that no input can nest them.
 template <class Archive>
-void serialize(Archive& ar, search_request& v, unsigned level) {
+void serialize_one(Archive& ar, search_request& v, unsigned level) {
   ar& v.mode;
   ar& v.query;
   serialize_floats(ar, v.vector);
@@ -96,6 +111,19 @@ void serialize(Archive& ar, search_request& v, unsigned level) {
     ar& v.then_by;
     ar& v.literal_sort;
   }
+  if (level >= levels::result_pages) {
+    ar& v.collection;
+    ar& v.distinct;
+    ar& v.select;
+    ar& v.relevant;
+    ar& v.fill;
+  }
+}
+template <class Archive>
+void serialize(Archive& ar, search_request& v, unsigned level) {
+  serialize_one(ar, v, level);
+  if (level >= levels::result_pages)
+    serialize_list(ar, v.further, [&](search_request& one) { serialize_one(ar, one, level); });
 }
 
 template <class Archive>
@@ -151,7 +179,13 @@ void serialize(Archive& ar, facet_result& v, unsigned) {
   ar& v.values;
 }
 template <class Archive>
-void serialize(Archive& ar, search_result& v, unsigned level) {
+void serialize(Archive& ar, facet_range& v, unsigned) {
+  ar& v.field;
+  serialize_finite(ar, v.min);
+  serialize_finite(ar, v.max);
+}
+template <class Archive>
+void serialize_one(Archive& ar, search_result& v, unsigned level) {
   ar& v.code;
   ar& v.hits;
   ar& v.total;
@@ -166,6 +200,13 @@ void serialize(Archive& ar, search_result& v, unsigned level) {
   ar& v.end;
   if (level >= levels::plain_search) ar& v.corrections;
   if (level >= levels::search_warnings) ar& v.warnings;
+  if (level >= levels::result_pages) ar& v.facet_stats;
+}
+template <class Archive>
+void serialize(Archive& ar, search_result& v, unsigned level) {
+  serialize_one(ar, v, level);
+  if (level >= levels::result_pages)
+    serialize_list(ar, v.further, [&](search_result& one) { serialize_one(ar, one, level); });
 }
 
 template <class Archive>

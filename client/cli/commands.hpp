@@ -79,6 +79,14 @@ struct cli_options {
   bool explain = false;
   bool paged = false;
   bool wait_vectors = false;
+  std::optional<std::string> search_collection;
+  std::optional<std::string> distinct;
+  std::vector<std::string> select;
+  std::optional<std::uint64_t> fill;
+  bool relevant = false;
+  bool as_you_type = false;
+  bool html = false;
+  std::optional<std::string> searches_file; ///< with the body of POST /v1/searches
 
   // Options of a watch.
   std::optional<std::uint64_t> from;

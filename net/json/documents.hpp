@@ -63,6 +63,7 @@ struct search_view {
   bool highlights = true;
   bool paged = false;     ///< there is a member "cursor", null on the last page
   bool continued = false; ///< the request had a cursor, so the first page decided about values
+  bool html = false;      ///< each highlight has a member "html"
 
   explicit search_view(const search_request& request)
       : values(request.values), highlights(request.highlights), paged(request.paged),
@@ -70,6 +71,8 @@ struct search_view {
 };
 /// Precondition: the code of `result` is ok.
 std::string search_document(const search_view& view, const search_result& result);
+/// The same for several searches (command/several_searches.hpp), with a view for each.
+std::string searches_document(const std::vector<search_view>& views, const search_result& joined);
 /// The members "indexed_revision" and "vector_revision", each after a comma.
 std::string revisions_of(const search_result& result);
 std::string retry_embeddings_document(const command_result& result);

@@ -1,6 +1,8 @@
 // The results of searches as JSON.
 
+#include "base/json_number.hpp"
 #include "command/facet_text.hpp"
+#include "command/several_searches.hpp"
 #include "net/json/documents.hpp"
 #include "net/json/text.hpp"
 
@@ -22,7 +24,7 @@ void append_list(std::string& out, const List& list, Append append) {
   out += ']';
 }
 
-void append_snippet(std::string& out, const search_snippet& snippet) {
+void append_snippet(std::string& out, const search_snippet& snippet, bool html) {
   out += "{\"field\":";
   append_json_text(out, snippet.field);
   out += ",\"text\":";
@@ -33,6 +35,10 @@ void append_snippet(std::string& out, const search_snippet& snippet) {
     append_field(out, ",", std::uint64_t{mark.second});
     out += ']';
   });
+  if (html) {
+    out += ",\"html\":";
+    append_json_text(out, html_of(snippet));
+  }
   out += '}';
 }
 
@@ -82,7 +88,7 @@ void append_hit(std::string& out, const search_view& view, const search_hit& hit
   append_field(out, "\",\"mod_revision\":", hit.mod_revision.value);
   if (view.highlights) {
     out += ",\"highlights\":";
-    append_list(out, hit.highlights, [&](auto& snippet) { append_snippet(out, snippet); });
+    append_list(out, hit.highlights, [&](auto& snippet) { append_snippet(out, snippet, view.html); });
   }
   if (hit.explanation) append_explanation(out, *hit.explanation);
   out += '}';
@@ -109,6 +115,17 @@ void append_facets(std::string& out, const std::vector<facet_result>& facets) {
   out += '}';
 }
 
+void append_facet_stats(std::string& out, const std::vector<facet_range>& ranges) {
+  out += ",\"facet_stats\":{";
+  for (auto& range : ranges) {
+    if (&range != &ranges.front()) out += ',';
+    append_json_text(out, range.field);
+    out.append(":{\"min\":").append(to_text(json_number{range.min}));
+    out.append(",\"max\":").append(to_text(json_number{range.max})) += '}';
+  }
+  out += '}';
+}
+
 void append_corrections(std::string& out, const std::vector<search_correction>& corrections) {
   out += ",\"corrections\":";
   append_list(out, corrections, [&](auto& one) {
@@ -129,6 +146,7 @@ std::string search_document(const search_view& view, const search_result& result
   document += revisions_of(result);
   append_field(document, ",\"took_ms\":", static_cast<double>(result.took_us) / 1000);
   if (!result.facets.empty()) append_facets(document, result.facets);
+  if (!result.facet_stats.empty()) append_facet_stats(document, result.facet_stats);
   if (!result.corrections.empty()) append_corrections(document, result.corrections);
   if (!result.warnings.empty()) {
     document += ",\"warnings\":";
@@ -143,6 +161,13 @@ std::string search_document(const search_view& view, const search_result& result
   }
   document += '}';
   return document;
+}
+
+std::string searches_document(const std::vector<search_view>& views, const search_result& joined) {
+  std::string document = "{\"results\":[";
+  for (std::size_t i = 0; i < views.size() && i <= joined.further.size(); ++i)
+    document.append(i == 0 ? "" : ",").append(search_document(views[i], search_at(joined, i)));
+  return document + "]}";
 }
 
 std::string revisions_of(const search_result& result) {

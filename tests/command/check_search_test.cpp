@@ -1,6 +1,9 @@
 #include "command/check_search.hpp"
 
+#include "command/codec.hpp"
 #include "command/limits.hpp"
+#include "command/search_archive.hpp"
+#include "command/several_searches.hpp"
 
 #include <gtest/gtest.h>
 
@@ -107,7 +110,58 @@ TEST(check_search, only_words_are_ordered_by_a_field) {
   r.sort = "price";
   r.mode = search_mode::hybrid;
   r.vector = {1};
+  EXPECT_FALSE(check_search(r));
+  EXPECT_TRUE(needs_level_11(r));
+  r.mode = search_mode::semantic;
   EXPECT_EQ(check_search(r).value().part, "sort");
+}
+
+TEST(check_search, names_the_one_of_several_searches_that_is_wrong) {
+  const auto good = asking(search_mode::text, "words");
+  const auto fault_with = [&](auto change) {
+    auto other = good;
+    change(other);
+    return fault(join_searches({good, good, other}));
+  };
+  EXPECT_EQ(fault_with([](search_request&) {}), "");
+  EXPECT_EQ(fault_with([](search_request& r) { r.limit = 0; }), "searches[2].limit");
+  EXPECT_EQ(fault_with([](search_request& r) { r.paged = true; }), "searches[2].paged");
+  EXPECT_EQ(fault_with([](search_request& r) { r.relevant = true; }), "searches[2].relevant");
+  EXPECT_EQ(fault_with([](search_request& r) { r.select = {""}; }), "searches[2].select");
+  EXPECT_EQ(fault_with([&](search_request& r) { r.further = {good}; }), "searches[2].further");
+  EXPECT_EQ(fault(join_searches(std::vector(limits::searches_at_once_max, good))), "");
+  EXPECT_EQ(fault(join_searches(std::vector(limits::searches_at_once_max + 1, good))), "searches");
+}
+
+TEST(several_searches, are_as_fresh_as_the_most_demanding_one) {
+  std::vector<search_request> searches(3);
+  searches[0].freshness = searches[2].freshness = consistency::stale;
+  searches[1].min_revision = revision_t{7};
+  searches[2].wait_vectors = true;
+  const auto joined = join_searches(searches);
+  EXPECT_EQ(joined.freshness, consistency::linearizable);
+  EXPECT_EQ(joined.min_revision, revision_t{7});
+  EXPECT_TRUE(joined.wait_vectors);
+}
+
+TEST(several_searches, are_encoded_from_level_11_on) {
+  auto page = asking(search_mode::hybrid, "words");
+  page.collection = "shop";
+  page.distinct = "model";
+  page.select = {"name", "price"};
+  page.relevant = true;
+  page.fill = 0;
+  const std::vector<request> batch{{1, 500, join_searches({asking(search_mode::text, "a"), page})}};
+  EXPECT_EQ(level_needed(batch), levels::result_pages);
+  const auto& sent = std::get<search_request>(batch.front().body);
+  EXPECT_EQ(
+      decode<search_request>(encode(sent, levels::result_pages), "search", levels::result_pages).value(),
+      sent);
+}
+
+TEST(search_snippet, as_html_has_no_markup_but_the_marks) {
+  EXPECT_EQ(html_of({"", "<b x='1'>R&D</b> \"caf\u00E9\"", {{9, 12}, {18, 23}}}),
+            "&lt;b x=&#39;1&#39;&gt;<mark>R&amp;D</mark>&lt;/b&gt; &quot;<mark>caf\u00E9</mark>&quot;");
 }
 
 TEST(weighted_field, is_read_from_its_text) {

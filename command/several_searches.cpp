@@ -1,0 +1,31 @@
+#include "command/several_searches.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace troupe {
+
+search_request join_searches(std::vector<search_request> searches) {
+  auto first = std::move(searches.front());
+  for (auto other = searches.begin() + 1; other != searches.end(); ++other) {
+    if (other->freshness == consistency::linearizable) first.freshness = consistency::linearizable;
+    first.min_revision = std::max(first.min_revision, other->min_revision);
+    first.wait_vectors = first.wait_vectors || other->wait_vectors;
+    first.further.push_back(std::move(*other));
+  }
+  return first;
+}
+
+std::vector<search_result> split_results(search_result joined) {
+  auto results = std::exchange(joined.further, {});
+  results.insert(results.begin(), std::move(joined));
+  return results;
+}
+
+search_result failure_of_search(std::size_t number, search_result failed) {
+  if (failed.code == search_outcome::bad_request)
+    failed.part = "searches[" + std::to_string(number) + "]." + failed.part;
+  return failed;
+}
+
+} // namespace troupe

@@ -29,6 +29,9 @@ struct answer_estimator {
   }
   void operator()(const query_result& read) {
     size.overhead += read.leases.size() * sizeof(lease_status);
+    size.overhead += read.deletions.size() * sizeof(key_deletion) + read.next_start.size();
+    for (const auto& directory : read.directories)
+      add_item(directory.prefix.size());
     for (const auto& item : read.items)
       add_item(item.key.size() + item.value.size());
   }

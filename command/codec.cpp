@@ -174,7 +174,14 @@ bool is_rich_read(const request& r) {
   return !read->wait_for_revision || (range && range->scans());
 }
 
+bool lists_directories_or_versions(const request& r) {
+  const auto* read = std::get_if<read_request>(&r.body);
+  return read && (std::holds_alternative<directory_query>(read->body) ||
+                  std::holds_alternative<versions_query>(read->body));
+}
+
 feature_level level_needed(const request& r) {
+  if (lists_directories_or_versions(r)) return levels::directories;
   if (const auto* read = std::get_if<read_request>(&r.body); read && counted_range(read->body))
     return levels::range_count;
   if (is_rich_read(r)) return levels::rich_transactions;

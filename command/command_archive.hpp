@@ -186,6 +186,34 @@ void serialize(Archive& ar, lease_keys_query& v, unsigned) {
   ar& v.limit;
 }
 template <class Archive>
+void serialize(Archive& ar, directory_query& v, unsigned) {
+  ar& v.start;
+  ar& v.end;
+  ar& v.prefix_bytes;
+  ar& v.delimiter;
+  ar& v.limit;
+  ar& v.bytes_max;
+  ar& v.keys_only;
+}
+template <class Archive>
+void serialize(Archive& ar, versions_query& v, unsigned) {
+  ar& v.key;
+  ar& v.before;
+  ar& v.limit;
+  ar& v.bytes_max;
+  ar& v.keys_only;
+}
+template <class Archive>
+void serialize(Archive& ar, key_directory& v, unsigned) {
+  ar& v.prefix;
+  ar& v.keys;
+}
+template <class Archive>
+void serialize(Archive& ar, key_deletion& v, unsigned) {
+  ar& v.revision;
+  ar& v.expired;
+}
+template <class Archive>
 void serialize(Archive& ar, query_result& v, unsigned level) {
   ar& v.code;
   ar& v.revision;
@@ -196,6 +224,10 @@ void serialize(Archive& ar, query_result& v, unsigned level) {
   ar& v.ends;
   ar& v.leases;
   if (level >= levels::range_count) ar& v.count;
+  if (level < levels::directories) return;
+  ar& v.directories;
+  ar& v.next_start;
+  ar& v.deletions;
 }
 
 template <class Archive>
@@ -250,6 +282,26 @@ void serialize(Archive& ar, refusal& v, unsigned) {
   ar& v.detail;
 }
 template <class Archive>
+void serialize(Archive& ar, node_usage& v, unsigned) {
+  ar& v.disk_free_bytes;
+  ar& v.disk_size_bytes;
+  ar& v.log_bytes;
+  ar& v.resident_bytes;
+}
+template <class Archive>
+void serialize(Archive& ar, member_progress& v, unsigned) {
+  ar& v.id;
+  ar& v.match;
+  ar& v.last_contact_ms;
+  ar& v.keeps_up;
+  ar& v.lost_log;
+}
+template <class Archive>
+void serialize(Archive& ar, leader_view& v, unsigned) {
+  ar& v.commit;
+  ar& v.members;
+}
+template <class Archive>
 void serialize(Archive& ar, member_status& v, unsigned level) {
   ar& v.id;
   ar& v.peer_address;
@@ -263,9 +315,10 @@ void serialize(Archive& ar, member_status& v, unsigned level) {
   ar& v.version;
   ar& v.known_level;
   if (level >= levels::lost_log_detection) ar& v.lost_log;
+  if (level >= levels::node_reports) ar& v.usage;
 }
 template <class Archive>
-void serialize(Archive& ar, cluster_status& v, unsigned) {
+void serialize(Archive& ar, cluster_status& v, unsigned level) {
   ar& v.cluster;
   ar& v.self;
   ar& v.role;
@@ -291,6 +344,7 @@ void serialize(Archive& ar, cluster_status& v, unsigned) {
   ar& v.waiting;
   ar& v.search;
   ar& v.recovered;
+  if (level >= levels::node_reports) ar& v.by_leader;
 }
 template <class Archive>
 void serialize(Archive& ar, snapshot_result& v, unsigned) {

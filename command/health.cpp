@@ -151,4 +151,22 @@ health assess(const cluster_status& status) {
   return out;
 }
 
+health assess_with_leader(const cluster_status& status) {
+  if (!status.by_leader) return assess(status);
+  auto seen = status;
+  seen.self = status.leader;
+  seen.role = node_role::leader;
+  seen.commit = status.by_leader->commit;
+  const auto& reported = status.by_leader->members;
+  for (auto& m : seen.members) {
+    const auto progress = std::ranges::find(reported, m.id, &member_progress::id);
+    if (progress == reported.end()) return assess(status); // the members have just changed
+    m.match = progress->match;
+    m.last_contact_ms = progress->last_contact_ms;
+    m.keeps_up = progress->keeps_up;
+    m.lost_log = progress->lost_log;
+  }
+  return assess(seen);
+}
+
 } // namespace troupe

@@ -61,5 +61,7 @@ struct health {
 };
 
 health assess(const cluster_status& status);
+/// As assess(), but a follower that has the leader's report judges the members by it.
+health assess_with_leader(const cluster_status& status);
 
 } // namespace troupe

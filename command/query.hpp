@@ -61,7 +61,37 @@ struct lease_keys_query {
   friend bool operator==(const lease_keys_query&, const lease_keys_query&) = default;
 };
 
-using query = std::variant<get_query, range_query, lease_query, lease_keys_query>;
+/// A range in which keys are grouped into directories. A key belongs to one if `delimiter` occurs in it
+/// behind its first `prefix_bytes` bytes; the directory is the key up to and with that occurrence. Part of
+/// feature level 11.
+struct directory_query {
+  std::string start;
+  std::string end; ///< empty: no upper bound
+  std::uint32_t prefix_bytes = 0;
+  std::string delimiter;                 ///< empty: no key belongs to a directory
+  std::uint32_t limit = 1000;            ///< of keys and directories together, at least 1
+  std::uint32_t bytes_max = 1024 * 1024; ///< as in range_query
+  bool keys_only = false;
+  /// Only the counts of the newest revision are at hand.
+  static constexpr std::optional<revision_t> at{};
+
+  friend bool operator==(const directory_query&, const directory_query&) = default;
+};
+
+/// The versions of a key that the history still has, newest first. Part of feature level 11.
+struct versions_query {
+  std::string key;
+  std::optional<revision_t> before;      ///< only those that were written earlier
+  std::uint32_t limit = 1000;            ///< of values and deletions together, at least 1
+  std::uint32_t bytes_max = 1024 * 1024; ///< as in range_query
+  bool keys_only = false;
+  static constexpr std::optional<revision_t> at{};
+
+  friend bool operator==(const versions_query&, const versions_query&) = default;
+};
+
+using query =
+    std::variant<get_query, range_query, lease_query, lease_keys_query, directory_query, versions_query>;
 
 /// The smallest key that is larger than every key with this prefix; empty when there is none (all 0xff).
 std::string prefix_end(std::string_view prefix);
@@ -87,6 +117,20 @@ struct item_end {
   friend bool operator==(const item_end&, const item_end&) = default;
 };
 
+struct key_directory {
+  std::string prefix;
+  std::uint64_t keys = 0; ///< within the range that was asked for, at any depth; at least 1
+
+  friend bool operator==(const key_directory&, const key_directory&) = default;
+};
+
+struct key_deletion {
+  revision_t revision;
+  bool expired = false;
+
+  friend bool operator==(const key_deletion&, const key_deletion&) = default;
+};
+
 struct query_result {
   query_outcome code = query_outcome::ok;
   revision_t revision;  ///< the revision that was read
@@ -98,6 +142,11 @@ struct query_result {
   std::vector<lease_status> leases = {}; ///< answers a lease_query
   /// If a range_query asked for it: the number of all keys from its start to its end, at `revision`.
   std::optional<std::uint64_t> count = {};
+  std::vector<key_directory> directories = {}; ///< answers a directory_query, ascending
+  /// With `more`, where a directory_query goes on. The work for a page is bounded, so it may be short or
+  /// empty.
+  std::string next_start = {};
+  std::vector<key_deletion> deletions = {}; ///< answers a versions_query, newest first
 
   /// Null if the item at this place lasts.
   const item_end* end_of(std::size_t item) const {

@@ -5,6 +5,7 @@
 
 #include "base/entry.hpp"
 #include "command/command.hpp"
+#include "command/node_report.hpp"
 #include "command/outcome.hpp"
 #include "command/query.hpp"
 #include "command/search.hpp"
@@ -152,6 +153,7 @@ struct member_status {
   feature_level known_level = 0; ///< the newest feature level that this version knows; 0: not connected
   /// Its disk lost acknowledged entries, as the asked node found as leader; it does not count for majorities.
   bool lost_log = false;
+  std::optional<node_usage> usage = {}; ///< none: it has not reported in the last seconds
 
   friend bool operator==(const member_status&, const member_status&) = default;
 };
@@ -184,6 +186,8 @@ struct cluster_status {
   std::vector<member_status> waiting; ///< nodes that wait to be added and have reached the asked node
   search_status search;               ///< of the asked node
   std::string recovered; ///< how `troupe recover` or `restore` made its data folder; empty: they did not
+  /// What the leader reported in the last seconds, if that is another node.
+  std::optional<leader_view> by_leader = {};
 
   friend bool operator==(const cluster_status&, const cluster_status&) = default;
 };

@@ -60,10 +60,14 @@ result<command> decode_checked(blob& encoded, const command_bounds& bounds) {
 void limit_page(read_request& read, const page_limits& limits) {
   if (auto* keys = std::get_if<lease_keys_query>(&read.body))
     keys->limit = std::min(keys->limit, limits.items_max);
-  if (auto* range = std::get_if<range_query>(&read.body)) {
-    range->limit = std::min(range->limit, limits.items_max);
-    range->bytes_max = std::min(range->bytes_max, limits.bytes_max);
-  }
+  const auto limit = [&](auto* page) {
+    if (!page) return;
+    page->limit = std::min(page->limit, limits.items_max);
+    page->bytes_max = std::min(page->bytes_max, limits.bytes_max);
+  };
+  limit(std::get_if<range_query>(&read.body));
+  limit(std::get_if<directory_query>(&read.body));
+  limit(std::get_if<versions_query>(&read.body));
 }
 
 } // namespace troupe

@@ -38,9 +38,15 @@ void serialize(Archive& ar, forward_refusal& v, unsigned) {
   ar& v.of;
 }
 template <class Archive>
+void serialize(Archive& ar, node_report& v, unsigned) {
+  ar& v.usage;
+  ar& v.as_leader;
+}
+template <class Archive>
 void serialize(Archive& ar, peer_health& v, unsigned level) {
   ar& v.disk_full;
   if (level >= levels::shared_memory_quota) ar& v.memory_quota;
+  if (level >= levels::node_reports) ar& v.report;
 }
 
 template <class Archive>

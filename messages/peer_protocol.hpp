@@ -98,6 +98,7 @@ struct peer_health {
   /// The logical bytes for which the node has memory. The leader uses the smallest value of all voters. Sent
   /// from feature level 2 on; 0: unknown.
   std::uint64_t memory_quota = 0;
+  std::optional<node_report> report = {}; ///< sent from feature level 11 on
 };
 
 /// Forwards a request for a leadership transfer to the leader of this term. `to` is the transferee; empty:

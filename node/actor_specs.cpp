@@ -8,6 +8,7 @@
 #include "actors/watch/watch_hub_actor.hpp"
 #include "net/secrets/secrets.hpp"
 #include "node/client_port.hpp"
+#include "node/process_stats.hpp"
 #include "raft/lease.hpp"
 #include "raft/membership.hpp"
 
@@ -82,6 +83,7 @@ raft_options options_of_raft(node_parts& p) {
   o.memory_quota_bytes = c.limits.memory_quota_bytes;
   o.cluster = p.cluster;
   o.initial_token = p.initial_token;
+  o.resident_bytes = read_resident_bytes;
   o.report = [metrics = p.metrics, gateway = p.gateway](const raft_report& now) {
     metrics->show(now);
     gateway->set_members(now.status.members);

@@ -36,18 +36,29 @@ result<process_stats> parse_process_stats(std::string_view text, std::uint64_t t
   return out;
 }
 
-result<process_stats> read_process_stats() {
-  auto& files = real_file_system();
-  auto stat = files.open("/proc/self/stat", open_mode::read);
+namespace {
+
+result<process_stats> read_proc_self_stat() {
+  auto stat = real_file_system().open("/proc/self/stat", open_mode::read);
   if (!stat) return stat.error();
   std::array<char, 1024> text{};
   auto bytes = (*stat)->read(0, text.data(), text.size());
   if (!bytes) return bytes.error();
-  auto out = parse_process_stats({text.data(), *bytes}, static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK)),
-                                 static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE)));
+  return parse_process_stats({text.data(), *bytes}, static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK)),
+                             static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE)));
+}
+
+} // namespace
+
+std::uint64_t read_resident_bytes() {
+  const auto now = read_proc_self_stat();
+  return now ? now->resident_bytes : 0;
+}
+
+result<process_stats> read_process_stats() {
+  auto out = read_proc_self_stat();
   if (!out) return out;
-  stat->reset();
-  auto open = files.list("/proc/self/fd");
+  auto open = real_file_system().list("/proc/self/fd");
   if (!open) return open.error();
   out->open_files = open->size() - 1; // without the folder itself, which was open meanwhile
   rlimit limit{};

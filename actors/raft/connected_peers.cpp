@@ -14,6 +14,13 @@ void connected_peers::disconnect(const node_id& id, bool is_member) {
   if (!is_member) processes_.erase(id);
 }
 
+void connected_peers::reported(const node_id& id, const node_report& report, std::int64_t now_ms) {
+  const auto found = connected_.find(id);
+  if (found == connected_.end()) return;
+  found->second.report = report;
+  found->second.reported_ms = now_ms;
+}
+
 const member* connected_peers::identity_of(const node_id& id) const {
   if (id == self_.id) return &self_;
   auto* peer = find(id);

@@ -14,6 +14,8 @@ struct connected_peer {
   peer_link_actor link; ///< opaque here: only raft_outbox sends to it
   member identity;      ///< the id, folder and addresses that its process stated on this connection
   build_info build;
+  std::optional<node_report> report = {}; ///< its last one on this connection
+  std::int64_t reported_ms = 0;           ///< when that came, on this node's steady clock
 };
 
 /// One owner. Has one entry for each connected node, and the last process of each member that is not
@@ -27,6 +29,9 @@ public:
   bool connect(const peer_state& p);
   /// `is_member`: remembers the process, so that connect() notices if the member returns as another one.
   void disconnect(const node_id& id, bool is_member);
+
+  /// Ignored while the link is down.
+  void reported(const node_id& id, const node_report& report, std::int64_t now_ms);
 
   /// Null while the link is down.
   const connected_peer* find(const node_id& id) const {

@@ -39,6 +39,8 @@ struct raft_options {
   std::int64_t tick_ms = 25;
   /// Read only with core.lease_promise_us, once for each output of the core.
   std::function<std::int64_t()> lease_clock_us = boot_now_us;
+  /// Of this process, for node_usage. Called once a second; must not block.
+  std::function<std::uint64_t()> resident_bytes = [] { return std::uint64_t{0}; };
 
   std::size_t writes_max = 65'536; ///< accepted and not answered
   std::size_t writes_bytes_max = 256u << 20;

@@ -74,10 +74,11 @@ struct raft_context {
   std::optional<raft::fsm> core; ///< none until the cluster has formed
   cluster_forming forming;       ///< of interest until then
   connected_peers peers;
-  answer_collector answers; ///< sent at the end of the turn
-  std::int64_t now_ms = 0;  ///< of the last tick, on the node's steady clock
-  storage_facts facts;      ///< as the storage actor last reported
-  log_health log;           ///< as the WAL writer last reported
+  answer_collector answers;              ///< sent at the end of the turn
+  std::int64_t now_ms = 0;               ///< of the last tick, on the node's steady clock
+  storage_facts facts;                   ///< as the storage actor last reported
+  log_health log;                        ///< as the WAL writer last reported
+  std::optional<node_report> own_report; ///< for the peers; made anew once a second
   /// The feature level by which this node writes and sends, as recorded in node.id. A level that was applied
   /// is recorded a little later. After a start, facts.level can be lower until the log is applied again.
   feature_level level;

@@ -86,6 +86,7 @@ struct peer_dispatch {
   void operator()(const peer_health& health) const {
     if (health.memory_quota != 0) to.memory.peer_reported(in.from, health.memory_quota);
     to.disk.peer_reported(in.from, health.disk_full);
+    if (health.report) to.ctx.peers.reported(in.from, *health.report, to.ctx.now_ms);
   }
 };
 
@@ -184,8 +185,10 @@ void raft_driver::time_passed(std::int64_t now_ms) {
   }
   if (now_ms >= next_maintenance_ms_) {
     next_maintenance_ms_ = now_ms + maintenance_period_ms;
-    ctx.options.report({status(), ctx.facts, ctx.log, stall.waiting_ms(), commits_.times(), leader_changes_,
-                        writes.warned()});
+    const auto now = status();
+    ctx.own_report = make_node_report(ctx, now);
+    ctx.options.report(
+        {now, ctx.facts, ctx.log, stall.waiting_ms(), commits_.times(), leader_changes_, writes.warned()});
     if (ctx.core) maintain();
   }
 }

@@ -27,12 +27,24 @@ const build_info* build_of(const raft_context& ctx, const node_id& id) {
   return peer ? &peer->build : nullptr;
 }
 
+/// Reports come once a second.
+constexpr std::int64_t node_report_valid_ms = 3'000;
+
+/// Null if the node has not reported lately.
+const node_report* report_of(const raft_context& ctx, const node_id& id) {
+  if (id == ctx.options.self) return ctx.own_report ? &*ctx.own_report : nullptr;
+  const auto* peer = ctx.peers.find(id);
+  const bool fresh = peer && peer->report && ctx.now_ms - peer->reported_ms <= node_report_valid_ms;
+  return fresh ? &*peer->report : nullptr;
+}
+
 member_status row_of(const raft_context& ctx, const raft::status& status, const member& m) {
   member_status row{m.id, m.peer_address, m.http_address, role_of(status, m.id), {}, -1, m.voter};
   if (auto* build = build_of(ctx, m.id)) {
     row.version = build->version;
     row.known_level = build->known_level;
   }
+  if (const auto* report = report_of(ctx, m.id)) row.usage = report->usage;
   if (m.id == ctx.options.self) {
     row.role = own_role(status, m.id);
     row.last_contact_ms = 0;
@@ -90,6 +102,17 @@ cluster_status make_status(const raft_context& ctx, const memory_space& memory, 
     // The core knows only how far other members are; a leader keeps up with itself as long as its disk works.
     if (m.id == ctx.options.self) out.members.back().keeps_up = ctx.leads() && !stall.hangs();
   }
+  if (const auto* report = report_of(ctx, s.leader); report && !ctx.leads())
+    out.by_leader = report->as_leader;
+  return out;
+}
+
+node_report make_node_report(const raft_context& ctx, const cluster_status& status) {
+  node_report out{{ctx.log.space, ctx.log.capacity, ctx.log.bytes, ctx.options.resident_bytes()}, {}};
+  if (status.role != node_role::leader) return out;
+  out.as_leader = leader_view{status.commit, {}};
+  for (const auto& m : status.members)
+    out.as_leader->members.push_back({m.id, m.match, m.last_contact_ms, m.keeps_up, m.lost_log});
   return out;
 }
 

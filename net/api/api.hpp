@@ -39,6 +39,9 @@ struct api_options : json_options {
   /// Of searches that name no syntax.
   search_syntax default_syntax = search_syntax::plain;
   write_reviewer review = {}; ///< none: writes get no warnings
+  /// The document behind GET /v1/metrics/recent, with the samples after this one. None: the route answers
+  /// 404.
+  std::function<std::string(std::int64_t after_ms)> recent_metrics = {};
 };
 
 using password_request = std::variant<login_request, password_change>;

@@ -1,4 +1,4 @@
-// GET /healthz, GET /readyz, GET /metrics
+// GET /healthz, GET /readyz, GET /metrics, GET /v1/metrics/recent
 
 #include "net/api/parameters.hpp"
 #include "net/api/problems.hpp"
@@ -46,6 +46,13 @@ struct metrics_answer {
   }
 };
 
+struct recent_metrics_answer {
+  std::function<std::string(std::int64_t)> document;
+  std::int64_t after_ms;
+
+  http_response render(const cluster_status&) const { return json_response(200, document(after_ms)); }
+};
+
 /// Probes have no token, and the answer shows nothing of what was read.
 http_call probe_call(decltype(request::body) probe, const api_options& options) {
   http_call call{std::move(probe), options.ready_timeout_ms, ready_answer{}};
@@ -84,6 +91,17 @@ parsed<http_call> get_metrics(route_request& request) {
   if (!request.options.metrics_text) return problem(problems::no_such_route, "this node collects no metrics");
   return http_call{status_request{}, request.options.timeout_ms,
                    metrics_answer{request.options.metrics_text}};
+}
+
+parsed<http_call> get_recent_metrics(route_request& request) {
+  if (auto valid = check_parameters(request.target, {"after"}); !valid) return std::move(valid).response();
+  if (!request.options.recent_metrics)
+    return problem(problems::no_such_route, "this node collects no metrics");
+  const auto after = parse_u64(request.target.parameter("after").value_or("0"));
+  if (!after || *after > INT64_MAX)
+    return problem(problems::bad_parameter, "after is a time in milliseconds since 1970");
+  return http_call{status_request{}, request.options.timeout_ms,
+                   recent_metrics_answer{request.options.recent_metrics, static_cast<std::int64_t>(*after)}};
 }
 
 constexpr std::string_view get_health_openapi = R"json(
@@ -143,11 +161,56 @@ constexpr std::string_view get_metrics_openapi = R"json(
 }
 )json";
 
+constexpr std::string_view get_recent_metrics_openapi = R"json(
+"get": {
+  "operationId": "getRecentMetrics", "tags": ["operation"],
+  "summary": "Requests, syncs and leader changes of this node in the last hour",
+  "description": "One sample for each interval since the node started, oldest first. Watches, status requests
+    and probes are left out. Durations are estimated from histograms, and null if there was none.",
+  "parameters": [
+    {"name": "after", "in": "query", "description": "Only samples with a later `time_ms`",
+     "schema": {"type": "integer", "format": "int64", "minimum": 0}}
+  ],
+  "responses": {
+    "200": {
+      "description": "Samples",
+      "content": {
+        "application/json": {
+          "schema": {
+            "type": "object",
+            "properties": {
+              "interval_ms": {"type": "integer"},
+              "samples": {
+                "type": "array",
+                "items": {
+                  "type": "object",
+                  "properties": {
+                    "time_ms": {"type": "integer", "format": "int64", "description": "Since 1970"},
+                    "requests_per_second": {"type": "number"},
+                    "request_p50_ms": {"type": "number", "nullable": true},
+                    "request_p99_ms": {"type": "number", "nullable": true},
+                    "sync_p50_ms": {"type": "number", "nullable": true},
+                    "sync_p99_ms": {"type": "number", "nullable": true},
+                    "leader_changes": {"type": "integer"}
+                  }
+                }
+              }
+            }
+          }
+        }
+      }
+    }
+  }
+}
+)json";
+
 constexpr route health_table[]{
     {http_method::get, "/healthz", route_family::health, get_health, get_health_openapi},
     {http_method::get, "/readyz", route_family::health, get_ready, get_ready_openapi},
     {http_method::get, "/metrics", route_family::metrics, get_metrics, get_metrics_openapi,
      read_errors(errors::not_found)},
+    {http_method::get, "/v1/metrics/recent", route_family::metrics, get_recent_metrics,
+     get_recent_metrics_openapi, read_errors(errors::not_found)},
 };
 
 } // namespace

@@ -1,5 +1,5 @@
-// GET /v1/kv: pages of a range of keys, all at one revision, and their number. DELETE /v1/kv: deletes a range
-// at one revision.
+// GET /v1/kv: pages of a range of keys, all at one revision, their number, or their directories.
+// DELETE /v1/kv: deletes a range at one revision.
 
 #include "net/api/cursor.hpp"
 #include "net/api/parameters.hpp"
@@ -16,6 +16,9 @@ namespace troupe::net {
 namespace {
 
 using namespace api;
+
+/// Begins the cursor of a listing with a delimiter. Base64url has no dot.
+constexpr std::string_view directory_cursor_mark = "d.";
 
 /// The keys that the parameters prefix, start, end and reverse select.
 struct requested_range {
@@ -44,6 +47,8 @@ parsed<requested_range> read_range(const http_target& target) {
 /// page, but not change them.
 parsed<void> continue_from(std::string_view text, requested_range& range, std::uint32_t& check,
                            std::optional<revision_t>& at) {
+  if (text.starts_with(directory_cursor_mark))
+    return problem(problems::bad_parameter, "this cursor needs the delimiter and range of its first page");
   auto cursor = read_cursor(text);
   if (!cursor) return problem(problems::bad_parameter, "this cursor is not one that a range answered");
   if (range.named && check != cursor->check)
@@ -58,6 +63,17 @@ parsed<void> continue_from(std::string_view text, requested_range& range, std::u
   return {};
 }
 
+/// Begins the document of a page.
+std::string page_with_items(const query_result& result, bool keys_only) {
+  std::string body = "{\"items\":[";
+  for (std::size_t i = 0; i < result.items.size(); ++i) {
+    if (i != 0) body += ',';
+    append_envelope(body, result.items[i], keys_only, result.end_of(i));
+  }
+  body += ']';
+  return body;
+}
+
 struct range_answer {
   std::string start; ///< of this page
   std::string end;
@@ -67,12 +83,8 @@ struct range_answer {
 
   http_response render(const query_result& result) const {
     if (result.code != query_outcome::ok) return render_query_refused(result);
-    std::string body = "{\"items\":[";
-    for (std::size_t i = 0; i < result.items.size(); ++i) {
-      if (i != 0) body += ',';
-      append_envelope(body, result.items[i], keys_only, result.end_of(i));
-    }
-    body += "],\"cursor\":";
+    auto body = page_with_items(result, keys_only);
+    body += ",\"cursor\":";
     if (result.more && !result.items.empty()) {
       const auto& last = result.items.back().key;
       range_cursor next{result.revision, start, end, reverse, check};
@@ -110,11 +122,64 @@ parsed<count_mode> read_count(const http_target& target) {
   return target.parameter("limit") || target.parameter("cursor") ? count_mode::with_items : count_mode::only;
 }
 
+struct directories_answer {
+  std::uint32_t check;
+  bool keys_only;
+
+  http_response render(const query_result& result) const {
+    auto body = page_with_items(result, keys_only);
+    body += ",\"directories\":[";
+    for (const auto& directory : result.directories) {
+      body += &directory == &result.directories.front() ? "{\"prefix\":" : ",{\"prefix\":";
+      append_json_bytes(body, directory.prefix);
+      append_field(body, ",\"count\":", directory.keys);
+      body += '}';
+    }
+    body += "],\"cursor\":";
+    if (result.more)
+      append_json_string(body, std::string{directory_cursor_mark} +
+                                   write_cursor({{}, result.next_start, {}, false, check}));
+    else
+      body += "null";
+    append_field(body, ",\"revision\":", result.revision.value);
+    body += '}';
+    return json_response(200, std::move(body), revision_header(result.revision));
+  }
+};
+
+/// `page`: what the request would read without the delimiter and the cursor.
+parsed<http_call> get_directories(const route_request& request, range_query page, consistency mode) {
+  const auto& target = request.target;
+  const std::string delimiter{*target.parameter("delimiter")};
+  const std::string prefix{target.parameter("prefix").value_or("")};
+  if (delimiter.empty()) return problem(problems::bad_parameter, "delimiter has at least one byte");
+  if (page.at || page.reverse || page.count != count_mode::none)
+    return problem(problems::bad_parameter, "delimiter does not go with revision, reverse or count");
+  const auto check = range_check(page.start, page.end, false) ^ range_check(prefix, delimiter, true);
+  if (const auto text = target.parameter("cursor")) {
+    const auto cursor = text->starts_with(directory_cursor_mark)
+                            ? read_cursor(text->substr(directory_cursor_mark.size()))
+                            : std::nullopt;
+    if (!cursor || cursor->check != check)
+      return problem(problems::bad_parameter, "this cursor belongs to another range or delimiter");
+    page.start = std::max(page.start, cursor->start);
+  }
+  directory_query query{std::move(page.start),
+                        std::move(page.end),
+                        static_cast<std::uint32_t>(prefix.size()),
+                        delimiter,
+                        page.limit,
+                        page.bytes_max,
+                        page.keys_only};
+  return http_call{read_request{std::move(query), mode}, request.options.timeout_ms,
+                   directories_answer{check, page.keys_only}};
+}
+
 parsed<http_call> get_range(route_request& request) {
   const auto& target = request.target;
   // A single "key" selects another route (net/api/api.cpp).
   if (auto valid = check_parameters(target, {"key", "prefix", "start", "end", "limit", "cursor", "keys_only",
-                                             "reverse", "count", "consistency", "revision"});
+                                             "reverse", "count", "delimiter", "consistency", "revision"});
       !valid)
     return std::move(valid).response();
   auto range = read_range(target);
@@ -131,7 +196,8 @@ parsed<http_call> get_range(route_request& request) {
   if (!at) return std::move(at).response();
 
   auto check = range_check(range->start, range->end, range->reverse);
-  if (const auto cursor = target.parameter("cursor"))
+  const bool has_delimiter = target.parameter("delimiter").has_value();
+  if (const auto cursor = target.parameter("cursor"); cursor && !has_delimiter)
     if (auto valid = continue_from(*cursor, *range, check, *at); !valid) return std::move(valid).response();
 
   range_answer answer{range->start, range->end, check, *keys_only, range->reverse};
@@ -144,6 +210,7 @@ parsed<http_call> get_range(route_request& request) {
   query.reverse = range->reverse;
   query.at = *at;
   query.count = *count;
+  if (has_delimiter) return get_directories(request, std::move(query), *mode);
   if (*count == count_mode::only)
     return http_call{read_request{std::move(query), *mode}, request.options.timeout_ms, count_answer{}};
   return http_call{read_request{std::move(query), *mode}, request.options.timeout_ms, std::move(answer)};
@@ -196,6 +263,9 @@ constexpr std::string_view get_range_openapi = R"json(
     {"$ref": "#/components/parameters/revision"},
     {"name": "count", "in": "query", "schema": {"type": "boolean"},
      "description": "Answer the number of keys instead of a page; with `limit` or `cursor`, both"},
+    {"name": "delimiter", "in": "query", "schema": {"type": "string", "minLength": 1},
+     "description": "Keys that have this behind `prefix` are not listed, but counted in `directories`. Each
+       page then shows the newest revision, and a `cursor` needs the other parameters repeated"},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"}
   ],
   "responses": {

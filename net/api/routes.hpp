@@ -40,6 +40,7 @@ using route_table = std::span<const route>;
 // One table for each family. A new family is added here and in routes.cpp.
 extern const route_table kv_routes;
 extern const route_table range_routes;
+extern const route_table version_routes;
 extern const route_table batch_routes;
 extern const route_table lease_routes;
 extern const route_table search_routes;

@@ -4,13 +4,16 @@
 #include "net/api/watch.hpp"
 #include "net/api/watch_text.hpp"
 
+#include <prometheus/registry.h>
+
 namespace troupe::net {
 
 namespace {
 
 constexpr std::chrono::seconds abandoned_interval{1};
 
-api_options with_metrics(api_options options, frontend& front) {
+api_options with_metrics(api_options options, frontend& front, const recent_metrics& recent) {
+  options.recent_metrics = [&recent](std::int64_t after_ms) { return recent.document(after_ms); };
   options.metrics_text = [&front] { return front.metrics_text(); };
   return options;
 }
@@ -48,7 +51,7 @@ private:
 
 http_gateway::http_gateway(frontend& front, http_gateway_options options)
     : front_(front), options_(std::move(options)), metrics_(front.registry()),
-      api_(with_metrics(options_.api, front)) {}
+      api_(with_metrics(options_.api, front, recent_)) {}
 
 result<void> http_gateway::listen() {
   auto bound = http_server::listen(front_.context(), *this, options_.host, options_.port, options_.limits,
@@ -62,12 +65,14 @@ result<void> http_gateway::listen() {
 
 void http_gateway::start() {
   server_->start();
+  sample_metrics();
   end_abandoned_watches();
 }
 
 void http_gateway::close() {
   server_->close();
   abandoned_timer_.reset();
+  sample_timer_.reset();
 }
 
 void http_gateway::set_members(const std::vector<member_status>& members) {
@@ -157,6 +162,15 @@ void http_gateway::end_abandoned_watches() {
       respond(one.exchange, problem(problems::request_timeout,
                                     "a watch ends when the client closes its side of the connection"));
   abandoned_timer_ = front_.after(abandoned_interval, [this] { end_abandoned_watches(); });
+}
+
+void http_gateway::sample_metrics() {
+  const auto now = frontend::clock::now();
+  const auto wall = std::chrono::system_clock::now().time_since_epoch();
+  recent_.add(front_.registry().Collect(),
+              std::chrono::duration_cast<std::chrono::milliseconds>(wall).count(), now - sampled_at_);
+  sampled_at_ = now;
+  sample_timer_ = front_.after(recent_metrics::interval, [this] { sample_metrics(); });
 }
 
 void http_gateway::respond(const http_exchange& exchange, http_response&& response, std::string_view key) {

@@ -5,6 +5,7 @@
 
 #include "net/api/api.hpp"
 #include "net/frontend/frontend.hpp"
+#include "net/frontend/recent_metrics.hpp"
 #include "net/gateway/metrics.hpp"
 #include "net/http/server.hpp"
 
@@ -21,7 +22,7 @@ struct http_gateway_options {
   server_limits limits;
   std::shared_ptr<const tls_credentials> tls; ///< null: plain HTTP
   http_hosts hosts;                           ///< names of this node from the configuration
-  api_options api;                            ///< the gateway sets metrics_text
+  api_options api;                            ///< the gateway sets metrics_text and recent_metrics
 };
 
 /// A request that waits for its response.
@@ -90,6 +91,7 @@ private:
                     http_response&& head);
   void count(const http_exchange& exchange, const http_response& response, std::string_view key);
   void end_abandoned_watches();
+  void sample_metrics();
 
   frontend& front_;
   http_gateway_options options_;
@@ -98,6 +100,9 @@ private:
   std::string cluster_header_;                 ///< empty until the id is known
   http_metrics metrics_;
   std::uint64_t watch_events_ = 0; ///< sent on streams
+  recent_metrics recent_;
+  frontend::clock::time_point sampled_at_;
+  timer sample_timer_;
   http_api api_;
   std::vector<std::shared_ptr<http_mount>> mounts_;
   std::vector<waiting_watch> watches_; ///< those that are open, and those of the last second

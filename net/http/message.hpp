@@ -54,6 +54,7 @@ struct http_request {
   std::optional<std::string> content_type;
   std::optional<std::string> content_encoding;
   std::optional<std::string> accept;
+  std::optional<std::string> accept_encoding;
   std::optional<std::string> authorization;
   std::optional<std::string> if_match;
   std::optional<std::string> if_none_match;

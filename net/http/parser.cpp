@@ -66,6 +66,7 @@ void request_parser::on_field_impl(field field_id, string_view name, string_view
   case field::content_type: return once(request_.content_type, value);
   case field::content_encoding: return join(request_.content_encoding, value);
   case field::accept: return join(request_.accept, value);
+  case field::accept_encoding: return join(request_.accept_encoding, value);
   case field::authorization: return once(request_.authorization, value);
   case field::if_match: return join(request_.if_match, value);
   case field::if_none_match: return join(request_.if_none_match, value);

@@ -36,11 +36,19 @@ void append_member(std::string& out, const member_status& member) {
   out += member.lost_log ? ",\"lost_log\":true" : ",\"lost_log\":false";
   append_text_or_null(out, ",\"version\":", member.version);
   append_field(out, ",\"known_feature_level\":", std::uint64_t{member.known_level});
+  if (member.usage) {
+    append_field(out, ",\"usage\":{\"disk_free_bytes\":", member.usage->disk_free_bytes);
+    append_field(out, ",\"disk_size_bytes\":", member.usage->disk_size_bytes);
+    append_field(out, ",\"log_bytes\":", member.usage->log_bytes);
+    append_field(out, ",\"resident_bytes\":", member.usage->resident_bytes);
+    out += '}';
+  }
   out += '}';
 }
 
-void append_health(std::string& body, const health& h) {
-  append_text(body, ",\"health\":{\"status\":", to_string(h.state));
+void append_health(std::string& body, std::string_view name, const health& h) {
+  body += name;
+  append_text(body, "{\"status\":", to_string(h.state));
   append_text(body, ",\"summary\":", h.summary);
   append_field(body, ",\"voters\":", std::uint64_t{h.voters});
   append_field(body, ",\"voters_ok\":", std::uint64_t{h.voters_ok});
@@ -116,7 +124,8 @@ std::string cluster_document(const cluster_status& status) {
   }
   document += ']';
   append_search(document, status.search);
-  append_health(document, assess(status));
+  append_health(document, ",\"health\":", assess(status));
+  if (status.by_leader) append_health(document, ",\"leader_health\":", assess_with_leader(status));
   append_text_or_null(document, ",\"recovered\":", status.recovered);
   document += '}';
   return document;

@@ -65,8 +65,10 @@ public:
     return decoded ? may(decoded->body) : writes_some();
   }
   bool may(const read_request& read) { return may(read.body); }
-  bool may(const get_query& get) { return reads(key_span::one(get.key)); }
-  bool may(const one_of<range_query, watch_request> auto& range) { return reads(range.start, range.end); }
+  bool may(const one_of<get_query, versions_query> auto& get) { return reads(key_span::one(get.key)); }
+  bool may(const one_of<range_query, directory_query, watch_request> auto& range) {
+    return reads(range.start, range.end);
+  }
   bool may(const search_request&) { return !rights_.read.empty() || lacks("may read no key"); }
   bool may(const status_request&) { return has(permission::monitor); }
   bool may(const one_of<transfer_request, member_request, hold_feature_level, retry_embeddings> auto&) {

@@ -6,6 +6,7 @@
 #include "command/codec.hpp"
 #include "command/counted_range.hpp"
 #include "command/limits.hpp"
+#include "storage/state/listings.hpp"
 #include "storage/state/operations/operations.hpp"
 #include "storage/state/state_machine_parts.hpp"
 
@@ -190,6 +191,8 @@ query_result run_query(const key_space& keys, const query& q, revision_t oldest,
     answer.compacted = oldest;
     return answer;
   }
+  if (const auto* directories = std::get_if<directory_query>(&q)) return list_directories(keys, *directories);
+  if (const auto* versions = std::get_if<versions_query>(&q)) return list_versions(keys, *versions);
   query_result answer{.code = query_outcome::ok, .revision = at, .compacted = oldest, .items = {}};
   if (auto* leases = std::get_if<lease_query>(&q)) {
     answer_leases(*leases, keys.ends(), leases_of, answer);
@@ -220,7 +223,8 @@ query_result state_machine::run(const query& q, std::int64_t now_ms, user_id lea
   auto answer = run_query(keys, q, keys.compacted(), keys.revision(), leases_of);
   if (const auto* range = counted_range(q); range && answer.code == query_outcome::ok)
     answer.count = counted ? *counted : count_of(keys, *range, answer.revision);
-  add_ends(keys, std::max(now_ms, parts_->time_ms), answer);
+  // Each lookup would pass all newer versions of the key.
+  if (!std::holds_alternative<versions_query>(q)) add_ends(keys, std::max(now_ms, parts_->time_ms), answer);
   const auto is_over = [](auto& end) { return !end.lease && end.left_ms == 0; };
   if (deliberately(bug::expire_by_own_clock) && std::ranges::any_of(answer.ends, is_over))
     answer.items.clear();

@@ -112,6 +112,8 @@ def watches(api):
     for query in ("", "&previous=true", "&values=false&filter=n%3E0"):
         assert api(f"GET /v1/watch?key=watched&wait=0s&from_revision={first}{query}").json()["events"]
     api("GET /v1/watch?prefix=&wait=0s")
+    assert api("GET /v1/versions?key=watched").json()["versions"]
+    assert api("GET /v1/kv?delimiter=e").json()["directories"]
 
 
 def searches(api):
@@ -145,7 +147,7 @@ def access(api):
 
 
 def operation(api):
-    for target in ("/healthz", "/readyz", "/readyz?for=kv", "/metrics", "/openapi.json"):
+    for target in ("/healthz", "/readyz", "/readyz?for=kv", "/metrics", "/v1/metrics/recent", "/openapi.json"):
         api(f"GET {target}")
     api("POST /v1/snapshot")
     api("POST /v1/cluster/transfer", {"to": "n1"})

@@ -54,7 +54,7 @@ SUBFOLDER_MAY_INCLUDE = {
     "net/api": ("net/http", "net/json", "net/secrets", "net/frontend/passwords.hpp", "net/frontend/reply_handler.hpp",
                 "net/frontend/watch_sink.hpp"),
     "net/gateway": ("net/api", "net/http", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
-                    "net/frontend/request_metrics.hpp"),
+                    "net/frontend/recent_metrics.hpp", "net/frontend/request_metrics.hpp"),
     "net/embedding": (),
     "net/peers": ("net/tls",),
     "net/secrets": (),

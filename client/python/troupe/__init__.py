@@ -25,6 +25,7 @@ from .errors import (
     Unavailable,
 )
 from .leasing import LeaseStatus
+from .listings import Directory, Version
 from .protocol import Item
 from .search import Correction, FacetValue, Highlight, Hit, SearchResult, quoted
 from .transactions import Compare, Delete, DeleteRange, Get, Incr, Patch, Put, Range, RangeResult, Touch, Txn, TxnResult
@@ -40,6 +41,7 @@ __all__ = [
     "DatabaseClient",
     "Delete",
     "DeleteRange",
+    "Directory",
     "Event",
     "FacetValue",
     "Forbidden",
@@ -71,5 +73,6 @@ __all__ = [
     "TxnResult",
     "Unauthenticated",
     "Unavailable",
+    "Version",
     "quoted",
 ]

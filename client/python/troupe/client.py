@@ -16,7 +16,7 @@ from typing import (
     Union,
 )
 
-from . import access, leasing, previous, protocol, search, transactions
+from . import access, leasing, listings, previous, protocol, search, transactions
 from .access import Token
 from .lease import Lease
 from .lock import Lock
@@ -310,6 +310,24 @@ class DatabaseClient:
         request = protocol.count(prefix, start, end, revision, stale)
         # Revision 0, that of a cluster without a write, has no keys. Nodes take revisions from 1 on.
         return 0 if revision == 0 else protocol.count_in(self._transport.call(request))
+
+    def list_directory(self, prefix: Key = "", delimiter: Key = "/") -> Iterator[Union[listings.Directory, protocol.Item]]:
+        """Iterates over one level of the keys that begin with ``prefix``, in the order of their bytes.
+
+        Keys that have ``delimiter`` behind the prefix are counted in a Directory; each of the others is an Item. Unlike those of
+        ``scan``, the pages of a long listing may show different revisions.
+        """
+        pages = listings.DirectoryPages(prefix, delimiter)
+        while pages.next is not None:
+            for entry in pages.entries(self._transport.call(pages.next)):
+                yield entry
+
+    def versions(self, key: Key) -> Iterator[listings.Version]:
+        """Iterates over the values and deletions of a key, newest first, as far back as the history reaches."""
+        pages = listings.VersionPages(key)
+        while pages.next is not None:
+            for version in pages.entries(self._transport.call(pages.next)):
+                yield version
 
     def revision(self) -> int:
         """Returns the newest revision: that of the last write that was answered before, or a later one."""

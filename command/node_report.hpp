@@ -1,0 +1,49 @@
+#pragma once
+
+// What each node tells the others once a second, so that any of them can describe the whole cluster. No
+// decision depends on it. Part of feature level 11.
+
+#include "base/ids.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace troupe {
+
+/// 0: not known.
+struct node_usage {
+  std::uint64_t disk_free_bytes = 0; ///< of the file system of the data directory
+  std::uint64_t disk_size_bytes = 0;
+  std::uint64_t log_bytes = 0;
+  std::uint64_t resident_bytes = 0; ///< of the process
+
+  friend bool operator==(const node_usage&, const node_usage&) = default;
+};
+
+/// The members of member_status that only a leader knows.
+struct member_progress {
+  node_id id;
+  index_t match;
+  std::int64_t last_contact_ms = -1;
+  bool keeps_up = false;
+  bool lost_log = false;
+
+  friend bool operator==(const member_progress&, const member_progress&) = default;
+};
+
+struct leader_view {
+  index_t commit;
+  std::vector<member_progress> members;
+
+  friend bool operator==(const leader_view&, const leader_view&) = default;
+};
+
+struct node_report {
+  node_usage usage;
+  std::optional<leader_view> as_leader;
+
+  friend bool operator==(const node_report&, const node_report&) = default;
+};
+
+} // namespace troupe

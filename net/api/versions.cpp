@@ -1,0 +1,126 @@
+// GET /v1/versions: the versions of a key that the history still has.
+
+#include "base/excess.hpp"
+#include "net/api/parameters.hpp"
+#include "net/api/problems.hpp"
+#include "net/api/responses.hpp"
+#include "net/json/documents.hpp"
+#include "net/json/text.hpp"
+
+namespace troupe::net {
+
+namespace {
+
+using namespace api;
+
+void append_value_version(std::string& out, const key_value& item, bool keys_only) {
+  append_field(out, "{\"revision\":", item.mod_revision.value);
+  out += ",\"kind\":\"put\"";
+  const auto brace = out.size();
+  const item_end leased{0, 0, item.lease};
+  append_envelope(out, item, keys_only, item.lease ? &leased : nullptr);
+  out[brace] = ','; // its members belong to this object
+}
+
+void append_deleted_version(std::string& out, std::string_view key, const key_deletion& deletion) {
+  append_field(out, "{\"revision\":", deletion.revision.value);
+  out += deletion.expired ? ",\"kind\":\"expire\",\"key\":" : ",\"kind\":\"delete\",\"key\":";
+  append_json_bytes(out, key);
+  out += '}';
+}
+
+struct versions_answer {
+  std::string key;
+  bool keys_only;
+
+  http_response render(const query_result& result) const {
+    std::string body = "{\"versions\":[";
+    auto item = result.items.begin();
+    auto deletion = result.deletions.begin();
+    while (item != result.items.end() || deletion != result.deletions.end()) {
+      if (body.back() != '[') body += ',';
+      if (deletion == result.deletions.end() ||
+          (item != result.items.end() && item->mod_revision > deletion->revision))
+        append_value_version(body, *item++, keys_only);
+      else
+        append_deleted_version(body, key, *deletion++);
+    }
+    body += result.more ? "],\"more\":true" : "],\"more\":false";
+    append_field(body, ",\"compacted_revision\":", result.compacted.value);
+    append_field(body, ",\"revision\":", result.revision.value);
+    body += '}';
+    return json_response(200, std::move(body), revision_header(result.revision));
+  }
+};
+
+parsed<http_call> get_versions(route_request& request) {
+  const auto& target = request.target;
+  if (auto valid = check_parameters(target, {"key", "before", "limit", "keys_only", "consistency"}); !valid)
+    return std::move(valid).response();
+  versions_query query;
+  query.key = target.parameter("key").value_or("");
+  if (query.key.empty()) return problem(problems::bad_key, "key is needed, and has at least one byte");
+  if (query.key.size() > request.options.bounds.key_bytes_max)
+    return problem(problems::uri_too_long,
+                   describe_excess("the key", query.key.size(), request.options.bounds.key_bytes_max));
+  if (const auto before = target.parameter("before")) {
+    const auto number = parse_u64(*before);
+    if (!number) return problem(problems::bad_parameter, "before is a revision: a whole number");
+    query.before = revision_t{*number};
+  }
+  auto limit = read_limit(request);
+  if (!limit) return std::move(limit).response();
+  auto keys_only = read_flag(target, "keys_only");
+  if (!keys_only) return std::move(keys_only).response();
+  auto mode = read_mode(target);
+  if (!mode) return std::move(mode).response();
+  query.limit = *limit;
+  query.bytes_max = request.options.range_bytes_max;
+  query.keys_only = *keys_only;
+  versions_answer answer{query.key, *keys_only};
+  return http_call{read_request{std::move(query), *mode}, request.options.timeout_ms, std::move(answer)};
+}
+
+constexpr std::string_view get_versions_openapi = R"json(
+"get": {
+  "operationId": "getVersions", "tags": ["keys"], "summary": "The versions of a key, newest first",
+  "description": "Values and deletions, back to the value that the key had at `compacted_revision`. A page is
+    also bounded in bytes; while `more` is true, pass the last `revision` as `before`.",
+  "parameters": [
+    {"name": "key", "in": "query", "required": true, "description": "The key as it is: this page encodes it",
+     "schema": {"type": "string", "minLength": 1}, "example": "greeting"},
+    {"name": "before", "in": "query", "description": "Only versions that were written before this revision",
+     "schema": {"type": "integer", "format": "int64", "minimum": 0}},
+    {"$ref": "#/components/parameters/limit"}, {"$ref": "#/components/parameters/keysOnly"},
+    {"$ref": "#/components/parameters/consistency"}
+  ],
+  "responses": {
+    "200": {
+      "description": "One page; empty if the history has nothing of the key",
+      "content": {
+        "application/json": {
+          "schema": {
+            "type": "object",
+            "properties": {
+              "versions": {"type": "array", "items": {"$ref": "#/components/schemas/Version"}},
+              "more": {"type": "boolean"},
+              "compacted_revision": {"type": "integer", "format": "int64", "minimum": 0},
+              "revision": {"type": "integer", "format": "int64", "minimum": 0}
+            }
+          }
+        }
+      },
+      "headers": {"Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"}}
+    }
+  }
+}
+)json";
+
+constexpr route version_table[]{{http_method::get, "/v1/versions", route_family::range, get_versions,
+                                 get_versions_openapi, read_errors(errors::uri_too_long)}};
+
+} // namespace
+
+constinit const route_table version_routes{version_table};
+
+} // namespace troupe::net

@@ -45,6 +45,7 @@ inline constexpr feature_level merge_patch = 10;
 inline constexpr feature_level result_pages = 11; ///< distinct, chosen fields, several searches at once
 inline constexpr feature_level directories = 11; ///< listings by a delimiter, and the versions of a key
 inline constexpr feature_level node_reports = 11;
+inline constexpr feature_level collections = 11;
 
 } // namespace levels
 

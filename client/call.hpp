@@ -15,13 +15,15 @@ namespace troupe::client {
 template <class Body>
 concept command_body = std::same_as<Body, transaction> || std::same_as<Body, hold_feature_level> ||
     std::same_as<Body, grant_lease> || std::same_as<Body, revoke_lease> ||
-    std::same_as<Body, access_change> || std::same_as<Body, retry_embeddings>;
+    std::same_as<Body, access_change> || std::same_as<Body, retry_embeddings> ||
+    std::same_as<Body, collection_change>;
 
 /// Status and snapshot concern the node that the client is connected to.
 using call_body =
     std::variant<transaction, hold_feature_level, grant_lease, revoke_lease, read_request, status_request,
                  snapshot_now_request, search_request, transfer_request, member_request, backup_request,
-                 renew_leases_request, watch_request, access_change, access_request, retry_embeddings>;
+                 renew_leases_request, watch_request, access_change, access_request, retry_embeddings,
+                 collection_change, collections_request>;
 
 struct call {
   call_body body;
@@ -38,9 +40,9 @@ struct call {
 /// A command_result here has been applied, as its code says; all other outcomes of a command are failures. A
 /// search_result and a watch_result contain their own outcome codes. A watch that has seen nothing in time
 /// has a result, too.
-using call_result =
-    std::variant<command_result, query_result, cluster_status, snapshot_result, search_result,
-                 transfer_result, member_result, backup_part, watch_result, access_listing, failure>;
+using call_result = std::variant<command_result, query_result, cluster_status, snapshot_result, search_result,
+                                 transfer_result, member_result, backup_part, watch_result, access_listing,
+                                 failure, collection_listing>;
 
 struct call_answer {
   cluster_id cluster; ///< that the client talks to; none: no node has named it

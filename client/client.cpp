@@ -241,6 +241,18 @@ result<command_result> client::retry_embeddings() {
   return parts_->ask<command_result>(troupe::retry_embeddings{});
 }
 
+result<command_result> client::put_collection(std::string name, collection_settings settings) {
+  return parts_->ask<command_result>(collection_change{std::move(name), std::move(settings)});
+}
+
+result<command_result> client::remove_collection(std::string name) {
+  return parts_->ask<command_result>(collection_change{std::move(name), std::nullopt});
+}
+
+result<collection_listing> client::collections(std::string name) {
+  return parts_->ask<collection_listing>(collections_request{std::move(name)});
+}
+
 result<access_listing> client::access(access_request what) {
   return parts_->ask<access_listing>(std::move(what));
 }

@@ -105,6 +105,13 @@ public:
   /// Lets the nodes embed again the values that search_status::failed counts. failure_kind::conflict below
   /// feature level 9.
   result<command_result> retry_embeddings();
+  /// Creates a collection, or replaces its settings. failure_kind::conflict: the prefix overlaps that of
+  /// another one, there are too many, or the cluster is below feature level 11.
+  result<command_result> put_collection(std::string name, collection_settings settings);
+  /// Its keys stay. failure_kind::conflict: there is no such collection.
+  result<command_result> remove_collection(std::string name);
+  /// All collections, or the one with this name if there is one, as the connected node has indexed them.
+  result<collection_listing> collections(std::string name = {});
   /// The status as reported by the node that this client is connected to.
   result<cluster_status> status();
   /// Makes the connected node write a snapshot now and compact its log.

@@ -379,6 +379,8 @@ connection_actor::behavior_type connection(self_pointer self, connection_options
       accept<access_change, command_result>(self),
       accept<access_request, access_listing>(self),
       accept<retry_embeddings, command_result>(self),
+      accept<collection_change, command_result>(self),
+      accept<collections_request, collection_listing>(self),
       accept<call, call_answer>(self),
       [=](caf::close_atom) -> caf::result<caf::ok_atom> {
         auto promise = self->make_response_promise<caf::ok_atom>();

@@ -78,6 +78,9 @@ using store_actor = caf::typed_actor<
     caf::replies_to<access_request>::with<access_listing>,
     // values that could not be embedded wait for the embedder again
     caf::replies_to<retry_embeddings>::with<command_result>,
+    // command/collection.hpp
+    caf::replies_to<collection_change>::with<command_result>,
+    caf::replies_to<collections_request>::with<collection_listing>,
     // any of the above with a shorter timeout (client/request_calls.hpp); a failure is part of the answer
     caf::replies_to<call>::with<call_answer>,
     // Ends all requests, closes the session and stops the actor; answered when that is done, at most 0.5 s
@@ -150,5 +153,8 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::access_change)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::access_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::access_listing)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::retry_embeddings)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::collection_change)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::collections_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::collection_listing)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::call)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::call_answer)

@@ -12,7 +12,8 @@ namespace troupe {
 
 namespace {
 
-constexpr std::array<std::string_view, 4> permission_names{"monitor", "members", "snapshots", "users"};
+constexpr std::array<std::string_view, 5> permission_names{"monitor", "members", "snapshots", "users",
+                                                           "collections"};
 constexpr std::size_t token_id_digits = 16;
 /// The end of the year 9999, the last one that RFC 3339 can write.
 constexpr std::int64_t unix_time_max = 253'402'300'799;
@@ -138,7 +139,7 @@ std::string_view to_string(permission p) {
 result<permission> parse_permission(std::string_view name) {
   const auto found = std::ranges::find(permission_names, name);
   if (found == permission_names.end())
-    return wrong_change("a permission for the cluster is monitor, members, snapshots or users");
+    return wrong_change("a permission for the cluster is monitor, members, snapshots, users or collections");
   return static_cast<permission>(found - permission_names.begin());
 }
 

@@ -60,10 +60,11 @@ struct credentials {
 
 /// What a role allows beside reading and writing keys.
 enum class permission : std::uint8_t {
-  monitor = 0,   ///< status and metrics. Each of the others includes it
-  members = 1,   ///< change members and the leader, hold the feature level
-  snapshots = 2, ///< write snapshots and copy them, with all keys in them
-  users = 3,     ///< change users, roles and tokens, the own ones too: an administrator
+  monitor = 0,     ///< status and metrics. Each of the others includes it
+  members = 1,     ///< change members and the leader, hold the feature level
+  snapshots = 2,   ///< write snapshots and copy them, with all keys in them
+  users = 3,       ///< change users, roles and tokens, the own ones too: an administrator
+  collections = 4, ///< change collections. `users` includes it. Part of feature level 11
 };
 std::string_view to_string(permission p);
 result<permission> parse_permission(std::string_view name);

@@ -3,12 +3,13 @@
 // The encoding of the values in command/access.hpp. docs/formats.md, "Access control", describes the bytes.
 
 #include "base/archive.hpp"
+#include "base/feature_level.hpp"
 #include "command/access.hpp"
 
 namespace troupe {
 
 constexpr bool is_valid(permission v) {
-  return v <= permission::users;
+  return v <= permission::collections;
 }
 
 template <class Archive>
@@ -92,9 +93,16 @@ void serialize(Archive& ar, token_status& v, unsigned) {
   ar& v.expires_s;
 }
 template <class Archive>
-void serialize(Archive& ar, access_listing& v, unsigned) {
+void serialize(Archive& ar, access_listing& v, unsigned level) {
   ar& v.on;
-  ar& v.roles;
+  if (Archive::is_loading::value || level >= levels::collections) {
+    ar& v.roles;
+  } else { // an older client could not read the listing
+    auto roles = v.roles;
+    for (auto& role : roles)
+      std::erase(role.cluster, permission::collections);
+    ar& roles;
+  }
   ar& v.users;
   ar& v.tokens;
 }

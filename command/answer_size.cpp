@@ -64,6 +64,12 @@ struct answer_estimator {
       add_texts(user.roles);
     }
   }
+  void operator()(const collection_listing& listing) {
+    for (const auto& one : listing.collections) {
+      add_item(one.name.size() + charge_of(one.settings) + answer_overhead);
+      add_texts(one.warnings);
+    }
+  }
   void operator()(const backup_part& part) { size.content += part.bytes.size(); }
   void operator()(const cluster_status&) {}
   void operator()(const snapshot_result&) {}

@@ -182,6 +182,7 @@ bool lists_directories_or_versions(const request& r) {
 
 feature_level level_needed(const request& r) {
   if (lists_directories_or_versions(r)) return levels::directories;
+  if (std::holds_alternative<collections_request>(r.body)) return levels::collections;
   if (const auto* read = std::get_if<read_request>(&r.body); read && counted_range(read->body))
     return levels::range_count;
   if (is_rich_read(r)) return levels::rich_transactions;

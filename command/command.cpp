@@ -4,6 +4,8 @@
 
 #include "base/one_of.hpp"
 
+#include <algorithm>
+
 namespace troupe {
 
 namespace {
@@ -31,8 +33,13 @@ struct format_of_body {
     return command_format_version_end;
   }
   format_version operator()(const access_change& change) const { return (*this)(change.what); }
-  format_version operator()(const one_of<access_role, remove_role, put_user, remove_user, add_token,
-                                         remove_token, reset_administrator> auto&) const {
+  format_version operator()(const collection_change&) const { return command_format_version_level_11; }
+  format_version operator()(const access_role& role) const {
+    const bool is_new = std::ranges::count(role.cluster, permission::collections) > 0;
+    return is_new ? command_format_version_level_11 : command_format_version_access;
+  }
+  format_version operator()(const one_of<remove_role, put_user, remove_user, add_token, remove_token,
+                                         reset_administrator> auto&) const {
     return command_format_version_access;
   }
   format_version operator()(const one_of<initial_administrator, retry_embeddings> auto&) const {
@@ -45,7 +52,7 @@ struct body_may_grow {
   bool operator()(const grant_lease&) const { return true; }
   bool operator()(const one_of<open_session, close_session, compact_history, set_embedding, set_memory_alarm,
                                raise_feature_level, hold_feature_level, revoke_lease, expire_keys,
-                               access_change, retry_embeddings> auto&) const {
+                               access_change, retry_embeddings, collection_change> auto&) const {
     return false;
   }
 };

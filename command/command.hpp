@@ -4,6 +4,7 @@
 
 #include "base/feature_level.hpp"
 #include "command/access.hpp"
+#include "command/collection.hpp"
 #include "command/transaction.hpp"
 
 #include <optional>
@@ -76,7 +77,7 @@ struct command {
   std::optional<idempotency_stamp> idempotency;
   std::variant<transaction, open_session, close_session, compact_history, set_embedding, set_memory_alarm,
                raise_feature_level, hold_feature_level, grant_lease, revoke_lease, expire_keys, access_change,
-               retry_embeddings>
+               retry_embeddings, collection_change>
       body;
   /// The node that received the command adds it (with_author() in command/codec.hpp), never a client.
   caller_id author = anonymous_caller;

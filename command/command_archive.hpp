@@ -7,6 +7,7 @@
 #include "base/archive.hpp"
 #include "base/entry_archive.hpp"
 #include "command/access_archive.hpp"
+#include "command/collection_archive.hpp"
 #include "command/limits.hpp"
 #include "command/request.hpp"
 #include "command/search_archive.hpp"

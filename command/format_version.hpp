@@ -27,7 +27,8 @@ inline constexpr format_version command_format_version_level_9 = 10;
 /// Of what feature level 10 adds. A transaction of this version is called rich: its results are never
 /// dropped.
 inline constexpr format_version command_format_version_rich = 11;
-inline constexpr format_version command_format_version_newest = command_format_version_rich;
+inline constexpr format_version command_format_version_level_11 = 12; ///< what feature level 11 adds
+inline constexpr format_version command_format_version_newest = command_format_version_level_11;
 
 /// The feature level that brought a version; above feature_level_newest for one of a later build.
 constexpr feature_level level_of_format(format_version version) {
@@ -39,6 +40,7 @@ constexpr feature_level level_of_format(format_version version) {
   case command_format_version_author: return levels::access_control;
   case command_format_version_level_9: return levels::embedding_settings;
   case command_format_version_rich: return levels::rich_transactions;
+  case command_format_version_level_11: return levels::collections;
   default:
     return version <= command_format_version_level ? feature_level_first
                                                    : std::numeric_limits<feature_level>::max();

@@ -31,6 +31,29 @@ bool key_ranges::covers(std::string_view start, std::string_view end) const {
   return found && (found->end.empty() || (!end.empty() && end <= found->end));
 }
 
+key_ranges key_ranges::with_prefix(std::string_view prefix) const {
+  key_ranges out;
+  const auto is_before = [prefix](const range& r) { return !r.end.empty() && r.end <= prefix; };
+  for (auto next = std::ranges::partition_point(ranges_, is_before); next != ranges_.end(); ++next) {
+    if (next->start > prefix && !next->start.starts_with(prefix)) break;
+    auto& part = out.ranges_.emplace_back(*next);
+    narrow_to_prefix(part.start, part.end, prefix);
+  }
+  return out;
+}
+
+key_ranges key_ranges::without_prefix(std::string_view prefix) const {
+  key_ranges out;
+  const auto behind = prefix_end(prefix);
+  for (const auto& [start, end] : ranges_) {
+    if (start < prefix)
+      out.ranges_.push_back({start, !end.empty() && end < prefix ? end : std::string{prefix}});
+    if (!behind.empty() && (end.empty() || end > behind))
+      out.ranges_.push_back({std::max(start, behind), end});
+  }
+  return out;
+}
+
 std::string quoted_key(std::string_view key, std::size_t bytes_max) {
   static constexpr char digits[] = "0123456789abcdef";
   std::string out = "\"";

@@ -24,7 +24,10 @@ public:
   /// Whether it contains every key of this range.
   bool covers(std::string_view start, std::string_view end) const;
   bool empty() const { return ranges_.empty(); }
-  bool all() const { return !empty() && ranges_.front().start.empty(); }
+  bool all() const { return !empty() && ranges_.front().start.empty() && ranges_.front().end.empty(); }
+  /// Those of its keys that begin with the prefix, and the others.
+  key_ranges with_prefix(std::string_view prefix) const;
+  key_ranges without_prefix(std::string_view prefix) const;
   /// Ascending; they neither overlap nor touch.
   const std::vector<range>& ranges() const { return ranges_; }
 

@@ -104,6 +104,15 @@ inline constexpr std::size_t user_roles_max = 16;
 inline constexpr std::size_t tokens_max = 20'000;
 inline constexpr std::size_t user_tokens_max = 1'000;
 
+/// Collections. Their names are like those of access control.
+inline constexpr std::size_t collections_max = 4'096;
+inline constexpr std::size_t collection_prefix_bytes_max = 1'024;
+inline constexpr std::size_t collection_field_bytes_max = 256;
+inline constexpr std::size_t collection_synonyms_max = 10'000;
+/// Of the settings of one collection, and of all together.
+inline constexpr std::size_t collection_bytes_max = 1024 * 1024;
+inline constexpr std::size_t collections_bytes_max = 8 * 1024 * 1024;
+
 /// Floats of one vector.
 inline constexpr std::uint32_t vector_dimension_max = 4'096;
 /// Magnitude of a float in vectors that are compared as they are (inner product, L2): no distance of two such

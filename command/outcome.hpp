@@ -45,6 +45,10 @@ enum class outcome : std::uint8_t {
   not_json,   ///< a merge patch found a value that is no JSON
   bad_patch,
   value_too_large, ///< beyond merge_patch_operation::value_bytes_max
+  // From feature level 11 on; likewise.
+  collection_unknown,
+  collections_overlap,
+  collections_full,
 };
 
 struct refusal_explanation {
@@ -76,6 +80,14 @@ constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
              "the patch is no JSON, or has more than 100,000 members or 1,024 levels; nothing was applied"}};
   case outcome::value_too_large:
     return {{kind::too_large, "the patched value would be larger than a value may be; nothing was applied"}};
+  case outcome::collection_unknown: return {{kind::conflict, "there is no such collection"}};
+  case outcome::collections_overlap:
+    return {
+        {kind::conflict, "the prefix begins or continues that of another collection; nothing was applied"}};
+  case outcome::collections_full:
+    return {{kind::conflict,
+             "there would be more than 4,096 collections, or more than 8 MiB of their settings; "
+             "nothing was applied"}};
   case outcome::applied:
   case outcome::session_unknown:
   case outcome::sequence_forgotten:

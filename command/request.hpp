@@ -104,7 +104,7 @@ struct request {
   std::uint32_t timeout_ms = 10'000; ///< counted from its arrival; the node then answers with a refusal
   std::variant<write_request, read_request, status_request, snapshot_now_request, search_request,
                transfer_request, member_request, backup_request, renew_leases_request, watch_request,
-               access_request>
+               access_request, collections_request>
       body;
   credentials from = {};
 
@@ -231,7 +231,7 @@ struct backup_part {
 struct answer {
   std::uint64_t id = 0;
   std::variant<command_result, query_result, cluster_status, snapshot_result, refusal, search_result,
-               transfer_result, member_result, backup_part, watch_result, access_listing>
+               transfer_result, member_result, backup_part, watch_result, access_listing, collection_listing>
       body;
 
   friend bool operator==(const answer&, const answer&) = default;

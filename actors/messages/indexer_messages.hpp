@@ -12,6 +12,7 @@
 #include <caf/typed_actor.hpp>
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace troupe {
@@ -23,6 +24,7 @@ struct routed_search {
   search_request request;
   deadline due;
   caller_id caller = anonymous_caller;
+  std::optional<collections_request> listing = {}; ///< answered in place of `request`, and as fresh
 };
 
 /// Searches that have to see everything applied up to `index`. The indexer keeps them until its index has

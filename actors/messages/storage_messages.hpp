@@ -103,6 +103,7 @@ struct read_view_opened {
   snapshot_meta meta;
   revision_t revision;
   storage::embedding_state embedding;
+  collection_table collections = {};
 };
 struct read_view_pull {
   std::uint64_t number = 0;
@@ -131,6 +132,7 @@ struct changes_request {
   model_id model;            ///< the model the requester knows
   bool wait = false;         ///< answer only when there are changes or another model
   std::size_t bytes_max = 0; ///< of the changes; 0: none, only the position (state_machine::changes_after)
+  std::optional<storage::prefix_scan> scan = {}; ///< as many bytes of these values too
 };
 /// Requests values that wait for their vectors.
 struct pending_request {
@@ -146,6 +148,7 @@ struct pending_values {
   /// Oldest first. An empty answer to a waiting request means that the model has changed.
   std::vector<key_value> values;
   feature_level level = feature_level_first; ///< the level in force
+  collection_table collections = {};
 };
 
 /// Requests what happened after a revision, for watchers.

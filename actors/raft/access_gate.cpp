@@ -10,9 +10,14 @@ namespace troupe {
 
 namespace {
 
+bool asks_to_embed(const request& r) {
+  const auto* write = std::get_if<write_request>(&r.body);
+  return write && write->embed;
+}
+
 /// Nothing checks these requests later.
 bool needs_newest_table(const request& r) {
-  if (std::holds_alternative<access_request>(r.body)) return true;
+  if (std::holds_alternative<access_request>(r.body) || asks_to_embed(r)) return true;
   if (r.from.caller == member_caller) return false;
   if (auto* backup = std::get_if<backup_request>(&r.body)) return !backup->covers || backup->offset == 0;
   return std::holds_alternative<member_request>(r.body) || std::holds_alternative<transfer_request>(r.body);
@@ -82,12 +87,13 @@ bool access_gate::admit(request& r, const answer_sink_actor& caller) {
 void access_gate::wait(request&& r, const answer_sink_actor& caller, bool doubtful) {
   std::size_t count = 1;
   auto bytes = command_bytes_of(r);
+  const bool embeds = !doubtful && asks_to_embed(r);
   for (auto& w : waiting_) {
-    if (w.doubtful != doubtful) continue;
+    if (w.doubtful != doubtful || (!doubtful && asks_to_embed(w.what) != embeds)) continue;
     ++count;
     bytes += command_bytes_of(w.what);
   }
-  if (count > waiting_max || bytes > waiting_bytes_max)
+  if (count > (embeds ? embedding_max : waiting_max) || bytes > waiting_bytes_max)
     return ctx_.answers.refuse(caller, r.id, overloaded());
   const auto due = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
   waiting_.push_back({std::move(r), caller, due, doubtful, 0, std::nullopt});

@@ -5,6 +5,7 @@
 //
 // The access table of this node may be behind the cluster's. So a request is refused, and one that changes
 // the cluster is let in, only by a table that is as new as a linearizable read.
+// A write with embed=sync waits likewise: the embedder must know every collection that forbids it.
 
 #include "actors/raft/client_reads.hpp"
 
@@ -20,6 +21,8 @@ public:
   /// operator.
   static constexpr std::size_t waiting_max = 256;
   static constexpr std::size_t waiting_bytes_max = 32u << 20;
+  /// Writes with embed=sync have room of their own too.
+  static constexpr std::size_t embedding_max = 1'024;
 
   using pass_function = std::function<void(const request&, const answer_sink_actor&)>;
 

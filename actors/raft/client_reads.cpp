@@ -93,6 +93,14 @@ void client_reads::accept(const request& r, const search_request& s, const answe
   }
 }
 
+void client_reads::accept(const request& r, const collections_request& c, const answer_sink_actor& caller) {
+  if (searches_ >= ctx_.options.searches_max) return ctx_.answers.refuse(caller, r.id, overloaded());
+  ++searches_;
+  routed_search routed{caller, r.id, {}, ctx_.due_in(r.timeout_ms), r.from.caller};
+  routed.listing = c;
+  accepted_.searches.push_back(std::move(routed));
+}
+
 void client_reads::accept_backup(const request& r, const answer_sink_actor& caller) {
   if (queries_ >= ctx_.options.reads_max) return ctx_.answers.refuse(caller, r.id, overloaded());
   ++queries_;

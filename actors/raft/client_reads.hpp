@@ -28,6 +28,8 @@ public:
   bool accept_read_only(const request& r, const write_request& w, const answer_sink_actor& caller);
   /// Likewise, with `options.searches_max`.
   void accept(const request& r, const search_request& s, const answer_sink_actor& caller);
+  /// Goes to the indexer like a linearizable search.
+  void accept(const request& r, const collections_request& c, const answer_sink_actor& caller);
   /// A watch without `from` begins behind a linearizable read; others need none. Limited like a read.
   void accept(const request& r, const watch_request& w, const answer_sink_actor& caller);
   /// Answers with the read index itself, as backup_part::covers; limited like a read.

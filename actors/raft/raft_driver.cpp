@@ -42,6 +42,9 @@ struct request_dispatch {
   void operator()(const search_request& what) const {
     if (to.search.accepts_search(r, caller)) to.reads.accept(r, what, caller);
   }
+  void operator()(const collections_request& what) const {
+    if (to.search.accepts_listing(r, caller)) to.reads.accept(r, what, caller);
+  }
   void operator()(const status_request&) const { to.ctx.answers.add(caller, answer{r.id, to.status()}); }
   void operator()(const transfer_request& transfer) const { to.transfers.accept(r, transfer, caller); }
   void operator()(const member_request& change) const {

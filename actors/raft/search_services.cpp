@@ -26,6 +26,12 @@ bool search_services::accepts_search(const request& r, const answer_sink_actor& 
   return searches_;
 }
 
+bool search_services::accepts_listing(const request& r, const answer_sink_actor& caller) {
+  if (!searches_)
+    ctx_.answers.refuse(caller, r.id, {refusal_kind::not_ready, 1'000, "this node does not search"});
+  return searches_;
+}
+
 void search_services::embed(const request& r, const answer_sink_actor& caller) {
   if (embeds_)
     ctx_.out.send(embedded_write{r, caller});

@@ -19,6 +19,8 @@ public:
 
   /// Returns whether an indexer runs on this node. If not, answers the search with an error.
   bool accepts_search(const request& r, const answer_sink_actor& caller);
+  /// Likewise for a collections_request.
+  bool accepts_listing(const request& r, const answer_sink_actor& caller);
   /// The embedder adds the vectors and sends the write back without write_request::embed.
   void embed(const request& r, const answer_sink_actor& caller);
 

@@ -3,6 +3,7 @@
 #include "actors/messages/raft_messages.hpp"
 #include "command/codec.hpp"
 #include "command/vectors.hpp"
+#include "search/engine/chosen_fields.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -69,7 +70,8 @@ transaction value_embeddings(embedder_state& s, const std::vector<key_value>& va
     if (!has_outcome && !is_given_up(s, values[i], a, outage)) continue;
     s.suspects.forget(values[i]);
     bytes += a.made.vectors.size() * sizeof(float);
-    out.success.emplace_back(embedding_of(values[i].key, values[i].mod_revision, s.model, a));
+    out.success.emplace_back(
+        embedding_of(values[i].key, values[i].mod_revision, embedded_by(s.model, s.collections), a));
   }
   return out;
 }
@@ -102,7 +104,7 @@ void embed(embedder_pointer self, std::vector<key_value> values) {
   embed_texts texts;
   for (std::size_t i = 0; i < values.size(); ++i) {
     auto& v = values[i];
-    if (auto text = text_to_embed(s.options.scope, v.key, v.value.view(), v.type)) {
+    if (auto text = text_to_embed(s.options.scope, s.collections, v.key, v.value.view(), v.type)) {
       texts.texts.push_back(std::move(*text));
       places.push_back(i);
     }
@@ -207,6 +209,7 @@ void next_batch(embedder_pointer self) {
           [=](pending_values& p) {
             auto& s = self->state;
             if (s.epoch != epoch) return;
+            s.collections = std::move(p.collections);
             if (set_model(self, p.embedding, p.level)) return;
             const auto rest_ms = std::exchange(s.rest_ms, 0);
             const bool are_writes = std::exchange(s.written, p.revision) != p.revision;
@@ -263,10 +266,15 @@ void on_leadership(embedder_pointer self, bool leads) {
 
 } // namespace
 
-std::optional<std::string> text_to_embed(const search::index_scope& scope, std::string_view key,
+std::optional<std::string> text_to_embed(const search::index_scope& scope,
+                                         const collection_table& collections, std::string_view key,
                                          std::string_view value, media_type type) {
   if (!scope.covers(key, type, value.size())) return std::nullopt;
-  auto text = search::embeddable_text({key, value, type, {}});
+  const auto* in = collections.of_key(key);
+  if (in && !in->settings.embeds()) return std::nullopt;
+  std::span<const std::string> fields;
+  if (in) fields = in->settings.embedded_fields;
+  auto text = search::embeddable_text({key, value, type, {}}, fields);
   if (text.empty()) return std::nullopt;
   return text;
 }

@@ -14,6 +14,7 @@
 
 #include <caf/all.hpp>
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <optional>
@@ -52,10 +53,11 @@ struct embedder_state {
   embed_worker_actor background; ///< for stored values
 
   bool leads = false;
-  std::uint64_t epoch = 0; ///< counts changes of leadership; answers of an earlier epoch are ignored
-  model_id model;          ///< as last seen
-  bool has_model = false;  ///< that was the model of the options
-  bool busy = false;       ///< a batch is being embedded or proposed
+  std::uint64_t epoch = 0;      ///< counts changes of leadership; answers of an earlier epoch are ignored
+  model_id model;               ///< as last seen
+  collection_table collections; ///< likewise, with the values of the batch
+  bool has_model = false;       ///< that was the model of the options
+  bool busy = false;            ///< a batch is being embedded or proposed
   std::int64_t now_ms = 0;
   std::int64_t resume_ms = 0; ///< earliest begin of the next batch
   std::int64_t rest_ms = 0;   ///< how long the embedder gives way after the last batch, if there are writes
@@ -83,9 +85,15 @@ embedder_actor::behavior_type embedder_behavior(embedder_pointer self, embedder_
 /// actor, which answers the sink.
 void embed_and_write(embedder_pointer self, embed_writes& batch, const answer_sink_actor& sink);
 
-/// The text of a value that is embedded, or nothing when it is outside the scope or holds no text.
-std::optional<std::string> text_to_embed(const search::index_scope& scope, std::string_view key,
+/// The text of a value that is embedded, or nothing when it is outside the scope, its collection has no
+/// vectors, or it holds no text.
+std::optional<std::string> text_to_embed(const search::index_scope& scope,
+                                         const collection_table& collections, std::string_view key,
                                          std::string_view value, media_type type);
+/// What stored embeddings name as their model, so that they are refused after a change of either.
+inline model_id embedded_by(model_id model, const collection_table& collections) {
+  return model_id{std::max(model.value, collections.version().value)};
+}
 /// The operation that stores the result of an attempt. Precondition: the result is not `unavailable`.
 put_embedding_operation embedding_of(std::string key, revision_t mod_revision, model_id model,
                                      const embedding_attempt& a);

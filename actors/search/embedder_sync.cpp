@@ -114,13 +114,14 @@ void propose(embedder_pointer self, const shared_write& w, model_id model,
   self->send(caf::actor_cast<raft_actor>(s.raft), std::move(batch), w->sink);
 }
 
-void embed(embedder_pointer self, const shared_write& w, model_id model) {
+void embed(embedder_pointer self, const shared_write& w, const pending_values& state) {
   auto& s = self->state;
+  const auto model = embedded_by(state.embedding.id, state.collections);
   std::vector<const put_operation*> puts;
   embed_texts texts;
   for_each_operation(std::get<transaction>(w->what.body), [&]<class Op>(const Op& op) {
     if constexpr (std::same_as<Op, put_operation>) {
-      if (auto text = text_to_embed(s.options.scope, op.key, op.value.view(), op.type)) {
+      if (auto text = text_to_embed(s.options.scope, state.collections, op.key, op.value.view(), op.type)) {
         puts.push_back(&op);
         texts.texts.push_back(std::move(*text));
       }
@@ -162,7 +163,7 @@ void begin(embedder_pointer self, const shared_write& w) {
             if (p.embedding.model != self->state.options.model)
               return refuse(self, w, refusal_kind::overloaded,
                             "not applied: the cluster does not have this node's embedding model yet");
-            embed(self, w, p.embedding.id);
+            embed(self, w, p);
           },
           [=](const caf::error&) {
             refuse(self, w, refusal_kind::overloaded, "not applied: the node is busy");

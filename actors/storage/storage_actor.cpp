@@ -81,7 +81,9 @@ void advance_counts(storage_pointer self) {
 }
 
 change_batch changes_now(const storage_state& s, const changes_request& what) {
-  return s.machine->changes_after(what.after, what.bytes_max);
+  auto batch = s.machine->changes_after(what.after, what.bytes_max);
+  if (what.scan) batch.scanned = s.machine->scan(*what.scan, what.bytes_max);
+  return batch;
 }
 bool has_changes(const storage_state& s, const changes_request& what) {
   return s.machine->applied() != what.after || s.machine->embedding().id != what.model;
@@ -89,7 +91,8 @@ bool has_changes(const storage_state& s, const changes_request& what) {
 
 pending_values pending_now(const storage_state& s, const pending_request& what) {
   return {s.machine->embedding(), s.machine->revision(),
-          s.machine->pending_after(what.after, what.key, what.bytes_max), s.machine->level()};
+          s.machine->pending_after(what.after, what.key, what.bytes_max), s.machine->level(),
+          s.machine->collections()};
 }
 bool has_pending(const storage_state& s, const pending_request& what) {
   return s.machine->pending_vectors() != 0 || s.machine->embedding().id != what.model;
@@ -194,7 +197,8 @@ read_view_opened open_view(storage_pointer self) {
   auto& s = self->state;
   auto view = open_read_view(*s.machine, s.now_ms);
   if (!view) return {};
-  read_view_opened opened{++s.last_read_view, view->meta(), view->revision(), view->embedding()};
+  read_view_opened opened{++s.last_read_view, view->meta(), view->revision(), view->embedding(),
+                          view->collections()};
   s.read_views.emplace(opened.number, storage_state::held_read_view{std::move(*view), new_lease(s)});
   return opened;
 }

@@ -163,7 +163,8 @@ void add_access_commands(CLI::App& app, cli_actions& actions) {
   repeated(role_put, "--write", a->write, "may write keys that begin so")->type_name("PREFIX");
   role_put->add_flag("--read-all", a->read_all, "may read all keys");
   role_put->add_flag("--write-all", a->write_all, "may write all keys");
-  repeated(role_put, "--cluster", a->cluster, "monitor, members, snapshots or users")->delimiter(',');
+  repeated(role_put, "--cluster", a->cluster, "monitor, members, snapshots, users or collections")
+      ->delimiter(',');
   add(role, "remove", "NAME", "remove a role that no user has", run_removal<remove_role>);
   add(role, "list", nullptr, "show all roles", run_listing<access_view::roles>);
 

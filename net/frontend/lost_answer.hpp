@@ -25,6 +25,7 @@ inline bool may_take_effect(const decltype(request::body)& body) {
     bool operator()(const backup_request&) const { return false; }
     bool operator()(const watch_request&) const { return false; }
     bool operator()(const access_request&) const { return false; }
+    bool operator()(const collections_request&) const { return false; }
   };
   return std::visit(of_kind{}, body);
 }

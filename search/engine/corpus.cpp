@@ -58,4 +58,15 @@ doc_set corpus::with_keys(const key_ranges& keys) const {
   return found;
 }
 
+std::vector<doc_id> corpus::first_with_keys(const key_ranges& keys, std::size_t most) const {
+  std::vector<doc_id> found;
+  for (auto& [start, end] : keys.ranges())
+    for (auto at = by_key_.lower_bound(std::string_view{start}); at != by_key_.end(); ++at) {
+      if (found.size() == most) return found;
+      if (!end.empty() && entries_[*at].key >= end) break;
+      if (entries_[*at].present) found.push_back(*at);
+    }
+  return found;
+}
+
 } // namespace troupe::search

@@ -50,6 +50,8 @@ public:
   std::size_t size() const { return present_; }
 
   doc_set with_keys(const key_ranges& keys) const;
+  /// The first `most` of them, in the order of the keys.
+  std::vector<doc_id> first_with_keys(const key_ranges& keys, std::size_t most) const;
   /// Calls use(doc_id) for each document that is present, in the order of the keys.
   template <class Use>
   void each(Use use) const {

@@ -2,6 +2,7 @@
 
 #include "base/fingerprint.hpp"
 #include "command/limits.hpp"
+#include "search/engine/chosen_fields.hpp"
 #include "search/engine/engine_impl.hpp"
 
 #include <algorithm>
@@ -58,7 +59,7 @@ void engine::put(std::string_view key, blob value, media_type type, revision_t m
     return i.set_synonyms(synonyms{value.view(), i.text->words()}, mod_revision);
   if (!i.settings.scope.covers(key, type, value.size())) return erase(key);
   auto d = i.docs.put(key, std::move(value), type, mod_revision);
-  if (i.text) i.text->put(d, extract(i.document_of(d)));
+  if (i.text) i.text->put(d, extract(i.document_of(d), i.settings.searched));
   // Vectors in reserve may belong to a revision that the indexer has not read yet.
   auto held = i.embedding_of(d).revision;
   if (i.reserve.contains(d) ? held < mod_revision : held != mod_revision) i.drop_vectors(d);
@@ -71,6 +72,26 @@ void engine::erase(std::string_view key) {
   if (impl_->text && impl_->docs.contains(*d)) impl_->text->erase(*d);
   impl_->drop_vectors(*d);
   impl_->docs.release(*d);
+}
+
+bool engine::erase_some(std::string_view prefix, std::size_t most) {
+  const key_ranges keys{{std::string{prefix}}};
+  for (const auto d : impl_->docs.first_with_keys(keys, most))
+    erase(std::string{impl_->docs.at(d).key});
+  return has_any(keys);
+}
+
+bool engine::has_any(const key_ranges& keys) const {
+  return !impl_->docs.first_with_keys(keys, 1).empty();
+}
+
+void engine::set_synonyms(std::string_view rules) {
+  if (!impl_->text || rules.empty()) return impl_->set_synonyms(std::nullopt, {});
+  impl_->set_synonyms(synonyms{rules, impl_->text->words()}, {});
+}
+
+void engine::set_tie_break(std::optional<sort_key> key) {
+  impl_->settings.tie_break = std::move(key);
 }
 
 std::span<const synonym_problem> engine::synonym_problems() const {
@@ -151,6 +172,16 @@ engine::sizes engine::size() const {
     s.vectors = i.vectors->vectors();
     s.vector_bytes = i.vectors->memory_bytes();
   }
+  return s;
+}
+
+engine::sizes engine::size_of(const key_ranges& keys) const {
+  sizes s;
+  auto found = impl_->docs.with_keys(keys);
+  s.documents = found.size();
+  if (!impl_->vectors) return s;
+  found.intersect(impl_->vectors->contained());
+  s.vector_documents = found.size();
   return s;
 }
 

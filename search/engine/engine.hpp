@@ -20,10 +20,16 @@
 
 namespace troupe::search {
 
+class block_reader;
+class block_writer;
+
 struct engine_settings {
   index_scope scope;
   std::optional<text_settings> text = text_settings{}; ///< none: no text index
   std::optional<vector_settings> vectors;              ///< none: no vector index
+  std::vector<std::string> searched = {}; ///< the only fields whose words are indexed; empty: all texts
+  std::vector<std::string> embedded = {}; ///< the fields that passages refer to; empty: all texts
+  std::optional<sort_key> tie_break = {}; ///< orders hits that are otherwise equal, before their keys do
 };
 
 /// Bytes of texts in which one answer marks words; hits beyond that have no highlights.
@@ -46,6 +52,13 @@ public:
   /// Shares the blob. The value of the synonyms' key replaces the synonyms.
   void put(std::string_view key, blob value, media_type type, revision_t mod_revision);
   void erase(std::string_view key);
+  /// Erases up to `most` of the documents whose keys have this prefix. Returns whether some are left.
+  bool erase_some(std::string_view prefix, std::size_t most);
+  /// Whether one of these keys is indexed.
+  bool has_any(const key_ranges& keys) const;
+  /// For an engine whose scope has no synonyms' key. These rules are for all callers.
+  void set_synonyms(std::string_view rules);
+  void set_tie_break(std::optional<sort_key> key);
   /// Lines of the synonyms that are not used.
   std::span<const synonym_problem> synonym_problems() const;
   /// The mod_revision of the indexed value, or of the synonyms; nothing when the key is not indexed.
@@ -67,6 +80,9 @@ public:
   /// Errors as vector_index::load; errc::invalid_argument without a vector index or when it holds vectors.
   /// Nothing is changed then.
   result<void> load_vectors(file_system& disk, const std::string& path);
+  /// The same as a part of another file. Precondition: there is a vector index. `last`: the file ends here.
+  void write_vectors(block_writer& out) const;
+  result<void> read_vectors(block_reader& in, bool last);
   /// Drops the rest of the reserve: the indexer has read every change that could adopt vectors.
   void drop_unadopted();
   /// The newest mod_revision in the file that load_vectors() read; 0 when none was read.
@@ -107,12 +123,15 @@ public:
     std::uint64_t vector_bytes = 0;
   };
   sizes size() const;
+  /// Only `documents` and `vector_documents`, of these keys. Takes time for each of them.
+  sizes size_of(const key_ranges& keys) const;
 
   /// Equal for engines that hold the same documents and the same (key, mod_revision, vectors): 32 hexadecimal
   /// digits. Takes time proportional to the content.
   std::string digest() const;
 
 private:
+  friend class merged_search;
   struct impl;
   explicit engine(std::unique_ptr<impl> parts);
   std::unique_ptr<impl> impl_;

@@ -38,11 +38,16 @@ std::vector<saved_document> read_documents(block_reader& in) {
 } // namespace
 
 result<void> engine::save_vectors(file_system& disk, const std::string& path) const {
+  if (!impl_->vectors) return error{errc::not_found, "there is no vector index to save"};
+  block_writer out{disk, path, saved_vectors_file};
+  write_vectors(out);
+  return out.finish();
+}
+
+void engine::write_vectors(block_writer& out) const {
   auto& i = *impl_;
-  if (!i.vectors) return error{errc::not_found, "there is no vector index to save"};
   auto all = i.vectors->contained();
   all.unite(i.reserve);
-  block_writer out{disk, path, saved_vectors_file};
   out.value(static_cast<std::uint32_t>(all.size()));
   all.each([&](doc_id d) {
     auto& key = i.docs.at(d).key;
@@ -51,7 +56,6 @@ result<void> engine::save_vectors(file_system& disk, const std::string& path) co
     out.bytes(key.data(), key.size());
   });
   i.vectors->write(out);
-  return out.finish();
 }
 
 result<void> engine::load_vectors(file_system& disk, const std::string& path) {
@@ -60,8 +64,13 @@ result<void> engine::load_vectors(file_system& disk, const std::string& path) {
     return error{errc::invalid_argument, "vectors are loaded into an empty vector index only"};
   auto in = block_reader::open(disk, path, saved_vectors_file);
   if (!in) return in.error();
-  auto documents = read_documents(*in);
-  if (in->failed()) return in->finish();
+  return read_vectors(*in, true);
+}
+
+result<void> engine::read_vectors(block_reader& in, bool last) {
+  auto& i = *impl_;
+  auto documents = read_documents(in);
+  if (in.failed()) return in.finish();
 
   std::vector<doc_id> ids;
   std::vector<doc_id> reserved;
@@ -75,11 +84,14 @@ result<void> engine::load_vectors(file_system& disk, const std::string& path) {
       i.docs.release(d);
     return e;
   };
-  auto index = vector_index::read(*in, i.vectors->settings(), i.by_key(), ids);
+  auto index = vector_index::read(in, i.vectors->settings(), i.by_key(), ids);
   if (!index) return give_up(index.error());
-  if (auto done = in->finish(); !done) return give_up(done.error());
-  if (index->documents() != documents.size())
-    return give_up({errc::corrupt, path + ": documents without vectors"});
+  if (last || in.failed())
+    if (auto done = in.finish(); !done) return give_up(done.error());
+  if (index->documents() != documents.size()) {
+    in.refuse("documents without vectors");
+    return give_up(in.finish().error());
+  }
 
   i.vectors = std::move(*index);
   for (std::size_t n = 0; n < documents.size(); ++n) {

@@ -1,4 +1,5 @@
 #include "command/check_search.hpp"
+#include "search/engine/chosen_fields.hpp"
 #include "search/engine/engine_impl.hpp"
 #include "search/engine/passage_snippet.hpp"
 #include "search/text/highlighter.hpp"
@@ -40,7 +41,8 @@ engine::impl::plan::plan(const impl& engine, const search_request& asked, const 
     : request(asked), restricted(readable && !readable->all()) {
   for (auto& f : asked.fields)
     fields.push_back(read_weighted_field(f));
-  if (engine.synonym_rules && (!restricted || readable->contains(engine.settings.scope.synonyms_key)))
+  const auto& synonyms_key = engine.settings.scope.synonyms_key;
+  if (engine.synonym_rules && (!restricted || synonyms_key.empty() || readable->contains(synonyms_key)))
     synonym_rules = &*engine.synonym_rules;
   if (!restricted) return;
   if (engine.text)
@@ -62,16 +64,16 @@ std::vector<search_snippet> engine::impl::marked_words(const document& d, const 
                                                        const query_node& query,
                                                        std::size_t& bytes_left) const {
   if (bytes_left == 0) return {};
-  auto content = extract(d);
+  auto content = extract(d, settings.searched);
   if (!request.fields.empty())
     std::erase_if(content.texts, [&](const search::text_part& part) {
       return std::ranges::none_of(request.fields,
                                   [&](auto& f) { return read_weighted_field(f).name == part.field; });
     });
-  snippet_settings settings;
-  settings.text_bytes_max = std::min(settings.text_bytes_max, bytes_left);
+  snippet_settings snippets;
+  snippets.text_bytes_max = std::min(snippets.text_bytes_max, bytes_left);
   bytes_left -= std::min(bytes_left, std::max<std::size_t>(d.value.size(), 1));
-  return highlight(content, query, text->words(), settings);
+  return highlight(content, query, text->words(), snippets);
 }
 
 /// Checks that the engine has what the request needs, without parsing the query.
@@ -271,7 +273,8 @@ std::vector<search_snippet> engine::impl::highlights(const plan& p, const ranked
     if (!marked.empty()) return marked;
   }
   if (r.vector_rank == 0 || r.passage >= value_embeddings[r.doc].passages.size()) return {};
-  auto near = passage_snippet(embeddable_text(d), value_embeddings[r.doc].passages[r.passage]);
+  auto near =
+      passage_snippet(embeddable_text(d, settings.embedded), value_embeddings[r.doc].passages[r.passage]);
   if (!near) return {};
   return {std::move(*near)};
 }

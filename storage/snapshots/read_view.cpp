@@ -16,7 +16,7 @@ struct read_view::impl {
       : keys(m.keys), floor(keys->open_read_view()), embedding(m.embedding), model(embedding->state()),
         sessions(m.sessions.capture()), idempotency(m.idempotency.capture()),
         proposers(m.proposers.windows().begin(), m.proposers.windows().end()), access(m.access),
-        opened_at_ms(now_ms) {
+        collections(embedding->collections()), opened_at_ms(now_ms) {
     for (auto& [id, lease] : keys->ends().leases())
       leases.push_back({id, lease.ttl_ms, lease.granted, lease.owner});
     state = {.meta = {m.index, m.term, m.members},
@@ -49,6 +49,7 @@ struct read_view::impl {
   std::vector<std::pair<incarnation_t, proposal_window>> proposers;
   std::vector<lease_record> leases;
   access_table access;
+  collection_table collections;
   std::int64_t opened_at_ms = 0;
 
   // Progress of next_chunk.
@@ -60,6 +61,7 @@ struct read_view::impl {
     embedding,
     leases,
     access,
+    collections,
     versions,
     orders,
     end,
@@ -79,8 +81,10 @@ struct read_view::impl {
 
   /// The stored embedding of a version that this view sees, or null. The table keeps one only for the newest
   /// value of a key, so a result belongs to the value of this version. Embeddings of a model that was set
-  /// after the view was opened are excluded by the model's id.
+  /// after the view was opened are excluded by the model's id; likewise those of other fields.
   const stored_embedding* embedding_of(std::string_view key, const version& v) const {
+    if (embedding->nodes_make_vectors() && !collections.embeds_like(embedding->collections(), key))
+      return nullptr;
     return embedding->state().id == model.id ? embedding->find(key, v.mod_revision) : nullptr;
   }
 
@@ -92,6 +96,7 @@ struct read_view::impl {
   void write_embedding(std::string& out);
   void write_leases(std::string& out, std::size_t bytes_max);
   void write_access(std::string& out, std::size_t bytes_max);
+  void write_collections(std::string& out);
   void write_versions(std::string& out, std::size_t bytes_max);
   void write_key_orders(std::string& out, std::size_t bytes_max);
   void write_end(std::string& out);
@@ -164,6 +169,7 @@ void read_view::impl::write_part(std::string& out, std::size_t bytes_max) {
   case part::embedding: return write_embedding(out);
   case part::leases: return write_leases(out, bytes_max);
   case part::access: return write_access(out, bytes_max);
+  case part::collections: return write_collections(out);
   case part::versions: return write_versions(out, bytes_max);
   case part::orders: return write_key_orders(out, bytes_max);
   case part::end: return write_end(out);
@@ -238,7 +244,18 @@ void read_view::impl::write_leases(std::string& out, std::size_t bytes_max) {
 void read_view::impl::write_access(std::string& out, std::size_t bytes_max) {
   while (next_access_item < access.items() && out.size() < bytes_max)
     write(out, snapshot_record::access_item, access.item_at(next_access_item++));
-  if (next_access_item == access.items()) at = part::versions;
+  if (next_access_item == access.items()) at = part::collections;
+}
+
+void read_view::impl::write_collections(std::string& out) {
+  at = part::versions;
+  if (!collections.version()) return;
+  write(out, snapshot_record::collections,
+        collections_record{collections.version(), collections.others_embedded_since(),
+                           static_cast<std::uint32_t>(collections.rows().size())});
+  output_archive archive{out, state.level};
+  for (const auto& row : collections.rows())
+    archive << row->name << row->settings << row->embedded_since;
 }
 
 namespace {
@@ -297,6 +314,9 @@ bool read_view::items_done() const {
 }
 const embedding_state& read_view::embedding() const {
   return impl_->model;
+}
+const collection_table& read_view::collections() const {
+  return impl_->collections;
 }
 
 std::vector<key_change> read_view::next_items(std::size_t bytes_max) {

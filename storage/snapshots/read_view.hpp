@@ -68,9 +68,9 @@ public:
   /// All chunks were read.
   bool done() const;
   /// The next part of the state (docs/formats.md, "Snapshot chunks"), for snapshot_loader. Ends after the
-  /// record that reaches `bytes_max`, so it can exceed the limit by one record: one version of a key, or one
-  /// session. May be empty: the work per call is bounded, even if many keys are newer than the view.
-  /// Precondition: not done().
+  /// record that reaches `bytes_max`, so it can exceed the limit by one record: one version of a key, one
+  /// session, or the collections. May be empty: the work per call is bounded, even if many keys are newer
+  /// than the view. Precondition: not done().
   std::string next_chunk(std::size_t bytes_max = chunk_bytes);
 
   /// The same state for a search index: the keys in ascending order, with values and stored embeddings, about
@@ -81,6 +81,7 @@ public:
   bool items_done() const;
   /// The model of these stored embeddings: the model in force when the view was opened.
   const embedding_state& embedding() const;
+  const collection_table& collections() const;
 
   /// Answers at the view's revision, or at the query's revision if that is between compacted() and
   /// revision(), even if the key space was compacted further since. Independent of next_chunk.

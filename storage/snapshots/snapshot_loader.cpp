@@ -43,6 +43,7 @@ struct snapshot_loader::impl {
   void read_lease(input_archive& in);
   void read_access(input_archive& in);
   void read_access_item(input_archive& in);
+  void read_collections(input_archive& in);
   void read_version(input_archive& in, snapshot_record kind);
   void read_stored_embedding(input_archive& in);
   void read_write_order(input_archive& in);
@@ -90,15 +91,16 @@ int place_of(snapshot_record kind) {
   case snapshot_record::lease: return static_cast<int>(snapshot_record::idempotency) + 2;
   case snapshot_record::access:
   case snapshot_record::access_item: return static_cast<int>(snapshot_record::idempotency) + 3;
+  case snapshot_record::collections: return static_cast<int>(snapshot_record::idempotency) + 4;
   case snapshot_record::value:
   case snapshot_record::ending_value:
   case snapshot_record::tombstone:
   case snapshot_record::expired_tombstone:
-  case snapshot_record::stored_embedding: return static_cast<int>(snapshot_record::idempotency) + 4;
-  case snapshot_record::write_order: return static_cast<int>(snapshot_record::idempotency) + 5;
+  case snapshot_record::stored_embedding: return static_cast<int>(snapshot_record::idempotency) + 5;
+  case snapshot_record::write_order: return static_cast<int>(snapshot_record::idempotency) + 6;
   case snapshot_record::end: break;
   }
-  return static_cast<int>(snapshot_record::idempotency) + 6;
+  return static_cast<int>(snapshot_record::idempotency) + 7;
 }
 
 } // namespace
@@ -119,6 +121,7 @@ void snapshot_loader::impl::read_record(input_archive& in) {
   case snapshot_record::lease: read_lease(in); break;
   case snapshot_record::access: read_access(in); break;
   case snapshot_record::access_item: read_access_item(in); break;
+  case snapshot_record::collections: read_collections(in); break;
   case snapshot_record::value:
   case snapshot_record::ending_value:
   case snapshot_record::tombstone:
@@ -228,6 +231,21 @@ void snapshot_loader::impl::read_access_item(input_archive& in) {
   constexpr auto items_max = limits::roles_max + limits::users_max + limits::tokens_max + 2;
   require(access.version && access_items.size() < items_max, "a role, user or token too many");
   in >> access_items.emplace_back();
+}
+
+void snapshot_loader::impl::read_collections(input_archive& in) {
+  require(parts->level >= levels::collections && last_kind != snapshot_record::collections,
+          "collections that cannot be there");
+  collections_record record;
+  in >> record;
+  require(record.version && record.version <= parts->index, "collections of the future");
+  require(record.count <= limits::collections_max, "too many collections");
+  std::vector<collection> rows(record.count);
+  for (auto& row : rows)
+    in >> row.name >> row.settings >> row.embedded_since;
+  auto table = collection_table::load(record.version, record.others_embedded_since, std::move(rows));
+  if (!table) throw archive_error(table.error().detail);
+  parts->embedding->load(*std::move(table));
 }
 
 void snapshot_loader::impl::read_version(input_archive& in, snapshot_record kind) {

@@ -38,10 +38,12 @@ enum class snapshot_record : std::uint8_t {
   access = 13,      ///< absent if the access table was never changed
   access_item = 14, ///< access_table::item
   // From feature level 10 on, after the values.
-  write_order = 15 ///< ascending by revision
+  write_order = 15, ///< ascending by revision
+  // From feature level 11 on, between the access table and the values.
+  collections = 16, ///< absent if there never was one; it holds them all
 };
 constexpr bool is_valid(snapshot_record v) {
-  return v >= snapshot_record::state && v <= snapshot_record::write_order;
+  return v >= snapshot_record::state && v <= snapshot_record::collections;
 }
 
 struct lease_record {
@@ -73,6 +75,19 @@ void serialize(Archive& ar, access_user& v, unsigned) {
   ar& v.name;
   ar& v.roles;
   ar& v.password;
+}
+
+/// The collections follow, ascending by prefix, as the elements of a vector.
+struct collections_record {
+  index_t version;
+  index_t others_embedded_since;
+  std::uint32_t count = 0;
+};
+template <class Archive>
+void serialize(Archive& ar, collections_record& v, unsigned) {
+  ar& v.version;
+  ar& v.others_embedded_since;
+  ar& v.count;
 }
 
 struct state_record {

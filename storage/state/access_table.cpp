@@ -188,6 +188,7 @@ struct access_rows {
 struct access_table::content : access_rows {};
 
 bool access_rights::has(permission p) const {
+  if (p == permission::collections && has(permission::users)) return true;
   return p == permission::monitor ? !cluster.empty() : std::ranges::find(cluster, p) != cluster.end();
 }
 

@@ -5,6 +5,7 @@
 // index that the batch ends at.
 
 #include "base/blob.hpp"
+#include "command/collection_table.hpp"
 #include "command/embedding.hpp"
 #include "command/transaction.hpp"
 #include "command/watch.hpp"
@@ -59,6 +60,18 @@ struct event_batch {
   access_table access = {};            ///< not older than the events
 };
 
+/// Asks for the values of the keys k with prefix `prefix` and k >= `from`, for an index that is built anew.
+struct prefix_scan {
+  std::string prefix;
+  std::string from;
+};
+
+/// The next of these values, as they are now.
+struct scanned_values {
+  std::vector<key_change> items;
+  std::optional<std::string> next; ///< the `from` with which to go on; none: there are no more
+};
+
 struct change_batch {
   /// The feed no longer contains these changes: rebuild from a read view. The other members are empty.
   bool behind = false;
@@ -69,8 +82,10 @@ struct change_batch {
   std::uint64_t pending = 0;  ///< values that wait for the embedder now
   embedding_state embedding;  ///< the current model; a new id invalidates all stored embeddings
   std::vector<key_change> items;
-  access_table access = {}; ///< not older than the items
-  std::uint64_t failed = 0; ///< values that the embedder has given up, now
+  access_table access = {};                   ///< not older than the items
+  std::uint64_t failed = 0;                   ///< values that the embedder has given up, now
+  collection_table collections = {};          ///< as they are now
+  std::optional<scanned_values> scanned = {}; ///< if the request had a prefix_scan
 };
 
 } // namespace troupe::storage

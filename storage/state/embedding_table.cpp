@@ -89,13 +89,49 @@ void embedding_table::set(model_id id, embedding_model model, const key_space& k
   all.reserve(keys.keys());
   for (history_position at; !at.done;)
     keys.walk(at, keys.revision(), keys.revision(), [&](std::string_view key, const version& v) {
-      all.push_back({v.mod_revision, compact_key{key}});
+      if (collections_.embeds(key)) all.push_back({v.mod_revision, compact_key{key}});
       return true;
     });
   std::sort(all.begin(), all.end(), compare_pending{});
   auto& pending = content_->pending;
   for (auto& slot : all)
     pending.insert(pending.end(), std::move(slot));
+}
+
+outcome embedding_table::change_collections(const collection_change& change, index_t entry,
+                                            const key_space& keys) {
+  std::vector<std::string> prefixes;
+  const auto code = collections_.apply(change, entry, prefixes);
+  if (nodes_make_vectors())
+    for (const auto& prefix : prefixes)
+      embed_anew(prefix, keys);
+  return code;
+}
+
+void embedding_table::embed_anew(const std::string& prefix, const key_space& keys) {
+  range_query page;
+  page.start = prefix;
+  page.end = prefix_end(prefix);
+  page.keys_only = true;
+  for (;;) {
+    const auto found = keys.range(page, keys.revision());
+    for (const auto& item : found.items) {
+      forget(item.key, item.mod_revision);
+      add_pending(item.key, item.mod_revision);
+    }
+    if (!found.more) return;
+    page.start = found.items.back().key + '\0';
+  }
+}
+
+bool embedding_table::accepts(std::string_view key, model_id named) const {
+  // A vector without a model id comes from a client. It must not be stored for a model whose vectors the
+  // cluster makes.
+  if (!named) return state_.model.provider == embedding_provider::client;
+  if (!nodes_make_vectors() || !collections_.version()) return named == state_.id;
+  return collections_.embeds(key) &&
+         named.value >= std::max(state_.id.value, collections_.embedded_since(key).value) &&
+         named.value <= std::max(state_.id.value, collections_.version().value);
 }
 
 bool embedding_table::free_some(std::size_t work) {
@@ -136,6 +172,7 @@ bool embedding_table::carry_over(std::string_view key, revision_t mod_revision) 
 }
 
 void embedding_table::add_pending(std::string_view key, revision_t mod_revision) {
+  if (!collections_.empty() && !collections_.embeds(key)) return;
   auto& pending = content_->pending;
   // A new value usually has the largest revision.
   pending.insert(pending.end(), pending_slot{mod_revision, compact_key{key}});

@@ -1,7 +1,8 @@
 #pragma once
 
 // The vectors of values: the model in force, the stored embedding of each key's newest value, and the values
-// that still wait for the embedder. Part of the replicated state: depends only on the commands in the log.
+// that still wait for the embedder. It also holds the collections, which say what is embedded. Part of the
+// replicated state: depends only on the commands in the log.
 //
 // A stored embedding belongs to one value (key and mod_revision) and one model, and only improves: embedded
 // replaces failed and skipped, and everything else is ignored. Applying the same stored embeddings again in
@@ -37,6 +38,16 @@ public:
   /// every current value then waits if the cluster's embedder makes the vectors, which takes time
   /// proportional to the number of keys. free_some frees the old embeddings.
   void set(model_id id, embedding_model model, const key_space& keys);
+
+  const collection_table& collections() const { return collections_; }
+  /// If nodes_make_vectors(), the values of which other texts are embedded from now on lose their stored
+  /// embeddings and wait again, which takes time proportional to their number.
+  outcome change_collections(const collection_change& change, index_t entry, const key_space& keys);
+  /// Whether an embedding of this key that names this model may be stored. The cluster's embedder names the
+  /// later one of the model's id and the version of the collections, so that what it has made by former
+  /// settings is refused.
+  bool accepts(std::string_view key, model_id named) const;
+
   /// Frees about `work` stored embeddings and waiting values of former models; returns whether there are
   /// more.
   bool free_some(std::size_t work);
@@ -47,7 +58,8 @@ public:
   /// The newest value of the key is written again, unchanged, and keeps its stored embedding. False: it has
   /// none; call forget() and add_pending() then.
   bool carry_over(std::string_view key, revision_t mod_revision);
-  /// A new value waits for the embedder. Call for every value that is put while nodes_make_vectors().
+  /// A new value waits for the embedder, unless its collection has no vectors. Call for every value that is
+  /// put while nodes_make_vectors().
   void add_pending(std::string_view key, revision_t mod_revision);
   /// Precondition: keeps_vectors(), and this is the newest value of the key. Returns false if the vectors do
   /// not have the model's dimension; the value is then stored as failed.
@@ -76,13 +88,17 @@ public:
   /// for each value without one. errc::corrupt for a state that no table can have.
   result<void> load(embedding_state state, index_t applied);
   result<void> load(std::string_view key, stored_embedding embedding);
+  /// Before the values.
+  void load(collection_table collections) { collections_ = std::move(collections); }
 
 private:
   struct content;
 
   std::uint64_t charge(const stored_embedding& e) const;
+  void embed_anew(const std::string& prefix, const key_space& keys);
 
   embedding_state state_;
+  collection_table collections_;
   std::unique_ptr<content> content_;
   std::vector<std::unique_ptr<content>> dropped_; ///< of former models
   std::uint64_t bytes_ = 0;

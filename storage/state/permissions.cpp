@@ -36,7 +36,7 @@ public:
     return (may_read_only && t.only_reads()) || writes_some();
   }
   bool may(const one_of<open_session, close_session> auto&) {
-    return rights_.has(permission::members) || rights_.has(permission::users) || writes_some();
+    return rights_.has(permission::members) || rights_.has(permission::collections) || writes_some();
   }
   bool
   may(const one_of<grant_lease, revoke_lease, renew_leases_request, lease_query, lease_keys_query> auto&) {
@@ -49,6 +49,7 @@ public:
                         reset_administrator, initial_administrator> auto&) {
     return is_member();
   }
+  bool may(const collection_change&) { return has(permission::collections); }
   bool may(const access_change& change) { return may(change.what); }
   bool may(const one_of<access_role, remove_role, put_user, remove_user, add_token> auto&) {
     return has(permission::users);
@@ -70,6 +71,9 @@ public:
     return reads(range.start, range.end);
   }
   bool may(const search_request&) { return !rights_.read.empty() || lacks("may read no key"); }
+  bool may(const collections_request&) {
+    return rights_.has(permission::collections) || !rights_.read.empty() || lacks("may read no key");
+  }
   bool may(const status_request&) { return has(permission::monitor); }
   bool may(const one_of<transfer_request, member_request, hold_feature_level, retry_embeddings> auto&) {
     return has(permission::members);
@@ -141,6 +145,9 @@ std::optional<refusal> authorize(const access_table& table, caller_id caller, co
 }
 std::optional<refusal> authorize(const access_table& table, caller_id caller, const search_request& s) {
   return check_caller(table, caller, [&](auto& check) { return check.may(s); });
+}
+std::optional<refusal> authorize(const access_table& table, caller_id caller, const collections_request& r) {
+  return check_caller(table, caller, [&](auto& check) { return check.may(r); });
 }
 std::optional<refusal> authorize_range(const access_table& table, caller_id caller, std::string_view start,
                                        std::string_view end) {

@@ -20,6 +20,7 @@ std::optional<refusal> authorize(const access_table& table, const command& c, fe
 std::optional<refusal> authorize(const access_table& table, caller_id caller, const transaction& t);
 std::optional<refusal> authorize(const access_table& table, caller_id caller, const query& q);
 std::optional<refusal> authorize(const access_table& table, caller_id caller, const search_request& s);
+std::optional<refusal> authorize(const access_table& table, caller_id caller, const collections_request& r);
 /// For reading or watching all keys from `start` to `end`.
 std::optional<refusal> authorize_range(const access_table& table, caller_id caller, std::string_view start,
                                        std::string_view end);

@@ -73,6 +73,9 @@ const membership& state_machine::members() const {
 const access_table& state_machine::access() const {
   return parts_->access;
 }
+const collection_table& state_machine::collections() const {
+  return parts_->embedding->collections();
+}
 const std::string& state_machine::audit() const {
   return parts_->audit;
 }

@@ -87,7 +87,8 @@ public:
   std::uint64_t proposer_bytes() const;
   const membership& members() const;
   const access_table& access() const;
-  /// One line if the entry that was applied last changed members, users, roles, tokens or the feature level.
+  const collection_table& collections() const;
+  /// One line if the entry that was applied last changed members, access, collections or the feature level.
   const std::string& audit() const;
   /// When the next key ends by itself, in log time; nothing if no key does. Leases do not count.
   std::optional<std::int64_t> next_end_ms() const;
@@ -104,6 +105,8 @@ public:
   /// that is not `complete`. A `bytes_max` of 0 asks for the position alone: `upto` is applied(), and there
   /// are no items.
   change_batch changes_after(index_t after, std::size_t bytes_max) const;
+  /// About `bytes_max` bytes of values, and at least one if there is one.
+  scanned_values scan(const prefix_scan& what, std::size_t bytes_max) const;
 
   /// Makes the changes after this revision readable for events_after(), which usually needs no work. Returns
   /// whether they are; if not, call again. Each call visits about `work` versions.

@@ -125,6 +125,7 @@ struct state_parts::executor {
   command_result operator()(const revoke_lease& revoke) const { return s.apply(revoke, rights); }
   command_result operator()(const expire_keys& due) const { return s.apply(due); }
   command_result operator()(const access_change& changed) const { return s.apply(changed, author); }
+  command_result operator()(const collection_change& changed) const { return s.apply(changed, author); }
   command_result operator()(const compact_history& compact) const {
     if (compact.exact && compact.revision > s.keys->revision()) return s.answer(outcome::revision_in_future);
     if (compact.exact && compact.revision <= s.keys->compacted())
@@ -169,6 +170,13 @@ command_result state_parts::apply(const access_change& changed, caller_id author
   audit = "by=" + before.name_of(author) + " " + describe(changed) +
           (access.on_since() == index ? "; access control is on" : "");
   return answer(outcome::applied);
+}
+
+command_result state_parts::apply(const collection_change& changed, caller_id author) {
+  const auto code = embedding->change_collections(changed, index, *keys);
+  if (embedding->collections().version() == index)
+    audit = "by=" + access.name_of(author) + " " + describe(changed);
+  return answer(code);
 }
 
 void state_parts::set_level(feature_level next, bool held, caller_id author) {

@@ -44,6 +44,7 @@ change_batch state_machine::changes_after(index_t after, std::size_t bytes_max) 
   batch.failed = failed_vectors();
   batch.embedding = embedding();
   batch.access = access();
+  batch.collections = collections();
   if (after > applied()) return batch;
   if (bytes_max == 0) {
     batch.upto = applied();
@@ -66,6 +67,22 @@ change_batch state_machine::changes_after(index_t after, std::size_t bytes_max) 
   batch.revision = revision();
   batch.complete = true;
   return batch;
+}
+
+scanned_values state_machine::scan(const prefix_scan& what, std::size_t bytes_max) const {
+  range_query page;
+  page.start = std::max(what.prefix, what.from);
+  page.end = prefix_end(what.prefix);
+  page.keys_only = true;
+  const auto found = parts_->keys->range(page, revision());
+  scanned_values out;
+  std::size_t bytes = 0;
+  for (const auto& item : found.items) {
+    if (!out.items.empty() && bytes >= bytes_max) break;
+    bytes += out.items.emplace_back(parts_->current(item.key)).cost();
+  }
+  if (found.more || out.items.size() < found.items.size()) out.next = out.items.back().key + '\0';
+  return out;
 }
 
 const embedding_state& state_machine::embedding() const {

@@ -154,10 +154,8 @@ std::size_t write_transaction::erase_range(std::string_view start, std::string_v
 bool write_transaction::put_embedding(put_embedding_operation& op) {
   const auto* v = keys_.find(op.key);
   const auto about = op.mod_revision ? op.mod_revision : writing();
-  // A vector without a model id comes from a client. It must not be stored for a model whose vectors the
-  // cluster makes.
   const auto& model = state_.embedding->state();
-  const bool fits = op.model ? op.model == model.id : model.model.provider == embedding_provider::client;
+  const bool fits = state_.embedding->accepts(op.key, op.model);
   if (!v || v->mod_revision != about || !state_.embedding->keeps_vectors() || !fits) return false;
   // Recorded even if the value already has its vectors. They may come from a snapshot, whose embeddings can
   // be newer than its index (storage/snapshots/read_view.hpp), while a search index that follows the log does

@@ -1,0 +1,82 @@
+#pragma once
+
+// Collections: key prefixes with search indexes and settings of their own (docs/collections.md). Part of
+// feature level 11.
+
+#include "base/result.hpp"
+#include "command/search.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace troupe {
+
+struct collection_settings {
+  std::string prefix; ///< of its keys; it neither begins nor continues that of another collection
+  bool index = true;  ///< false: its values reach no index and no embedder
+  /// The JSON fields whose words are searched, each as read_weighted_field() takes it; empty: all texts.
+  std::vector<std::string> fields = {};
+  bool embed = true;                             ///< false: its values have no vectors
+  std::vector<std::string> embedded_fields = {}; ///< empty: all texts
+  std::string language = {};                     ///< empty: that of each node's configuration
+  std::vector<std::string> synonyms = {};        ///< one rule each, as in docs/search.md
+  std::optional<sort_key> tie_break = {};        ///< orders hits that are otherwise equal
+
+  bool embeds() const { return index && embed; }
+  friend bool operator==(const collection_settings&, const collection_settings&) = default;
+};
+
+/// Creates a collection, replaces its settings, or removes it. Keys and values stay as they are.
+struct collection_change {
+  std::string name;
+  std::optional<collection_settings> settings; ///< none: remove it
+
+  friend bool operator==(const collection_change&, const collection_change&) = default;
+};
+
+/// Checks names, the language and the limits of command/limits.hpp; errc::invalid_argument.
+result<void> validate(const collection_change& change);
+/// For the audit log: one line.
+std::string describe(const collection_change& change);
+/// What the settings count for in limits::collections_bytes_max.
+std::size_t charge_of(const collection_settings& settings);
+
+/// Reads "popularity:desc" and the other spellings of one sort key; errc::invalid_argument.
+result<sort_key> read_tie_break(std::string_view text);
+/// A text from which read_tie_break() reads this key.
+std::string tie_break_text(const sort_key& key);
+
+/// Asks a node for the collections of which the caller may read a key; for all, if it may change them.
+/// Linearizable; answered by a collection_listing.
+struct collections_request {
+  std::string name = {}; ///< only this one; empty: all
+
+  friend bool operator==(const collections_request&, const collections_request&) = default;
+};
+
+/// A collection in the index of one node. The numbers tell nothing of keys that the caller may not read.
+struct collection_status {
+  std::string name;
+  collection_settings settings;
+  std::uint64_t documents = 0; ///< readable values that searches find
+  std::uint64_t vectors = 0;   ///< those of them that have a vector
+  bool ready = true;           ///< false: the index is being built, and the former one answers
+  // These two are 0 unless the caller may read all keys of the collection.
+  std::uint64_t built = 0; ///< values in the index that is being built
+  std::uint64_t memory_bytes = 0;
+  std::vector<std::string> warnings = {}; ///< of synonyms that are not used
+
+  /// From 0 to 1; 1 only if ready.
+  double progress() const;
+  friend bool operator==(const collection_status&, const collection_status&) = default;
+};
+
+struct collection_listing {
+  std::vector<collection_status> collections; ///< by name
+
+  friend bool operator==(const collection_listing&, const collection_listing&) = default;
+};
+
+} // namespace troupe

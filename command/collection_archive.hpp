@@ -1,0 +1,50 @@
+#pragma once
+
+// The encoding of the values in command/collection.hpp. docs/formats.md, "Collections", describes the bytes.
+
+#include "base/archive.hpp"
+#include "base/feature_level.hpp"
+#include "command/collection.hpp"
+#include "command/search_archive.hpp"
+
+namespace troupe {
+
+template <class Archive>
+void serialize(Archive& ar, collection_settings& v, unsigned) {
+  ar& v.prefix;
+  ar& v.index;
+  ar& v.fields;
+  ar& v.embed;
+  ar& v.embedded_fields;
+  ar& v.language;
+  ar& v.synonyms;
+  ar& v.tie_break;
+}
+template <class Archive>
+void serialize(Archive& ar, collection_change& v, unsigned) {
+  ar& v.name;
+  ar& v.settings;
+  if constexpr (Archive::is_loading::value)
+    if (auto valid = validate(v); !valid) throw archive_error(valid.error().detail);
+}
+template <class Archive>
+void serialize(Archive& ar, collections_request& v, unsigned) {
+  ar& v.name;
+}
+template <class Archive>
+void serialize(Archive& ar, collection_status& v, unsigned) {
+  ar& v.name;
+  ar& v.settings;
+  ar& v.documents;
+  ar& v.vectors;
+  ar& v.ready;
+  ar& v.built;
+  ar& v.memory_bytes;
+  ar& v.warnings;
+}
+template <class Archive>
+void serialize(Archive& ar, collection_listing& v, unsigned) {
+  ar& v.collections;
+}
+
+} // namespace troupe

@@ -1,0 +1,134 @@
+#include "command/collection_table.hpp"
+
+#include "command/limits.hpp"
+
+#include <algorithm>
+
+namespace troupe {
+
+namespace {
+
+std::string_view prefix_of_row(const collection_table::row& row) {
+  return row->settings.prefix;
+}
+std::string_view name_of_row(const collection* row) {
+  return row->name;
+}
+
+bool embed_alike(const collection_settings& a, const collection_settings& b) {
+  return a.embeds() == b.embeds() && (!a.embeds() || a.embedded_fields == b.embedded_fields);
+}
+
+/// As keys outside of collections are.
+bool embeds_whole_values(const collection_settings& settings) {
+  return settings.embeds() && settings.embedded_fields.empty();
+}
+
+} // namespace
+
+void collection_table::content::erase(const collection& gone) {
+  bytes -= charge_of(gone.settings);
+  std::erase(by_name, &gone);
+  std::erase_if(by_prefix, [&](const row& one) { return one.get() == &gone; });
+}
+
+outcome collection_table::content::insert(collection added) {
+  const std::string_view prefix = added.settings.prefix;
+  const auto next = std::ranges::lower_bound(by_prefix, prefix, {}, prefix_of_row);
+  if ((next != by_prefix.end() && prefix_of_row(*next).starts_with(prefix)) ||
+      (next != by_prefix.begin() && prefix.starts_with(prefix_of_row(*std::prev(next)))))
+    return outcome::collections_overlap;
+  bytes += charge_of(added.settings);
+  if (by_prefix.size() == limits::collections_max || bytes > limits::collections_bytes_max)
+    return outcome::collections_full;
+  const auto* made = by_prefix.insert(next, std::make_shared<const collection>(std::move(added)))->get();
+  by_name.insert(std::ranges::lower_bound(by_name, name_of_row(made), {}, name_of_row), made);
+  return outcome::applied;
+}
+
+std::span<const collection_table::row> collection_table::rows() const {
+  return content_ ? std::span<const row>{content_->by_prefix} : std::span<const row>{};
+}
+
+const collection* collection_table::named(std::string_view name) const {
+  if (!content_) return nullptr;
+  const auto found = std::ranges::lower_bound(content_->by_name, name, {}, name_of_row);
+  return found != content_->by_name.end() && (*found)->name == name ? *found : nullptr;
+}
+
+const collection* collection_table::of_key(std::string_view key) const {
+  const auto all = rows();
+  const auto after = std::ranges::upper_bound(all, key, {}, prefix_of_row);
+  if (after == all.begin()) return nullptr;
+  const auto& last = *std::prev(after);
+  return key.starts_with(last->settings.prefix) ? last.get() : nullptr;
+}
+
+bool collection_table::embeds(std::string_view key) const {
+  const auto* found = of_key(key);
+  return !found || found->settings.embeds();
+}
+
+bool collection_table::embeds_like(const collection_table& other, std::string_view key) const {
+  if (content_ == other.content_) return true;
+  const auto* mine = of_key(key);
+  const auto* theirs = other.of_key(key);
+  if (mine && theirs) return embed_alike(mine->settings, theirs->settings);
+  const auto* one = mine ? mine : theirs;
+  return !one || embeds_whole_values(one->settings);
+}
+
+index_t collection_table::embedded_since(std::string_view key) const {
+  const auto* found = of_key(key);
+  return found ? found->embedded_since : others_since_;
+}
+
+outcome collection_table::apply(const collection_change& change, index_t entry,
+                                std::vector<std::string>& embed_anew) {
+  const auto* old = named(change.name);
+  if (!old && !change.settings) return outcome::collection_unknown;
+  if (old && change.settings == old->settings) return outcome::applied;
+  const bool keeps_keys = old && change.settings && old->settings.prefix == change.settings->prefix;
+  auto next = content_ ? *content_ : content{};
+  auto others_since = others_since_;
+  std::vector<std::string> anew;
+  if (old) next.erase(*old);
+  if (old && !keeps_keys) {
+    const bool alike = embeds_whole_values(old->settings);
+    others_since = alike ? std::max(others_since, old->embedded_since) : entry;
+    if (!alike) anew.push_back(old->settings.prefix);
+  }
+  if (const auto& settings = change.settings) {
+    const bool alike = keeps_keys ? embed_alike(old->settings, *settings) : embeds_whole_values(*settings);
+    const auto since = !alike ? entry : keeps_keys ? old->embedded_since : others_since;
+    if (const auto code = next.insert({change.name, *settings, since}); code != outcome::applied) return code;
+    if (!alike) anew.push_back(settings->prefix);
+  }
+  content_ = next.by_prefix.empty() ? nullptr : std::make_shared<const content>(std::move(next));
+  version_ = entry;
+  others_since_ = others_since;
+  embed_anew.insert(embed_anew.end(), anew.begin(), anew.end());
+  return outcome::applied;
+}
+
+result<collection_table> collection_table::load(index_t version, index_t others_since,
+                                                std::vector<collection> rows) {
+  if (others_since > version) return error{errc::corrupt, "collections that were embedded in the future"};
+  collection_table table;
+  table.version_ = version;
+  table.others_since_ = others_since;
+  if (rows.empty()) return table;
+  const auto loaded = std::make_shared<content>();
+  table.content_ = loaded;
+  for (auto& one : rows) {
+    const bool in_order =
+        loaded->by_prefix.empty() || prefix_of_row(loaded->by_prefix.back()) < one.settings.prefix;
+    if (!in_order || one.embedded_since > version || table.named(one.name) ||
+        !validate(collection_change{one.name, one.settings}) ||
+        loaded->insert(std::move(one)) != outcome::applied)
+      return error{errc::corrupt, "a collection that cannot be there"};
+  }
+  return table;
+}
+
+} // namespace troupe

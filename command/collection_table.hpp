@@ -1,0 +1,69 @@
+#pragma once
+
+// The collections of a cluster: a part of the replicated state that indexer and embedder need too.
+
+#include "base/ids.hpp"
+#include "command/collection.hpp"
+#include "command/outcome.hpp"
+
+#include <memory>
+#include <span>
+#include <string_view>
+#include <vector>
+
+namespace troupe {
+
+struct collection {
+  std::string name;
+  collection_settings settings;
+  /// Vectors that were made before this entry of the log may be of other fields of its values.
+  index_t embedded_since;
+};
+
+/// A value that is cheap to copy: copies share their content, which never changes, so they may go to other
+/// threads. Pointers that the functions return are valid until this copy is changed or destroyed.
+class collection_table {
+public:
+  using row = std::shared_ptr<const collection>;
+
+  /// The entry of the last change; 0: there was none.
+  index_t version() const { return version_; }
+  bool empty() const { return !content_; }
+  /// Ascending by prefix.
+  std::span<const row> rows() const;
+  /// Null: there is none.
+  const collection* named(std::string_view name) const;
+  const collection* of_key(std::string_view key) const;
+
+  /// Whether the value of this key may be shown to an embedder, and have vectors.
+  bool embeds(std::string_view key) const;
+  /// Whether both tables have the same texts of its value embedded.
+  bool embeds_like(const collection_table& other, std::string_view key) const;
+  /// As collection::embedded_since, for any key.
+  index_t embedded_since(std::string_view key) const;
+  /// That of the keys outside of collections.
+  index_t others_embedded_since() const { return others_since_; }
+
+  /// Changes nothing unless the outcome is `applied`. Adds to `embed_anew` the prefixes of the values of
+  /// which other texts are embedded from now on. Precondition: validate() accepts the change.
+  outcome apply(const collection_change& change, index_t entry, std::vector<std::string>& embed_anew);
+
+  /// `rows` as rows() has them. errc::corrupt for what no table has.
+  static result<collection_table> load(index_t version, index_t others_since, std::vector<collection> rows);
+
+private:
+  struct content {
+    std::vector<row> by_prefix;
+    std::vector<const collection*> by_name;
+    std::size_t bytes = 0;
+
+    void erase(const collection& gone);
+    outcome insert(collection added);
+  };
+
+  std::shared_ptr<const content> content_; ///< null: there are no collections
+  index_t version_;
+  index_t others_since_;
+};
+
+} // namespace troupe

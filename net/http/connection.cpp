@@ -88,6 +88,9 @@ void http_connection::on_read(error_code ec, std::size_t bytes) {
   input_.commit(bytes);
   if (streaming()) return stop_reading();
   parse();
+  // A client with Nagle's algorithm holds back the rest of its request until this part is acknowledged, which
+  // Linux delays by 40 ms in the hope of an answer.
+  if (parser_ && !request_waits()) acknowledge_now();
 }
 
 void http_connection::parse() {

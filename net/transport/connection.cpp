@@ -1,5 +1,6 @@
 #include "net/transport/connection.hpp"
 
+#include <netinet/tcp.h>
 #include <poll.h>
 
 #include <algorithm>
@@ -37,6 +38,12 @@ void connection::handshake(std::function<void(error_code)> done) {
     }
     done(ec);
   });
+}
+
+void connection::acknowledge_now() {
+  const int on = 1;
+  // If it fails, the acknowledgement only comes later.
+  ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
 }
 
 void connection::cancel() {

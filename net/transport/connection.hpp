@@ -94,6 +94,8 @@ protected:
     else
       boost::asio::async_write(socket_, buffers, std::forward<Handler>(done));
   }
+  /// Has TCP acknowledge what has arrived now, and not with the next answer. One system call.
+  void acknowledge_now();
   /// Ends the open operations with operation_aborted.
   void cancel();
   /// Closes the sending side. Go on reading until the client closes: closing a socket with unread bytes

@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -61,6 +62,12 @@ std::string http_client::protocol() const {
   unsigned size = 0;
   SSL_get0_alpn_selected(tls_.get(), &name, &size);
   return {name, name + size};
+}
+
+int http_client::unacknowledged() const {
+  int bytes = 0;
+  if (ioctl(fd_, TIOCOUTQ, &bytes) != 0) throw std::runtime_error("cannot ask for the socket's queue");
+  return bytes;
 }
 
 bool http_client::send(std::string_view bytes) {

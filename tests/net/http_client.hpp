@@ -38,6 +38,8 @@ public:
   /// False when the server has closed the connection.
   bool send(std::string_view bytes);
   void finish_sending();
+  /// Bytes that were sent and that the server's TCP has not acknowledged.
+  int unacknowledged() const;
   /// Sets a small receive buffer, so that the server soon has to wait. Call it before anything is received.
   void shrink_receive_buffer();
 

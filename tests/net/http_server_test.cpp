@@ -23,6 +23,22 @@ TEST_P(http_server_test, serves_many_requests_on_one_connection) {
   EXPECT_EQ(counters().accepted, 1u);
 }
 
+TEST_P(http_server_test, acknowledges_a_part_of_a_request_at_once) {
+  start();
+  http_client client{address()};
+  const auto request = put("/k", "body");
+  // Linux begins to delay acknowledgements after the first answers.
+  for (std::size_t i = 0; i < 2 * request.size(); ++i) {
+    const auto cut = 1 + i % (request.size() - 1);
+    client.send(request.substr(0, cut));
+    for (int turn = 0; turn < 3; ++turn) // of the event loop, which has read the part then
+      on_server([] {});
+    ASSERT_EQ(client.unacknowledged(), 0) << "request " << i;
+    client.send(request.substr(cut));
+    ASSERT_EQ(client.receive()->body, "/k body");
+  }
+}
+
 TEST_P(http_server_test, answers_pipelined_requests_in_order) {
   start();
   http_client client{address()};

@@ -56,13 +56,13 @@ struct storage_settings {
   friend bool operator==(const storage_settings&, const storage_settings&) = default;
 };
 
-/// [tls], [client_tls] and [http.tls]: PEM files for one port. In a node_config, "{node}" in a path is
-/// already replaced by the node's id.
+/// [tls], [client_tls], [http.tls] and [etcd.tls]: PEM files for one port. In a node_config, "{node}" in a
+/// path is already replaced by the node's id.
 struct tls_settings {
   std::string certificate;
   std::string key;
-  /// The other side must have a certificate of this authority. In [http.tls] it is `client_ca`, and may be
-  /// empty: clients need none.
+  /// The other side must have a certificate of this authority. In [http.tls] and [etcd.tls] it is
+  /// `client_ca`, and may be empty: clients need none.
   std::string ca;
 
   friend bool operator==(const tls_settings&, const tls_settings&) = default;
@@ -79,6 +79,14 @@ struct http_settings {
   std::optional<tls_settings> tls; ///< absent: plain HTTP
 
   friend bool operator==(const http_settings&, const http_settings&) = default;
+};
+
+/// [etcd]: settings of the gRPC ports for etcd's clients.
+struct etcd_settings {
+  std::optional<tls_settings> tls; ///< absent: no encryption
+  bool certificate_users = false;  ///< the common name of a client's certificate is its user
+
+  friend bool operator==(const etcd_settings&, const etcd_settings&) = default;
 };
 
 /// [search]: settings of this node's indexes. Each node has its own indexes, so nodes may differ.
@@ -161,6 +169,7 @@ struct settings {
   log_settings log;
   std::optional<tls_settings> tls;        ///< absent: no encryption, and all peer addresses are loopback
   std::optional<tls_settings> client_tls; ///< likewise, of the client ports
+  etcd_settings etcd_port = {};           ///< [etcd]; node_config::etcd is an address
 
   friend bool operator==(const settings&, const settings&) = default;
 };
@@ -188,6 +197,7 @@ struct member {
   std::optional<node_id> id; ///< unknown until the cluster forms when only addresses were given
   address peer;
   address http;
+  std::optional<address> etcd = {}; ///< absent: it has no such port, or the file does not say
 
   friend bool operator==(const member&, const member&) = default;
 };
@@ -218,6 +228,7 @@ struct node_config : settings {
   /// What environment variables have decided: "HTTP port from TROUPE_PORT".
   std::vector<std::string> variables;
   std::string initial_admin_token_file; ///< empty: not given; never together with admin_token_file
+  std::optional<address> etcd = {};     ///< listening address for etcd's clients (gRPC); absent: none
 
   /// The peer addresses of `members`, in the same order; nodes compare them when the cluster forms.
   std::vector<address> peer_addresses() const;

@@ -196,6 +196,13 @@ void check_pair(draft& all, const draft_node& a, const draft_node& b) {
   hold(a.client, b.client, b.client_source, "client");
   hold(a.client, b.peer, b.peer_source, "client");
   hold(a.client, b.http, b.http_source, "client");
+  hold(a.peer, b.etcd, b.etcd_source, "peer");
+  hold(a.http, b.etcd, b.etcd_source, "HTTP");
+  hold(a.client, b.etcd, b.etcd_source, "client");
+  hold(a.etcd, b.etcd, b.etcd_source, "etcd");
+  hold(a.etcd, b.peer, b.peer_source, "etcd");
+  hold(a.etcd, b.http, b.http_source, "etcd");
+  hold(a.etcd, b.client, b.client_source, "etcd");
   if (!one_machine || !a.data_dir || !b.data_dir) return;
   const auto path = [](const std::string& dir) {
     return (std::filesystem::path(dir) / "").lexically_normal().string();
@@ -219,6 +226,19 @@ void check_client_port(draft& all, const draft_node& node) {
         node.client_source,
         node.client->to_string() +
             " can be reached from other machines: that needs [client_tls] with certificate, key and ca");
+}
+
+void check_etcd_port(draft& all, const draft_node& node) {
+  for (auto* other : {&node.peer, &node.http, &node.client})
+    if (node.etcd && *other && collide(**other, *node.etcd, true))
+      all.problems.add(node.etcd_source,
+                       node.etcd->to_string() + " is the node's peer, HTTP or client address too");
+}
+
+void check_certificate_users(draft& all) {
+  if (all.shared.etcd_port.certificate_users && !all.set_at.contains("etcd.tls.client_ca"))
+    all.problems.add(all.where("etcd.certificate_users"),
+                     "needs [etcd.tls] with client_ca, the authority of the users' certificates");
 }
 
 void check_node(draft& all, const draft_node& node) {
@@ -261,10 +281,12 @@ void cross_check(draft& all) {
   check_whole_ticks(all);
   check_lease(all);
   check_search(all);
+  check_certificate_users(all);
   check_embedding(all);
   for (std::size_t i = 0; i < all.nodes.size() && i < cluster_config::nodes_max; ++i) {
     check_node(all, all.nodes[i]);
     check_client_port(all, all.nodes[i]);
+    check_etcd_port(all, all.nodes[i]);
     for (std::size_t j = 0; j < i; ++j)
       check_pair(all, all.nodes[j], all.nodes[i]);
   }

@@ -117,6 +117,7 @@ std::string describe(const node_config& config) {
   out += "# HTTP " + config.http.to_string() + ", peers " + config.peer.to_string() + ", data " +
          toml_text(config.data_dir) + "\n";
   if (config.client) out += "# C++ clients " + config.client->to_string() + "\n";
+  if (config.etcd) out += "# etcd's clients " + config.etcd->to_string() + "\n";
   for (const auto& m : config.members)
     out += "# member " + (m.id ? m.id->name : std::string("(id not known yet)")) + ": peer " +
            m.peer.to_string() + ", HTTP " + m.http.to_string() +
@@ -134,6 +135,7 @@ std::string describe(const node_config& config) {
   out += embedding_of(config);
   out += "\n[http]\nhosts = " + toml_list(config.gateway.hosts);
   if (config.gateway.tls) out += tls_table("http.tls", *config.gateway.tls, "client_ca");
+  if (config.etcd_port.tls) out += tls_table("etcd.tls", *config.etcd_port.tls, "client_ca");
   if (config.client_tls) out += tls_table("client_tls", *config.client_tls, "ca");
   out += config.tls ? tls_table("tls", *config.tls, "ca") : "\n# no [tls]: peers are on this machine\n";
   return out;

@@ -48,12 +48,14 @@ struct draft_node {
   std::optional<address> peer;
   std::optional<address> http;
   std::optional<address> client;       ///< also absent for a node without a client port
+  std::optional<address> etcd;         ///< likewise
   std::optional<std::string> data_dir; ///< also absent for a peer that was given by its address alone
   source_location source;              ///< of the node as a whole
   source_location id_source;
   source_location peer_source;
   source_location http_source;
   source_location client_source;
+  source_location etcd_source;
   source_location data_dir_source;
 };
 

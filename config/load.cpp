@@ -37,6 +37,15 @@ void fit_to_memory(node_config& node) {
   if (history == 0) history = default_history_bytes(quota);
 }
 
+/// A port that other machines reach, and that lets in anybody.
+void notice_if_open(std::vector<std::string>& notices, const std::string& name, const address& port,
+                    const std::optional<tls_settings>& tls) {
+  if (!is_loopback(port.host) && (!tls || tls->ca.empty()))
+    notices.push_back(
+        name + " listens on " + port.to_string() + " without " + (tls ? "" : "encryption or ") +
+        "client certificates: until access control is on, whoever reaches it reads and writes everything");
+}
+
 std::vector<std::string> notices_about(const node_config& node) {
   std::vector<std::string> notices;
   const auto quota = node.limits.memory_quota_bytes;
@@ -50,10 +59,8 @@ std::vector<std::string> notices_about(const node_config& node) {
     notices.push_back(std::to_string(count) + " nodes survive the loss of no more nodes than " +
                       std::to_string(count - 1) + " do; an odd number is the better choice");
   const auto& https = node.gateway.tls;
-  if (!is_loopback(node.http.host) && (!https || https->ca.empty()))
-    notices.push_back(
-        "HTTP listens on " + node.http.to_string() + " without " + (https ? "" : "encryption or ") +
-        "client certificates: until access control is on, whoever reaches it reads and writes everything");
+  notice_if_open(notices, "HTTP", node.http, https);
+  if (node.etcd) notice_if_open(notices, "the etcd port", *node.etcd, node.etcd_port.tls);
   if (https && node.tls && https->ca == node.tls->ca)
     notices.push_back("http.tls.client_ca is the authority of the peers: each HTTP client can also act as a "
                       "member of the cluster");
@@ -72,12 +79,14 @@ node_config build(const draft& all, std::size_t self, const available_memory& me
   out.peer = *own.peer;
   out.http = *own.http;
   out.client = own.client;
+  out.etcd = own.etcd;
   out.data_dir = *own.data_dir;
   for (const auto& node : all.nodes)
-    out.members.push_back({node.id, node.peer.value(), node.http.value()});
+    out.members.push_back({node.id, node.peer.value(), node.http.value(), node.etcd});
   std::ranges::sort(out.members, {}, &member::peer);
   if (out.tls) insert_node_id(*out.tls, out.id);
   if (out.gateway.tls) insert_node_id(*out.gateway.tls, out.id);
+  if (out.etcd_port.tls) insert_node_id(*out.etcd_port.tls, out.id);
   if (out.client_tls) insert_node_id(*out.client_tls, out.id);
   out.memory = memory;
   fit_to_memory(out);

@@ -88,9 +88,9 @@ private:
     for (const auto& [absent, why] : absent_on_purpose)
       if (!section.empty() && name == absent) return draft_.problems.add(where, why);
     // The hint below would send the author to [tls], which is for another port.
-    if (section == "http" && std::ranges::count(key_names("http.tls"), name) != 0)
-      return draft_.problems.add(where, "does not belong here but in [http.tls]");
-    if (section == "http.tls" && name == "ca")
+    if (!section.empty() && std::ranges::count(key_names(prefix + "tls"), name) != 0)
+      return draft_.problems.add(where, "does not belong here but in " + bracketed(prefix + "tls"));
+    if (section.ends_with(".tls") && name == "ca")
       return draft_.problems.add(where, "there is no such key; did you mean \"client_ca\"?");
     for (auto other : section_names())
       if (std::ranges::find(key_names(other), name) != key_names(other).end())
@@ -143,6 +143,8 @@ private:
         parse_into(text_of(value, where), parse_path, where, draft_.shared.log.file);
       } else if (name == "http.tls") {
         if (const auto* inner = table_of(value, name)) read_tls(name, *inner, draft_.shared.gateway.tls);
+      } else if (name == "etcd.tls") {
+        if (const auto* inner = table_of(value, name)) read_tls(name, *inner, draft_.shared.etcd_port.tls);
       } else if (section == "http") {
         read_texts(value, where, {name, http_settings::hosts_max, "db.example.com"}, parse_http_host,
                    draft_.shared.gateway.hosts);
@@ -338,8 +340,9 @@ private:
       auto& field = key == "certificate" ? tls.certificate : key == "key" ? tls.key : tls.ca;
       parse_into(text_of(value, where), parse_path, where, field);
     });
-    const auto* rule = section != "http.tls" ? "certificate, key and ca belong together, all three or none"
-                                             : "certificate and key belong together";
+    const auto* rule = !section.ends_with(".tls")
+                           ? "certificate, key and ca belong together, all three or none"
+                           : "certificate and key belong together";
     for (auto key : key_names(section)) {
       if (table.contains(key) || key == "client_ca") continue;
       complete = false;
@@ -384,12 +387,14 @@ private:
         parse_into(text, parse_address, node.http_source = where, node.http);
       } else if (key == "client") {
         parse_into(text, parse_address, node.client_source = where, node.client);
+      } else if (key == "etcd") {
+        parse_into(text, parse_address, node.etcd_source = where, node.etcd);
       } else {
         parse_into(text, parse_path, node.data_dir_source = where, node.data_dir);
       }
     });
     for (auto key : key_names("node"))
-      if (!table.contains(key) && key != "client")
+      if (!table.contains(key) && key != "client" && key != "etcd")
         draft_.problems.add(node.source, "has no " + std::string(key));
     draft_.nodes.push_back(std::move(node));
   }

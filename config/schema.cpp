@@ -143,18 +143,21 @@ constexpr std::array table{
     embedding<&e::concurrent_requests>("concurrent_requests", 1, 256),
     embedding<&e::replace>("replace", 0, 1),
 
+    entry<&settings::etcd_port, &etcd_settings::certificate_users>("etcd", "certificate_users", 0, 1),
+
     entry<&settings::log, &log_settings::slow_request>("log", "slow_request", 0, hour),
 };
 
-constexpr std::array<std::string_view, 11> sections{"cluster", "node", "raft",      "storage",
-                                                    "limits",  "http", "search",    "embedding",
-                                                    "log",     "tls",  "client_tls"};
+constexpr std::array<std::string_view, 12> sections{"cluster", "node", "raft",       "storage",
+                                                    "limits",  "http", "search",     "embedding",
+                                                    "log",     "tls",  "client_tls", "etcd"};
 constexpr std::array<std::string_view, 1> cluster_keys{"name"};
-constexpr std::array<std::string_view, 5> node_keys{"id", "peer", "http", "data_dir", "client"};
+constexpr std::array<std::string_view, 6> node_keys{"id", "peer", "http", "data_dir", "client", "etcd"};
 constexpr std::array<std::string_view, 2> http_keys{"hosts", "tls"};
 constexpr std::array<std::string_view, 3> http_tls_keys{"certificate", "key", "client_ca"};
 constexpr std::array<std::string_view, 3> tls_keys{"certificate", "key", "ca"};
 
+constexpr std::array<std::string_view, 1> etcd_words{"tls"};
 constexpr std::array<std::string_view, 2> log_words{"level", "file"};
 constexpr std::array<std::string_view, 4> search_words{"prefixes", "language", "synonyms_key",
                                                        "default_syntax"};
@@ -185,6 +188,7 @@ constexpr auto raft_keys = keys_in<count_in("raft")>("raft");
 constexpr auto storage_keys = keys_in<count_in("storage")>("storage");
 constexpr auto limit_keys = keys_in<count_in("limits")>("limits");
 constexpr auto search_keys = keys_in<count_in("search")>("search", search_words);
+constexpr auto etcd_keys = keys_in<count_in("etcd")>("etcd", etcd_words);
 constexpr auto log_keys = keys_in<count_in("log")>("log", log_words);
 constexpr auto embedding_keys = keys_in<count_in("embedding")>("embedding", embedding_words);
 
@@ -212,7 +216,8 @@ std::span<const std::string_view> key_names(std::string_view section) {
   if (section == "storage") return storage_keys;
   if (section == "limits") return limit_keys;
   if (section == "http") return http_keys;
-  if (section == "http.tls") return http_tls_keys;
+  if (section == "etcd") return etcd_keys;
+  if (section == "http.tls" || section == "etcd.tls") return http_tls_keys;
   if (section == "search") return search_keys;
   if (section == "embedding") return embedding_keys;
   if (section == "log") return log_keys;

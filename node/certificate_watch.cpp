@@ -17,6 +17,9 @@ prometheus::Gauge& expiry_gauge(prometheus::Registry& metrics, net::tls_port por
   if (port == net::tls_port::client)
     return net::gauge(metrics, "troupe_client_tls_certificate_expiry_timestamp_seconds",
                       "Unix time at which the certificate of the client port ends");
+  if (port == net::tls_port::etcd)
+    return net::gauge(metrics, "troupe_etcd_tls_certificate_expiry_timestamp_seconds",
+                      "Unix time at which the certificate of the etcd port ends");
   if (port == net::tls_port::http)
     return net::gauge(
         metrics, "troupe_http_tls_certificate_expiry_timestamp_seconds",
@@ -31,7 +34,8 @@ result<certificate_list> read_certificates(const config::settings& config) {
   certificate_list all;
   for (auto& [files, port] : {std::pair{config.tls, net::tls_port::peer},
                               {config.gateway.tls, net::tls_port::http},
-                              {config.client_tls, net::tls_port::client}}) {
+                              {config.client_tls, net::tls_port::client},
+                              {config.etcd_port.tls, net::tls_port::etcd}}) {
     if (!files) continue;
     net::tls_files named{files->certificate, files->key, files->ca, port};
     if (const auto& other = port == net::tls_port::peer ? config.client_tls : config.tls;

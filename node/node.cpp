@@ -222,6 +222,7 @@ struct port_tls {
   net::middleman_options peer;
   net::middleman_options client;
   std::shared_ptr<const net::tls_credentials> http;
+  std::shared_ptr<const net::tls_credentials> etcd;
   std::vector<certificate_watch> certificates;
 };
 
@@ -233,6 +234,8 @@ port_tls tls_of_ports(const certificate_list& credentials, prometheus::Registry&
       tls.peer.tls = of_port;
     else if (of_port->port() == net::tls_port::client)
       tls.client.tls = of_port;
+    else if (of_port->port() == net::tls_port::etcd)
+      tls.etcd = of_port;
     else
       tls.http = of_port;
   }

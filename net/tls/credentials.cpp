@@ -99,6 +99,8 @@ result<void> check_clients_apart(const tls_files& files) {
   if (trusts_one_in(of_peers, of_clients))
     return unusable({"tls.ca", of_peers},
                     "it trusts " + of_clients + ", so every client would be a member" + advice);
+  // Its clients check the node's certificate by an authority of their choice, as those of HTTP do.
+  if (files.port == tls_port::etcd) return {};
   for (auto* of_node : {&files.certificate, &files.other_certificate})
     if (trusts_one_in(of_clients, *of_node))
       return unusable({"client_tls.ca", of_clients},
@@ -162,7 +164,7 @@ int select_protocol(SSL* connection, const unsigned char** chosen, unsigned char
 
 result<tls_credentials::content> tls_credentials::read_files(const tls_files& files) {
   const std::string table = table_of(files.port);
-  const bool mutual = files.port != tls_port::http;
+  const bool mutual = files.port == tls_port::peer || files.port == tls_port::client;
   const named_file own{table + ".certificate", files.certificate};
   const named_file authority{table + (mutual ? ".ca" : ".client_ca"), files.authority};
   ::ERR_clear_error();

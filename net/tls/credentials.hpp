@@ -17,6 +17,7 @@ enum class tls_port {
   peer,   ///< both sides must have a certificate of the authority
   client, ///< as `peer`, with another authority
   http,   ///< clients must have one only if there is an authority
+  etcd,   ///< as `http`
 };
 
 /// Names of PEM files. Each file may have several certificates: `certificate` those that lead to its
@@ -24,10 +25,10 @@ enum class tls_port {
 struct tls_files {
   std::string certificate;
   std::string key;
-  std::string authority; ///< of the other side. May be empty for tls_port::http
+  std::string authority; ///< of the other side. May be empty for tls_port::http and tls_port::etcd
   tls_port port = tls_port::peer;
-  /// Of the client port for tls_port::peer, and the other way round, to keep both apart. Empty: there is
-  /// none.
+  /// Of the client port for tls_port::peer, and of the peer port for the client and etcd ports, to keep them
+  /// apart. Empty: there is none.
   std::string other_certificate = {};
   std::string other_authority = {};
   /// For tls_port::http: a client may come without a certificate. One that it shows must be of the authority.
@@ -36,7 +37,12 @@ struct tls_files {
 
 /// The table of the cluster file that names the files, for messages.
 constexpr const char* table_of(tls_port port) {
-  return port == tls_port::peer ? "tls" : port == tls_port::client ? "client_tls" : "http.tls";
+  switch (port) {
+  case tls_port::peer: return "tls";
+  case tls_port::client: return "client_tls";
+  case tls_port::etcd: return "etcd.tls";
+  default: return "http.tls";
+  }
 }
 
 struct free_ssl {

@@ -163,6 +163,13 @@ TEST(cluster_file, refuses_with_file_line_and_key) {
        "c.toml:2: log.level: \"debgu\" is not a log level; use trace, debug, info, "
        "warn or error (did you mean \"debug\"?)"},
       {"[log]\nlevel = \"INFO\"\n", "did you mean \"info\"?"},
+      {"[etcd]\ncertificate_users = true\n",
+       "c.toml:2: etcd.certificate_users: needs [etcd.tls] with client_ca"},
+      {"[etcd]\nclient_ca = \"a\"\n", "does not belong here but in [etcd.tls]"},
+      {"[etcd.tls]\nkey = \"a\"\n", "has no certificate; certificate and key belong together"},
+      {"[[node]]\nid = \"a\"\npeer = \"127.0.0.1:1\"\nhttp = \"127.0.0.1:2\"\netcd = \"0.0.0.0:2\"\n"
+       "data_dir = \"d\"\n",
+       "c.toml:5: node.etcd: 0.0.0.0:2 is the node's peer, HTTP or client address too"},
       {"[log]\nfile = true\n", "c.toml:2: log.file: is true or false; write text"},
       {"[tls]\n",
        "c.toml:1: tls: has no certificate; certificate, key and ca belong together, all three or none"},

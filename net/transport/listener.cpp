@@ -6,6 +6,8 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include <netinet/tcp.h>
+
 namespace troupe::net {
 
 namespace asio = boost::asio;
@@ -42,6 +44,13 @@ error cannot_listen(const listener_options& options, const error_code& why) {
   const auto passing = why == boost::system::errc::address_not_available;
   return {passing ? errc::unavailable : errc::invalid_argument,
           "cannot listen on " + what + ": " + why.message()};
+}
+
+void probe_when_idle(tcp::socket& socket) {
+  error_code ignored;
+  socket.set_option(tcp::socket::keep_alive{true}, ignored);
+  for (const auto& [name, value] : {std::pair{TCP_KEEPIDLE, 60}, {TCP_KEEPINTVL, 15}, {TCP_KEEPCNT, 4}})
+    ::setsockopt(socket.native_handle(), IPPROTO_TCP, name, &value, sizeof value);
 }
 
 } // namespace
@@ -132,6 +141,7 @@ void listener::add(accepted_socket&& accepted) {
   if (budget_->connections >= budget_->connections_max + surplus_max) return;
   error_code ignored;
   accepted.socket.set_option(tcp::no_delay{true}, ignored);
+  if (options_.tcp_keepalive) probe_when_idle(accepted.socket);
   if (free_.empty()) {
     free_.push_back(static_cast<std::uint32_t>(table_.size()));
     table_.emplace_back();

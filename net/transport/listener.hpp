@@ -37,6 +37,9 @@ struct listener_options {
   std::shared_ptr<const tls_credentials> tls = nullptr; ///< null: no TLS
   /// A string literal, such as "h2". A client that offers only other protocols is refused. Null: no ALPN.
   const char* alpn = nullptr;
+  /// Has the system find clients that have vanished, within two minutes: for a protocol without idle
+  /// time-out.
+  bool tcp_keepalive = false;
   /// Between two calls of connection::check_deadlines().
   std::chrono::milliseconds sweep_interval{250};
   /// Makes the protocol's connection.

@@ -46,6 +46,8 @@ inline constexpr feature_level result_pages = 11; ///< distinct, chosen fields, 
 inline constexpr feature_level directories = 11; ///< listings by a delimiter, and the versions of a key
 inline constexpr feature_level node_reports = 11;
 inline constexpr feature_level collections = 11;
+inline constexpr feature_level certificate_users = 11;
+inline constexpr feature_level evictable_tokens = 11;
 
 } // namespace levels
 

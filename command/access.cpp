@@ -59,6 +59,7 @@ result<void> check_change(const add_token& token) {
   if (token.created_s < 0 || token.expires_s <= token.created_s || token.expires_s > unix_time_max ||
       token.expires_s - token.created_s > limits::ttl_ms_max / 1000)
     return wrong_change("a token is valid for 1 second to 3650 days");
+  if (token.evictable && !token.password) return wrong_change("only the token of a login is evictable");
   if (auto ok = validate_name(token.user, "a user"); !ok) return ok;
   if (auto ok = validate_name(token.name, "a token"); !ok) return ok;
   return check_change(remove_token{token.hash.id()});

@@ -3,6 +3,7 @@
 // Access control: who sends a request, and the commands that change users, roles and tokens. Part of feature
 // level 7. docs/security.md says what is protected; storage/state/permissions.hpp what each request needs.
 
+#include "base/blob.hpp"
 #include "base/ids.hpp"
 #include "base/result.hpp"
 
@@ -16,7 +17,8 @@
 
 namespace troupe {
 
-/// Who asks: the id of a token, or one of the two values below.
+/// Who asks: the id of a token, that of a user whom a certificate names (storage/state/access_table.hpp), or
+/// one of the two values below.
 using caller_id = strong_u64<struct caller_tag>;
 /// Has no token. May do everything while access control is off, and nothing afterwards.
 inline constexpr caller_id anonymous_caller{0};
@@ -54,6 +56,9 @@ struct credentials {
   /// The token has not the form of drawn ones. Unless the cluster knows it, it may be meant for a proxy.
   bool maybe_for_proxy = false;
   bool readiness_probe = false; ///< the request is refused unless the node serves its clients
+  /// The name in the sender's verified certificate. Without a token it is the user, whom the Raft actor looks
+  /// up. Part of feature level 11.
+  blob certified_name = {};
 
   friend bool operator==(const credentials&, const credentials&) = default;
 };
@@ -109,6 +114,9 @@ struct add_token {
   std::int64_t expires_s = 0;
   /// Of a login: the password that was checked. Refused if the user has another one by now.
   std::optional<password_hash> password = {};
+  /// Of a login by a program that logs in again whenever it needs to. Such tokens have limits of their own,
+  /// at which the oldest one ends. Part of feature level 11.
+  bool evictable = false;
 
   friend bool operator==(const add_token&, const add_token&) = default;
 };

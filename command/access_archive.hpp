@@ -46,13 +46,14 @@ void serialize(Archive& ar, remove_user& v, unsigned) {
   ar& v.name;
 }
 template <class Archive>
-void serialize(Archive& ar, add_token& v, unsigned) {
+void serialize(Archive& ar, add_token& v, unsigned level) {
   ar& v.hash;
   ar& v.user;
   ar& v.name;
   ar& v.created_s;
   ar& v.expires_s;
   ar& v.password;
+  if (level >= levels::evictable_tokens) ar& v.evictable;
 }
 template <class Archive>
 void serialize(Archive& ar, remove_token& v, unsigned) {

@@ -38,8 +38,11 @@ struct format_of_body {
     const bool is_new = std::ranges::count(role.cluster, permission::collections) > 0;
     return is_new ? command_format_version_level_11 : command_format_version_access;
   }
-  format_version operator()(const one_of<remove_role, put_user, remove_user, add_token, remove_token,
-                                         reset_administrator> auto&) const {
+  format_version operator()(const add_token& token) const {
+    return token.evictable ? command_format_version_level_11 : command_format_version_access;
+  }
+  format_version operator()(
+      const one_of<remove_role, put_user, remove_user, remove_token, reset_administrator> auto&) const {
     return command_format_version_access;
   }
   format_version operator()(const one_of<initial_administrator, retry_embeddings> auto&) const {

@@ -103,6 +103,9 @@ inline constexpr std::size_t users_max = 1'000;
 inline constexpr std::size_t user_roles_max = 16;
 inline constexpr std::size_t tokens_max = 20'000;
 inline constexpr std::size_t user_tokens_max = 1'000;
+/// Beside those: the tokens that are evicted, oldest first (add_token::evictable).
+inline constexpr std::size_t evictable_tokens_max = 10'000;
+inline constexpr std::size_t user_evictable_tokens_max = 2'000;
 
 /// Collections. Their names are like those of access control.
 inline constexpr std::size_t collections_max = 4'096;

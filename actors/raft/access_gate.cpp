@@ -41,6 +41,11 @@ bool needs_no_permission(const request& r) {
   return asked && asked->own;
 }
 
+/// While access control is off, such credentials may count as none.
+bool may_be_ignored(const credentials& from) {
+  return from.token ? from.maybe_for_proxy : !from.certified_name.empty();
+}
+
 std::size_t command_bytes_of(const request& r) {
   const auto* write = std::get_if<write_request>(&r.body);
   return write ? write->command.size() : 0;
@@ -60,13 +65,30 @@ std::optional<refusal> access_gate::check(request& r) const {
       return refusal{refusal_kind::unauthenticated, 0, "the token ended at " + utc_text(token->expires_s)};
     if (left_ms < r.timeout_ms && shows_keys(r)) r.timeout_ms = static_cast<std::uint32_t>(left_ms);
     r.from.caller = shown->id();
+  } else if (!r.from.certified_name.empty()) {
+    if (auto why = find_certified(r.from)) return why;
   }
   return storage::authorize(table, r, ctx_.cluster_level());
 }
 
+std::optional<refusal> access_gate::find_certified(credentials& from) const {
+  const auto& table = ctx_.facts.access;
+  const auto name = from.certified_name.view();
+  // A member of an older version would not know the author of a write.
+  const bool understood = ctx_.cluster_level() >= levels::certificate_users;
+  const auto found = understood ? table.certified_caller(name) : std::nullopt;
+  from.caller = found.value_or(anonymous_caller);
+  if (found || !table.on_since()) return std::nullopt;
+  if (!understood)
+    return not_possible("the cluster works at feature level " + std::to_string(ctx_.cluster_level()) +
+                        ", which knows no users by certificate; troupe upgrade shows what keeps it there");
+  return refusal{refusal_kind::unauthenticated, 0,
+                 "the certificate names " + quoted_key(name) + ", and there is no such user"};
+}
+
 bool access_gate::admit(request& r, const answer_sink_actor& caller) {
-  // After a start the table may be one from before access control, by which the token would be ignored.
-  if (r.from.maybe_for_proxy && !ctx_.facts.access.on_since() &&
+  // After a start the table may be one from before access control, which ignores the credentials.
+  if (may_be_ignored(r.from) && !ctx_.facts.access.on_since() &&
       ((joins_ && !std::holds_alternative<status_request>(r.body)) ||
        (!caught_up_ && !works_without_leader(r)))) {
     wait(std::move(r), caller, true);
@@ -75,9 +97,9 @@ bool access_gate::admit(request& r, const answer_sink_actor& caller) {
   auto why = check(r);
   const bool too_early = joins_ && shows_keys(r) && r.from.caller != member_caller;
   if (!why && !too_early && !needs_newest_table(r)) return true;
-  // Access control is never turned off, so a newer table would not help a request without a token. The
+  // Access control is never turned off, so a newer table would not help a request without credentials. The
   // only token that does not look like one came with the entry that turned it on.
-  if (why && (!r.from.token || r.from.maybe_for_proxy))
+  if (why && (r.from.token ? r.from.maybe_for_proxy : r.from.certified_name.empty()))
     ctx_.answers.refuse(caller, r.id, *std::move(why));
   else
     wait(std::move(r), caller, why || needs_no_permission(r));

@@ -51,6 +51,7 @@ private:
   };
 
   std::optional<refusal> check(request& r) const;
+  std::optional<refusal> find_certified(credentials& from) const;
   void wait(request&& r, const answer_sink_actor& caller, bool doubtful);
   void ask_read_index();
   void end_joining();

@@ -25,9 +25,11 @@ refusal invalid_access_change(const error& why) {
 void authenticator::login(login_request asked, std::string address, std::uint32_t timeout_ms,
                           password_handler reply) {
   if (asked.password.size() > password_bytes_max) return reply({wrong_login()});
+  asked.token.password.emplace(); // the user's, once it is known
   if (auto valid = validate(access_change{asked.token}); !valid)
     return reply({invalid_access_change(valid.error())});
   const auto user = asked.token.user;
+  const bool of_program = asked.token.evictable;
   auto verify = [asked = std::move(asked)](const access_listing& known) -> hashed {
     auto token = asked.token;
     token.password = known.users.empty() ? std::nullopt : known.users.front().password;
@@ -37,8 +39,8 @@ void authenticator::login(login_request asked, std::string address, std::uint32_
     return access_change{std::move(token)};
   };
   const credentials as_member{member_caller};
-  const auto number =
-      admit({user, std::move(address), as_member, timeout_ms, std::move(reply), std::move(verify)});
+  const auto number = admit(
+      {user, std::move(address), as_member, timeout_ms, std::move(reply), std::move(verify), of_program});
   if (!number) return;
   requests_.submit({0, timeout_ms, access_request{false, user}, as_member}, {.whole_answer = true},
                    [this, number = *number](answer_body& body) { on_listed(number, body); });
@@ -71,23 +73,33 @@ std::optional<std::uint64_t> authenticator::admit(check&& next) {
     next.reply({refusal{refusal_kind::overloaded, 1'000, "too many passwords wait to be checked"}});
     return std::nullopt;
   }
-  const auto now = loop_.now();
   if (!next.login.empty()) {
-    const auto wait = std::max(by_name_.wait(next.login, now), by_address_.wait(next.address, now));
-    if (wait > clock::duration{}) {
-      const auto wait_ms = std::chrono::ceil<std::chrono::milliseconds>(wait).count();
-      next.reply({refusal{refusal_kind::overloaded, static_cast<std::uint32_t>(wait_ms),
-                          "too many logins of this user or from this address have failed or are open"},
-                  true});
+    if (const auto refused = over_guess_limit(next)) {
+      next.reply(*refused);
       return std::nullopt;
     }
-    by_name_.charge(next.login, now);
-    by_address_.charge(next.address, now);
+    if (!next.charged_late) charge(next);
   }
-  next.deadline = now + std::chrono::milliseconds{next.timeout_ms} + answer_grace;
+  next.deadline = loop_.now() + std::chrono::milliseconds{next.timeout_ms} + answer_grace;
   next.number = ++last_number_;
   open_.push_back(std::move(next));
   return last_number_;
+}
+
+std::optional<password_result> authenticator::over_guess_limit(const check& login) const {
+  const auto now = loop_.now();
+  const auto wait = std::max(by_name_.wait(login.login, now), by_address_.wait(login.address, now));
+  if (wait <= clock::duration{}) return std::nullopt;
+  const auto wait_ms = std::chrono::ceil<std::chrono::milliseconds>(wait).count();
+  return password_result{refusal{refusal_kind::overloaded, static_cast<std::uint32_t>(wait_ms),
+                                 "too many logins of this user or from this address have failed or are open"},
+                         true};
+}
+
+void authenticator::charge(check& login) {
+  by_name_.charge(login.login, loop_.now());
+  by_address_.charge(login.address, loop_.now());
+  login.charged = true;
 }
 
 void authenticator::on_listed(std::uint64_t number, answer_body& body) {
@@ -100,27 +112,34 @@ void authenticator::on_listed(std::uint64_t number, answer_body& body) {
 }
 
 void authenticator::hash_next() {
-  if (hashing_ == loop_services::worker_threads) return;
-  for (auto& next : open_) {
-    if (!next.listing) continue;
+  while (hashing_ < loop_services::worker_threads) {
+    const auto found = std::ranges::find_if(open_, [](const check& one) { return one.listing.has_value(); });
+    if (found == open_.end()) return;
+    auto& next = *found;
+    if (next.charged_late) {
+      if (const auto refused = over_guess_limit(next)) {
+        take(found).reply(*refused);
+        continue;
+      }
+      charge(next);
+    }
     ++hashing_;
     auto made = std::make_shared<hashed>();
     loop_.offload(
         [made, hash = std::move(next.hash), known = std::move(*next.listing)] { *made = hash(known); },
         [this, made, number = next.number] { on_hashed(number, std::move(*made)); });
     next.listing.reset();
-    return;
   }
 }
 
 void authenticator::on_hashed(std::uint64_t number, hashed&& made) {
   --hashing_;
-  hash_next();
   const auto found = std::ranges::find(open_, number, &check::number);
-  if (found == open_.end()) return;
+  if (found == open_.end()) return hash_next();
   auto* refused = std::get_if<refusal>(&made);
   const bool wrong_guess = refused && refused->kind == refusal_kind::unauthenticated;
   auto done = take(found, wrong_guess);
+  hash_next();
   if (wrong_guess) spdlog::warn("login: failed for user={} from={}", done.login, done.address);
   if (refused) return done.reply({std::move(*refused)});
   write_request write{encode_command({{}, {}, std::get<access_change>(std::move(made))})};
@@ -136,7 +155,7 @@ void authenticator::on_hashed(std::uint64_t number, hashed&& made) {
 authenticator::check authenticator::take(check_list::iterator done, bool wrong_guess) {
   auto taken = std::move(*done);
   open_.erase(done);
-  if (!taken.login.empty() && !wrong_guess) {
+  if (taken.charged && !wrong_guess) {
     by_name_.refund(taken.login);
     by_address_.refund(taken.address);
   }

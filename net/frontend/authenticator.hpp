@@ -37,6 +37,9 @@ private:
     std::uint32_t timeout_ms = 0;
     password_handler reply;
     std::function<hashed(const access_listing&)> hash; ///< slow
+    /// Programs log in many times at once, so their guesses are charged only when they are checked.
+    bool charged_late = false;
+    bool charged = false;
     clock::time_point deadline = {};
     std::uint64_t number = 0;
     std::optional<access_listing> listing = {}; ///< while it waits for a thread
@@ -45,6 +48,9 @@ private:
 
   /// Its number; none: it has been refused.
   std::optional<std::uint64_t> admit(check&& next);
+  /// The refusal of a login that may not guess now.
+  std::optional<password_result> over_guess_limit(const check& login) const;
+  void charge(check& login);
   void on_listed(std::uint64_t number, answer_body& body);
   void hash_next();
   void on_hashed(std::uint64_t number, hashed&& made);

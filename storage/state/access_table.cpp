@@ -20,6 +20,10 @@ const access_rights& all_rights() {
   return rights;
 }
 
+/// A caller without a token is the id of its user with these bits. The id of a token may have them too, and
+/// then stands for the token.
+constexpr std::uint64_t certified_bits = std::uint64_t{0xFFFE} << 48;
+
 struct known_user : access_user {
   access_rights rights;
   access_rights rights_while_off;
@@ -73,6 +77,21 @@ struct access_rows {
   sorted_rows<access_role> roles;
   sorted_rows<known_user> users;
   sorted_rows<add_token> tokens;
+  std::vector<const known_user*> users_by_id; ///< as of the last index_users()
+
+  void index_users() {
+    users_by_id.clear();
+    for (auto& user : users.rows)
+      users_by_id.push_back(user.get());
+    std::ranges::sort(users_by_id, {}, &known_user::id);
+  }
+  /// Null: the caller is none of a user, or its token or user has gone.
+  const known_user* user_of(caller_id caller) const {
+    if (const auto* token = tokens.find(caller)) return users.find(token->user);
+    const user_id id{caller.value ^ certified_bits};
+    const auto place = std::ranges::lower_bound(users_by_id, id, {}, &known_user::id);
+    return place != users_by_id.end() && (*place)->id == id ? *place : nullptr;
+  }
 
   const access_role* role(std::string_view name) const {
     return name == admin_name ? &admin_role() : roles.find(name);
@@ -139,17 +158,34 @@ struct access_rows {
     if (!user || (added.password && added.password != user->password)) return outcome::user_unknown;
     if (auto* known = tokens.find(added.hash.id()))
       return *known == added ? outcome::applied : outcome::malformed;
+    if (added.evictable)
+      evict_for(added);
+    else if (!make_room_for(added))
+      return outcome::access_full;
+    tokens.put(added);
+    return outcome::applied;
+  }
+  bool make_room_for(const add_token& added) {
     // Only when room is needed, so that a node with a wrong clock does not end tokens for good.
     const auto has_room = [&](std::size_t most, auto counts) {
       if (tokens.count_if(counts) < most) return true;
       tokens.erase_if([&](auto& token) { return counts(token) && token.expires_s <= added.created_s; });
       return tokens.count_if(counts) < most;
     };
-    if (!has_room(limits::user_tokens_max, [&](auto& token) { return token.user == added.user; }) ||
-        !has_room(limits::tokens_max, [](auto&) { return true; }))
-      return outcome::access_full;
-    tokens.put(added);
-    return outcome::applied;
+    return has_room(limits::user_tokens_max,
+                    [&](auto& token) { return !token.evictable && token.user == added.user; }) &&
+           has_room(limits::tokens_max, [](auto& token) { return !token.evictable; });
+  }
+  void evict_for(const add_token& added) {
+    tokens.erase_if([&](auto& token) { return token.evictable && token.expires_s <= added.created_s; });
+    const auto evict_oldest = [&](std::size_t most, auto counts) {
+      if (tokens.count_if(counts) < most) return;
+      const auto age_order = [&](auto& row) { return std::pair{!counts(*row), row->created_s}; };
+      tokens.rows.erase(std::ranges::min_element(tokens.rows, {}, age_order));
+    };
+    evict_oldest(limits::user_evictable_tokens_max,
+                 [&](auto& token) { return token.evictable && token.user == added.user; });
+    evict_oldest(limits::evictable_tokens_max, [](auto& token) { return token.evictable; });
   }
   outcome apply(const remove_token& gone, index_t) {
     return tokens.erase(gone.id) ? outcome::applied : outcome::token_unknown;
@@ -199,9 +235,8 @@ const access_table::content& access_table::now() const {
 
 const access_rights* access_table::rights_of(caller_id caller) const {
   if (caller == member_caller || (caller == anonymous_caller && !on_since_)) return &all_rights();
-  const auto* found = token(caller);
-  if (!found) return nullptr;
-  const auto* user = content_->users.find(found->user);
+  const auto* user = now().user_of(caller);
+  if (!user) return nullptr;
   return on_since_ ? &user->rights : &user->rights_while_off;
 }
 
@@ -216,8 +251,16 @@ const add_token* access_table::token(caller_id id) const {
   return content_ ? content_->tokens.find(id) : nullptr;
 }
 
+std::optional<caller_id> access_table::certified_caller(std::string_view name) const {
+  const auto* user = now().users.find(name);
+  if (!user) return std::nullopt;
+  const caller_id caller{user->id.value ^ certified_bits};
+  return token(caller) ? std::nullopt : std::optional{caller};
+}
+
 std::string access_table::name_of(caller_id caller) const {
   if (auto* found = token(caller)) return found->user + "/" + token_id_text(caller);
+  if (auto* user = now().user_of(caller)) return user->name + "/certificate";
   return caller == member_caller ? "(member)" : "(anonymous)";
 }
 
@@ -249,6 +292,7 @@ outcome access_table::apply(const access_change& change, index_t entry) {
   if (code != outcome::applied) return code;
   const bool on = on_since_ || next->users.count_if(content::administers) > 0;
   if (on && !next->can_be_administered()) return outcome::last_administrator;
+  next->index_users();
   content_ = std::move(next);
   version_ = entry;
   if (on && !on_since_) on_since_ = entry;
@@ -275,6 +319,7 @@ result<access_table> access_table::load(index_t version, index_t on_since, std::
   if (on_since > version ||
       (on_since ? !loaded->can_be_administered() : loaded->users.count_if(content::administers) > 0))
     return error{errc::corrupt, "access control does not fit the administrators"};
+  loaded->index_users();
   access_table table;
   table.content_ = std::move(loaded);
   table.version_ = version;

@@ -49,7 +49,10 @@ public:
   std::map<user_id, const access_rights*> rights_of_users() const;
   /// The command that added the token; null if there is none.
   const add_token* token(caller_id id) const;
-  /// For the audit log: "ada/0123456789abcdef", "(member)" or "(anonymous)".
+  /// Stands for the user of this name when it asks without a token. It ends with the user, and a later one of
+  /// that name has another. None: there is no such user.
+  std::optional<caller_id> certified_caller(std::string_view name) const;
+  /// For the audit log: "ada/0123456789abcdef", "ada/certificate", "(member)" or "(anonymous)".
   std::string name_of(caller_id caller) const;
   /// Precondition: `caller` may ask this.
   access_listing list(const access_request& asked, caller_id caller) const;

@@ -48,6 +48,28 @@ TEST_F(access_gate_test, a_token_that_this_node_has_not_heard_of_yet_works) {
   EXPECT_TRUE(admit({2, 5'000, status_request{}, with_token}));
 }
 
+TEST_F(access_gate_test, a_certificate_names_a_user_from_its_feature_level_on) {
+  const auto of = [](std::uint64_t id, std::string_view name) {
+    return request{id, 5'000, status_request{}, {.certified_name = blob{name}}};
+  };
+  learn_of(token);
+  n2.ctx.facts.level = levels::certificate_users - 1;
+  EXPECT_FALSE(admit(of(1, "admin")));
+  exchange_messages();
+  catch_up();
+  EXPECT_EQ(n2.refusal_of(1), refusal_kind::not_possible);
+
+  n2.ctx.facts.level = levels::certificate_users;
+  EXPECT_TRUE(admit(of(2, "admin")));
+  EXPECT_FALSE(admit(of(3, "ada")));
+  EXPECT_FALSE(admit(of(4, "nobody")));
+  n2.ctx.facts.access.apply({put_user{"ada", std::vector<std::string>{"admin"}}}, ++version);
+  catch_up();
+  ASSERT_EQ(passed.size(), 1u) << "this node had not heard of her yet";
+  EXPECT_EQ(passed[0].from.caller, n2.ctx.facts.access.certified_caller("ada"));
+  EXPECT_EQ(n2.refusal_of(4), refusal_kind::unauthenticated);
+}
+
 TEST_F(access_gate_test, an_old_table_lets_nobody_change_the_cluster) {
   EXPECT_FALSE(admit({1, 5'000, member_request{}}));
   learn_of(token);

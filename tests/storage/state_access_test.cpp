@@ -285,6 +285,54 @@ TEST_F(state_access, tokens_that_have_ended_make_room) {
   EXPECT_TRUE(d.m.access().token(caller_id{2}));
 }
 
+add_token evictable_of(std::string user, std::uint64_t id, std::int64_t created_s) {
+  return {{{id, 1, 2, 3}}, std::move(user), "t", created_s, created_s + 100'000, password_hash{}, true};
+}
+
+TEST_F(state_access, evictable_tokens_replace_only_the_oldest_of_their_kind) {
+  d.apply({{}, {}, raise_feature_level{levels::evictable_tokens}});
+  change(put_user{"ada", {}, password_hash{}});
+  change(put_user{"bob", {}, password_hash{}});
+  auto of_person = evictable_of("ada", 1, 0);
+  of_person.evictable = false;
+  ASSERT_EQ(change(of_person), outcome::applied);
+  ASSERT_EQ(change(evictable_of("bob", 2, 0)), outcome::applied);
+  constexpr std::uint64_t first = 9'000;
+  for (std::uint64_t i = 0; i <= limits::user_evictable_tokens_max; ++i) {
+    ASSERT_EQ(change(evictable_of("ada", first - i, 1 + static_cast<std::int64_t>(i))), outcome::applied);
+    if (i == 5) restart();
+  }
+  EXPECT_FALSE(d.m.access().token(caller_id{first}));
+  for (const auto kept : {first - 1, std::uint64_t{1}, std::uint64_t{2}})
+    EXPECT_TRUE(d.m.access().token(caller_id{kept})) << kept;
+  EXPECT_EQ(change(token_of("ada", 3)), outcome::applied) << "they take no room from the others";
+
+  EXPECT_EQ(change(evictable_of("ada", 4, 200'000)), outcome::applied);
+  EXPECT_EQ(d.m.access().list({}, member_caller).tokens.size(), 3u) << "expired ones go at the next login";
+}
+
+TEST(evictable_token, needs_a_login_and_its_feature_level) {
+  auto token = evictable_of("ada", 1, 0);
+  EXPECT_EQ(level_needed(encode_command({{}, {}, access_change{token}}).view()), levels::evictable_tokens);
+  token.password.reset();
+  EXPECT_FALSE(validate(access_change{token}));
+}
+
+TEST_F(state_access, a_certified_caller_has_the_rights_of_its_user_and_ends_with_it) {
+  user_with({"shop", {"shop/"}, {"shop/"}});
+  turn_on();
+  EXPECT_FALSE(d.m.access().certified_caller("nobody"));
+  const auto shop = d.m.access().certified_caller("shop").value();
+  restart();
+  EXPECT_EQ(d.m.access().name_of(shop), "shop/certificate");
+  EXPECT_EQ(as(shop, putting("shop/1", "v").body), outcome::applied);
+  EXPECT_EQ(as(shop, putting("other", "v").body), outcome::denied);
+  change(remove_user{"shop"});
+  change(put_user{"shop", names{"shop"}});
+  EXPECT_EQ(as(shop, putting("shop/1", "v").body), outcome::denied);
+  EXPECT_EQ(as(d.m.access().certified_caller("shop").value(), putting("shop/1", "v").body), outcome::applied);
+}
+
 TEST(command_author, cannot_come_from_a_client_or_stand_twice) {
   const auto plain = encode_command(putting("k", "v"));
   const auto stamped = with_author(plain.view(), member_caller);

@@ -81,10 +81,13 @@ struct http_settings {
   friend bool operator==(const http_settings&, const http_settings&) = default;
 };
 
-/// [etcd]: settings of the gRPC ports for etcd's clients.
+/// [etcd]: settings of etcd's protocol, and of its gRPC ports.
 struct etcd_settings {
   std::optional<tls_settings> tls; ///< absent: no encryption
   bool certificate_users = false;  ///< the common name of a client's certificate is its user
+  /// These two have etcd's defaults, and hold for its JSON on the HTTP port too.
+  std::uint64_t request_bytes = 1536u << 10; ///< of one message
+  std::uint64_t txn_operations = 128;        ///< in each list of a transaction
 
   friend bool operator==(const etcd_settings&, const etcd_settings&) = default;
 };

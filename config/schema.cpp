@@ -66,6 +66,10 @@ template <auto Member>
 constexpr setting embedding(std::string_view key, std::uint64_t least, std::uint64_t most) {
   return entry<&settings::embedding, Member>("embedding", key, least, most);
 }
+template <auto Member>
+constexpr setting etcd(std::string_view key, std::uint64_t least, std::uint64_t most) {
+  return entry<&settings::etcd_port, Member>("etcd", key, least, most);
+}
 
 constexpr setting by(setting row, std::string_view fallback) {
   row.fallback = fallback;
@@ -143,7 +147,9 @@ constexpr std::array table{
     embedding<&e::concurrent_requests>("concurrent_requests", 1, 256),
     embedding<&e::replace>("replace", 0, 1),
 
-    entry<&settings::etcd_port, &etcd_settings::certificate_users>("etcd", "certificate_users", 0, 1),
+    etcd<&etcd_settings::certificate_users>("certificate_users", 0, 1),
+    etcd<&etcd_settings::request_bytes>("request_bytes", KiB, troupe::limits::command_bytes_max),
+    etcd<&etcd_settings::txn_operations>("txn_operations", 1, troupe::limits::operations_max),
 
     entry<&settings::log, &log_settings::slow_request>("log", "slow_request", 0, hour),
 };

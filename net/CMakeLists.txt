@@ -33,6 +33,19 @@ troupe_library(frontend FOLDERS frontend
 
 troupe_library(http_gateway FOLDERS gateway LINKS troupe::http troupe::frontend)
 
+# troupe::etcd_schema: the messages of etcd's protocol. troupe::etcd: its services, and their JSON form.
+set(generated ${PROJECT_BINARY_DIR}/generated)
+file(MAKE_DIRECTORY ${generated})
+add_custom_command(OUTPUT ${generated}/net/etcd/rpc.pb.cc ${generated}/net/etcd/rpc.pb.h DEPENDS etcd/rpc.proto
+  COMMAND protobuf::protoc --proto_path=${PROJECT_SOURCE_DIR} --cpp_out=${generated} net/etcd/rpc.proto VERBATIM)
+add_custom_target(generated_headers DEPENDS ${generated}/net/etcd/rpc.pb.h)
+add_library(troupe_etcd_schema STATIC ${generated}/net/etcd/rpc.pb.cc)
+add_dependencies(troupe_etcd_schema generated_headers)
+target_include_directories(troupe_etcd_schema SYSTEM PUBLIC ${generated})
+target_link_libraries(troupe_etcd_schema PUBLIC protobuf::libprotobuf)
+add_library(troupe::etcd_schema ALIAS troupe_etcd_schema)
+troupe_library(etcd FOLDERS etcd LINKS troupe::etcd_schema troupe::http_gateway)
+
 troupe_library(http_embedder FOLDERS embedding LINKS troupe::config troupe::search Boost::json CURL::libcurl)
 
 troupe_library(middleman FOLDERS peers LINKS troupe::messages troupe::tls CAF::io)

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from . import files
 
-# Lists every source with its flags. Nothing is built there.
+# Lists every source with its flags. Nothing is compiled there.
 CONFIGURE = ["cmake", "--preset", "debug", "-DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON", "-DTROUPE_CCACHE=OFF", "-B"]
 
 # By default the static analyzer spends minutes on paths through CAF and the standard library.
@@ -55,6 +55,8 @@ def complaints_about(root, paths, run):
         return []
     build = root / "build" / "lint"
     if failure := run(root, CONFIGURE, [build]):
+        return failure
+    if failure := run(root, ["cmake", "--build", build, "--target"], ["generated_headers"]):
         return failure
     targets = targets_of_sources(build / "compile_commands.json")
     units = collections.defaultdict(list)

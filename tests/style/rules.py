@@ -40,7 +40,7 @@ MAY_INCLUDE = {
     "net/json": ("config/units.hpp", "command", "base"),
     # Of the code that serves clients, only the event loop in net/frontend knows actors and their messages.
     "net/transport": ("config/limit_settings.hpp", "base"),
-    **{f"net/{name}": ("config", "command", "base") for name in ("http", "api", "gateway")},
+    **{f"net/{name}": ("config", "command", "base") for name in ("http", "api", "gateway", "etcd")},
 }
 
 # The layers within a folder: a subfolder listed here may include itself and these directories or headers of its folder.
@@ -55,6 +55,8 @@ SUBFOLDER_MAY_INCLUDE = {
                 "net/frontend/watch_sink.hpp"),
     "net/gateway": ("net/api", "net/http", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
                     "net/frontend/recent_metrics.hpp", "net/frontend/request_metrics.hpp"),
+    # etcd's protocol is a translation too, which knows of gRPC only what a call is.
+    "net/etcd": ("net/json", "net/secrets", "net/frontend/frontend.hpp", "net/grpc/call.hpp", "net/gateway/gateway.hpp"),
     "net/embedding": (),
     "net/peers": ("net/tls",),
     "net/secrets": (),

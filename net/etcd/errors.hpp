@@ -1,0 +1,68 @@
+#pragma once
+
+// Clients of etcd recognise errors by their text, so these match it to the letter.
+
+#include "base/result.hpp"
+#include "command/request.hpp"
+#include "net/grpc/call.hpp"
+
+namespace troupe::net::etcd {
+
+struct known_error {
+  rpc_code code;
+  std::string_view text;
+
+  operator rpc_status() const { return {code, std::string{text}}; } // NOLINT(google-explicit-constructor)
+};
+
+namespace errors {
+
+using enum rpc_code;
+inline constexpr known_error empty_key{invalid_argument, "etcdserver: key is not provided"};
+inline constexpr known_error key_not_found{invalid_argument, "etcdserver: key not found"};
+inline constexpr known_error value_provided{invalid_argument, "etcdserver: value is provided"};
+inline constexpr known_error lease_provided{invalid_argument, "etcdserver: lease is provided"};
+inline constexpr known_error duplicate_key{invalid_argument,
+                                           "etcdserver: duplicate key given in txn request"};
+inline constexpr known_error too_many_operations{invalid_argument,
+                                                 "etcdserver: too many operations in txn request"};
+inline constexpr known_error invalid_sort{invalid_argument, "etcdserver: invalid sort option"};
+inline constexpr known_error request_too_large{invalid_argument, "etcdserver: request is too large"};
+inline constexpr known_error compacted{out_of_range,
+                                       "etcdserver: mvcc: required revision has been compacted"};
+inline constexpr known_error future_revision{out_of_range,
+                                             "etcdserver: mvcc: required revision is a future revision"};
+inline constexpr known_error no_space{resource_exhausted, "etcdserver: mvcc: database space exceeded"};
+inline constexpr known_error too_many_requests{resource_exhausted, "etcdserver: too many requests"};
+inline constexpr known_error lease_not_found{not_found, "etcdserver: requested lease not found"};
+inline constexpr known_error lease_exists{failed_precondition, "etcdserver: lease already exists"};
+inline constexpr known_error ttl_too_large{out_of_range, "etcdserver: too large lease TTL"};
+inline constexpr known_error no_leader{unavailable, "etcdserver: no leader"};
+inline constexpr known_error timed_out{unavailable, "etcdserver: request timed out"};
+inline constexpr known_error stopped{unavailable, "etcdserver: server stopped"};
+inline constexpr known_error bad_transferee{failed_precondition, "etcdserver: bad leader transferee"};
+inline constexpr known_error no_user{invalid_argument, "etcdserver: user name is empty"};
+inline constexpr known_error invalid_token{unauthenticated, "etcdserver: invalid auth token"};
+inline constexpr known_error denied{permission_denied, "etcdserver: permission denied"};
+inline constexpr known_error auth_not_enabled{failed_precondition,
+                                              "etcdserver: authentication is not enabled"};
+inline constexpr known_error auth_failed{invalid_argument,
+                                         "etcdserver: authentication failed, invalid user ID or password"};
+inline constexpr known_error session_expired{unknown, "mutex: session is expired"};
+inline constexpr known_error not_elected{unknown, "election: not leader"};
+inline constexpr known_error nobody_elected{unknown, "election: no leader"};
+inline constexpr known_error leader_missing{unknown, "\"leader\" field must be provided"};
+
+} // namespace errors
+
+/// Thrown for a request that cannot be translated; it ends the call. Nothing has been submitted.
+struct bad_request {
+  rpc_status status;
+};
+
+rpc_status status_of(const refusal& why, const credentials& from);
+/// Precondition of these two: the outcome is no success.
+rpc_status status_of(outcome code);
+rpc_status status_of(query_outcome code);
+
+} // namespace troupe::net::etcd

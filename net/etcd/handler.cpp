@@ -1,0 +1,56 @@
+#include "net/etcd/handler.hpp"
+
+#include "net/secrets/secrets.hpp"
+
+namespace troupe::net::etcd {
+
+handler::~handler() {
+  if (open_ != 0) front().cancel(open_);
+}
+
+request handler::request_of(request_body body) const {
+  const auto& metadata = call_.metadata();
+  const auto timeout_ms =
+      std::min(metadata.timeout_ms == 0 ? UINT32_MAX : metadata.timeout_ms, front().timeout_ms());
+  request asked{0, timeout_ms, std::move(body), metadata.from};
+  if (asked.from.token) asked.from.unix_ms = unix_now_ms(); // a stream may outlive its token
+  return asked;
+}
+
+write_request handler::write_of(const command& proposed) const {
+  auto encoded = front().encode(proposed);
+  if (!encoded) throw bad_request{{rpc_code::invalid_argument, encoded.error().detail}};
+  write_request write{*std::move(encoded)};
+  // The protocol has no place for warnings, but the metrics count them.
+  if (const auto* txn = std::get_if<transaction>(&proposed.body); txn && context_.options.review)
+    write.warnings = context_.options.review(*txn, {.utf8_checked = true});
+  return write;
+}
+
+std::optional<rpc_status> handler::failure_of(const answer_body& body) const {
+  if (const auto* why = std::get_if<refusal>(&body)) return status_of(*why, call_.metadata().from);
+  if (const auto* read = std::get_if<query_result>(&body); read && read->code != query_outcome::ok)
+    return status_of(read->code);
+  if (const auto* applied = std::get_if<command_result>(&body); applied && applied->code != outcome::applied)
+    return status_of(applied->code);
+  return std::nullopt;
+}
+
+// No term: a node could only give a stale one here, and Patroni distrusts a node whose term is behind.
+void handler::fill_header(pb::ResponseHeader& header, revision_t revision) const {
+  header.set_cluster_id(front().cluster().high);
+  header.set_member_id(context_.member_id);
+  header.set_revision(to_etcd(revision));
+}
+
+void handler::send(const google::protobuf::Message& response, shared_bytes rest) {
+  call_.send(response.SerializeAsString(), std::move(rest));
+}
+
+void handler::parse(std::string_view bytes, google::protobuf::Message& into) const {
+  if (bytes.size() > context_.options.request_bytes_max) throw bad_request{errors::request_too_large};
+  if (!into.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+    throw bad_request{{rpc_code::invalid_argument, "the message is no valid " + into.GetTypeName()}};
+}
+
+} // namespace troupe::net::etcd

@@ -1,0 +1,141 @@
+#include "net/etcd/json_call.hpp"
+
+#include "net/etcd/json_messages.hpp"
+#include "net/json/text.hpp"
+
+#include <array>
+
+namespace troupe::net::etcd {
+
+namespace {
+
+/// How soon a call that waits, as for a lock, notices that its client has gone.
+constexpr std::chrono::milliseconds client_poll{500};
+
+struct http_status {
+  unsigned code;
+  std::string_view text;
+};
+
+http_status http_status_of(rpc_code code) {
+  switch (code) {
+  case rpc_code::ok: return {200, "OK"};
+  case rpc_code::invalid_argument:
+  case rpc_code::out_of_range: return {400, "Bad Request"};
+  case rpc_code::unauthenticated: return {401, "Unauthorized"};
+  case rpc_code::permission_denied: return {403, "Forbidden"};
+  case rpc_code::not_found: return {404, "Not Found"};
+  case rpc_code::cancelled: return {408, "Request Timeout"};
+  case rpc_code::failed_precondition: return {412, "Precondition Failed"};
+  case rpc_code::resource_exhausted: return {429, "Too Many Requests"};
+  case rpc_code::unimplemented: return {501, "Not Implemented"};
+  case rpc_code::unavailable: return {503, "Service Unavailable"};
+  default: return {500, "Internal Server Error"};
+  }
+}
+
+std::string stream_error_line(const rpc_status& status) {
+  const auto http = http_status_of(status.code);
+  std::string line;
+  append_field(line, R"({"error":{"grpc_code":)", static_cast<std::uint64_t>(status.code));
+  append_field(line, R"(,"http_code":)", std::uint64_t{http.code});
+  line += R"(,"message":)";
+  append_json_text(line, status.message);
+  line += R"(,"http_status":)";
+  append_json_string(line, http.text);
+  return line + "}}\n";
+}
+
+} // namespace
+
+http_response json_response(unsigned status, std::string body) {
+  return {status, "application/json", {}, std::move(body)};
+}
+
+http_response error_response(const rpc_status& status) {
+  std::string text;
+  append_json_text(text, status.message);
+  auto body = R"({"error":)" + text + R"(,"message":)" + text;
+  append_field(body, R"(,"code":)", static_cast<std::uint64_t>(status.code));
+  return json_response(http_status_of(status.code).code, body + "}");
+}
+
+void json_call::start(std::unique_ptr<rpc_handler> handler, std::vector<std::string> requests) {
+  handler_ = std::move(handler);
+  requests_ = std::move(requests);
+  if (row_.method.may_wait) watch_client();
+  feed();
+}
+
+void json_call::feed() {
+  while (!paused_ && !status_ && output_ != output::over && fed_ <= requests_.size()) {
+    const auto next = fed_++;
+    if (next < requests_.size())
+      handler_->on_message(std::exchange(requests_[next], {}));
+    else if (row_.method.client_streams)
+      handler_->on_half_close();
+  }
+}
+
+void json_call::pause_reading(bool paused) {
+  if (std::exchange(paused_, paused) && !paused) feed_timer_ = front_.after({}, [this] { feed(); });
+}
+
+void json_call::send(std::string&& start, shared_bytes rest) {
+  if (status_ || output_ == output::over) return;
+  if (rest) start += *rest;
+  auto json = json_of_message(start, *row_.response);
+  if (row_.method.server_streams) json = R"({"result":)" + json + "}\n";
+  lines_.push_back(front_.budget()->share(std::move(json)));
+  if (row_.method.server_streams) write_next();
+}
+
+void json_call::finish(rpc_status status) {
+  if (status_ || output_ == output::over) return;
+  status_ = std::move(status);
+  if (output_ != output::not_begun) return write_next();
+  const bool ok = status_->code == rpc_code::ok;
+  auto response = ok ? json_response(200, lines_.empty() ? "" : *lines_.front()) : error_response(*status_);
+  if (!ok && row_.method.server_streams) response.body = stream_error_line(*status_);
+  gateway_.respond(exchange_, std::move(response));
+  close();
+}
+
+void json_call::write_next() {
+  if (output_ == output::writing) return;
+  if (lines_.empty()) {
+    if (!status_) return;
+    gateway_.server().end_stream(exchange_.token,
+                                 status_->code == rpc_code::ok ? std::string{} : stream_error_line(*status_));
+    return close();
+  }
+  http_body line{std::move(lines_.front())};
+  lines_.pop_front();
+  if (std::exchange(output_, output::writing) == output::idle)
+    return gateway_.server().stream(exchange_.token, std::move(line));
+  auto head = json_response(200, {});
+  head.body = std::move(line);
+  if (!gateway_.begin_stream(exchange_, std::move(head), *this, 0)) close();
+}
+
+void json_call::on_stream_taken(std::uint64_t) {
+  output_ = output::idle;
+  const bool was_congested = congested();
+  write_next();
+  if (was_congested && !congested() && !status_) handler_->on_writable();
+}
+
+/// Once a stream has begun, the server watches the connection.
+void json_call::watch_client() {
+  client_timer_ = front_.after(client_poll, [this] {
+    if (output_ != output::not_begun) return;
+    if (!gateway_.server().client_has_closed(exchange_.token)) return watch_client();
+    finish({rpc_code::cancelled, "the client has closed its side of the connection"});
+  });
+}
+
+void json_call::close() {
+  if (std::exchange(output_, output::over) != output::over) over_();
+}
+
+} // namespace troupe::net::etcd

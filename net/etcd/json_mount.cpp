@@ -1,0 +1,113 @@
+#include "net/etcd/json_mount.hpp"
+
+#include "net/etcd/json_call.hpp"
+#include "net/etcd/json_messages.hpp"
+#include "net/json/media_types.hpp"
+#include "net/secrets/secrets.hpp"
+
+#include <absl/strings/match.h>
+
+namespace troupe::net {
+
+namespace {
+
+std::string_view path_of(const http_request& request) {
+  return std::string_view{request.target}.substr(0, request.target.find('?'));
+}
+
+/// What follows /v3/, or the /v3beta/ of older clients.
+std::optional<std::string_view> method_path_of(std::string_view path) {
+  for (const std::string_view prefix : {"/v3/", "/v3beta/"}) {
+    if (!path.starts_with(prefix)) continue;
+    path.remove_prefix(prefix.size());
+    return path.starts_with("kv/lease/") ? path.substr(3) : path;
+  }
+  return std::nullopt;
+}
+
+/// etcd's clients send the token alone. Other credentials may be meant for a proxy.
+credentials credentials_in(std::string_view authorization) {
+  if (absl::StartsWithIgnoreCase({authorization.data(), authorization.size()}, "Bearer "))
+    authorization = trim(authorization.substr(7));
+  if (authorization.empty() || authorization.find(' ') != std::string_view::npos) return {};
+  auto from = credentials_of(authorization);
+  from.maybe_for_proxy = !looks_like_token(authorization);
+  return from;
+}
+
+http_response plain_error(unsigned status, std::string_view text, std::string headers = {}) {
+  return {status, "text/plain; charset=utf-8", std::move(headers), http_body::of_static(text)};
+}
+
+http_response version_response() {
+  return etcd::json_response(200, R"({"etcdserver":")" + std::string{etcd::server_version} +
+                                      R"(","etcdcluster":")" + std::string{etcd::cluster_version} + "\"}");
+}
+
+} // namespace
+
+etcd_json_mount::etcd_json_mount(frontend& front, http_gateway& gateway,
+                                 std::shared_ptr<etcd_service> service)
+    : front_(front), gateway_(gateway), service_(std::move(service)) {}
+
+etcd_json_mount::~etcd_json_mount() = default;
+
+std::optional<route_family> etcd_json_mount::serves(const http_request& request) const {
+  if (request.target.starts_with("/v1/")) return std::nullopt;
+  const auto path = path_of(request);
+  if (is_safe(request.method) && path == "/health") return route_family::health;
+  if ((is_safe(request.method) && path == "/version") || method_path_of(path)) return route_family::etcd;
+  return std::nullopt;
+}
+
+void etcd_json_mount::on_request(http_request&& request, const http_exchange& exchange) {
+  if (exchange.family == route_family::health) return show_health(exchange);
+  const auto path = method_path_of(path_of(request));
+  if (!path) return gateway_.respond(exchange, version_response());
+  const auto& rows = etcd::all_methods();
+  const auto row = std::ranges::find(rows, *path, &etcd::method_row::json_path);
+  if (row == rows.end()) {
+    const auto known = etcd::unimplemented(*path);
+    return gateway_.respond(exchange, known ? etcd::error_response(*known) : plain_error(404, "Not Found\n"));
+  }
+  if (request.method != http_method::post)
+    return gateway_.respond(exchange, plain_error(405, "Method Not Allowed\n", "Allow: POST\r\n"));
+  call(static_cast<std::size_t>(row - rows.begin()), request, exchange);
+}
+
+void etcd_json_mount::show_health(const http_exchange& exchange) {
+  const credentials probe{.caller = member_caller, .readiness_probe = true};
+  front_.submit({0, front_.timeout_ms(), etcd::revision_query(consistency::linearizable), probe}, {},
+                [this, exchange](const answer_body& body) {
+                  gateway_.respond(exchange, std::holds_alternative<refusal>(body)
+                                                 ? etcd::json_response(503, R"({"health":"false"})")
+                                                 : etcd::json_response(200, R"({"health":"true"})"));
+                });
+}
+
+void etcd_json_mount::call(std::size_t method, const http_request& request, const http_exchange& exchange) {
+  const auto refuse = [&](const rpc_status& why) { gateway_.respond(exchange, etcd::error_response(why)); };
+  const auto& row = etcd::all_methods()[method];
+  const auto bytes_max = service_->message_bytes_max();
+  // Room for base64 and the names of fields.
+  if (request.body.size() > 2 * bytes_max)
+    return refuse(message_too_large(request.body.size(), 2 * bytes_max));
+  auto messages = etcd::read_json_messages(request.body, *row.request);
+  if (!messages) return refuse({rpc_code::invalid_argument, messages.error().detail});
+  if (!row.method.client_streams && messages->size() > 1)
+    return refuse({rpc_code::invalid_argument, "this method takes one request"});
+  if (!row.method.client_streams) messages->resize(1); // an empty body is {}
+  for (const auto& message : *messages)
+    if (message.size() > bytes_max) return refuse(message_too_large(message.size(), bytes_max));
+
+  const auto id = ++last_call_;
+  const rpc_metadata metadata{.from = credentials_in(request.authorization.value_or("")),
+                              .as_json = true,
+                              .received = exchange.since};
+  auto& opened = calls_[id] =
+      std::make_unique<etcd::json_call>(front_, gateway_, exchange, row, metadata,
+                                        [this, id] { front_.post([this, id] { calls_.erase(id); }); });
+  opened->start(service_->open(method, *opened), *std::move(messages));
+}
+
+} // namespace troupe::net

@@ -1,0 +1,36 @@
+#pragma once
+
+// etcd's JSON gateway on the HTTP port: /v3/, /version and /health. For the thread of the event loop.
+
+#include "net/etcd/service.hpp"
+#include "net/gateway/gateway.hpp"
+
+#include <map>
+#include <memory>
+
+namespace troupe::net {
+
+namespace etcd {
+class json_call;
+}
+
+class etcd_json_mount final : public http_mount {
+public:
+  etcd_json_mount(frontend& front, http_gateway& gateway, std::shared_ptr<etcd_service> service);
+  ~etcd_json_mount() override;
+
+  std::optional<route_family> serves(const http_request& request) const override;
+  void on_request(http_request&& request, const http_exchange& exchange) override;
+
+private:
+  void show_health(const http_exchange& exchange);
+  void call(std::size_t method, const http_request& request, const http_exchange& exchange);
+
+  frontend& front_;
+  http_gateway& gateway_;
+  std::shared_ptr<etcd_service> service_;
+  std::map<std::uint64_t, std::unique_ptr<etcd::json_call>> calls_;
+  std::uint64_t last_call_ = 0;
+};
+
+} // namespace troupe::net

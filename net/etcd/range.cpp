@@ -1,0 +1,130 @@
+// KV/Range. A node reads a range in pages, so that writes go on; they are joined here, at one revision.
+
+#include "net/etcd/methods.hpp"
+#include "net/etcd/operations.hpp"
+
+namespace troupe::net::etcd {
+
+namespace {
+
+class range_handler final : public unary_handler<pb::RangeRequest> {
+public:
+  using unary_handler::unary_handler;
+  ~range_handler() override { take_items(); }
+
+private:
+  void run() override {
+    range_ = range_of(request_, context());
+    if (request_.revision() > 0 && request_.revision() < context().compacted_by_client)
+      throw bad_request{errors::compacted};
+    const auto mode = request_.serializable() ? consistency::stale : consistency::linearizable;
+    if (request_.range_end().empty())
+      read_key(mode);
+    else if (range_.sort != sort_target::key)
+      read_sorted();
+    else
+      read_page(mode, true);
+  }
+
+  void read_key(consistency mode) {
+    ask<query_result>(read_request{get_query{request_.key(), range_.at}, mode, false}, [this](auto& read) {
+      get_result got;
+      if (!read.items.empty()) got.found = std::move(read.items.front());
+      fill(response_, request_, std::move(got));
+      finish(read.revision);
+    });
+  }
+
+  /// Pages in this order cannot be continued, but a transaction returns all or refuses.
+  void read_sorted() {
+    apply(transaction{{}, {range_}, {}}, [this](command_result& read) {
+      if (read.truncated) throw bad_request{errors::too_many_requests};
+      fill(response_, request_, read.results.front());
+      respond(response_, read.revision);
+    });
+  }
+
+  void read_page(consistency mode, bool first) {
+    range_query page{range_.start, range_.end,       range_.limit.value_or(UINT32_MAX),
+                     UINT32_MAX,   range_.keys_only, range_.reverse,
+                     range_.at};
+    page.filter = range_.filter;
+    // Counting an older revision takes time, and a read of all keys counts them anyway.
+    const bool reads_all = !range_.limit && !page.scans();
+    if (request_.count_only()) {
+      page.limit = 1;
+      page.count = count_mode::only;
+    } else if (first && !reads_all) {
+      page.count = count_mode::with_items;
+    }
+    ask<query_result>(read_request{std::move(page), mode, false}, [this, reads_all](query_result& read) {
+      if (read.count) response_.set_count(static_cast<std::int64_t>(*read.count));
+      if (reads_all) response_.set_count(response_.count() + std::ssize(read.items));
+      on_page(read);
+    });
+  }
+
+  void on_page(const query_result& read) {
+    add_items(read.items);
+    if (range_.limit) *range_.limit -= static_cast<std::uint32_t>(read.items.size());
+    if (!read.more || range_.limit == 0U) {
+      response_.set_more(read.more);
+      return finish(read.revision);
+    }
+    range_.at = read.revision;
+    if (range_.reverse)
+      range_.end = read.items.back().key;
+    else
+      range_.start = read.items.back().key + '\0';
+    read_page(consistency::stale, false); // this node has the revision
+  }
+
+  /// Encoded messages of one type merge when they are joined.
+  void add_items(const std::vector<key_value>& items) {
+    auto& memory = front().budget()->memory;
+    const auto before = items_.size();
+    pb::RangeResponse part;
+    auto& encoded = *part.add_kvs();
+    for (const auto& item : items) {
+      encoded.Clear();
+      fill(encoded, item);
+      part.AppendToString(&items_);
+    }
+    memory.used += items_.size() - before;
+    // Leaves room for the next page, and stays below the 2 GiB of a protobuf message.
+    const auto bytes_max = std::min<std::size_t>(memory.max / 4 * 3, std::size_t{1} << 30);
+    if (items_.size() > bytes_max)
+      throw bad_request{{rpc_code::resource_exhausted,
+                         "the range has more than " + std::to_string(bytes_max) +
+                             " bytes; read it with a limit, or raise [limits] requests_in_flight_bytes"}};
+  }
+
+  std::string take_items() {
+    front().budget()->memory.used -= items_.size();
+    return std::exchange(items_, {});
+  }
+
+  /// The header has the newest revision, whichever was asked for.
+  void finish(revision_t read) {
+    if (request_.revision() <= 0) return send_all(read);
+    auto newest = count_query(request_.key(), end_of_range(request_.key(), request_.range_end()));
+    ask<query_result>(read_request{std::move(newest), consistency::stale},
+                      [this](const query_result& now) { send_all(now.revision); });
+  }
+
+  void send_all(revision_t revision) {
+    respond(response_, revision, items_.empty() ? nullptr : front().budget()->share(take_items()));
+  }
+
+  range_operation range_; ///< what is left to read
+  pb::RangeResponse response_;
+  std::string items_; ///< of the pages so far, encoded, and counted in the node's memory
+};
+
+} // namespace
+
+method_row range_method() {
+  return row<range_handler, pb::RangeResponse>({"/etcdserverpb.KV/Range"}, "kv/range");
+}
+
+} // namespace troupe::net::etcd

@@ -1,0 +1,49 @@
+#pragma once
+
+// etcd's v3 protocol as a translation onto the front end (docs/etcd.md). net/grpc carries it as gRPC, and
+// net/etcd/json_mount.hpp as JSON. For the thread of the event loop.
+
+#include "base/ids.hpp"
+#include "command/write_warnings.hpp"
+#include "net/grpc/call.hpp"
+
+#include <map>
+#include <string>
+
+namespace troupe::net {
+
+class frontend;
+
+struct etcd_service_options {
+  node_id self;
+  /// Of the members that have a gRPC port: "http://HOST:PORT" or "https://HOST:PORT".
+  std::map<node_id, std::string> grpc_urls = {};
+  bool https = false; ///< the HTTP ports have TLS
+  std::size_t request_bytes_max = std::size_t{1536} * 1024;
+  std::size_t txn_operations_max = 128; ///< in each list of a transaction
+  write_reviewer review = {};
+};
+
+/// What the calls of one node share.
+struct etcd_context {
+  frontend& front;
+  etcd_service_options options;
+  std::uint64_t member_id = 0;
+  /// The newest revision, in etcd's numbers, to which a client of this node has compacted.
+  std::int64_t compacted_by_client = 0;
+};
+
+class etcd_service final : public rpc_service {
+public:
+  etcd_service(frontend& front, etcd_service_options options);
+
+  std::span<const rpc_method> methods() const override;
+  std::unique_ptr<rpc_handler> open(std::size_t method, rpc_call& call) override;
+  rpc_status unknown_method(std::string_view path) const override;
+  std::size_t message_bytes_max() const override;
+
+private:
+  etcd_context context_;
+};
+
+} // namespace troupe::net

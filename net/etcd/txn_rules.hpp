@@ -1,0 +1,10 @@
+#pragma once
+
+#include "net/etcd/values.hpp"
+
+namespace troupe::net::etcd {
+
+/// Whether a branch puts a key twice, or puts and deletes it. troupe allows that; etcd does not.
+bool writes_key_twice(const pb::TxnRequest& txn);
+
+} // namespace troupe::net::etcd

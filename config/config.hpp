@@ -71,12 +71,15 @@ struct tls_settings {
 /// [http]: settings of the gateways of all nodes.
 struct http_settings {
   static constexpr std::size_t hosts_max = 64;
+  static constexpr std::size_t origins_max = 256;
 
   /// Host names that requests may use beside IP addresses, names without a dot and the members' own
   /// addresses: "db.example.com", or "db.example.com:8443" with a port other than that of http or https.
   /// Hosts are as normalise_host returns them.
   std::vector<std::string> hosts;
   std::optional<tls_settings> tls; ///< absent: plain HTTP
+  /// Origins whose pages may call the nodes, as parse_origin returns them. "*": all, with access control on.
+  std::vector<std::string> cors_origins = {};
 
   friend bool operator==(const http_settings&, const http_settings&) = default;
 };

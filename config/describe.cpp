@@ -134,6 +134,7 @@ std::string describe(const node_config& config) {
   out += scalars_of(config);
   out += embedding_of(config);
   out += "\n[http]\nhosts = " + toml_list(config.gateway.hosts);
+  out += "cors_origins = " + toml_list(config.gateway.cors_origins);
   if (config.gateway.tls) out += tls_table("http.tls", *config.gateway.tls, "client_ca");
   if (config.etcd_port.tls) out += tls_table("etcd.tls", *config.etcd_port.tls, "client_ca");
   if (config.client_tls) out += tls_table("client_tls", *config.client_tls, "ca");

@@ -2,6 +2,7 @@
 
 #include "config/draft.hpp"
 #include "config/error_text.hpp"
+#include "config/origin.hpp"
 #include "config/read_file.hpp"
 #include "config/schema.hpp"
 #include "config/toml.hpp"
@@ -145,6 +146,9 @@ private:
         if (const auto* inner = table_of(value, name)) read_tls(name, *inner, draft_.shared.gateway.tls);
       } else if (name == "etcd.tls") {
         if (const auto* inner = table_of(value, name)) read_tls(name, *inner, draft_.shared.etcd_port.tls);
+      } else if (name == "http.cors_origins") {
+        read_texts(value, where, {name, http_settings::origins_max, "https://shop.example.com"}, parse_origin,
+                   draft_.shared.gateway.cors_origins);
       } else if (section == "http") {
         read_texts(value, where, {name, http_settings::hosts_max, "db.example.com"}, parse_http_host,
                    draft_.shared.gateway.hosts);

@@ -86,7 +86,7 @@ raft_options options_of_raft(node_parts& p) {
   o.resident_bytes = read_resident_bytes;
   o.report = [metrics = p.metrics, gateway = p.gateway](const raft_report& now) {
     metrics->show(now);
-    gateway->set_members(now.status.members);
+    gateway->set_members(now.status.members, now.facts.access.on_since() != index_t{});
   };
   return o;
 }

@@ -78,6 +78,7 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
   o.limits.body_timeout = l.body_timeout;
   for (auto& host : config.gateway.hosts)
     o.hosts.add(host);
+  o.hosts.cors.origins = config.gateway.cors_origins;
   for (auto& member : config.members)
     o.hosts.add_member(member.http.to_string(), member.peer.to_string());
   o.api.bounds = bounds_of(config);

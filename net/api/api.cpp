@@ -47,11 +47,15 @@ parsed<void> check_sender(const http_request& request, route_family family) {
   }
   // A page cannot read the answer to a request that it sends to another site, so reads are harmless.
   if (is_safe(request.method)) return {};
+  const std::string remedy =
+      "; to allow the page, add its origin to cors_origins in [http] of the cluster file "
+      "(* counts only with access control on)";
   if (request.sender == http_sender::foreign_site)
-    return problem(problems::foreign_page, "a browser sent this for a page of another site (Sec-Fetch-Site)");
+    return problem(problems::foreign_page,
+                   "a browser sent this for a page of another site (Sec-Fetch-Site)" + remedy);
   return problem(problems::foreign_page, "a browser sent this for a page of " + request.foreign.value_or("") +
-                                             ", which is not this host; if a proxy has that name, add it to "
-                                             "hosts in [http] of the cluster file");
+                                             ", which is not this host" + remedy +
+                                             "; if a proxy has that name, add it to hosts in [http]");
 }
 
 /// Revisions and lease ids mean nothing in another cluster, such as one that was created at the same address.

@@ -75,8 +75,9 @@ void http_gateway::close() {
   sample_timer_.reset();
 }
 
-void http_gateway::set_members(const std::vector<member_status>& members) {
+void http_gateway::set_members(const std::vector<member_status>& members, bool access_control) {
   auto now = options_.hosts;
+  now.cors.access_control = access_control;
   for (auto& member : members)
     now.add_member(member.http_address, member.peer_address);
   if (now == announced_hosts_) return;

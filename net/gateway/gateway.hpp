@@ -50,9 +50,9 @@ public:
 
   /// Any thread, after event_loop::serve().
   std::uint16_t port() const { return options_.port; }
-  /// Accepts the members' addresses as names of this node, besides those of the configuration. Cheap when
-  /// nothing has changed. Any thread, but one at a time.
-  void set_members(const std::vector<member_status>& members);
+  /// Accepts the members' addresses as names of this node, besides those of the configuration.
+  /// `access_control`: for cors_policy. Cheap when nothing has changed. Any thread, but one at a time.
+  void set_members(const std::vector<member_status>& members, bool access_control = false);
   /// Before the loop runs.
   void mount(std::shared_ptr<http_mount> routes) { mounts_.push_back(std::move(routes)); }
 

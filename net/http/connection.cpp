@@ -167,6 +167,8 @@ void http_connection::dispatch() {
   next.head = parser_->request().method == http_method::head;
   next.http10 = parser_->http10();
   next.resumed_event = resumed_event();
+  if (const auto origin = parser_->cors_origin(); !origin.empty()) next.cors_origin = origin;
+  const bool preflight = parser_->is_preflight();
   if (!parser_->keep_alive()) read_ended_ = true;
   auto request = std::move(parser_->request());
   const request_token token{id(), front_sequence_ + pipeline_.size(), parser_->release_charge()};
@@ -174,15 +176,19 @@ void http_connection::dispatch() {
   read_deadline_ = clock::now() + shared_.limits.idle_timeout;
   // Release the memory of a large body, because the connection may stay idle.
   if (input_.size() == 0 && input_.capacity() > 2 * read_bytes) input_.shrink_to_fit();
-  const bool overloaded = counters.in_flight >= shared_.budget->in_flight_max;
+  // A browser would hide the refusal of a preflight from the page.
+  const bool overloaded = !preflight && counters.in_flight >= shared_.budget->in_flight_max;
+  if (preflight) respond(next, preflight_response());
   if (overloaded) {
     ++counters.overloaded;
     respond(next, unavailable(problems::overloaded,
                               "too many requests are open on this node; nothing was applied", 1'000));
-    shared_.budget->memory.used -= token.charge;
   }
   pipeline_.push_back(std::move(next));
-  if (overloaded) return;
+  if (overloaded || preflight) {
+    shared_.budget->memory.used -= token.charge;
+    return;
+  }
   ++counters.in_flight;
   order_.started(!is_safe(request.method));
   shared_.handler.on_request(std::move(request), token);
@@ -209,6 +215,7 @@ void http_connection::refuse(http_response&& response) {
   ++shared_.counters.bad;
   slot last;
   last.resumed_event = resumed_event();
+  if (parser_) last.cors_origin = parser_->cors_origin();
   respond(last, std::move(response));
   parser_.reset();
   read_ended_ = true;
@@ -302,11 +309,12 @@ void http_connection::gather_response(slot& next) {
     append_body(std::move(response.body));
 }
 
-void http_connection::append_head_of(const slot& next, body_framing framing) {
+void http_connection::append_head_of(slot& next, body_framing framing) {
   const bool last = read_ended_ && pipeline_.size() == 1;
   const auto header = last || framing == body_framing::connection ? connection_header::close
                       : next.http10                               ? connection_header::keep_alive
                                                                   : connection_header::none;
+  shared_.hosts.cors.append_headers(next.response.headers, next.cors_origin);
   append_head(text_, next.response, header, shared_.date_header, framing, shared_.handler.common_headers());
 }
 

@@ -71,6 +71,7 @@ private:
     std::uint64_t stream_id = 0;
     http_stream_handler* writer = nullptr;      ///< of a stream
     std::optional<std::uint64_t> resumed_event; ///< http_handler::resumed_event
+    std::string cors_origin;                    ///< request_parser::cors_origin
     http_response response;                     ///< of a stream: the body is the next part
   };
   /// Part of the current write: a range of text_, then a body that is too large to copy.
@@ -112,7 +113,7 @@ private:
   void gather();
   void gather_response(slot& next);
   void gather_part(slot& next);
-  void append_head_of(const slot& next, body_framing framing);
+  void append_head_of(slot& next, body_framing framing);
   void append_body(http_body&& body);
   void write_gathered();
   void on_written(error_code ec);

@@ -10,6 +10,8 @@
 //
 // Pure functions of a list and of headers. Only add() and add_member() allocate.
 
+#include "net/http/cors.hpp"
+
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,6 +36,8 @@ public:
   bool trusts(std::string_view origin, std::string_view host) const;
 
   friend bool operator==(const http_hosts&, const http_hosts&) = default;
+
+  cors_policy cors; ///< the pages of other origins that may call all the same
 
 private:
   struct entry {

@@ -40,7 +40,7 @@ constexpr bool is_safe(http_method method) {
 
 /// Which page sent a request, according to the headers of the browser (net/http/hosts.hpp).
 enum class http_sender : std::uint8_t {
-  own,            ///< a page of this node, or no browser
+  own,            ///< a page of this node or of an allowed origin, or no browser
   foreign_host,   ///< unknown: Host is not a name of this node
   foreign_origin, ///< a page of another site, by Origin
   foreign_site    ///< a page of another site, by Sec-Fetch-Site

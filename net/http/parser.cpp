@@ -44,6 +44,8 @@ void request_parser::set_sender() {
   if (!host_.served()) {
     request_.sender = http_sender::foreign_host;
     request_.foreign.emplace(host_.text());
+  } else if (cors_allowed_) {
+    request_.sender = http_sender::own;
   } else if (origin_ && !host_.hosts().trusts(*origin_, host_.text())) {
     request_.sender = http_sender::foreign_origin;
     request_.foreign.emplace(*std::move(origin_));
@@ -52,8 +54,10 @@ void request_parser::set_sender() {
   }
 }
 
-void request_parser::on_request_impl(verb, string_view name, string_view target, int version, error_code&) {
+void request_parser::on_request_impl(verb method, string_view name, string_view target, int version,
+                                     error_code&) {
   version_ = version;
+  options_ = method == verb::options;
   request_.method = method_named({name.data(), name.size()});
   request_.target = std::string{target.data(), target.size()};
   if (target.starts_with('/')) return;
@@ -79,7 +83,10 @@ void request_parser::on_field_impl(field field_id, string_view name, string_view
     ++host_headers_;
     if (!host_set_) set_host(value); // a host in the target takes precedence
     return;
-  case field::origin: return once(origin_, value);
+  case field::origin:
+    cors_allowed_ = !origin_ && host_.hosts().cors.allows({value.data(), value.size()});
+    return once(origin_, value);
+  case field::access_control_request_method: names_method_ = true; return;
   case field::sec_fetch_site:
     foreign_site_ = foreign_site_ || !is_own_site({value.data(), value.size()});
     return;

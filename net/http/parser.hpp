@@ -26,6 +26,12 @@ public:
   bool expects_continue() const { return expects_continue_; }
   /// Content-Length, also if it is over the limit; 0: none.
   std::uint64_t declared_length() const { return declared_length_; }
+  /// The Origin, as far as the header has been read, if cors_policy allows it. Otherwise empty.
+  std::string_view cors_origin() const {
+    return cors_allowed_ && origin_ ? std::string_view{*origin_} : std::string_view{};
+  }
+  /// Whether the request is the preflight of an allowed origin.
+  bool is_preflight() const { return cors_allowed_ && options_ && names_method_; }
   const problem_kind* refusal() const { return refusal_; }
   std::string_view refusal_detail() const { return refusal_detail_; }
   /// The bytes of the body in `budget`, which the caller must subtract from now on.
@@ -62,6 +68,9 @@ private:
   std::size_t host_headers_ = 0;
   bool host_set_ = false;
   std::optional<std::string> origin_;
+  bool cors_allowed_ = false;
+  bool options_ = false;      ///< the method
+  bool names_method_ = false; ///< Access-Control-Request-Method
   bool foreign_site_ = false;
   int version_ = 11;
   bool header_done_ = false;

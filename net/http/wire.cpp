@@ -46,10 +46,10 @@ void append_head(std::string& out, const http_response& response, connection_hea
     append_field(out, "Retry-After: ", std::uint64_t{response.retry_after_s});
     out += "\r\n";
   }
-  // A 304 has no body. Its Content-Length would have to be that of the 200 response (RFC 9110 §8.6).
+  // A 204 has no Content-Length, and that of a 304 would have to be that of the 200 response (RFC 9110 §8.6).
   if (framing == body_framing::chunks) {
     out += "Transfer-Encoding: chunked\r\n";
-  } else if (framing == body_framing::length && response.status != 304) {
+  } else if (framing == body_framing::length && response.status != 304 && response.status != 204) {
     out += "Content-Length: ";
     append_number(out, std::uint64_t{response.body.size()});
     out += "\r\n";

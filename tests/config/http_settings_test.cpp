@@ -45,5 +45,21 @@ TEST(http_settings, mistakes_are_named) {
               HasSubstr("http.hosts: has more than 64 hosts"));
 }
 
+TEST(http_settings, origins_are_spelled_as_browsers_send_them) {
+  const auto parsed = parse_cluster(R"([http]
+cors_origins = ["HTTPS://Shop.Example.com:443/", "http://localhost:5173", "http://127.0.0.1:80",
+                "https://a.example:80", "http://[0::1]:3000", "capacitor://localhost", "*"])",
+                                    "c.toml");
+  ASSERT_TRUE(parsed);
+  EXPECT_EQ(
+      parsed->gateway.cors_origins,
+      (std::vector<std::string>{"https://shop.example.com", "http://localhost:5173", "http://127.0.0.1",
+                                "https://a.example:80", "http://[::1]:3000", "capacitor://localhost", "*"}));
+  for (const std::string origin : {"shop.example.com", "localhost:5173", "https://*.example.com", "null", "",
+                                   "https://a.example/shop", "https://me@a.example", "http://", "http://a:"})
+    EXPECT_THAT(problems_of("[http]\ncors_origins = [\"" + origin + "\"]\n"),
+                HasSubstr("http.cors_origins: \"" + origin + "\" is not an origin"));
+}
+
 } // namespace
 } // namespace troupe::config::http_settings_tests

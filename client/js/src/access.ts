@@ -1,0 +1,172 @@
+// Users, roles and tokens.
+
+import { type CallOptions, checkNames, type Duration, durationText, listOf } from "./options.js";
+import { type Request, segment, withJson } from "./protocol.js";
+import type { Transport } from "./transport.js";
+import { boundInJson, bytesFromJson, type Key, type WireBytes } from "./values.js";
+
+export type Permission = "monitor" | "members" | "snapshots" | "users" | "collections";
+
+export interface Role {
+  name: string;
+  /** Prefixes of keys. "" is that of all. */
+  read: Key[];
+  write: Key[];
+  cluster: Permission[];
+}
+
+export interface User {
+  name: string;
+  roles: string[];
+  hasPassword: boolean;
+}
+
+export interface TokenInfo {
+  id: string;
+  user: string;
+  name: string;
+  created: Date;
+  expires: Date;
+}
+
+export interface Token extends TokenInfo {
+  /** For the option `token` of a client. The cluster keeps only its hash. */
+  secret: string;
+}
+
+export interface TokenOptions extends CallOptions {
+  name?: string | undefined;
+  ttl?: Duration | undefined;
+}
+
+export interface Identity {
+  accessControl: boolean;
+  /** Undefined without a token, in an open cluster. */
+  user: string | undefined;
+  roles: Role[];
+  tokens: TokenInfo[];
+}
+
+type WireRole = Omit<Role, "read" | "write"> & Record<"read" | "write", WireBytes[]>;
+type WireToken = Record<keyof TokenInfo, string>;
+
+interface Listing {
+  access_control: boolean;
+  user: string | null;
+  users: { name: string; roles: string[]; has_password: boolean }[];
+  roles: WireRole[];
+  tokens: WireToken[];
+}
+
+function roleOf(role: WireRole): Role {
+  return { ...role, read: role.read.map(bytesFromJson), write: role.write.map(bytesFromJson) };
+}
+
+function tokenOf({ id, user, name, created, expires }: WireToken): TokenInfo {
+  return { id, user, name, created: new Date(created), expires: new Date(expires) };
+}
+
+/** It may be sent twice: it describes the desired state, or makes a token that nobody learns. */
+function change(request: Request): Request {
+  return { ...request, write: true, repeatable: true };
+}
+
+export async function newToken(
+  transport: Transport,
+  target: string,
+  who: object,
+  options: TokenOptions,
+): Promise<Token> {
+  checkNames(options, "name", "ttl");
+  const body = {
+    ...who,
+    name: options.name,
+    ttl: options.ttl === undefined ? undefined : durationText("ttl", options.ttl),
+  };
+  const shown = await transport.json<WireToken & { token: string }>(
+    change(withJson("POST", target, body)),
+    options,
+    "token",
+  );
+  return { ...tokenOf(shown), secret: shown.token };
+}
+
+export async function whoami(transport: Transport, options: CallOptions): Promise<Identity> {
+  const own = await transport.json<Listing>({ method: "GET", target: "/v1/whoami" }, options, "roles", "tokens");
+  return {
+    accessControl: own.access_control,
+    user: own.user ?? undefined,
+    roles: own.roles.map(roleOf),
+    tokens: own.tokens.map(tokenOf),
+  };
+}
+
+/** For administrators. */
+export class Access {
+  /** @internal */
+  constructor(private readonly transport: Transport) {}
+
+  async roles(options: CallOptions = {}): Promise<Role[]> {
+    return (await this.list("roles", options)).roles.map(roleOf);
+  }
+
+  async users(options: CallOptions = {}): Promise<User[]> {
+    return (await this.list("users", options)).users.map(({ name, roles, has_password }) => ({
+      name,
+      roles,
+      hasPassword: has_password,
+    }));
+  }
+
+  async tokens(options: CallOptions = {}): Promise<TokenInfo[]> {
+    return (await this.list("tokens", options)).tokens.map(tokenOf);
+  }
+
+  /** Creates or replaces a role. */
+  async putRole(name: string, role: Partial<Omit<Role, "name">> & CallOptions): Promise<void> {
+    checkNames(role, "read", "write", "cluster");
+    const prefixes = (list: "read" | "write") => listOf(list, role[list] ?? []).map(boundInJson);
+    const body = { read: prefixes("read"), write: prefixes("write"), cluster: role.cluster };
+    await this.transport.json(change(withJson("PUT", `/v1/roles/${segment(name)}`, body)), role);
+  }
+
+  /** Creates a user, or changes what is given. The first administrator turns access control on for good. */
+  async putUser(
+    name: string,
+    user: { roles?: string[] | undefined; password?: string | undefined } & CallOptions = {},
+  ): Promise<void> {
+    checkNames(user, "roles", "password");
+    await this.transport.json(
+      change(withJson("PUT", `/v1/users/${segment(name)}`, { roles: user.roles, password: user.password })),
+      user,
+    );
+  }
+
+  /** Valid for 30 days unless `ttl` says otherwise. */
+  createToken(user: string, options: TokenOptions = {}): Promise<Token> {
+    return newToken(this.transport, "/v1/tokens", { user }, options);
+  }
+
+  /** Throws `NotFound`, or `Conflict` while a user has the role. */
+  removeRole(name: string, options: CallOptions = {}): Promise<void> {
+    return this.remove("roles", name, options);
+  }
+
+  /** Revokes the user's tokens too. Throws `NotFound`, or `Conflict` for the last administrator. */
+  removeUser(name: string, options: CallOptions = {}): Promise<void> {
+    return this.remove("users", name, options);
+  }
+
+  /** All users may revoke their own. */
+  revokeToken(id: string, options: CallOptions = {}): Promise<void> {
+    return this.remove("tokens", id, options);
+  }
+
+  private list(kind: "roles" | "users" | "tokens", options: CallOptions): Promise<Listing> {
+    return this.transport.json<Listing>({ method: "GET", target: `/v1/${kind}` }, options, kind);
+  }
+
+  private async remove(kind: string, name: string, options: CallOptions): Promise<void> {
+    await this.transport.json(change({ method: "DELETE", target: `/v1/${kind}/${segment(name)}` }), options);
+  }
+}

@@ -1,0 +1,233 @@
+import { Access, type Identity, newToken, type Token, type TokenOptions, whoami } from "./access.js";
+import { type ClusterStatus, Members } from "./cluster.js";
+import { Collections } from "./collections.js";
+import { InvalidRequest } from "./errors.js";
+import { camelCased } from "./json.js";
+import { Holdings, type Lease } from "./lease.js";
+import * as leases from "./leases.js";
+import { acquire, type Lock, type LockOptions, prefixOf, queueOf } from "./lock.js";
+import { type CallOptions, checkNames, type Duration, leaseId, type LeaseRef } from "./options.js";
+import { type Answer, errorOf, hasProblem, jsonIn, type Query, type Request, targetOf, withJson } from "./protocol.js";
+import {
+  type Freshness,
+  searchInJson,
+  type SearchOptions,
+  type SearchParameters,
+  searchRequest,
+  type SearchResult,
+  searchResultOf,
+  type WireResult,
+} from "./search.js";
+import { checkedHeader, checkedToken, type ClientOptions, settingsOf } from "./settings.js";
+import { Store } from "./store.js";
+import { Deadline } from "./time.js";
+import { branchResult, type Txn, txnRequest, type WireBranch } from "./transactions.js";
+import { Transport } from "./transport.js";
+import type { Int64, Key } from "./values.js";
+import { Watch, type WatchOptions } from "./watch.js";
+
+export interface RequestOptions extends CallOptions {
+  query?: Query | undefined;
+  /** A string or Uint8Array is sent as it is, all else as JSON. */
+  body?: unknown;
+  headers?: Record<string, string> | undefined;
+  /** By default all methods but GET and HEAD count as writes. */
+  write?: boolean | undefined;
+}
+
+/**
+ * Talks to one node, or to several and turns to the next when one fails. Every method may throw `InvalidRequest`,
+ * `Unavailable` or `ServerError`, and a write also `OutcomeUnknown`.
+ */
+export class Client extends Store {
+  readonly access: Access;
+  readonly collections: Collections;
+  readonly members: Members;
+  private readonly holdings: Holdings;
+
+  /** @param nodes each "host", "host:port" or a URL; in an array, or in one string with commas */
+  constructor(nodes: string | readonly string[] = "localhost:8000", options: ClientOptions = {}) {
+    super(new Transport(settingsOf(nodes, options)));
+    this.access = new Access(this.transport);
+    this.collections = new Collections(this.transport);
+    this.members = new Members(this.transport);
+    this.holdings = new Holdings(this.transport);
+  }
+
+  /** The token of all further requests. */
+  get token(): string | undefined {
+    return this.transport.settings.token;
+  }
+
+  set token(token: string | undefined) {
+    this.transport.settings.token = checkedToken(token);
+  }
+
+  /** Releases the leases and locks of this client. It stays usable. */
+  close(): Promise<void> {
+    return this.holdings.close();
+  }
+
+  /** What happens to the keys that begin with `prefix`, for `for await`. */
+  watch<T = unknown>(prefix: Key = "", options: WatchOptions = {}): Watch<T> {
+    return new Watch<T>(this.transport, prefix, options);
+  }
+
+  /** Finds values by words, meaning or both. May also throw `BadSearch`, `IndexBehind` and `CursorGone`. */
+  async search<T = unknown>(q?: string, options: SearchOptions = {}): Promise<SearchResult<T>> {
+    const { signal, consistency, minRevision, waitVectors, timeout, ...parameters } = options;
+    const freshness = { consistency, minRevision, waitVectors, timeout };
+    const request = searchRequest("/v1/search", searchInJson(q, parameters), freshness, this.transport.settings);
+    return searchResultOf(await this.transport.json<WireResult>(request, { signal }, "hits", "total"));
+  }
+
+  /** Up to 32 searches in one request, all at one revision. */
+  async searchMany<T = unknown>(
+    searches: readonly (SearchParameters & { q?: string | undefined })[],
+    options: Freshness = {},
+  ): Promise<SearchResult<T>[]> {
+    checkNames(options, "consistency", "minRevision", "waitVectors", "timeout");
+    const body = { searches: searches.map(({ q, ...parameters }) => searchInJson(q, parameters)) };
+    const request = searchRequest("/v1/searches", body, options, this.transport.settings);
+    return (await this.transport.json<{ results: WireResult[] }>(request, options, "results")).results.map(
+      searchResultOf<T>,
+    );
+  }
+
+  /** A lease that renews itself until `release()`. Its keys are deleted then, or `ttl` after this program is cut off. */
+  async lease(ttl: Duration = "10s", { signal }: CallOptions = {}): Promise<Lease> {
+    const lease = await this.holdings.grant(ttl, { signal });
+    this.origins.record(lease.id, lease.clusterId);
+    return lease;
+  }
+
+  /** Grants a lease that the caller renews, and returns its id. */
+  async grantLease(ttl: Duration, options: CallOptions & { id?: Int64 | undefined } = {}): Promise<Int64> {
+    checkNames(options, "id");
+    const answer = await this.transport.call(leases.grant(ttl, options.id), options);
+    const { lease } = jsonIn<leases.WireLease>(answer, "lease");
+    this.origins.record(lease, answer.cluster);
+    return lease;
+  }
+
+  /** Gives up to 10,000 leases their full TTL again. Returns those that do not exist. */
+  async renewLeases(all: Iterable<LeaseRef>, { signal }: CallOptions = {}): Promise<Int64[]> {
+    const byCluster = new Map<string | undefined, Int64[]>();
+    for (const lease of all) {
+      const cluster = this.origins.of(lease);
+      const ids = byCluster.get(cluster) ?? [];
+      ids.push(leaseId(lease));
+      byCluster.set(cluster, ids);
+    }
+    const deadline = new Deadline(this.transport.settings.timeout);
+    const gone: Int64[] = [];
+    for (const [cluster, ids] of byCluster) {
+      const answer = await this.transport.call(leases.renew(ids, cluster), { signal, within: deadline.left });
+      gone.push(...leases.goneIn(answer, ids, cluster));
+    }
+    return gone;
+  }
+
+  /** Returns how many keys were deleted with it: 0 also if it does not exist. */
+  async revokeLease(lease: LeaseRef, { signal }: CallOptions = {}): Promise<number> {
+    const answer = await this.transport.call(leases.revoke(lease, this.origins.of(lease)), { signal });
+    return hasProblem(answer, "lease-not-found", "other-cluster")
+      ? 0
+      : (jsonIn<{ deleted: number | null }>(answer, "deleted").deleted ?? 0);
+  }
+
+  /** All leases, ascending by id. */
+  async leases(options: CallOptions = {}): Promise<leases.LeaseStatus[]> {
+    const found: leases.LeaseStatus[] = [];
+    for (;;) {
+      const target = targetOf("/v1/leases", { after: found.at(-1)?.id });
+      const page = await this.transport.json<{ leases: leases.WireLease[]; more?: boolean }>(
+        { method: "GET", target },
+        options,
+        "leases",
+      );
+      for (const one of page.leases)
+        found.push({ id: one.lease, ttl: one.ttl_ms, remaining: one.remaining_ms, keys: one.keys });
+      if (!page.more) return found;
+    }
+  }
+
+  /** Waits until nobody who asked before has the lock. At the `timeout` it throws `NotAcquired` or `Unavailable`. */
+  async lock(name: string, options: LockOptions = {}): Promise<Lock> {
+    return acquire(this.holdings, prefixOf("lock", name), options);
+  }
+
+  /** Runs `work` with the lock, and releases it however that ends. */
+  async withLock<T>(name: string, work: (lock: Lock) => T | Promise<T>, options: LockOptions = {}): Promise<T> {
+    const lock = await this.lock(name, options);
+    try {
+      return await work(lock);
+    } finally {
+      await lock.release();
+    }
+  }
+
+  /** A lock whose holder leads. `leader` returns its `value`, such as the address of this program. */
+  async election(name: string, value: unknown, options: Omit<LockOptions, "value"> = {}): Promise<Lock> {
+    return acquire(this.holdings, prefixOf("election", name), { ...options, value });
+  }
+
+  async leader<T = unknown>(name: string, options: CallOptions = {}): Promise<T | undefined> {
+    const prefix = prefixOf("election", name);
+    return (await queueOf(prefix, this.scan<T>(prefix, options)))[0]?.value;
+  }
+
+  /** Whether this is one of the first `limit` calls for `name` within the time `per`, which the first one begins. */
+  async rateLimit(name: string, limit: number, per: Duration, { signal }: CallOptions = {}): Promise<boolean> {
+    const key = `rate/${name}`;
+    const deadline = new Deadline(this.transport.settings.timeout);
+    // A transaction can neither compare nor read a TTL, and somebody may have written the counter without one.
+    const counter = await this.getItem(key, { signal });
+    const endless = counter && counter.ttl === undefined && counter.lease === undefined;
+    const begin = { incr: { key, ttl: per } };
+    const count: Txn = {
+      compare: [{ key, target: "exists", op: "==", value: false }],
+      success: [begin],
+      failure: [endless ? begin : { incr: { key } }],
+    };
+    const answer = await this.transport.call(txnRequest(count), { signal, within: deadline.left });
+    return (branchResult(jsonIn<WireBranch>(answer, "results"), count).results[0] as Int64) <= limit;
+  }
+
+  /** Exchanges a password for a token, which this client uses from now on: for 12 hours unless `ttl` says otherwise. */
+  async login(user: string, password: string, options: TokenOptions = {}): Promise<Token> {
+    const token = await newToken(this.transport, "/v1/login", { user, password }, options);
+    this.token = token.secret;
+    return token;
+  }
+
+  whoami(options: CallOptions = {}): Promise<Identity> {
+    return whoami(this.transport, options);
+  }
+
+  async cluster(options: CallOptions = {}): Promise<ClusterStatus> {
+    return camelCased(await this.transport.json({ method: "GET", target: "/v1/cluster" }, options)) as ClusterStatus;
+  }
+
+  /** Has the values embedded again that the embedding endpoint refused. */
+  async retryEmbeddings(options: CallOptions = {}): Promise<void> {
+    await this.transport.json({ method: "POST", target: "/v1/embeddings/retry", write: true }, options);
+  }
+
+  /** Calls any route, with the same failover, retries and errors, and returns the successful answer as it came. */
+  async request(method: string, path: string, options: RequestOptions = {}): Promise<Answer> {
+    checkNames(options, "query", "body", "headers", "write");
+    if (!path.startsWith("/")) throw new InvalidRequest(`a path begins with a slash, unlike "${path}"`);
+    const { query = {}, body, write = !/^(?:GET|HEAD)$/i.test(method), signal } = options;
+    const target = targetOf(path, query);
+    const asItIs = body === undefined || typeof body === "string" || body instanceof Uint8Array;
+    const request: Request = asItIs ? { method, target, body } : withJson(method, target, body);
+    const headers = {
+      ...request.headers,
+      ...Object.fromEntries(Object.entries(options.headers ?? {}).map(checkedHeader)),
+    };
+    const answer = await this.transport.call({ ...request, headers, write }, { signal });
+    if (answer.status < 200 || answer.status >= 300) throw errorOf(answer);
+    return answer;
+  }
+}

@@ -1,0 +1,111 @@
+// The status of the cluster, and changes of its members.
+
+import type { CallOptions } from "./options.js";
+import { type Request, segment, withJson } from "./protocol.js";
+import type { Transport } from "./transport.js";
+
+export interface Member {
+  id: string;
+  peerAddress: string;
+  httpAddress: string;
+  voter: boolean;
+  role?: string;
+  matchIndex?: number;
+  lastContactMs?: number;
+  keepsUp?: boolean;
+  diskFull?: boolean;
+  lostLog?: boolean;
+  version?: string;
+  knownFeatureLevel?: number;
+}
+
+export interface Health {
+  status: "healthy" | "degraded" | "unavailable" | "unknown";
+  summary: string;
+  voters: number;
+  votersOk?: number;
+  tolerates?: number;
+  indexLag?: number;
+  problems: string[];
+  members: { id: string; state: string; lag?: number }[];
+}
+
+export interface SearchStatus {
+  textOn: boolean;
+  vectorsOn: boolean;
+  ready: boolean;
+  indexedRevision: number;
+  vectorRevision: number;
+  documents: number;
+  vectors: number;
+  pending: number;
+  /** Values that the embedding endpoint refused. */
+  failed: number;
+  model?: string;
+}
+
+/** As one node sees it. */
+export interface ClusterStatus {
+  clusterId: string;
+  nodeId: string;
+  role: "forming" | "follower" | "candidate" | "leader" | "learner";
+  leader?: string | null;
+  term: number;
+  commitIndex: number;
+  appliedIndex: number;
+  firstIndex: number;
+  lastIndex: number;
+  snapshotIndex: number;
+  revision: number;
+  compactedRevision: number;
+  keys: number;
+  logBytes: number;
+  memory: { logicalBytes: number; quotaBytes: number; alarm: boolean };
+  diskFull: boolean;
+  version: string;
+  featureLevel: number;
+  featureLevelHeld: boolean;
+  members: Member[];
+  waiting: Pick<Member, "id" | "peerAddress" | "httpAddress">[];
+  search: SearchStatus;
+  health: Health;
+}
+
+export interface MemberOptions extends CallOptions {
+  /** The peer address, if the node has not announced it. */
+  peer?: string | undefined;
+}
+
+/**
+ * Each method returns whether the membership changed, and throws `Conflict` with the reason if the change is not
+ * possible now. After `OutcomeUnknown` it is safe to call it again.
+ */
+export class Members {
+  /** @internal */
+  constructor(private readonly transport: Transport) {}
+
+  /** Adds a node that was started with --join, as a learner. */
+  async add(id: string, options: MemberOptions = {}): Promise<boolean> {
+    return this.change(withJson("POST", "/v1/cluster/members", { id, peer: options.peer }), options);
+  }
+
+  /** Makes a learner that has caught up a voter. */
+  async promote(id: string, options: CallOptions = {}): Promise<boolean> {
+    return this.change({ method: "POST", target: `/v1/cluster/members/${segment(id)}/promote` }, options);
+  }
+
+  async remove(id: string, options: CallOptions = {}): Promise<boolean> {
+    return this.change({ method: "DELETE", target: `/v1/cluster/members/${segment(id)}` }, options);
+  }
+
+  /** Replaces a member by a node with the same id that was started with --join, and becomes a learner. */
+  async replace(id: string, options: MemberOptions = {}): Promise<boolean> {
+    return this.change(withJson("POST", `/v1/cluster/members/${segment(id)}/replace`, { peer: options.peer }), options);
+  }
+
+  private async change(request: Request, options: CallOptions): Promise<boolean> {
+    return (
+      await this.transport.json<{ changed: boolean }>({ ...request, write: true, repeatable: true }, options, "changed")
+    ).changed;
+  }
+}

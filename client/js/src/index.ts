@@ -1,0 +1,31 @@
+export type { Access, Identity, Permission, Role, Token, TokenInfo, TokenOptions, User } from "./access.js";
+export type { DirectoryOptions, DirectoryPage, Version, Versions, VersionsOptions } from "./browse.js";
+export type { BulkOptions, BulkSetOptions, Entry, Vector } from "./bulk.js";
+export { Client, type RequestOptions } from "./client.js";
+export type { ClusterStatus, Health, Member, Members, SearchStatus } from "./cluster.js";
+export type { Collection, Collections, CollectionSettings } from "./collections.js";
+export * from "./errors.js";
+export { parseJson, stringifyJson } from "./json.js";
+export type { Conditions, SetOptions } from "./keys.js";
+export type { Lease } from "./lease.js";
+export type { LeaseStatus } from "./leases.js";
+export type { Lock, LockOptions } from "./lock.js";
+export type { CallOptions, Duration, Expiry, LeaseRef } from "./options.js";
+export type { Answer } from "./protocol.js";
+export type { Bounds, RangeToDelete, ReadOptions, ScanOptions } from "./ranges.js";
+export type {
+  Explanation,
+  FacetValue,
+  Freshness,
+  Highlight,
+  Hit,
+  SearchOptions,
+  SearchParameters,
+  SearchResult,
+} from "./search.js";
+export { quoted, splitHighlight } from "./search.js";
+export type { ClientOptions } from "./settings.js";
+export type { RawItem } from "./store.js";
+export type { BranchResult, Compare, Operation, RangeResult, Txn, TxnResult } from "./transactions.js";
+export { type Int64, type Item, type Key, type MediaType, Raw } from "./values.js";
+export type { Watch, WatchEvent, WatchOptions } from "./watch.js";

@@ -1,0 +1,96 @@
+// JSON that keeps every digit of whole numbers: those beyond 2^53 are bigints.
+
+import { InvalidRequest } from "./errors.js";
+
+/** That of stored values, and a little more for the request around them. */
+const DEPTH_MAX = 160;
+const LONE_SURROGATE = /\p{Surrogate}/u;
+
+/** JSON text that `stringifyJson` copies. */
+export class Verbatim {
+  constructor(readonly text: string) {}
+}
+
+/** Hexadecimal digits. Not from `crypto` alone, which is no global in Node 18. */
+export function randomHex(bytes: number): string {
+  const drawn = new Uint8Array(bytes);
+  const source = (globalThis as { crypto?: Crypto }).crypto;
+  if (source) source.getRandomValues(drawn);
+  else drawn.forEach((_, at) => (drawn[at] = Math.random() * 256));
+  return Array.from(drawn, (byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
+/** As `JSON.parse`, but a whole number that a `number` cannot hold becomes a `bigint`. */
+export function parseJson(text: string): unknown {
+  const parsed: unknown = JSON.parse(text);
+  if (!/(?:^|[^\d."])\d{16}/.test(text)) return parsed;
+  // Revivers do not see the digits in Node 18, so these numbers pass as strings that no data can have.
+  const mark = randomHex(16);
+  const tokens = /"|-?\d[\d.eE+-]*/g;
+  let marked = "";
+  let copied = 0;
+  for (let found = tokens.exec(text); found; found = tokens.exec(text)) {
+    const token = found[0];
+    if (token === '"') {
+      let at = tokens.lastIndex;
+      while (text[at] !== '"') at += text[at] === "\\" ? 2 : 1;
+      tokens.lastIndex = at + 1;
+    } else if (/^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token))) {
+      marked += `${text.slice(copied, found.index)}"${mark}${token}"`;
+      copied = tokens.lastIndex;
+    }
+  }
+  if (copied === 0) return parsed;
+  return JSON.parse(marked + text.slice(copied), (_, value: unknown) =>
+    typeof value === "string" && value.startsWith(mark) ? BigInt(value.slice(mark.length)) : value,
+  );
+}
+
+/** Refuses half of a surrogate pair, which UTF-8 would replace by U+FFFD. */
+export function wellFormed(text: string): string {
+  if (LONE_SURROGATE.test(text)) throw new InvalidRequest("a string has half of a surrogate pair, and is no Unicode");
+  return text;
+}
+
+/** As `JSON.stringify`, but writes bigints, and refuses what that would lose silently: NaN, a Map, a cycle. */
+export function stringifyJson(value: unknown): string {
+  return write(value, 0);
+}
+
+function write(given: unknown, depth: number): string {
+  if (depth > DEPTH_MAX) throw new InvalidRequest("the value is nested too deeply, or contains itself");
+  if (given instanceof Verbatim) return given.text;
+  const value = hasToJson(given) ? given.toJSON() : given;
+  if (typeof value === "string") return JSON.stringify(wellFormed(value));
+  if (typeof value === "number") return writeNumber(value);
+  if (value === null || typeof value === "boolean" || typeof value === "bigint") return String(value);
+  if (Array.isArray(value)) return `[${Array.from(value, (element) => write(element, depth + 1)).join(",")}]`;
+  const kind = Object.prototype.toString.call(value).slice("[object ".length, -1);
+  if (kind !== "Object") throw new InvalidRequest(`${kind} is no JSON value`);
+  const members = Object.entries(value as object).filter(([, member]) => member !== undefined);
+  return `{${members.map(([name, member]) => `${write(name, depth)}:${write(member, depth + 1)}`).join(",")}}`;
+}
+
+function writeNumber(value: number): string {
+  if (!Number.isFinite(value)) throw new InvalidRequest(`${value} is no JSON value`);
+  // As digits it would be read back as a bigint, and seem exact.
+  return Math.abs(value) > Number.MAX_SAFE_INTEGER ? value.toExponential() : String(value);
+}
+
+function hasToJson(value: unknown): value is { toJSON(): unknown } {
+  return typeof value === "object" && typeof (value as { toJSON?: unknown } | null)?.toJSON === "function";
+}
+
+/** Renames `mod_revision` to `modRevision` at any depth. Only for documents whose names are not users' data. */
+export function camelCased(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(camelCased);
+  if (typeof value !== "object" || value === null) return value;
+  const renamed = (name: string) => name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [renamed(name), camelCased(member)]));
+}
+
+/** Renames `asYouType` to `as_you_type`, at the top only. */
+export function snakeCased(value: object): Record<string, unknown> {
+  const renamed = (name: string) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [renamed(name), member]));
+}

@@ -1,0 +1,222 @@
+// The parameters and results of searches.
+
+import { attemptLimit } from "./attempts.js";
+import type { Vector } from "./bulk.js";
+import { camelCased, snakeCased } from "./json.js";
+import { type CallOptions, type Duration, durationText, listOf, milliseconds } from "./options.js";
+import { type Request, withJson } from "./protocol.js";
+import type { Settings } from "./settings.js";
+import {
+  boundInJson,
+  bytesFromJson,
+  bytesOf,
+  decoder,
+  type Key,
+  type MediaType,
+  valueFromJson,
+  type WireBytes,
+  type WireValue,
+} from "./values.js";
+
+/** The longest time that a node waits for its index. */
+const WAIT_MAX = 60_000;
+
+/** How fresh the indexes have to be. */
+export interface Freshness extends CallOptions {
+  /** By default a search sees every write that was answered before it. */
+  consistency?: "linearizable" | "stale" | undefined;
+  minRevision?: number | undefined;
+  /** Wait until the values have their vectors. */
+  waitVectors?: boolean | undefined;
+  /** For which a node waits for its indexes, before `IndexBehind`. */
+  timeout?: Duration | undefined;
+}
+
+/** The parameters of the HTTP interface, in camel case. */
+export interface SearchParameters {
+  mode?: "text" | "semantic" | "hybrid" | undefined;
+  /** "plain", the default, is text as people type it. */
+  syntax?: "plain" | "query" | undefined;
+  typos?: boolean | undefined;
+  /** The last word may be the beginning of one. */
+  asYouType?: boolean | undefined;
+  collection?: string | undefined;
+  prefix?: Key | undefined;
+  /** In the query language. In an array all elements must match, and one of each inner array. */
+  filter?: string | readonly (string | readonly string[])[] | undefined;
+  fields?: readonly string[] | undefined;
+  facets?: readonly (string | { field: string; limit?: number | undefined })[] | undefined;
+  /** Such as "price:desc,name". */
+  sort?: string | readonly string[] | undefined;
+  limit?: number | undefined;
+  offset?: number | undefined;
+  vector?: Vector | undefined;
+  textWeight?: number | undefined;
+  vectorWeight?: number | undefined;
+  minSimilarity?: number | undefined;
+  explain?: boolean | undefined;
+  values?: boolean | undefined;
+  highlights?: boolean | "html" | undefined;
+  /** Only these members of JSON values. */
+  select?: readonly string[] | undefined;
+  /** Only the best hit for each value of this field. */
+  distinct?: string | undefined;
+  /** By meaning, only the values that are near the query. */
+  relevant?: boolean | undefined;
+  /** Values with only some of the words follow where fewer than so many have all. */
+  fill?: number | undefined;
+}
+
+export interface SearchOptions extends SearchParameters, Freshness {
+  /** The result has a `cursor` for the next page, which only the same node accepts. */
+  paged?: boolean | undefined;
+  cursor?: string | undefined;
+}
+
+/** An excerpt of a value. */
+export interface Highlight {
+  /** Empty for a text value. */
+  field: string;
+  text: string;
+  /** Begin and end of each match, as indices of `text`. */
+  marks: [number, number][];
+  /** With `highlights: "html"`: the escaped text, with `<mark>` around the matches. */
+  html?: string;
+}
+
+export interface Explanation {
+  text?: {
+    term: string;
+    field: string;
+    idf: number;
+    frequency: number;
+    length: number;
+    averageLength: number;
+    weight: number;
+    score: number;
+  }[];
+  textScore?: number;
+  textRank?: number;
+  vectorScore?: number;
+  vectorRank?: number;
+  passage?: number;
+}
+
+export interface Hit<T = unknown> {
+  key: Key;
+  score: number;
+  value: T;
+  mediaType: MediaType;
+  modRevision: number;
+  highlights: Highlight[];
+  explanation: Explanation | undefined;
+}
+
+export interface FacetValue {
+  value: string | number | bigint | boolean;
+  count: number;
+  /** Finds the values that were counted. */
+  filter: string;
+}
+
+export interface SearchResult<T = unknown> {
+  hits: Hit<T>[];
+  total: number;
+  /** By field, the most frequent values first. */
+  facets: Record<string, FacetValue[]>;
+  /** Of the fields in `facets` that have numbers, over all matches. */
+  facetStats: Record<string, { min: number | bigint; max: number | bigint }>;
+  /** Words that no value has, and those that were searched instead. */
+  corrections: { word: string; meant: string[] }[];
+  warnings: string[];
+  cursor: string | undefined;
+  indexedRevision: number;
+  vectorRevision: number;
+  tookMs: number;
+}
+
+interface WireHit extends WireValue {
+  key: WireBytes;
+  score: number;
+  mod_revision: number;
+  highlights?: Highlight[];
+  explanation?: object;
+}
+
+export interface WireResult extends Partial<Pick<SearchResult, "facets" | "corrections" | "warnings">> {
+  hits: WireHit[];
+  total: number;
+  facet_stats?: SearchResult["facetStats"];
+  cursor?: string | null;
+  indexed_revision: number;
+  vector_revision: number;
+  took_ms: number;
+}
+
+/** The text in quotation marks, for the words of other people in a filter: `author=${quoted(name)}`. */
+export function quoted(text: string): string {
+  return `"${text.replace(/[\\"]/g, "\\$&")}"`;
+}
+
+/** The text in parts, of which every second one is a match, beginning with one that is none. */
+export function splitHighlight({ text, marks }: Highlight): string[] {
+  const cuts = [0, ...marks.flat(), text.length];
+  return cuts.slice(1).map((end, at) => text.slice(cuts[at], end));
+}
+
+/** Other names are passed on, and the node refuses those that it does not know. */
+export function searchInJson(q: string | undefined, parameters: SearchParameters): object {
+  const { prefix, facets, vector, syntax = "plain", ...others } = parameters;
+  return {
+    ...snakeCased(others),
+    q,
+    syntax,
+    prefix: prefix && boundInJson(prefix),
+    facets: facets && listOf("facets", facets).map((facet) => (typeof facet === "string" ? { field: facet } : facet)),
+    vector: vector && Array.from(vector),
+  };
+}
+
+export function searchRequest(target: string, body: object, freshness: Freshness, settings: Settings): Request {
+  const { consistency, minRevision, waitVectors, timeout } = freshness;
+  // By default half the time that the node has to answer, so that the others can be tried too.
+  const wanted =
+    timeout === undefined ? Math.min(attemptLimit(settings) / 2, WAIT_MAX) : milliseconds("timeout", timeout);
+  const waits = Math.min(wanted, settings.timeout);
+  const fresh = {
+    consistency,
+    min_revision: minRevision,
+    vectors: waitVectors ? "wait" : undefined,
+    timeout: durationText("timeout", waits),
+  };
+  return { ...withJson("POST", target, { ...body, ...fresh }), waits };
+}
+
+function highlightOf(shown: Highlight): Highlight {
+  const bytes = bytesOf(shown.text);
+  const index = (at: number) => decoder.decode(bytes.subarray(0, at)).length; // nodes count bytes
+  return { ...shown, marks: shown.marks.map(([begin, end]) => [index(begin), index(end)]) };
+}
+
+export function searchResultOf<T>(shown: WireResult): SearchResult<T> {
+  return {
+    hits: shown.hits.map((hit) => ({
+      key: bytesFromJson(hit.key),
+      score: hit.score,
+      value: valueFromJson(hit) as T,
+      mediaType: hit.media_type,
+      modRevision: hit.mod_revision,
+      highlights: hit.highlights?.map(highlightOf) ?? [],
+      explanation: camelCased(hit.explanation) as Explanation | undefined,
+    })),
+    total: shown.total,
+    facets: shown.facets ?? {},
+    facetStats: shown.facet_stats ?? {},
+    corrections: shown.corrections ?? [],
+    warnings: shown.warnings ?? [],
+    cursor: shown.cursor ?? undefined,
+    indexedRevision: shown.indexed_revision,
+    vectorRevision: shown.vector_revision,
+    tookMs: shown.took_ms,
+  };
+}

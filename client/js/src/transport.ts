@@ -1,0 +1,175 @@
+// Sends requests with `fetch`, as `Attempts` decides.
+
+import { type Attempt, Attempts, Memory, NoAnswer } from "./attempts.js";
+import { OutcomeUnknown } from "./errors.js";
+import type { CallOptions } from "./options.js";
+import { type Answer, jsonIn, type Request } from "./protocol.js";
+import type { Settings } from "./settings.js";
+import { after, follow, now, sleep } from "./time.js";
+
+export interface Limits extends CallOptions {
+  /** Ends the call earlier than the client's timeout. */
+  within?: number | undefined;
+  /** As `within`, but each node gets its share of this time only. */
+  timeout?: number;
+  memory?: Memory;
+}
+
+/** What Node gives as the cause of a failed `fetch`. Browsers give none. */
+interface Cause {
+  message?: string;
+  code?: string;
+  syscall?: string;
+  address?: string;
+  errors?: Cause[];
+}
+
+function causeOf(error: unknown): Cause | undefined {
+  const cause = (error as { cause?: Cause } | undefined)?.cause;
+  return cause?.errors?.[0] ?? cause; // one for each address of a name
+}
+
+function noAnswerFrom(error: unknown): NoAnswer {
+  const cause = causeOf(error);
+  let message = cause?.message ?? (error instanceof Error ? error.message : String(error));
+  if (!cause && "location" in globalThis) message += " (the node is down, or [http] cors_origins lacks this page)";
+  if (/CERT|SELF_SIGNED|UNABLE_TO_VERIFY|WRONG_VERSION/.test(cause?.code ?? "") || message === "bad port")
+    return new NoAnswer("hopeless", message, error);
+  const notSent =
+    cause?.syscall === "connect" || cause?.syscall === "getaddrinfo" || cause?.code === "UND_ERR_CONNECT_TIMEOUT";
+  return new NoAnswer(notSent ? "not-sent" : "lost", message, error);
+}
+
+export class Transport {
+  readonly memory = new Memory();
+
+  constructor(readonly settings: Settings) {}
+
+  /** Returns the answer, even an error. Throws `Unavailable`, `OutcomeUnknown` or the reason of the signal. */
+  async call(
+    request: Request,
+    { signal, within, timeout = Infinity, memory = this.memory }: Limits = {},
+  ): Promise<Answer> {
+    const settings = timeout < this.settings.timeout ? { ...this.settings, timeout } : this.settings;
+    const attempts = new Attempts(request, settings, memory, now(), within);
+    for (;;) {
+      if (signal?.aborted && attempts.inDoubt)
+        throw new OutcomeUnknown("the write was aborted, and may or may not have been applied", {
+          cause: signal.reason,
+        });
+      signal?.throwIfAborted();
+      const attempt = attempts.next(now());
+      if (!attempt) throw attempts.failure();
+      const address = settings.addresses[attempt.node] ?? "";
+      const answer = await this.send(address, request, attempt, signal);
+      if (answer instanceof NoAnswer) {
+        attempts.unanswered(address, answer);
+      } else {
+        this.memory.heard(answer);
+        if (attempts.answered(answer, now())) return answer;
+      }
+      const pause = attempts.pause(now());
+      if (pause > 0) await sleep(pause, signal);
+    }
+  }
+
+  /** The body of a successful answer, whose warnings go to `onWarning` if the request writes. */
+  async json<T extends object>(
+    request: Request,
+    { signal }: CallOptions,
+    ...required: (keyof T & string)[]
+  ): Promise<T> {
+    const parsed = jsonIn<T>(await this.call(request, { signal }), ...required);
+    if (request.write) (parsed as { warnings?: string[] }).warnings?.forEach((text) => this.settings.onWarning(text));
+    return parsed;
+  }
+
+  private async send(
+    address: string,
+    request: Request,
+    attempt: Attempt,
+    signal?: AbortSignal,
+  ): Promise<Answer | NoAnswer> {
+    const deadline = now() + attempt.timeout;
+    const exchange = new AbortController();
+    const giveUp = (why: string) => exchange.abort(new NoAnswer("lost", why));
+    const unfollow = follow(signal, exchange);
+    let timer = after(attempt.timeout, () => giveUp("no answer in time"));
+    const silence = attempt.probe && new AbortController();
+    if (silence && attempt.probe)
+      void this.seemsDead(address, attempt.probe, silence.signal).then((dead) => {
+        if (dead) giveUp("the node does not answer");
+      });
+    try {
+      const init = {
+        method: request.method,
+        headers: this.headersOf(request, attempt),
+        body: (request.body ?? null) as BodyInit | null,
+      };
+      const response = await this.fetch(address + request.target, init, exchange.signal);
+      silence?.abort();
+      clearTimeout(timer);
+      timer = after(deadline + attempt.overtime - now(), () => giveUp("the answer did not end in time"));
+      const { status, headers } = response;
+      const body = new Uint8Array(await response.arrayBuffer());
+      return { status, headers, body, cluster: headers.get("troupe-cluster-id") ?? undefined };
+    } catch (error) {
+      const reason: unknown = exchange.signal.reason;
+      return reason instanceof NoAnswer
+        ? reason
+        : signal?.aborted
+          ? new NoAnswer("lost", "aborted")
+          : noAnswerFrom(error);
+    } finally {
+      clearTimeout(timer);
+      silence?.abort();
+      unfollow();
+    }
+  }
+
+  private headersOf(request: Partial<Request>, attempt: Partial<Attempt>): Record<string, string> {
+    const headers = { ...this.settings.headers, ...request.headers };
+    if (this.settings.token) headers.authorization = `Bearer ${this.settings.token}`;
+    if (request.cluster) headers["troupe-cluster-id"] = request.cluster;
+    if (attempt.idempotencyKey) headers["idempotency-key"] ??= attempt.idempotencyKey;
+    return headers;
+  }
+
+  /** Asks a silent node ever less often whether it is alive, until it is not or `over` aborts. */
+  private async seemsDead(
+    address: string,
+    probe: { after: number; timeout: number },
+    over: AbortSignal,
+  ): Promise<boolean> {
+    for (let pause = probe.after; ; pause *= 2) {
+      await sleep(pause, over);
+      if (over.aborted) return false;
+      const asking = new AbortController();
+      const unfollow = follow(over, asking);
+      const timer = after(probe.timeout, () => asking.abort());
+      try {
+        await (await this.fetch(`${address}/healthz`, { headers: this.headersOf({}, {}) }, asking.signal)).arrayBuffer();
+      } catch {
+        return !over.aborted;
+      } finally {
+        clearTimeout(timer);
+        unfollow();
+      }
+    }
+  }
+
+  private async fetch(url: string, init: RequestInit, signal: AbortSignal): Promise<Response> {
+    // Browsers refuse a `fetch` with another `this`. With their cache, they would send equal requests one after another.
+    const { fetch } = this.settings;
+    const all: RequestInit = { ...init, signal, cache: "no-store", redirect: "manual" };
+    try {
+      return await fetch(url, all);
+    } catch (error) {
+      // Node 18 tries only the first address of a name, and nodes listen on 127.0.0.1 by default.
+      const cause = causeOf(error);
+      const viaIpv4 = url.replace(/^http:\/\/localhost(?=[:/])/, "http://127.0.0.1");
+      if (cause?.syscall !== "connect" || cause.address !== "::1" || viaIpv4 === url) throw error;
+      return fetch(viaIpv4, all);
+    }
+  }
+}

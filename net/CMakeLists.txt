@@ -46,6 +46,11 @@ target_link_libraries(troupe_etcd_schema PUBLIC protobuf::libprotobuf)
 add_library(troupe::etcd_schema ALIAS troupe_etcd_schema)
 troupe_library(etcd FOLDERS etcd LINKS troupe::etcd_schema troupe::http_gateway)
 
+# troupe::grpc: gRPC for any service. troupe::grpc_session: its bytes, without sockets and the front end.
+troupe_library(grpc_session SOURCES grpc/headers.cpp grpc/send_queue.cpp grpc/session.cpp grpc/stream.cpp
+  LINKS troupe::secrets ${NGHTTP2_LIBRARY})
+troupe_library(grpc SOURCES grpc/connection.cpp grpc/server.cpp LINKS troupe::grpc_session troupe::frontend)
+
 troupe_library(http_embedder FOLDERS embedding LINKS troupe::config troupe::search Boost::json CURL::libcurl)
 
 troupe_library(middleman FOLDERS peers LINKS troupe::messages troupe::tls CAF::io)

@@ -9,6 +9,7 @@ void make_seeds(const seed_sink& keep) {
   make_search_seeds(keep);
   make_text_seeds(keep);
 #ifndef TROUPE_FUZZ_PURE_ONLY
+  make_grpc_seeds(keep);
   make_http_seeds(keep);
   make_import_seeds(keep);
   make_peer_seeds(keep);

@@ -40,7 +40,7 @@ MAY_INCLUDE = {
     "net/json": ("config/units.hpp", "command", "base"),
     # Of the code that serves clients, only the event loop in net/frontend knows actors and their messages.
     "net/transport": ("config/limit_settings.hpp", "base"),
-    **{f"net/{name}": ("config", "command", "base") for name in ("http", "api", "gateway", "etcd")},
+    **{f"net/{name}": ("config", "command", "base") for name in ("http", "api", "gateway", "grpc", "etcd")},
 }
 
 # The layers within a folder: a subfolder listed here may include itself and these directories or headers of its folder.
@@ -57,6 +57,8 @@ SUBFOLDER_MAY_INCLUDE = {
                     "net/frontend/recent_metrics.hpp", "net/frontend/request_metrics.hpp"),
     # etcd's protocol is a translation too, which knows of gRPC only what a call is.
     "net/etcd": ("net/json", "net/secrets", "net/frontend/frontend.hpp", "net/grpc/call.hpp", "net/gateway/gateway.hpp"),
+    "net/grpc": ("net/secrets", "net/transport", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
+                 "net/frontend/request_metrics.hpp"),
     "net/embedding": (),
     "net/peers": ("net/tls",),
     "net/secrets": (),
@@ -101,6 +103,7 @@ RESTRICTED_SYSTEM = (
     ("boost/beast", ("net", "client")),
     ("boost/json", ("search", "net", "client", "node")),
     ("curl/", ("net",)),
+    ("nghttp2/", ("net",)),
     ("openssl/", ("net", "node", "client", "base")),
     ("gtest/", ()),
     ("gmock/", ()),

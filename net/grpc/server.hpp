@@ -1,0 +1,51 @@
+#pragma once
+
+// The protocol gRPC, over HTTP/2 with prior knowledge or over TLS, for any rpc_service.
+
+#include "net/frontend/frontend.hpp"
+#include "net/frontend/request_metrics.hpp"
+#include "net/grpc/context.hpp"
+
+namespace prometheus {
+class Gauge;
+}
+
+namespace troupe::net {
+
+struct grpc_server_options {
+  std::string name = "gRPC"; ///< of the port, for messages
+  std::string host = "127.0.0.1";
+  std::uint16_t port = 0;                               ///< 0: any free one
+  std::shared_ptr<const tls_credentials> tls = nullptr; ///< null: no encryption
+  bool certificate_users = false; ///< a call without a token is that of the name in the client's certificate
+  std::string advice = "this port speaks gRPC"; ///< as in grpc_context
+};
+
+class grpc_server final : public protocol {
+public:
+  grpc_server(frontend& front, std::shared_ptr<rpc_service> service, grpc_server_options options);
+  ~grpc_server() override { close(); }
+
+  /// Any thread, after event_loop::serve().
+  std::uint16_t port() const { return options_.port; }
+
+  result<void> listen() override;
+  void start() override { port_->start(); }
+  void drain() override { port_->drain(); }
+  bool idle() const override { return port_->counters().connections == 0; }
+  void close() override;
+  void update_metrics() override;
+
+private:
+  void count(const ended_call& call);
+
+  frontend& front_;
+  std::shared_ptr<rpc_service> service_;
+  grpc_server_options options_;
+  grpc_context context_;
+  request_metrics metrics_;
+  prometheus::Gauge& open_calls_;
+  std::shared_ptr<listener> port_;
+};
+
+} // namespace troupe::net

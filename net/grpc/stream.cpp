@@ -1,0 +1,235 @@
+#include "net/grpc/stream.hpp"
+
+namespace troupe::net {
+
+namespace {
+
+/// Before each message: whether it is compressed, and its size.
+constexpr std::size_t message_prefix_bytes = 5;
+/// So much of a request is accepted even while the memory is full, so that leases can be renewed.
+constexpr std::size_t small_request_bytes = 1'024;
+
+rpc_status cut_off_message() {
+  return {rpc_code::internal, "the request ended before its message was complete"};
+}
+
+} // namespace
+
+grpc_stream::grpc_stream(grpc_link& link, std::int32_t id)
+    : link_(link), id_(id), output_(link.context.memory) {
+  head_.method = link.context.service.methods().size();
+  head_.metadata.received = link.now;
+  ++link.context.calls;
+}
+
+grpc_stream::~grpc_stream() {
+  end_call();
+  --link_.context.calls;
+}
+
+void grpc_stream::on_header(std::string_view name, std::string_view value) {
+  head_.bytes += name.size() + value.size() + 32;
+  if (head_.bytes <= link_.context.limits.header_bytes_max)
+    head_.add(name, value, link_.context.service.methods());
+}
+
+std::optional<rpc_status> grpc_stream::refusal_of_head() const {
+  const auto& context = link_.context;
+  if (const auto most = context.limits.header_bytes_max; head_.bytes > most)
+    return rpc_status{rpc_code::resource_exhausted,
+                      "the metadata of a call has at most " + std::to_string(most) + " bytes"};
+  if (is_plain()) return rpc_status{rpc_code::invalid_argument};
+  if (head_.bad_timeout) return rpc_status{rpc_code::internal, "grpc-timeout is malformed"};
+  if (head_.method == context.service.methods().size())
+    return context.service.unknown_method(head_.unknown_path);
+  if (context.calls > grpc_limits::calls_max)
+    return rpc_status{rpc_code::unavailable, "too many calls are open on this node; nothing was applied"};
+  return std::nullopt;
+}
+
+void grpc_stream::on_headers_end() {
+  begun_ = true;
+  if (status_) return;
+  // The fields that would tell may have been skipped.
+  if (head_.bytes > link_.context.limits.header_bytes_max) head_.is_grpc = head_.is_post = true;
+  if (auto why = refusal_of_head()) {
+    if (is_plain() && !head_.is_head) output_.push_text(link_.context.advice + "\n");
+    return finish(*std::move(why));
+  }
+  if (!head_.metadata.from.token) head_.metadata.from.certified_name = link_.client.certified_name();
+  if (method().client_streams) handler_ = link_.context.service.open(head_.method, *this);
+}
+
+void grpc_stream::on_data(std::string_view bytes) {
+  window_used_ += bytes.size();
+  if (status_) return;
+  auto& memory = link_.context.memory;
+  if (charge_ + bytes.size() <= small_request_bytes)
+    memory.used += bytes.size();
+  else if (!memory.reserve(bytes.size()))
+    return finish({rpc_code::unavailable, "the requests and answers of this node fill its memory for them"});
+  charge_ += bytes.size();
+  request_bytes_ += bytes.size();
+  input_ += bytes;
+  if (method().client_streams)
+    deliver_each();
+  else
+    deliver_single();
+}
+
+void grpc_stream::on_request_end() {
+  request_ended_ = true;
+  if (status_) return;
+  if (method().client_streams)
+    deliver_each();
+  else
+    deliver_single();
+}
+
+std::optional<std::string_view> grpc_stream::next_message() {
+  const auto bytes = unread();
+  if (bytes.size() < message_prefix_bytes) return std::nullopt;
+  std::size_t size = 0;
+  for (const char byte : bytes.substr(1, 4))
+    size = size << 8 | static_cast<unsigned char>(byte);
+  if (bytes[0] != 0)
+    finish({rpc_code::unimplemented, "compressed messages are not supported; turn compression off"});
+  else if (const auto most = link_.context.service.message_bytes_max(); size > most)
+    finish(message_too_large(size, most));
+  if (status_ || bytes.size() - message_prefix_bytes < size) return std::nullopt;
+  return bytes.substr(message_prefix_bytes, size);
+}
+
+void grpc_stream::deliver_single() {
+  const auto message = next_message();
+  if (message && message_prefix_bytes + message->size() < input_.size())
+    return finish({rpc_code::internal, "this method takes one message, and the request has more"});
+  if (!request_ended_) return;
+  if (!message) return finish(cut_off_message());
+  handler_ = link_.context.service.open(head_.method, *this);
+  handler_->on_message(*message);
+  // Its charge stays: the node holds a copy until it answers.
+  drop_input();
+}
+
+void grpc_stream::deliver_each() {
+  while (!status_ && !holds_input()) {
+    const auto message = next_message();
+    if (!message) break;
+    const auto bytes = message_prefix_bytes + message->size();
+    read_ += bytes;
+    unfinished_since_.reset();
+    handler_->on_message(*message);
+    discount_input(bytes);
+  }
+  if (unread().empty())
+    drop_input();
+  else if (2 * read_ > input_.size())
+    input_ = input_.substr(std::exchange(read_, 0));
+  if (status_ || holds_input() || !request_ended_ || std::exchange(told_request_end_, true)) return;
+  if (!input_.empty()) return finish(cut_off_message());
+  handler_->on_half_close();
+}
+
+void grpc_stream::drop_input() {
+  std::string{}.swap(input_);
+  read_ = 0;
+}
+
+void grpc_stream::discount_input(std::size_t bytes) {
+  charge_ -= bytes;
+  link_.context.memory.used -= bytes;
+}
+
+void grpc_stream::send(std::string&& start, shared_bytes rest) {
+  if (status_) return;
+  const auto bytes = start.size() + (rest ? rest->size() : 0);
+  if (bytes > INT32_MAX)
+    return finish({rpc_code::resource_exhausted, "the answer is larger than the 2 GiB that gRPC can carry"});
+  answer_bytes_ += bytes;
+  output_.push_message(std::move(start), std::move(rest));
+  congested_ = congested_ || output_.bytes() >= grpc_limits::congestion_bytes || link_.context.memory.full();
+  touch();
+}
+
+void grpc_stream::finish(rpc_status status) {
+  if (status_) return;
+  status_ = std::move(status);
+  touch();
+}
+
+void grpc_stream::pause_reading(bool paused) {
+  if (std::exchange(paused_, paused) && !paused) touch();
+}
+
+void grpc_stream::touch() {
+  if (std::exchange(touched_, true)) return;
+  link_.touched.push_back(id_);
+  link_.client.wake();
+}
+
+void grpc_stream::take_output(std::size_t count, std::string& out) {
+  output_.take(count, out);
+  stalled_since_.reset();
+  const auto low_water = link_.context.memory.full() ? 0 : grpc_limits::congestion_bytes / 2;
+  if (!congested_ || status_ || output_.bytes() > low_water) return;
+  congested_ = false;
+  became_writable_ = true;
+  touch();
+}
+
+void grpc_stream::advance() {
+  touched_ = false;
+  // The client's messages come first, or a busy stream would never hear them.
+  if (!status_ && handler_ && method().client_streams) deliver_each();
+  if (!status_ && !congested_ && std::exchange(became_writable_, false)) handler_->on_writable();
+  if (status_) end_call();
+}
+
+void grpc_stream::end_call() {
+  if (std::exchange(ended_, true)) return;
+  if (!status_) status_ = rpc_status{rpc_code::cancelled};
+  handler_.reset();
+  drop_input();
+  discount_input(charge_);
+  link_.context.on_ended(
+      {head_.method, status_->code, request_bytes_, answer_bytes_, link_.now - head_.metadata.received});
+}
+
+void grpc_stream::abandon(rpc_status why) {
+  abandoned_ = true;
+  output_.clear();
+  finish(std::move(why));
+  touch();
+}
+
+void grpc_stream::check_deadlines() {
+  using std::chrono::milliseconds;
+  const auto& limits = link_.context.limits;
+  const auto now = link_.now;
+  if (const auto& told = head_.metadata;
+      told.timeout_ms != 0 && now - told.received >= milliseconds{told.timeout_ms}) {
+    rpc_status late{rpc_code::deadline_exceeded, "context deadline exceeded"};
+    return output_.bytes() > 0 ? abandon(std::move(late)) : finish(std::move(late));
+  }
+  // The client of an open stream may pause for any time, unless others need the memory.
+  if (output_.bytes() > 0) {
+    if (!stalled_since_) stalled_since_ = now;
+    if (now - *stalled_since_ >= limits.write_timeout && (status_ || link_.context.memory.full()))
+      return abandon({rpc_code::cancelled});
+  }
+  if (status_ || holds_input() || (handler_ && unread().empty())) return unfinished_since_.reset();
+  if (!unfinished_since_) unfinished_since_ = now;
+  const milliseconds for_bytes{unread().size() * 1'000 / grpc_limits::slowest_pace};
+  if (now - *unfinished_since_ < limits.message_timeout + for_bytes) return;
+  rpc_status late{rpc_code::deadline_exceeded, "the rest of the request did not come in time"};
+  return begun_ ? finish(std::move(late)) : abandon(std::move(late));
+}
+
+void grpc_stream::drain() {
+  if (!begun_ || status_) return;
+  if (const auto& m = method(); m.client_streams || m.server_streams || m.may_wait)
+    finish({rpc_code::unavailable, "this node is stopping; ask another one"});
+}
+
+} // namespace troupe::net

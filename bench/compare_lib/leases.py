@@ -69,7 +69,7 @@ def measure(options):
     """Yields (measurement, system, value)."""
     batches = [range(first, first + BATCH) for first in range(1, LEASES + 1, BATCH)]
     for kind in (EtcdLeases, TroupeLeases):
-        with kind(options.folder / kind.name) as system:
+        with kind(options.folder / kind.name, *([options.etcd] if issubclass(kind, Etcd) else [])) as system:
             _grant(system, batches)
             _renew_each_once(system, batches)  # not counted: the grants may still cause work, such as a snapshot
             yield "leases", system.name, _renew_each_once(system, batches)

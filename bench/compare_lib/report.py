@@ -4,7 +4,7 @@ from statistics import median
 
 import sections
 
-CONNECTIONS = (1, 64, 256)
+from .grpcload import LOADS
 
 
 def _rate(samples):
@@ -12,16 +12,14 @@ def _rate(samples):
 
 
 def rate_table(results):
-    """`results`: (system, operation, connections) -> list of Measurement; operation "empty" is the ceiling."""
-    lines = ["| Operation | Connections | etcd /s | troupe /s | Ratio | etcd p50, p99 ms | troupe p50, p99 ms |", "|---|--:|--:|--:|--:|--:|--:|"]
-    for operation, title in (("put", "durable put"), ("get", "linearizable get")):
-        for connections in CONNECTIONS:
-            theirs = results["etcd", operation, connections]
-            ours = results["troupe", operation, connections]
-            lines.append(
-                f"| {title} | {connections} | {_rate(theirs):,.0f} | {_rate(ours):,.0f} | {_rate(ours) / _rate(theirs):.1f} "
-                f"| {_latencies(theirs)} | {_latencies(ours)} |"
-            )
+    """`results`: (system, load) -> list of Measurement."""
+    lines = ["| Operation | Callers | Connections | etcd /s | troupe /s | Ratio | etcd p50, p99 ms | troupe p50, p99 ms |", "|---|--:|--:|--:|--:|--:|--:|--:|"]
+    for load in LOADS:
+        theirs, ours = results["etcd", load], results["troupe", load]
+        lines.append(
+            f"| {load.title} | {load.callers} | {load.connections} | {_rate(theirs):,.0f} | {_rate(ours):,.0f} "
+            f"| {_rate(ours) / _rate(theirs):.1f} | {_latencies(theirs)} | {_latencies(ours)} |"
+        )
     return "\n".join(lines)
 
 
@@ -31,21 +29,19 @@ def _latencies(samples):
 
 def document(results, memory, options, checkout):
     """The section of bench/compare in docs/benchmarks.md. `memory`: system -> bytes of each node."""
-    ceilings = "; ".join(f"{_rate(results['troupe', 'empty', connections]):,.0f}" for connections in CONNECTIONS)
     lines = [
         "## Beside etcd",
         "",
-        *sections.about_the_run(options.command, checkout, options.load_before, sections.first_line("etcd", "--version")),
+        *sections.about_the_run(options.command, checkout, options.load_before, sections.first_line(options.etcd, "--version")),
         "",
-        f"Three nodes; wrk asks the leader for random ones of {options.keys:,} keys. Medians of {options.rounds} rounds of {options.seconds} s. Both systems sync every",
-        "write on a majority. troupe's indexes are off. **etcd is driven through its JSON gateway**, which is slower than its gRPC",
-        "interface: the ratios hold for HTTP clients only.",
+        "Three nodes with default settings; both sync every write on a majority. `bench/grpcload` asks the leader over gRPC for",
+        f"random ones of {options.keys:,} keys. Medians of {options.rounds} rounds of {options.seconds} s. troupe's text index is on, but only the last row has",
+        "values that it indexes: the others are random bytes. The load writes HTTP/2 itself, since a gRPC library would take more CPU",
+        "time than troupe does.",
         "",
         rate_table(results),
-        "",
-        f"troupe's ceiling, `GET /healthz` at these numbers of connections: {ceilings} /s.",
     ]
     if memory:
         largest = ", ".join(f"{system} {max(nodes) / 1e6:,.0f} MB" for system, nodes in memory.items())
-        lines.append(f"Resident memory of the largest node with {options.memory_keys:,} keys, after compaction: {largest}.")
+        lines += ["", f"Resident memory of the largest node with {options.memory_keys:,} keys, after compaction: {largest}."]
     return "\n".join(lines)

@@ -65,10 +65,10 @@ class Troupe:
     batch = 1000
     token = None  # for the load
 
-    def __init__(self, folder, settings=None, build=None, size=3):
+    def __init__(self, folder, settings=None, build=None, size=3, etcd=False):
         self._folder = Path(folder)
         shutil.rmtree(self._folder, ignore_errors=True)
-        self.cluster = Cluster(self._folder, size=size, settings={"log": {"level": "warn"}, **(settings or {})}, build=build)
+        self.cluster = Cluster(self._folder, size=size, settings={"log": {"level": "warn"}, **(settings or {})}, build=build, etcd=etcd)
 
     def __enter__(self):
         try:
@@ -112,12 +112,17 @@ class Troupe:
     def url(self):
         return f"http://127.0.0.1:{self.port}"
 
+    def grpc_addresses(self):
+        """Of all nodes, the leader's first. Needs `etcd=True`."""
+        return [node.etcd_address for node in sorted(self.cluster.nodes, key=lambda node: node is not self.leader)]
+
 
 class Etcd:
     name = "etcd"
     batch = 100  # etcd allows 128 operations in a transaction
 
-    def __init__(self, folder):
+    def __init__(self, folder, program="etcd"):
+        self._program = str(program)
         self._folder = Path(folder)
         shutil.rmtree(self._folder, ignore_errors=True)
         self._folder.mkdir(parents=True)
@@ -136,7 +141,7 @@ class Etcd:
     def _start(self):
         members = ",".join(f"e{i}=http://127.0.0.1:{port}" for i, port in enumerate(self._peers))
         for i, (client, peer) in enumerate(zip(self._clients, self._peers)):
-            arguments = ["etcd", "--name", f"e{i}", "--data-dir", str(self._folder / f"e{i}")]
+            arguments = [self._program, "--name", f"e{i}", "--data-dir", str(self._folder / f"e{i}")]
             arguments += ["--listen-client-urls", f"http://127.0.0.1:{client}"]
             arguments += ["--advertise-client-urls", f"http://127.0.0.1:{client}"]
             arguments += ["--listen-peer-urls", f"http://127.0.0.1:{peer}"]
@@ -188,6 +193,10 @@ class Etcd:
 
     def url(self):
         return f"http://127.0.0.1:{self.port}"
+
+    def grpc_addresses(self):
+        """Of all nodes, the leader's first."""
+        return [f"127.0.0.1:{port}" for port in sorted(self._clients, key=lambda port: port != self.port)]
 
 
 class TroupeWithoutSearch(Troupe):

@@ -109,7 +109,7 @@ SYSTEMS = (WatchedEtcd, WatchedTroupe)
 def measure(options):
     """Yields (measurement, system, value)."""
     for kind in SYSTEMS:
-        with kind(options.folder / kind.name) as system:
+        with kind(options.folder / kind.name, *([options.etcd] if issubclass(kind, Etcd) else [])) as system:
             events, puts = events_a_second(system, options.seconds, options.keys)
             yield "events", system.name, events
             yield "puts", system.name, puts

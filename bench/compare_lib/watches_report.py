@@ -31,7 +31,7 @@ def document(results, options, checkout):
     lines = [
         "## Watches and leases beside etcd",
         "",
-        *sections.about_the_run(options.command, checkout, options.load_before, sections.first_line("etcd", "--version")),
+        *sections.about_the_run(options.command, checkout, options.load_before, sections.first_line(options.etcd, "--version")),
         "",
         f"{WATCHERS:,} watchers of one prefix count events for {options.seconds} s while {WRITERS} connections put: on one gRPC stream from etcd, on a connection",
         f"each from troupe. {LEASES:,} leases of {LEASE_SECONDS} s are renewed every {RENEWAL_SECONDS} s, {BATCH:,} at a time (etcd: by gRPC). Median and range of {options.rounds} rounds.",

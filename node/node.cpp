@@ -5,6 +5,7 @@
 #include "net/peers/tcp.hpp"
 #include "node/actor_specs.hpp"
 #include "node/certificate_watch.hpp"
+#include "node/etcd_port.hpp"
 #include "node/initial_token.hpp"
 #include "node/log_output.hpp"
 #include "node/process_metrics.hpp"
@@ -47,8 +48,9 @@ void log_start(const config::node_config& config) {
   std::string variables;
   for (auto& variable : config.variables)
     variables += (variables.empty() ? "; " : ", ") + variable;
-  spdlog::info("trouped {}: node={} http={} peer={} data={} memory_quota={}{}", TROUPE_VERSION,
-               config.id.name, config.http.to_string(), config.peer.to_string(), config.data_dir,
+  const auto etcd = config.etcd ? " etcd=" + config.etcd->to_string() : "";
+  spdlog::info("trouped {}: node={} http={} peer={}{} data={} memory_quota={}{}", TROUPE_VERSION,
+               config.id.name, config.http.to_string(), config.peer.to_string(), etcd, config.data_dir,
                config::format_size(config.limits.memory_quota_bytes), variables);
   for (auto& notice : config.notices)
     spdlog::warn("config: {}", notice);
@@ -335,6 +337,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
   auto loop = std::make_shared<net::event_loop>(options_of_frontend(config, cluster, *registry), registry);
   const auto gateway = loop->serve<net::http_gateway>(std::move(gateway_options));
   if (!gateway) return cannot_listen(gateway.error());
+  if (auto etcd = serve_etcd(*loop, **gateway, config, tls.etcd); !etcd) return cannot_listen(etcd.error());
   for (auto& port : {config.peer, config.client.value_or(config.peer)})
     if (auto free = net::check_port_free(port.host, port.port); !free) return cannot_listen(free.error());
   auto search = prepare_search(config);

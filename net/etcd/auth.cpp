@@ -14,30 +14,33 @@ public:
 private:
   /// Clients with a password go on without a token if they are told that access control is off.
   void run() override {
-    auto anonymous = request_of(status_request{});
-    anonymous.from = {};
-    submit(std::move(anonymous), [this](answer_body& body) {
-      const auto* why = std::get_if<refusal>(&body);
-      if (why && why->kind == refusal_kind::unauthenticated) return log_in();
-      expect<cluster_status>(body);
-      throw bad_request{errors::auth_not_enabled};
+    // Linearizable, because a node that has just started may not know yet that it is on.
+    auto listing = request_of(access_request{false, std::string{admin_name}});
+    listing.from = {member_caller};
+    submit(std::move(listing), [this](answer_body& body) {
+      if (!expect<access_listing>(body).on) throw bad_request{errors::auth_not_enabled};
+      log_in();
     });
   }
 
   void log_in() {
-    auto token = draw_token(request_.name(), "login", login_ttl_default);
+    if (!validate_name(request_.name(), "a user")) throw bad_request{errors::auth_failed};
+    auto token = draw_token(request_.name(), "etcd-login", login_ttl_default);
+    // etcdctl logs in for each command, and Go's client for each stream.
+    token.command.evictable = true;
     token.command.evictable = true; // clients log in for each command and each stream
     response_.set_token(std::move(token.secret));
     front().login({std::move(token.command), request_.password()}, call().client_address(),
                   front().timeout_ms(), [this, alive = std::weak_ptr{alive_}](const password_result& result) {
-                    if (!alive.expired()) guarded([&] { on_login(result.body); });
+                    if (!alive.expired()) guarded([&] { on_login(result); });
                   });
   }
 
-  void on_login(answer_body body) {
-    if (const auto* why = std::get_if<refusal>(&body); why && why->kind == refusal_kind::unauthenticated)
-      throw bad_request{errors::auth_failed};
-    respond(response_, expect<command_result>(body).revision);
+  void on_login(password_result result) {
+    const auto* why = std::get_if<refusal>(&result.body);
+    if (why && why->kind == refusal_kind::unauthenticated) throw bad_request{errors::auth_failed};
+    if (why && result.too_many_guesses) throw bad_request{{rpc_code::resource_exhausted, why->detail}};
+    respond(response_, expect<command_result>(result.body).revision);
   }
 
   pb::AuthenticateResponse response_;

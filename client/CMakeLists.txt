@@ -15,8 +15,9 @@ target_precompile_headers(troupe_client PRIVATE <caf/all.hpp>)
 find_package(ICU REQUIRED COMPONENTS uc)
 troupe_library(files FOLDERS files LINKS troupe::base ICU::uc)
 
-# What `troupe import` reads: tables, JSON records, dumps and directories. Without CAF.
-troupe_library(import FOLDERS import LINKS troupe::files troupe::json absl::flat_hash_map absl::strings ${CSV_LIBRARY})
+# What `troupe import` reads: tables, JSON records, dumps, directories and a running etcd. Without CAF.
+troupe_library(import FOLDERS import
+  LINKS troupe::etcd_schema troupe::files troupe::json absl::flat_hash_map absl::strings ${CSV_LIBRARY} CURL::libcurl)
 
 troupe_library(command_line SOURCES command_line.cpp LINKS troupe::config CLI11::CLI11)
 

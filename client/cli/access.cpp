@@ -68,7 +68,7 @@ exit_code run_user_put(const cli_options& o, const access_arguments& a) {
   put_user user{a.name};
   if (a.no_roles || !a.roles.empty()) user.roles = a.roles;
   if (!a.password_file.empty()) {
-    const auto password = secret_in(a.password_file, files::read_password);
+    const auto password = read_password_file(a.password_file);
     if (!password) return say(o, password.error());
     if (auto valid = net::validate_password(*password); !valid) return wrong_argument(o, valid.error());
     if (!o.json_output && (password->starts_with(' ') || password->ends_with(' ')))
@@ -136,6 +136,10 @@ result<std::string> read_token(const std::string& file) {
   if (*variable == '\0') return failure{failure_kind::invalid, "TROUPE_TOKEN is set, but empty"};
   // $(cat FILE) keeps a byte order mark and a CR.
   return secret_or_failure(files::read_token(files::byte_source::of_bytes(variable, "TROUPE_TOKEN")));
+}
+
+result<std::string> read_password_file(const std::string& file) {
+  return secret_in(file, files::read_password);
 }
 
 void add_access_commands(CLI::App& app, cli_actions& actions) {

@@ -1,5 +1,6 @@
 // troupe import FILE: checks a file or a directory to its end, then writes it. client/import/ reads them.
 
+#include "client/cli/import_etcd.hpp"
 #include "client/cli/json.hpp"
 #include "client/cli/loader.hpp"
 #include "client/cli/options.hpp"
@@ -22,6 +23,7 @@ struct import_flags {
   std::optional<std::string> delimiter;
   std::vector<std::string> types;
   bool dry_run = false;
+  etcd_flags etcd;
 };
 
 failure bad_input(const error& why) {
@@ -88,19 +90,8 @@ std::string place_in(const importer::source& from, importer::place where) {
   return from.name() + ": " + (where.line == 0 ? "" : to_string(where) + ": ");
 }
 
-/// A node checks both branches of a transaction against its limits. One without compares never runs its
-/// `failure` branch, so it asks whether an item fits, and changes nothing.
 result<void> check_limits(client& to, const importer::source& from, const importer::item& item) {
-  transaction trial;
-  trial.failure = item.operations;
-  if (auto* put = std::get_if<put_operation>(&trial.failure.front())) put->end = {};
-  const auto tried = to.transact(std::move(trial));
-  if (tried) return {};
-  auto why = tried.error();
-  if (why.kind == failure_kind::invalid) why.detail = place_in(from, item.where) + why.detail;
-  if (why.kind == failure_kind::outcome_unknown)
-    why = {failure_kind::unavailable, "no answer in time; nothing was written"};
-  return why;
+  return check_fits(to, item.operations, place_in(from, item.where));
 }
 
 bool is_within_default_limits(const importer::item& item) {
@@ -218,10 +209,13 @@ std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_flags& f
 void add_import_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
   auto* command = add_command(app, "import",
                               "write the records of a CSV, TSV, JSON or JSON Lines file, the text files\n"
-                              "of a directory, the lines of scan --json, or the keys of another cluster");
+                              "of a directory, the lines of scan --json, or the keys of another cluster\n"
+                              "or of an etcd");
   auto* file = command->add_option("FILE", o.file, "standard input if it is -, or missing and piped in");
   file->check(not_empty);
-  command->add_option("--prefix", o.prefix, "is put before each key; with --from: only keys that begin so")
+  command
+      ->add_option("--prefix", o.prefix,
+                   "is put before each key; with --from or --etcd: only keys that begin so")
       ->check(not_empty);
   const auto flags = std::make_shared<import_flags>();
   const auto of_files = add_reading_options(*command, *flags);
@@ -237,10 +231,18 @@ void add_import_command(CLI::App& app, cli_options& o, raw_options& raw, cli_act
   command->add_option("--from-token-file", raw.source_token_file, "for the other cluster")
       ->check(not_empty)
       ->needs(from);
-  command->add_flag("--replace", o.replace, "of another cluster: overwrite keys that exist")->needs(from);
+  auto* etcd =
+      add_etcd_options(*command, flags->etcd)->excludes(file)->excludes(from)->excludes("--encoding");
+  for (auto* option : of_files)
+    if (option->get_name() != "--dry-run") etcd->excludes(option);
+  command->add_flag("--replace", o.replace, "with --from or --etcd: overwrite keys that exist");
   add_wait(*command, o, "how long the other cluster may take to write its snapshot");
   actions[command] = [flags](const cli_options& given) {
-    return given.source.empty() ? import_file(given, *flags) : run_import_cluster(given);
+    if (!given.source.empty()) return run_import_cluster(given);
+    if (!flags->etcd.reading.connection.endpoint.empty())
+      return run_import_etcd(given, flags->etcd, flags->dry_run);
+    if (given.replace) return say(given, {failure_kind::invalid, "--replace requires --from or --etcd"});
+    return import_file(given, *flags);
   };
 }
 

@@ -46,6 +46,36 @@ result<void> bulk_loader::flush() {
   return {};
 }
 
+result<void> check_empty(client& to, const std::string& prefix, const std::string& source) {
+  range_query first;
+  first.start = prefix;
+  first.end = prefix_end(prefix);
+  first.limit = 1;
+  first.keys_only = true;
+  auto found = to.scan(first);
+  if (!found) return found.error();
+  if (found->items.empty()) return {};
+  return failure{failure_kind::conflict, "the cluster has keys" +
+                                             (prefix.empty() ? std::string{} : " with this prefix") +
+                                             "; nothing was changed. --replace overwrites those that " +
+                                             source + " has, and keeps the others"};
+}
+
+result<void> check_fits(client& to, std::vector<operation> item, const std::string& place) {
+  // A node checks both branches of a transaction against its limits. One without compares never runs its
+  // `failure` branch.
+  transaction trial;
+  trial.failure = std::move(item);
+  if (auto* put = std::get_if<put_operation>(&trial.failure.front())) put->end = {};
+  const auto tried = to.transact(std::move(trial));
+  if (tried) return {};
+  auto why = tried.error();
+  if (why.kind == failure_kind::invalid) why.detail = place + why.detail;
+  if (why.kind == failure_kind::outcome_unknown)
+    why = {failure_kind::unavailable, "no answer in time; nothing was written"};
+  return why;
+}
+
 client_options options_for_loading(const cli_options& o) {
   auto options = o.client;
   options.prefer_leader = true;

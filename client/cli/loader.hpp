@@ -45,6 +45,12 @@ private:
   std::vector<std::string> warnings_;
 };
 
+/// Refuses to load into a range that has keys. `source`: such as "the backup".
+result<void> check_empty(client& to, const std::string& prefix, const std::string& source);
+/// Asks whether an item is within the limits of the cluster, and changes nothing. A refusal begins with
+/// `place`.
+result<void> check_fits(client& to, std::vector<operation> item, const std::string& place);
+
 /// Prefers the leader: through a follower every byte would cross the network once more.
 client_options options_for_loading(const cli_options& o);
 /// Reports `why`. If items were written before it, the exit codes for "nothing was changed" do not fit.

@@ -20,22 +20,6 @@ namespace troupe::client {
 
 namespace {
 
-/// Refuses to load into a range that has keys.
-result<void> check_empty(client& to, const std::string& prefix) {
-  range_query first;
-  first.start = prefix;
-  first.end = prefix_end(prefix);
-  first.limit = 1;
-  first.keys_only = true;
-  auto found = to.scan(first);
-  if (!found) return found.error();
-  if (found->items.empty()) return {};
-  return failure{
-      failure_kind::conflict,
-      "the cluster has keys" + (prefix.empty() ? std::string{} : " with this prefix") +
-          "; nothing was changed. --replace overwrites those that the backup has, and keeps the others"};
-}
-
 /// Whether the vectors of the backup mean the same in the cluster. Only those that clients supplied are
 /// loaded: the nodes make the others again.
 result<bool> takes_vectors(const cli_options& o, client& to, const embedding_model& model) {
@@ -145,7 +129,7 @@ exit_code load_state(const cli_options& o, storage::state_machine& state) {
   TROUPE_ASSERT(view, "the first read view of a state can be opened");
   client to{o.endpoints, options_for_loading(o)};
   if (!o.replace)
-    if (auto empty = check_empty(to, o.prefix); !empty) return say(o, empty.error());
+    if (auto empty = check_empty(to, o.prefix, "the backup"); !empty) return say(o, empty.error());
   auto with_vectors = takes_vectors(o, to, view->embedding().model);
   if (!with_vectors) return say(o, with_vectors.error());
   if (const auto warned = warn_if_unprotected(o, to, state); !warned) return say(o, warned.error());

@@ -35,7 +35,7 @@ MAY_INCLUDE = {
                    "net/secrets/secrets.hpp",
                    # A backup is a snapshot file, which the command line checks, and restores key by key.
                    "storage/snapshots/snapshot_file.hpp", "storage/snapshots/read_view.hpp"),
-    "client/import": ("net/json/", "command", "base"),
+    "client/import": ("net/json/", "net/etcd/rpc.pb.h", "command", "base"),
     "client/files": ("base",),
     "net/json": ("config/units.hpp", "command", "base"),
     # Of the code that serves clients, only the event loop in net/frontend knows actors and their messages.
@@ -102,7 +102,7 @@ RESTRICTED_SYSTEM = (
     ("boost/asio", ("net", "node", "client")),
     ("boost/beast", ("net", "client")),
     ("boost/json", ("search", "net", "client", "node")),
-    ("curl/", ("net",)),
+    ("curl/", ("net", "client")),
     ("nghttp2/", ("net",)),
     ("openssl/", ("net", "node", "client", "base")),
     ("gtest/", ()),

@@ -1,0 +1,198 @@
+#include "client/cli/import_etcd.hpp"
+
+#include "client/cli/access.hpp"
+#include "client/cli/loader.hpp"
+#include "client/cli/options.hpp"
+#include "client/cli/progress.hpp"
+#include "net/json/text.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace troupe::client {
+
+namespace {
+
+failure etcd_failure(const error& why) {
+  switch (why.code) {
+  case errc::unavailable: return {failure_kind::unavailable, why.detail};
+  case errc::inaccessible: return {failure_kind::forbidden, why.detail};
+  case errc::compacted: return {failure_kind::compacted, why.detail};
+  default: return {failure_kind::invalid, why.detail};
+  }
+}
+
+result<importer::etcd_copy> copy_etcd(const cli_options& o, const etcd_flags& flags) {
+  auto reading = flags.reading;
+  reading.prefix = o.prefix;
+  reading.connection.timeout = o.client.timeout;
+  if (!flags.password_file.empty()) {
+    const auto password = read_password_file(flags.password_file);
+    if (!password) return password.error();
+    reading.password = *password;
+  }
+  progress line{o, "reading", progress::unit::keys};
+  auto copy = importer::read_etcd(
+      reading, [&line](std::uint64_t done, std::uint64_t total) { line.show(done, total); });
+  if (!copy) return etcd_failure(copy.error());
+  return *std::move(copy);
+}
+
+struct etcd_sizes {
+  std::uint64_t keys = 0;
+  const put_operation* longest_key = nullptr;
+  const put_operation* largest_value = nullptr;
+
+  void add(const std::vector<put_operation>& puts) {
+    keys += puts.size();
+    for (const auto& put : puts) {
+      if (!longest_key || put.key.size() > longest_key->key.size()) longest_key = &put;
+      if (!largest_value || put.value.size() > largest_value->value.size()) largest_value = &put;
+    }
+  }
+};
+
+/// Returns the number of keys.
+result<std::uint64_t> check_etcd_copy(const cli_options& o, client& to, const importer::etcd_copy& copy) {
+  etcd_sizes sizes;
+  sizes.add(copy.keys);
+  for (const auto& lease : copy.leases) {
+    sizes.add(lease.keys);
+    if (lease.keys.size() > limits::lease_keys_max)
+      return failure{failure_kind::invalid, "the lease " + std::to_string(lease.id) + " has " +
+                                                std::to_string(lease.keys.size()) + " keys; the limit is " +
+                                                std::to_string(limits::lease_keys_max)};
+  }
+  if (!o.replace)
+    if (auto empty = check_empty(to, o.prefix, "etcd"); !empty) return empty.error();
+  for (const auto* put : {sizes.longest_key, sizes.largest_value})
+    if (put)
+      if (auto fits = check_fits(to, {*put}, "the key " + importer::in_quotes(put->key) + ": "); !fits)
+        return fits.error();
+  return sizes.keys;
+}
+
+class etcd_writer {
+public:
+  etcd_writer(const cli_options& o, client& to, bulk_loader& loader, std::uint64_t keys)
+      : to_(&to), loader_(&loader), keys_(keys), line_(o, "writing", progress::unit::keys) {}
+
+  /// Keys with a lease come last, because its time runs from its grant.
+  result<void> write(importer::etcd_copy& copy) {
+    if (auto done = write_keys(copy.keys, {}); !done) return done;
+    for (auto& lease : copy.leases) {
+      const auto id = grant(lease);
+      if (!id) return id.error();
+      if (std::cmp_not_equal(id->value, lease.id)) ++renumbered_;
+      if (auto done = write_keys(lease.keys, *id); !done) return done;
+    }
+    return {};
+  }
+
+  std::uint64_t renumbered() const { return renumbered_; }
+
+private:
+  result<void> write_keys(std::vector<put_operation>& puts, lease_id lease) {
+    for (auto& put : puts) {
+      if (lease) put.end = key_end::with(lease);
+      const auto before = loader_->written();
+      if (auto added = loader_->add({std::move(put)}); !added) return added;
+      if (loader_->written() == before) continue;
+      line_.show(loader_->written(), keys_);
+      if (lease)
+        if (auto renewed = to_->renew_leases({lease}); !renewed) return renewed.error();
+    }
+    line_.show(loader_->written(), keys_);
+    return loader_->flush();
+  }
+
+  /// With the same id if possible, so that its holder can go on renewing it.
+  result<lease_id> grant(const importer::etcd_lease& lease) {
+    const std::chrono::milliseconds ttl{std::min(lease.ttl_seconds, limits::ttl_ms_max / 1'000) * 1'000};
+    if (lease.id > 0) {
+      const lease_id same{static_cast<std::uint64_t>(lease.id)};
+      const auto granted = to_->grant_lease(ttl, same);
+      if (granted) return same;
+      if (granted.error().kind != failure_kind::conflict) return granted.error();
+      // An earlier run may have granted it.
+      const auto present = to_->renew_leases({same});
+      if (!present) return present.error();
+      if (!present->empty() && present->front().ttl_ms == ttl.count()) return same;
+    }
+    const auto granted = to_->grant_lease(ttl);
+    if (!granted) return granted.error();
+    return granted->lease;
+  }
+
+  client* to_;
+  bulk_loader* loader_;
+  std::uint64_t keys_;
+  std::uint64_t renumbered_ = 0;
+  progress line_;
+};
+
+/// As show_written() takes it.
+std::string etcd_summary(const cli_options& o, const importer::etcd_copy& copy) {
+  const auto revision = std::to_string(copy.revision);
+  const auto leases = std::to_string(copy.leases.size());
+  if (o.json_output) return ",\"etcd_revision\":" + revision + ",\"leases\":" + leases;
+  return "source   etcd at revision " + revision + "; keys get new revisions\n" +
+         (copy.leases.empty() ? "" : "leases   " + leases + ", each with its full TTL again\n");
+}
+
+} // namespace
+
+exit_code run_import_etcd(const cli_options& o, const etcd_flags& flags, bool dry_run) {
+  auto copy = copy_etcd(o, flags);
+  if (!copy) return say(o, copy.error());
+  if (copy->expired > 0)
+    report(o, "note",
+           "left out " + importer::counted(copy->expired, "key") + " whose lease ended during the copy");
+  client to{o.endpoints, options_for_loading(o)};
+  const auto keys = check_etcd_copy(o, to, *copy);
+  if (!keys) return say(o, keys.error());
+  if (*keys == 0)
+    report(o, "warning", o.prefix.empty() ? "etcd has no keys" : "etcd has no keys with this prefix");
+  const auto summary = etcd_summary(o, *copy);
+  if (dry_run)
+    return show(o, o.json_output ? "{\"written\":0,\"items\":" + std::to_string(*keys) + summary + "}\n"
+                                 : summary + std::to_string(*keys) + " items checked; nothing was written\n");
+
+  bulk_loader loader{to, !o.replace};
+  std::optional<etcd_writer> writer{std::in_place, o, to, loader, *keys};
+  const auto done = writer->write(*copy);
+  const auto renumbered = writer->renumbered();
+  writer.reset(); // removes the progress bar
+  warn(o, loader.warnings());
+  if (renumbered > 0)
+    report(o, "warning",
+           importer::counted(renumbered, "lease") +
+               " got another id, because the id in etcd is negative or in use here");
+  if (!done) return loading_stopped(o, loader, done.error(), "Repeat the command with --replace");
+  return show_written(o, loader, summary);
+}
+
+CLI::Option* add_etcd_options(CLI::App& command, etcd_flags& flags) {
+  auto& connection = flags.reading.connection;
+  auto* etcd =
+      command.add_option("--etcd", connection.endpoint, "client ports of an etcd, as it is at one revision")
+          ->type_name("URL,...")
+          ->check(not_empty);
+  const auto add = [&](const char* name, const char* type, std::string& into, const char* what) {
+    return command.add_option(name, into, what)->type_name(type)->check(not_empty)->needs(etcd);
+  };
+  add("--etcd-ca", "FILE", connection.ca, "PEM: the authority of etcd's certificate");
+  auto* certificate =
+      add("--etcd-certificate", "FILE", connection.certificate, "PEM: a client certificate for etcd");
+  auto* key = add("--etcd-key", "FILE", connection.key, "PEM: its private key");
+  certificate->needs(key);
+  key->needs(certificate);
+  auto* user = add("--etcd-user", "NAME", flags.reading.user, "log in to etcd");
+  auto* password =
+      add("--etcd-password-file", "FILE", flags.password_file, "its first line; - is standard input");
+  user->needs(password);
+  password->needs(user);
+  return etcd;
+}
+
+} // namespace troupe::client

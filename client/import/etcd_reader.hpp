@@ -1,0 +1,39 @@
+#pragma once
+
+// Reads the keys of a running etcd at one revision.
+
+#include "client/import/grpc_channel.hpp"
+#include "client/import/source.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace troupe::importer {
+
+struct etcd_options {
+  grpc_options connection{}; ///< its endpoint may be a list with commas: the first that answers is read
+  std::string user{};        ///< empty: no login
+  std::string password{};
+  std::string prefix{};
+};
+
+struct etcd_lease {
+  std::int64_t id = 0;
+  std::int64_t ttl_seconds = 0; ///< as granted
+  std::vector<put_operation> keys{};
+};
+
+struct etcd_copy {
+  std::int64_t revision = 0;
+  std::vector<put_operation> keys{}; ///< without a lease
+  /// By the creation of their oldest key, which is the order of those who wait for a lock.
+  std::vector<etcd_lease> leases{};
+  std::uint64_t expired = 0; ///< keys that are left out, because their lease ended during the copy
+};
+
+/// `progress` counts keys. Errors begin with the endpoint. errc::unavailable: no answer; errc::inaccessible:
+/// etcd refuses the login or the read; errc::compacted: it removed the revision during the copy.
+result<etcd_copy> read_etcd(const etcd_options& options, const progress_sink& progress);
+
+} // namespace troupe::importer

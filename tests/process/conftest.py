@@ -11,7 +11,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "client" / 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "client" / "python" / "tests"))
 
 # Makes pytest show the values of assertions that fail in these modules, too.
-pytest.register_assert_rewrite("support.cluster", "support.deadline")
+pytest.register_assert_rewrite("support.cluster", "support.deadline", "support.etcd_clients")
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -1,0 +1,46 @@
+"""Debian's etcd, as one member on free ports."""
+
+import pathlib
+import socket
+
+from .cluster import Process
+from .deadline import wait_until
+from .etcd_schema import etcd_program
+from .ports import free_port
+
+
+class Etcd:
+    """Runs as a context manager. `flags` with --cert-file make it speak TLS."""
+
+    def __init__(self, folder, *flags):
+        self.http_port = free_port()
+        self.etcd_address = f"127.0.0.1:{self.http_port}"
+        self.url = f"{'https' if '--cert-file' in flags else 'http'}://{self.etcd_address}"
+        self._folder = pathlib.Path(folder)
+        self._flags = flags
+        self.process = None
+
+    def __enter__(self):
+        self._folder.mkdir(parents=True, exist_ok=True)
+        peer = f"http://127.0.0.1:{free_port()}"
+        self.process = Process([
+            etcd_program("etcd"), "--name", "peer", "--data-dir", self._folder / "data", "--unsafe-no-fsync",
+            "--listen-client-urls", self.url, "--advertise-client-urls", self.url, "--listen-peer-urls", peer,
+            "--initial-advertise-peer-urls", peer, "--initial-cluster", f"peer={peer}", *self._flags,
+        ], self._folder / "etcd.log", {"NO_PROXY": "127.0.0.1"})
+        try:
+            wait_until(self._serves, 30, lambda: f"etcd serves; its log:\n{self.process.log()}")
+        except BaseException:
+            self.process.kill()
+            raise
+        return self
+
+    def _serves(self):
+        assert self.process.running(), self.process.log()
+        if "ready to serve client requests" not in self.process.log(100_000):
+            return False
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", self.http_port)) == 0
+
+    def __exit__(self, *_):
+        self.process.kill()

@@ -4,6 +4,7 @@
 #include "search/vectors/vector_index.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/seeds.hpp"
+#include "tests/search/bert_samples.hpp"
 
 #include <cstring>
 
@@ -96,6 +97,10 @@ std::string saved_engine() {
 } // namespace
 
 void make_search_seeds(const seed_sink& keep) {
+  for (const auto* type : {"F32", "F16"})
+    keep("model_dir", type,
+         test::packed(
+             test::tiny_bert{.width = 2, .heads = 2, .intermediate = 3, .layers = 1, .type = type}.files()));
   keep("model_file", "small", small_model());
   keep("vector_files", "index", saved_index());
   keep("vector_files", "engine", saved_engine());

@@ -33,7 +33,8 @@ troupe_library(frontend FOLDERS frontend
 
 troupe_library(http_gateway FOLDERS gateway LINKS troupe::http troupe::frontend)
 
-# troupe::etcd_schema: the messages of etcd's protocol. troupe::etcd: its services, and their JSON form.
+# troupe::etcd_schema: the messages of etcd's protocol. troupe::etcd_translation: they in troupe's terms and as JSON,
+# as pure functions. troupe::etcd: the services.
 set(generated ${PROJECT_BINARY_DIR}/generated)
 file(MAKE_DIRECTORY ${generated})
 add_custom_command(OUTPUT ${generated}/net/etcd/rpc.pb.cc ${generated}/net/etcd/rpc.pb.h DEPENDS etcd/rpc.proto
@@ -44,7 +45,8 @@ add_dependencies(troupe_etcd_schema generated_headers)
 target_include_directories(troupe_etcd_schema SYSTEM PUBLIC ${generated})
 target_link_libraries(troupe_etcd_schema PUBLIC protobuf::libprotobuf)
 add_library(troupe::etcd_schema ALIAS troupe_etcd_schema)
-troupe_library(etcd FOLDERS etcd LINKS troupe::etcd_schema troupe::http_gateway)
+troupe_library(etcd_translation FOLDERS etcd/translation LINKS troupe::etcd_schema troupe::json)
+troupe_library(etcd FOLDERS etcd LINKS troupe::etcd_translation troupe::http_gateway)
 
 # troupe::grpc: gRPC for any service. troupe::grpc_session: its bytes, without sockets and the front end.
 troupe_library(grpc_session SOURCES grpc/headers.cpp grpc/send_queue.cpp grpc/session.cpp grpc/stream.cpp

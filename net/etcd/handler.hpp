@@ -2,9 +2,9 @@
 
 // What the handlers of all methods have in common.
 
-#include "net/etcd/errors.hpp"
 #include "net/etcd/service.hpp"
-#include "net/etcd/values.hpp"
+#include "net/etcd/translation/errors.hpp"
+#include "net/etcd/translation/values.hpp"
 #include "net/frontend/frontend.hpp"
 
 #include <optional>

@@ -1,6 +1,6 @@
 #include "net/etcd/json_call.hpp"
 
-#include "net/etcd/json_messages.hpp"
+#include "net/etcd/translation/json_messages.hpp"
 #include "net/json/text.hpp"
 
 #include <array>

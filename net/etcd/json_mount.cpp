@@ -1,7 +1,7 @@
 #include "net/etcd/json_mount.hpp"
 
 #include "net/etcd/json_call.hpp"
-#include "net/etcd/json_messages.hpp"
+#include "net/etcd/translation/json_messages.hpp"
 #include "net/json/media_types.hpp"
 #include "net/secrets/secrets.hpp"
 

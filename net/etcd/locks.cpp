@@ -2,7 +2,7 @@
 // etcd's client libraries, so that those and these exclude each other.
 
 #include "net/etcd/methods.hpp"
-#include "net/etcd/operations.hpp"
+#include "net/etcd/translation/operations.hpp"
 
 #include <absl/strings/str_cat.h>
 

@@ -1,7 +1,7 @@
 // KV/Range. A node reads a range in pages, so that writes go on; they are joined here, at one revision.
 
 #include "net/etcd/methods.hpp"
-#include "net/etcd/operations.hpp"
+#include "net/etcd/translation/operations.hpp"
 
 namespace troupe::net::etcd {
 
@@ -14,7 +14,7 @@ public:
 
 private:
   void run() override {
-    range_ = range_of(request_, context());
+    range_ = range_of(request_, context().compacted_by_client);
     if (request_.revision() > 0 && request_.revision() < context().compacted_by_client)
       throw bad_request{errors::compacted};
     const auto mode = request_.serializable() ? consistency::stale : consistency::linearizable;

@@ -4,7 +4,7 @@
 // watch_stream.cpp creates, feeds and ends the watches; watch_progress.cpp answers progress requests.
 
 #include "net/etcd/handler.hpp"
-#include "net/etcd/watch_events.hpp"
+#include "net/etcd/translation/watch_events.hpp"
 
 #include <map>
 

@@ -1,7 +1,7 @@
 // The methods of KV that may write.
 
 #include "net/etcd/methods.hpp"
-#include "net/etcd/operations.hpp"
+#include "net/etcd/translation/operations.hpp"
 
 namespace troupe::net::etcd {
 
@@ -20,7 +20,8 @@ void write_one(handler& h, const Request& asked) {
 }
 
 void run_txn(handler& h, const pb::TxnRequest& asked) {
-  h.apply(transaction_of(asked, h.context()), [&h, &asked](const command_result& applied) {
+  auto txn = transaction_of(asked, h.context().compacted_by_client, h.context().options.txn_operations_max);
+  h.apply(std::move(txn), [&h, &asked](const command_result& applied) {
     if (applied.truncated) throw bad_request{errors::too_many_requests}; // it has only read
     pb::TxnResponse response;
     fill(response, asked, applied);

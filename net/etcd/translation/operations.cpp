@@ -1,7 +1,7 @@
-#include "net/etcd/operations.hpp"
+#include "net/etcd/translation/operations.hpp"
 
-#include "net/etcd/errors.hpp"
-#include "net/etcd/txn_rules.hpp"
+#include "net/etcd/translation/errors.hpp"
+#include "net/etcd/translation/txn_rules.hpp"
 #include "net/json/value_kind.hpp"
 
 #include <algorithm>
@@ -68,25 +68,25 @@ compare compare_of(const pb::Compare& asked) {
   return c;
 }
 
-transaction translate(const pb::TxnRequest& asked, const etcd_context& context, std::size_t operations_max);
+transaction translate(const pb::TxnRequest& asked, std::int64_t compacted, std::size_t operations_max);
 
-operation translate(const pb::RequestOp& asked, const etcd_context& context, std::size_t operations_max) {
+operation translate(const pb::RequestOp& asked, std::int64_t compacted, std::size_t operations_max) {
   switch (asked.request_case()) {
   case pb::RequestOp::kRequestRange: {
-    auto range = range_of(asked.request_range(), context);
+    auto range = range_of(asked.request_range(), compacted);
     // A transaction may have many more gets than ranges.
     if (asked.request_range().range_end().empty() && !range.at) return get_operation{std::move(range.start)};
     return range;
   }
   case pb::RequestOp::kRequestPut: return operation_of(asked.request_put());
   case pb::RequestOp::kRequestDeleteRange: return operation_of(asked.request_delete_range());
-  case pb::RequestOp::kRequestTxn: return translate(asked.request_txn(), context, operations_max);
+  case pb::RequestOp::kRequestTxn: return translate(asked.request_txn(), compacted, operations_max);
   case pb::RequestOp::REQUEST_NOT_SET: break;
   }
   throw bad_request{errors::key_not_found};
 }
 
-transaction translate(const pb::TxnRequest& asked, const etcd_context& context, std::size_t operations_max) {
+transaction translate(const pb::TxnRequest& asked, std::int64_t compacted, std::size_t operations_max) {
   const auto longest =
       static_cast<std::size_t>(std::max({asked.compare_size(), asked.success_size(), asked.failure_size()}));
   if (longest > operations_max) throw bad_request{errors::too_many_operations};
@@ -94,9 +94,9 @@ transaction translate(const pb::TxnRequest& asked, const etcd_context& context, 
   for (const auto& one : asked.compare())
     txn.compares.push_back(compare_of(one));
   for (const auto& one : asked.success())
-    txn.success.push_back(translate(one, context, operations_max - longest));
+    txn.success.push_back(translate(one, compacted, operations_max - longest));
   for (const auto& one : asked.failure())
-    txn.failure.push_back(translate(one, context, operations_max - longest));
+    txn.failure.push_back(translate(one, compacted, operations_max - longest));
   return txn;
 }
 
@@ -130,7 +130,7 @@ void fill_branch(pb::TxnResponse& to, const pb::TxnRequest& asked, bool succeede
 
 } // namespace
 
-range_operation range_of(const pb::RangeRequest& asked, const etcd_context& context) {
+range_operation range_of(const pb::RangeRequest& asked, std::int64_t compacted) {
   require_key(asked.key());
   if (!pb::RangeRequest::SortOrder_IsValid(asked.sort_order()) ||
       !pb::RangeRequest::SortTarget_IsValid(asked.sort_target()))
@@ -141,7 +141,7 @@ range_operation range_of(const pb::RangeRequest& asked, const etcd_context& cont
   range.count = true;
   // Compact keeps one revision more than it is asked to. Asking for 0 has that one refused as well.
   if (asked.revision() > 0)
-    range.at = asked.revision() < context.compacted_by_client ? revision_t{} : from_etcd(asked.revision());
+    range.at = asked.revision() < compacted ? revision_t{} : from_etcd(asked.revision());
   if (asked.count_only()) {
     range.limit = 0;
     return range;
@@ -177,8 +177,8 @@ operation operation_of(const pb::DeleteRangeRequest& asked) {
   return delete_range_operation{asked.key(), end_of_range(asked.key(), asked.range_end()), asked.prev_kv()};
 }
 
-transaction transaction_of(const pb::TxnRequest& asked, const etcd_context& context) {
-  auto txn = translate(asked, context, context.options.txn_operations_max);
+transaction transaction_of(const pb::TxnRequest& asked, std::int64_t compacted, std::size_t operations_max) {
+  auto txn = translate(asked, compacted, operations_max);
   if (writes_key_twice(asked)) throw bad_request{errors::duplicate_key};
   // This also makes it a rich one, which is refused rather than applied without its results.
   txn.keep_order = true;

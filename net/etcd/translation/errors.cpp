@@ -1,4 +1,4 @@
-#include "net/etcd/errors.hpp"
+#include "net/etcd/translation/errors.hpp"
 
 #include "command/delete_range.hpp"
 

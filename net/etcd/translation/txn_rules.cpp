@@ -1,4 +1,4 @@
-#include "net/etcd/txn_rules.hpp"
+#include "net/etcd/translation/txn_rules.hpp"
 
 #include <algorithm>
 #include <set>

@@ -3,7 +3,7 @@
 // The events of a watch as an encoded WatchResponse with nothing else, which watchers of the same keys share.
 
 #include "command/watch.hpp"
-#include "net/etcd/values.hpp"
+#include "net/etcd/translation/values.hpp"
 
 #include <string>
 #include <vector>

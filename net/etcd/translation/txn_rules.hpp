@@ -1,6 +1,6 @@
 #pragma once
 
-#include "net/etcd/values.hpp"
+#include "net/etcd/translation/values.hpp"
 
 namespace troupe::net::etcd {
 

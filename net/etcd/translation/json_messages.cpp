@@ -1,4 +1,4 @@
-#include "net/etcd/json_messages.hpp"
+#include "net/etcd/translation/json_messages.hpp"
 
 #include "base/assert.hpp"
 #include "net/json/json.hpp"

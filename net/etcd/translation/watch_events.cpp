@@ -1,4 +1,4 @@
-#include "net/etcd/watch_events.hpp"
+#include "net/etcd/translation/watch_events.hpp"
 
 #include "base/assert.hpp"
 

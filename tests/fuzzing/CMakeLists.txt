@@ -11,13 +11,15 @@ if(TROUPE_PURE_ONLY)
   set(fuzz_libraries ${pure_libraries})
 else()
   set(fuzz_targets ${pure_targets} client_port embedder_answer http_answer http_request http_text peer_messages
-      grpc_frames import_file text_file)
-  set(fuzz_libraries ${pure_libraries} troupe::grpc_session troupe::http troupe::http_embedder troupe::messages troupe::files troupe::import)
+      etcd_messages grpc_frames import_file text_file)
+  set(fuzz_libraries ${pure_libraries} troupe::etcd_translation troupe::grpc_session
+      troupe::http troupe::http_embedder troupe::messages troupe::files troupe::import)
   list(APPEND seed_sources seeds_grpc.cpp seeds_http.cpp seeds_import.cpp seeds_peers.cpp)
 endif()
 # Listed one by one, so that a target that needs no CAF links without it.
 set(links_of_client_port troupe::messages)
 set(links_of_embedder_answer troupe::http_embedder)
+set(links_of_etcd_messages troupe::etcd_translation)
 set(links_of_grpc_frames troupe::grpc_session)
 set(links_of_http_answer troupe::http)
 set(links_of_http_request troupe::http)

@@ -31,6 +31,7 @@ extern const target cluster_file;
 extern const target commands;
 extern const target embedder_answer;
 extern const target bootstrap;
+extern const target etcd_messages;
 extern const target grpc_frames;
 extern const target http_answer;
 extern const target http_request;

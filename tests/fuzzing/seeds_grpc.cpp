@@ -19,6 +19,13 @@ void make_grpc_seeds(const seed_sink& keep) {
     keep("grpc_frames", name, '\x0f' + bytes);
     keep("grpc_frames", std::string{name} + "-slowly", '\x93' + bytes);
   }
+  keep("etcd_messages", "nested",
+       R"({"success":[{"request_put":{"key":"Yg==","value":"e30="}},{"requestPut":{"key":"YQ=="}}]}
+          {"compare":[{"key":"YQ==","range_end":"AA==","target":"MOD","result":1,"mod_revision":"1"}],
+           "success":[{"request_txn":{"success":[{"request_delete_range":{"key":"YQ==","prev_kv":true}}]}},
+                      {"request_range":{"key":"AA==","range_end":"AA==","sort_target":"VALUE","limit":1}},
+                      {"request_put":{"key":"Yg==","ignore_value":true,"prev_kv":true}}]})");
+  keep("etcd_messages", "encoded", "\x12\x05\x12\x03\x0a\x01\x61");
 }
 
 } // namespace troupe::fuzzing

@@ -15,7 +15,10 @@ rpc_status status_of(const refusal& why, const credentials& from) {
   case refusal_kind::disk_full:
   case refusal_kind::memory_full: return errors::no_space;
   case refusal_kind::unauthenticated:
-    return from.token || !from.certified_name.empty() ? errors::invalid_token : errors::no_user;
+    if (from.token) return errors::invalid_token;
+    // Not that error, at which Go's client tries its watch again without end.
+    if (!from.certified_name.empty()) return {rpc_code::unauthenticated, why.detail};
+    return errors::no_user;
   case refusal_kind::forbidden: return errors::denied;
   case refusal_kind::not_possible:
   case refusal_kind::not_ready: break;

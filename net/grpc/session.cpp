@@ -166,6 +166,8 @@ struct grpc_session::callbacks {
       ::nghttp2_session_callbacks_set_on_stream_close_callback(all, on_stream_close);
       ::nghttp2_session_callbacks_set_send_data_callback(all, send_data);
       ::nghttp2_option_set_no_recv_client_magic(options, 1);
+      // Clients send what is no authority, such as "http://HOST:PORT". grpc_request_head checks what matters.
+      ::nghttp2_option_set_no_http_messaging(options, 1);
       ::nghttp2_option_set_no_auto_window_update(options, 1);
       ::nghttp2_option_set_no_closed_streams(options, 1);
       ::nghttp2_option_set_max_outbound_ack(options, acknowledgements_max);

@@ -127,6 +127,20 @@ TEST_F(grpc_frames, a_call_may_arrive_byte_by_byte) {
   EXPECT_EQ(counted[0].answer_bytes, 5u);
 }
 
+TEST_F(grpc_frames, any_authority_will_do) {
+  connect();
+  const auto call = [](std::uint32_t id, const std::string& authority) {
+    return h2::header_frame(id, {{":method", "POST"},
+                                 {":authority", authority},
+                                 {":path", one},
+                                 {"content-type", "application/grpc+proto"}}) +
+           h2::data_frames(id, h2::message("a"), true);
+  };
+  say(call(1, "http://127.0.0.1:2379") + call(3, "#initially=[a:1;b:2]") + call(5, ""));
+  for (const std::uint32_t id : {1u, 3u, 5u})
+    EXPECT_EQ(streams[id].status(), "0") << id;
+}
+
 TEST_F(grpc_frames, an_error_has_trailers_only) {
   connect();
   say(h2::unary_call(1, one, "fail 5%") + h2::unary_call(3, "/t.Echo/None", "x"));

@@ -65,6 +65,19 @@ def test_a_port_in_use_is_found_before_the_build(checkout, port):
     assert not (checkout.folder / "cmake.calls").exists()
 
 
+def test_another_etcd_keeps_its_port(checkout):
+    with socket.create_server(("127.0.0.1", checkout.ports[2379])) as other:
+        code, said = checkout.run()
+        other.setblocking(False)
+        with pytest.raises(BlockingIOError):
+            other.accept()
+    assert code == 0, said
+    instead = re.search(rf"port {checkout.ports[2379]} is in use .* get (\S+) instead", said)[1]
+    assert f"$ etcdctl --endpoints {instead} put motd" in said
+    code, said = checkout.run("stop")
+    assert (code, checkout.pids()) == (0, []), said
+
+
 def test_a_checkout_that_was_moved_is_configured_anew(checkout):
     cache = checkout.folder / "build/quickstart/CMakeCache.txt"
     cache.parent.mkdir(parents=True)

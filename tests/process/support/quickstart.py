@@ -28,9 +28,9 @@ class Checkout:
             shutil.copy(CHECKOUT / "deploy" / name, folder / "deploy")
         self.script("deploy/install-dependencies", "#!/bin/sh\n")
         self.script("tools/cmake", CMAKE.format(programs=f"{program('trouped')} {program('troupe')}"))
-        self.ports = {port: free_port() for port in (7000, 7001, 7002, 8000, 8001, 8002)}
+        self.ports = {port: free_port() for port in (7000, 7001, 7002, 8000, 8001, 8002, 2379, 22379, 32379)}
         for old, new in self.ports.items():
-            self.configure(f":{old}", f":{new}")
+            self.configure(f':{old}"', f':{new}"')
         if with_model:
             self.script("deploy/fetch-model", f"#!/bin/sh\nmkdir -p build/model && ln -sf {MODEL} build/model/\n")
             return

@@ -126,6 +126,15 @@ groups:
           description: After that C++ clients refuse the node, and it does not start again. Replace the files; no restart is needed.
           runbook: docs/security.md#certificates
 
+      # Without [etcd.tls] there is no such metric.
+      - alert: TroupeEtcdPortCertificateEnds
+        expr: troupe_etcd_tls_certificate_expiry_timestamp_seconds - time() < 21 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of the etcd port of {{ $labels.instance }} ({{ $labels.job }}) ends in {{ $value | humanizeDuration }}"
+          description: After that etcd's clients refuse the node, and it does not start again. Replace the files; no restart is needed.
+          runbook: docs/security.md#certificates
+
       - alert: TroupeDiskFull
         expr: troupe_disk_full == 1
         labels: { severity: critical }

@@ -195,6 +195,21 @@ tests:
               description: After that C++ clients refuse the node, and it does not start again. Replace the files; no restart is needed.
               runbook: docs/security.md#certificates
 
+  - name: the certificate of the etcd port of n1 ends in less than 21 days
+    interval: 15s
+    input_series:
+      - { series: 'troupe_etcd_tls_certificate_expiry_timestamp_seconds{job="troupe",instance="n1"}', values: "86400x40" }
+      - { series: 'troupe_etcd_tls_certificate_expiry_timestamp_seconds{job="troupe",instance="n2"}', values: "1900800x40" }
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: TroupeEtcdPortCertificateEnds
+        exp_alerts:
+          - exp_labels: { severity: warning, job: troupe, instance: n1 }
+            exp_annotations:
+              summary: The certificate of the etcd port of n1 (troupe) ends in 1d 0h 0m 0s
+              description: After that etcd's clients refuse the node, and it does not start again. Replace the files; no restart is needed.
+              runbook: docs/security.md#certificates
+
   - name: the certificate of n2 ends in less than 21 days
     interval: 15s
     input_series:

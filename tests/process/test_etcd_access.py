@@ -1,0 +1,181 @@
+"""Access control and TLS on the port for etcd's clients, with etcdctl."""
+
+import concurrent.futures
+import shutil
+import signal
+import ssl
+
+import pytest
+from support.access import ask, manage, start_with_access_control
+from support.certificates import certificates, https, tls
+from support.cluster import Cluster, http_request
+from support.deadline import wait_until
+from support.etcd_clients import Etcdctl, GrpcClient
+
+PASSWORD = "correct horse"
+DENIED = "etcdserver: permission denied"
+
+
+@pytest.fixture(scope="module")
+def files(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("certificates")
+    certificates(folder / "nodes", "n1", "n2", "n3")
+    certificates(folder / "clients", "shop", "root", "nobody", "leaving")
+    return folder
+
+
+def settings_of(files, users=True, ca="clients"):
+    port = {**https(files / "nodes"), "client_ca": f"{files}/{ca}/ca.pem"}
+    return {"etcd": {"certificate_users": users}, "etcd.tls": port}
+
+
+def add_users(cluster):
+    cluster.wait_feature_level(11)
+    manage(cluster, "PUT /v1/roles/shop", {"read": ["shop/"], "write": ["shop/"]})
+    manage(cluster, "PUT /v1/roles/all", {"read": [""], "write": [""]})
+    manage(cluster, "PUT /v1/roles/reader", {"read": ["shop/"]})
+    for name, role in (("shop", "shop"), ("root", "all"), ("reader", "reader"), ("leaving", "shop")):
+        manage(cluster, f"PUT /v1/users/{name}", {"roles": [role], "password": PASSWORD})
+    return cluster
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory, files):
+    with Cluster(tmp_path_factory.mktemp("users"), settings=settings_of(files), etcd=True) as made:
+        yield add_users(start_with_access_control(made))
+
+
+@pytest.fixture(scope="module")
+def plain(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("plain"), size=1, etcd=True) as made:
+        yield add_users(start_with_access_control(made))
+
+
+def ctl(node, files, name, *options):
+    shown = ["--cert", f"{files}/clients/{name}.pem", "--key", f"{files}/clients/{name}-key.pem"] if name else []
+    return Etcdctl(f"https://{node.etcd_address}", options=["--cacert", f"{files}/nodes/ca.pem", *shown, *options])
+
+
+def logged_in(cluster, name):
+    with GrpcClient(cluster.nodes[0].etcd_address) as client:
+        return GrpcClient(client.address, [("token", client.Authenticate(name=name, password=PASSWORD).token)])
+
+
+def test_a_certificate_names_the_user(cluster, files):
+    shop = ctl(cluster.follower(), files, "shop")
+    assert shop("put", "shop/1", "v") == ["OK"]
+    assert shop("get", "shop/", "--prefix") == ["shop/1", "v"]
+    assert DENIED in shop.refusal("put", "other", "v")
+    assert DENIED in shop.refusal("get", "", "--prefix")
+    nobody = ctl(cluster.follower(), files, "nobody")
+    assert 'names "nobody", and there is no such user' in nobody.refusal("get", "shop/1")
+
+
+def test_a_login_comes_before_the_certificate(cluster, files):
+    assert ctl(cluster.follower(), files, "shop", "--user", f"root:{PASSWORD}")("put", "other", "v") == ["OK"]
+    assert DENIED in ctl(cluster.follower(), files, "root", "--user", f"shop:{PASSWORD}").refusal("put", "other", "v")
+
+
+def test_a_lease_belongs_to_the_user_of_the_certificate(cluster, files):
+    shop, other = (ctl(cluster.follower(), files, name) for name in ("shop", "root"))
+    own, foreign = (who("lease", "grant", "100")[0].split()[1] for who in (shop, other))
+    assert "keepalived" in shop("lease", "keep-alive", "--once", own)[0]
+    assert "lease not found" in shop.refusal("lease", "revoke", foreign)
+    by_password = ctl(cluster.follower(), files, "nobody", "--user", f"shop:{PASSWORD}")
+    assert "revoked" in by_password("lease", "revoke", own)[0]
+
+
+def test_a_watch_ends_with_its_user(cluster, files):
+    shop = ctl(cluster.leader(), files, "shop")
+    revision = shop.json("put", "shop/watched", "before")["header"]["revision"]
+    with ctl(cluster.follower(), files, "leaving").start("watch", "--rev", str(revision), "shop/watched") as printed:
+        printed.wait(lambda: "before" in printed.messages, "the first event")
+        manage(cluster, "DELETE /v1/users/leaving")
+        shop("put", "shop/watched", "after")
+        printed.wait_ended()
+    assert "after" not in printed.messages
+
+
+def test_members_are_listed_with_their_tls_addresses(cluster, files):
+    listed = ctl(cluster.follower(), files, "shop").json("member", "list")["members"]
+    assert {m["name"]: m["clientURLs"] for m in listed} == {n.id: [f"https://{n.etcd_address}"] for n in cluster.nodes}
+
+
+def test_the_port_needs_tls_and_a_certificate(cluster, files):
+    node = cluster.nodes[0]
+    assert b"write https://" in http_request(node.etcd_port, "GET", "/version").body
+    with pytest.raises(ssl.SSLError, match="CERTIFICATE_REQUIRED"):
+        http_request(node.etcd_port, "GET", "/version", tls=ssl.create_default_context(cafile=files / "nodes/ca.pem"))
+    assert node.metrics()["troupe_grpc_tls_handshakes_failed_total"] == 2
+
+
+def test_a_certificate_names_nobody_unless_the_setting_says_so(tmp_path, files):
+    with Cluster(tmp_path, size=1, settings=settings_of(files, users=False), etcd=True) as cluster:
+        add_users(start_with_access_control(cluster))
+        assert "user name is empty" in ctl(cluster.nodes[0], files, "shop").refusal("get", "shop/1")
+
+
+def test_an_open_cluster_takes_any_name_and_password_and_renews_its_certificate(tmp_path, files):
+    own = shutil.copytree(files, tmp_path / "files")
+    with Cluster(tmp_path, size=1, settings=settings_of(own), etcd=True) as cluster:
+        node = cluster.start().nodes[0]
+        assert ctl(node, own, "nobody", "--user", "any:thing")("put", "a", "v") == ["OK"]
+        expiry = "troupe_etcd_tls_certificate_expiry_timestamp_seconds"
+        before = node.metrics()[expiry]
+        shutil.rmtree(own / "nodes")
+        certificates(own / "nodes", "--days", "30", "n1")
+        node.process.popen.send_signal(signal.SIGHUP)
+        wait_until(lambda: node.metrics()[expiry] < before, 20, "the new one")
+        assert ctl(node, own, "nobody")("get", "a") == ["a", "v"]
+
+
+def test_the_authority_of_the_peers_is_refused_for_clients(tmp_path, files):
+    settings = {"tls": tls(files / "nodes"), **settings_of(files, ca="nodes")}
+    with Cluster(tmp_path, size=1, settings=settings, etcd=True) as cluster:
+        node = cluster.nodes[0].start()
+        assert node.process.wait(20) == 2
+        assert "an authority of their own" in node.process.log()
+
+
+def test_calls_without_a_valid_token_are_refused_in_the_words_of_etcd(plain):
+    address = plain.nodes[0].etcd_address
+    with GrpcClient(address) as nobody, GrpcClient(address, [("token", "made.up")]) as stranger:
+        for method, fields in (("Range", {"key": b"shop/1"}), ("Status", {}), ("MemberList", {})):
+            assert nobody.refusal(method, **fields)[1] == "etcdserver: user name is empty"
+            assert stranger.refusal(method, **fields) == ("UNAUTHENTICATED", "etcdserver: invalid auth token")
+        for name in ("shop", "unknown", "not a name", ""):
+            assert nobody.refusal("Authenticate", name=name, password="wrong") == (
+                "INVALID_ARGUMENT", "etcdserver: authentication failed, invalid user ID or password")
+
+
+def test_any_user_sees_members_and_status_and_few_may_compact(plain):
+    with logged_in(plain, "reader") as reader, logged_in(plain, "shop") as shop, logged_in(plain, "root") as root:
+        assert reader.Status().version and len(reader.MemberList().members) == 1
+        revision = shop.Put(key=b"shop/1").header.revision
+        for client in (reader, shop):
+            assert client.refusal("Compact", revision=revision) == ("PERMISSION_DENIED", DENIED)
+        root.Compact(revision=revision)
+
+
+def test_many_logins_at_once_are_no_guesses(plain):
+    with GrpcClient(plain.nodes[0].etcd_address) as client, concurrent.futures.ThreadPoolExecutor(40) as threads:
+        tokens = set(threads.map(lambda _: client.Authenticate(name="root", password=PASSWORD).token, range(40)))
+    assert len(tokens) == 40
+    assert ask(plain.nodes[0], tokens.pop(), "GET /v1/whoami").status == 200
+
+
+def test_many_guesses_at_once_are_limited(plain):
+    with GrpcClient(plain.nodes[0].etcd_address) as client, concurrent.futures.ThreadPoolExecutor(20) as threads:
+        refusals = threads.map(lambda n: client.refusal("Authenticate", name="leaving", password=str(n)), range(20))
+        codes = [code for code, _ in refusals]
+    assert set(codes) == {"INVALID_ARGUMENT", "RESOURCE_EXHAUSTED"}
+    assert 10 <= codes.count("INVALID_ARGUMENT") <= 11
+
+
+def test_a_login_needs_no_room_among_the_users_tokens(plain):
+    manage(plain, "PUT /v1/users/full", {"roles": ["shop"], "password": PASSWORD})
+    with concurrent.futures.ThreadPoolExecutor(16) as threads:
+        made = list(threads.map(lambda _: manage(plain, "POST /v1/tokens", {"user": "full"}, 201), range(1_000)))
+    assert ask(plain.nodes[0], plain.token, "POST /v1/tokens", {"user": "full"}).status != 201
+    assert Etcdctl(plain.nodes[0].etcd_address, options=["--user", f"full:{PASSWORD}"])("put", "shop/2", "v") == ["OK"]
+    assert ask(plain.nodes[0], made[0]["token"], "GET /v1/whoami").status == 200

@@ -4,6 +4,7 @@
 #include "base/utc_text.hpp"
 #include "client/command_line.hpp"
 #include "config/load.hpp"
+#include "node/builtin_model.hpp"
 #include "node/certificate_watch.hpp"
 #include "node/initial_token.hpp"
 #include "node/machine_memory.hpp"
@@ -13,7 +14,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
-#include <filesystem>
 #include <iostream>
 
 namespace {
@@ -21,13 +21,6 @@ namespace {
 std::optional<std::string> from_environment(const std::string& name) {
   auto* value = std::getenv(name.c_str());
   return value ? std::optional<std::string>{value} : std::nullopt;
-}
-
-/// The place of the built-in model beside the installed programs: PREFIX/bin and PREFIX/share/troupe.
-troupe::result<std::string> installed_model() {
-  const auto folder = troupe::program_folder();
-  if (!folder) return folder.error();
-  return (folder->parent_path() / "share/troupe/use-lite-en.troupe-model").string();
 }
 
 /// Prints what was understood, after a look at the files that the configuration names.
@@ -41,7 +34,16 @@ troupe::exit_code check(const troupe::config::node_config& config) {
     std::fprintf(stderr, "trouped: %s\n", token.error().detail.c_str());
     return troupe::exit_code::refused;
   }
-  std::cout << troupe::config::describe(config);
+  std::string model;
+  if (!config.embedding.model_dir.empty()) {
+    const auto opened = troupe::open_builtin_model(config.embedding);
+    if (!opened) {
+      std::fprintf(stderr, "trouped: %s\n", opened.error().detail.c_str());
+      return troupe::exit_code::refused;
+    }
+    model = "# [embedding]: the model is " + opened->summary + "\n";
+  }
+  std::cout << troupe::config::describe(config) << model;
   for (auto& one : *certificates)
     std::cout << "# " << troupe::net::table_of(one->port()) << ": the certificate is valid until "
               << troupe::utc_text(one->expires()) << "\n";
@@ -94,17 +96,9 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "trouped: %s\n", config.error().detail.c_str());
     return static_cast<int>(exit_code::refused);
   }
-  auto& e = config->embedding;
-  auto model = installed_model();
-  // Without a cluster file a model that is there is used.
-  if (!flags.config && model && std::filesystem::exists(*model))
-    e.provider = troupe::embedding_provider::builtin;
-  if (e.provider == troupe::embedding_provider::builtin && e.model_file.empty()) {
-    if (!model) {
-      std::fprintf(stderr, "trouped: [embedding] model_file is missing: %s\n", model.error().detail.c_str());
-      return static_cast<int>(exit_code::refused);
-    }
-    e.model_file = *std::move(model);
+  if (auto chosen = troupe::choose_installed_model(*config, flags.config.has_value(), check_only); !chosen) {
+    std::fprintf(stderr, "trouped: %s\n", chosen.error().detail.c_str());
+    return static_cast<int>(exit_code::refused);
   }
   if (check_only) return static_cast<int>(check(*config));
   return static_cast<int>(troupe::run_node(*config, argv[0]));

@@ -4,8 +4,8 @@
 #include "client/files/secret_file.hpp"
 #include "config/read_file.hpp"
 #include "net/embedding/http_embedder.hpp"
+#include "node/builtin_model.hpp"
 #include "search/documents/value_review.hpp"
-#include "search/model/use_model.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -24,8 +24,6 @@ namespace {
 constexpr int indexer_niceness = 5;
 constexpr int background_niceness = 9; // leaves it a tenth of a core
 
-using factory = std::function<result<std::unique_ptr<search::embedder>>()>;
-
 /// On Linux setpriority() with a thread id changes a single thread.
 std::function<void()> niceness(int nice) {
   return [nice] {
@@ -36,18 +34,6 @@ std::function<void()> niceness(int nice) {
 
 search::index_scope scope_of(const config::search_settings& s) {
   return {s.prefixes, s.value_bytes, s.text_values, s.json_values, s.synonyms_key};
-}
-
-/// Creates one model instance per worker; the instances share the weights.
-result<factory> builtin_factory(const config::embedding_settings& e) {
-  auto data = search::use_model_data::open(e.model_file);
-  if (!data)
-    return error{data.error().code,
-                 "[embedding] model_file: " + data.error().detail +
-                     " (it is in the package troupe-model-en, and deploy/fetch-model makes it)"};
-  return factory{[shared = *data]() -> result<std::unique_ptr<search::embedder>> {
-    return std::unique_ptr<search::embedder>{std::make_unique<search::use_model>(shared)};
-  }};
 }
 
 result<std::string> read_key(const std::string& path) {
@@ -75,7 +61,7 @@ result<void> check_ca_file(const std::string& path) {
   return {};
 }
 
-result<factory> http_factory(const config::embedding_settings& e) {
+result<embedder_factory> http_factory(const config::embedding_settings& e) {
   net::http_embedder_options o;
   o.url = e.url;
   o.model = e.name;
@@ -105,7 +91,25 @@ result<factory> http_factory(const config::embedding_settings& e) {
   };
   if (auto usable = make(); !usable)
     return error{usable.error().code, "[embedding] " + usable.error().detail};
-  return factory{make};
+  return embedder_factory{make};
+}
+
+/// Sets the model that the cluster file describes. Returns what runs it; null unless the nodes do.
+result<embedder_factory> open_provider(const config::embedding_settings& e, embedding_model& model) {
+  if (e.provider == embedding_provider::none) return embedder_factory{};
+  if (e.provider == embedding_provider::builtin) {
+    auto opened = open_builtin_model(e);
+    if (!opened) return opened.error();
+    spdlog::info("embedding: this node's model is {}", opened->summary);
+    model = std::move(opened->model);
+    return std::move(opened->make);
+  }
+  // The default size is 0 in the model, whether the file names it or not.
+  const auto passage_bytes = e.passage_bytes == net::http_embedder_passage_bytes ? 0 : e.passage_bytes;
+  model = {e.provider,     e.name,           e.dimension, e.metric, static_cast<std::uint32_t>(passage_bytes),
+           e.query_prefix, e.document_prefix};
+  if (e.provider == embedding_provider::client) return embedder_factory{};
+  return http_factory(e);
 }
 
 } // namespace
@@ -117,29 +121,12 @@ write_reviewer reviewer_of(const config::search_settings& s) {
   };
 }
 
-embedding_model model_of(const config::embedding_settings& e) {
-  switch (e.provider) {
-  case embedding_provider::none: return {};
-  case embedding_provider::builtin:
-    return {embedding_provider::builtin, std::string{search::use_model_name}, search::use_dimension,
-            vector_metric::cosine};
-  case embedding_provider::client:
-  case embedding_provider::http: break;
-  }
-  // The default size is 0 in the model, whether the file names it or not.
-  const auto passage_bytes = e.passage_bytes == net::http_embedder_passage_bytes ? 0 : e.passage_bytes;
-  return {e.provider,     e.name,           e.dimension, e.metric, static_cast<std::uint32_t>(passage_bytes),
-          e.query_prefix, e.document_prefix};
-}
-
 std::variant<search_setup, cannot_start> prepare_search(const config::node_config& config) {
   auto& s = config.search;
   search_setup out;
-  out.model = model_of(config.embedding);
+  const auto made = open_provider(config.embedding, out.model);
+  if (!made) return cannot_start{exit_code::refused, made.error().detail};
   if (out.model.nodes_make_vectors()) {
-    auto made = out.model.provider == embedding_provider::builtin ? builtin_factory(config.embedding)
-                                                                  : http_factory(config.embedding);
-    if (!made) return cannot_start{exit_code::refused, made.error().detail};
     for (auto* worker : {&out.queries, &out.writes, &out.background}) {
       worker->make = *made;
       worker->now_ms = steady_now_ms;

@@ -25,9 +25,6 @@ struct search_setup {
   embed_worker_options background;
 };
 
-/// The embedding model that the cluster file describes.
-embedding_model model_of(const config::embedding_settings& e);
-
 /// Warns of values that this node's text index will not take. None if it has no such index.
 write_reviewer reviewer_of(const config::search_settings& s);
 

@@ -86,6 +86,15 @@ std::string what_waits(const cluster_status& s, const member_status& waiting) {
   return replaces ? "waits to replace " + waiting.id.name : "waits to be added";
 }
 
+/// Every value waits for a vector after a change of the model. The two counts are not of the same instant.
+std::string embedding_progress(const cluster_status& s) {
+  if (s.search.pending == 0) return {};
+  const std::uint64_t all = std::max<std::uint64_t>(s.keys, s.search.pending);
+  const std::uint64_t done = all - s.search.pending;
+  return ", " + std::to_string(done) + " of " + std::to_string(all) + " values done (" +
+         std::to_string(100 * done / all) + "%)";
+}
+
 } // namespace
 
 std::string snapshot_text(const snapshot_result& done) {
@@ -108,6 +117,7 @@ std::string status_table(const cluster_status& s) {
          (s.memory_alarm ? ", FULL: only deletes are taken" : "") + "\n";
   if (s.disk_full) out += "disk      FULL: only deletes are taken\n";
   if (well.index_lag > 0) out += "search    " + std::to_string(well.index_lag) + " revisions behind here\n";
+  if (!s.search.model.empty()) out += "model     " + s.search.model + embedding_progress(s) + "\n";
   if (s.search.failed > 0)
     out += "embedding " + std::to_string(s.search.failed) +
            (s.search.failed == 1 ? " value has" : " values have") +

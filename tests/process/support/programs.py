@@ -8,6 +8,7 @@ CHECKOUT = pathlib.Path(__file__).resolve().parents[3]
 
 # The built-in model: TROUPE_MODEL, or else the file that deploy/fetch-model makes.
 MODEL = pathlib.Path(os.environ.get("TROUPE_MODEL", CHECKOUT / "build" / "model" / "use-lite-en.troupe-model"))
+MODEL_DIR = CHECKOUT / "build" / "model" / "all-MiniLM-L6-v2"
 
 
 def build_folder():

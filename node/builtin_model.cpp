@@ -1,0 +1,111 @@
+#include "node/builtin_model.hpp"
+
+#include "base/file.hpp"
+#include "base/process.hpp"
+#include "search/model/bert_model.hpp"
+#include "search/model/use_model.hpp"
+
+#include <filesystem>
+
+namespace troupe {
+
+namespace {
+
+result<builtin_model> open_model_file(const std::string& path) {
+  auto data = search::use_model_data::open(path);
+  if (!data)
+    return error{data.error().code,
+                 "[embedding] model_file: " + data.error().detail +
+                     " (it is in the package troupe-model-en, and deploy/fetch-model makes it; the directory "
+                     "of another model, such as that of troupe-model-minilm, goes into model_dir)"};
+  const std::string name{search::use_model_name};
+  return builtin_model{{embedding_provider::builtin, name, search::use_dimension, vector_metric::cosine},
+                       [shared = *data]() -> result<std::unique_ptr<search::embedder>> {
+                         return std::unique_ptr<search::embedder>{
+                             std::make_unique<search::use_model>(shared)};
+                       },
+                       name + ", " + std::to_string(search::use_dimension) + " dimensions"};
+}
+
+std::string summary_of(const search::bert_model_data& data) {
+  const auto& c = data.config;
+  return data.name + ", " + std::to_string(c.width) + " dimensions, passages of " + std::to_string(c.tokens) +
+         " tokens, " + (c.pooling == search::bert_pooling::cls ? "CLS" : "mean") + " pooling" +
+         (c.names_pooling ? "" : " (assumed, because 1_Pooling/config.json is missing)");
+}
+
+result<builtin_model> open_model_dir(const config::embedding_settings& e) {
+  auto data = search::bert_model_data::open(e.model_dir);
+  if (!data) {
+    const bool is_ours = data.error().code == errc::not_found && e.model_dir.ends_with(search::minilm_name);
+    return error{data.error().code,
+                 "[embedding] model_dir: " + data.error().detail +
+                     (is_ours ? " (it is in the package troupe-model-minilm, and deploy/fetch-model "
+                                "--output-dir makes it)"
+                              : "")};
+  }
+  const embedder_factory make = [shared = *data,
+                                 prefixes = search::text_prefixes{e.query_prefix, e.document_prefix}]()
+      -> result<std::unique_ptr<search::embedder>> {
+    auto made = search::bert_model::make(shared, prefixes);
+    if (!made) return made.error();
+    return std::unique_ptr<search::embedder>{std::move(*made)};
+  };
+  if (auto usable = make(); !usable)
+    return error{usable.error().code, "[embedding] " + usable.error().detail};
+  const auto& opened = **data;
+  return builtin_model{{embedding_provider::builtin, opened.name, opened.config.width, vector_metric::cosine,
+                        0, e.query_prefix, e.document_prefix},
+                       make,
+                       summary_of(opened)};
+}
+
+/// What cannot be looked at counts as absent: whoever opens it later reports why.
+bool is_there(const std::filesystem::path& path) {
+  std::error_code failed;
+  return std::filesystem::exists(path, failed);
+}
+
+result<void> create_empty_file(const std::string& directory, const std::string& path) {
+  auto& files = real_file_system();
+  if (auto made = files.make_folder(directory); !made) return made;
+  if (auto made = files.open(path, open_mode::replace); !made) return made.error();
+  return files.sync_folder(directory);
+}
+
+} // namespace
+
+result<builtin_model> open_builtin_model(const config::embedding_settings& e) {
+  return e.model_dir.empty() ? open_model_file(e.model_file) : open_model_dir(e);
+}
+
+result<void> choose_installed_model(config::node_config& config, bool has_file, bool check_only) {
+  auto& e = config.embedding;
+  const bool needs_file =
+      e.provider == embedding_provider::builtin && e.model_file.empty() && e.model_dir.empty();
+  const auto programs = program_folder();
+  if (!programs && needs_file)
+    return error{programs.error().code, "[embedding] model_file is missing: " + programs.error().detail};
+  if (!programs) return {};
+  const auto share = programs->parent_path() / "share/troupe";
+  const auto use = share / "use-lite-en.troupe-model";
+  const auto minilm = share / search::minilm_name;
+  if (needs_file) e.model_file = use;
+  if (has_file) return {};
+
+  // Existing data keeps its model, and the nodes of a cluster must agree. So where both models are installed,
+  // only a new single node takes MiniLM.
+  const auto mark = config.data_dir + "/model.minilm";
+  const bool is_new = !is_there(config.data_dir + "/node.id") && config.members.size() <= 1 && !config.join;
+  if (is_there(minilm) && (is_new || is_there(mark) || !is_there(use))) {
+    e.provider = embedding_provider::builtin;
+    e.model_dir = minilm;
+    if (!check_only && !is_there(mark)) return create_empty_file(config.data_dir, mark);
+  } else if (is_there(use)) {
+    e.provider = embedding_provider::builtin;
+    e.model_file = use;
+  }
+  return {};
+}
+
+} // namespace troupe

@@ -1,0 +1,30 @@
+#pragma once
+
+// Finds and opens the model of the built-in provider.
+
+#include "command/embedding.hpp"
+#include "config/config.hpp"
+#include "search/model/embedder.hpp"
+
+#include <functional>
+#include <memory>
+
+namespace troupe {
+
+using embedder_factory = std::function<result<std::unique_ptr<search::embedder>>()>;
+
+struct builtin_model {
+  embedding_model model;
+  embedder_factory make; ///< an instance for each worker; they share the weights
+  std::string summary;   ///< for a person: name, dimension, and how texts are read
+};
+
+/// Opens model_dir, or else model_file. An error names the setting and the reason.
+result<builtin_model> open_builtin_model(const config::embedding_settings& e);
+
+/// Names an installed model where the configuration names none. These are in PREFIX/share/troupe, beside the
+/// programs in PREFIX/bin. Unless `check_only`, notes the choice of a node without a configuration file in
+/// its data directory.
+result<void> choose_installed_model(config::node_config& config, bool has_file, bool check_only);
+
+} // namespace troupe

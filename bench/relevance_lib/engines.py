@@ -9,10 +9,11 @@ from urllib.parse import urlencode
 
 from compare_lib.systems import TEXT_INDEX, Troupe
 from support.deadline import wait_until
+from support.programs import MODEL, MODEL_DIR
 
 HITS = 10
 TEXT, MEANING, HYBRID = "full-text", "semantic", "hybrid"
-_MODES = {TEXT: "text", MEANING: "semantic", HYBRID: "hybrid"}
+MODES = {TEXT: "text", MEANING: "semantic", HYBRID: "hybrid"}
 
 
 def troupe_by_words(folder, build, values, questions):
@@ -22,28 +23,36 @@ def troupe_by_words(folder, build, values, questions):
         return {TEXT: _ask(system.leader, TEXT, questions)}
 
 
-def troupe(folder, build, model, values, others, questions):
+def embedding_of(build):
+    """The table [embedding] with the best model that a build knows. `build` is None for that of this checkout."""
+    if build is None or b"model_dir" in (build / "bin" / "trouped").read_bytes():
+        return {"provider": "builtin", "model_dir": str(MODEL_DIR)}
+    return {"provider": "builtin", "model_file": str(MODEL)}
+
+
+def troupe(folder, build, values, others, questions):
     """Asks a node with the built-in model in all modes. `others` are indexed by words only."""
     # A value that the settings exclude when it is written gets no vector later either. So `others` are written to a node that excludes them,
     # and found after a restart with other settings.
-    settings = {"embedding": {"provider": "builtin", "model_file": str(model)}, "search": {"json_values": False}}
+    settings = {"embedding": embedding_of(build), "search": {"json_values": False}}
     with Troupe(folder, settings, build, size=1) as system:
         node = system.leader
-        wait_until(lambda: node.status()["search"]["model"], 60, "the model is the cluster's")
+        wait_embedded(node)
         system.put(others.items())
-        _wait_embedded(node)
+        wait_embedded(node)
         node.terminate()
         config = node.config_path.read_text(encoding="utf-8")
         node.config_path.write_text(config.replace("json_values = false", "json_values = true"), encoding="utf-8")
         node.start().wait_ready(120)
         system.cluster.leader()
         system.put(values.items())
-        _wait_embedded(node)
-        return {name: _ask(node, name, questions) for name in _MODES}
+        wait_embedded(node)
+        return {name: _ask(node, name, questions) for name in MODES}
 
 
-def _wait_embedded(node):
+def wait_embedded(node):
     """Waits until every value has its vector, or the outcome that it gets none."""
+    wait_until(lambda: node.status()["search"]["model"], 60, "the model is the cluster's")
     query = urlencode({"q": "anything", "mode": "semantic", "vectors": "wait", "limit": 1, "values": "false", "timeout": "60s"})
 
     def embedded():
@@ -58,7 +67,7 @@ def _wait_embedded(node):
 def _ask(node, name, questions):
     hits = []
     for question in questions:
-        parameters = {"q": question.ask, "mode": _MODES[name], "prefix": question.prefix, "limit": HITS, "values": "false", "highlights": "false"}
+        parameters = {"q": question.ask, "mode": MODES[name], "prefix": question.prefix, "limit": HITS, "values": "false", "highlights": "false"}
         answer = node.request("GET", f"/v1/search?{urlencode(parameters)}", timeout=30)
         if answer.status != 200:
             raise RuntimeError(f"{question.ask!r}: {answer}")

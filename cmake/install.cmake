@@ -1,10 +1,11 @@
 # What `cmake --install` installs, and how deploy/package makes Debian packages from it: one package for each component.
 #
-#   component   package              contents
-#   server      troupe               programs, manual pages, completion; in the package also the service and its files
-#   model-en    troupe-model-en      the built-in model
-#   python      python3-troupe       the Python client
-#   client-dev  libtroupe-client-dev the C++ client
+#   component    package              contents
+#   server       troupe               programs, manual pages, completion; in the package also the service and its files
+#   model-minilm troupe-model-minilm  all-MiniLM-L6-v2, for model_dir
+#   model-en     troupe-model-en      Universal Sentence Encoder lite, for model_file
+#   python       python3-troupe       the Python client
+#   client-dev   libtroupe-client-dev the C++ client
 #
 # EXCLUDE_FROM_ALL marks what only the packages contain.
 include(GNUInstallDirs)
@@ -41,6 +42,8 @@ install(FILES deploy/debian/troupe.default DESTINATION /etc/default RENAME troup
 install(FILES deploy/debian/troupe.logrotate DESTINATION /etc/logrotate.d RENAME troupe COMPONENT server EXCLUDE_FROM_ALL)
 install(FILES deploy/debian/troupe.service DESTINATION lib/systemd/system COMPONENT server EXCLUDE_FROM_ALL)
 
+install(DIRECTORY build/model/all-MiniLM-L6-v2 DESTINATION ${CMAKE_INSTALL_DATADIR}/troupe
+  COMPONENT model-minilm EXCLUDE_FROM_ALL)
 install(FILES build/model/use-lite-en.troupe-model DESTINATION ${CMAKE_INSTALL_DATADIR}/troupe
   COMPONENT model-en EXCLUDE_FROM_ALL)
 install(DIRECTORY client/python/troupe DESTINATION lib/python3/dist-packages
@@ -104,13 +107,19 @@ command is strictly serializable, and a search on any node finds every
 acknowledged write.
 
 The package starts a single node for clients on this machine."
-  DEPENDS adduser RECOMMENDS "ca-certificates, openssl" SUGGESTS "troupe-model-en, logrotate"
+  DEPENDS adduser RECOMMENDS "ca-certificates, openssl" SUGGESTS "troupe-model-minilm, logrotate"
   CONTROL ${control}/conffiles ${control}/postinst ${control}/prerm ${control}/postrm)
-troupe_package(model-en NAME troupe-model-en SECTION database ARCHITECTURE_ALL
-  SUMMARY "English model for search by meaning in troupe"
+troupe_package(model-minilm NAME troupe-model-minilm SECTION database ARCHITECTURE_ALL
+  SUMMARY "English model all-MiniLM-L6-v2 for semantic search in troupe"
   DESCRIPTION
 "With this embedding model troupe finds English values by their meaning. The
-table [embedding] of the cluster file switches it on."
+setting model_dir in the table [embedding] of the cluster file selects it."
+  SUGGESTS troupe)
+troupe_package(model-en NAME troupe-model-en SECTION database ARCHITECTURE_ALL
+  SUMMARY "earlier English model for semantic search in troupe"
+  DESCRIPTION
+"Universal Sentence Encoder lite, which troupe uses if the table [embedding] of
+the cluster file names no model. troupe-model-minilm gives better results."
   SUGGESTS troupe)
 set(control ${PROJECT_SOURCE_DIR}/deploy/debian/python3-troupe)
 troupe_package(python NAME python3-troupe SECTION python ARCHITECTURE_ALL

@@ -48,7 +48,7 @@ TEST(samples, those_for_one_machine_search_by_meaning) {
     const auto parsed = parse_cluster(checkout_file(path), path);
     ASSERT_TRUE(parsed) << parsed.error().detail;
     EXPECT_EQ(parsed->embedding.provider, embedding_provider::builtin);
-    EXPECT_EQ(parsed->embedding.model_file, "./troupe-data/use-lite-en.troupe-model");
+    EXPECT_EQ(parsed->embedding.model_dir, "./troupe-data/all-MiniLM-L6-v2");
   }
 }
 

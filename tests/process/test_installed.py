@@ -24,7 +24,7 @@ def installed(tmp_path_factory):
     """The folder into which everything was installed, after it was moved."""
     staged = tmp_path_factory.mktemp("staged")
     build = os.path.dirname(os.path.dirname(program("trouped")))
-    for component in ("server", "model-en"):
+    for component in ("server", "model-en", "model-minilm"):
         run("cmake", "--install", build, "--prefix", "/opt/troupe", "--component", component, env={**os.environ, "DESTDIR": str(staged)})
     return (staged / "opt" / "troupe").rename(tmp_path_factory.mktemp("moved") / "troupe")
 
@@ -36,21 +36,38 @@ def test_the_programs_find_their_files_where_they_were_moved(installed, tmp_path
         troupe = [installed / "bin" / "troupe", "--endpoints", f"127.0.0.1:{node.peer_port}"]
         run(*troupe, "put", "--embed", "help", "How do I reset my password?")
         assert "help" in run(*troupe, "search", "--mode", "semantic", "I forgot my login credentials")
+        wait_until(lambda: "use-lite-en@" in run(*troupe, "status"), 30, "a configuration that names no model keeps the earlier one")
     assert "--new-dir" in run(installed / "bin" / "troupe", "recover", "--help"), "troupe-recover is found"
 
 
-def test_a_node_without_a_cluster_file_finds_by_meaning(installed, tmp_path):
-    port = free_port()
-    node = Process([installed / "bin" / "trouped", "--port", str(port), "--peer-port", str(free_port()), "--data-dir", tmp_path / "data"], tmp_path / "log")
+def model_without_a_cluster_file(installed, data, ports):
+    """Runs a node that finds a value by its meaning, and returns the name of its model."""
+    port, peer_port = ports
+    node = Process([installed / "bin" / "trouped", "--port", str(port), "--peer-port", str(peer_port), "--data-dir", data], data.with_suffix(".log"))
     try:
         wait_until(lambda: ready(port), 30, lambda: f"the node is ready:\n{node.log()}")
-        wait_until(lambda: http_request(port, "GET", "/v1/cluster").json()["search"]["model"], 30, "the model is the cluster's")
+        own = re.findall(r"this node's model is ([^,]+)", node.log(100_000))[-1]
+        wait_until(lambda: http_request(port, "GET", "/v1/cluster").json()["search"]["model"] == own, 30, "the model is the cluster's")
         put = http_request(port, "PUT", "/v1/kv/help?embed=sync", "How do I reset my password?", {"Content-Type": "text/plain"})
-        assert put.status == 201, put
+        assert put.status in (200, 201), put
         found = http_request(port, "GET", "/v1/search?mode=semantic&q=I+forgot+my+login+credentials").json()
         assert [hit["key"] for hit in found["hits"]] == ["help"]
+        return own
     finally:
         node.terminate()
+
+
+def test_a_node_without_a_cluster_file_finds_by_meaning_and_keeps_its_model(installed, tmp_path):
+    ports = free_port(), free_port()
+    for _ in range(2):
+        assert model_without_a_cluster_file(installed, tmp_path / "new", ports).startswith("all-MiniLM-L6-v2")
+    minilm = installed / "share/troupe/all-MiniLM-L6-v2"
+    aside = minilm.rename(minilm.with_name("aside"))
+    try:
+        assert model_without_a_cluster_file(installed, tmp_path / "old", ports).startswith("use-lite-en@")
+    finally:
+        aside.rename(minilm)
+    assert model_without_a_cluster_file(installed, tmp_path / "old", ports).startswith("use-lite-en@")
 
 
 def ready(port):

@@ -8,7 +8,7 @@ import signal
 import subprocess
 
 from .ports import free_port
-from .programs import CHECKOUT, MODEL, program
+from .programs import CHECKOUT, MODEL_DIR, program
 
 # Notes its arguments; a build puts the programs under test where the script expects them.
 CMAKE = """#!/bin/sh
@@ -32,7 +32,7 @@ class Checkout:
         for old, new in self.ports.items():
             self.configure(f':{old}"', f':{new}"')
         if with_model:
-            self.script("deploy/fetch-model", f"#!/bin/sh\nmkdir -p build/model && ln -sf {MODEL} build/model/\n")
+            self.script("deploy/fetch-model", f"#!/bin/sh\nmkdir -p build/model && ln -sf {MODEL_DIR} build/model/\n")
             return
         config = folder / "deploy/cluster.toml"
         config.write_text(re.sub(r"(?ms)^\[embedding\]$.*?(?=^\[)", "", config.read_text()))

@@ -1,0 +1,10 @@
+# Draining machines never takes the majority away.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: troupe
+  labels: {app.kubernetes.io/name: troupe}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: troupe}

@@ -1,0 +1,19 @@
+# Three nodes of troupe in the namespace `troupe`. docs/kubernetes.md says how to make the image and the two Secrets.
+#   kubectl apply --kustomize deploy/kubernetes
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: troupe # also in the names in cluster.toml, statefulset.yaml and the certificate
+resources:
+  - namespace.yaml
+  - services.yaml
+  - statefulset.yaml
+  - disruption-budget.yaml
+# The ConfigMap's name has a hash of the file, so a change restarts the nodes, one at a time.
+configMapGenerator:
+  - name: troupe
+    files: [cluster.toml]
+images:
+  # No image is published: build deploy/Dockerfile, push it to your registry, and name it here.
+  - name: troupe
+    newName: registry.invalid/troupe
+    newTag: latest

@@ -1,0 +1,125 @@
+"""Runs a Pod of the API server as a kubelet would, without an image: with this build and this machine's /usr.
+
+It has namespaces for network, mounts and processes, a root of its own, and its user, variables, volumes and probes.
+Names are resolved by its /etc/hosts alone, which stands in for the cluster's DNS. Limits and seccomp are left out.
+"""
+
+import base64
+import http.client
+import os
+import shutil
+import signal
+import ssl
+from pathlib import Path
+
+from nemesis_lib.network import Network
+from support.cluster import Process
+from support.programs import program
+
+from .checking import Json, expect
+from .control_plane import ApiServer
+
+DOMAIN = "svc.cluster.local"
+# The mounts exist only in the Pod's namespace, and go with it.
+ENTER = """root=$1 user=$2 group=$3; shift 3
+for path in /usr /dev; do mount --rbind $path "$root$path"; done
+mount -t proc proc "$root/proc"
+exec chroot --userspec="$user:$group" --groups="$group" "$root" env -i PATH=/image "$@"
+"""
+
+
+class Pod:
+    def __init__(self, manifest: Json, server: ApiServer, network: Network, folder: Path) -> None:
+        self.metadata, self.spec = manifest["metadata"], manifest["spec"]
+        (self.container,) = self.spec["containers"]
+        self.name, self.server, self.network = self.metadata["name"], server, network
+        self.host = f"{self.spec['hostname']}.{self.spec['subdomain']}.{self.metadata['namespace']}.{DOMAIN}"
+        self.place = self.name  # its namespace in the network, and so its address
+        self.root, self.log_path = folder / self.name, folder / f"{self.name}.log"
+        self.user, self.group = (self.spec["securityContext"][name] for name in ("runAsUser", "fsGroup"))
+        self.process: Process | None = None
+        self._make_root()
+
+    @property
+    def address(self) -> str:
+        return self.network.address(self.place)
+
+    def _make_root(self) -> None:
+        for name in "usr", "dev", "proc", "etc", "image":
+            (self.root / name).mkdir(parents=True)
+        for name in "bin", "lib", "lib64":
+            (self.root / name).symlink_to(f"usr/{name}")
+        for name in "trouped", "troupe":
+            shutil.copy(program(name), self.root / "image")
+        (self.root / "etc/nsswitch.conf").write_text("hosts: files\n")
+        volumes = {volume["name"]: volume for volume in self.spec["volumes"]}
+        for mount in self.container["volumeMounts"]:
+            self._fill(self.root / mount["mountPath"].lstrip("/"), volumes[mount["name"]])
+
+    def _fill(self, directory: Path, volume: Json) -> None:
+        directory.mkdir(parents=True)
+        if "persistentVolumeClaim" in volume:
+            (directory / "lost+found").mkdir(mode=0o700)
+            os.chown(directory, 0, self.group)
+            directory.chmod(0o2770)
+            return
+        objects = f"/api/v1/namespaces/{self.metadata['namespace']}"
+        if source := volume.get("configMap"):
+            data = self.server.ok("GET", f"{objects}/configmaps/{source['name']}")["data"]
+            files = {name: text.encode() for name, text in data.items()}
+        else:
+            source = volume["secret"]
+            data = self.server.ok("GET", f"{objects}/secrets/{source['secretName']}")["data"]
+            files = {name: base64.b64decode(text) for name, text in data.items()}
+        for name, content in files.items():
+            (directory / name).write_bytes(content)
+            os.chown(directory / name, 0, self.group)
+            (directory / name).chmod(source["defaultMode"])
+
+    def resolve(self, others: list["Pod"]) -> None:
+        """From now on it knows the addresses of these Pods, and its own, which a kubelet writes into the file."""
+        lines = [f"{pod.address} {pod.host}\n" for pod in {self, *others}]
+        (self.root / "etc/hosts.new").write_text("".join(lines))
+        (self.root / "etc/hosts.new").replace(self.root / "etc/hosts")
+
+    def command(self, *arguments: str) -> list[str]:
+        """Runs them in the container."""
+        variables = [f"{variable['name']}={self._value_of(variable)}" for variable in self.container["env"]]
+        return [*self.network.entering(self.place), "unshare", "--mount", "--pid", "--fork", "--kill-child",
+                "sh", "-ec", ENTER, "sh", str(self.root), str(self.user), str(self.group), *variables, *arguments]
+
+    def _value_of(self, variable: Json) -> str:
+        if "value" in variable:
+            return variable["value"]
+        return self.metadata[variable["valueFrom"]["fieldRef"]["fieldPath"].removeprefix("metadata.")]
+
+    def start(self) -> None:
+        self.process = Process(self.command("trouped", *self.container["args"]), self.log_path)
+
+    def stop(self, how: signal.Signals) -> int | None:
+        """Sends the signal to its process 1. Returns the exit code, unless it did not run."""
+        if not self.process or not self.process.running():
+            return None
+        pid = self.process.pid
+        for child in Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
+            os.kill(int(child), how)
+        return self.process.wait(self.spec["terminationGracePeriodSeconds"])
+
+    def port(self, name: str) -> int:
+        return next(port["containerPort"] for port in self.container["ports"] if port["name"] == name)
+
+    def passes(self, probe: str) -> bool:
+        """As a kubelet, it asks by address, without a token, and does not verify the certificate."""
+        expect(self.process.running(), f"{self.name} exited: {self.process.log(800)}")
+        probe = self.container[probe]
+        target = probe["httpGet"]
+        expect(target["scheme"] == "HTTPS", target)
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
+        connection = http.client.HTTPSConnection(self.address, self.port(target["port"]), context=tls,
+                                                 timeout=probe["timeoutSeconds"])
+        try:
+            connection.request("GET", target["path"])
+            return connection.getresponse().status == 200
+        finally:
+            connection.close()

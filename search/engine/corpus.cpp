@@ -48,12 +48,14 @@ std::optional<doc_id> corpus::find(std::string_view key) const {
   return d;
 }
 
-doc_set corpus::with_keys(const key_ranges& keys) const {
+doc_set corpus::with_keys(const key_ranges& keys, const pace& pacing) const {
   doc_set found;
   for (auto& [start, end] : keys.ranges()) {
     const auto last = end.empty() ? by_key_.end() : by_key_.lower_bound(std::string_view{end});
-    for (auto at = by_key_.lower_bound(std::string_view{start}); at != last; ++at)
+    for (auto at = by_key_.lower_bound(std::string_view{start}); at != last; ++at) {
+      pacing.spend(20);
       if (entries_[*at].present) found.insert(*at);
+    }
   }
   return found;
 }

@@ -6,6 +6,7 @@
 #include "command/key_ranges.hpp"
 #include "search/documents/doc_set.hpp"
 #include "search/documents/document.hpp"
+#include "search/documents/pace.hpp"
 
 #include <absl/container/btree_set.h>
 #include <absl/container/flat_hash_set.h>
@@ -49,7 +50,7 @@ public:
   bool contains(doc_id d) const { return d < entries_.size() && entries_[d].present; }
   std::size_t size() const { return present_; }
 
-  doc_set with_keys(const key_ranges& keys) const;
+  doc_set with_keys(const key_ranges& keys, const pace& pacing = {}) const;
   /// The first `most` of them, in the order of the keys.
   std::vector<doc_id> first_with_keys(const key_ranges& keys, std::size_t most) const;
   /// Calls use(doc_id) for each document that is present, in the order of the keys.

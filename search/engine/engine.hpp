@@ -39,7 +39,8 @@ inline constexpr std::size_t highlight_bytes_max = 4 * 1024 * 1024;
 /// counted, in semantic mode too.
 inline constexpr std::uint32_t fusion_depth = 1'000;
 
-/// Not thread-safe, const member functions included: they use the analyzer's buffers.
+/// Not thread-safe, const member functions included: they use the analyzer's buffers. While a search is
+/// interrupted (search/documents/pace.hpp), const member functions may be called.
 class engine {
 public:
   /// errc::invalid_argument: settings of one of the indexes.

@@ -5,8 +5,12 @@
 #include "search/engine/corpus.hpp"
 #include "search/engine/engine.hpp"
 #include "search/engine/readable_views.hpp"
-#include "search/words/plain_query.hpp"
+#include "search/text/field_counts.hpp"
+#include "search/text/leading_slots.hpp"
+#include "search/text/sort_value.hpp"
 #include "search/words/query_tree.hpp"
+
+#include <functional>
 
 namespace troupe::search {
 
@@ -26,6 +30,10 @@ struct engine::impl {
     double vector_score = 0;
     std::uint32_t vector_rank = 0;
     std::uint32_t passage = 0;
+    bool is_whole = false;                     ///< hybrid: one of its texts is the query
+    bool has_all_words = false;                ///< see mark_all_words()
+    std::vector<sort_value> order_values = {}; ///< for each of plan::keys
+    sort_value group = {};                     ///< its value for `distinct`, if it has one
   };
   /// A request with its parsed query and filter.
   struct plan {
@@ -33,25 +41,32 @@ struct engine::impl {
 
     const search_request& request;
     bool restricted = false;                 ///< the caller may not read all keys
-    const index_view* view = nullptr;        ///< of those that it may; null: all, or there is no text index
+    std::shared_ptr<const index_view> view;  ///< of those that it may; null: all, or there is no text index
     const synonyms* synonym_rules = nullptr; ///< null: there are none that the caller may read
     std::vector<weighted_field> fields;
     std::optional<query_node> query; ///< text and hybrid; semantic if the query can be parsed
-    std::optional<doc_set> within; ///< readable documents that pass filter and prefix; none: all of the view
-    std::optional<doc_set> near;   ///< found by meaning; none: all that have a vector
-    std::optional<query_node> whole; ///< plain: finds values of which a text is the query itself
+    std::optional<doc_set> within;   ///< readable documents with the prefix; none: all of the view
+    std::optional<slot_set>
+        among;                   ///< those that pass the filter too; none: all of the view, or no text index
+    std::optional<doc_set> near; ///< found by meaning; none: all that have a vector
+    std::optional<query_node> all_words; ///< plain, if `query` finds values with only some of them
+    std::optional<query_node> whole;     ///< plain, hybrid: finds values of which a text is the query itself
     std::vector<search_correction> corrections;
     std::optional<query_node> filter;
-    std::vector<std::string> filter_words;                     ///< without a field
-    std::vector<sort_key> order;                               ///< empty: by score
+    std::vector<std::string> filter_words; ///< without a field
+    std::vector<sort_key> order;           ///< as asked; empty: by score
+    /// What the hits are ordered by before their keys: `order` and the tie-break. Empty: by score.
+    std::vector<sort_key> keys;
     mutable std::size_t highlight_bytes = highlight_bytes_max; ///< of texts that may still be read
 
-    /// The documents that may be found; null: all.
+    /// The documents that may be found, but for the filter; null: all.
     const doc_set* allowed() const { return within ? &*within : view ? view->visible_documents() : nullptr; }
-    /// Asks the text index for those of them that match.
+    /// Asks the text index for those of them that pass the filter and match.
     text_request matching(const query_node& wanted) const;
     std::size_t depth() const { return std::size_t{request.offset} + request.limit; }
     bool has_scores() const;
+    /// Whether values that are far in meaning are left out by the range of the similarities.
+    bool wants_relevant() const;
   };
 
   // engine.cpp
@@ -69,35 +84,61 @@ struct engine::impl {
   /// Reads a query of the query language, and adds synonyms to it.
   std::variant<query_node, query_problem> read_query(const plan& p) const;
 
+  /// Call after parse(). Returns the hits up to plan::depth(), in their order, and sets all of the result but
+  /// its hits; that may be a bad request.
+  std::vector<ranked> rank(plan& p, search_result& out) const;
+  /// Appends these hits to the result.
+  void present(const plan& p, std::span<const ranked> page, search_result& out) const;
+
   // engine_order.cpp
-  /// Sets plan::order. Precondition: the request has a sort key.
+  /// Sets plan::order and plan::keys.
   std::optional<search_result> choose_order(plan& p) const;
-  std::vector<ranked> sorted_hits(const plan& p, std::size_t depth, std::uint64_t& total) const;
+  /// The first `depth` matches of the query, in a set of them if there is one. Sets `total` to their number.
+  std::vector<ranked> first_matches(const plan& p, const slot_set* among, std::size_t depth,
+                                    std::uint64_t& total) const;
+  /// The first `depth` of some slots by plan::keys. `scored`, in the order of their slots, are those with a
+  /// score.
+  std::vector<ranked> first_by_keys(const plan& p, slot_set among, std::size_t depth,
+                                    std::span<const scored_doc> scored) const;
+  /// Sets ranked::order_values, and sorts by them and by key.
+  void sort_hits(const plan& p, std::vector<ranked>& hits) const;
+  /// The first hit of each group, up to plan::depth(). first(left, n) returns the first n hits of a set.
+  std::vector<ranked>
+  first_of_groups(const plan& p, slot_set left, const slot_groups& groups,
+                  const std::function<std::vector<ranked>(const slot_set&, std::size_t)>& first) const;
+  void narrow(const sort_key& key, std::span<const scored_doc> scored, slot_choice& choice) const;
+  void choose_by_key(slot_choice& choice) const;
 
   // engine_warnings.cpp
   /// Precondition: there is a text index.
   std::vector<std::string> warnings(const plan& p) const;
 
   // engine_plain.cpp
-  plain_query typed_words(plan& p) const;
-  void split_names(plain_query& typed, const plan& p) const;
-  void correct_typos(plain_query& typed, plan& p) const;
-  std::vector<query_node> telling(std::vector<query_node> words, const plan& p) const;
   /// Sets the query so that its words are marked in hits that were found otherwise.
   void mark_typed_words(plan& p) const;
-  /// Sets what a plain query has to match. Call when `within` is known.
+  /// Sets what a plain query has to match. Call when `among` is known.
   void find_typed_words(plan& p) const;
+  /// Sets ranked::has_all_words.
+  void mark_all_words(const plan& p, std::span<ranked> hits) const;
 
-  text_request text_part(const plan& p, std::size_t hits_max) const;
-  std::vector<ranked> text_hits(const plan& p, std::size_t depth, std::uint64_t& total) const;
+  // engine_fusion.cpp
+  result<std::vector<ranked>> vector_hits(plan& p, std::size_t depth) const;
+  /// The documents that vector_hits() has chosen from.
+  doc_set found_by_meaning(const plan& p) const;
   void join(const plan& p, std::vector<ranked>& texts, const std::vector<ranked>& others) const;
   std::vector<ranked> fused(const plan& p, std::vector<ranked> texts,
                             const std::vector<ranked>& vectors) const;
-  result<std::vector<ranked>> vector_hits(plan& p, std::size_t depth) const;
-  doc_set found_by(const plan& p) const;
-  std::vector<facet_result> facets(const plan& p) const;
+  /// The first `depth` of some slots, of which `scored`, in their order, have a score.
+  std::vector<ranked> first_scored(const plan& p, const std::vector<ranked>& scored, const slot_set& among,
+                                   std::size_t depth) const;
+
+  // engine_search.cpp
+  text_request text_part(const plan& p, std::size_t hits_max) const;
+  std::vector<ranked> text_hits(const text_request& ask, std::uint64_t& total) const;
+  slot_set found_by(const plan& p) const;
+  void add_facets(const plan& p, const slot_set& found, const slot_groups* groups, search_result& out) const;
   search_hit hit_of(const plan& p, const ranked& r) const;
-  /// Adds explanations to the hits with these ranks.
+  /// Adds explanations to the last hits, which have these ranks.
   void explain(const plan& p, std::span<const ranked> ranks, std::vector<search_hit>& hits) const;
   std::vector<search_snippet> highlights(const plan& p, const ranked& r) const;
   std::vector<search_snippet> marked_words(const document& d, const search_request& request,
@@ -107,6 +148,11 @@ struct engine::impl {
     auto& e = docs.at(d);
     return {e.key, e.value.view(), e.type, e.mod_revision};
   }
+
+  pace pacing() const { return text ? slots().pacing() : pace{}; }
+  // Precondition: there is a text index.
+  const slot_table& slots() const { return text->inverted().slots(); }
+  slot_t slot_of(doc_id d) const { return slots().slot_of(d).value(); }
 
   /// How both indexes order documents of equal score.
   vector_tie_break by_key() const { return {corpus::key_of, &docs}; }
@@ -125,7 +171,7 @@ struct engine::impl {
              a.as_you_type == b.as_you_type;
     }
   };
-  mutable std::optional<marked_query> last_marked;
+  mutable std::shared_ptr<const marked_query> last_marked;
 
   engine_settings settings;
   corpus docs;

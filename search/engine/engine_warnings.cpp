@@ -120,13 +120,16 @@ private:
 
 std::vector<std::string> engine::impl::warnings(const plan& p) const {
   const auto& request = p.request;
-  warning_list list{text->inverted(), p.view};
+  warning_list list{text->inverted(), p.view.get()};
   const bool by_words = request.mode != search_mode::semantic;
   if (p.filter) list.check_fields("filter", *p.filter);
   for (const auto& key : p.order)
     if (key.field != sort_by_revision && key.field != sort_by_score) list.check_field("sort", key.field);
   for (const auto& facet : request.facets)
     list.check_field("facets", facet.field);
+  if (!request.distinct.empty()) list.check_field("distinct", request.distinct);
+  for (const auto& path : request.select)
+    list.check_field("select", path, true);
   if (by_words)
     for (const auto& field : p.fields)
       list.check_field("fields", field.name);
@@ -137,8 +140,8 @@ std::vector<std::string> engine::impl::warnings(const plan& p) const {
   if (names_a_field(*p.filter)) list.check_clauses(p.filter_words);
   list.check_conditions(*p.filter, [&](const query_node& wanted) {
     auto ask = p.matching(wanted);
-    ask.within = nullptr;
-    return !text->matches(ask).empty();
+    ask.among = nullptr;
+    return text->matches_at_least(ask, 1);
   });
   return list.take();
 }

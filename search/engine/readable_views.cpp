@@ -4,17 +4,18 @@
 
 namespace troupe::search {
 
-const index_view& readable_views::of(const key_ranges& keys, const corpus& docs,
-                                     const inverted_index& index) {
+std::shared_ptr<const index_view> readable_views::of(const key_ranges& keys, const corpus& docs,
+                                                     const inverted_index& index) {
   if (const auto found = std::ranges::find(views_, keys, &kept::keys); found != views_.end()) {
-    if (found->view.catch_up([&](doc_id d) { return keys.contains(docs.at(d).key); })) {
+    if (found->view->catch_up([&](doc_id d) { return keys.contains(docs.at(d).key); })) {
       views_.splice(views_.begin(), views_, found);
       return found->view;
     }
     views_.erase(found);
   }
+  auto made = std::make_shared<index_view>(index, docs.with_keys(keys, index.slots().pacing()));
   if (views_.size() == views_max) views_.pop_back();
-  views_.push_front({keys, index_view{index, docs.with_keys(keys)}});
+  views_.push_front({keys, std::move(made)});
   return views_.front().view;
 }
 

@@ -8,6 +8,7 @@
 #include "search/text/index_view.hpp"
 
 #include <list>
+#include <memory>
 
 namespace troupe::search {
 
@@ -17,14 +18,15 @@ public:
   /// for each field of its documents.
   static constexpr std::size_t views_max = 64;
 
-  /// The documents with these keys, as they are now. Valid until the next call or change of the index. All
+  /// The documents with these keys, as they are now. Valid until the index changes. All
   /// calls must pass the same corpus and index, which have the same documents.
-  const index_view& of(const key_ranges& keys, const corpus& docs, const inverted_index& index);
+  std::shared_ptr<const index_view> of(const key_ranges& keys, const corpus& docs,
+                                       const inverted_index& index);
 
 private:
   struct kept {
     key_ranges keys;
-    index_view view;
+    std::shared_ptr<index_view> view; ///< an interrupted search may still use one that was dropped
   };
   std::list<kept> views_; ///< the most recently used first
 };

@@ -7,20 +7,12 @@ namespace troupe::search {
 
 namespace {
 
-/// Several words may have the same term; the smallest distance counts.
-std::vector<expansion> each_once(std::vector<expansion> found) {
-  std::sort(found.begin(), found.end(),
-            [](auto& a, auto& b) { return a.term != b.term ? a.term < b.term : a.distance < b.distance; });
-  found.erase(std::unique(found.begin(), found.end(), [](auto& a, auto& b) { return a.term == b.term; }),
-              found.end());
-  return found;
-}
-
 /// Calls use(word, distance) for the words in documents that are near enough.
 template <class Use>
 void each_near(const index_view& view, std::string_view word, unsigned distance, Use use) {
   edit_distances distances{word, distance};
   view.index().words().each_until([&](term_id w) -> std::size_t {
+    view.index().slots().pacing().spend(200);
     const auto apart = distances.to(view.index().words().text(w));
     if (apart > distance) return distances.hopeless_bytes();
     if (view.term_of(w) != no_term) use(w, apart);
@@ -30,12 +22,31 @@ void each_near(const index_view& view, std::string_view word, unsigned distance,
 
 } // namespace
 
+std::vector<expansion> each_once(std::vector<expansion> found, const pace& pacing) {
+  std::sort(found.begin(), found.end(), pacing.comparing([](auto& a, auto& b) {
+    return a.term != b.term ? a.term < b.term : a.distance < b.distance;
+  }));
+  found.erase(std::unique(found.begin(), found.end(), [](auto& a, auto& b) { return a.term == b.term; }),
+              found.end());
+  return found;
+}
+
+std::vector<completion> complete(const index_view& view, std::string_view front) {
+  std::vector<completion> found;
+  const auto& words = view.index().words();
+  words.each_with_prefix(front, [&](term_id w) {
+    view.index().slots().pacing().spend(30);
+    if (const auto t = view.term_of(w); t != no_term)
+      found.push_back({t, static_cast<std::uint32_t>(words.text(w).size() - front.size())});
+  });
+  return found;
+}
+
 std::vector<expansion> expand_prefix(const index_view& view, std::string_view front) {
   std::vector<expansion> found;
-  view.index().words().each_with_prefix(front, [&](term_id w) {
-    if (const auto t = view.term_of(w); t != no_term) found.push_back({t, 0});
-  });
-  return each_once(std::move(found));
+  for (const auto& word : complete(view, front))
+    found.push_back({word.term, 0});
+  return each_once(std::move(found), view.index().slots().pacing());
 }
 
 std::vector<expansion> expand_fuzzy(const index_view& view, std::string_view word, unsigned distance) {
@@ -43,7 +54,7 @@ std::vector<expansion> expand_fuzzy(const index_view& view, std::string_view wor
   each_near(view, word, distance, [&](term_id w, unsigned apart) {
     found.push_back({view.index().term_of(w), apart});
   });
-  return each_once(std::move(found));
+  return each_once(std::move(found), view.index().slots().pacing());
 }
 
 std::vector<std::pair<std::uint64_t, std::string_view>> words_near(const index_view& view,
@@ -52,6 +63,23 @@ std::vector<std::pair<std::uint64_t, std::string_view>> words_near(const index_v
   each_near(view, word, distance, [&](term_id w, unsigned) {
     found.emplace_back(view.documents() - view.documents_with(w), view.index().words().text(w));
   });
+  return found;
+}
+
+std::vector<std::string_view> beginnings_near(const index_view& view, std::string_view typed,
+                                              unsigned distance) {
+  std::vector<std::string_view> found;
+  edit_distances distances{typed, distance};
+  view.index().words().each_until([&](term_id w) {
+    view.index().slots().pacing().spend(200);
+    const auto word = view.index().words().text(w);
+    const auto bytes = distances.near_beginning(word);
+    if (bytes == 0) return distances.hopeless_bytes();
+    found.push_back(word.substr(0, bytes));
+    return bytes;
+  });
+  std::ranges::sort(found);
+  found.erase(std::unique(found.begin(), found.end()), found.end());
   return found;
 }
 

@@ -1,11 +1,12 @@
 #include "search/text/field_columns.hpp"
 
 #include "base/rfc3339.hpp"
-#include "search/text/sort_column.hpp"
+#include "search/text/sort_value.hpp"
 
 #include <algorithm>
-#include <functional>
-#include <unordered_map>
+#include <array>
+#include <cmath>
+#include <limits>
 #include <utility>
 
 namespace troupe::search {
@@ -33,77 +34,73 @@ bool holds_for_time(const query_node& node, std::string_view text) {
   if (const auto rounded = static_cast<double>(*time); rounded != node.number.nearest)
     return holds(node.op, rounded, node.number.nearest);
   // Sorting knows all digits.
-  const doc_id both[]{0, 1};
-  sort_column exact{both, false};
-  exact.add_string(0, text);
-  exact.add_string(1, node.text);
-  const auto order = exact.compare(0, 1);
-  return holds(node.op, std::is_gt(order), std::is_lt(order));
+  return holds(node.op, value_of_string(text).text, value_of_string(node.text).text);
+}
+
+/// The numbers that satisfy a comparison, both included; for not_equal the one that does not.
+std::pair<double, double> bounds_of(query_node::comparison op, double number) {
+  using op_t = query_node::comparison;
+  constexpr auto infinity = std::numeric_limits<double>::infinity();
+  switch (op) {
+  case op_t::less: return {-infinity, std::nextafter(number, -infinity)};
+  case op_t::less_equal: return {-infinity, number};
+  case op_t::greater: return {std::nextafter(number, infinity), infinity};
+  case op_t::greater_equal: return {number, infinity};
+  case op_t::equal:
+  case op_t::not_equal: break;
+  }
+  return {number, number};
+}
+
+/// For insert_chosen().
+template <class Fits>
+auto one_by_one(const slot_table& table, std::size_t work, Fits fits) {
+  return [&table, work, fits](auto chunk) mutable {
+    table.pacing().spend(work * chunk.size());
+    return bits_where(chunk, fits);
+  };
+}
+
+void match_numbers(const slot_table& table, const field_columns::column& c, const query_node& node,
+                   slot_set& out) {
+  const auto exactly = one_by_one(table, 3, [&](json_number v) { return holds(node.op, v, node.number); });
+  insert_chosen(c.large_numbers, table, out, exactly);
+  if (node.number.beyond != 0) return insert_chosen(c.numbers, table, out, exactly);
+  const auto bounds = bounds_of(node.op, node.number.nearest);
+  insert_chosen(c.numbers, table, out, [&](std::span<const double> chunk) {
+    const auto bits = bits_between(chunk, bounds.first, bounds.second);
+    return node.op == query_node::comparison::not_equal ? bits ^ all_bits(chunk.size()) : bits;
+  });
 }
 
 template <class T>
-struct value_count {
-  T value;
-  std::uint64_t count = 0;
-};
-
-/// Appends the distinct values of `found`, which may be in any order, with their counts.
-template <class T, class Value>
-void count_values(std::vector<T>& found, std::vector<value_count<Value>>& counts) {
-  std::sort(found.begin(), found.end());
-  for (std::size_t i = 0; i < found.size();) {
-    auto same = i;
-    while (same < found.size() && found[same] == found[i])
-      ++same;
-    counts.push_back({Value{found[i]}, same - i});
-    i = same;
-  }
+void copy_facts(column_of<T>& c, const slot_table& table, slot_t from, slot_t to) {
+  for (auto i = c.first_of(table, from); i < c.slots.size() && table.from_stored(c.slots[i]) == from; ++i)
+    c.add(table.to_stored(to), T{c.values[i]});
 }
 
-/// Appends the `limit` most frequent values, ties in the order of `before`.
-template <class Value, class Before, class Show>
-void append_most_frequent(std::vector<facet_value>& out, std::vector<value_count<Value>> counts,
-                          std::size_t limit, Before before, Show show) {
-  const auto shown = counts.begin() + static_cast<std::ptrdiff_t>(std::min(limit, counts.size()));
-  std::partial_sort(counts.begin(), shown, counts.end(), [&](const auto& a, const auto& b) {
-    return a.count != b.count ? a.count > b.count : before(a.value, b.value);
-  });
-  for (auto at = counts.begin(); at != shown; ++at) {
-    out.push_back(show(at->value));
-    out.back().count = at->count;
+template <class T, class Dropped>
+void reclaim_facts(column_of<T>& c, const slot_table& table, Dropped dropped) {
+  std::size_t kept = 0;
+  c.repeats = false;
+  for (std::size_t i = 0; i < c.slots.size(); ++i) {
+    if (!table.live(table.from_stored(c.slots[i]))) {
+      dropped(c.values[i]);
+      continue;
+    }
+    c.repeats = c.repeats || (kept > 0 && c.slots[kept - 1] == c.slots[i]);
+    c.slots[kept] = c.slots[i];
+    c.values[kept++] = c.values[i];
+  }
+  c.slots.resize(kept);
+  c.values.resize(kept);
+  if (c.slots.capacity() / 2 > kept) {
+    c.slots.shrink_to_fit();
+    c.values.shrink_to_fit();
   }
 }
 
 } // namespace
-
-template <class T>
-void field_columns::values_of<T>::copy(const slot_table& table, slot_t from, slot_t to) {
-  auto at = std::lower_bound(slots.begin(), slots.end(), from,
-                             [&](slot_t stored, slot_t s) { return table.from_stored(stored) < s; });
-  for (auto i = static_cast<std::size_t>(at - slots.begin());
-       i < slots.size() && table.from_stored(slots[i]) == from; ++i)
-    add(table.to_stored(to), T{values[i]});
-}
-
-template <class T>
-template <class Dropped>
-void field_columns::values_of<T>::reclaim(const slot_table& table, Dropped dropped) {
-  std::size_t kept = 0;
-  for (std::size_t i = 0; i < slots.size(); ++i) {
-    if (!table.live(table.from_stored(slots[i]))) {
-      dropped(values[i]);
-      continue;
-    }
-    slots[kept] = slots[i];
-    values[kept++] = values[i];
-  }
-  slots.resize(kept);
-  values.resize(kept);
-  if (slots.capacity() / 2 > kept) {
-    slots.shrink_to_fit();
-    values.shrink_to_fit();
-  }
-}
 
 void field_columns::add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact) {
   if (f >= columns_.size()) columns_.resize(std::size_t{f} + 1);
@@ -133,123 +130,69 @@ void field_columns::add(const slot_table& slots, slot_t s, field_number f, const
 void field_columns::copy(const slot_table& slots, field_number f, slot_t from, slot_t to) {
   if (f >= columns_.size()) return;
   auto& c = columns_[f];
-  c.numbers.copy(slots, from, to);
-  c.large_numbers.copy(slots, from, to);
-  c.booleans.copy(slots, from, to);
-  c.long_strings.copy(slots, from, to);
+  copy_facts(c.numbers, slots, from, to);
+  copy_facts(c.large_numbers, slots, from, to);
+  copy_facts(c.booleans, slots, from, to);
+  copy_facts(c.long_strings, slots, from, to);
   const auto had = c.keywords.values.size();
-  c.keywords.copy(slots, from, to);
+  copy_facts(c.keywords, slots, from, to);
   for (auto i = had; i < c.keywords.values.size(); ++i)
     ++keyword_facts_[c.keywords.values[i]];
+}
+
+void field_columns::match_keywords(const slot_table& slots, const column& c, const query_node& node,
+                                   slot_set& out) const {
+  using op_t = query_node::comparison;
+  if (node.op != op_t::equal && node.op != op_t::not_equal) {
+    const std::string_view text = node.text;
+    return insert_chosen(c.keywords, slots, out,
+                         one_by_one(slots, 10, [&](term_id v) { return holds(node.op, keyword(v), text); }));
+  }
+  const auto id = keywords_.find(node.text);
+  if (id == term_dictionary::none && node.op == op_t::equal) return;
+  insert_chosen(c.keywords, slots, out, [&](std::span<const term_id> chunk) {
+    const auto bits = bits_equal(chunk, id);
+    return node.op == op_t::equal ? bits : bits ^ all_bits(chunk.size());
+  });
 }
 
 void field_columns::matches(const slot_table& slots, field_number f, const query_node& node,
                             slot_set& out) const {
   if (f >= columns_.size()) return;
   auto& c = columns_[f];
-  auto scan = [&](const auto& of, auto fits) {
-    for (std::size_t i = 0; i < of.slots.size(); ++i)
-      if (fits(of.values[i]))
-        if (auto s = slots.from_stored(of.slots[i]); slots.live(s)) out.insert(s);
-  };
-  const auto scan_keywords = [&] {
-    if (node.op == query_node::comparison::equal) {
-      const auto id = keywords_.find(node.text);
-      if (id != term_dictionary::none) scan(c.keywords, [&](term_id v) { return v == id; });
-    } else {
-      const std::string_view text = node.text;
-      scan(c.keywords, [&](term_id v) { return holds(node.op, keywords_.text(v), text); });
-    }
-  };
   switch (node.tag) {
-  case query_node::type::number: {
-    auto fits = [&](json_number v) { return holds(node.op, v, node.number); };
-    if (node.number.beyond == 0) // nearly always, and faster
-      scan(c.numbers, [&](double v) { return holds(node.op, v, node.number.nearest); });
-    else
-      scan(c.numbers, fits);
-    scan(c.large_numbers, fits);
-    if (!node.text.empty()) scan_keywords();
+  case query_node::type::number:
+    match_numbers(slots, c, node, out);
+    if (!node.text.empty()) match_keywords(slots, c, node, out);
     break;
-  }
   case query_node::type::time: {
     // Texts repeat, and reading a time takes longer than a comparison.
-    std::unordered_map<term_id, bool> known;
-    scan(c.keywords, [&](term_id v) {
-      const auto [at, is_new] = known.try_emplace(v, false);
-      if (is_new) at->second = holds_for_time(node, keywords_.text(v));
-      return at->second;
-    });
+    std::vector<std::pair<term_id, bool>> known(4096, {term_dictionary::none, false});
+    insert_chosen(c.keywords, slots, out, one_by_one(slots, 40, [&](term_id v) {
+                    auto& cached = known[v % known.size()];
+                    if (cached.first != v) cached = {v, holds_for_time(node, keyword(v))};
+                    return cached.second;
+                  }));
     break;
   }
-  case query_node::type::boolean:
-    scan(c.booleans, [&](std::uint8_t v) { return holds(node.op, v != 0, node.number != 0); });
-    if (!node.text.empty()) scan_keywords();
+  case query_node::type::boolean: {
+    const std::array fits{holds(node.op, false, node.number != 0), holds(node.op, true, node.number != 0)};
+    insert_chosen(c.booleans, slots, out, one_by_one(slots, 1, [&](std::uint8_t v) { return fits[v]; }));
+    if (!node.text.empty()) match_keywords(slots, c, node, out);
     break;
-  case query_node::type::keyword: scan_keywords(); break;
+  }
+  case query_node::type::keyword: match_keywords(slots, c, node, out); break;
   case query_node::type::has_field: {
-    const auto any = [](auto) { return true; };
-    scan(c.numbers, any);
-    scan(c.large_numbers, any);
-    scan(c.booleans, any);
-    scan(c.keywords, any);
-    scan(c.long_strings, any);
+    const auto any = [](auto chunk) { return all_bits(chunk.size()); };
+    insert_chosen(c.numbers, slots, out, any);
+    insert_chosen(c.large_numbers, slots, out, any);
+    insert_chosen(c.booleans, slots, out, any);
+    insert_chosen(c.keywords, slots, out, any);
+    insert_chosen(c.long_strings, slots, out, any);
     break;
   }
   default: break;
   }
-}
-
-std::vector<facet_value> field_columns::facets(const slot_table& slots, field_number f, const doc_set& over,
-                                               std::size_t limit) const {
-  std::vector<facet_value> answer;
-  if (f >= columns_.size()) return answer;
-  auto& c = columns_[f];
-  auto count = [&]<class T, class Value>(const values_of<T>& of, std::vector<value_count<Value>>& counts) {
-    std::vector<T> found;
-    for (std::size_t i = 0; i < of.slots.size(); ++i)
-      if (auto s = slots.from_stored(of.slots[i]); slots.live(s) && over.contains(slots.doc(s)))
-        found.push_back(of.values[i]);
-    count_values(found, counts);
-  };
-  std::vector<value_count<json_number>> numbers;
-  count(c.numbers, numbers);
-  count(c.large_numbers, numbers);
-  append_most_frequent(answer, std::move(numbers), limit, std::less{}, [](json_number v) {
-    return facet_value{to_text(v), 0, facet_value::type::number};
-  });
-  std::vector<value_count<std::uint8_t>> booleans;
-  count(c.booleans, booleans);
-  append_most_frequent(answer, std::move(booleans), limit, std::less{}, [](std::uint8_t v) {
-    return facet_value{v != 0 ? "true" : "false", 0, facet_value::type::boolean};
-  });
-  std::vector<value_count<term_id>> keywords;
-  count(c.keywords, keywords);
-  append_most_frequent(
-      answer, std::move(keywords), limit,
-      [&](term_id a, term_id b) { return keywords_.text(a) < keywords_.text(b); },
-      [&](term_id v) {
-        return facet_value{std::string(keywords_.text(v)), 0, facet_value::type::string};
-      });
-  std::stable_sort(answer.begin(), answer.end(),
-                   [](const facet_value& a, const facet_value& b) { return a.count > b.count; });
-  if (answer.size() > limit) answer.resize(limit);
-  return answer;
-}
-
-void field_columns::fill(sort_column& order, const slot_table& slots, field_number f,
-                         const doc_set& of) const {
-  if (f >= columns_.size()) return;
-  const auto each = [&](const auto& column, auto add) {
-    for (std::size_t i = 0; i < column.slots.size(); ++i)
-      if (auto s = slots.from_stored(column.slots[i]); slots.live(s) && of.contains(slots.doc(s)))
-        add(slots.doc(s), column.values[i]);
-  };
-  const auto& c = columns_[f];
-  each(c.numbers, [&](doc_id d, double v) { order.add_number(d, v); });
-  each(c.large_numbers, [&](doc_id d, json_number v) { order.add_number(d, v); });
-  each(c.booleans, [&](doc_id d, std::uint8_t v) { order.add_boolean(d, v != 0); });
-  each(c.keywords, [&](doc_id d, term_id v) { order.add_string(d, keywords_.text(v)); });
 }
 
 bool field_columns::has_any(const slot_table& slots, field_number f, const slot_set& among) const {
@@ -266,11 +209,11 @@ std::size_t field_columns::reclaim(const slot_table& slots, field_number f) {
   auto& c = columns_[f];
   const auto looked_at = c.numbers.slots.size() + c.large_numbers.slots.size() + c.booleans.slots.size() +
                          c.keywords.slots.size() + c.long_strings.slots.size();
-  c.numbers.reclaim(slots, [](double) {});
-  c.large_numbers.reclaim(slots, [](json_number) {});
-  c.booleans.reclaim(slots, [](std::uint8_t) {});
-  c.long_strings.reclaim(slots, [](no_value) {});
-  c.keywords.reclaim(slots, [&](term_id id) { --keyword_facts_[id]; });
+  reclaim_facts(c.numbers, slots, [](double) {});
+  reclaim_facts(c.large_numbers, slots, [](json_number) {});
+  reclaim_facts(c.booleans, slots, [](std::uint8_t) {});
+  reclaim_facts(c.long_strings, slots, [](no_value) {});
+  reclaim_facts(c.keywords, slots, [&](term_id id) { --keyword_facts_[id]; });
   return looked_at;
 }
 

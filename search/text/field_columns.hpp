@@ -1,11 +1,12 @@
 #pragma once
 
-// Column store of document fields (numbers, booleans and keywords of JSON values) for filters and facets: for
-// each field and type one column of slots and one of values, in ascending order of slots. A filter scans the
-// whole column. Longer strings are only in the text index; a column of their slots tells who has the field.
+// Column store of document fields (numbers, booleans and keywords of JSON values) for filters, facets and
+// sorting: for each field and type one column of slots and one of values, in ascending order of slots. A
+// filter scans the whole column. Longer strings are only in the text index; a column of their slots tells who
+// has the field.
 
+#include "search/text/column_scan.hpp"
 #include "search/text/field_names.hpp"
-#include "search/text/slot_set.hpp"
 #include "search/text/term_dictionary.hpp"
 #include "search/text/text_index.hpp"
 #include "search/words/query_tree.hpp"
@@ -14,18 +15,29 @@ namespace troupe::search {
 
 class field_columns {
 public:
+  struct no_value {};
+  /// The facts of one field, those of deleted documents among them.
+  struct column {
+    column_of<double> numbers;
+    column_of<json_number> large_numbers; ///< whole numbers that no double holds
+    column_of<term_id> keywords;
+    column_of<std::uint8_t> booleans;
+    column_of<no_value> long_strings;
+  };
+
   /// Adds a fact of the newest slot. The facts of one field may come in any order, each once.
   void add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact);
   /// Copies the facts of slot `from` in this field to slot `to`, which is the newest one.
   void copy(const slot_table& slots, field_number f, slot_t from, slot_t to);
 
-  /// Adds to `out` the live slots that have a fact of this field that satisfies the comparison in `node` and
-  /// has its type; with type has_field, those that have any fact of this field.
+  /// Adds to `out` the slots, live or not, that have a fact of this field that satisfies the comparison in
+  /// `node` and has its type; with type has_field, those that have any fact of this field.
   void matches(const slot_table& slots, field_number f, const query_node& node, slot_set& out) const;
-  std::vector<facet_value> facets(const slot_table& slots, field_number f, const doc_set& over,
-                                  std::size_t limit) const;
-  /// See text_index::fill().
-  void fill(sort_column& order, const slot_table& slots, field_number f, const doc_set& of) const;
+  /// Null: the field has never had a fact.
+  const column* find(std::optional<field_number> f) const {
+    return f && *f < columns_.size() ? &columns_[*f] : nullptr;
+  }
+  std::string_view keyword(term_id id) const { return keywords_.text(id); }
   /// Whether one of these slots, which are live, has a fact of this field.
   bool has_any(const slot_table& slots, field_number f, const slot_set& among) const;
 
@@ -37,30 +49,7 @@ public:
   std::uint64_t memory_bytes() const;
 
 private:
-  template <class T>
-  struct values_of {
-    std::vector<slot_t> slots; ///< stored slot numbers, see slot_table
-    std::vector<T> values;
-
-    void add(slot_t stored, T value) {
-      slots.push_back(stored);
-      values.push_back(value);
-    }
-    void copy(const slot_table& table, slot_t from, slot_t to);
-    template <class Dropped>
-    void reclaim(const slot_table& table, Dropped dropped);
-    std::uint64_t memory_bytes() const {
-      return slots.capacity() * sizeof(slot_t) + values.capacity() * sizeof(T);
-    }
-  };
-  struct no_value {};
-  struct column {
-    values_of<double> numbers;
-    values_of<json_number> large_numbers; ///< whole numbers that no double holds
-    values_of<term_id> keywords;
-    values_of<std::uint8_t> booleans;
-    values_of<no_value> long_strings;
-  };
+  void match_keywords(const slot_table& slots, const column& c, const query_node& node, slot_set& out) const;
 
   std::vector<column> columns_; ///< by field number
   term_dictionary keywords_;

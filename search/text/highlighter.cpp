@@ -19,7 +19,7 @@ using leaf_list = std::vector<const query_node*>;
 constexpr std::string_view left_out = "\u2026";
 
 void collect_leaves(const query_node& n, leaf_list& out) {
-  if (n.negated) return;
+  if (n.negated || n.tag == type::whole) return;
   if (n.tag == type::word || n.tag == type::phrase || n.tag == type::prefix || n.tag == type::fuzzy)
     out.push_back(&n);
   for (const auto& child : n.children)

@@ -7,6 +7,7 @@ namespace troupe::search {
 index_view::index_view(const inverted_index& index, const doc_set& visible)
     : index_(index), some_(subset{slot_set(index.slots().end())}) {
   visible.each([&](doc_id d) {
+    index.slots().pacing().spend(50);
     if (const auto s = index.slots().slot_of(d)) add(*s);
   });
   note_slot_table();

@@ -53,6 +53,8 @@ public:
     }
   };
 
+  explicit inverted_index(pace pacing = {}) : slots_(pacing) {}
+
   /// Adds a document: call add_part() for each of its texts in order, then commit(), which inserts or
   /// replaces it. `term_of` returns the term of a word; it is called once for each word of the dictionary.
   template <class Tokens, class TermOf>
@@ -113,6 +115,8 @@ public:
   /// Words that a document with this field has in it, on average.
   double average_words(field_number f) const { return field_totals_[f].average(); }
   const short_texts& whole_texts() const { return whole_texts_; }
+  /// See short_texts::hash_of_term().
+  std::uint32_t hash_of(term_number t) const { return terms_[t].hash; }
   const posting_list& postings(term_number t) const { return terms_[t].postings; }
   std::uint64_t live_terms() const { return live_terms_; }
   std::uint64_t memory_bytes() const;

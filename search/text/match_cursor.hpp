@@ -18,6 +18,8 @@ namespace troupe::search {
 
 /// Bounds are summed in another order than scores, and may be smaller by this share.
 inline constexpr double rounding = 1e-9;
+/// To visit a match takes as long as to insert so many slots into a set.
+inline constexpr std::uint64_t visit_cost = 8;
 
 class match_cursor {
 public:
@@ -96,8 +98,19 @@ cursor_ptr listed_matches(std::vector<found_match> found, std::uint64_t document
 
 /// Cursor over a set, without scores.
 cursor_ptr set_matches(slot_set set);
-/// Cursor over ascending slots that all score the same.
-cursor_ptr equal_matches(std::vector<slot_t> slots, double idf, const bm25& rank, leaf_label label);
+/// Cursor over a set of live slots, each scored as if it had one word once.
+cursor_ptr present_matches(slot_set set, const slot_table& slots, std::uint64_t documents, const bm25& rank,
+                           leaf_label label);
+/// A match that scores a share of the most that a word of this idf can, however long the document is.
+struct weighted_match {
+  slot_t slot = 0;
+  double idf = 0;
+  double weight = 1;
+};
+/// Cursor over such matches in ascending order of slots.
+cursor_ptr weighted_matches(std::vector<weighted_match> found, const bm25& rank, leaf_label label);
+/// The same matches, with their scores multiplied by a positive factor.
+cursor_ptr make_scaled(cursor_ptr matches, double factor);
 
 /// Conjunction: matches all of `wanted` (at least one; scored in the order of the query) and `unscored`, and
 /// none of `unwanted`.
@@ -106,8 +119,10 @@ cursor_ptr make_conjunction(std::vector<cursor_ptr> wanted, std::vector<cursor_p
 /// Disjunction: matches any of the children, scored in the order of the query.
 cursor_ptr make_disjunction(std::vector<cursor_ptr> children);
 /// The same, but each child that matches counts. `all_first`: what all children match scores more than
-/// anything else can.
-cursor_ptr make_ranked_disjunction(std::vector<cursor_ptr> children, bool all_first);
+/// anything else can. `guessed`, for each child: what only such children match scores less than anything
+/// else.
+cursor_ptr make_ranked_disjunction(std::vector<cursor_ptr> children, bool all_first,
+                                   std::vector<bool> guessed);
 /// Matches what the first child does. The others add to the score where they match too.
 cursor_ptr make_preference(std::vector<cursor_ptr> children);
 /// The matches of `all` that are in a set of `count` slots, which must outlive the cursor. Unlike a

@@ -102,7 +102,8 @@ slot_t align(std::vector<phrase_term>& terms, slot_t target) {
 
 } // namespace
 
-field_choice::field_choice(std::vector<weighted> fields) : everywhere_(false), fields_(std::move(fields)) {
+field_choice::field_choice(std::vector<weighted> fields, double heaviest)
+    : everywhere_(false), heaviest_(heaviest), fields_(std::move(fields)) {
   // Of a field that is named twice the first weight counts, whichever other fields exist.
   std::stable_sort(fields_.begin(), fields_.end(), [](auto& a, auto& b) { return a.field < b.field; });
 }
@@ -113,6 +114,15 @@ double field_choice::weight(field_number f) const {
       std::lower_bound(fields_.begin(), fields_.end(), f,
                        [](const weighted& w, field_number wanted) { return w.field < wanted; });
   return found != fields_.end() && found->field == f ? found->weight : 0;
+}
+
+double field_choice::share_of_field_with(const inverted_index& index, slot_t s, std::size_t words) const {
+  if (everywhere_) return 1;
+  double most = 0;
+  index.each_field(s, [&](field_number f, std::uint32_t in_it) {
+    if (in_it == words) most = std::max(most, weight(f));
+  });
+  return most / heaviest_;
 }
 
 double field_choice::length(const inverted_index& index, slot_t s) const {
@@ -140,19 +150,26 @@ std::vector<found_match> find_any(const inverted_index& index, std::span<const e
     postings += index.postings(e.term).live();
   const auto end = index.slots().end();
   if (terms.size() > 1 && postings > end / dense_share) {
-    std::vector<found_match> dense(end);
+    const auto& pacing = index.slots().pacing();
+    std::vector<found_match> dense;
+    dense.reserve(end);
+    while (dense.size() < end) { // touching so much fresh memory takes milliseconds
+      dense.resize(std::min<std::size_t>(end, dense.size() + 4'096));
+      pacing.spend(20'000);
+    }
     each_match(index, terms, fields, [&](const found_match& m) { join(dense[m.slot], m); });
-    auto matched =
-        std::count_if(dense.begin(), dense.end(), [](const found_match& m) { return m.frequency > 0; });
-    found.reserve(static_cast<std::size_t>(matched));
-    for (auto& m : dense)
+    found.reserve(std::min<std::uint64_t>(postings, end));
+    for (auto& m : dense) {
+      pacing.spend(3);
       if (m.frequency > 0) found.push_back(m);
+    }
     return found;
   }
   found.reserve(postings);
   each_match(index, terms, fields, [&](const found_match& m) { found.push_back(m); });
   if (terms.size() <= 1) return found;
-  std::sort(found.begin(), found.end(), [](auto& a, auto& b) { return a.slot < b.slot; });
+  std::sort(found.begin(), found.end(),
+            index.slots().pacing().comparing([](auto& a, auto& b) { return a.slot < b.slot; }));
   std::size_t kept = 0;
   for (std::size_t i = 0; i < found.size(); ++i) {
     if (kept > 0 && found[kept - 1].slot == found[i].slot)
@@ -185,9 +202,11 @@ std::vector<found_match> find_phrase(const inverted_index& index, std::span<cons
   }
   std::stable_sort(parts.begin(), parts.end(), [](auto& a, auto& b) { return a.live < b.live; });
   std::vector<place_t> starts;
-  for (auto s = align(parts, 0); s != no_slot; s = align(parts, s + 1))
+  for (auto s = align(parts, 0); s != no_slot; s = align(parts, s + 1)) {
+    index.slots().pacing().spend(30 * wanted.size());
     if (const auto n = count_phrases(parts, fields, starts); n > 0)
       found.push_back({s, as_frequency(n) & found_frequency_max, 0});
+  }
   return found;
 }
 

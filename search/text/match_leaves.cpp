@@ -1,6 +1,7 @@
 #include "search/text/match_cursor.hpp"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 namespace troupe::search {
@@ -160,10 +161,64 @@ private:
   std::uint64_t size_;
 };
 
-class equal_cursor final : public match_cursor {
+class presence_cursor final : public match_cursor {
 public:
-  equal_cursor(std::vector<slot_t> slots, double idf, const bm25& rank, leaf_label label)
-      : slots_(std::move(slots)), idf_(idf), score_(rank.bound(idf)), label_(std::move(label)) {
+  presence_cursor(slot_set set, const slot_table& slots, std::uint64_t documents, const bm25& rank,
+                  leaf_label label)
+      : set_(std::move(set)), slots_(slots), rank_(rank), label_(std::move(label)), size_(set_.count()),
+        idf_(bm25::idf(documents, size_)) {
+    slot_ = set_.next(0);
+  }
+
+  void next() override { slot_ = set_.next(slot_ + 1); }
+  void seek(slot_t target) override {
+    if (slot_ < target) slot_ = set_.next(target);
+  }
+  /// The score depends on the length alone, so most matches are skipped without computing it.
+  void next_competitive(double min_score, slot_t until) override {
+    for (next(); slot_ < until; next()) {
+      slots_.pacing().spend(3);
+      const auto length = slots_.length(slot_);
+      if (length >= too_long_ && min_score >= too_long_for_) continue;
+      if (score() >= min_score * (1 - rounding)) return;
+      too_long_ = length;
+      too_long_for_ = min_score;
+    }
+  }
+  std::uint64_t cost() const override { return size_; }
+  std::optional<std::uint64_t> size() const override { return size_; }
+  bool insert_all(slot_set& into) const override {
+    into.unite(set_);
+    return true;
+  }
+  double bound_of_all() const override { return rank_.bound(idf_); }
+
+  void add_score(double& sum) override { sum += score(); }
+  double bound() override { return score(); }
+  void explain(std::vector<score_addend>& out) override {
+    out.push_back({label_.term, label_.field, idf_, 1, static_cast<double>(slots_.length(slot_)),
+                   rank_.average_length, 1, score()});
+  }
+
+private:
+  double score() const { return rank_.score(idf_, 1, slots_.length(slot_)); }
+
+  slot_set set_;
+  const slot_table& slots_;
+  bm25 rank_;
+  leaf_label label_;
+  std::uint64_t size_;
+  double idf_;
+  std::uint32_t too_long_ = UINT32_MAX; ///< documents of this length score less than `too_long_for_`
+  double too_long_for_ = 0;
+};
+
+class weighted_cursor final : public match_cursor {
+public:
+  weighted_cursor(std::vector<weighted_match> found, const bm25& rank, leaf_label label)
+      : found_(std::move(found)), rank_(rank), label_(std::move(label)) {
+    for (const auto& match : found_)
+      most_ = std::max(most_, score(match));
     update_slot();
   }
 
@@ -173,34 +228,38 @@ public:
   }
   void seek(slot_t target) override {
     if (slot_ >= target) return;
-    at_ = static_cast<std::size_t>(
-        std::lower_bound(slots_.begin() + static_cast<std::ptrdiff_t>(at_), slots_.end(), target) -
-        slots_.begin());
+    next();
+    if (slot_ >= target) return;
+    const auto rest = std::span{found_}.subspan(at_);
+    at_ += static_cast<std::size_t>(std::ranges::lower_bound(rest, target, {}, &weighted_match::slot) -
+                                    rest.begin());
     update_slot();
   }
-  std::uint64_t cost() const override { return slots_.size(); }
-  std::optional<std::uint64_t> size() const override { return slots_.size(); }
+  std::uint64_t cost() const override { return found_.size(); }
+  std::optional<std::uint64_t> size() const override { return found_.size(); }
   bool insert_all(slot_set& into) const override {
-    for (auto s : slots_)
-      into.insert(s);
+    for (const auto& match : found_)
+      into.insert(match.slot);
     return true;
   }
-  double bound_of_all() const override { return score_; }
+  double bound_of_all() const override { return most_; }
 
-  void add_score(double& sum) override { sum += score_; }
-  double bound() override { return score_; }
+  void add_score(double& sum) override { sum += score(found_[at_]); }
+  double bound() override { return score(found_[at_]); }
   void explain(std::vector<score_addend>& out) override {
-    out.push_back({label_.term, label_.field, idf_, 1, 0, 0, 1, score_});
+    const auto& match = found_[at_];
+    out.push_back({label_.term, label_.field, match.idf, 1, 0, 0, match.weight, score(match)});
   }
 
 private:
-  void update_slot() { slot_ = at_ < slots_.size() ? slots_[at_] : no_slot; }
+  void update_slot() { slot_ = at_ < found_.size() ? found_[at_].slot : no_slot; }
+  double score(const weighted_match& match) const { return match.weight * rank_.bound(match.idf); }
 
-  std::vector<slot_t> slots_;
+  std::vector<weighted_match> found_;
   std::size_t at_ = 0;
-  double idf_;
-  double score_;
+  bm25 rank_;
   leaf_label label_;
+  double most_ = 0;
 };
 
 } // namespace
@@ -217,8 +276,13 @@ cursor_ptr listed_matches(std::vector<found_match> found, std::uint64_t document
                                              std::move(label), fuzzy);
 }
 
-cursor_ptr equal_matches(std::vector<slot_t> slots, double idf, const bm25& rank, leaf_label label) {
-  return std::make_unique<equal_cursor>(std::move(slots), idf, rank, std::move(label));
+cursor_ptr present_matches(slot_set set, const slot_table& slots, std::uint64_t documents, const bm25& rank,
+                           leaf_label label) {
+  return std::make_unique<presence_cursor>(std::move(set), slots, documents, rank, std::move(label));
+}
+
+cursor_ptr weighted_matches(std::vector<weighted_match> found, const bm25& rank, leaf_label label) {
+  return std::make_unique<weighted_cursor>(std::move(found), rank, std::move(label));
 }
 
 cursor_ptr set_matches(slot_set set) {

@@ -8,9 +8,6 @@ namespace troupe::search {
 
 namespace {
 
-/// To visit a match takes as long as to insert so many slots into a set.
-constexpr std::uint64_t visit_cost = 8;
-
 double sum_of_bounds(const std::vector<cursor_ptr>& cursors) {
   double sum = 0;
   for (auto& c : cursors)
@@ -191,14 +188,15 @@ protected:
 /// and Flood, "Query evaluation: strategies and optimizations", 1995).
 class ranked_disjunction_cursor final : public disjunction_cursor {
 public:
-  ranked_disjunction_cursor(std::vector<cursor_ptr> children, bool all_first)
-      : disjunction_cursor(std::move(children)), most_(disjunction_cursor::bound_of_all()),
-        all_bonus_(all_first ? most_ * (1 + presence_share) : 0) {
+  ranked_disjunction_cursor(std::vector<cursor_ptr> children, bool all_first, std::vector<bool> guessed)
+      : disjunction_cursor(std::move(children)), guessed_(std::move(guessed)),
+        most_(disjunction_cursor::bound_of_all()), all_bonus_(all_first ? most_ * (1 + presence_share) : 0) {
     for (auto& c : children_) {
       presence_.push_back(presence_share * c->bound_of_all());
       by_bound_.push_back({c.get(), presence_.back(), c->bound_of_all() + presence_.back()});
     }
     std::ranges::stable_sort(by_bound_, {}, &ranked_child::most);
+    guessed_share_ = share_of_guesses();
   }
 
   void next_competitive(double min_score, slot_t until) override {
@@ -227,13 +225,21 @@ public:
 
   double bound_of_all() const override { return most_ * (1 + presence_share) + all_bonus_; }
   void add_score(double& sum) override {
-    disjunction_cursor::add_score(sum);
-    sum += bonus();
+    double own = 0;
+    disjunction_cursor::add_score(own);
+    own += bonus();
+    sum += is_only_guessed() ? own * guessed_share_ : own;
   }
   double bound() override { return disjunction_cursor::bound() + bonus(); }
   void explain(std::vector<score_addend>& out) override {
+    const auto first = out.size();
     disjunction_cursor::explain(out);
     out.push_back({"words found", {}, 0, 0, 0, 0, 1, bonus()});
+    if (!is_only_guessed()) return;
+    for (auto& part : std::span{out}.subspan(first)) {
+      part.weight *= guessed_share_;
+      part.score *= guessed_share_;
+    }
   }
 
 private:
@@ -268,6 +274,22 @@ private:
     }
     return all || most >= min_score;
   }
+  /// The factor by which all guessed children together score less than the presence of any other one.
+  double share_of_guesses() const {
+    double guesses = 0;
+    for (std::size_t i = 0; i < children_.size(); ++i)
+      if (guessed_[i]) guesses += children_[i]->bound_of_all() + presence_[i];
+    double share = 1;
+    for (std::size_t i = 0; i < children_.size() && guesses > 0; ++i)
+      if (!guessed_[i] && presence_[i] > 0) share = std::min(share, presence_[i] / guesses);
+    return share;
+  }
+  bool is_only_guessed() const {
+    if (guessed_share_ == 1) return false;
+    for (std::size_t i = 0; i < children_.size(); ++i)
+      if (!guessed_[i] && children_[i]->slot() == slot_) return false;
+    return true;
+  }
   double bonus() const {
     double sum = 0;
     bool all = true;
@@ -280,6 +302,8 @@ private:
     return all ? sum + all_bonus_ : sum;
   }
 
+  std::vector<bool> guessed_;
+  double guessed_share_ = 1;
   double most_;                  ///< that the children can score together
   double all_bonus_;             ///< of a match of all children
   std::vector<double> presence_; ///< that each child adds wherever it matches
@@ -324,56 +348,7 @@ private:
   }
 };
 
-class restriction_cursor final : public match_cursor {
-public:
-  restriction_cursor(cursor_ptr all, const slot_set& to, std::uint64_t count)
-      : all_(std::move(all)), to_(to), count_(count) {
-    skip_others();
-  }
-
-  void next() override {
-    all_->next();
-    skip_others();
-  }
-  void seek(slot_t target) override {
-    all_->seek(target);
-    skip_others();
-  }
-  void next_competitive(double min_score, slot_t until) override {
-    all_->next_competitive(min_score, until);
-    skip_others();
-  }
-  std::uint64_t cost() const override { return std::min(all_->cost(), count_); }
-  bool insert_all(slot_set& into) const override {
-    if (all_->cost() / visit_cost > count_) return false;
-    slot_set found(into.end());
-    if (!all_->insert_all(found)) return false;
-    found.intersect(to_);
-    into.unite(found);
-    return true;
-  }
-  double bound_of_all() const override { return all_->bound_of_all(); }
-
-  void add_score(double& sum) override { all_->add_score(sum); }
-  double bound() override { return all_->bound(); }
-  void explain(std::vector<score_addend>& out) override { all_->explain(out); }
-
-private:
-  void skip_others() {
-    while ((slot_ = to_.next(all_->slot())) != all_->slot() && slot_ != no_slot)
-      all_->seek(slot_);
-  }
-
-  cursor_ptr all_;
-  const slot_set& to_;
-  std::uint64_t count_;
-};
-
 } // namespace
-
-cursor_ptr make_restriction(cursor_ptr all, const slot_set& to, std::uint64_t count) {
-  return std::make_unique<restriction_cursor>(std::move(all), to, count);
-}
 
 cursor_ptr make_conjunction(std::vector<cursor_ptr> wanted, std::vector<cursor_ptr> unwanted,
                             std::vector<cursor_ptr> unscored) {
@@ -381,9 +356,10 @@ cursor_ptr make_conjunction(std::vector<cursor_ptr> wanted, std::vector<cursor_p
   return std::make_unique<conjunction_cursor>(std::move(wanted), std::move(unwanted), std::move(unscored));
 }
 
-cursor_ptr make_ranked_disjunction(std::vector<cursor_ptr> children, bool all_first) {
+cursor_ptr make_ranked_disjunction(std::vector<cursor_ptr> children, bool all_first,
+                                   std::vector<bool> guessed) {
   if (children.size() == 1) return std::move(children.front());
-  return std::make_unique<ranked_disjunction_cursor>(std::move(children), all_first);
+  return std::make_unique<ranked_disjunction_cursor>(std::move(children), all_first, std::move(guessed));
 }
 
 cursor_ptr make_disjunction(std::vector<cursor_ptr> children) {

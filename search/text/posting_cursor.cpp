@@ -11,6 +11,7 @@ posting_cursor::posting_cursor(const posting_list& list, const slot_table& slots
 }
 
 void posting_cursor::load_block(std::size_t block) {
+  slots_->pacing().spend(50 + size_ * std::size_t{20}); // mostly for what was done with the last block
   block_ = block;
   at_ = 0;
   entered_ = true;

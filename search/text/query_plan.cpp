@@ -1,9 +1,11 @@
 #include "search/text/query_plan.hpp"
 
 #include "search/text/match_finder.hpp"
+#include "search/text/whole_matches.hpp"
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <utility>
 
 namespace troupe::search {
@@ -11,6 +13,24 @@ namespace troupe::search {
 namespace {
 
 using type = query_node::type;
+
+/// Variants of a word that more documents have are not counted within each: they tell little about one, and
+/// the first letter of a word should be answered quickly.
+constexpr std::uint64_t counted_variants_max = 1'024;
+
+/// Whether columns and bitmaps answer the node, which then has no score.
+bool has_only_facts(const query_node& n) {
+  switch (n.tag) {
+  case type::number:
+  case type::time:
+  case type::boolean:
+  case type::keyword:
+  case type::has_field: return true;
+  case type::all_of:
+  case type::any_of: return !n.more_first && std::ranges::all_of(n.children, has_only_facts);
+  default: return false;
+  }
+}
 
 class planner {
 public:
@@ -24,18 +44,21 @@ public:
     if (ask_.query != nullptr) wanted.push_back(node(*ask_.query));
     if (ask_.filter != nullptr && ask_.filter->tag != type::everything)
       unscored.push_back(node(*ask_.filter));
-    if (ask_.within != nullptr) unscored.push_back(set_matches(slots_within()));
+    if (ask_.within != nullptr) unscored.push_back(set_matches(slots_of(*ask_.within, index_.slots())));
     if (wanted.empty() && unscored.empty()) return set_matches(everything());
     return make_conjunction(std::move(wanted), {}, std::move(unscored));
   }
 
 private:
   cursor_ptr node(const query_node& n) {
+    index_.slots().pacing().spend(500 + index_.slots().end() / 64);
+    return has_only_facts(n) ? set_matches(facts(n)) : make_scaled(unscaled(n), n.weight);
+  }
+  cursor_ptr unscaled(const query_node& n) {
     switch (n.tag) {
     case type::all_of: return all_of(n);
-    case type::any_of:
-      return n.more_first ? make_ranked_disjunction(all_children(n), n.all_first)
-                          : make_disjunction(all_children(n));
+    case type::any_of: return n.more_first ? ranked_any_of(n) : make_disjunction(all_children(n));
+    case type::variants: return variants(n);
     case type::preferred: return make_preference(all_children(n));
     case type::synonyms: return synonyms(n);
     case type::whole: return whole(n);
@@ -77,18 +100,49 @@ private:
     if (children.empty()) children.push_back(nothing());
     return children;
   }
+  cursor_ptr ranked_any_of(const query_node& n) {
+    std::vector<bool> guessed;
+    for (auto& child : n.children)
+      guessed.push_back(child.guessed);
+    return make_ranked_disjunction(all_children(n), n.all_first, std::move(guessed));
+  }
+  const std::vector<completion>& completions_of(const std::string& beginning) {
+    const auto known = completions_.find(beginning);
+    return known != completions_.end() ? known->second : completions_[beginning] = complete(view_, beginning);
+  }
   cursor_ptr whole(const query_node& n) {
-    std::uint64_t hash = 0;
-    std::string name;
-    for (auto& term : n.terms) {
-      if (view_.find_term(term) == no_term) return nothing();
-      hash = short_texts::add_term(hash, short_texts::hash_of_term(term));
-      name += (name.empty() ? "" : " ") + term;
+    const auto completions = [this](const std::string& beginning) -> auto& {
+      return completions_of(beginning);
+    };
+    return weighted_matches(find_wholes(view_, n, choice(n), completions), rank_,
+                            {"whole text: " + n.text, {}});
+  }
+  cursor_ptr variants(const query_node& n) {
+    std::vector<expansion> terms;
+    std::string names;
+    for (auto& child : n.children) {
+      names += (names.empty() ? "" : " | ") + child.text + (child.tag == type::prefix ? "*" : "");
+      if (child.tag == type::prefix) {
+        for (auto& word : completions_of(child.text))
+          terms.push_back({word.term, 0});
+      } else if (const auto id = view_.find_term(child.text); id != no_term) {
+        terms.push_back({id, 0});
+      }
     }
-    auto found = index_.whole_texts().find(index_.slots(), static_cast<std::uint32_t>(hash));
-    std::erase_if(found, [this](slot_t s) { return view_.hides(s); });
-    const auto idf = bm25::idf(view_.documents(), found.size());
-    return equal_matches(std::move(found), idf, rank_, {"whole text: " + name, {}});
+    std::uint64_t postings = 0;
+    for (std::size_t i = 0; i < terms.size() && postings <= counted_variants_max; ++i)
+      postings += index_.postings(terms[i].term).live();
+    if (!fields_asked() && postings > counted_variants_max) {
+      slot_set set(index_.slots().end());
+      for (auto& each : terms)
+        index_.postings(each.term).insert_slots(index_.slots(), set);
+      set.keep_live(index_.slots());
+      if (view_.visible()) set.intersect(*view_.visible());
+      if (set.count() > counted_variants_max)
+        return present_matches(std::move(set), index_.slots(), view_.documents(), rank_,
+                               {std::move(names), {}});
+    }
+    return expanded(n, each_once(std::move(terms), index_.slots().pacing()), std::move(names));
   }
 
   /// Scored as if each of them were as rare as all together, so that a rare synonym does not rank above the
@@ -149,6 +203,7 @@ private:
     return listed(find_any(index_, terms, choice(n)), n, std::move(name));
   }
   cursor_ptr listed(std::vector<found_match> found, const query_node& n, std::string name) {
+    index_.slots().pacing().spend(found.size() * 4);
     if (view_.visible()) std::erase_if(found, [this](auto& match) { return view_.hides(match.slot); });
     if (found.size() <= listed_max - listed_) {
       listed_ += found.size();
@@ -171,9 +226,11 @@ private:
   field_choice choice(const query_node& n) const {
     if (n.field.empty() && !fields_asked()) return {};
     std::vector<field_choice::weighted> chosen;
+    double heaviest = 0;
     auto add = [&](std::string_view name, double weight) {
       // With few binary places, lengths add up without rounding: see field_choice::average_length().
       weight = std::max(std::floor(weight * 0x1p20), 1.0) / 0x1p20;
+      heaviest = std::max(heaviest, weight);
       if (auto f = index_.fields().find(name)) chosen.push_back({*f, weight});
     };
     if (!n.field.empty())
@@ -181,7 +238,7 @@ private:
     else
       for (auto& each : *ask_.fields)
         add(each.name, each.weight);
-    return field_choice(std::move(chosen));
+    return field_choice(std::move(chosen), heaviest);
   }
   std::string label_of(const query_node& n) const {
     if (!n.field.empty() || !fields_asked()) return n.field;
@@ -191,14 +248,32 @@ private:
     return names;
   }
 
+  /// Precondition, here and below: has_only_facts(n).
   slot_set facts(const query_node& n) const {
     slot_set set(index_.slots().end());
-    const auto add = [&](field_number f) { index_.columns().matches(index_.slots(), f, n, set); };
-    if (n.tag == type::has_field)
-      index_.fields().each_of(n.field, add);
-    else if (auto f = index_.fields().find(n.field))
-      add(*f);
+    add_facts(n, set);
+    set.keep_live(index_.slots());
     return set;
+  }
+  void add_facts(const query_node& n, slot_set& set) const {
+    const auto add = [&](field_number f) { index_.columns().matches(index_.slots(), f, n, set); };
+    if (n.tag == type::any_of) {
+      for (auto& child : n.children)
+        add_facts(child, set);
+    } else if (n.tag == type::all_of) {
+      auto all = everything();
+      for (auto& child : n.children) {
+        slot_set one(index_.slots().end());
+        add_facts(child, one);
+        child.negated ? all.subtract(one) : all.intersect(one);
+      }
+      set.unite(all);
+    } else if (n.tag == type::has_field) {
+      index_.fields().each_of(n.field, add);
+    } else if (auto f = index_.fields().find(n.field)) {
+      add(*f);
+    }
+    index_.slots().pacing().spend(set.words() * 2);
   }
   slot_set everything() const {
     slot_set set(index_.slots().end());
@@ -206,25 +281,20 @@ private:
       set.set_word(w, index_.slots().live_word(w));
     return set;
   }
-  slot_set slots_within() const {
-    slot_set set(index_.slots().end());
-    ask_.within->each([&](doc_id d) {
-      if (auto s = index_.slots().slot_of(d)) set.insert(*s);
-    });
-    return set;
-  }
 
   const inverted_index& index_;
   const index_view& view_;
   const bm25& rank_;
   const text_request& ask_;
-  std::size_t listed_ = 0; ///< at most listed_max
+  std::size_t listed_ = 0;                                     ///< at most listed_max
+  std::map<std::string, std::vector<completion>> completions_; ///< by beginning
 };
 
 } // namespace
 
 cursor_ptr plan(const index_view& view, const bm25& rank, const text_request& ask) {
   auto matches = planner(view, rank, ask).whole();
+  if (ask.among != nullptr) matches = make_restriction(std::move(matches), *ask.among, ask.among->count());
   if (!view.visible()) return matches;
   return make_restriction(std::move(matches), *view.visible(), view.documents());
 }

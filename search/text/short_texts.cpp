@@ -1,6 +1,7 @@
 #include "search/text/short_texts.hpp"
 
 #include <algorithm>
+#include <bitset>
 
 namespace troupe::search {
 
@@ -25,20 +26,29 @@ void short_texts::merge() {
   recent_.clear();
 }
 
-std::vector<slot_t> short_texts::find(const slot_table& slots, std::uint32_t hash) const {
-  std::vector<slot_t> found;
-  const auto add_live = [&](text t) {
+void short_texts::find(const slot_table& slots, std::span<const std::uint32_t> hashes,
+                       const std::function<bool(std::size_t, slot_t)>& use) const {
+  if (hashes.empty()) return;
+  const auto goes_on = [&](std::size_t i, text t) {
+    slots.pacing().spend(20);
     const auto s = slots.from_stored(static_cast<slot_t>(t));
-    if (s < slots.end() && slots.live(s)) found.push_back(s);
+    return s >= slots.end() || !slots.live(s) || use(i, s);
   };
-  for (auto at = std::lower_bound(sorted_.begin(), sorted_.end(), text{hash} << 32);
-       at != sorted_.end() && *at >> 32 == hash; ++at)
-    add_live(*at);
-  for (auto t : recent_)
-    if (t >> 32 == hash) add_live(t);
-  std::sort(found.begin(), found.end());
-  found.erase(std::unique(found.begin(), found.end()), found.end());
-  return found;
+  std::vector<bool> ended(hashes.size());
+  std::bitset<65'536> maybe; // spares most of the recent texts a binary search
+  for (std::size_t i = 0; i < hashes.size(); ++i) {
+    slots.pacing().spend(200);
+    maybe[hashes[i] % maybe.size()] = true;
+    auto at = std::ranges::lower_bound(sorted_, text{hashes[i]} << 32);
+    for (; at != sorted_.end() && *at >> 32 == hashes[i] && !ended[i]; ++at)
+      ended[i] = !goes_on(i, *at);
+  }
+  for (const auto t : recent_) {
+    const auto hash = static_cast<std::uint32_t>(t >> 32);
+    if (!maybe[hash % maybe.size()]) continue;
+    const auto i = static_cast<std::size_t>(std::ranges::lower_bound(hashes, hash) - hashes.begin());
+    if (i < hashes.size() && hashes[i] == hash && !ended[i]) ended[i] = !goes_on(i, t);
+  }
 }
 
 void short_texts::reclaim(const slot_table& slots) {

@@ -7,6 +7,8 @@
 #include "search/text/slot_table.hpp"
 
 #include <cstdint>
+#include <functional>
+#include <span>
 #include <vector>
 
 namespace troupe::search {
@@ -36,8 +38,10 @@ public:
 
   /// `hash`: the lower half of what add_term() has returned.
   void add(const slot_table& slots, std::uint32_t hash, slot_t s);
-  /// The live slots with such a text, ascending, each once.
-  std::vector<slot_t> find(const slot_table& slots, std::uint32_t hash) const;
+  /// Calls use(i, slot) once for each live slot with a text of hashes[i], until it returns false for that i.
+  /// The hashes ascend, and are different.
+  void find(const slot_table& slots, std::span<const std::uint32_t> hashes,
+            const std::function<bool(std::size_t, slot_t)>& use) const;
   /// Removes the texts of deleted slots. Call before their pages are dropped.
   void reclaim(const slot_table& slots);
 

@@ -4,6 +4,7 @@
 
 #include "search/text/slot_table.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <vector>
 
@@ -34,10 +35,38 @@ public:
       words_[w] &= other.words_[w];
   }
 
+  void subtract(const slot_set& other) {
+    for (std::size_t w = 0; w < words_.size(); ++w)
+      words_[w] &= ~other.words_[w];
+  }
+  void keep_live(const slot_table& slots) {
+    for (std::size_t w = 0; w < words_.size(); ++w)
+      words_[w] &= slots.live_word(w);
+  }
+  void clear() { std::ranges::fill(words_, 0); }
+
+  /// Bit i says whether `first` + i is a member. Precondition: all 64 have a place in the set.
+  std::uint64_t window(slot_t first) const {
+    const auto low = words_[first / 64] >> first % 64;
+    return first % 64 == 0 ? low : low | words_[first / 64 + 1] << (64 - first % 64);
+  }
+  /// Inserts the members of such a window.
+  void insert_window(slot_t first, std::uint64_t bits) {
+    words_[first / 64] |= bits << first % 64;
+    if (first % 64 != 0) words_[first / 64 + 1] |= bits >> (64 - first % 64);
+  }
+  /// Calls use(slot) in ascending order. It may erase that slot.
+  template <class Use>
+  void each(Use use) const {
+    for (std::size_t w = 0; w < words_.size(); ++w)
+      for (auto bits = words_[w]; bits != 0; bits &= bits - 1)
+        use(static_cast<slot_t>(w * 64 + static_cast<std::size_t>(std::countr_zero(bits))));
+  }
+
   std::uint64_t count() const {
     std::uint64_t n = 0;
     for (auto w : words_)
-      n += static_cast<std::uint64_t>(std::popcount(w));
+      if (w != 0) n += static_cast<std::uint64_t>(std::popcount(w));
     return n;
   }
   /// The first member at or after s, or UINT32_MAX.
@@ -56,5 +85,25 @@ public:
 private:
   std::vector<std::uint64_t> words_;
 };
+
+/// The slots of those documents that the table has.
+inline slot_set slots_of(const doc_set& docs, const slot_table& slots) {
+  slot_set set(slots.end());
+  docs.each([&](doc_id d) {
+    slots.pacing().spend(5);
+    if (const auto s = slots.slot_of(d)) set.insert(*s);
+  });
+  return set;
+}
+
+/// Precondition: the slots are live.
+inline doc_set documents_of(const slot_set& set, const slot_table& slots) {
+  doc_set docs;
+  set.each([&](slot_t s) {
+    slots.pacing().spend(5);
+    docs.insert(slots.doc(s));
+  });
+  return docs;
+}
 
 } // namespace troupe::search

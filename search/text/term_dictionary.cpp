@@ -12,7 +12,7 @@ namespace troupe::search {
 
 namespace {
 
-constexpr std::size_t first_cells = 256;
+constexpr std::size_t first_cells = 16;
 /// At most unsorted_flat plus one in unsorted_share of the strings may be unsorted: a prefix search examines
 /// each of them.
 constexpr std::size_t unsorted_flat = 256;
@@ -44,7 +44,7 @@ std::pair<std::uint64_t, std::uint64_t> numbers_of(std::string_view term) {
 
 } // namespace
 
-term_dictionary::term_dictionary() : recent_(recent_terms), table_(first_cells) {}
+term_dictionary::term_dictionary() : recent_(first_cells), table_(first_cells) {}
 
 std::size_t term_dictionary::find_cell(std::string_view term, std::uint32_t hash) const {
   const auto mask = table_.size() - 1;
@@ -62,10 +62,12 @@ term_id term_dictionary::intern(std::string_view term) {
   if (term.empty() || term.size() > 16) return add_or_find(term);
   const auto [front, back] = numbers_of(term);
   const auto mixed = (front ^ (back << 29 | back >> 35)) * 0x9E3779B97F4A7C15U;
-  auto& known = recent_[mixed >> 52];
-  if (known.front != front || known.back != back || known.size != term.size())
-    known = {front, back, static_cast<std::uint32_t>(term.size()), add_or_find(term)};
-  return known.id;
+  const auto cached = [&]() -> recent_term& { return recent_[mixed >> 52 & (recent_.size() - 1)]; };
+  if (const auto& known = cached(); known.front == front && known.back == back && known.size == term.size())
+    return known.id;
+  const auto id = add_or_find(term); // may replace the cache
+  cached() = {front, back, static_cast<std::uint32_t>(term.size()), id};
+  return id;
 }
 
 term_id term_dictionary::add_or_find(std::string_view term) {
@@ -95,6 +97,8 @@ term_id term_dictionary::add_or_find(std::string_view term) {
 
 void term_dictionary::rehash(std::size_t cells) {
   auto old = std::exchange(table_, std::vector<cell>(cells));
+  if (const auto cached = std::min(cells, recent_terms_max); cached != recent_.size())
+    recent_ = std::vector<recent_term>(cached);
   const auto mask = cells - 1;
   for (auto& c : old) {
     if (c.id == none) continue;

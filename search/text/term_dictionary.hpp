@@ -40,6 +40,16 @@ public:
       if (text(id).starts_with(front)) use(id);
   }
 
+  /// Whether fits(id) holds for one of the strings that begin with `front`.
+  template <class Fits>
+  bool any_with_prefix(std::string_view front, Fits fits) const {
+    auto [from, to] = sorted_range(front);
+    for (auto i = from; i < to; ++i)
+      if (fits(sorted_[i])) return true;
+    return std::ranges::any_of(unsorted_,
+                               [&](term_id id) { return text(id).starts_with(front) && fits(id); });
+  }
+
   /// Calls use(id), which returns how many bytes of the string, from its beginning, make further strings with
   /// the same beginning superfluous; 0: none. Alphabetical order, but for the newest strings, which come
   /// last.
@@ -95,14 +105,15 @@ private:
     std::uint32_t size = 0; ///< 0: none
     term_id id = none;
   };
-  static constexpr std::size_t recent_terms = 4096;
+  /// A small dictionary has fewer: a node may have thousands of them.
+  static constexpr std::size_t recent_terms_max = 4096;
 
   term_id add_or_find(std::string_view term);
   std::size_t find_cell(std::string_view term, std::uint32_t hash) const;
   void rehash(std::size_t cells);
   std::pair<std::size_t, std::size_t> sorted_range(std::string_view front) const;
 
-  std::vector<recent_term> recent_; ///< by a hash of the string
+  std::vector<recent_term> recent_; ///< by a hash of the string; size is a power of two
   std::vector<cell> table_;         ///< size is a power of two; at most three quarters full, linear probing
   std::vector<char> bytes_;
   std::vector<std::uint32_t> begins_;

@@ -2,12 +2,15 @@
 
 #include "base/utf8.hpp"
 
+#include "search/text/field_counts.hpp"
 #include "search/text/inverted_index.hpp"
 #include "search/text/match_finder.hpp"
 #include "search/text/text_search.hpp"
+#include "search/words/edit_distance.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <tuple>
 #include <unicode/uchar.h>
 
 namespace troupe::search {
@@ -17,6 +20,8 @@ namespace {
 /// Shorter words have too many neighbours to guess which one was meant.
 constexpr std::size_t one_edit_letters = 4;
 constexpr std::size_t two_edits_letters = 8;
+/// One edit away from fewer letters is the beginning of too many words.
+constexpr std::size_t near_beginning_letters = 5;
 
 /// 0 if the word has anything else: a digit is seldom a mistake, and another number, emoji or ideograph never
 /// what was meant.
@@ -33,10 +38,36 @@ std::size_t letters_in(std::string_view word) {
   return letters;
 }
 
+/// The words whose beginning is so many edits from what was typed; those that are so as a whole come first.
+similar_words begun_near(const index_view& view, std::string_view typed, std::uint8_t distance,
+                         std::size_t words_max) {
+  const auto& dictionary = view.index().words();
+  const auto& pacing = view.index().slots().pacing();
+  edit_distances distances{typed, distance};
+  std::vector<std::tuple<bool, std::uint64_t, std::string_view, std::string_view>> found;
+  for (const auto beginning : beginnings_near(view, typed, distance))
+    dictionary.each_with_prefix(beginning, [&](term_id w) {
+      pacing.spend(200);
+      if (view.term_of(w) == no_term) return;
+      const auto word = dictionary.text(w);
+      found.emplace_back(distances.to(word) > distance, view.documents() - view.documents_with(w), word,
+                         beginning);
+    });
+  std::sort(found.begin(), found.end(), pacing.comparing(std::less{}));
+  similar_words out{distance, {}};
+  for (const auto& [is_longer, without, word, beginning] : found) {
+    if (out.words.size() < words_max) out.words.emplace_back(word);
+    if (out.beginnings.size() == words_max) break;
+    if (std::ranges::find(out.beginnings, beginning) == out.beginnings.end())
+      out.beginnings.emplace_back(beginning);
+  }
+  return out;
+}
+
 } // namespace
 
 struct text_index::impl {
-  impl(const text_settings& s, analyzer a) : settings(s), words(std::move(a)) {}
+  impl(const text_settings& s, analyzer a) : settings(s), words(std::move(a)), index(s.pacing) {}
   const index_view& or_all(const index_view* view) const { return view ? *view : all; }
 
   text_settings settings;
@@ -83,7 +114,15 @@ text_answer text_index::search(const text_request& ask) const {
 }
 
 doc_set text_index::matches(const text_request& ask) const {
+  return documents_of(slots_matching(ask), impl_->index.slots());
+}
+
+slot_set text_index::slots_matching(const text_request& ask) const {
   return find_all(impl_->or_all(ask.view), impl_->settings, ask);
+}
+
+text_answer text_index::best_with_ties(const text_request& ask) const {
+  return find_best_with_ties(impl_->or_all(ask.view), impl_->settings, ask);
 }
 
 bool text_index::matches_at_least(const text_request& ask, std::size_t count) const {
@@ -99,13 +138,19 @@ bool text_index::contains(std::string_view term, const index_view* view) const {
 }
 
 bool text_index::contains_beginning(std::string_view beginning, const index_view* view) const {
-  return !expand_prefix(impl_->or_all(view), beginning).empty();
+  const auto& seen = impl_->or_all(view);
+  return impl_->index.words().any_with_prefix(beginning,
+                                              [&](term_id w) { return seen.term_of(w) != no_term; });
+}
+
+std::uint64_t text_index::documents_with(std::string_view term, const index_view* view) const {
+  const auto& seen = impl_->or_all(view);
+  const auto id = seen.find_term(term);
+  return id == no_term ? 0 : seen.documents_with_term(id);
 }
 
 bool text_index::is_common(std::string_view term, const index_view* view) const {
-  const auto& seen = impl_->or_all(view);
-  const auto id = seen.find_term(term);
-  return id != no_term && seen.documents_with_term(id) * 2 > seen.documents();
+  return documents_with(term, view) * 2 > impl_->or_all(view).documents();
 }
 
 similar_words text_index::nearest(std::string_view word, std::size_t words_max,
@@ -125,16 +170,19 @@ similar_words text_index::nearest(std::string_view word, std::size_t words_max,
   return {};
 }
 
-std::vector<facet_value> text_index::facets(std::string_view field, const doc_set& over,
-                                            std::size_t limit) const {
-  const auto f = impl_->index.fields().find(field);
-  if (!f) return {};
-  return impl_->index.columns().facets(impl_->index.slots(), *f, over, limit);
+similar_words text_index::nearest_beginning(std::string_view beginning, std::size_t words_max,
+                                            const index_view* view) const {
+  const auto letters = letters_in(beginning);
+  if (letters < near_beginning_letters) return nearest(beginning, words_max, view);
+  for (std::uint8_t distance = 1; distance <= (letters < two_edits_letters ? 1 : 2); ++distance)
+    if (auto found = begun_near(impl_->or_all(view), beginning, distance, words_max); !found.words.empty())
+      return found;
+  return {};
 }
 
-void text_index::fill(sort_column& order, std::string_view field, const doc_set& of) const {
-  if (const auto f = impl_->index.fields().find(field))
-    impl_->index.columns().fill(order, impl_->index.slots(), *f, of);
+std::vector<facet_value> text_index::facets(std::string_view field, const doc_set& over,
+                                            std::size_t limit) const {
+  return count_facet(impl_->index, field, slots_of(over, impl_->index.slots()), limit).values;
 }
 
 std::vector<std::vector<score_addend>> text_index::explain(const text_request& ask,

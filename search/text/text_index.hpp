@@ -7,6 +7,7 @@
 #include "command/search.hpp"
 #include "search/documents/doc_set.hpp"
 #include "search/documents/document.hpp"
+#include "search/documents/pace.hpp"
 #include "search/words/analyzer.hpp"
 #include "search/words/query_tree.hpp"
 
@@ -20,12 +21,13 @@ namespace troupe::search {
 
 class index_view;
 class inverted_index;
-class sort_column;
+class slot_set;
 
 struct text_settings {
   analyzer_settings words;
   double k1 = 1.2;
   double b = 0.75;
+  pace pacing = {};
 };
 
 struct scored_doc {
@@ -51,11 +53,13 @@ struct text_request {
   const void* keys = nullptr;
   /// Unlike with `within`, other documents do not count for the scores either. Null: all.
   const index_view* view = nullptr;
+  const slot_set* among = nullptr; ///< as `within`, for a set from slots_matching()
 };
 
 struct similar_words {
-  std::uint8_t distance = 0;      ///< edits between each of them and the word that was typed
-  std::vector<std::string> words; ///< those in most documents first; empty: there are none
+  std::uint8_t distance = 0;                ///< edits between each of them and the word that was typed
+  std::vector<std::string> words;           ///< those in most documents first; empty: there are none
+  std::vector<std::string> beginnings = {}; ///< of those words, if the typed one was not finished
 };
 
 /// Not thread-safe; const member functions may run concurrently.
@@ -81,6 +85,10 @@ public:
   text_answer search(const text_request& ask) const;
   /// All matching documents, without ranking.
   doc_set matches(const text_request& ask) const;
+  /// The same as live slots, which the columns of the index are addressed by.
+  slot_set slots_matching(const text_request& ask) const;
+  /// The matches that score at least as much as the one of rank `hits_max`, in the order of their slots.
+  text_answer best_with_ties(const text_request& ask) const;
   /// Whether so many documents match.
   bool matches_at_least(const text_request& ask, std::size_t count) const;
   /// Whether a document has this term, or a word that begins so.
@@ -90,12 +98,13 @@ public:
   bool is_common(std::string_view term, const index_view* view = nullptr) const;
   /// The words of documents that are most similar to one that no document has.
   similar_words nearest(std::string_view word, std::size_t words_max, const index_view* view = nullptr) const;
+  /// The same for a word that is not finished: also words that begin similarly.
+  similar_words nearest_beginning(std::string_view beginning, std::size_t words_max,
+                                  const index_view* view = nullptr) const;
+  std::uint64_t documents_with(std::string_view term, const index_view* view = nullptr) const;
   /// Counts the values of a field within a set of documents: most frequent first, at most `limit`; ties by
   /// type (numbers, booleans, strings) and value.
   std::vector<facet_value> facets(std::string_view field, const doc_set& over, std::size_t limit) const;
-  /// Adds the values of a field to a column that was made for this set of documents. The column is valid
-  /// until the index changes.
-  void fill(sort_column& order, std::string_view field, const doc_set& of) const;
   /// The parts of the scores that search() gives these documents; empty for one that does not match.
   std::vector<std::vector<score_addend>> explain(const text_request& ask, std::span<const doc_id> docs) const;
 

@@ -3,6 +3,8 @@
 #include "search/text/query_plan.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <queue>
 
 namespace troupe::search {
 
@@ -26,6 +28,48 @@ std::optional<std::uint64_t> size_of(const match_cursor& matches, const slot_tab
   return count;
 }
 
+/// Of visiting one match, for pace::spend().
+std::size_t work_of_match(const query_node* n) {
+  std::size_t work = 10;
+  if (n != nullptr && n->tag != query_node::type::whole && n->tag != query_node::type::variants)
+    for (const auto& child : n->children)
+      work += work_of_match(&child);
+  return work;
+}
+
+/// The documents that score at least as much as the best `count` of those seen so far.
+class best_and_ties {
+public:
+  explicit best_and_ties(std::size_t count) : count_(count) {}
+
+  bool full() const { return scores_.size() == count_; }
+  double min_score() const { return scores_.top(); }
+
+  void offer(scored_doc d) {
+    if (full() && d.score < min_score()) return;
+    hits_.push_back(d);
+    if (full() && d.score == min_score()) return;
+    if (full()) scores_.pop();
+    scores_.push(d.score);
+    if (hits_.size() > 2 * kept_ + 1'024) drop_worse();
+  }
+  std::vector<scored_doc> drain() {
+    drop_worse();
+    return std::move(hits_);
+  }
+
+private:
+  void drop_worse() {
+    if (!hits_.empty()) std::erase_if(hits_, [&](const scored_doc& d) { return d.score < min_score(); });
+    kept_ = hits_.size();
+  }
+
+  std::size_t count_;
+  std::priority_queue<double, std::vector<double>, std::greater<>> scores_;
+  std::vector<scored_doc> hits_; ///< in the order in which they were offered
+  std::size_t kept_ = 0;
+};
+
 /// The best `count` documents seen so far, in a heap with the worst on top.
 class best_documents {
 public:
@@ -47,7 +91,7 @@ public:
       std::push_heap(hits_.begin(), hits_.end(), by_rank{*this});
     }
   }
-  std::vector<scored_doc> drain_sorted() {
+  std::vector<scored_doc> drain() {
     std::sort_heap(hits_.begin(), hits_.end(), by_rank{*this});
     return std::move(hits_);
   }
@@ -69,17 +113,18 @@ private:
   std::vector<scored_doc> hits_;
 };
 
-} // namespace
-
-text_answer find_best(const index_view& view, const text_settings& settings, const text_request& ask) {
+template <class Best>
+text_answer collect(const index_view& view, const text_settings& settings, const text_request& ask,
+                    Best best) {
   const auto rank = ranking(view, settings);
   auto matches = plan(view, rank, ask);
   const auto known = size_of(*matches, view.index().slots());
   text_answer answer;
   answer.total = known.value_or(0);
   if (ask.hits_max == 0 && known) return answer;
-  best_documents best(ask, ask.hits_max);
+  const auto work = 2 * work_of_match(ask.query);
   while (matches->slot() != no_slot) {
+    view.index().slots().pacing().spend(work);
     const bool selects = best.full();
     if (!known) ++answer.total;
     if (ask.hits_max > 0 && !(selects && matches->bound() < best.min_score() * (1 - rounding))) {
@@ -92,15 +137,35 @@ text_answer find_best(const index_view& view, const text_settings& settings, con
     else
       matches->next();
   }
-  answer.hits = best.drain_sorted();
+  answer.hits = best.drain();
   return answer;
 }
 
-doc_set find_all(const index_view& view, const text_settings& settings, const text_request& ask) {
+} // namespace
+
+text_answer find_best(const index_view& view, const text_settings& settings, const text_request& ask) {
+  return collect(view, settings, ask, best_documents{ask, ask.hits_max});
+}
+
+text_answer find_best_with_ties(const index_view& view, const text_settings& settings,
+                                const text_request& ask) {
+  return collect(view, settings, ask, best_and_ties{ask.hits_max});
+}
+
+slot_set find_all(const index_view& view, const text_settings& settings, const text_request& ask) {
+  const auto& slots = view.index().slots();
   const auto rank = ranking(view, settings);
-  doc_set all;
-  for (auto matches = plan(view, rank, ask); matches->slot() != no_slot; matches->next())
-    all.insert(view.index().slots().doc(matches->slot()));
+  const auto matches = plan(view, rank, ask);
+  slot_set all(slots.end());
+  if (matches->insert_all(all)) {
+    all.keep_live(slots);
+    return all;
+  }
+  all.clear();
+  for (const auto work = work_of_match(ask.query); matches->slot() != no_slot; matches->next()) {
+    slots.pacing().spend(work);
+    all.insert(matches->slot());
+  }
   return all;
 }
 

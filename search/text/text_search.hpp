@@ -11,7 +11,9 @@
 namespace troupe::search {
 
 text_answer find_best(const index_view& view, const text_settings& settings, const text_request& ask);
-doc_set find_all(const index_view& view, const text_settings& settings, const text_request& ask);
+text_answer find_best_with_ties(const index_view& view, const text_settings& settings,
+                                const text_request& ask);
+slot_set find_all(const index_view& view, const text_settings& settings, const text_request& ask);
 bool has_matches(const index_view& view, const text_settings& settings, const text_request& ask,
                  std::size_t count);
 std::vector<std::vector<score_addend>> explain_scores(const index_view& view, const text_settings& settings,

@@ -9,6 +9,7 @@
 #include "command/embedding.hpp"
 #include "search/documents/doc_set.hpp"
 #include "search/documents/document.hpp"
+#include "search/documents/pace.hpp"
 
 #include <memory>
 #include <span>
@@ -32,6 +33,7 @@ struct vector_settings {
                                   ///< of them exactly
   double rebuild_at = 0.5; ///< share of tombstones in the graph at which it is rebuilt; above 0, up to 1
   std::uint64_t seed = 1;  ///< of the random levels of the graph
+  pace pacing = {};        ///< of exact comparisons; a walk through the graph is not interrupted
 };
 
 /// errc::invalid_argument, with a sentence that names the setting.

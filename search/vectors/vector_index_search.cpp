@@ -67,6 +67,7 @@ std::vector<vector_hit> vector_index::impl::scan(const float* query, std::size_t
   hits.reserve(k + 1);
   better before{ties};
   among.each([&](doc_id d) {
+    settings.pacing.spend(docs[d].passages * (20 + floats / 4));
     auto hit = nearest_passage(query, d, false);
     if (hits.size() == k && !before(hit, hits.front())) return;
     hits.push_back(hit);

@@ -40,12 +40,24 @@ public:
       if (is_hopeless()) return beyond_;
       add_row(other);
     }
-    const auto apart = depth_ > size_ ? depth_ - size_ : size_ - depth_;
-    return apart > max_ ? beyond_ : std::min(rows_[depth_][size_], beyond_);
+    return distance_at(depth_);
   }
 
-  /// After to() has returned max + 1: the words that begin with so many bytes of that other word are too far
-  /// away as well. 0: nothing is known of them.
+  /// The bytes of the shortest beginning of `other` that is within the distance; 0: it has none.
+  std::size_t near_beginning(std::string_view other) {
+    if (other.size() > edit_bytes_max || whole_.size() > edit_bytes_max) return 0;
+    keep_shared_rows(other);
+    for (std::size_t depth = 1; depth <= depth_; ++depth)
+      if (distance_at(depth) <= max_) return ends_[depth];
+    while (ends_[depth_] < other.size() && !is_hopeless()) {
+      add_row(other);
+      if (distance_at(depth_) <= max_) return ends_[depth_];
+    }
+    return 0;
+  }
+
+  /// After a word was found too far away: the words that begin with so many bytes of that other word are too
+  /// far away as well. 0: nothing is known of them.
   std::size_t hopeless_bytes() const { return is_hopeless() ? ends_[depth_] : 0; }
 
 private:
@@ -56,6 +68,12 @@ private:
     at += c.size;
     // An invalid byte counts as a code point that differs from all valid ones.
     return c.valid ? c.value : c.value | 0x80000000U;
+  }
+
+  /// Of so many code points of the last other word.
+  unsigned distance_at(std::size_t depth) const {
+    const auto apart = depth > size_ ? depth - size_ : size_ - depth;
+    return apart > max_ ? beyond_ : std::min(rows_[depth][size_], beyond_);
   }
 
   void keep_shared_rows(std::string_view other) {

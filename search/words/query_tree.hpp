@@ -19,7 +19,10 @@ struct query_node {
     word,      ///< text: one analyzed term
     phrase,    ///< terms and their positions, from 0
     prefix,    ///< text: what a word begins with, not stemmed
-    whole,     ///< terms: a short text that consists of them and of nothing else (short_texts)
+    /// children: short texts (short_texts), of which the heaviest one counts. Each is a `phrase` with all its
+    /// terms, or a `prefix` with the terms before the word that begins so
+    whole,
+    variants, ///< children: words and prefixes that count as one word, and once however often they occur
     fuzzy, ///< text: a word, not stemmed; distance: the largest edit distance of the words that match, 1 or 2
     number,    ///< field op number; or field op text, if there is one
     time,      ///< field op number: a string of the field, read as a time, in microseconds since 1970
@@ -36,6 +39,8 @@ struct query_node {
   bool quoted = false;     ///< a word or phrase in quotation marks, which has no synonyms
   bool more_first = false; ///< of any_of: each child that matches counts, however long the document is
   bool all_first = false;  ///< with more_first: documents that match all children rank above the others
+  bool guessed = false;    ///< of a child of more_first: stands for a word that no document has
+  double weight = 1;       ///< factor of the score
   std::string field;       ///< of text nodes: only in this JSON field; empty: in every text
   /// See `type`. Of a time: as written. Of the all_of that reads `name is null` as words: the name.
   std::string text;

@@ -54,12 +54,18 @@ TEST_F(plain_queries, find_all_words_first_and_then_any_of_them) {
   EXPECT_THAT(keys("blue shoes online"), ElementsAre("both", "other", "one")) << "a word too many";
 }
 
-TEST_F(plain_queries, find_only_all_words_where_that_is_enough) {
+TEST_F(plain_queries, find_only_all_words_where_that_fills_the_page) {
   put_others(30);
   for (int i = 0; i < 10; ++i)
     put("both" + std::to_string(i), "blue shoes");
   put("one", "blue");
-  EXPECT_EQ(ask("blue shoes").total, 10U);
+  EXPECT_EQ(ask("blue shoes", [](auto& r) { r.limit = 10; }).total, 10U);
+  EXPECT_EQ(ask("blue shoes", [](auto& r) { r.limit = r.offset = 10; }).total, 10U) << "as on the first page";
+  EXPECT_EQ(keys("blue shoes", [](auto& r) { r.limit = 11; }).back(), "one");
+  EXPECT_EQ(ask("blue shoes", [](auto& r) { r.sort = "price"; }).total, 10U)
+      << "it would stand among the others";
+  EXPECT_EQ(ask("blue shoes", [](auto& r) { r.fill = 0; }).total, 10U);
+  EXPECT_EQ(ask("blue boots", [](auto& r) { r.fill = 0; }).total, 0U);
   EXPECT_EQ(ask("blue shoes", [](auto& r) { r.prefix = "both1"; }).total, 1U);
   EXPECT_EQ(ask("blue shoes", [](auto& r) { r.prefix = "one"; }).total, 1U)
       << "there only one word can be found";
@@ -89,6 +95,114 @@ TEST_F(plain_queries, correct_words_that_nobody_has_written) {
   EXPECT_THAT(keys("recieve", [](auto& r) { r.typos = false; }), IsEmpty());
   EXPECT_THAT(ask("receive").corrections, IsEmpty());
   EXPECT_THAT(keys("dai"), IsEmpty()) << "too short to guess";
+}
+
+TEST_F(plain_queries, weigh_a_word_by_how_often_it_is_typed) {
+  put_others(30);
+  put("a", "indexing");
+  put("b", "libraries");
+  EXPECT_THAT(keys("library indexing of libraries"), ElementsAre("b", "a"));
+  EXPECT_THAT(keys("indexing libraries by an index"), ElementsAre("a", "b"));
+  const auto hits = ask("library indexing of libraries").hits;
+  EXPECT_DOUBLE_EQ(hits.at(0).score, 2 * hits.at(1).score);
+}
+
+TEST_F(plain_queries, keep_the_rarest_words_of_a_long_text) {
+  std::string frequent, unknown;
+  for (int i = 0; i < 70; ++i) {
+    frequent += "often" + std::to_string(i) + " ";
+    unknown += "never" + std::to_string(i) + " ";
+  }
+  put_others(30);
+  put("a", frequent);
+  put("b", frequent);
+  put("rare", "zeppelin");
+  EXPECT_THAT(keys(frequent + unknown + "zeppelin"), UnorderedElementsAre("a", "b", "rare"));
+}
+
+TEST_F(plain_queries, put_what_only_a_correction_finds_last) {
+  put_others(30);
+  put("city", "berlin");
+  put("both", "a wizard who went to berlin");
+  for (const auto* key : {"w1", "w2", "w3"})
+    put(key, "the long tale of a wizard, told over and over again to all those who would listen to it");
+  EXPECT_THAT(keys("merlin wizard"), ElementsAre("both", "w1", "w2", "w3", "city"));
+  EXPECT_EQ(keys("merlin something").front().substr(0, 5), "other") << "even a word that most values have";
+}
+
+TEST_F(plain_queries, have_the_thing_itself_first_when_corrected_or_completed) {
+  put_others(200);
+  put("pkg/wireshark", "wireshark",
+      "network traffic analyzer, of which there are several other parts and pieces");
+  put("pkg/wireshark-common", "wireshark-common",
+      "files that all of the other parts and pieces have in common");
+  for (int i = 0; i < 30; ++i)
+    put("pkg/" + std::to_string(i), "wireshark-common-addon" + std::to_string(i),
+        "wireshark wireshark common");
+  for (const bool with_fields : {false, true}) {
+    const auto typing = [&](search_request& r) {
+      r.as_you_type = true;
+      if (with_fields) r.fields = {"name", "text"};
+    };
+    for (const auto* typed : {"wiresha", "wirehsark", "wirsha", "wriesha", "wi", "wirehsark "})
+      EXPECT_EQ(keys(typed, typing).at(0), "pkg/wireshark") << typed;
+    for (const auto* typed : {"wireshark-comm", "wirehsark-comm", "wireshark ocmmo"})
+      EXPECT_EQ(keys(typed, typing).at(0), "pkg/wireshark-common") << typed;
+    const auto found = ask("wirsha", typing);
+    EXPECT_THAT(found.corrections, ElementsAre(search_correction{"wirsha", {"wireshark"}}));
+    EXPECT_EQ(html_of(found.hits.at(0).highlights.at(0)), "<mark>wireshark</mark>");
+  }
+  EXPECT_THAT(keys("wirsha"), IsEmpty()) << "a finished word";
+}
+
+TEST_F(plain_queries, rank_a_frequent_beginning_as_a_full_list_would) {
+  for (int i = 0; i < 3'000; ++i) {
+    std::string text = i % 3 == 0 ? "other" : "s" + std::to_string(i % 700) + "x";
+    for (int more = 0; more <= i * 7 % 23; ++more)
+      text += " word";
+    put("k" + std::to_string(i), text);
+  }
+  const auto first = [&](std::uint32_t limit) {
+    return keys("s", [&](auto& r) {
+      r.as_you_type = true;
+      r.limit = limit;
+    });
+  };
+  auto all = first(3'000);
+  EXPECT_EQ(all.size(), 2'000U);
+  all.resize(150);
+  EXPECT_EQ(first(150), all);
+}
+
+TEST_F(plain_queries, find_words_whether_they_are_joined_or_not) {
+  put_others(14);
+  const std::pair<std::string, std::string> spellings[]{{"Spider-Man", "spiderman"},
+                                                        {"Wi-Fi", "wifi"},
+                                                        {"iPhone 15", "iphone15"},
+                                                        {"libre office", "libreoffice"},
+                                                        {"T-shirt", "tshirt"}};
+  for (const auto& [apart, joined] : spellings) {
+    put("apart", "the new " + apart);
+    put("joined", "nothing");
+    EXPECT_THAT(keys(joined), ElementsAre("apart")) << joined;
+    EXPECT_THAT(ask(joined).corrections, IsEmpty());
+    EXPECT_THAT(keys(joined, [](auto& r) { r.typos = false; }), IsEmpty());
+    put("joined", "the new " + joined);
+    EXPECT_THAT(keys(joined), ElementsAre("joined", "apart")) << joined;
+    EXPECT_THAT(keys("new " + apart, [](auto& r) { r.fill = 0; }), ElementsAre("apart", "joined")) << apart;
+    put("apart", "nothing");
+    EXPECT_THAT(keys(apart), ElementsAre("joined")) << apart;
+    EXPECT_EQ(html_of(ask(apart).hits.at(0).highlights.at(0)), "the new <mark>" + joined + "</mark>");
+  }
+  put("phone", "iPhone 15");
+  EXPECT_THAT(keys("iPhone15"), ElementsAre("phone"));
+  put("office", "libreoffice");
+  EXPECT_THAT(keys("libre off", [](auto& r) { r.as_you_type = true; }), ElementsAre("office"));
+  put("a", "a part of 1234");
+  EXPECT_THAT(keys("apart"), ElementsAre("a")) << "as a typo of part";
+  put("b", "apart");
+  EXPECT_THAT(keys("apart"), ElementsAre("b"));
+  EXPECT_THAT(keys("123 4", [](auto& r) { r.prefix = "a"; }), IsEmpty());
 }
 
 TEST_F(plain_queries, of_stop_words_only_keep_them) {

@@ -171,8 +171,13 @@ TEST(whole_texts, have_hashes_that_do_not_depend_on_other_documents) {
     index.commit(0, {});
     index.add_part("", std::vector<occurrence>{{"open", 0}});
     index.commit(1, {});
-    EXPECT_EQ(index.whole_texts().find(index.slots(), static_cast<std::uint32_t>(hash)),
-              std::vector<slot_t>{1});
+    std::vector<slot_t> found;
+    index.whole_texts().find(index.slots(), std::array{static_cast<std::uint32_t>(hash)},
+                             [&](std::size_t, slot_t s) {
+                               found.push_back(s);
+                               return true;
+                             });
+    EXPECT_EQ(found, std::vector<slot_t>{1});
   }
 }
 

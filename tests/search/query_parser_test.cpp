@@ -51,6 +51,7 @@ std::string shown(const query_node& n) {
   case type::preferred: // the parser makes none of them
   case type::synonyms:
   case type::whole:
+  case type::variants:
   case type::nothing: return out + "nothing";
   case type::everything: return out + "everything";
   }

@@ -1,4 +1,4 @@
-#include "search/text/sort_column.hpp"
+#include "search/text/sort_value.hpp"
 
 #include "base/rfc3339.hpp"
 
@@ -44,24 +44,19 @@ std::string_view finer_digits(std::string_view time) {
 
 } // namespace
 
-void sort_column::add_string(doc_id d, std::string_view value) {
-  if (const auto time = parse_rfc3339(value))
-    value = times_.emplace_back(sortable_time(*time).append(finer_digits(value)));
-  add(d, {kind::string, 0, value});
+std::partial_ordering compare(const sort_value& a, const sort_value& b, bool descending) {
+  return descending && a.tag == b.tag ? b <=> a : a <=> b;
 }
 
-void sort_column::add(doc_id d, const entry& value) {
-  auto& kept = values_[static_cast<std::size_t>(std::ranges::lower_bound(docs_, d) - docs_.begin())];
-  if (std::is_lt(compare(value, kept))) kept = value;
+std::string_view sortable_text(std::string_view text, std::string& scratch) {
+  const auto time = parse_rfc3339(text);
+  if (!time) return text;
+  return scratch.assign(sortable_time(*time)).append(finer_digits(text));
 }
 
-std::weak_ordering sort_column::compare(const entry& a, const entry& b) const {
-  if (a.tag != b.tag) return a.tag <=> b.tag;
-  const auto& first = descending_ ? b : a;
-  const auto& second = descending_ ? a : b;
-  if (a.tag == kind::string) return first.text <=> second.text;
-  if (first.number == second.number) return std::weak_ordering::equivalent;
-  return first.number < second.number ? std::weak_ordering::less : std::weak_ordering::greater;
+sort_value value_of_string(std::string_view text) {
+  std::string scratch;
+  return {sort_value::kind::string, {}, std::string{sortable_text(text, scratch)}};
 }
 
 } // namespace troupe::search

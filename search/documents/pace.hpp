@@ -1,0 +1,53 @@
+#pragma once
+
+// Lets the caller of a long search interrupt it. The search reports its work as it goes; after a certain
+// amount the caller gets control, and may answer other searches from the same indexes before it returns.
+
+#include <cstddef>
+#include <cstdint>
+
+namespace troupe::search {
+
+class work_meter {
+public:
+  work_meter() = default;
+  work_meter(const work_meter&) = delete;
+  work_meter& operator=(const work_meter&) = delete;
+  virtual ~work_meter() = default;
+
+  void spend(std::size_t work) {
+    left_ -= static_cast<std::int64_t>(work);
+    if (left_ < 0) [[unlikely]]
+      used_up();
+  }
+
+protected:
+  void allow(std::int64_t work) { left_ = work; }
+  /// May search, but must not change an index. May throw, which ends the search and leaves the indexes
+  /// intact.
+  virtual void used_up() = 0;
+
+private:
+  std::int64_t left_ = INT64_MAX;
+};
+
+/// Where an index reports its work. A unit is roughly a nanosecond; nothing reads a clock, so a search is
+/// interrupted at the same places each time. Do not call spend() while holding the analyzer's tokens or other
+/// scratch space that searches share.
+struct pace {
+  work_meter* meter = nullptr; ///< null: searches are never interrupted
+
+  void spend(std::size_t work) const {
+    if (meter != nullptr) meter->spend(work);
+  }
+  /// For sorting lists of any length.
+  template <class Less>
+  auto comparing(Less less) const {
+    return [*this, less](const auto& a, const auto& b) {
+      spend(5);
+      return less(a, b);
+    };
+  }
+};
+
+} // namespace troupe::search

@@ -1,0 +1,34 @@
+#pragma once
+
+// What a document is ordered by, for one sort key. Values of different indexes can be compared.
+
+#include "base/json_number.hpp"
+
+#include <compare>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace troupe::search {
+
+struct sort_value {
+  enum class kind : std::uint8_t { number, boolean, string, none };
+
+  kind tag = kind::none;
+  json_number number = {}; ///< of a boolean 0 or 1
+  std::string text = {};   ///< as sortable_text() returns it
+
+  /// Ascending.
+  friend auto operator<=>(const sort_value&, const sort_value&) = default;
+};
+
+/// Less: `a` comes first. In either direction numbers come first, then booleans, strings, and documents
+/// without a value.
+std::partial_ordering compare(const sort_value& a, const sort_value& b, bool descending);
+
+/// Strings are ordered by these bytes: their own, but times as if they were all written alike and in UTC. The
+/// result may point into `scratch`.
+std::string_view sortable_text(std::string_view text, std::string& scratch);
+sort_value value_of_string(std::string_view text);
+
+} // namespace troupe::search

@@ -6,6 +6,7 @@ namespace troupe::net::etcd {
 
 handler::~handler() {
   if (open_ != 0) front().cancel(open_);
+  if (needs_leader_) context_.leader.remove(call_);
 }
 
 request handler::request_of(request_body body) const {
@@ -47,7 +48,13 @@ void handler::send(const google::protobuf::Message& response, shared_bytes rest)
   call_.send(response.SerializeAsString(), std::move(rest));
 }
 
+void handler::end_without_leader() {
+  needs_leader_ = call_.metadata().requires_leader;
+  if (needs_leader_) context_.leader.add(call_);
+}
+
 void handler::parse(std::string_view bytes, google::protobuf::Message& into) const {
+  if (call_.metadata().requires_leader && context_.leader.is_missing()) throw bad_request{errors::no_leader};
   if (bytes.size() > context_.options.request_bytes_max) throw bad_request{errors::request_too_large};
   if (!into.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     throw bad_request{{rpc_code::invalid_argument, "the message is no valid " + into.GetTypeName()}};

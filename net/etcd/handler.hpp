@@ -77,7 +77,9 @@ public:
   }
 
 protected:
-  /// Throws bad_request.
+  /// For streams, after parse(): if the client has asked for it, the call ends when the leader is missing.
+  void end_without_leader();
+  /// Throws bad_request, also if the client requires a leader that is missing.
   void parse(std::string_view bytes, google::protobuf::Message& into) const;
   /// Ends the call if the action throws bad_request.
   template <class Action>
@@ -95,6 +97,7 @@ private:
   etcd_context& context_;
   rpc_call& call_;
   request_id open_ = 0;
+  bool needs_leader_ = false;
 };
 
 /// The handler of a method with one request.

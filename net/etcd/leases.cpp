@@ -43,6 +43,7 @@ public:
     guarded([&] {
       pb::LeaseID asked;
       parse(bytes, asked);
+      end_without_leader();
       renewing_ = true;
       call().pause_reading(true);
       const auto id = asked.id();

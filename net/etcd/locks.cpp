@@ -163,7 +163,10 @@ public:
   }
 
 private:
-  void run() override { look(std::nullopt); }
+  void run() override {
+    end_without_leader();
+    look(std::nullopt);
+  }
 
   void look(std::optional<revision_t> at) {
     auto head = head_of(request_.name());

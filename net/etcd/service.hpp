@@ -5,14 +5,13 @@
 
 #include "base/ids.hpp"
 #include "command/write_warnings.hpp"
+#include "net/etcd/leader_check.hpp"
 #include "net/grpc/call.hpp"
 
 #include <map>
 #include <string>
 
 namespace troupe::net {
-
-class frontend;
 
 struct etcd_service_options {
   node_id self;
@@ -31,6 +30,7 @@ struct etcd_context {
   std::uint64_t member_id = 0;
   /// The newest revision, in etcd's numbers, to which a client of this node has compacted.
   std::int64_t compacted_by_client = 0;
+  leader_check leader{front};
 };
 
 class etcd_service final : public rpc_service {

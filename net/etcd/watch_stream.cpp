@@ -49,6 +49,7 @@ void watch_stream::on_message(std::string_view bytes) {
   guarded([&] {
     pb::WatchRequest asked;
     parse(bytes, asked);
+    end_without_leader();
     busy_ = true;
     call().pause_reading(true);
     if (asked.has_create_request()) return create(asked.create_request());

@@ -1,0 +1,20 @@
+"""npm's etcd3, which uses grpc-js, against three nodes. The cases are in tests/etcd3/cases.mjs."""
+
+import subprocess
+
+import pytest
+from support.cluster import Cluster
+from support.programs import CHECKOUT
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("etcd3"), etcd=True) as made:
+        yield made.start()
+
+
+@pytest.mark.parametrize("case", ["keys", "watch", "leases", "locks", "elections", "stm"])
+def test_npm_etcd3(cluster, case):
+    command = ["node", CHECKOUT / "tests" / "etcd3" / "cases.mjs", case, *(node.etcd_address for node in cluster.nodes)]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=90, check=False)
+    assert (done.returncode, done.stdout) == (0, "passed\n"), done.stderr

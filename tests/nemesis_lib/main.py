@@ -15,8 +15,9 @@ from urllib.parse import urlencode
 
 from support.programs import build_missing, program
 
-from . import access, transactions
+from . import access, transactions, watches
 from .backends import CafBackend, HttpBackend
+from .etcd_backend import EtcdBackend
 from .faults import FAULTS, World
 from .lock_history import LockHistory
 from .locks import LEASES_LEVEL, LockClient, wait_without_leases
@@ -35,15 +36,15 @@ def parse(arguments):
     parser.add_argument("--seed", type=int, default=None, help="chooses faults and operations, but not the timing")
     parser.add_argument("--faults", default=",".join(FAULTS), help="comma-separated; any of: " + ", ".join(FAULTS))
     parser.add_argument("--nodes", type=int, default=3)
-    parser.add_argument("--clients", type=int, default=8, help="a third of them use CAF, the others HTTP")
+    parser.add_argument("--clients", type=int, default=9, help="a third each use HTTP, gRPC (etcd's protocol) and CAF")
     parser.add_argument("--pause-ms", type=float, default=5.0, help="average pause of a client between two operations")
-    parser.add_argument("--stale-reads", action="store_true", help="negative control: reads over HTTP are stale, and the checkers have to find that")
+    parser.add_argument("--stale-reads", action="store_true", help="negative control: reads over HTTP and gRPC are stale, and the checkers have to find that")
     parser.add_argument("--ignore-lost", action="store_true", help="negative control: holders of the lock are paused and go on although it is lost, "
                         "and the overlap has to be found")
     parser.add_argument("--access", action="store_true", help="with access control; a further client makes and revokes tokens")
     parser.add_argument("--keep", action="store_true", help="keep logs and history also when nothing was wrong")
     options = parser.parse_args(arguments)
-    options.caf_clients = True
+    options.caf_clients = options.etcd_clients = True
     options.faults = [name for name in options.faults.split(",") if name]
     unknown = set(options.faults) - set(FAULTS)
     if unknown:
@@ -60,11 +61,14 @@ class Run:
         self.options = options
         self.random = random.Random(options.seed)
         self.history_path = folder / "history.txt"
-        self.recorder = Recorder(self.history_path, [("acct/", OPENING * len(ACCOUNTS))])
+        self.claims = watches.Claims()
+        self.recorder = Recorder(self.history_path, [("acct/", OPENING * len(ACCOUNTS))], self.claims.add)
         self.shared = Shared(self.recorder)
-        self.cluster = Cluster(network.tag, folder, network)
+        self.cluster = Cluster(network.tag, folder, network, etcd=options.etcd_clients)
         self.world = World(self.cluster, self.shared, self.random)
         self.clients = []
+        self.etcd_backends = []
+        self.watchers = []
         self.holders = []
         self.locks = LockHistory()
         self.tokens = None
@@ -79,14 +83,14 @@ class Run:
             self.tokens = access.TokenClient(self.cluster, self.shared, self.random.getrandbits(64))
         self._open_accounts()
         for number in range(self.options.clients):
-            caf = self.options.caf_clients and number % 3 == 2
-            backend = CafBackend(self.cluster) if caf else HttpBackend(self.cluster.nodes, number, stale_reads=self.options.stale_reads)
-            self.clients.append(Client(self.shared, backend, self.random.getrandbits(64), self.options.pause_ms / 1000))
+            self.clients.append(Client(self.shared, self._backend(number), self.random.getrandbits(64), self.options.pause_ms / 1000))
+        if self.options.etcd_clients:
+            self.watchers = [watches.Watcher(self.cluster.nodes, self.shared, self.random.getrandbits(64)) for _ in range(3)]
         if level >= LEASES_LEVEL:
             self.holders = [LockClient(language, self.cluster, self.shared, self.locks, self.random.getrandbits(64), self.options.ignore_lost)
                             for language in ("Python", "C++", "Python", "C++")]
         threads = self.clients + self.holders + ([self.tokens] if self.tokens else [])
-        for client in threads:
+        for client in threads + self.watchers:
             client.start()
         try:
             self._break_things()
@@ -100,11 +104,21 @@ class Run:
         self.problems += self.shared.errors + self.locks.judge()
         if self.holders and not self.locks.writes():
             self.problems.append("nothing was written under a lock, so locks were not tested")
+        if self.etcd_backends and not any(backend.answered for backend in self.etcd_backends):
+            self.problems.append("no call over gRPC was answered")
         if level >= transactions.LEVEL:
             # Refusals below a feature level are recorded as failures, which no checker objects to.
             counts = self.recorder.counts
             self.problems += [f"every {kind} failed, so it was not tested" for kind in (*transactions.KINDS, "count", "past_count")
                               if counts[kind, "failed"] >= 20 and not counts[kind, "ok"]]
+
+    def _backend(self, number):
+        if self.options.caf_clients and number % 3 == 2:
+            return CafBackend(self.cluster)
+        if self.options.etcd_clients and number % 3 == 1:
+            self.etcd_backends.append(EtcdBackend(self.cluster.nodes, number // 3, stale_reads=self.options.stale_reads))
+            return self.etcd_backends[-1]
+        return HttpBackend(self.cluster.nodes, number + number // 3, stale_reads=self.options.stale_reads)
 
     def _open_accounts(self):
         client, backend = self.recorder.new_client(), HttpBackend(self.cluster.nodes, 0)
@@ -159,8 +173,17 @@ class Run:
                 differing = sorted(key for key in {**state[0], **first[0]} if state[0].get(key) != first[0].get(key))
                 self.problems.append(f"{name} holds another state: {differing[:10]}")
         self._read_lists()
+        if self.watchers:
+            self._judge_watches(*first[:2])
         if self.tokens:
             self.problems += self.tokens.judge()
+
+    def _judge_watches(self, cells, revision):
+        for watcher in self.watchers:
+            watcher.finish(revision)
+        self.problems += [error for error in self.shared.errors if error not in self.problems]
+        final = {key: mod_revision for key, (_, mod_revision) in cells.items()}
+        self.problems += watches.judge([watcher.events for watcher in self.watchers], self.claims, final)
 
     def _read_lists(self):
         reader = Client(self.shared, HttpBackend(self.cluster.nodes, 0), 0, 0)
@@ -180,6 +203,8 @@ class Run:
 
     def close(self):
         self.shared.stop.set()
+        for watcher in self.watchers:
+            watcher.stop.set()
         for client in self.clients:
             client.close()
         self.cluster.close()
@@ -214,6 +239,9 @@ def print_result(run, lost, seconds):
     print(f"operations: {total}")
     for kind in sorted({kind for kind, _ in run.recorder.counts}):
         print(f"  {kind:10}" + "".join(f"{run.recorder.counts[kind, outcome]:9} {outcome}" for outcome in ("ok", "failed", "unknown")))
+    if run.watchers:
+        print(f"gRPC: {sum(backend.answered for backend in run.etcd_backends)} calls answered; {len(run.watchers)} watchers saw "
+              f"{len(run.watchers[0].events)} events each, on {sum(watcher.streams for watcher in run.watchers)} streams")
     if run.holders:
         print(f"locks: {run.locks.summary()}")
     if run.world.large_values.sent:

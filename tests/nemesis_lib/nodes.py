@@ -16,7 +16,7 @@ from support.deadline import wait_until
 from support.preload import library
 
 SMALL_DISK = "192m"
-HTTP_PORT, PEER_PORT = 8000, 7000
+HTTP_PORT, PEER_PORT, ETCD_PORT = 8000, 7000, 2379
 STORAGE = {
     "segment_bytes": "1MiB", "snapshot_log_bytes": "4MiB", "snapshot_log_entries": 20000,
     "snapshot_keep_entries": 1000, "reserve_bytes": "8MiB",
@@ -150,7 +150,8 @@ class Node:
 class Cluster:
     """`settings`: tables of the cluster file, in place of STORAGE and LIMITS. Such a cluster has no faults of disks and clocks."""
 
-    def __init__(self, tag, folder, network, settings=None):
+    def __init__(self, tag, folder, network, settings=None, etcd=False):
+        self.etcd = etcd  # whether the nodes have a port for etcd's clients
         self.tag = tag
         self.settings = settings
         self.folder = pathlib.Path(folder)
@@ -177,7 +178,8 @@ class Cluster:
         lines = ["[cluster]", 'name = "nemesis"', ""]
         for node in self.nodes:
             lines += ["[[node]]", f'id = "{node.id}"', f'peer = "{node.host}:{PEER_PORT}"',
-                      f'http = "{node.host}:{HTTP_PORT}"', f'data_dir = "{node.data_dir}"', ""]
+                      f'http = "{node.host}:{HTTP_PORT}"', f'data_dir = "{node.data_dir}"',
+                      *[f'etcd = "{node.host}:{ETCD_PORT}"'] * self.etcd, ""]
         files = {"certificate": "{node}.pem", "key": "{node}-key.pem", "ca": "ca.pem"}
         tables = {"tls": {name: f"{self.certificates}/{file}" for name, file in files.items()}}
         tables.update({"storage": STORAGE, "limits": LIMITS} if self.settings is None else self.settings)

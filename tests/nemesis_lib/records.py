@@ -90,7 +90,8 @@ class Operation:
 class Recorder:
     """Writes a history file. Thread-safe."""
 
-    def __init__(self, path, accounts):
+    def __init__(self, path, accounts, observe=lambda operation: None):
+        self._observe = observe
         self._file = open(path, "w", encoding="ascii")
         self._lock = threading.Lock()
         self._clients = 0
@@ -107,6 +108,7 @@ class Recorder:
     def record(self, client, operation, called, returned):
         with self._lock:
             self.counts[operation.kind, operation.outcome] += 1
+            self._observe(operation)
             self._file.write(operation.line(client, called, returned))
 
     def close(self):

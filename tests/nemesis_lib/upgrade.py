@@ -30,7 +30,7 @@ def parse(arguments):
     options = parser.parse_args(arguments)
     # Options that nemesis_lib.main.Run reads.
     options.nodes, options.clients, options.pause_ms, options.stale_reads, options.minutes, options.faults = 3, 6, 5.0, False, 0, []
-    options.access = options.ignore_lost = False
+    options.access = options.ignore_lost = options.etcd_clients = False
     if options.earlier and options.from_build:
         parser.error("--from and --from-build exclude each other")
     return options

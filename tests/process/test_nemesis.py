@@ -8,7 +8,9 @@ import pytest
 from support.cluster import CHECKOUT
 
 sys.path.append(str(CHECKOUT / "tests"))
+from nemesis_lib import watches  # noqa: E402
 from nemesis_lib.lock_history import LockHistory, Tenure  # noqa: E402
+from nemesis_lib.records import Operation  # noqa: E402
 
 
 def nemesis(folder, *arguments, timeout):
@@ -60,6 +62,25 @@ def test_what_the_lock_history_counts_as_a_violation():
     assert "same fencing token" in problems({**first, "token": 9})
     assert "wrote at revision 13" in problems({**first, "revisions": [13]}, {"revisions": [12]})
     assert "key was gone" in problems({**first, "refused": 8.0})
+
+
+def test_what_counts_as_a_wrong_watch():
+    claims = watches.Claims()
+    claims.add(Operation("put", writes=[("reg/0", "a")], revision=1))
+    claims.add(Operation("put", writes=[("reg/0", "b")], outcome="unknown"))
+    claims.add(Operation("put", writes=[("reg/0", "refused")], outcome="failed"))
+    a, b, c = (watches.Event(*one) for one in ((1, "reg/0", "a", None), (2, "reg/0", "b", ("a", 1)), (3, "reg/0", "c", ("b", 2))))
+
+    def problems(*seen):
+        return " ".join(watches.judge(seen, claims, {"reg/0": 3}))
+
+    assert problems([a, b, c], [a, b, c]) == ""
+    assert "two watchers differ" in problems([a, b, c], [a, c])
+    assert "missed or repeated" in problems([a, c])
+    assert "missed or repeated" in problems([a, b, b, c])
+    assert "final state" in problems([a, b])
+    assert "no watch saw 'a'" in problems([b._replace(previous=None), c])
+    assert "was refused" in problems([a, b, c._replace(value="refused")])
 
 
 def test_wrong_use_is_refused(tmp_path):

@@ -11,6 +11,7 @@ import { launch } from "./chromium.mjs";
 
 const [url, executablePath] = process.argv.slice(2);
 globalThis.EventSource = EventSource;
+/* global report */
 globalThis.report = (event) => console.log(JSON.stringify(event));
 
 // Also runs in the page, where only globals exist.

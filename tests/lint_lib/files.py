@@ -5,8 +5,9 @@ import pathlib
 import re
 
 EXEMPT = pathlib.Path(__file__).with_name("exempt.txt")
-NOT_OURS = {"build", "node_modules", "troupe-data", "__pycache__", ".git"}
-SUFFIXES = {".cpp": "c++", ".hpp": "c++", ".py": "python", ".sh": "shell", ".bash": "shell"}
+NOT_OURS = {"build", "dist", "node_modules", "troupe-data", "__pycache__", ".git"}
+SUFFIXES = {".cpp": "c++", ".hpp": "c++", ".py": "python", ".sh": "shell", ".bash": "shell",
+            ".ts": "typescript", ".tsx": "typescript", ".mjs": "javascript"}
 
 
 def read_exempt():

@@ -27,6 +27,13 @@ def test_scripts(tmp_path, name, faulty, said, clean):
     assert complaints(tmp_path, name, clean) == ""
 
 
+def test_typescript(tmp_path):
+    """A clean run is that of tests/lint on the tree itself."""
+    (tmp_path / "tsconfig.json").write_text('{"compilerOptions": {"lib": ["es5"], "types": []}}')
+    said = complaints(tmp_path, "src/a.ts", "export function f(x) {\n  const unused = x;\n}\n")
+    assert "@typescript-eslint/no-unused-vars" in said and "TS7006" in said
+
+
 @pytest.mark.parametrize("faulty, said", [
     ("int* f() { return 0; }\n", "modernize-use-nullptr"),
     ("int f() { int* p = nullptr; return *p; }\n", "clang-analyzer-core.NullDereference"),

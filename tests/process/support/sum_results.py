@@ -1,7 +1,7 @@
 """Adds up the results of tests/run and prints "N passed, N failed, N skipped"; the exit code is 1 when anything failed.
 
 usage: sum_results.py <folder> <steps that broke> <test runs that failed>
-The folder holds ctest-*.xml and pytest-*.xml (JUnit) and gtest-<preset>/<program>.xml. CTest knows a GoogleTest program as
+The folder holds ctest-*.xml, pytest-*.xml and node-*.xml (JUnit) and gtest-<preset>/<program>.xml. CTest knows a GoogleTest program as
 one test; its own file says how many cases it had. The reason of each skipped test is printed.
 """
 
@@ -45,7 +45,7 @@ def count_ctest(path, programs):
 
 def main():
     folder, broken_steps, failed_runs = pathlib.Path(sys.argv[1]), int(sys.argv[2]), int(sys.argv[3])
-    counts = [count(path) for path in folder.glob("pytest-*.xml")]
+    counts = [count(path) for runner in ("pytest", "node") for path in folder.glob(f"{runner}-*.xml")]
     for path in folder.glob("ctest-*.xml"):
         counts += count_ctest(path, folder / path.stem.replace("ctest-", "gtest-"))
     passed, failed, skipped = (sum(one[column] for one in counts) for column in range(3))

@@ -204,6 +204,18 @@ groups:
             disk or the memory quota. After 503 nothing was applied; after 504 a write may have been applied.
           runbook: docs/operations.md#monitoring
 
+      # Without an `etcd` address there is no such metric.
+      - alert: TroupeEtcdErrors
+        expr: >-
+          sum by (job) (rate(troupe_grpc_requests_total{code="server_error"}[5m]))
+          / sum by (job) (rate(troupe_grpc_requests_total[5m])) > 0.01
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the gRPC calls to {{ $labels.job }} fail"
+          description: etcd's clients get UNAVAILABLE or DEADLINE_EXCEEDED. Their logs name the reason.
+          runbook: docs/operations.md#monitoring
+
       - alert: TroupeOverloaded
         expr: >-
           rate(troupe_http_requests_overloaded_total[5m]) > 0 or rate(troupe_http_connections_refused_total[5m]) > 0

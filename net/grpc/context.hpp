@@ -33,6 +33,11 @@ struct grpc_limits {
   std::chrono::milliseconds write_timeout{30'000};
 };
 
+/// A stream, or a call that waits for others.
+inline bool takes_any_time(const rpc_method& method) {
+  return method.client_streams || method.server_streams || method.may_wait;
+}
+
 /// A call that is over, for the metrics and the log.
 struct ended_call {
   std::size_t method = 0; ///< an index into rpc_service::methods(); their number for any other path

@@ -8,7 +8,7 @@ namespace troupe::net {
 namespace {
 
 // The indexes of the labels `method` and `code`.
-enum class call_kind : std::size_t { unary, stream };
+enum class call_kind : std::size_t { unary, waiting };
 enum class code_class : std::size_t { ok, cancelled, client_error, server_error };
 
 /// "KV/Range" of "/etcdserverpb.KV/Range".
@@ -19,7 +19,7 @@ std::string_view route_of(const rpc_method& method) {
 
 protocol_labels grpc_labels(const rpc_service& service) {
   protocol_labels labels{
-      "gRPC", "troupe_grpc", {}, {"unary", "stream"}, {"ok", "cancelled", "client_error", "server_error"}};
+      "gRPC", "troupe_grpc", {}, {"unary", "waiting"}, {"ok", "cancelled", "client_error", "server_error"}};
   for (const auto& method : service.methods())
     labels.routes.emplace_back(route_of(method));
   labels.routes.emplace_back("unknown");
@@ -51,6 +51,9 @@ grpc_server::grpc_server(frontend& front, std::shared_ptr<rpc_service> service, 
   context_.limits.message_timeout = front.limits().body_timeout;
   context_.advice = options_.advice;
   context_.on_ended = [this](const ended_call& call) { count(call); };
+  const auto methods = service_->methods();
+  for (std::size_t i = 0; i < methods.size(); ++i)
+    if (!takes_any_time(methods[i])) metrics_.expect(i, static_cast<std::size_t>(call_kind::unary));
 }
 
 result<void> grpc_server::listen() {
@@ -78,10 +81,10 @@ void grpc_server::update_metrics() {
 void grpc_server::count(const ended_call& call) {
   const auto methods = service_->methods();
   const auto* method = call.method < methods.size() ? &methods[call.method] : nullptr;
-  const bool streams = method && (method->client_streams || method->server_streams);
-  metrics_.count(call.method, static_cast<std::size_t>(streams ? call_kind::stream : call_kind::unary),
+  const bool waits = method && takes_any_time(*method);
+  metrics_.count(call.method, static_cast<std::size_t>(waits ? call_kind::waiting : call_kind::unary),
                  static_cast<std::size_t>(class_of(call.code)), call.took);
-  if (method && !streams && !method->may_wait && front_.is_slow(call.took))
+  if (method && !waits && front_.is_slow(call.took))
     front_.log_slow({"gRPC",
                      route_of(*method),
                      {},

@@ -227,8 +227,7 @@ void grpc_stream::check_deadlines() {
 }
 
 void grpc_stream::drain() {
-  if (!begun_ || status_) return;
-  if (const auto& m = method(); m.client_streams || m.server_streams || m.may_wait)
+  if (begun_ && !status_ && takes_any_time(method()))
     finish({rpc_code::unavailable, "this node is stopping; ask another one"});
 }
 

@@ -210,6 +210,21 @@ tests:
               description: After that etcd's clients refuse the node, and it does not start again. Replace the files; no restart is needed.
               runbook: docs/security.md#certificates
 
+  - name: a tenth of the gRPC calls fail
+    interval: 15s
+    input_series:
+      - { series: 'troupe_grpc_requests_total{job="troupe",instance="n1",code="ok"}', values: "0+90x60" }
+      - { series: 'troupe_grpc_requests_total{job="troupe",instance="n1",code="server_error"}', values: "0+10x60" }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: TroupeEtcdErrors
+        exp_alerts:
+          - exp_labels: { severity: warning, job: troupe }
+            exp_annotations:
+              summary: 10% of the gRPC calls to troupe fail
+              description: etcd's clients get UNAVAILABLE or DEADLINE_EXCEEDED. Their logs name the reason.
+              runbook: docs/operations.md#monitoring
+
   - name: the certificate of n2 ends in less than 21 days
     interval: 15s
     input_series:

@@ -90,7 +90,7 @@ def folder(tmp_path_factory):
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory, folder):
     clients = {**https(folder), "ca": f"{certificates(folder / 'clients', 'one')}/ca.pem"}
-    with Cluster(tmp_path_factory.mktemp("alerts"), settings={"tls": tls(folder), "http.tls": https(folder), "client_tls": clients, "etcd.tls": https(folder)}) as made:
+    with Cluster(tmp_path_factory.mktemp("alerts"), settings={"tls": tls(folder), "http.tls": https(folder), "client_tls": clients, "etcd.tls": https(folder)}, etcd=True) as made:
         made.tls = ssl.create_default_context(cafile=folder / "ca.pem")
         yield made.start(timeout=60)
 

@@ -41,7 +41,8 @@ void indexer_driver::report() {
 /// Saves the vector graph when there is no other work: searches wait while this thread writes the file.
 void indexer_driver::save_if_due() {
   bool due = options_.files && ready_ && now_ms_ >= next_save_ms_ && unsaved_ >= options_.save_after_changes;
-  if (!due || engine_->unlinked() != 0 || pending_searches_.size() != 0 || !graph_settings(embedding_.model))
+  if (!due || engine_->unlinked() != 0 || pending_searches_.size() != 0 || runner_.busy() ||
+      !graph_settings(embedding_.model))
     return;
   next_save_ms_ = now_ms_ + options_.save_period_ms;
   adopting_ = false;

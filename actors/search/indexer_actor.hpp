@@ -7,6 +7,7 @@
 #include "actors/messages/embedder_messages.hpp"
 #include "actors/messages/indexer_messages.hpp"
 #include "actors/messages/storage_messages.hpp"
+#include "actors/search/search_runner.hpp"
 #include "base/file.hpp"
 #include "search/engine/engine.hpp"
 
@@ -41,6 +42,7 @@ struct indexer_options {
       [](const search_status&, const search::engine::sizes&) {};
   /// Called for each answered search, with the time it took without waiting; must not block.
   std::function<void(search_mode mode, double seconds)> observe = [](search_mode, double) {};
+  search_turns turns = {};
 };
 
 class indexer_driver;

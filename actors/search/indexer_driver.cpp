@@ -13,7 +13,10 @@ namespace troupe {
 indexer_driver::indexer_driver(indexer_pointer self, indexer_options options, storage_actor storage,
                                embed_worker_actor worker, caf::strong_actor_ptr raft)
     : self_(self), options_(std::move(options)), storage_(std::move(storage)), worker_(std::move(worker)),
-      raft_(std::move(raft)), kept_results_(options_.seed) {}
+      raft_(std::move(raft)), kept_results_(options_.seed), runner_(options_.turns) {
+  if (options_.text) options_.text->pacing = {&runner_};
+  options_.graph.pacing = {&runner_};
+}
 
 std::optional<search::vector_settings> indexer_driver::graph_settings(const embedding_model& model) const {
   if (!options_.vectors || model.provider == embedding_provider::none) return std::nullopt;
@@ -52,7 +55,9 @@ void indexer_driver::start() {
               started_ = false; // too many read views are open: the tick tries again
               return;
             }
-            start_engine(view);
+            runner_.when_idle([this, generation, view] {
+              if (generation == generation_) start_engine(view);
+            });
           },
           [this, generation](const caf::error&) {
             if (generation == generation_) started_ = false;
@@ -111,26 +116,30 @@ void indexer_driver::pull_changes() {
                 changes_request{applied_, embedding_.id, ready_ && keeps, keeps ? options_.pull_bytes : 0})
       .then(
           [this, generation, keeps](storage::change_batch& batch) {
-            if (generation != generation_) return;
-            pulling_ = false;
-            // Another model can decide whether there is anything to index.
-            if (!batch.behind && keeps_documents(batch.embedding.model) != keeps) return start();
-            if (batch.behind) {
-              spdlog::warn(
-                  "indexer: the changes after log index {} are no longer kept; the index is built anew",
-                  applied_.value);
-              return start();
-            }
-            follow(batch);
-            answer_ready();
-            // An index without documents does not follow each write: ask_position() asks when it is needed.
-            if (!keeps) return;
-            want_merge();
-            pull_changes();
+            runner_.when_idle([this, generation, keeps, arrived = std::move(batch)]() mutable {
+              if (generation == generation_) use_changes(arrived, keeps);
+            });
           },
           [this, generation](const caf::error&) {
             if (generation == generation_) started_ = false;
           });
+}
+
+void indexer_driver::use_changes(storage::change_batch& batch, bool keeps) {
+  pulling_ = false;
+  // Another model can decide whether there is anything to index.
+  if (!batch.behind && keeps_documents(batch.embedding.model) != keeps) return start();
+  if (batch.behind) {
+    spdlog::warn("indexer: the changes after log index {} are no longer kept; the index is built anew",
+                 applied_.value);
+    return start();
+  }
+  follow(batch);
+  answer_ready();
+  // An index without documents does not follow each write: ask_position() asks when it is needed.
+  if (!keeps) return;
+  want_merge();
+  pull_changes();
 }
 
 void indexer_driver::ask_position() {
@@ -213,13 +222,24 @@ void indexer_driver::put_vectors(const storage::key_change& change) {
 }
 
 void indexer_driver::want_merge() {
+  needs_merge_ = true;
+  wake();
+}
+
+void indexer_driver::wake() {
   if (std::exchange(merging_, true)) return;
   self_->send(self_, merge_index{});
 }
 
 void indexer_driver::merge() {
   merging_ = false;
-  if (engine_ && engine_->merge_some()) want_merge();
+  if (std::exchange(needs_merge_, false))
+    runner_.when_idle([this] {
+      if (engine_ && engine_->merge_some()) want_merge();
+    });
+  runner_.step();
+  answers_.flush(static_cast<indexer_actor::base*>(self_));
+  if (runner_.busy()) wake();
 }
 
 } // namespace troupe

@@ -18,7 +18,7 @@ public:
   // indexer_driver.cpp
   /// Starts over with an empty engine, from a read view of the key space.
   void start();
-  /// Does a bounded part of the engine's background work, and schedules the next.
+  /// Does a bounded part of the engine's background work and of the slow searches, and schedules the next.
   void merge();
 
   // indexer_search.cpp
@@ -39,6 +39,8 @@ private:
   void pull_items(const read_view_opened& view);
   void end_items(const read_view_opened& view);
   void pull_changes();
+  /// `keeps`: whether the request has asked for documents.
+  void use_changes(storage::change_batch& batch, bool keeps);
   /// Brings an index without documents up to date, so that waiting searches are answered.
   void ask_position();
   void follow(storage::change_batch& batch);
@@ -48,6 +50,8 @@ private:
   void put_vectors(const storage::key_change& change);
   void drop_unadopted();
   void want_merge();
+  /// Makes sure that merge() is called.
+  void wake();
   /// Whether the configuration and this model give the index anything to contain.
   bool keeps_documents(const embedding_model& model) const;
   std::optional<search::vector_settings> graph_settings(const embedding_model& model) const;
@@ -57,14 +61,27 @@ private:
   /// Null: the search is not allowed, and was refused.
   const storage::access_rights* rights_for(const routed_search& s);
   void run(routed_search s);
-  void embed_and_run(routed_search s);
-  /// `corrections`: of the text whose vector the request has, for the answer.
-  void search_now(routed_search& s, std::vector<search_correction> corrections = {});
+  /// A request on its way from run() to its answer.
+  struct running_search {
+    routed_search asked;
+    /// For each of its searches: of the text whose vector it has, for the answer.
+    std::vector<std::vector<search_correction>> corrections = {};
+    std::optional<model_id> embedded_by = {};
+  };
+  /// Why this node cannot answer the search; nothing: it can, if need be after embedding the query.
+  std::optional<search_result> lacks_index_for(const search_request& request) const;
+  /// Embeds the queries that have no vector, one after the other, and searches.
+  void embed_and_run(const std::shared_ptr<running_search>& s);
+  void use_embedding(const std::shared_ptr<running_search>& s, std::size_t number, embedded_texts& made);
+  void search_now(const std::shared_ptr<running_search>& s);
+  /// These may be suspended (search_runner), and meanwhile other searches use the members of this class.
+  void search_and_answer(running_search& s);
+  search_result find_all(const running_search& s, const storage::access_rights& rights);
   search_result find(const search_request& r, const storage::access_rights& rights);
   search_result first_page(const search_request& r, const storage::access_rights& rights);
   search_result next_page(const search_request& r, const storage::access_rights& rights);
-  void show_page(search_result& out, kept_results::entry& from, std::uint64_t number, std::uint32_t first,
-                 std::uint32_t limit);
+  /// Precondition: the results with this number are kept.
+  void show_page(search_result& out, std::uint64_t number, std::uint32_t first, std::uint32_t limit);
   bool embeds_queries() const;
   std::int64_t time() const { return options_.now_ms ? options_.now_ms() : now_ms_; }
 
@@ -94,7 +111,8 @@ private:
   storage::embedding_state embedding_;
   storage::access_table access_; ///< while ready_, not older than any document
   bool merging_ = false;         ///< a merge_index message is under way
-  bool pulling_ = false;         ///< storage has not answered the last changes_request
+  bool needs_merge_ = false;
+  bool pulling_ = false; ///< storage has not answered the last changes_request
 
   pending_searches pending_searches_;
   kept_results kept_results_;
@@ -105,6 +123,7 @@ private:
   std::int64_t next_save_ms_ = 0;
   bool adopting_ = false;     ///< changes may still adopt vectors of the loaded graph
   std::uint64_t unsaved_ = 0; ///< vectors added or removed since the graph was saved
+  search_runner runner_;      ///< last: a suspended search refers to the other members
 };
 
 } // namespace troupe

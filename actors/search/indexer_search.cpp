@@ -4,6 +4,8 @@
 #include "base/deliberate_bug.hpp"
 #include "command/check_search.hpp"
 #include "command/limits.hpp"
+#include "command/several_searches.hpp"
+#include "search/documents/selection.hpp"
 #include "storage/state/permissions.hpp"
 
 #include <chrono>
@@ -26,6 +28,31 @@ std::size_t cost(const search_hit& h) {
   return bytes;
 }
 
+std::size_t cost(const search_result& r) {
+  std::size_t bytes = 0;
+  for (auto& hit : r.hits)
+    bytes += cost(hit);
+  for (auto& facet : r.facets)
+    for (auto& one : facet.values)
+      bytes += 16 + one.value.size();
+  return bytes;
+}
+
+bool needs_vector(const search_request& r) {
+  return r.mode != search_mode::text && r.vector.empty();
+}
+
+/// Whether the model would be given the same text for both.
+bool embed_alike(const search_request& a, const search_request& b) {
+  return a.query == b.query && a.syntax == b.syntax && a.typos == b.typos && a.as_you_type == b.as_you_type &&
+         a.collection == b.collection && a.prefix == b.prefix;
+}
+
+/// The answer to a request of which one search has failed.
+search_result failure_in(const search_request& asked, std::size_t number, search_result failed) {
+  return asked.further.empty() ? failed : failure_of_search(number, std::move(failed));
+}
+
 } // namespace
 
 void indexer_driver::accept(search_batch& batch) {
@@ -34,7 +61,7 @@ void indexer_driver::accept(search_batch& batch) {
     if (auto problem = check_search(s.request))
       answer(s, std::move(*problem));
     else if (!s.request.cursor.empty())
-      search_now(s);
+      search_now(std::make_shared<running_search>(running_search{std::move(s)}));
     else if (pending_searches_.full())
       answers_.refuse(s.sink, s.id, {refusal_kind::overloaded, 200, "too many searches wait for the index"});
     else
@@ -78,87 +105,148 @@ bool indexer_driver::embeds_queries() const {
 void indexer_driver::run(routed_search s) {
   // The client has given up; searching would only delay other searches.
   if (s.due.passed(time())) return answer(s, not_yet(progress()));
-  auto& request = s.request;
-  if (request.mode != search_mode::text && browses(request)) request.mode = search_mode::text;
-  bool by_words = request.mode == search_mode::text;
-  bool off = (request.mode != search_mode::semantic && !options_.text) || (!by_words && !options_.vectors);
-  if (off)
-    return answer(s, failed_search(search_outcome::no_index,
-                                   "[search] of this node's cluster file turns this index off"));
-  if (by_words || !request.vector.empty()) return search_now(s);
-  if (!graph_settings(embedding_.model))
-    return answer(s, failed_search(search_outcome::no_index,
-                                   "this cluster has no embedding model ([embedding] provider)"));
-  if (embedding_.model.provider == embedding_provider::client)
-    return answer(
-        s,
-        bad_search("vector", "this cluster's vectors come from its clients: give the query's as \"vector\""));
-  if (!embeds_queries())
-    return answers_.refuse(
-        s.sink, s.id,
-        {refusal_kind::overloaded, 1'000,
-         "this node's embedding model is not (yet) the cluster's; give a vector or ask later"});
-  embed_and_run(std::move(s));
+  for (std::size_t i = 0; i < search_count(s.request); ++i) {
+    auto& request = search_at(s.request, i);
+    if (request.mode != search_mode::text && browses(request)) request.mode = search_mode::text;
+    if (auto lacking = lacks_index_for(request))
+      return answer(s, failure_in(s.request, i, *std::move(lacking)));
+  }
+  embed_and_run(std::make_shared<running_search>(running_search{std::move(s)}));
 }
 
-void indexer_driver::embed_and_run(routed_search s) {
-  const auto* rights = rights_for(s);
+std::optional<search_result> indexer_driver::lacks_index_for(const search_request& request) const {
+  const bool by_words = request.mode == search_mode::text;
+  if ((request.mode != search_mode::semantic && !options_.text) || (!by_words && !options_.vectors))
+    return failed_search(search_outcome::no_index,
+                         "[search] of this node's cluster file turns this index off");
+  if (!needs_vector(request)) return std::nullopt;
+  if (!graph_settings(embedding_.model))
+    return failed_search(search_outcome::no_index,
+                         "this cluster has no embedding model ([embedding] provider)");
+  if (embedding_.model.provider == embedding_provider::client)
+    return bad_search("vector",
+                      "this cluster's vectors come from its clients: give the query's as \"vector\"");
+  return std::nullopt;
+}
+
+void indexer_driver::embed_and_run(const std::shared_ptr<running_search>& s) {
+  auto& asked = s->asked;
+  std::size_t number = 0;
+  while (number < search_count(asked.request) && !needs_vector(search_at(asked.request, number)))
+    ++number;
+  if (number == search_count(asked.request)) return search_now(s);
+  const auto refuse = [this, s](std::string why, std::uint32_t retry_after_ms = 1'000) {
+    answers_.refuse(s->asked.sink, s->asked.id, {refusal_kind::overloaded, retry_after_ms, std::move(why)});
+  };
+  if (!embeds_queries())
+    return refuse("this node's embedding model is not (yet) the cluster's; give a vector or ask later");
+  const auto* rights = rights_for(asked);
   if (!rights) return;
   if (embedding_queries_ >= embedding_queries_max)
-    return answers_.refuse(s.sink, s.id,
-                           {refusal_kind::overloaded, 200, "too many queries wait for their vector"});
+    return refuse("too many queries wait for their vector", 200);
   ++embedding_queries_;
-  auto shared = std::make_shared<routed_search>(std::move(s));
-  embed_texts asked{{shared->request.query}, shared->due.end_ms(time())};
-  asked.role = search::text_role::query;
+  const auto& request = search_at(asked.request, number);
+  embed_texts texts{{request.query}, asked.due.end_ms(time())};
+  texts.role = search::text_role::query;
   // Other models are not asked what they know.
   if (embedding_.model.provider == embedding_provider::builtin)
-    asked.mistyped = engine_->mistyped_words(shared->request, &rights->read);
-  auto refuse = [this, shared](std::string why, std::uint32_t retry_after_ms = 1'000) {
-    --embedding_queries_;
-    answers_.refuse(shared->sink, shared->id, {refusal_kind::overloaded, retry_after_ms, std::move(why)});
-    answers_.flush(static_cast<indexer_actor::base*>(self_));
-  };
-  auto model = embedding_.id;
-  self_->request(worker_, caf::infinite, std::move(asked))
+    texts.mistyped = engine_->mistyped_words(request, &rights->read);
+  if (!s->embedded_by) s->embedded_by = embedding_.id;
+  self_->request(worker_, caf::infinite, std::move(texts))
       .then(
-          [this, shared, refuse, model](embedded_texts& made) {
-            auto& attempt = made.attempts.front();
-            if (model != embedding_.id) return refuse("the cluster's embedding model has just changed");
-            if (attempt.result == attempt_result::unavailable)
-              return refuse("the query could not be embedded: " + attempt.why, made.retry_hint_ms());
+          [this, s, number, refuse](embedded_texts& made) {
             --embedding_queries_;
-            auto dimension = embedding_.model.dimension;
-            if (attempt.result == attempt_result::failed) {
-              answer(*shared, bad_search("q", "the embedding model refuses the query: " + attempt.why));
-            } else if (attempt.result != attempt_result::embedded ||
-                       attempt.made.vectors.size() < dimension) {
-              answer(*shared, bad_search("q", "the query holds nothing that can be embedded"));
-            } else {
-              // The first passage stands for a query that is longer than one.
-              attempt.made.vectors.resize(dimension);
-              shared->request.vector = std::move(attempt.made.vectors);
-              search_now(*shared, std::move(made.corrections));
-            }
+            const auto& attempt = made.attempts.front();
+            if (s->embedded_by != embedding_.id)
+              refuse("the cluster's embedding model has just changed");
+            else if (attempt.result == attempt_result::unavailable)
+              refuse("the query could not be embedded: " + attempt.why, made.retry_hint_ms());
+            else
+              use_embedding(s, number, made);
             answers_.flush(static_cast<indexer_actor::base*>(self_));
           },
-          [refuse](const caf::error&) { refuse("the embedding worker ended"); });
+          [this, refuse](const caf::error&) {
+            --embedding_queries_;
+            refuse("the embedding worker ended");
+            answers_.flush(static_cast<indexer_actor::base*>(self_));
+          });
 }
 
-void indexer_driver::search_now(routed_search& s, std::vector<search_correction> corrections) {
-  const auto* rights = rights_for(s);
+void indexer_driver::use_embedding(const std::shared_ptr<running_search>& s, std::size_t number,
+                                   embedded_texts& made) {
+  auto& all = s->asked.request;
+  auto& attempt = made.attempts.front();
+  const auto fail = [&](std::string why) {
+    answer(s->asked, failure_in(all, number, bad_search("q", std::move(why))));
+  };
+  if (attempt.result == attempt_result::failed)
+    return fail("the embedding model refuses the query: " + attempt.why);
+  if (attempt.result != attempt_result::embedded || attempt.made.vectors.size() < embedding_.model.dimension)
+    return fail("the query holds nothing that can be embedded");
+  // The first passage stands for a query that is longer than one.
+  attempt.made.vectors.resize(embedding_.model.dimension);
+  s->corrections.resize(search_count(all));
+  for (auto i = number; i < search_count(all); ++i) {
+    auto& request = search_at(all, i);
+    if (!needs_vector(request) || !embed_alike(request, search_at(all, number))) continue;
+    request.vector = attempt.made.vectors;
+    s->corrections[i] = made.corrections;
+  }
+  embed_and_run(s);
+}
+
+void indexer_driver::search_now(const std::shared_ptr<running_search>& s) {
+  if (runner_.full())
+    return answers_.refuse(s->asked.sink, s->asked.id,
+                           {refusal_kind::overloaded, 200, "too many slow searches wait"});
+  const auto gives_up = [this, s] {
+    if (!s->asked.due.passed(time())) return false;
+    answers_.refuse(s->asked.sink, s->asked.id,
+                    {refusal_kind::timed_out, 0, "the search took longer than its timeout"});
+    return true;
+  };
+  runner_.start({[this, s] { search_and_answer(*s); }, gives_up});
+  if (runner_.busy()) wake();
+}
+
+void indexer_driver::search_and_answer(running_search& s) {
+  const auto* rights = rights_for(s.asked);
   if (!rights) return;
-  auto began = std::chrono::steady_clock::now();
-  search_result r = !ready_ && s.request.cursor.empty() ? not_yet(progress())
-                    : !s.request.cursor.empty()         ? next_page(s.request, *rights)
-                    : s.request.paged                   ? first_page(s.request, *rights)
-                                                        : find(s.request, *rights);
-  auto took = std::chrono::steady_clock::now() - began;
-  r.took_us = microseconds(took);
-  if (r.corrections.empty()) r.corrections = std::move(corrections);
-  if (r.code == search_outcome::ok)
-    options_.observe(s.request.mode, std::chrono::duration<double>(took).count());
-  answer(s, std::move(r));
+  if (!ready_ && s.asked.request.cursor.empty()) return answer(s.asked, not_yet(progress()));
+  if (s.embedded_by && s.embedded_by != embedding_.id)
+    return answers_.refuse(
+        s.asked.sink, s.asked.id,
+        {refusal_kind::overloaded, 1'000, "the cluster's embedding model has just changed"});
+  const auto own_rights = *rights; // the table may be replaced while the search is suspended
+  auto found = find_all(s, own_rights);
+  for (std::size_t i = 0; found.code == search_outcome::ok && i < search_count(s.asked.request); ++i)
+    options_.observe(search_at(s.asked.request, i).mode,
+                     static_cast<double>(search_at(found, i).took_us) / 1e6);
+  answer(s.asked, std::move(found));
+}
+
+search_result indexer_driver::find_all(const running_search& s, const storage::access_rights& rights) {
+  const auto& all = s.asked.request;
+  search_result joined;
+  std::size_t bytes = 0;
+  for (std::size_t i = 0; i < search_count(all); ++i) {
+    const auto& request = search_at(all, i);
+    const auto began = runner_.time_used();
+    auto r = !request.cursor.empty() ? next_page(request, rights)
+             : request.paged         ? first_page(request, rights)
+                                     : find(request, rights);
+    r.took_us = microseconds(runner_.time_used() - began);
+    if (r.code != search_outcome::ok) return failure_in(all, i, std::move(r));
+    if (r.corrections.empty() && i < s.corrections.size()) r.corrections = s.corrections[i];
+    bytes += cost(r);
+    if (i > 0 && bytes > limits::search_answer_bytes_max)
+      return failure_in(all, i,
+                        bad_search("limit", "the results together have more than " +
+                                                std::to_string(limits::search_answer_bytes_max) +
+                                                " bytes; ask for fewer hits or fields"));
+    (i == 0 ? joined : joined.further.emplace_back()) = std::move(r);
+  }
+  return joined;
 }
 
 search_result indexer_driver::find(const search_request& r, const storage::access_rights& rights) {
@@ -181,16 +269,19 @@ search_result indexer_driver::first_page(const search_request& r, const storage:
   all.offset = 0;
   all.highlights = false;
   all.values = true;
+  all.select.clear(); // highlights need the whole value
+  all.fill = fill_of(r);
   auto found = engine_->search(all, &rights.read);
   if (found.code != search_outcome::ok) return found;
   search_result out;
   out.facets = std::move(found.facets);
+  out.facet_stats = std::move(found.facet_stats);
   out.corrections = std::move(found.corrections);
   out.warnings = std::move(found.warnings);
   auto number = kept_results_.add(
       {r, std::move(found.hits), found.total, revision_, vector_revision_, rights.user, rights.read},
       now_ms_);
-  show_page(out, *kept_results_.find(number, now_ms_), number, r.offset, r.limit);
+  show_page(out, number, r.offset, r.limit);
   return out;
 }
 
@@ -201,27 +292,36 @@ search_result indexer_driver::next_page(const search_request& r, const storage::
     return failed_search(search_outcome::cursor_gone,
                          "the results of this cursor are not kept any longer, or were another node's");
   search_result out;
-  show_page(out, *kept, place->number, place->next, r.limit);
+  show_page(out, place->number, place->next, r.limit);
   return out;
 }
 
-void indexer_driver::show_page(search_result& out, kept_results::entry& from, std::uint64_t number,
-                               std::uint32_t first, std::uint32_t limit) {
-  out.total = from.total;
-  out.indexed_revision = from.indexed;
-  out.vector_revision = from.vectors;
+void indexer_driver::show_page(search_result& out, std::uint64_t number, std::uint32_t first,
+                               std::uint32_t limit) {
+  // Copies, because other searches may push the entry out while this one is suspended.
+  const auto& kept = *kept_results_.find(number, now_ms_);
+  const auto request = kept.request;
+  const auto readable = kept.readable;
+  const auto count = kept.hits.size();
+  std::vector<search_hit> page;
+  for (std::size_t at = first; at < count && page.size() < limit; ++at)
+    page.push_back(kept.hits[at]);
+  out.total = kept.total;
+  out.indexed_revision = kept.indexed;
+  out.vector_revision = kept.vectors;
+
   std::size_t bytes = 0;
   std::size_t highlight_bytes = search::highlight_bytes_max;
-  std::size_t at = first;
-  for (; at < from.hits.size() && out.hits.size() < limit; ++at) {
-    auto hit = from.hits[at];
-    if (from.request.highlights) engine_->add_highlights(from.request, hit, highlight_bytes, &from.readable);
-    if (!from.request.values) hit.value = {};
+  for (auto& hit : page) {
+    if (request.highlights) engine_->add_highlights(request, hit, highlight_bytes, &readable);
+    if (!request.values) hit.value = {};
+    search::select_members(hit, request.select);
     bytes += cost(hit);
     if (bytes > limits::search_answer_bytes_max && !out.hits.empty()) break;
     out.hits.push_back(std::move(hit));
   }
-  if (at < from.hits.size()) out.cursor = kept_results_.cursor(number, static_cast<std::uint32_t>(at));
+  if (const auto next = first + out.hits.size(); next < count)
+    out.cursor = kept_results_.cursor(number, static_cast<std::uint32_t>(next));
 }
 
 } // namespace troupe

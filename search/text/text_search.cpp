@@ -40,15 +40,17 @@ std::size_t work_of_match(const query_node* n) {
 /// The documents that score at least as much as the best `count` of those seen so far.
 class best_and_ties {
 public:
-  explicit best_and_ties(std::size_t count) : count_(count) {}
+  best_and_ties(std::size_t count, std::size_t documents) : count_(count), keeps_all_(count > documents) {
+    if (keeps_all_) hits_.reserve(documents); // growing would copy megabytes without a pause
+  }
 
-  bool full() const { return scores_.size() == count_; }
+  bool full() const { return !scores_.empty() && scores_.size() == count_; }
   double min_score() const { return scores_.top(); }
 
   void offer(scored_doc d) {
     if (full() && d.score < min_score()) return;
     hits_.push_back(d);
-    if (full() && d.score == min_score()) return;
+    if (keeps_all_ || (full() && d.score == min_score())) return;
     if (full()) scores_.pop();
     scores_.push(d.score);
     if (hits_.size() > 2 * kept_ + 1'024) drop_worse();
@@ -60,11 +62,12 @@ public:
 
 private:
   void drop_worse() {
-    if (!hits_.empty()) std::erase_if(hits_, [&](const scored_doc& d) { return d.score < min_score(); });
+    if (full()) std::erase_if(hits_, [&](const scored_doc& d) { return d.score < min_score(); });
     kept_ = hits_.size();
   }
 
   std::size_t count_;
+  bool keeps_all_;
   std::priority_queue<double, std::vector<double>, std::greater<>> scores_;
   std::vector<scored_doc> hits_; ///< in the order in which they were offered
   std::size_t kept_ = 0;
@@ -149,7 +152,7 @@ text_answer find_best(const index_view& view, const text_settings& settings, con
 
 text_answer find_best_with_ties(const index_view& view, const text_settings& settings,
                                 const text_request& ask) {
-  return collect(view, settings, ask, best_and_ties{ask.hits_max});
+  return collect(view, settings, ask, best_and_ties{ask.hits_max, view.documents()});
 }
 
 slot_set find_all(const index_view& view, const text_settings& settings, const text_request& ask) {

@@ -7,6 +7,7 @@
 #include "actors/search/indexer_driver.hpp"
 #include "actors/storage/storage_actor.hpp"
 #include "base/fault_file.hpp"
+#include "command/several_searches.hpp"
 #include "command/vectors.hpp"
 #include "tests/actors/captured_log.hpp"
 #include "tests/actors/fake_model.hpp"
@@ -98,6 +99,49 @@ TEST_F(indexer_test, follows_puts_updates_and_deletes) {
   auto r = search(words("shoes"));
   EXPECT_TRUE(r.hits.empty());
   EXPECT_EQ(r.indexed_revision, revision_t{4});
+}
+
+TEST_F(indexer_test, a_quick_search_overtakes_a_slow_one_which_sees_no_later_write) {
+  start_storage();
+  for (int i = 0; i < 300; ++i)
+    apply(putting_text("k" + std::to_string(i), "common word" + std::to_string(i)));
+  indexer_options o;
+  o.turns = {20'000, 100};
+  start(o);
+  auto slow = words("common");
+  slow.limit = 300;
+  search_batch b{index_t{}, {}};
+  b.searches.push_back({sink.as<answer_sink_actor>(), 1, join_searches({slow, slow}), {now, 60'000}});
+  b.searches.push_back({sink.as<answer_sink_actor>(), 2, words("word7"), {now, 60'000}});
+  raft.tell(actor, std::move(b));
+  apply(deleting_key("k7"));
+  const auto batches = sink.take<answer_batch>();
+  ASSERT_EQ(batches.size(), 2u);
+  EXPECT_EQ(keys_of(std::get<search_result>(batches[0].answers.at(0).body)), keys{"k7"});
+  const auto results = split_results(std::get<search_result>(batches[1].answers.at(0).body));
+  ASSERT_EQ(results.size(), 2u);
+  for (const auto& one : results) {
+    EXPECT_EQ(one.hits.size(), 300u);
+    EXPECT_EQ(one.indexed_revision, revision_t{300});
+  }
+  EXPECT_EQ(search(slow).total, 299u);
+}
+
+TEST_F(indexer_test, several_searches_get_their_vectors_and_fail_together) {
+  start(with_model());
+  set_model(test_model());
+  apply(putting_text("a", "red shoes"));
+  apply(putting_text("b", "blue hats"));
+  put_embedding("a", 1, "red shoes");
+  put_embedding("b", 2, "blue hats");
+  std::vector<std::string> first;
+  for (const auto& one : split_results(search(
+           join_searches({meaning("red shoes"), words("hats"), meaning("blue hats"), meaning("red shoes")}))))
+    first.push_back(one.hits.at(0).key);
+  EXPECT_EQ(first, (keys{"a", "b", "b", "a"}));
+  auto wrong = words("hats");
+  wrong.filter = "(";
+  EXPECT_EQ(search(join_searches({words("hats"), wrong})).part, "searches[1].filter");
 }
 
 TEST_F(indexer_test, begins_with_what_is_there) {

@@ -136,8 +136,7 @@ problem check_one_search(const search_request& r) {
 }
 
 problem check_one_of_several(const search_request& r, bool is_first) {
-  if (r.paged || !r.cursor.empty())
-    return bad(r.paged ? "paged" : "cursor", "one of several searches has no cursor; use offset");
+  if (auto wrong = check_no_cursor(r)) return wrong;
   if (!is_first && !r.further.empty()) return bad("further", "searches cannot be nested");
   return check_one_search(r);
 }
@@ -163,6 +162,11 @@ bool is_misread_below_level_10(const search_request& r) {
 bool needs_level_11(const search_request& r) {
   return !r.collection.empty() || !r.distinct.empty() || !r.select.empty() || r.relevant || r.fill ||
          !r.further.empty() || (r.mode == search_mode::hybrid && !r.sort.empty() && !browses(r));
+}
+
+std::optional<search_result> check_no_cursor(const search_request& r) {
+  if (!r.paged && r.cursor.empty()) return {};
+  return bad(r.paged ? "paged" : "cursor", "one of several searches has no cursor; use offset");
 }
 
 std::optional<search_result> check_search(const search_request& r) {

@@ -13,6 +13,8 @@ namespace troupe {
 /// the bytes at fault. Of a request with a cursor only cursor and limit are checked. search::engine::search
 /// checks the syntax of query and filter and the dimension of the vector.
 std::optional<search_result> check_search(const search_request& r);
+/// Likewise, for what one of several searches must not have.
+std::optional<search_result> check_no_cursor(const search_request& r);
 
 /// Whether the query stands for all values: it is *, or blank beside a filter, facets, an order, a prefix, a
 /// collection or `distinct`.

@@ -188,6 +188,16 @@ result<search_request> search_from_json(std::string_view body) {
   return std::move(call.search);
 }
 
+result<std::vector<net::search_call>> searches_from_json(std::string_view body) {
+  auto root = net::read_json(body, json_depth_max);
+  if (!root) return invalid_json(root.error());
+  auto calls = net::read_searches(*root, {});
+  if (!calls) return invalid_json(calls.error());
+  if (const auto bad = net::check_json_searches(*calls))
+    return failure{failure_kind::invalid, net::refusal_text(*bad)};
+  return std::move(*calls);
+}
+
 result<void> check_json_value(std::string_view text) {
   if (auto fine = net::check_json(text, json_depth_max); !fine)
     return failure{failure_kind::invalid, fine.error().detail};
@@ -302,8 +312,14 @@ std::string bulk_json(std::size_t count, const command_result& result) {
 std::string transaction_json(const transaction& asked, const command_result& done) {
   return as_line(net::txn_document(done, json_defaults.txn_answer_bytes_max, &asked));
 }
-std::string search_json(const search_request& asked, const search_result& found) {
-  return as_line(net::search_document(net::search_view{asked}, found));
+std::string search_json(const search_request& asked, const search_result& found, bool html) {
+  return as_line(net::search_document(net::view_of({asked, 0, html}), found));
+}
+std::string searches_json(const std::vector<net::search_call>& asked, const search_result& joined) {
+  std::vector<net::search_view> views;
+  for (const auto& call : asked)
+    views.push_back(net::view_of(call));
+  return as_line(net::searches_document(views, joined));
 }
 std::string retry_embeddings_json(const command_result& done) {
   return as_line(net::retry_embeddings_document(done));

@@ -4,6 +4,7 @@
 // same code (net/json/), so that both always agree.
 
 #include "client/client.hpp"
+#include "net/json/search_call.hpp"
 
 #include <optional>
 #include <string>
@@ -23,6 +24,8 @@ result<std::vector<operation>> operations_from_line(std::string_view line);
 bool is_blank(std::string_view line);
 /// Parses the body of POST /v1/search.
 result<search_request> search_from_json(std::string_view body);
+/// Parses the body of POST /v1/searches.
+result<std::vector<net::search_call>> searches_from_json(std::string_view body);
 /// Checks that the text is exactly one JSON document.
 result<void> check_json_value(std::string_view text);
 /// The media type of a value for which none was given: text if it is valid UTF-8, otherwise bytes.
@@ -50,7 +53,8 @@ std::string count_json(std::uint64_t count, revision_t revision);
 std::string bulk_json(std::size_t count, const command_result& result);
 std::string transaction_json(const transaction& asked, const command_result& done);
 /// `asked` is what the result answers.
-std::string search_json(const search_request& asked, const search_result& found);
+std::string search_json(const search_request& asked, const search_result& found, bool html = false);
+std::string searches_json(const std::vector<net::search_call>& asked, const search_result& joined);
 std::string retry_embeddings_json(const command_result& done);
 std::string status_json(const cluster_status& status);
 std::string snapshot_json(const snapshot_result& done);

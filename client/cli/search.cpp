@@ -3,6 +3,8 @@
 #include "client/cli/json.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/table.hpp"
+#include "client/cli/text_input.hpp"
+#include "command/several_searches.hpp"
 #include "net/json/text.hpp"
 
 #include <unistd.h>
@@ -77,12 +79,55 @@ result<search_request> search_of(const cli_options& o) {
   body.flag("explain", o.explain);
   body.flag("paged", o.paged);
   body.text("cursor", o.cursor);
+  body.text("collection", o.search_collection);
+  body.text("distinct", o.distinct);
+  body.list("select", o.select);
+  body.flag("relevant", o.relevant);
+  body.flag("as_you_type", o.as_you_type);
+  body.number("fill", o.fill);
   return search_from_json(body.take());
+}
+
+exit_code run_searches(const cli_options& o) {
+  const auto text = read_text(*o.searches_file, "--many", o.encoding);
+  if (!text) return say(o, text.error());
+  const auto asked = searches_from_json(*text);
+  if (!asked) return say(o, asked.error());
+  std::vector<search_request> searches;
+  for (const auto& call : *asked)
+    searches.push_back(call.search);
+  client store{o.endpoints, o.client};
+  const auto joined = store.search(join_searches(std::move(searches)));
+  if (!joined) return say(o, joined.error());
+  auto code = exit_code::no;
+  std::string tables;
+  for (const auto& found : split_results(*joined)) {
+    for (const auto& warning : found.warnings)
+      report(o, "warning", warning);
+    if (!found.hits.empty()) code = exit_code::ok;
+    tables += (tables.empty() ? "" : "\n") + search_table(found, ::isatty(STDOUT_FILENO) != 0);
+  }
+  return o.json_output ? show(o, searches_json(*asked, *joined), code) : show_as_is(o, tables, code);
+}
+
+void add_page_options(CLI::App& search, cli_options& o) {
+  search.add_option("--collection", o.search_collection, "only this collection, by its settings")
+      ->type_name("NAME");
+  search.add_option("--distinct", o.distinct, "one hit for each value of this field")->type_name("FIELD");
+  search.add_option("--select", o.select, "show only these members of JSON values")
+      ->type_name("FIELDS")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  search.add_flag("--relevant", o.relevant, "by meaning, find and count only near values");
+  search.add_flag("--as-you-type", o.as_you_type, "the last word may be the beginning of one");
+  search.add_option("--fill", o.fill, "add partial matches if fewer values have all words; 0: never")
+      ->transform(natural_number);
 }
 
 } // namespace
 
 exit_code run_search(const cli_options& o) {
+  if (o.searches_file) return run_searches(o);
   auto asked = search_of(o);
   if (!asked) return say(o, asked.error());
   client store{o.endpoints, o.client};
@@ -91,7 +136,7 @@ exit_code run_search(const cli_options& o) {
   for (const auto& warning : found->warnings)
     report(o, "warning", warning);
   const auto code = found->hits.empty() ? exit_code::no : exit_code::ok;
-  if (o.json_output) return show(o, search_json(*asked, *found), code);
+  if (o.json_output) return show(o, search_json(*asked, *found, o.html), code);
   return show_as_is(o, search_table(*found, ::isatty(STDOUT_FILENO) != 0), code);
 }
 
@@ -133,7 +178,16 @@ void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_act
   search->add_flag("--wait-vectors", o.wait_vectors, "the vectors have to be as fresh as the words");
   search->add_flag("--explain", o.explain, "show the parts of each score");
   search->add_flag("--paged", o.paged, "end with a cursor while there is more");
-  search->add_flag("--json", raw.json, "as JSON");
+  add_page_options(*search, o);
+  auto* html = search->add_flag("--html", o.html, "with --json: highlights also as escaped HTML");
+  auto* many =
+      search
+          ->add_option("--many", o.searches_file,
+                       "several searches at one revision, as for POST /v1/searches; -: standard input")
+          ->type_name("FILE");
+  for (auto* of_one_search : search->get_options())
+    if (of_one_search != many && of_one_search != search->get_help_ptr()) many->excludes(of_one_search);
+  html->needs(search->add_flag("--json", raw.json, "as JSON"));
   actions[search] = run_search;
 }
 

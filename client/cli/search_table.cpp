@@ -1,5 +1,6 @@
 #include "client/cli/table.hpp"
 
+#include "base/json_number.hpp"
 #include "command/facet_text.hpp"
 
 #include <algorithm>
@@ -75,6 +76,9 @@ std::string facets_of(const search_result& found) {
              std::to_string(one.count);
     out += "\n";
   }
+  for (auto& range : found.facet_stats)
+    out += "range of " + without_controls(range.field) + ": " + to_text(json_number{range.min}) + " to " +
+           to_text(json_number{range.max}) + "\n";
   return out;
 }
 

@@ -1,6 +1,7 @@
-// GET and POST /v1/search. The parameters of GET have the names that the members of the JSON body of POST
-// have.
+// GET and POST /v1/search, and POST /v1/searches. The parameters of GET have the names that the members of
+// the JSON body of POST have.
 
+#include "command/several_searches.hpp"
 #include "net/api/body.hpp"
 #include "net/api/parameters.hpp"
 #include "net/api/problems.hpp"
@@ -26,6 +27,16 @@ struct search_answer {
   }
 };
 
+struct searches_answer {
+  std::vector<search_view> views;
+
+  http_response render(const search_result& joined) const {
+    if (joined.code == search_outcome::ok) return json_response(200, searches_document(views, joined));
+    // One search alone travels like any other.
+    return render_search_refused(views.size() == 1 ? failure_of_search(0, joined) : joined);
+  }
+};
+
 search_call default_search(const api_options& node) {
   search_call call{{}, node.timeout_ms};
   call.search.syntax = node.default_syntax;
@@ -34,7 +45,7 @@ search_call default_search(const api_options& node) {
 
 parsed<http_call> make_call(search_call&& call) {
   if (const auto bad = check_json_search(call.search)) return render_search_refused(*bad);
-  const search_answer answer{search_view{call.search}};
+  const search_answer answer{view_of(call)};
   return http_call{std::move(call.search), call.timeout_ms, answer};
 }
 
@@ -55,10 +66,11 @@ parsed<http_call> get_search(route_request& request) {
   const auto joined = with_one_sort(request.target);
   const auto& target = joined ? *joined : request.target;
   if (auto valid = check_parameters(
-          target, {"q",       "mode",   "syntax",     "typos",       "as_you_type",   "sort",
-                   "limit",   "offset", "prefix",     "fields",      "filter",        "facets",
-                   "timeout", "values", "highlights", "consistency", "min_revision",  "vectors",
-                   "explain", "paged",  "cursor",     "text_weight", "vector_weight", "min_similarity"});
+          target, {"q",          "mode",     "syntax",     "typos",       "as_you_type",   "sort",
+                   "limit",      "offset",   "prefix",     "fields",      "filter",        "facets",
+                   "timeout",    "values",   "highlights", "consistency", "min_revision",  "vectors",
+                   "explain",    "paged",    "cursor",     "text_weight", "vector_weight", "min_similarity",
+                   "collection", "distinct", "select",     "relevant",    "fill"});
       !valid)
     return std::move(valid).response();
   auto call = default_search(request.options);
@@ -74,6 +86,21 @@ parsed<http_call> post_search(route_request& request) {
   auto call = default_search(request.options);
   if (auto read = read_search(*root, call); !read) return problem(problems::bad_body, read.error().detail);
   return make_call(std::move(call));
+}
+
+parsed<http_call> post_searches(route_request& request) {
+  auto root = read_body(request, {});
+  if (!root) return std::move(root).response();
+  auto calls = read_searches(*root, default_search(request.options));
+  if (!calls) return problem(problems::bad_body, calls.error().detail);
+  if (const auto bad = check_json_searches(*calls)) return render_search_refused(*bad);
+  searches_answer answer;
+  std::vector<search_request> searches;
+  for (auto& call : *calls) {
+    answer.views.push_back(view_of(call));
+    searches.push_back(std::move(call.search));
+  }
+  return http_call{join_searches(std::move(searches)), calls->front().timeout_ms, std::move(answer)};
 }
 
 constexpr std::string_view get_search_openapi = R"json(
@@ -122,7 +149,7 @@ constexpr std::string_view get_search_openapi = R"json(
       "name": "sort",
       "in": "query",
       "description": "Order the hits by up to four fields: `price:desc,name`; `@revision:desc` has
-        the newest values first. In text mode only",
+        the newest values first. Not in semantic mode; in hybrid mode it implies `relevant`",
       "schema": {"type": "string"}
     },
     {
@@ -203,8 +230,8 @@ constexpr std::string_view get_search_openapi = R"json(
     {
       "name": "highlights",
       "in": "query",
-      "description": "`false` leaves out why a hit matches",
-      "schema": {"type": "boolean"}
+      "description": "`false` leaves out why a hit matches; `html` adds each snippet as escaped HTML",
+      "schema": {"type": "string", "enum": ["true", "false", "html"]}
     },
     {
       "name": "text_weight",
@@ -226,6 +253,38 @@ constexpr std::string_view get_search_openapi = R"json(
       "schema": {"type": "number"}
     },
     {
+      "name": "collection",
+      "in": "query",
+      "description": "Only the keys of this collection, by its settings",
+      "schema": {"type": "string"}
+    },
+    {
+      "name": "distinct",
+      "in": "query",
+      "description": "Of the values that are equal in this field only the first is a hit; `total` and
+        facets count such groups",
+      "schema": {"type": "string"}
+    },
+    {
+      "name": "select",
+      "in": "query",
+      "description": "Show only these members of JSON values, with commas between: `name,author.name`",
+      "schema": {"type": "string"}
+    },
+    {
+      "name": "relevant",
+      "in": "query",
+      "description": "In semantic and hybrid mode: only near values are found by meaning, and counted",
+      "schema": {"type": "boolean"}
+    },
+    {
+      "name": "fill",
+      "in": "query",
+      "description": "Values with some of the words follow where fewer than this many have all. The
+        default is `limit`, at least 10; with `sort` it is 10",
+      "schema": {"type": "integer", "minimum": 0, "maximum": 10000}
+    },
+    {
       "name": "paged",
       "in": "query",
       "description": "`true`: answer a cursor with which the next page goes on in the same results",
@@ -234,8 +293,8 @@ constexpr std::string_view get_search_openapi = R"json(
     {
       "name": "cursor",
       "in": "query",
-      "description": "Of an earlier answer of the same node; all else but limit and timeout is then
-        ignored",
+      "description": "Of an earlier answer of the same node; all else but limit, timeout and
+        highlights=html is then ignored",
       "schema": {"type": "string"}
     }
   ],
@@ -265,11 +324,31 @@ constexpr std::string_view post_search_openapi = R"json(
 }
 )json";
 
+constexpr std::string_view post_searches_openapi = R"json(
+"post": {
+  "operationId": "postSearches", "tags": ["search"],
+  "summary": "Several searches at one revision",
+  "description": "If one of them is wrong, all fail, and `part` names it: `searches[2].filter`.",
+  "requestBody": {
+    "required": true,
+    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Searches"}}}
+  },
+  "responses": {
+    "200": {
+      "description": "A result for each search, in their order",
+      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/SearchResults"}}}
+    }
+  }
+}
+)json";
+
 constexpr route search_table[]{
     {http_method::get, "/v1/search", route_family::search, get_search, get_search_openapi,
      read_errors(errors::bad_search, errors::cursor_gone, errors::index_behind)},
     {http_method::post, "/v1/search", route_family::search, post_search, post_search_openapi,
      read_errors(errors::bad_search, errors::cursor_gone, errors::index_behind)},
+    {http_method::post, "/v1/searches", route_family::search, post_searches, post_searches_openapi,
+     read_errors(errors::bad_search, errors::index_behind)},
 };
 
 } // namespace

@@ -2,6 +2,8 @@
 
 #include "base/ascii.hpp"
 #include "command/check_search.hpp"
+#include "command/limits.hpp"
+#include "command/several_searches.hpp"
 #include "command/sort_text.hpp"
 #include "config/units.hpp"
 #include "net/json/members.hpp"
@@ -77,6 +79,12 @@ std::string set_typos(search_call& call, std::string_view text) {
   return call.search.typos || text == "0" || text == "false" ? "" : "is auto or 0";
 }
 
+std::string set_highlights(search_call& call, std::string_view text) {
+  call.html = text == "html";
+  call.search.highlights = call.html || text == "true";
+  return call.search.highlights || text == "false" ? "" : "is true or false, or html";
+}
+
 std::string set_sort(search_call& call, std::string_view text) {
   return read_sort(text, call.search);
 }
@@ -87,6 +95,10 @@ using spelling = std::optional<std::string> (*)(const json_node&);
 std::optional<std::string> typos_text(const json_node& node) {
   if (node.tag == kind::boolean) return node.truth ? "auto" : "0";
   return node.tag == kind::number ? std::optional{node.text} : std::nullopt;
+}
+
+std::optional<std::string> highlights_text(const json_node& node) {
+  return node.tag == kind::string && node.text == "html" ? std::optional{node.text} : std::nullopt;
 }
 
 std::optional<std::string> sort_text(const json_node& node) {
@@ -171,14 +183,20 @@ constexpr std::array scalars{
     scalar{"vectors", kind::string, set_vectors},
     scalar{"explain", kind::boolean, set_flag<&r::explain>},
     scalar{"values", kind::boolean, set_flag<&r::values>},
-    scalar{"highlights", kind::boolean, set_flag<&r::highlights>},
+    scalar{"highlights", kind::boolean, set_highlights, highlights_text, ", or \"html\""},
     scalar{"text_weight", kind::number, set_number<&r::text_weight>},
     scalar{"vector_weight", kind::number, set_number<&r::vector_weight>},
     scalar{"min_similarity", kind::number, set_number<&r::min_similarity>},
     scalar{"paged", kind::boolean, set_flag<&r::paged>},
     scalar{"cursor", kind::string, set_text<&r::cursor>},
+    scalar{"collection", kind::string, set_words<&r::collection>},
+    scalar{"distinct", kind::string, set_words<&r::distinct>},
+    scalar{"relevant", kind::boolean, set_flag<&r::relevant>},
+    scalar{"fill", kind::number, set_count<&r::fill>},
 };
-constexpr std::size_t lists = 3; ///< fields, facets, vector
+constexpr std::size_t lists = 4; ///< fields, select, facets, vector
+/// Several searches have these in common.
+constexpr std::array<std::string_view, 4> common_members{"consistency", "min_revision", "timeout", "vectors"};
 
 /// "field" or "field:limit". Without a number after it, a colon belongs to the name.
 facet_request facet_of(std::string_view text) {
@@ -206,15 +224,19 @@ result<facet_request> facet_of(json_node& node, const std::string& where) {
   return facet;
 }
 
-result<void> read_lists(json_node* fields, json_node* facets, json_node* vector, search_request& into) {
-  for (auto [list, name] : {std::pair{fields, "fields"}, std::pair{facets, "facets"}})
-    if (list && list->tag != kind::array) return wrong(name, "must be an array");
-  if (vector && vector->tag != kind::vector) return wrong("vector", "must be an array of numbers");
-  for (std::size_t i = 0; fields && i < fields->children.size(); ++i) {
-    auto& node = fields->children[i];
-    if (node.tag != kind::string) return wrong("fields[" + std::to_string(i) + "]", "must be a string");
-    into.fields.push_back(std::move(node.text));
+result<void> read_names(json_node* list, const std::string& name, std::vector<std::string>& into) {
+  if (list && list->tag != kind::array) return wrong(name, "must be an array");
+  for (std::size_t i = 0; list && i < list->children.size(); ++i) {
+    auto& node = list->children[i];
+    if (node.tag != kind::string) return wrong(name + "[" + std::to_string(i) + "]", "must be a string");
+    into.push_back(std::move(node.text));
   }
+  return {};
+}
+
+result<void> read_lists(json_node* facets, json_node* vector, search_request& into) {
+  if (facets && facets->tag != kind::array) return wrong("facets", "must be an array");
+  if (vector && vector->tag != kind::vector) return wrong("vector", "must be an array of numbers");
   for (std::size_t i = 0; facets && i < facets->children.size(); ++i) {
     auto facet = facet_of(facets->children[i], "facets[" + std::to_string(i) + "]");
     if (!facet) return facet.error();
@@ -227,17 +249,14 @@ result<void> read_lists(json_node* fields, json_node* facets, json_node* vector,
 result<void> read_member(const scalar& one, json_node& node, search_call& call) {
   static constexpr std::string_view names[]{"null", "true or false", "a number", "a string"};
   const std::string name{one.name};
-  if (one.other != nullptr && node.tag != one.type)
-    if (auto text = one.other(node)) {
-      if (text->empty() && node.tag == kind::array) return {};
-      node.tag = kind::string;
-      node.text = *std::move(text);
-    }
-  if (node.tag != one.type)
+  const auto spelt = one.other != nullptr && node.tag != one.type ? one.other(node) : std::nullopt;
+  if (spelt && spelt->empty() && node.tag == kind::array) return {};
+  if (!spelt && node.tag != one.type)
     return wrong(name, "must be " + std::string{names[static_cast<std::size_t>(one.type)]}.append(one.also));
-  const std::string_view text = node.tag != kind::boolean ? std::string_view{node.text}
-                                : node.truth              ? "true"
-                                                          : "false";
+  const std::string_view text = spelt                       ? std::string_view{*spelt}
+                                : node.tag != kind::boolean ? std::string_view{node.text}
+                                : node.truth                ? "true"
+                                                            : "false";
   if (auto bad = one.set(call, text); !bad.empty()) return error{errc::invalid_argument, name + " " + bad};
   return {};
 }
@@ -246,7 +265,7 @@ result<void> read_member(const scalar& one, json_node& node, search_call& call) 
 
 result<void> read_search(json_node& root, search_call& call) {
   static constexpr auto known = [] {
-    std::array<std::string_view, lists + scalars.size()> names{"fields", "facets", "vector"};
+    std::array<std::string_view, lists + scalars.size()> names{"fields", "select", "facets", "vector"};
     for (std::size_t i = 0; i < scalars.size(); ++i)
       names[lists + i] = scalars[i].name;
     return names;
@@ -256,7 +275,43 @@ result<void> read_search(json_node& root, search_call& call) {
   for (std::size_t i = 0; i < scalars.size(); ++i)
     if (auto* node = (*found)[lists + i])
       if (auto read = read_member(scalars[i], *node, call); !read) return read;
-  return read_lists((*found)[0], (*found)[1], (*found)[2], call.search);
+  if (auto read = read_names((*found)[0], "fields", call.search.fields); !read) return read;
+  if (auto read = read_names((*found)[1], "select", call.search.select); !read) return read;
+  return read_lists((*found)[2], (*found)[3], call.search);
+}
+
+result<std::vector<search_call>> read_searches(json_node& root, const search_call& defaults) {
+  const auto& common = common_members;
+  auto found = members(
+      root, std::array{common[0], common[1], common[2], common[3], std::string_view{"searches"}}, "the body");
+  if (!found) return found.error();
+  auto shared = defaults;
+  for (std::size_t i = 0; i < common.size(); ++i)
+    if (auto* node = (*found)[i])
+      if (auto read = read_member(*std::ranges::find(scalars, common[i], &scalar::name), *node, shared);
+          !read)
+        return read.error();
+  auto* list = found->back();
+  if (!list || list->tag != kind::array || list->children.empty() ||
+      list->children.size() > limits::searches_at_once_max)
+    return wrong("searches",
+                 "must be an array of 1 to " + std::to_string(limits::searches_at_once_max) + " searches");
+  std::vector<search_call> calls;
+  for (auto& one : list->children) {
+    const auto where = "searches[" + std::to_string(calls.size()) + "]";
+    if (one.tag != kind::object) return wrong(where, "must be an object");
+    if (const auto own = std::ranges::find_first_of(one.names, common); own != one.names.end())
+      return wrong(where, "\"" + *own + "\" holds for all searches, and stands beside \"searches\"");
+    if (auto read = read_search(one, calls.emplace_back(shared)); !read)
+      return wrong(where, read.error().detail);
+  }
+  return calls;
+}
+
+search_view view_of(const search_call& call) {
+  search_view view{call.search};
+  view.html = call.html;
+  return view;
 }
 
 result<void> read_search(const std::function<std::optional<std::string_view>(std::string_view)>& parameter,
@@ -268,6 +323,8 @@ result<void> read_search(const std::function<std::optional<std::string_view>(std
   if (const auto given = parameter("fields"))
     each_part(*given,
               [&](std::string_view field) { call.search.fields.emplace_back(ascii::trimmed(field)); });
+  if (const auto given = parameter("select"))
+    each_part(*given, [&](std::string_view path) { call.search.select.emplace_back(ascii::trimmed(path)); });
   if (const auto given = parameter("facets"))
     each_part(*given,
               [&](std::string_view facet) { call.search.facets.push_back(facet_of(ascii::trimmed(facet))); });
@@ -284,6 +341,15 @@ std::optional<search_result> check_json_search(const search_request& search) {
     bad.part = "facets";
     bad.detail = "\"" + one->field + "\" is given twice";
     return bad;
+  }
+  return std::nullopt;
+}
+
+std::optional<search_result> check_json_searches(const std::vector<search_call>& calls) {
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    auto bad = check_no_cursor(calls[i].search);
+    if (!bad) bad = check_json_search(calls[i].search);
+    if (bad) return failure_of_search(i, *std::move(bad));
   }
   return std::nullopt;
 }

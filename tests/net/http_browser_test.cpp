@@ -41,6 +41,7 @@ constexpr write writes[]{
     {"POST /v1/bulk", bulk},
     {"POST /v1/txn", R"({"success":[{"delete":{"key":"victim"}}]})"},
     {"POST /v1/search", R"({"q":"x"})"},
+    {"POST /v1/searches", R"({"searches":[{"q":"x"}]})"},
     {"POST /v1/snapshot", ""},
     {"POST /v1/cluster/transfer", ""},
     {"POST /v1/cluster/transfer", R"({"to":"n2"})"},

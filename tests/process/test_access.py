@@ -46,6 +46,7 @@ EXAMPLES = {
     "GET /v1/watch": ("?prefix=a&wait=1ms", None),
     "GET /v1/search": ("?q=word", None),
     "POST /v1/search": ("", {"q": "word"}),
+    "POST /v1/searches": ("", {"searches": [{"q": "word"}]}),
     "POST /v1/leases": ("", {"ttl": "1s"}),
     "POST /v1/leases/renew": ("", {"leases": [99]}),
     "POST /v1/cluster/members": ("", {"id": "nobody"}),

@@ -27,7 +27,7 @@ from .errors import (
 from .leasing import LeaseStatus
 from .listings import Directory, Version
 from .protocol import Item
-from .search import Correction, FacetValue, Highlight, Hit, SearchResult, quoted
+from .search import Correction, FacetRange, FacetValue, Highlight, Hit, SearchResult, quoted
 from .transactions import Compare, Delete, DeleteRange, Get, Incr, Patch, Put, Range, RangeResult, Touch, Txn, TxnResult
 
 __all__ = [
@@ -43,6 +43,7 @@ __all__ = [
     "DeleteRange",
     "Directory",
     "Event",
+    "FacetRange",
     "FacetValue",
     "Forbidden",
     "Get",

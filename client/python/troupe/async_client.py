@@ -455,6 +455,11 @@ class AsyncDatabaseClient:
         min_similarity: Optional[float] = None,
         paged: bool = False,
         cursor: Optional[str] = None,
+        collection: Optional[str] = None,
+        distinct: Optional[str] = None,
+        select: Optional[Sequence[str]] = None,
+        relevant: bool = False,
+        fill: Optional[int] = None,
     ) -> SearchResult:
         """Searches values by words (``mode="text"``), by meaning ("semantic") or by both ("hybrid").
 
@@ -463,7 +468,9 @@ class AsyncDatabaseClient:
         unless ``typos`` is False; the result names them in ``corrections``. With ``as_you_type`` the last word may be the
         beginning of one. ``sort`` orders by up to four fields: "price:desc,name", ["price", "@revision:desc"].
         Without ``q``, or with "*", all values that pass ``filter`` are found. The result's ``warnings`` name unknown fields.
-        ``min_similarity`` is the least score with which a value is found by its meaning.
+        ``min_similarity`` is the least score with which a value is found by its meaning; ``relevant`` chooses one.
+        ``distinct`` gives one hit for each value of a field, and ``select`` only these members of JSON values. Values with
+        some of the words follow where fewer than ``fill`` have all: by default ``limit``, at least 10.
 
         ``timeout`` is the time in seconds that a node waits for its index to reach the requested revision; by default half
         the time that the client gives to one node, so that it can try the others, too. With ``paged`` the result has a
@@ -473,13 +480,35 @@ class AsyncDatabaseClient:
         """
         wait = search.wait_of(timeout, self._settings)
         body = search.body_of(
-            wait, prefix, fields, facets, vector, wait_vectors,
-            q=q, mode=mode, syntax=syntax, typos="auto" if typos else "0", as_you_type=as_you_type, sort=sort, limit=limit, offset=offset, filter=filter, consistency=consistency, min_revision=min_revision,
+            wait, prefix=prefix, fields=fields, facets=facets, vector=vector, wait_vectors=wait_vectors,
+            collection=collection, distinct=distinct, select=select, relevant=relevant or None, fill=fill,
+            q=q, mode=mode, syntax=syntax, typos=bool(typos), as_you_type=as_you_type, sort=sort, limit=limit, offset=offset, filter=filter, consistency=consistency, min_revision=min_revision,
             explain=explain, values=values, highlights=highlights, text_weight=text_weight, vector_weight=vector_weight,
             min_similarity=min_similarity, paged=paged, cursor=cursor,
         )  # fmt: skip
         answer = await self._transport.call(protocol.post("/v1/search", body, write=False, waits=wait))
         return search.result_of(protocol.json_in(answer))
+
+    async def search_many(
+        self,
+        searches: Sequence[Mapping[str, Any]],
+        *,
+        consistency: str = "linearizable",
+        min_revision: Optional[int] = None,
+        timeout: Optional[float] = None,
+        wait_vectors: bool = False,
+    ) -> List[SearchResult]:
+        """Answers up to 32 searches at one revision. If one of them is wrong, all fail.
+
+        Each is a dictionary with arguments of ``search``, except for those of this method, ``paged`` and ``cursor``.
+        """
+        bodies = search.bodies_of(searches)
+        if not bodies:
+            return []
+        wait = search.wait_of(timeout, self._settings)
+        body = search.body_of(wait, searches=bodies, consistency=consistency, min_revision=min_revision, wait_vectors=wait_vectors)
+        answer = await self._transport.call(protocol.post("/v1/searches", body, write=False, waits=wait))
+        return search.results_of(protocol.json_in(answer))
 
     async def retry_embeddings(self) -> None:
         """Has the values embedded again that the embedding endpoint refused; ``cluster()["search"]["failed"]`` counts them.

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import html
 import math
 import numbers
 from dataclasses import dataclass, field
-from typing import Any, Dict, Iterator, List, Optional, Sequence, Tuple, TypeVar, Union
+from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple, TypeVar, Union
 
 from . import values
 from .errors import InvalidRequest, ServerError
@@ -28,12 +29,20 @@ class Highlight:
     marks: Tuple[Tuple[int, int], ...]  #: begin and end of each match, as indices of ``text``
 
     def marked(self, before: str = "**", after: str = "**") -> str:
-        """The text with ``before`` and ``after`` around each match."""
+        """The text with ``before`` and ``after`` around each match. Nothing is escaped: for a web page use ``html``."""
         out, at = [], 0
         for begin, end in self.marks:
             out += [self.text[at:begin], before, self.text[begin:end], after]
             at = end
         return "".join(out) + self.text[at:]
+
+    def html(self, before: str = "<mark>", after: str = "</mark>") -> str:
+        """The text escaped for HTML, with ``before`` and ``after``, which are not escaped, around each match."""
+        out, at = [], 0
+        for begin, end in self.marks:
+            out += [html.escape(self.text[at:begin]), before, html.escape(self.text[begin:end]), after]
+            at = end
+        return "".join(out) + html.escape(self.text[at:])
 
 
 @dataclass(frozen=True)
@@ -53,6 +62,14 @@ class FacetValue:
     value: Union[str, int, float, bool]
     count: int
     filter: str  #: finds them: add it to the ``filter`` of the search
+
+
+@dataclass(frozen=True)
+class FacetRange:
+    """The least and the greatest number that the values found have in a field."""
+
+    min: float
+    max: float
 
 
 @dataclass(frozen=True)
@@ -76,6 +93,7 @@ class SearchResult:
     cursor: Optional[str] = None  #: for the next page, with ``paged``; None on the last page
     corrections: Tuple[Correction, ...] = ()
     warnings: Tuple[str, ...] = ()  #: about fields that the search names and no value has
+    facet_stats: Dict[str, FacetRange] = field(default_factory=dict)  #: by field, for the facets that have numbers
 
     def __iter__(self) -> Iterator[Hit]:
         return iter(self.hits)
@@ -108,29 +126,32 @@ def wait_of(timeout: Optional[float], settings: Settings) -> float:
     return min(wait, settings.timeout)
 
 
-def body_of(
-    wait: float,
-    prefix: Optional[values.Key],
-    fields: Optional[Sequence[str]],
-    facets: Optional[Sequence[Facet]],
-    vector: Optional[Sequence[float]],
-    wait_vectors: bool,
-    **others: Any,
-) -> Dict[str, Any]:
-    """The body of POST /v1/search. ``others`` are members of the same name and value, and left out if None."""
-    body = {name: value for name, value in others.items() if value is not None}
-    body["timeout"] = f"{round(wait * 1000)}ms"
-    if prefix is not None:
-        body["prefix"] = values.key_in_json(prefix) if prefix else ""
-    if fields is not None:
-        body["fields"] = [str(name) for name in _list_of("fields", fields)]
-    if facets is not None:
-        body["facets"] = _facet_body(facets)
-    if vector is not None:
-        body["vector"] = floats(vector)
-    if wait_vectors:
+def body_of(wait: Optional[float], **members: Any) -> Dict[str, Any]:
+    """The body of POST /v1/search, from the arguments of ``search``. Those that are None are left out."""
+    body = {name: value for name, value in members.items() if value is not None}
+    if wait is not None:
+        body["timeout"] = f"{round(wait * 1000)}ms"
+    if "typos" in body:
+        body["typos"] = "auto" if body["typos"] else "0"
+    if "prefix" in body:
+        body["prefix"] = values.key_in_json(body["prefix"]) if body["prefix"] else ""
+    for name in ("fields", "select"):
+        if name in body:
+            body[name] = [str(one) for one in _list_of(name, body[name])]
+    if "facets" in body:
+        body["facets"] = _facet_body(body["facets"])
+    if "vector" in body:
+        body["vector"] = floats(body["vector"])
+    if body.pop("wait_vectors", False):
         body["vectors"] = "wait"
     return body
+
+
+def bodies_of(searches: Sequence[Mapping[str, Any]]) -> List[Dict[str, Any]]:
+    """The member "searches" of POST /v1/searches."""
+    if isinstance(searches, Mapping) or not all(isinstance(one, Mapping) for one in searches):
+        raise InvalidRequest("searches is a list of dictionaries, each with the arguments of search()")
+    return [body_of(None, **{"syntax": "plain", **one}) for one in searches]
 
 
 def _facet_body(facets: Sequence[Facet]) -> List[Dict[str, Any]]:
@@ -157,9 +178,18 @@ def result_of(parsed: Dict[str, Any]) -> SearchResult:
             cursor=parsed.get("cursor"),
             corrections=tuple(Correction(one["word"], tuple(one["meant"])) for one in parsed.get("corrections", ())),
             warnings=tuple(str(one) for one in parsed.get("warnings", ())),
+            facet_stats={name: FacetRange(one["min"], one["max"]) for name, one in parsed.get("facet_stats", {}).items()},
         )
     except (KeyError, TypeError, ValueError, AttributeError) as error:
         raise ServerError(f"a node sent an answer that is no search result: {error!r}") from error
+
+
+def results_of(parsed: Dict[str, Any]) -> List[SearchResult]:
+    """Likewise for several searches."""
+    results = parsed.get("results")
+    if not isinstance(results, list):
+        raise ServerError("a node sent an answer that has no search results")
+    return [result_of(one) for one in results]
 
 
 def _hit_of(hit: Dict[str, Any]) -> Hit:

@@ -1,0 +1,163 @@
+// examples/shop and the client itself, in Chromium, on another origin than the nodes.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { readFile } from "node:fs/promises";
+import { extname, join } from "node:path";
+import { after, before, describe, it } from "node:test";
+import { isDeepStrictEqual } from "node:util";
+import { launch } from "../../../tests/browser/chromium.mjs";
+import { all, CHECKOUT, Cluster, LIMIT, PROGRAMS, waitUntil } from "./support/cluster.mjs";
+import { scripted } from "./support/server.mjs";
+
+const TYPES = { ".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".mjs": "text/javascript" };
+const HTML = `<img src=x onerror="document.title='run'">`;
+
+describe("a page of another origin", LIMIT, () => {
+  let cluster, db, token, site, browser, page, products;
+  const endings = [];
+
+  /** Serves the shop, with the addresses and the token of the test in place of its own. */
+  async function serveShop(response, { url }) {
+    const path = join(CHECKOUT, "examples/shop", new URL(url, "http://shop").pathname.replace(/\/$/, "/index.html"));
+    const text = await readFile(path, "utf8").catch(() => undefined);
+    const client = `new Client("${cluster.addresses.join()}", { token: "${token}",`;
+    response.writeHead(text ? 200 : 404, { "content-type": TYPES[extname(path)] ?? "text/plain" });
+    response.end(path.endsWith("shop.mjs") ? text.replace(/new Client\(".*", \{/, client) : text);
+  }
+
+  before(async () => {
+    site = await scripted({ after: (ending) => endings.push(ending) }, serveShop);
+    cluster = await Cluster.start(
+      3,
+      `[http]\ncors_origins = ["http://${site.address.replace("127.0.0.1", "localhost")}"]`,
+    );
+    endings.push(() => cluster.stop());
+    const catalogue = ["import", join(CHECKOUT, "deploy/products.csv"), "--prefix", "products/"];
+    execFileSync(join(PROGRAMS, "troupe"), ["--endpoints", cluster.nodes[0].peer, ...catalogue], { stdio: "pipe" });
+    db = cluster.connect();
+    products = (await all(db.scan("products/"))).map((item) => item.value);
+    await db.access.putRole("shop", { read: ["products/"] });
+    await db.access.putUser("shop", { roles: ["shop"] });
+    await db.access.putUser("ada", { roles: ["admin"], password: "correct horse battery" });
+    await db.login("ada", "correct horse battery");
+    token = (await db.access.createToken("shop")).secret;
+    browser = await launch(execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim());
+    endings.unshift(() => browser.close());
+    page = await browser.newPage();
+  });
+  after(async () => {
+    for (const ending of endings) await ending();
+  });
+
+  const open = (host = "localhost") => page.goto(`http://${site.address.replace("127.0.0.1", host)}/`);
+  const texts = (selector) => page.locator(selector).allTextContents();
+  const type = (text) => page.fill("#search input", text);
+  async function shows(selector, expected) {
+    let shown;
+    await waitUntil(
+      async () => isDeepStrictEqual((shown = await texts(selector)), expected),
+      () => `${selector} shows ${expected}, not ${shown}`,
+    );
+  }
+  const finds = (count) => page.locator("#stats", { hasText: new RegExp(`^${count} results?`) }).waitFor();
+
+  it("searches as one types, and marks the words", async () => {
+    await open();
+    await finds(products.length);
+    await type("fryng pa");
+    const pans = products.filter((one) => one.name.includes("frying pan"));
+    await finds(pans.length);
+    await shows("#hits li:first-child h3 mark", ["frying", "pan"]);
+  });
+
+  it("refines by lists and a range, sorts and turns pages", async () => {
+    await open();
+    const categories = [...new Set(products.map((one) => one.category))].slice(0, 2);
+    let chosen = [];
+    for (const category of categories) {
+      await page.click(`#category input[value="${category}"]`);
+      chosen.push(...products.filter((one) => one.category === category));
+      await finds(chosen.length);
+    }
+    const prices = () => chosen.map((one) => one.price).sort((a, b) => b - a);
+    assert.equal(
+      await page.getAttribute("#price .ais-RangeInput-input--max", "placeholder"),
+      String(Math.ceil(prices()[0])),
+    );
+    await page.fill("#price .ais-RangeInput-input--min", "20");
+    await page.fill("#price .ais-RangeInput-input--max", "90");
+    await page.click("#price button");
+    await page.click("#stock label");
+    const fits = (one) => one.price >= 20 && one.price <= 90 && one.in_stock;
+    chosen = chosen.filter(fits);
+    await finds(chosen.length);
+    for (const category of new Set(products.filter(fits).map((one) => one.category))) {
+      const count = products.filter((one) => fits(one) && one.category === category).length;
+      await shows(`#category li:has(input[value="${category}"]) .ais-RefinementList-count`, [String(count)]);
+    }
+    assert.ok(chosen.length > 12, "there is a second page");
+    await page.selectOption("#sort select", "products:price:desc");
+    await shows(
+      "#hits .price",
+      prices()
+        .slice(0, 12)
+        .map((price) => price.toFixed(2)),
+    );
+    await page.click('#pages a:text-is("2")');
+    await shows(
+      "#hits .price",
+      prices()
+        .slice(12, 24)
+        .map((price) => price.toFixed(2)),
+    );
+  });
+
+  it("searches the values of a facet", async () => {
+    await open();
+    await page.fill("#brand input[type=search]", "ladle");
+    await shows("#brand .ais-RefinementList-labelText", ["Ladlewick"]);
+  });
+
+  it("shows stored HTML as text", async () => {
+    await db.set("products/html", {
+      name: `${HTML} zebra & co`,
+      description: "</p>",
+      brand: HTML,
+      category: HTML,
+      price: 1,
+    });
+    await open();
+    await type("zebra");
+    await shows("#hits h3", [`${HTML} zebra & co`]);
+    for (const facet of ["#brand", "#category"]) await shows(`${facet} .ais-RefinementList-labelText`, [HTML]);
+    assert.deepEqual([await page.locator("img").count(), await page.title()], [0, "Shop"]);
+  });
+
+  it("watches with its token and may not write, and goes on when its node is killed", async () => {
+    await open();
+    const refused = await page.evaluate(
+      async ([nodes, token]) => {
+        const { Client } = await import("/node_modules/troupe/dist/esm/index.js");
+        const client = new Client(nodes, { token });
+        globalThis.watch = await client.watch("products/").start();
+        const refusals = await Promise.allSettled([client.set("products/x", 1), client.get("secret")]);
+        return [...refusals.map((one) => one.reason.name), (await client.getRaw("products/html")).mediaType];
+      },
+      [cluster.addresses, token],
+    );
+    assert.deepEqual(refused, ["Forbidden", "Forbidden", "application/json"]);
+    const event = page.evaluate(async () => (await globalThis.watch.next()).value.key);
+    await cluster.nodes[0].kill();
+    await db.set("products/new", { name: "Unicycle", price: 99 });
+    assert.equal(await event, "products/new");
+    await type("unicycle");
+    await shows("#hits h3", ["Unicycle"]);
+  });
+
+  it("names the setting if its origin is not listed", async () => {
+    await open("127.0.0.1");
+    await page.locator("#error", { hasText: "cors_origins" }).waitFor();
+    assert.deepEqual(await texts("#hits h3"), []);
+  });
+});

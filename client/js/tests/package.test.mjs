@@ -1,0 +1,78 @@
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { after, before, describe, it } from "node:test";
+import { promisify } from "node:util";
+import { CHECKOUT, Cluster, LIMIT } from "./support/cluster.mjs";
+
+const SOURCE = join(CHECKOUT, "client/js");
+
+async function run(cwd, program, ...words) {
+  try {
+    return (await promisify(execFile)(program, words, { cwd })).stdout;
+  } catch (error) {
+    throw new Error(error.message + error.stdout, { cause: error });
+  }
+}
+
+describe("the package, in an empty project", LIMIT, () => {
+  let cluster, project;
+  before(async () => {
+    cluster = await Cluster.start();
+    // A copy, because packing compiles anew what the other tests use.
+    const copy = join(cluster.directory, "client/js");
+    cpSync(SOURCE, copy, { recursive: true, filter: (path) => !["dist", "node_modules"].includes(basename(path)) });
+    cpSync(join(CHECKOUT, "LICENSE"), join(cluster.directory, "LICENSE"));
+    symlinkSync(join(SOURCE, "node_modules"), join(copy, "node_modules"));
+    const archive = (await run(copy, "npm", "pack", "--silent")).trim();
+    project = join(cluster.directory, "project");
+    mkdirSync(project);
+    writeFileSync(join(project, "package.json"), "{}");
+    await run(project, "npm", "install", "--offline", "--no-audit", join(copy, archive));
+  });
+  after(() => cluster.stop());
+
+  it("has no dependencies, and the version of the Python client", () => {
+    assert.deepEqual(
+      readdirSync(join(project, "node_modules")).filter((name) => !name.startsWith(".")),
+      ["troupe"],
+    );
+    const { version } = JSON.parse(readFileSync(join(project, "node_modules/troupe/package.json")));
+    assert.ok(readFileSync(join(CHECKOUT, "client/python/pyproject.toml"), "utf8").includes(`version = "${version}"`));
+  });
+
+  it("runs the first example of the README", async () => {
+    const [, example] = /```js\n(.*?)```/s.exec(readFileSync(join(project, "node_modules/troupe/README.md"), "utf8"));
+    writeFileSync(
+      join(project, "example.mjs"),
+      example.replace(/new Client\(.*\)/, `new Client("${cluster.addresses[0]}")`),
+    );
+    assert.match(await run(project, process.execPath, "example.mjs"), /user\/1 \{ name: 'Ada'.*\nfaq\/1/s);
+  });
+
+  it("can be required", async () => {
+    const script = `require("troupe/instantsearch"); new (require("troupe").Client)("${cluster.addresses[0]}").incr("n", 5).then(console.log)`;
+    assert.match(await run(project, process.execPath, "-e", script), /5/);
+  });
+
+  it("has types", async () => {
+    const program = `import { Client } from "troupe";
+      import { createSearchClient } from "troupe/instantsearch";
+      export async function main(db = new Client()): Promise<string | undefined> {
+        await using lock = await db.lock("a");
+        await db.txn({ compare: [lock.held], success: [{ incr: { key: "a", by: 1n } }] });
+        await createSearchClient(db).search([{ indexName: "a" }]);
+        // @ts-expect-error: no key
+        await db.get(1);
+        return (await db.get<{ name: string }>("a"))?.name;
+      }`;
+    const files = ["typed.mts", "typed.cts"];
+    for (const file of files) writeFileSync(join(project, file), program);
+    const flags = ["--strict", "--noEmit", "--skipDefaultLibCheck", "--module", "node16", "--target", "es2022"];
+    assert.equal(
+      await run(project, process.execPath, join(SOURCE, "node_modules/typescript/bin/tsc"), ...flags, ...files),
+      "",
+    );
+  });
+});

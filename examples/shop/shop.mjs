@@ -1,0 +1,51 @@
+// With a bundler: import { Client } from "troupe", and { createSearchClient } from "troupe/instantsearch".
+import { Client } from "./node_modules/troupe/dist/esm/index.js";
+import { createSearchClient } from "./node_modules/troupe/dist/esm/instantsearch/index.js";
+
+const { instantsearch } = window;
+const { widgets } = instantsearch;
+
+// With access control, add { token }: that of a user who may only read products/.
+const db = new Client("localhost:8000,localhost:8001,localhost:8002", { timeout: "3s" });
+
+const search = instantsearch({
+  indexName: "products", // the keys under products/
+  searchClient: createSearchClient(db, { fields: ["name^3", "brand", "category", "description"] }),
+  routing: true,
+  future: { preserveSharedStateOnUnmount: true },
+});
+
+const product = (hit, { html, components }) => html`
+  <h3>${components.Highlight({ hit, attribute: "name" })}</h3>
+  <p>${components.Highlight({ hit, attribute: "description" })}</p>
+  <p>
+    <b class="price">${Number(hit.price).toFixed(2)}</b> · ${components.Highlight({ hit, attribute: "brand" })} · ★
+    ${hit.rating}
+  </p>
+`;
+
+search.addWidgets([
+  widgets.configure({ hitsPerPage: 12 }),
+  widgets.searchBox({ container: "#search", placeholder: "Search products", autofocus: true }),
+  widgets.refinementList({ container: "#category", attribute: "category" }),
+  widgets.refinementList({ container: "#brand", attribute: "brand", limit: 6, showMore: true, searchable: true }),
+  widgets.rangeInput({ container: "#price", attribute: "price" }),
+  widgets.toggleRefinement({ container: "#stock", attribute: "in_stock", templates: { labelText: () => "In stock" } }),
+  widgets.stats({ container: "#stats" }),
+  widgets.sortBy({
+    container: "#sort",
+    items: [
+      { label: "Best match", value: "products" },
+      { label: "Lowest price", value: "products:price" },
+      { label: "Highest price", value: "products:price:desc" },
+      { label: "Best rated", value: "products:rating:desc,price" },
+    ],
+  }),
+  widgets.hits({ container: "#hits", templates: { item: product } }),
+  widgets.pagination({ container: "#pages" }),
+]);
+
+const notice = document.querySelector("#error");
+search.on("render", () => (notice.textContent = search.error?.message ?? ""));
+search.on("error", ({ error }) => (notice.textContent = error.message));
+search.start();

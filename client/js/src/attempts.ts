@@ -1,6 +1,6 @@
 // Decides to which node a request is sent, how often, and what the answers mean for it. No I/O and no clock.
 
-import { IndexBehind, OutcomeUnknown, type TroupeError, Unavailable } from "./errors.js";
+import { OutcomeUnknown, type TroupeError, Unavailable } from "./errors.js";
 import { randomHex } from "./json.js";
 import { type Answer, errorOf, hasProblem, type Request } from "./protocol.js";
 import type { Settings } from "./settings.js";
@@ -127,11 +127,12 @@ export class Attempts {
     return Math.max(0, Math.min(this.nextPause * (0.75 + Math.random() / 2), this.deadline - now));
   }
 
-  unanswered(address: string, why: NoAnswer): void {
+  unanswered(address: string, why: NoAnswer, now: number): void {
     if (why.kind === "lost" && this.request.write) this.inDoubt = true;
     if (why.kind === "hopeless") this.hopeless.add(this.node);
     this.over = (why.kind === "lost" && this.once) || this.hopeless.size === this.nodes;
-    if (!(this.last instanceof IndexBehind))
+    // A node's refusal says more than that another is down, and any failure more than that the time was over.
+    if (this.last.problem === undefined && !(this.tried > 0 && now >= this.deadline - 1))
       this.last = new Unavailable(`${address}: ${why.message}`, { cause: why.cause });
     this.tried++;
     this.nextPause = PAUSE_DEFAULT;

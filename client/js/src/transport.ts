@@ -63,7 +63,7 @@ export class Transport {
       const address = settings.addresses[attempt.node] ?? "";
       const answer = await this.send(address, request, attempt, signal);
       if (answer instanceof NoAnswer) {
-        attempts.unanswered(address, answer);
+        attempts.unanswered(address, answer, now());
       } else {
         this.memory.heard(answer);
         if (attempts.answered(answer, now())) return answer;
@@ -148,7 +148,9 @@ export class Transport {
       const unfollow = follow(over, asking);
       const timer = after(probe.timeout, () => asking.abort());
       try {
-        await (await this.fetch(`${address}/healthz`, { headers: this.headersOf({}, {}) }, asking.signal)).arrayBuffer();
+        await (
+          await this.fetch(`${address}/healthz`, { headers: this.headersOf({}, {}) }, asking.signal)
+        ).arrayBuffer();
       } catch {
         return !over.aborted;
       } finally {

@@ -51,6 +51,15 @@ describe("retries", LIMIT, () => {
     await assert.rejects(new Client([`localhost:${await freePort()}`, full.address]).set("a", 1), MemoryFull);
   });
 
+  it("names a refusal rather than a node that is down", async (t) => {
+    const nodes = [await scripted(t, problem(503, "no-leader")), await scripted(t, drop), await scripted(t, hang)];
+    const db = new Client(
+      nodes.map((one) => one.address),
+      { timeout: 1200 },
+    );
+    await assert.rejects(db.get("a"), { name: "Unavailable", problem: "no-leader" });
+  });
+
   it("never calls the outcome of a read unknown, nor a wrong path an absent key", async (t) => {
     await assert.rejects(new Client((await scripted(t, drop)).address, { timeout: 200 }).get("a"), Unavailable);
     await assert.rejects(new Client((await scripted(t, json({}, 404))).address).get("a"), { name: "NotFound" });

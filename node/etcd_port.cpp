@@ -8,17 +8,12 @@ namespace troupe {
 
 namespace {
 
-/// A port on all addresses of a machine is reached where its peer port is.
-std::string url_for_clients(config::address port, const config::address& peer, bool tls) {
-  if (config::is_wildcard(port.host)) port.host = peer.host;
-  return (tls ? "https://" : "http://") + port.to_string();
-}
-
 net::etcd_service_options options_of_etcd(const config::node_config& config) {
   net::etcd_service_options o{config.id};
   for (const auto& member : config.members)
     if (member.id && member.etcd)
-      o.grpc_urls[*member.id] = url_for_clients(*member.etcd, member.peer, config.etcd_port.tls.has_value());
+      o.grpc_urls[*member.id] =
+          net::url_for_clients(*member.etcd, member.peer, config.etcd_port.tls.has_value());
   o.https = config.gateway.tls.has_value();
   o.request_bytes_max = config.etcd_port.request_bytes;
   o.txn_operations_max = config.etcd_port.txn_operations;
@@ -37,7 +32,7 @@ result<void> serve_etcd(net::event_loop& loop, net::http_gateway& gateway, const
   o.certificate_users = config.etcd_port.certificate_users;
   // Clients of etcd's JSON gateway come here, since etcd has both on one port.
   o.advice = "this port speaks only gRPC; etcd's JSON (/v3/, /version, /health) is on the HTTP port: " +
-             url_for_clients(config.http, config.peer, config.gateway.tls.has_value());
+             net::url_for_clients(config.http, config.peer, config.gateway.tls.has_value());
   if (const auto served = loop.serve<net::grpc_server>(service, std::move(o)); !served) return served.error();
   return {};
 }

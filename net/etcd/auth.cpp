@@ -28,7 +28,6 @@ private:
     auto token = draw_token(request_.name(), "etcd-login", login_ttl_default);
     // etcdctl logs in for each command, and Go's client for each stream.
     token.command.evictable = true;
-    token.command.evictable = true; // clients log in for each command and each stream
     response_.set_token(std::move(token.secret));
     front().login({std::move(token.command), request_.password()}, call().client_address(),
                   front().timeout_ms(), [this, alive = std::weak_ptr{alive_}](const password_result& result) {

@@ -84,7 +84,9 @@ void json_call::pause_reading(bool paused) {
 void json_call::send(std::string&& start, shared_bytes rest) {
   if (status_ || output_ == output::over) return;
   if (rest) start += *rest;
-  auto json = json_of_message(start, *row_.response);
+  auto printed = json_of_message(start, *row_.response);
+  if (!printed) return finish({rpc_code::internal, printed.error().detail});
+  auto json = *std::move(printed);
   if (row_.method.server_streams) json = R"({"result":)" + json + "}\n";
   lines_.push_back(front_.budget()->share(std::move(json)));
   if (row_.method.server_streams) write_next();

@@ -6,6 +6,11 @@
 
 namespace troupe::net {
 
+std::string url_for_clients(config::address port, const config::address& peer, bool tls) {
+  if (config::is_wildcard(port.host)) port.host = peer.host;
+  return (tls ? "https://" : "http://") + port.to_string();
+}
+
 etcd_service::etcd_service(frontend& front, etcd_service_options options)
     : context_{front, std::move(options)} {
   context_.member_id = etcd::member_id_of(context_.options.self.name);

@@ -5,13 +5,18 @@
 
 #include "base/ids.hpp"
 #include "command/write_warnings.hpp"
+#include "config/address.hpp"
 #include "net/etcd/leader_check.hpp"
+#include "net/etcd/semaphore.hpp"
 #include "net/grpc/call.hpp"
 
 #include <map>
 #include <string>
 
 namespace troupe::net {
+
+/// A port on all addresses of a machine is reached where its peer port is.
+std::string url_for_clients(config::address port, const config::address& peer, bool tls);
 
 struct etcd_service_options {
   node_id self;
@@ -31,6 +36,8 @@ struct etcd_context {
   /// The newest revision, in etcd's numbers, to which a client of this node has compacted.
   std::int64_t compacted_by_client = 0;
   leader_check leader{front};
+  /// Writes that may return many keys. Their results cannot be dropped, so their number bounds the memory.
+  etcd::semaphore wide_writes{16};
 };
 
 class etcd_service final : public rpc_service {

@@ -44,8 +44,8 @@ void run_message(storage::state_machine& machine, const std::string& encoded) {
   etcd::fill(response, asked, applied);
   require(response.responses_size() == (response.succeeded() ? asked.success_size() : asked.failure_size()),
           "each operation has a response");
-  require_success(net::check_json(etcd::json_of_message(response.SerializeAsString(), response), 1'000),
-                  "the response is JSON");
+  const auto json = etcd::json_of_message(response.SerializeAsString(), response);
+  require(json && net::check_json(*json, 1'000), "the response has a JSON form");
 }
 
 void run(std::string_view input) {

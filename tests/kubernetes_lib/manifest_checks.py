@@ -151,6 +151,13 @@ def etcdctl_logs_in_and_reads(run: Run) -> None:
 
 
 @CHECKS.add
+def members_are_listed_by_name_although_they_listen_on_all_addresses(run: Run) -> None:
+    listed = run.ask(run.pods[0], "POST /v3/cluster/member/list", {})[1]["members"]
+    urls = sorted(url for member in listed for url in member["clientURLs"])
+    expect(urls == [f"https://{pod.host}:{pod.port('https')}" for pod in run.pods], urls)
+
+
+@CHECKS.add
 def each_pod_comes_back_under_another_address(run: Run) -> None:
     free = "spare"
     for pod in reversed(run.pods):

@@ -150,7 +150,7 @@ result<std::vector<std::string>> read_json_messages(std::string_view body, const
   return error{errc::invalid_argument, std::move(bad.text)};
 }
 
-std::string json_of_message(const std::string& encoded, const Message& type) {
+result<std::string> json_of_message(const std::string& encoded, const Message& type) {
   namespace util = google::protobuf::util;
   static const std::unique_ptr<util::TypeResolver> resolver{
       util::NewTypeResolverForDescriptorPool("etcd", google::protobuf::DescriptorPool::generated_pool())};
@@ -159,7 +159,7 @@ std::string json_of_message(const std::string& encoded, const Message& type) {
   std::string json;
   const auto done =
       util::BinaryToJsonString(resolver.get(), "etcd/" + type.GetTypeName(), encoded, &json, options);
-  TROUPE_ASSERT(done.ok(), "responses are encoded by this node");
+  if (!done.ok()) return error{errc::invalid_argument, "the response has no JSON form: " + done.ToString()};
   return json;
 }
 

@@ -22,7 +22,6 @@ inline constexpr std::size_t json_messages_max = 10'000;
 result<std::vector<std::string>> read_json_messages(std::string_view body,
                                                     const google::protobuf::Message& type);
 
-/// Precondition: `encoded` is a message of this type.
-std::string json_of_message(const std::string& encoded, const google::protobuf::Message& type);
+result<std::string> json_of_message(const std::string& encoded, const google::protobuf::Message& type);
 
 } // namespace troupe::net::etcd

@@ -11,6 +11,17 @@ namespace troupe::net::etcd {
 
 namespace {
 
+/// Of transactions within a transaction. protobuf prints no deeper response as JSON.
+constexpr int nesting_max = 30;
+
+int nesting_of(const pb::TxnRequest& txn) {
+  int deepest = 0;
+  for (const auto* branch : {&txn.success(), &txn.failure()})
+    for (const auto& op : *branch)
+      if (op.has_request_txn()) deepest = std::max(deepest, 1 + nesting_of(op.request_txn()));
+  return deepest;
+}
+
 void require_key(const std::string& key) {
   if (key.empty()) throw bad_request{errors::empty_key};
 }
@@ -179,6 +190,9 @@ operation operation_of(const pb::DeleteRangeRequest& asked) {
 
 transaction transaction_of(const pb::TxnRequest& asked, std::int64_t compacted, std::size_t operations_max) {
   auto txn = translate(asked, compacted, operations_max);
+  if (nesting_of(asked) > nesting_max)
+    throw bad_request{
+        {rpc_code::invalid_argument, "transactions may be nested " + std::to_string(nesting_max) + " deep"}};
   if (writes_key_twice(asked)) throw bad_request{errors::duplicate_key};
   // This also makes it a rich one, which is refused rather than applied without its results.
   txn.keep_order = true;

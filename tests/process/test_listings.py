@@ -28,7 +28,8 @@ def test_what_does_not_go_with_a_delimiter_is_refused(cluster):
     cursor = node.request("GET", "/v1/kv?prefix=x/&delimiter=/&limit=1").json()["cursor"]
     assert node.request("GET", f"/v1/kv?prefix=x/&delimiter=/&cursor={cursor}").json()["items"][0]["key"] == "x/2"
     for query in ("delimiter=", "delimiter=/&reverse=true", "delimiter=/&revision=1", "delimiter=/&count=true",
-                  f"cursor={cursor}", f"prefix=x/&delimiter=-&cursor={cursor}", f"prefix=x&delimiter=/&cursor={cursor}"):
+                  f"cursor={cursor}", f"prefix=x/&delimiter=-&cursor={cursor}",
+                  f"prefix=x&delimiter=/&cursor={cursor}"):
         answer = node.request("GET", f"/v1/kv?{query}")
         assert answer.status == 400 and "delimiter" in answer.json()["detail"], query
 
@@ -49,7 +50,7 @@ def test_versions_are_listed_newest_first(client):
 
 def test_listings_need_permission(make_cluster):
     cluster = start_with_access_control(make_cluster(size=1))
-    with DatabaseClient(cluster.addresses, token=cluster.token) as admin:
+    with DatabaseClient(nodes=cluster.addresses, token=cluster.token) as admin:
         admin.put_role("shop", read=["shop/"])
         admin.put_user("till", roles=["shop"])
         till = {"Authorization": f"Bearer {admin.create_token('till').secret}"}

@@ -1,0 +1,55 @@
+#include "command/codec.hpp"
+#include "command/health.hpp"
+
+#include <gtest/gtest.h>
+
+namespace troupe::node_report_tests {
+namespace {
+
+/// As n2 sees it, to which the leader n1 has said that n3 is far behind.
+cluster_status of_follower() {
+  cluster_status status;
+  status.self = node_id{"n2"};
+  status.role = node_role::follower;
+  status.leader = node_id{"n1"};
+  status.by_leader = leader_view{index_t{5'000}, {}};
+  for (const auto& [name, match] : {std::pair{"n1", 5'000U}, {"n2", 5'000U}, {"n3", 1'000U}}) {
+    status.members.emplace_back().id = node_id{name};
+    status.members.back().usage = node_usage{1, 2, 3, 4};
+    status.by_leader->members.push_back({node_id{name}, index_t{match}, 10, true, false});
+  }
+  return status;
+}
+
+TEST(node_report, lets_a_follower_judge_as_the_leader_does) {
+  auto status = of_follower();
+  EXPECT_EQ(assess(status).state, cluster_state::unknown);
+  EXPECT_EQ(assess_with_leader(status).state, cluster_state::degraded);
+  EXPECT_EQ(assess_with_leader(status).members.at(2).lag, 4'000U);
+  status.by_leader->members.pop_back();
+  EXPECT_EQ(assess_with_leader(status).state, cluster_state::unknown);
+}
+
+TEST(node_report, travels_from_its_level_on) {
+  const std::vector<answer> sent{{1, of_follower()}};
+  EXPECT_EQ(*decode_answers(encode_answers(sent, levels::node_reports)), sent);
+  const auto before = decode_answers(encode_answers(sent, levels::node_reports - 1));
+  EXPECT_FALSE(std::get<cluster_status>(before->front().body).by_leader);
+  EXPECT_FALSE(std::get<cluster_status>(before->front().body).members.front().usage);
+}
+
+TEST(listing_codec, keeps_queries_and_their_results) {
+  const std::vector<request> asked{{1, 5, read_request{directory_query{"a", "b", 1, "/", 2, 3, true}}},
+                                   {2, 5, read_request{versions_query{"k", revision_t{7}, 2, 3, true}}}};
+  EXPECT_EQ(level_needed(asked), levels::directories);
+  EXPECT_EQ(*decode_requests(encode_requests(asked)), asked);
+  query_result listed;
+  listed.directories = {{"a/", 2}};
+  listed.next_start = "a0";
+  listed.deletions = {{revision_t{3}, true}};
+  const std::vector<answer> sent{{1, listed}};
+  EXPECT_EQ(*decode_answers(encode_answers(sent, levels::directories)), sent);
+}
+
+} // namespace
+} // namespace troupe::node_report_tests

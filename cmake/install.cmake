@@ -20,6 +20,8 @@ set(docs_ui ${PROJECT_SOURCE_DIR}/net/docs-ui/node_modules/swagger-ui-dist)
 install(FILES ${docs_ui}/NOTICE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME swagger-ui.NOTICE COMPONENT server)
 install(FILES ${docs_ui}/swagger-ui-bundle.js.LICENSE.txt DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME swagger-ui.LICENSE
   COMPONENT server)
+# And Preact and uPlot, in the console.
+install(FILES ${console_dist}/licenses.txt DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME console.LICENSE COMPONENT server)
 install(FILES deploy/cluster.toml deploy/cluster-tls.toml deploy/single.toml deploy/nginx.conf deploy/alerts.yml deploy/dashboard.json
   DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples COMPONENT server)
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT server FILES_MATCHING PATTERN "*.md")

@@ -16,6 +16,9 @@ set_source_files_properties(
              "${api_dir}/docs_ui.html;${api_dir}/docs_ui.js;${api_dir}/openapi.json;${docs_ui_dist}/swagger-ui.css;${docs_ui_dist}/swagger-ui-bundle.js"
   SKIP_UNITY_BUILD_INCLUSION ON
 )
+configure_file(${api_dir}/console_embedded.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp @ONLY)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp
+  PROPERTIES OBJECT_DEPENDS "${console_files}" SKIP_UNITY_BUILD_INCLUSION ON)
 
 troupe_library(tls FOLDERS tls LINKS troupe::base OpenSSL::SSL)
 
@@ -25,8 +28,10 @@ troupe_library(json FOLDERS json LINKS troupe::command troupe::config Boost::jso
 
 troupe_library(secrets FOLDERS secrets LINKS troupe::command OpenSSL::Crypto ${ARGON2_LIBRARY})
 
-troupe_library(http FOLDERS api http SOURCES ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp
+troupe_library(http FOLDERS api http
+  SOURCES ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp ${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp
   LINKS troupe::json troupe::secrets troupe::transport Boost::url OpenSSL::Crypto)
+add_dependencies(troupe_http troupe_console)
 
 troupe_library(frontend FOLDERS frontend
   LINKS troupe::json troupe::secrets troupe::transport troupe::messages prometheus-cpp::core spdlog::spdlog)

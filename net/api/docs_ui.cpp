@@ -1,4 +1,4 @@
-// GET /openapi.json, /docs and its files, and /
+// GET /openapi.json, /docs and its files
 
 #include "net/api/docs_ui.hpp"
 
@@ -56,10 +56,6 @@ parsed<http_call> get_file(route_request& request) {
   return response;
 }
 
-parsed<http_call> get_root(route_request&) {
-  return http_response{302, {}, "Location: /docs\r\n", {}};
-}
-
 constexpr std::string_view get_document_openapi = R"json(
 "get": {
   "operationId": "getOpenApi", "tags": ["operation"], "summary": "This description",
@@ -77,7 +73,6 @@ constexpr route docs_table[]{
      open_errors(errors::foreign_host)},
     {http_method::get, "/docs", route_family::docs, get_page, {}},
     {http_method::get, "/docs/{file}", route_family::docs, get_file, {}},
-    {http_method::get, "/", route_family::docs, get_root, {}},
 };
 
 } // namespace

@@ -51,6 +51,7 @@ extern const route_table member_routes;
 extern const route_table access_routes;
 extern const route_table health_routes;
 extern const route_table docs_routes;
+extern const route_table console_routes;
 
 /// All tables.
 std::span<const route_table* const> routes();

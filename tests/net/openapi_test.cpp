@@ -36,7 +36,8 @@ TEST(openapi, describes_each_route_under_its_method) {
   for (auto* table : routes())
     for (auto& route : *table) {
       const auto name = method_name(route.method) + " " + std::string{route.path};
-      EXPECT_EQ(route.openapi.empty(), route.path == "/" || route.path.starts_with("/docs")) << name;
+      const bool is_page = route.path.starts_with("/docs") || route.path.starts_with("/console");
+      EXPECT_EQ(route.openapi.empty(), route.path == "/" || is_page) << name;
       if (!route.openapi.empty()) served.insert(name);
     }
   std::set<std::string> described;

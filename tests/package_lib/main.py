@@ -80,6 +80,7 @@ class OnMachine:
         self.machine.install(self.earlier["troupe"])
         assert self.machine.output("troupe put greeting hello") == "revision 1, created\n"
         assert self.machine.output("curl --silent localhost:8000/v1/kv/greeting") == "hello"
+        assert "console.js" in self.machine.output("curl --silent --fail localhost:8000/console/")
         assert self.machine.output(f"stat --format %U /proc/{self.pid()}").strip() == "troupe"
         self.configure("1i # a change by the administrator")
 

@@ -30,7 +30,8 @@ def documented():
     return {route: set(re.findall(r"\w+", needs)) for routes, needs in rows for route in re.findall(r"`(.*?)`", routes)}
 
 
-PARAMETERS = {"/v1/kv/": "a", "/v1/leases/": "99", "/v1/tokens/": "0123456789abcdef", "/docs/": "start.js"}
+PARAMETERS = {"/v1/kv/": "a", "/v1/leases/": "99", "/v1/tokens/": "0123456789abcdef", "/docs/": "start.js",
+              "/console/": "console.js"}
 # The query and the body of a valid request that concerns keys with the prefix "a".
 EXAMPLES = {
     "PUT /v1/kv/{key}": ("", 1),
@@ -39,6 +40,7 @@ EXAMPLES = {
     "PATCH /v1/kv": ("?key=a", {}),
     "GET /v1/kv": ("?prefix=a", None),
     "DELETE /v1/kv": ("?prefix=a", None),
+    "GET /v1/versions": ("?key=a", None),
     "POST /v1/bulk": ("", {"items": [{"key": "a", "value": 1}]}),
     "POST /v1/txn": ("", {"success": [{"put": {"key": "a", "value": 1}}]}),
     "POST /v1/incr": ("", {"key": "a"}),

@@ -15,7 +15,7 @@ TOOLS = {
     "dpkg-query": 'case "$*" in *libboost*) exit 1 ;; *) echo installed ;; esac',
     "id": "echo 0",
     "apt-get": 'echo "$*" >> apt-get.calls',
-    "npm": "mkdir -p net/docs-ui/node_modules",
+    "npm": "mkdir -p net/docs-ui/node_modules console/node_modules",
 }
 
 

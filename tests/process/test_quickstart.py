@@ -46,6 +46,7 @@ def test_the_cluster_file_says_where_the_nodes_are(checkout):
     assert (checkout.folder / "elsewhere/wal").is_dir()
     assert not re.search(r"\b[78]00[012]\b", said), "no address of another cluster is shown"
     check_catalogue(checkout, said)
+    assert f"http://localhost:{checkout.ports[8000]}/console/" in said
 
     assert "already running: n1 n3 second" in checkout.refused()
     # A folder may be renamed while its nodes run.

@@ -1,0 +1,181 @@
+// Dialogs that make or change users, roles and tokens.
+
+import { useState } from "preact/hooks";
+import { type Bytes, fromText, fromWire, shown, type WireKey } from "../lib/bytes";
+import * as actions from "../node/actions";
+import type { Role, User } from "../node/documents";
+import { signIn } from "../node/monitor";
+import { useSession } from "../node/session";
+import { ActionDialog } from "../ui/action_dialog";
+import { Check, Field, Select, toggled } from "../ui/controls";
+import { Copyable } from "../ui/copy";
+import { Dialog } from "../ui/dialog";
+import { Notice } from "../ui/feedback";
+
+export interface Ends {
+  onDone: () => void;
+  onClose: () => void;
+}
+
+const PERMISSIONS = {
+  monitor: "status and metrics",
+  members: "members and the leader",
+  snapshots: "backups, which have all keys",
+  users: "users, roles and tokens",
+};
+
+function Replacing({ name, taken }: { name: string; taken: { name: string }[] }) {
+  return taken.some((one) => one.name === name) ? (
+    <Notice tone="warn" title={`${name} exists. Saving changes it.`} />
+  ) : null;
+}
+
+interface UserProps extends Ends {
+  old?: User;
+  users: User[];
+  roles: Role[];
+  /** The roles that a new user begins with. */
+  preset?: string[];
+}
+
+export function UserForm({ old, users, roles, preset = [], onDone, onClose }: UserProps) {
+  const [name, setName] = useState(old?.name ?? "");
+  const [chosen, setChosen] = useState(old?.roles ?? preset);
+  const [password, setPassword] = useState("");
+  const identity = useSession((now) => now.identity);
+  const administers = roles.some((role) => chosen.includes(role.name) && role.cluster.includes("users"));
+  const closes = administers && identity?.access_control === false;
+  const done = async () => {
+    // The request before was the last one without a token; and a new password revokes earlier logins.
+    if (password && (closes || name === identity?.user)) await signIn(name, password);
+    onDone();
+  };
+  return (
+    <ActionDialog
+      title={old ? `User ${old.name}` : "New user"}
+      verb="Save"
+      action={actions.putUser(name, chosen, password)}
+      onDone={done}
+      onClose={onClose}
+    >
+      {!old && <Field label="Name" required autofocus value={name} onInput={setName} />}
+      {!old && <Replacing name={name} taken={users} />}
+      <Field
+        label="Password"
+        type="password"
+        autocomplete="new-password"
+        required={closes}
+        hint={
+          closes
+            ? undefined
+            : old?.has_password
+              ? "Leave it empty to keep the present one."
+              : "Programs need none: they use tokens."
+        }
+        value={password}
+        onInput={setPassword}
+      />
+      <fieldset>
+        <legend>Roles</legend>
+        {roles.map((role) => (
+          <Check
+            key={role.name}
+            checked={chosen.includes(role.name)}
+            onChange={(on) => setChosen(toggled(chosen, role.name, on))}
+          >
+            {role.name}
+          </Check>
+        ))}
+      </fieldset>
+      {closes && (
+        <Notice tone="warn" title="This turns access control on, for good.">
+          <p>From then on every request needs a token. Give your programs theirs first.</p>
+        </Notice>
+      )}
+    </ActionDialog>
+  );
+}
+
+/** The prefixes of one right: all keys, or one on each line. */
+function usePrefixes(verb: string, old: WireKey[] = []) {
+  const known = new Map(old.map(fromWire).map((prefix) => [shown(prefix), prefix]));
+  const [all, setAll] = useState(known.has(""));
+  const [text, setText] = useState([...known.keys()].filter(Boolean).join("\n"));
+  const lines = text.split("\n").filter((line) => line.trim() !== "");
+  const prefixes: Bytes[] = all ? [""] : lines.map((line) => known.get(line) ?? fromText(line));
+  const fields = (
+    <div class="stack grow">
+      <Check checked={all} onChange={setAll}>
+        May {verb} all keys
+      </Check>
+      {!all && (
+        <Field
+          label={`Prefixes to ${verb}`}
+          rows={3}
+          hint="One on each line, such as shop/"
+          value={text}
+          onInput={setText}
+        />
+      )}
+    </div>
+  );
+  return { prefixes, fields };
+}
+
+export function RoleForm({ old, roles, ...ends }: Ends & { old?: Role; roles: Role[] }) {
+  const [name, setName] = useState(old?.name ?? "");
+  const [cluster, setCluster] = useState(old?.cluster ?? []);
+  const read = usePrefixes("read", old?.read);
+  const write = usePrefixes("write", old?.write);
+  const action = actions.putRole(name, read.prefixes, write.prefixes, cluster);
+  return (
+    <ActionDialog title={old ? `Role ${old.name}` : "New role"} verb="Save" action={action} {...ends}>
+      {!old && <Field label="Name" required autofocus value={name} onInput={setName} />}
+      {!old && <Replacing name={name} taken={roles} />}
+      <div class="sides">
+        {read.fields}
+        {write.fields}
+      </div>
+      <fieldset>
+        <legend>Permissions</legend>
+        {Object.entries(PERMISSIONS).map(([permission, meaning]) => (
+          <Check
+            key={permission}
+            checked={cluster.includes(permission)}
+            onChange={(on) => setCluster(toggled(cluster, permission, on))}
+          >
+            {permission} <span class="muted">{meaning}</span>
+          </Check>
+        ))}
+      </fieldset>
+    </ActionDialog>
+  );
+}
+
+export function TokenForm({ users, onDone, onClose }: Ends & { users: User[] }) {
+  const [user, setUser] = useState(users[0]?.name ?? "");
+  const [name, setName] = useState("");
+  const [ttl, setTtl] = useState("30d");
+  const [secret, setSecret] = useState("");
+  if (secret) {
+    return (
+      <Dialog title={`The token for ${user}`} onClose={onDone}>
+        <p>Copy it now. The cluster keeps only its hash, and cannot show it again.</p>
+        <Copyable text={secret} />
+      </Dialog>
+    );
+  }
+  return (
+    <ActionDialog
+      title="New token"
+      verb="Create"
+      action={actions.createToken(user, name || "token", ttl.trim())}
+      onDone={({ token }: { token: string }) => setSecret(token)}
+      onClose={onClose}
+    >
+      <Select label="User" value={user} options={users.map((one) => [one.name, one.name])} onChange={setUser} />
+      <Field label="Name" placeholder="token" hint="What it is for." value={name} onInput={setName} />
+      <Field label="Valid for" required hint="Such as 12h or 90d." value={ttl} onInput={setTtl} />
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,263 @@
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { fromWire, shown, type WireKey } from "../lib/bytes";
+import { counted, dateAndTime } from "../lib/format";
+import * as actions from "../node/actions";
+import type { Identity, Role, Token, User } from "../node/documents";
+import { useLoad, useTask } from "../node/hooks";
+import { identifyAgain, signOut } from "../node/monitor";
+import { ask } from "../node/send";
+import { may, session, useSession } from "../node/session";
+import { ActionDialog } from "../ui/action_dialog";
+import { Button } from "../ui/controls";
+import { CopyAsCode } from "../ui/copy";
+import { Badge, Failed, Notice, WhenLoaded } from "../ui/feedback";
+import { Table } from "../ui/table";
+import { type Ends, RoleForm, TokenForm, UserForm } from "./forms";
+
+const ADMIN_ROLE = "admin";
+const PAGE = 50;
+
+interface Everything {
+  identity: Identity;
+  /** Null: the user sees only their own roles and tokens. */
+  users: User[] | null;
+  roles: Role[];
+  tokens: Token[];
+}
+
+type OpenDialog = (ends: Ends) => ComponentChildren;
+
+interface Props extends Everything {
+  open: (dialog: OpenDialog) => void;
+}
+
+async function loadEverything(signal: AbortSignal): Promise<Everything> {
+  const identity = await ask<Identity>(actions.whoami(), { signal });
+  if (!may(identity, "users")) return { identity, users: null, roles: identity.roles, tokens: identity.tokens };
+  const list = async <T,>(what: "users" | "roles" | "tokens") =>
+    (await ask<Record<typeof what, T[]>>(actions.list(what), { signal }))[what];
+  const [users, roles, tokens] = await Promise.all([list<User>("users"), list<Role>("roles"), list<Token>("tokens")]);
+  return { identity, users, roles, tokens };
+}
+
+const removal =
+  (verb: string, what: string, effect: string, action: actions.Action): OpenDialog =>
+  (ends) => (
+    <ActionDialog title={`${verb} ${what}?`} verb={verb} danger action={action} {...ends}>
+      <p>{effect}</p>
+    </ActionDialog>
+  );
+
+function RowButtons({ name, buttons }: { name: string; buttons: Record<string, () => void> }) {
+  return (
+    <div class="row end">
+      {Object.entries(buttons).map(([verb, onClick]) => (
+        <Button key={verb} label={`${verb} ${name}`} onClick={onClick}>
+          {verb}
+        </Button>
+      ))}
+    </div>
+  );
+}
+
+interface ListProps {
+  title: string;
+  what: "user" | "role" | "token";
+  /** The request behind it. */
+  action: actions.Action;
+  onNew: (() => void) | undefined;
+  columns: string[];
+  rows: { id: string; cells: ComponentChildren[] }[];
+}
+
+function List({ title, what, action, onNew, columns, rows }: ListProps) {
+  const [chosen, setPage] = useState(0);
+  const page = Math.min(chosen, Math.max(0, Math.ceil(rows.length / PAGE) - 1));
+  return (
+    <section class="card" aria-label={title}>
+      <div class="row">
+        <h2 class="grow">{title}</h2>
+        <CopyAsCode action={() => action} />
+        {onNew && (
+          <Button icon="plus" onClick={onNew}>
+            New {what}
+          </Button>
+        )}
+      </div>
+      {rows.length > 0 ? (
+        <Table label={title} columns={columns} rows={rows.slice(page * PAGE, (page + 1) * PAGE)} />
+      ) : (
+        <p class="muted">No {what}s yet.</p>
+      )}
+      {rows.length > PAGE && (
+        <div class="row centred">
+          <Button disabled={page === 0} onClick={() => setPage(page - 1)}>
+            Previous
+          </Button>
+          <span class="muted">{counted(rows.length, what)}</span>
+          <Button disabled={(page + 1) * PAGE >= rows.length} onClick={() => setPage(page + 1)}>
+            Next
+          </Button>
+        </div>
+      )}
+    </section>
+  );
+}
+
+function Users({ users, roles, open }: Props) {
+  if (!users) return null;
+  const edit = (old?: User) => open((ends) => <UserForm old={old} users={users} roles={roles} {...ends} />);
+  const remove = ({ name }: User) =>
+    open(removal("Delete", `the user ${name}`, "Its tokens end at once.", actions.removeUser(name)));
+  const rows = users.map((user) => ({
+    id: user.name,
+    cells: [
+      user.name,
+      user.roles.join(", ") || "–",
+      user.has_password ? "Yes" : "No",
+      <RowButtons name={`user ${user.name}`} buttons={{ Edit: () => edit(user), Delete: () => remove(user) }} />,
+    ],
+  }));
+  return (
+    <List
+      title="Users"
+      what="user"
+      action={actions.list("users")}
+      onNew={() => edit()}
+      columns={["Name", "Roles", "Password", ""]}
+      rows={rows}
+    />
+  );
+}
+
+function prefixesShown(prefixes: WireKey[]) {
+  if (prefixes.includes("")) return "All keys";
+  return prefixes.length === 0 ? (
+    "–"
+  ) : (
+    <span class="key">{prefixes.map((prefix) => shown(fromWire(prefix))).join(", ")}</span>
+  );
+}
+
+function Roles({ users, roles, open }: Props) {
+  const edit = (old?: Role) => open((ends) => <RoleForm old={old} roles={roles} {...ends} />);
+  const remove = ({ name }: Role) =>
+    open(removal("Delete", `the role ${name}`, "This is refused while a user has it.", actions.removeRole(name)));
+  const rows = roles.map((role) => ({
+    id: role.name,
+    cells: [
+      role.name,
+      prefixesShown(role.read),
+      prefixesShown(role.write),
+      role.cluster.join(", ") || "–",
+      role.name === ADMIN_ROLE ? (
+        <div class="row end muted">Built in</div>
+      ) : (
+        users && (
+          <RowButtons name={`role ${role.name}`} buttons={{ Edit: () => edit(role), Delete: () => remove(role) }} />
+        )
+      ),
+    ],
+  }));
+  return (
+    <List
+      title={users ? "Roles" : "Your roles"}
+      what="role"
+      action={users ? actions.list("roles") : actions.whoami()}
+      onNew={users ? () => edit() : undefined}
+      columns={["Name", "Reads", "Writes", "Permissions", ""]}
+      rows={rows}
+    />
+  );
+}
+
+function Tokens({ users, tokens, open }: Props) {
+  const revoke = ({ id, name, user }: Token) =>
+    open(
+      removal(
+        "Revoke",
+        `the token ${name} of ${user}`,
+        "Whoever uses it is refused from then on.",
+        actions.revokeToken(id),
+      ),
+    );
+  const rows = tokens.map((token) => ({
+    id: token.id,
+    cells: [
+      <>
+        {token.name}
+        <small>{token.id}</small>
+      </>,
+      token.user,
+      dateAndTime(token.created),
+      Date.parse(token.expires) < Date.now() ? <Badge tone="bad">Expired</Badge> : dateAndTime(token.expires),
+      <RowButtons name={`token ${token.name}`} buttons={{ Revoke: () => revoke(token) }} />,
+    ],
+  }));
+  return (
+    <List
+      title={users ? "Tokens" : "Your tokens"}
+      what="token"
+      action={users ? actions.list("tokens") : actions.whoami()}
+      onNew={users?.length ? () => open((ends) => <TokenForm users={users} {...ends} />) : undefined}
+      columns={["Name", "User", "Created", "Expires", ""]}
+      rows={rows}
+    />
+  );
+}
+
+function OpenCluster({ identity, users, roles, open }: Props) {
+  if (identity.access_control) return null;
+  return (
+    <Notice tone="warn" title="This cluster is open: everybody who reaches it may do everything.">
+      <p>Access control begins with the first administrator. Make roles, users and tokens for your programs before.</p>
+      <div class="row">
+        {users && (
+          <Button
+            onClick={() => open((ends) => <UserForm users={users} roles={roles} preset={[ADMIN_ROLE]} {...ends} />)}
+          >
+            Create an administrator
+          </Button>
+        )}
+        {identity.user === null && <Button onClick={() => session.update({ signIn: "asked" })}>Sign in</Button>}
+      </div>
+    </Notice>
+  );
+}
+
+export function AccessPage() {
+  const loaded = useLoad(loadEverything, []);
+  const user = useSession((now) => now.identity?.user);
+  const [dialog, setDialog] = useState<OpenDialog | null>(null);
+  const leaving = useTask();
+  const onClose = () => setDialog(null);
+  const onDone = () => {
+    onClose();
+    loaded.reload();
+    identifyAgain();
+  };
+  return (
+    <>
+      {user && (
+        <div class="card">
+          <div class="row">
+            <p class="grow">
+              Signed in as <b>{user}</b>
+            </p>
+            <Button onClick={() => leaving.run(signOut)}>Sign out</Button>
+          </div>
+          <Failed failure={leaving.failure} />
+        </div>
+      )}
+      <WhenLoaded loaded={loaded}>
+        {(everything) =>
+          [OpenCluster, Users, Roles, Tokens].map((Part, at) => (
+            <Part key={at} {...everything} open={(next) => setDialog(() => next)} />
+          ))
+        }
+      </WhenLoaded>
+      {dialog?.({ onDone, onClose })}
+    </>
+  );
+}

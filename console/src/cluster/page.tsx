@@ -1,0 +1,122 @@
+import { number, size } from "../lib/format";
+import { link, linkToNode } from "../lib/route";
+import * as actions from "../node/actions";
+import type { Member, Status } from "../node/documents";
+import { may, useSession } from "../node/session";
+import { Copyable, CopyAsCode } from "../ui/copy";
+import { Badge, Empty, Notice, Skeleton, type Tone } from "../ui/feedback";
+import { Table } from "../ui/table";
+import { LastHour } from "./last_hour";
+import { healthOf, verdictOf } from "./verdict";
+
+const TONES: Partial<Record<string, Tone>> = {
+  ok: "ok",
+  behind: "warn",
+  "catching up": "warn",
+  "disk full": "bad",
+  "log lost": "bad",
+  unreachable: "bad",
+};
+
+function Meter({ used, of, text }: { used: number; of: number; text: string }) {
+  const share = Math.min(used / of, 1);
+  return (
+    <span class="meter">
+      {text}
+      <span class={share > 0.8 ? "bar high" : "bar"}>
+        <span style={{ width: `${100 * share}%` }} />
+      </span>
+    </span>
+  );
+}
+
+function cellsOf(status: Status, { id, http_address, role, version, usage }: Member) {
+  const own = id === status.node_id;
+  const judged = healthOf(status).members.find((one) => one.id === id);
+  // Without a leader only this node's own connections tell something.
+  const state = judged && judged.state !== "unknown" ? judged.state : own || version ? "up" : "unreachable";
+  const disk = usage?.disk_size_bytes;
+  return [
+    <>
+      {own ? id : <a href={linkToNode(http_address, link("cluster"))}>{id}</a>}
+      <small>{own ? `${http_address}, this node` : http_address}</small>
+    </>,
+    role === "leader" ? <Badge tone="info">leader</Badge> : role,
+    <Badge tone={TONES[state]}>{state}</Badge>,
+    judged?.state === "unknown" ? "–" : `${number(judged?.lag ?? 0)} entries`,
+    disk ? <Meter used={disk - usage.disk_free_bytes} of={disk} text={`${size(usage.disk_free_bytes)} free`} /> : "–",
+    usage ? size(usage.log_bytes) : "–",
+    usage?.resident_bytes ? size(usage.resident_bytes) : "–",
+    version ?? "–",
+  ];
+}
+
+function Figures({ status: { keys, revision, term, memory } }: { status: Status }) {
+  const figures = {
+    Keys: number(keys),
+    Revision: number(revision),
+    Term: number(term),
+    "Memory quota": (
+      <Meter
+        used={memory.logical_bytes}
+        of={memory.quota_bytes}
+        text={`${size(memory.logical_bytes)} of ${size(memory.quota_bytes)}`}
+      />
+    ),
+  };
+  return (
+    <dl class="figures">
+      {Object.entries(figures).map(([name, figure]) => (
+        <div key={name} class="card">
+          <dt>{name}</dt>
+          <dd>{figure}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+export function ClusterPage() {
+  const status = useSession((now) => now.status);
+  const allowed = useSession((now) => may(now.identity, "monitor"));
+  const current = useSession((now) => now.reach !== "down" && now.reach !== "silent");
+  if (!allowed) {
+    return (
+      <Empty icon="access" title="You may not see the cluster">
+        <p>
+          That needs a role with the permission <code>monitor</code>.
+        </p>
+      </Empty>
+    );
+  }
+  if (!status) return current ? <Skeleton /> : null;
+  const { tone, sentence, advice, command } = verdictOf(status);
+  return (
+    <>
+      {current && (
+        <Notice tone={tone} title={sentence}>
+          {advice && <p>{advice}</p>}
+          {command && <Copyable text={command} />}
+        </Notice>
+      )}
+      <Figures status={status} />
+      <section class="card" aria-label="Nodes">
+        <div class="row">
+          <h2 class="grow">{current ? "Nodes" : "Nodes, as last seen"}</h2>
+          <CopyAsCode action={actions.status} />
+        </div>
+        <Table
+          label="Nodes"
+          columns={["Node", "Role", "State", "Lag", "Disk", "Log", "Memory", "Version"]}
+          rows={status.members.map((member) => ({ id: member.id, cells: cellsOf(status, member) }))}
+        />
+        {status.waiting.map(({ id }) => (
+          <p key={id} class="muted">
+            {id} waits to be added, with <code>troupe member add</code>.
+          </p>
+        ))}
+      </section>
+      <LastHour node={status.node_id} />
+    </>
+  );
+}

@@ -1,0 +1,125 @@
+// What is wrong with a cluster, most urgent first, and what mends it (docs/operations.md, docs/recovery.md).
+
+import { counted } from "../lib/format";
+import type { Health, Status } from "../node/documents";
+import { shellWord } from "../node/quoting";
+import type { Tone } from "../ui/feedback";
+
+export interface Verdict {
+  tone: Tone;
+  word: string;
+  sentence: string;
+  /** Leads to the command. */
+  advice?: string;
+  command?: string;
+}
+
+const MEMORY_WARNING = 0.8;
+
+export const healthOf = (status: Status): Health => status.leader_health ?? status.health;
+
+const listed = (names: string[]) => new Intl.ListFormat("en-GB").format(names);
+const start = (names: string[], more = "") =>
+  names.map((name) => `trouped --config cluster.toml --node ${shellWord(name)}${more}`).join("\n");
+
+function withoutQuorum(status: Status): Verdict {
+  const absent = status.members.filter(({ id, usage }) => id !== status.node_id && !usage).map(({ id }) => id);
+  const names = absent.length > 0 ? `${status.node_id} hears nothing of ${listed(absent)}` : "no leader is elected";
+  return {
+    tone: "bad",
+    word: "no leader",
+    sentence: status.cluster_id
+      ? `The cluster has no quorum and refuses writes: ${names}.`
+      : "The cluster has not formed yet.",
+    ...(absent.length > 0
+      ? {
+          advice: "Start the missing nodes, or mend the network. If their disks are lost, see troupe recover.",
+          command: start(absent),
+        }
+      : { advice: "If this lasts, compare what the nodes see:", command: "troupe status" }),
+  };
+}
+
+function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "command"> | undefined {
+  const health = healthOf(status);
+  const inState = (...states: string[]) =>
+    health.members.filter(({ state }) => states.includes(state)).map(({ id }) => id);
+  const verb = (names: string[], one: string, many: string) => `${listed(names)} ${names.length > 1 ? many : one}`;
+  const [lost, absent, full, behind] = [
+    inState("log lost"),
+    inState("unreachable"),
+    inState("disk full"),
+    inState("behind", "catching up"),
+  ];
+  const { logical_bytes: used, quota_bytes: quota, alarm } = status.memory;
+  const shrink = {
+    advice: "Raise [limits] memory_quota_bytes on all nodes, or delete keys:",
+    command: "troupe del --prefix PREFIX",
+  };
+  if (alarm) return { sentence: "The memory quota is used up, so only deletes are accepted.", ...shrink };
+  if (lost[0] !== undefined) {
+    return {
+      sentence: `The disk of ${lost[0]} has lost acknowledged writes.`,
+      advice: "Give the node an empty data directory, and replace the member:",
+      command: `${start([lost[0]], " --join")}\ntroupe member replace ${shellWord(lost[0])}`,
+    };
+  }
+  if (absent.length > 0) {
+    const margin =
+      health.tolerates === 0
+        ? "one more failure stops the cluster"
+        : `${counted(health.tolerates, "more failure")} can be borne`;
+    return {
+      sentence: `${verb(absent, "is", "are")} unreachable, and ${margin}.`,
+      advice: "Start what is stopped, on its own machine:",
+      command: start(absent),
+    };
+  }
+  if (full.length > 0) {
+    return {
+      sentence: `${verb(full, "has", "have")} a full disk.`,
+      advice: "Add space, or delete keys. No restart is needed.",
+      command: shrink.command,
+    };
+  }
+  if (behind.length > 0) {
+    return {
+      sentence: `${verb(behind, "is", "are")} behind the leader.`,
+      advice: "This passes unless its disk or network is too slow. Follow it with:",
+      command: "watch troupe status",
+    };
+  }
+  if (used > MEMORY_WARNING * quota)
+    return { sentence: `${Math.floor((100 * used) / quota)} % of the memory quota is used.`, ...shrink };
+  if (status.search.failed > 0) {
+    return {
+      sentence: `${counted(status.search.failed, "value")} could not be embedded for search by meaning.`,
+      advice: "The leader's log says why. Then try again:",
+      command: "troupe embeddings retry",
+    };
+  }
+  return health.problems[0] === undefined
+    ? undefined
+    : { sentence: `${health.problems[0]}.`, command: "troupe status" };
+}
+
+export function verdictOf(status: Status): Verdict {
+  const health = healthOf(status);
+  if (health.status === "unavailable") return withoutQuorum(status);
+  const trouble = troubleOf(status);
+  if (trouble) return { tone: "warn", word: "degraded", ...trouble };
+  if (health.status === "unknown") {
+    return {
+      tone: "info",
+      word: "connected",
+      sentence: `${status.leader ?? "Another node"} leads, and has not reported on the other nodes yet.`,
+    };
+  }
+  const margin =
+    health.tolerates === 0 ? "it cannot bear a failure" : `it tolerates ${counted(health.tolerates, "failure")}`;
+  return {
+    tone: "ok",
+    word: "healthy",
+    sentence: `The cluster is healthy: ${health.voters_ok} of ${health.voters} voters are up, and ${margin}.`,
+  };
+}

@@ -1,0 +1,160 @@
+// Creates or changes a value, on condition that nobody else has done so meanwhile.
+
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { type Bytes, fromText, toText } from "../lib/bytes";
+import { number } from "../lib/format";
+import { useLeaveWarning } from "../lib/route";
+import { converted, type Draft, draftOf, KIND_NAMES, type Value, valueOf } from "../lib/value";
+import * as actions from "../node/actions";
+import { useTask } from "../node/hooks";
+import { ask, Failure } from "../node/send";
+import { Button, Field, Segments, Select, submitting } from "../ui/controls";
+import { CopyAsCode } from "../ui/copy";
+import { Failed, Notice, Slow, toast } from "../ui/feedback";
+import { Diff } from "../ui/value";
+import { readKey, type Stored } from "./stored";
+
+type Expiry = "keep" | "never" | "ttl" | "lease";
+
+interface Conflict {
+  theirs: Stored | null;
+  mine: Value;
+}
+
+function BothSides({ theirs, mine }: Conflict) {
+  return (
+    <>
+      <Notice
+        tone="warn"
+        title={theirs ? "Somebody else has written this key." : "This key was deleted, or has expired."}
+      >
+        <p>Your value was not saved.</p>
+      </Notice>
+      <div class="sides">
+        <section class="stack" aria-label="Stored now">
+          <h3>Stored now{theirs && ` · revision ${number(theirs.revision)}`}</h3>
+          {theirs ? <Diff before={theirs} after={mine} only="before" /> : <p class="code muted">Nothing.</p>}
+        </section>
+        <section class="stack" aria-label="Yours">
+          <h3>Yours</h3>
+          <Diff before={theirs} after={mine} only="after" />
+        </section>
+      </div>
+    </>
+  );
+}
+
+interface Props {
+  /** Null: the user types it, beginning with `prefix`. */
+  name: Bytes | null;
+  prefix?: Bytes;
+  /** Null: the key must be absent. */
+  base: Stored | null;
+  onSaved: (key: Bytes) => void;
+  onCancel: () => void;
+}
+
+export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
+  const initial = useMemo((): Draft => (base ? draftOf(base) : { kind: "text", text: "", style: "plain" }), []);
+  const expires = base !== null && (base.expiresAt !== null || base.lease !== null);
+  const [draft, setDraft] = useState(initial);
+  const [typedName, setTypedName] = useState(toText(prefix) ?? "");
+  const [expiry, setExpiry] = useState<Expiry>(expires ? "keep" : "never");
+  const [expiryText, setExpiryText] = useState("");
+  const [conflict, setConflict] = useState<Conflict | null>(null);
+  const [mistake, setMistake] = useState("");
+  const form = useRef<HTMLFormElement>(null);
+  const task = useTask();
+  const key = name ?? fromText(typedName);
+  useLeaveWarning(draft.text !== initial.text);
+  useLayoutEffect(() => form.current?.querySelector<HTMLElement>("input[type=text], textarea")?.focus(), []);
+
+  const write = (): { action: actions.Action; mine: Value } | string => {
+    const untouched = base && draft.text === initial.text && draft.kind === base.kind;
+    const mine = untouched ? base : valueOf(draft);
+    const given = expiryText.trim();
+    if (typeof mine === "string") return mine;
+    if (key === "") return "The key is missing.";
+    if (expiry === "lease" && !/^[1-9]\d*$/.test(given)) return "A lease is a number.";
+    const end = { keep: { ttl: "keep" }, never: {}, ttl: { ttl: given }, lease: { lease: given } }[expiry];
+    return { action: actions.putKey(key, mine, (conflict ? conflict.theirs : base)?.revision ?? null, end), mine };
+  };
+  const save = () => {
+    const planned = write();
+    setMistake(typeof planned === "string" ? planned : "");
+    if (typeof planned === "string") return;
+    task.run(async () => {
+      try {
+        const { revision, warnings = [] } = await ask<{ revision: number; warnings?: string[] }>(planned.action);
+        toast([`Saved at revision ${number(revision)}.`, ...warnings].join(" "));
+        onSaved(key);
+      } catch (error) {
+        if (!(error instanceof Failure && error.problem === "precondition-failed")) throw error;
+        setConflict({ theirs: await readKey(key), mine: planned.mine });
+      }
+    });
+  };
+  const expiries: [Expiry, string][] = [
+    ["never", "Never"],
+    ["ttl", "After a time"],
+    ["lease", "With a lease"],
+  ];
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) save();
+  };
+  return (
+    <form class="stack" ref={form} onSubmit={submitting(save)} onKeyDown={onKeyDown}>
+      {name === null && (
+        <Field
+          label="Key"
+          placeholder="settings/theme"
+          required
+          value={typedName}
+          onInput={(text) => (setTypedName(text), setConflict(null))}
+        />
+      )}
+      {conflict && <BothSides {...conflict} />}
+      <Segments
+        label="Type"
+        value={draft.kind}
+        options={KIND_NAMES}
+        onChange={(kind) => setDraft(converted(draft, kind))}
+      />
+      <Field
+        label="Value"
+        rows={conflict ? 6 : 13}
+        hint={draft.kind === "bytes" ? "Two hexadecimal digits for each byte." : undefined}
+        value={draft.text}
+        onInput={(text) => setDraft({ ...draft, text })}
+      />
+      <div class="row fields">
+        <Select
+          label="Expires"
+          value={expiry}
+          options={expires ? [["keep", "As before"], ...expiries] : expiries}
+          onChange={setExpiry}
+        />
+        {expiry === "ttl" && (
+          <Field label="TTL" placeholder="30s, 5m, 12h, 7d" required value={expiryText} onInput={setExpiryText} />
+        )}
+        {expiry === "lease" && <Field label="Lease" required value={expiryText} onInput={setExpiryText} />}
+      </div>
+      {mistake && <Notice tone="bad" title={mistake} />}
+      <Failed failure={task.failure} />
+      <Slow waiting={task.busy} />
+      <div class="row">
+        <Button look={conflict ? "danger" : "primary"} disabled={task.busy}>
+          {conflict ? "Overwrite with mine" : "Save"}
+        </Button>
+        <Button onClick={onCancel}>{conflict ? "Discard mine" : "Cancel"}</Button>
+        <span class="grow" />
+        <CopyAsCode
+          action={() => {
+            const planned = write();
+            return typeof planned === "string" ? planned : planned.action;
+          }}
+        />
+      </div>
+    </form>
+  );
+}

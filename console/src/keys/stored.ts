@@ -1,0 +1,33 @@
+// One key as the cluster has it.
+
+import type { Bytes } from "../lib/bytes";
+import { fromArray } from "../lib/bytes";
+import { kindOf, type Value } from "../lib/value";
+import * as actions from "../node/actions";
+import { Failure, send } from "../node/send";
+
+export interface Stored extends Value {
+  /** That wrote it. */
+  revision: number;
+  /** On the clock of performance.now(). */
+  expiresAt: number | null;
+  lease: string | null;
+}
+
+/** Null if the key is absent. The value comes without an envelope, which would drop the white space around JSON. */
+export async function readKey(key: Bytes, signal?: AbortSignal, revision?: number): Promise<Stored | null> {
+  try {
+    const { headers, body } = await send(actions.getKey(key, revision), { signal });
+    const ttl = headers.get("Troupe-TTL-Ms");
+    return {
+      kind: kindOf(headers.get("Content-Type") ?? ""),
+      bytes: fromArray(body),
+      revision: Number(/\d+/.exec(headers.get("ETag") ?? "")?.[0]),
+      expiresAt: ttl === null ? null : performance.now() + Number(ttl),
+      lease: headers.get("Troupe-Lease"),
+    };
+  } catch (error) {
+    if (error instanceof Failure && error.problem === "key-not-found") return null;
+    throw error;
+  }
+}

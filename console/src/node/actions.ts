@@ -1,0 +1,235 @@
+// Everything that the console asks of a node: the request that it sends, and the same as a call of each client.
+
+import { type Bytes, fromText, percentEncode, toText, toWire } from "../lib/bytes";
+import { MEDIA_TYPES, type Value } from "../lib/value";
+import * as quoting from "./quoting";
+import { argumentsOf, Code, keyCode, stringLiteral } from "./quoting";
+import { session } from "./session";
+
+export interface Action {
+  method: string;
+  target: string;
+  headers?: Record<string, string>;
+  body?: Bytes;
+  /** By default all methods but GET write. */
+  write?: boolean;
+  /** For how long the node may hold it. */
+  waitsMs?: number;
+  python?: string;
+  javascript?: string;
+  /** What is offered for copying instead: without a password, or without what only the page needs. */
+  shownAs?: Action;
+}
+
+const DIRECTORY_PAGE = 100;
+const WATCH_WAIT_MS = 20_000;
+
+function target(path: string, parameters: Record<string, Bytes | number | boolean | undefined>): string {
+  const pairs = Object.entries(parameters).flatMap(([name, value]) =>
+    value === undefined ? [] : `${name}=${percentEncode(String(value))}`,
+  );
+  return pairs.length > 0 ? `${path}?${pairs.join("&")}` : path;
+}
+
+const named = (path: string, name: string) => `${path}/${encodeURIComponent(name)}`;
+const get = (path: string, parameters = {}): Action => ({ method: "GET", target: target(path, parameters) });
+
+function withJson(method: string, path: string, body: object): Action {
+  return { method, target: path, headers: { "Content-Type": MEDIA_TYPES.json }, body: fromText(JSON.stringify(body)) };
+}
+
+/** `python`, `javascript`: the names of the method. */
+function calls(python: string, javascript: string, args: Code, print = false) {
+  const [py, js] = [`db.${python}(${args.python})`, `await db.${javascript}(${args.javascript})`];
+  return print ? { python: `print(${py})`, javascript: `console.log(${js});` } : { python: py, javascript: `${js};` };
+}
+
+const removal = (path: string, python: string, javascript: string) => (name: string) => ({
+  method: "DELETE",
+  target: named(path, name),
+  ...calls(python, javascript, argumentsOf([name])),
+});
+
+const loop = (name: string, call: string) => `for ${name} in db.${call}:\n    print(${name})`;
+
+/** Without a quorum only the node's own copy can be read. */
+const freshness = () => (session.state.reach === "no-quorum" ? { consistency: "stale" } : {});
+
+// Keys
+
+export function listDirectory(prefix: Bytes, cursor = ""): Action {
+  const args = argumentsOf([keyCode(prefix)]);
+  const page = { keys_only: true, limit: DIRECTORY_PAGE, cursor: cursor || undefined };
+  return {
+    ...get("/v1/kv", { prefix, delimiter: "/", ...page, ...freshness() }),
+    shownAs: {
+      ...get("/v1/kv", { prefix, delimiter: "/" }),
+      ...calls("", "listDirectory", args, true),
+      python: loop("entry", `list_directory(${args.python})`),
+    },
+  };
+}
+
+export const getKey = (key: Bytes, revision?: number): Action => ({
+  ...get("/v1/kv", { key, revision, ...freshness() }),
+  ...calls("get", "get", argumentsOf([keyCode(key)], { revision }), true),
+});
+
+export function versions(key: Bytes, before?: number, limit?: number): Action {
+  const args = argumentsOf([keyCode(key)]);
+  return {
+    ...get("/v1/versions", { key, before, limit, ...freshness() }),
+    ...calls("", "versions", args, true),
+    python: loop("version", `versions(${args.python})`),
+  };
+}
+
+function valueCode({ kind, bytes }: Value): Code {
+  const text = kind === "bytes" ? null : toText(bytes);
+  if (text === null) return new Code(quoting.pythonBytes(bytes), quoting.javascriptBytes(bytes));
+  if (kind === "text") return new Code(stringLiteral(text));
+  const raw = `new Raw(${stringLiteral(text)}, "${MEDIA_TYPES.json}")`;
+  return new Code(quoting.pythonJson(text), quoting.survivesParsing(text) ? quoting.javascriptJson(text) : raw);
+}
+
+/** `revision`: that of the value which must still be there; null: the key must be absent. */
+export function putKey(
+  key: Bytes,
+  value: Value,
+  revision: number | null,
+  end: { ttl?: string; lease?: string },
+): Action {
+  const { ttl, lease } = end;
+  const options = {
+    ...(revision === null ? { if_absent: true } : { if_revision: revision }),
+    ttl,
+    lease: lease && new Code(lease, Number.isSafeInteger(Number(lease)) ? lease : `${lease}n`),
+  };
+  return {
+    method: "PUT",
+    target: target("/v1/kv", { key, ttl: ttl && fromText(ttl), lease }),
+    headers: {
+      "Content-Type": MEDIA_TYPES[value.kind],
+      ...(revision === null ? { "If-None-Match": "*" } : { "If-Match": `"${revision}"` }),
+    },
+    body: value.bytes,
+    ...calls("set", "set", argumentsOf([keyCode(key), valueCode(value)], options)),
+    // Python's client would store a string as text.
+    ...(value.kind === "json" && /^\s*"/.test(value.bytes) && { python: undefined }),
+  };
+}
+
+export const deleteKey = (key: Bytes, revision: number): Action => ({
+  method: "DELETE",
+  target: target("/v1/kv", { key }),
+  headers: { "If-Match": `"${revision}"` },
+  ...calls("delete", "delete", argumentsOf([keyCode(key)], { if_revision: revision })),
+});
+
+// Watching
+
+/** Every user may read an empty range. */
+export const newestRevision = (): Action => get("/v1/kv", { start: "0", end: "0" });
+
+function longPoll(parameters: object, from: number | undefined): Action {
+  return {
+    ...get("/v1/watch", { ...parameters, from_revision: from, wait: `${WATCH_WAIT_MS}ms` }),
+    waitsMs: WATCH_WAIT_MS,
+  };
+}
+
+export const watchKey = (key: Bytes, from: number): Action => longPoll({ key, values: false }, from);
+
+export function watchPrefix(prefix: Bytes, filter: string, from?: number): Action {
+  const parameters = { prefix, filter: fromText(filter) || undefined, previous: true };
+  const args = argumentsOf([keyCode(prefix)], { filter: filter || undefined, previous: true });
+  return {
+    ...longPoll(parameters, from),
+    shownAs: {
+      ...get("/v1/watch", parameters),
+      python: loop("event", `watch(${args.python})`),
+      javascript: `for await (const event of db.watch(${args.javascript})) console.log(event);`,
+    },
+  };
+}
+
+// Search
+
+export interface Search {
+  q: string;
+  mode?: "text" | "semantic" | "hybrid";
+  as_you_type?: boolean;
+  relevant?: boolean;
+  collection?: string;
+  filter?: string;
+  sort?: string;
+  facets?: string[];
+  limit?: number;
+  offset?: number;
+  explain?: boolean;
+  values?: boolean;
+  highlights?: boolean;
+}
+
+export function search({ q, ...options }: Search): Action {
+  return {
+    ...withJson("POST", "/v1/search", { q, syntax: "plain", ...options, ...freshness() }),
+    write: false,
+    ...calls("search", "search", argumentsOf([q], options), true),
+  };
+}
+
+// The cluster
+
+export const status = (): Action => ({ ...get("/v1/cluster"), ...calls("cluster", "cluster", argumentsOf([]), true) });
+export const recentMetrics = (after: number): Action => get("/v1/metrics/recent", { after });
+
+// Access
+
+export const whoami = (): Action => ({ ...get("/v1/whoami"), ...calls("whoami", "whoami", argumentsOf([]), true) });
+
+export const list = (what: "users" | "roles" | "tokens"): Action => ({
+  ...get(`/v1/${what}`),
+  javascript: `console.log(await db.access.${what}());`,
+});
+
+const PASSWORD_SHOWN = "PASSWORD";
+
+export function login(user: string, password: string): Action {
+  const withPassword = (text: string) => ({
+    ...withJson("POST", "/v1/login", { user, password: text }),
+    ...calls("login", "login", argumentsOf([user, text])),
+    write: false, // a repetition only makes another token
+  });
+  return { ...withPassword(password), shownAs: withPassword(PASSWORD_SHOWN) };
+}
+
+/** An empty password leaves the present one. */
+export function putUser(name: string, roles: string[], password: string): Action {
+  const withPassword = (text: string) => {
+    const user = { roles, password: text || undefined };
+    return {
+      ...withJson("PUT", named("/v1/users", name), user),
+      ...calls("put_user", "access.putUser", argumentsOf([name], user)),
+    };
+  };
+  return { ...withPassword(password), shownAs: withPassword(password && PASSWORD_SHOWN) };
+}
+
+export const putRole = (name: string, read: Bytes[], write: Bytes[], cluster: string[]): Action => ({
+  ...withJson("PUT", named("/v1/roles", name), { read: read.map(toWire), write: write.map(toWire), cluster }),
+  ...calls(
+    "put_role",
+    "access.putRole",
+    argumentsOf([name], { read: read.map(keyCode), write: write.map(keyCode), cluster }),
+  ),
+});
+
+export const createToken = (user: string, name: string, ttl: string): Action => ({
+  ...withJson("POST", "/v1/tokens", { user, name, ttl }),
+  ...calls("create_token", "access.createToken", argumentsOf([user], { name, ttl }), true),
+});
+
+export const removeUser = removal("/v1/users", "remove_user", "access.removeUser");
+export const removeRole = removal("/v1/roles", "remove_role", "access.removeRole");
+export const revokeToken = removal("/v1/tokens", "revoke_token", "access.revokeToken");

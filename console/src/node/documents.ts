@@ -1,0 +1,146 @@
+// The answers of a node (docs/http.md), as far as the console reads them. `value` and `lease` are JSON text.
+
+import type { WireKey } from "../lib/bytes";
+
+export interface Envelope {
+  key: WireKey;
+  value: string;
+  media_type: string;
+  create_revision: number;
+  mod_revision: number;
+  version: number;
+}
+
+export interface Listing {
+  items: Omit<Envelope, "value">[];
+  directories: { prefix: WireKey; count: number }[];
+  cursor: string | null;
+}
+
+export type Change = ({ kind: "put" } & Envelope) | { kind: "delete" | "expire"; key: WireKey };
+export type Version = Change & { revision: number };
+
+export interface Versions {
+  versions: Version[];
+  more: boolean;
+  compacted_revision: number;
+  revision: number;
+}
+
+export type WatchedChange = Change & { previous?: Envelope | null; match?: "begins" | "changes" | "ends" };
+
+export interface Watched {
+  revision: number;
+  events: { revision: number; changes: WatchedChange[] }[];
+}
+
+export interface Snippet {
+  field: string;
+  text: string;
+  marks: [number, number][];
+}
+
+export interface Explanation {
+  text: { term: string; field: string; idf: number; frequency: number; score: number }[];
+  text_score: number;
+  text_rank: number | null;
+  vector_score: number;
+  vector_rank: number | null;
+}
+
+export interface Hit {
+  key: WireKey;
+  score: number;
+  value: string;
+  media_type: string;
+  highlights?: Snippet[];
+  explanation?: Explanation;
+}
+
+export interface FacetValue {
+  value: string;
+  count: number;
+  filter: string;
+}
+
+export interface Found {
+  hits: Hit[];
+  total: number;
+  took_ms: number;
+  indexed_revision: number;
+  vector_revision: number;
+  facets?: Record<string, FacetValue[]>;
+  facet_stats?: Record<string, { min: number; max: number }>;
+  corrections?: { word: string; meant: string[] }[];
+  warnings?: string[];
+}
+
+export interface Member {
+  id: string;
+  http_address: string;
+  role: string;
+  version: string | null;
+  usage?: { disk_free_bytes: number; disk_size_bytes: number; log_bytes: number; resident_bytes: number };
+}
+
+export interface Health {
+  status: "healthy" | "degraded" | "unavailable" | "unknown";
+  voters: number;
+  voters_ok: number;
+  tolerates: number;
+  problems: string[];
+  members: { id: string; state: string; lag: number }[];
+}
+
+export interface Status {
+  cluster_id: string | null;
+  node_id: string;
+  leader: string | null;
+  term: number;
+  revision: number;
+  keys: number;
+  memory: { logical_bytes: number; quota_bytes: number; alarm: boolean };
+  members: Member[];
+  waiting: { id: string }[];
+  search: { vectors_on: boolean; pending: number; failed: number };
+  health: Health;
+  leader_health?: Health;
+}
+
+export interface Sample {
+  time_ms: number;
+  requests_per_second: number;
+  request_p50_ms: number | null;
+  request_p99_ms: number | null;
+  sync_p50_ms: number | null;
+  sync_p99_ms: number | null;
+  leader_changes: number;
+}
+
+export interface Role {
+  name: string;
+  read: WireKey[];
+  write: WireKey[];
+  cluster: string[];
+}
+
+export interface User {
+  name: string;
+  roles: string[];
+  has_password: boolean;
+}
+
+export interface Token {
+  id: string;
+  user: string;
+  name: string;
+  created: string;
+  expires: string;
+}
+
+export interface Identity {
+  access_control: boolean;
+  user: string | null;
+  roles: Role[];
+  tokens: Token[];
+}

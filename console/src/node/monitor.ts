@@ -1,0 +1,96 @@
+// Asks the node how it is, while the page can be seen.
+
+import * as actions from "./actions";
+import type { Identity, Status } from "./documents";
+import { ask, Failure } from "./send";
+import { may, type Reach, session, setToken } from "./session";
+
+const PERIOD_MS = 2000;
+const TIMEOUT_MS = 4000;
+
+async function identify(): Promise<void> {
+  const { token } = session.state;
+  const identity = await ask<Identity>(actions.whoami(), { timeout: TIMEOUT_MS });
+  const changed = JSON.stringify(identity) !== JSON.stringify(session.state.identity);
+  if (changed && token === session.state.token) session.update({ identity });
+}
+
+/** Null without the permission. */
+async function readStatus(): Promise<Status | null> {
+  if (!may(session.state.identity, "monitor")) return null;
+  return ask<Status>(actions.status(), { timeout: TIMEOUT_MS }).catch((error: unknown) => {
+    if (!(error instanceof Failure && error.kind === "forbidden")) throw error;
+    return identify().then(() => null);
+  });
+}
+
+/** The status comes first, because it alone needs no quorum. */
+async function probe(): Promise<Reach> {
+  const status = await readStatus();
+  session.update({ status });
+  if (status?.health.status === "unavailable") return "no-quorum";
+  if (!status || !session.state.identity) await identify();
+  return "ok";
+}
+
+/** A cluster that was created anew refuses the old token, but may need none. */
+async function goOnIfOpen(): Promise<void> {
+  const identity = await ask<Identity>(actions.whoami(), { token: null });
+  session.update({ identity, signIn: null, epoch: session.state.epoch + 1 });
+}
+
+function reachAfter(error: unknown): Reach {
+  if (!(error instanceof Failure)) throw error;
+  if (error.kind === "busy") return "no-quorum"; // it has no cluster yet, or cannot confirm a read
+  return error.kind === "down" || error.kind === "silent" || error.kind === "no-quorum" ? error.kind : "ok";
+}
+
+export function startMonitor(): void {
+  let busy = false;
+  const check = async () => {
+    if (busy || (session.state.reach && document.hidden) || session.state.signIn) return;
+    busy = true;
+    const reach = await probe()
+      .catch(reachAfter)
+      .finally(() => (busy = false));
+    const before = session.state;
+    // Without a quorum views read this node's copy, so they load again then too.
+    const again = before.reach !== null && reach !== before.reach && (reach === "ok" || reach === "no-quorum");
+    session.update({ reach, epoch: before.epoch + Number(again) });
+  };
+  let asking = session.state.signIn;
+  session.subscribe(() => {
+    if (asking === session.state.signIn) return;
+    asking = session.state.signIn;
+    if (asking === "expired") goOnIfOpen().catch(reachAfter);
+  });
+  void check();
+  setInterval(() => void check(), PERIOD_MS);
+  document.addEventListener("visibilitychange", () => void check());
+}
+
+/** Throws, and changes nothing, unless the node accepts the token. */
+export async function signInWithToken(secret: string, login?: string): Promise<void> {
+  const identity = await ask<Identity>(actions.whoami(), { token: secret });
+  if (identity.user === null) throw new Failure("refused", "The token is not known.");
+  setToken({ secret, login });
+  session.update({ identity, signIn: null, epoch: session.state.epoch + 1 });
+}
+
+export async function signIn(user: string, password: string): Promise<void> {
+  const { token, id } = await ask<{ token: string; id: string }>(actions.login(user, password), { token: null });
+  await signInWithToken(token, id);
+}
+
+/** Forgets the token even if it cannot be revoked, and then throws. */
+export async function signOut(): Promise<void> {
+  const { token } = session.state;
+  setToken(null);
+  if (token?.login) await ask(actions.revokeToken(token.login), { token: token.secret });
+  location.reload(); // nothing that was read stays on the page
+}
+
+/** After a change of users, roles or tokens. */
+export function identifyAgain(): void {
+  identify().catch(reachAfter);
+}

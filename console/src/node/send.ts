@@ -1,0 +1,123 @@
+// Requests to the node that served the page, and what their failures mean to a person.
+
+import { Client, OutcomeUnknown, TroupeError, Unavailable } from "troupe";
+import { toArray } from "../lib/bytes";
+import { parseKeepingValues } from "../lib/json";
+import type { Action } from "./actions";
+import { refused, session } from "./session";
+
+/** Without a final slash. A proxy may put the node under a path. */
+export const NODE_URL = new URL("..", location.href).href.replace(/\/$/, "");
+
+const TIMEOUT_MS = 12_000;
+/** An election is over by then. Somebody who looks at the page would rather be told than wait on. */
+const PATIENCE_MS = 2000;
+
+type FailureKind = "down" | "silent" | "no-quorum" | "busy" | "signed-out" | "forbidden" | "unknown" | "refused";
+
+export class Failure extends Error {
+  readonly kind: FailureKind;
+  /** As the node names it: "key-not-found". */
+  readonly problem: string | undefined;
+
+  constructor(kind: FailureKind, message: string, problem?: string) {
+    super(message);
+    this.kind = kind;
+    this.problem = problem;
+  }
+
+  /** The same request may work in a moment. */
+  get passing(): boolean {
+    return ["down", "silent", "no-quorum", "busy"].includes(this.kind);
+  }
+}
+
+const nodeIsDown = () => new Failure("down", "It is stopped, or the network to it is interrupted.");
+
+function sentence(detail: string): string {
+  return detail.replace(/^[a-z]+(?= )/, (word) => word.charAt(0).toUpperCase() + word.slice(1)).replace(/\.?$/, ".");
+}
+
+export function failureOf(error: unknown): Failure {
+  if (error instanceof Failure) return error;
+  if (!(error instanceof TroupeError)) return new Failure("refused", String(error));
+  const { problem, status } = error;
+  const as = (kind: FailureKind, message = sentence(error.message)) => new Failure(kind, message, problem);
+  if (error instanceof OutcomeUnknown)
+    return as("unknown", "No answer came. Look at the present state before you repeat it.");
+  if (problem === "precondition-failed")
+    return as("refused", "Somebody has changed the key meanwhile, so nothing was done.");
+  if (status === 401) return as("signed-out");
+  if (status === 403) return as("forbidden");
+  if (!(error instanceof Unavailable) || status === 507) return as("refused");
+  if (problem === "no-leader") return as("no-quorum");
+  if (status === undefined) return as("silent", "It is overloaded or hangs, or the network is slow.");
+  return problem === undefined ? nodeIsDown() : as("busy");
+}
+
+export interface Sending {
+  signal?: AbortSignal;
+  timeout?: number;
+  /** In place of the session's. A refusal of it does not end the session. */
+  token?: string | null;
+  /** The id that the node's cluster must have. */
+  cluster?: string;
+  onCluster?: (id: string | undefined) => void;
+}
+
+/** A `fetch` that ends the client's retries early, as long as it is certain that nothing was applied. */
+function impatientFetch(write: boolean, stop: AbortController) {
+  const since = performance.now();
+  let certain = true;
+  let unreachable = 0;
+  return async (url: string, init: RequestInit): Promise<Response> => {
+    const response = await fetch(url, init).catch((error: unknown) => {
+      certain = !write;
+      if (certain && error instanceof TypeError && ++unreachable === 3) stop.abort(nodeIsDown());
+      throw error;
+    });
+    const saidByNode = response.headers.get("Content-Type") === "application/problem+json";
+    certain &&= !write || (response.status === 503 && saidByNode);
+    if (certain && saidByNode && response.status === 503 && performance.now() - since > PATIENCE_MS) {
+      const { type, detail } = (await response.clone().json()) as { type: string; detail: string };
+      stop.abort(failureOf(new Unavailable(detail, { status: 503, type })));
+    }
+    return response;
+  };
+}
+
+/** Throws a Failure, or the reason of the signal. */
+export async function send(action: Action, sending: Sending = {}): Promise<{ headers: Headers; body: Uint8Array }> {
+  const { method, target, body, write = method !== "GET" } = action;
+  const { signal, cluster, timeout = TIMEOUT_MS + (action.waitsMs ?? 0) } = sending;
+  const own = session.state.token;
+  // Once sent, a browser cannot tell whether a write has reached the node.
+  if (write && session.state.reach === "down") throw new Failure("down", "Nothing was sent.");
+  const stop = new AbortController();
+  const cancel = () => stop.abort(signal?.reason);
+  signal?.throwIfAborted();
+  signal?.addEventListener("abort", cancel);
+  try {
+    const token = sending.token === undefined ? own?.secret : (sending.token ?? undefined);
+    const client = new Client(NODE_URL, { timeout, token, fetch: impatientFetch(write, stop) });
+    const answer = await client.request(method, target, {
+      headers: { ...action.headers, ...(cluster && { "Troupe-Cluster-Id": cluster }) },
+      body: body === undefined ? undefined : toArray(body),
+      write,
+      signal: stop.signal,
+    });
+    sending.onCluster?.(answer.cluster);
+    return answer;
+  } catch (error) {
+    if (stop.signal.aborted) throw stop.signal.reason;
+    const failure = failureOf(error);
+    if (failure.kind === "signed-out" && sending.token === undefined && own === session.state.token) refused();
+    throw failure;
+  } finally {
+    signal?.removeEventListener("abort", cancel);
+  }
+}
+
+export async function ask<T>(action: Action, sending?: Sending): Promise<T> {
+  return parseKeepingValues(new TextDecoder().decode((await send(action, sending)).body)) as T;
+}

@@ -1,0 +1,150 @@
+// From what the user has typed and ticked to searches. No schema names the fields, so the hits do.
+
+import * as actions from "../node/actions";
+import type { FacetValue, Found, Hit } from "../node/documents";
+import { ask, Failure } from "../node/send";
+import { kindOf } from "../lib/value";
+
+export type Mode = "hybrid" | "text" | "semantic";
+export type FieldKind = "choice" | "number" | "time";
+
+export interface Query {
+  q: string;
+  mode: Mode;
+  collection: string;
+  filter: string;
+  sort: string;
+  page: number;
+  /** By field: the ticked values. */
+  ticked: ReadonlyMap<string, FacetValue[]>;
+  ranges: ReadonlyMap<string, { min: string; max: string }>;
+}
+
+export interface Results extends Found {
+  query: Query;
+  search: actions.Search;
+  /** False: the cluster cannot embed a query, and has searched by words. */
+  byMeaning: boolean;
+  fields: ReadonlyMap<string, FieldKind>;
+  choices: ReadonlyMap<string, FacetValue[]>;
+}
+
+export const PAGE = 20;
+export const REACHABLE_HITS = 10_000;
+const CHOICES_MAX = 6;
+const NUMBERS_MAX = 6;
+const CHOICE_LENGTH_MAX = 40;
+
+export const fieldName = (field: string): string =>
+  /^[\p{L}_][\p{L}\p{N}_.]*$/u.test(field) && !/^(?:has|and|or|not)$/i.test(field)
+    ? field
+    : `"${field.replace(/["\\]/g, "\\$&")}"`;
+
+/** Its strings, numbers and booleans, by the names that filters use. */
+function* leaves(value: unknown, path = "", depth = 0): Generator<[string, unknown]> {
+  if (typeof value !== "object") {
+    if (path) yield [path, value];
+  } else if (value !== null && depth < 4) {
+    for (const [name, inner] of Object.entries(value).slice(0, 50)) {
+      yield* leaves(inner, Array.isArray(value) ? path : path ? `${path}.${name}` : name, depth + 1);
+    }
+  }
+}
+
+function kindOfField(value: unknown): FieldKind | null {
+  if (typeof value === "number") return "number";
+  if (typeof value !== "string") return "choice";
+  if (/^\d{4}-\d\d-\d\d/.test(value)) return "time";
+  return value.length <= CHOICE_LENGTH_MAX ? "choice" : null;
+}
+
+function fieldsOf(hits: Hit[], known: Results["fields"]): Results["fields"] {
+  const fields = new Map<string, FieldKind | null>();
+  for (const hit of hits.filter((one) => kindOf(one.media_type) === "json")) {
+    for (const [field, value] of leaves(JSON.parse(hit.value))) {
+      // Lists of facets and sort keys give these signs a meaning. An id narrows nothing down.
+      if (fields.get(field) !== null && !/[,:"]|^[-@\s]|\s$/.test(field) && field !== "id")
+        fields.set(field, kindOfField(value));
+    }
+  }
+  const found = [...fields].filter((pair): pair is [string, FieldKind] => pair[1] !== null);
+  return new Map([...known, ...found.filter(([field]) => !known.has(field))]);
+}
+
+export const fieldsOfKind = (fields: Results["fields"], kind: FieldKind): string[] =>
+  [...fields].flatMap(([field, its]) => (its === kind ? field : []));
+
+const facetsOf = (fields: Results["fields"]) => [
+  ...fieldsOfKind(fields, "choice").slice(0, CHOICES_MAX),
+  ...fieldsOfKind(fields, "number").slice(0, NUMBERS_MAX),
+];
+
+function filterOf({ filter, ticked, ranges }: Query, except?: string): string | undefined {
+  const parts = filter.trim() ? [filter.trim()] : [];
+  for (const [field, values] of ticked) {
+    if (field !== except && values.length > 0) parts.push(values.map((one) => one.filter).join(" OR "));
+  }
+  for (const [field, { min, max }] of ranges) {
+    if (min) parts.push(`${fieldName(field)}>=${Number(min)}`);
+    if (max) parts.push(`${fieldName(field)}<=${Number(max)}`);
+  }
+  return parts.length > 1 ? parts.map((part) => `(${part})`).join(" ") : parts[0];
+}
+
+function searchOf(query: Query, byMeaning: boolean): actions.Search {
+  const typed = !["", "*"].includes(query.q.trim());
+  const mode = typed && byMeaning ? query.mode : "text";
+  return {
+    q: typed ? query.q : "*",
+    mode,
+    as_you_type: (typed && mode !== "semantic") || undefined,
+    relevant: mode !== "text" || undefined,
+    collection: query.collection || undefined,
+    filter: filterOf(query),
+    sort: query.sort || undefined,
+    limit: PAGE,
+    offset: query.page * PAGE || undefined,
+    explain: typed || undefined,
+  };
+}
+
+/** `last`: the results that are shown. Their fields keep their order, and stay while they are in use. */
+export async function runQuery(query: Query, last: Results | undefined, signal: AbortSignal): Promise<Results> {
+  const find = (search: actions.Search) => ask<Found>(actions.search(search), { signal });
+  const sameData = last?.query.collection === query.collection;
+  let byMeaning = !sameData || last.byMeaning;
+  let search = searchOf(query, byMeaning);
+  const found = await find(search).catch((error: unknown) => {
+    const noModel = error instanceof Failure && (error.problem === "search-off" || /\bvector\b/.test(error.message));
+    if (search.mode === "text" || !noModel) throw error;
+    byMeaning = false;
+    return find((search = searchOf(query, false)));
+  });
+
+  const inUse = (field: string) =>
+    Boolean(query.ticked.get(field)?.length) || query.ranges.has(field) || query.sort.startsWith(`${field}:`);
+  const kept = [...(sameData ? last.fields : [])].filter(([field]) => inUse(field));
+  const all = fieldsOf(found.hits, new Map(kept));
+  const count = (facets: string[], except?: string) =>
+    find({
+      ...search,
+      filter: filterOf(query, except),
+      facets,
+      limit: 1,
+      offset: undefined,
+      explain: undefined,
+      values: false,
+      highlights: false,
+    });
+  const facets = facetsOf(all);
+  // The values of one field are alternatives, so they are counted without that field's own filter.
+  const ticked = facets.filter((field) => query.ticked.get(field)?.length);
+  const [counts, ...alternatives] = await Promise.all([
+    facets.length > 0 ? count(facets) : found,
+    ...ticked.map((field) => count([field], field)),
+  ]);
+  const choices = new Map([counts, ...alternatives].flatMap((one) => Object.entries(one.facets ?? {})));
+  const order = [...(last?.fields.keys() ?? []), ...all.keys()];
+  const fields = new Map([...all].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)));
+  return { ...found, facet_stats: counts.facet_stats, query, search, byMeaning, fields, choices };
+}

@@ -1,0 +1,43 @@
+// A dialog that ends in one request: a confirmation, or a small form.
+
+import type { ComponentChildren } from "preact";
+import type { Action } from "../node/actions";
+import { useTask } from "../node/hooks";
+import { ask } from "../node/send";
+import { Button, submitting } from "./controls";
+import { CopyAsCode } from "./copy";
+import { Dialog } from "./dialog";
+import { Failed, Slow } from "./feedback";
+
+interface Props<Answer> {
+  title: string;
+  /** Of the button. */
+  verb: string;
+  danger?: boolean;
+  action: Action;
+  onDone: (answer: Answer) => void | Promise<void>;
+  onClose: () => void;
+  children: ComponentChildren;
+}
+
+export function ActionDialog<Answer>({ title, verb, danger, action, onDone, onClose, children }: Props<Answer>) {
+  const task = useTask();
+  const submit = () => task.run(async () => onDone(await ask<Answer>(action)));
+  return (
+    <Dialog title={title} onClose={onClose}>
+      <form class="stack" onSubmit={submitting(submit)}>
+        {children}
+        <Failed failure={task.failure} />
+        <Slow waiting={task.busy} />
+        <div class="row">
+          <CopyAsCode action={() => action} />
+          <span class="grow" />
+          <Button onClick={onClose}>Cancel</Button>
+          <Button look={danger ? "danger" : "primary"} disabled={task.busy}>
+            {verb}
+          </Button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,107 @@
+// The page Access. The cluster is closed afterwards.
+
+import assert from "node:assert/strict";
+import {
+  button,
+  confirm,
+  dialog,
+  eventually,
+  field,
+  hasTexts,
+  isAccessible,
+  link,
+  radio,
+  region,
+  sees,
+} from "./visit.mjs";
+
+const PASSWORD = "a long enough password";
+
+async function signIn(page, user, password = PASSWORD) {
+  await field(dialog(page), "User").fill(user);
+  await dialog(page).locator("[type=password]").fill(password);
+  await button(dialog(page), "Sign in").click();
+}
+
+async function makeTill(page) {
+  await button(page, "New role").click();
+  await field(dialog(page), "Name").fill("reader");
+  await field(page, "Prefixes to read").fill("help/");
+  await isAccessible(page);
+  await confirm(page, "Save");
+  await sees(region(page, "Roles"), "help/");
+  await button(page, "New user").click();
+  await field(dialog(page), "Name").fill("till");
+  await dialog(page).getByRole("checkbox", { name: "reader" }).check();
+  await confirm(page, "Save");
+  await button(page, "New token").click();
+  await field(dialog(page), "User").selectOption("till");
+  await field(dialog(page), "Name").fill("shop");
+  await button(dialog(page), "Create").click();
+  const token = await page.getByText(/^troupe_/).textContent();
+  await confirm(page, "Close");
+  return token;
+}
+
+export async function usersRolesAndTokens(visit) {
+  const admin = await visit.open("n1", "access");
+  await sees(admin, "This cluster is open");
+  await button(admin, "Create an administrator").click();
+  await field(dialog(admin), "Name").fill("ada");
+  await field(dialog(admin), "Password").fill(PASSWORD);
+  await sees(admin, "This turns access control on");
+  await admin.getByRole("dialog").getByRole("button", { name: "Copy as code" }).click();
+  assert.ok(!(await dialog(admin).locator("pre").textContent()).includes(PASSWORD));
+  await admin.keyboard.press("Escape");
+  await confirm(admin, "Save");
+  await sees(admin, "Signed in as ada");
+  const token = await makeTill(admin);
+  await isAccessible(admin);
+
+  const till = await visit.open("n2", "keys");
+  await signIn(till, "ada", "a wrong password");
+  await dialog(till).getByRole("alert").waitFor();
+  await isAccessible(till);
+  await radio(till, "Token").check();
+  await till.locator("[type=password]").fill(token);
+  await confirm(till, "Sign in");
+  await till.getByRole("treeitem", { name: "password" }).click();
+  await sees(till, "How do I reset my password?");
+  await hasTexts(till.getByRole("button", { name: /^(Edit|Delete|New key)$/ }), []);
+  await field(till, "Prefix").fill("products/");
+  await sees(till, "You lack the permission");
+  await link(till, "Cluster").click();
+  await sees(till, "You may not see the cluster");
+
+  await button(admin, "Edit role reader").click();
+  await field(admin, "Prefixes to write").fill("help/");
+  await confirm(admin, "Save");
+  await button(admin, "Revoke token shop").click();
+  await confirm(admin, "Revoke");
+  await sees(till, "Your token has expired, or was revoked.");
+  for (const what of ["user till", "role reader"]) {
+    await button(admin, `Delete ${what}`).click();
+    await confirm(admin, "Delete");
+    await button(admin, `Delete ${what}`).waitFor({ state: "detached" });
+  }
+
+  visit.token = JSON.parse(await admin.evaluate(() => sessionStorage.getItem("troupe.token"))).secret;
+  await button(admin, "Sign out").click();
+  await admin.getByRole("dialog", { name: "Sign in" }).waitFor();
+  await eventually(async () => assert.equal((await visit.request("GET", "/v1/whoami")).status, 401));
+}
+
+export async function expiredTokenKeepsAnEdit(visit) {
+  const page = await visit.open("n3", "keys?key=help/refund");
+  await signIn(page, "ada");
+  await button(page, "Edit").click();
+  await field(page, "Value").fill("typed before the token ended");
+  const { login } = JSON.parse(await page.evaluate(() => sessionStorage.getItem("troupe.token")));
+  visit.token = (await visit.request("POST", "/v1/login", { user: "ada", password: PASSWORD })).json().token;
+  await visit.request("DELETE", `/v1/tokens/${login}`);
+  await sees(page, "Your token has expired, or was revoked.");
+  await signIn(page, "ada");
+  await button(page, "Save").click();
+  await sees(page, "Saved at revision");
+  assert.equal(await visit.text("help/refund"), "typed before the token ended");
+}

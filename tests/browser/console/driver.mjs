@@ -1,0 +1,41 @@
+// usage: node driver.mjs CHROMIUM
+// One browser for tests/process/test_console.py. Each line of input names a scenario and the nodes; the answer is a
+// line with its error, or null. Before that a scenario may send lines that ask for a node to be stopped or started.
+
+import { createInterface } from "node:readline";
+import { launch } from "../chromium.mjs";
+import * as access from "./access.mjs";
+import * as cluster from "./cluster.mjs";
+import * as keys from "./keys.mjs";
+import * as live from "./live.mjs";
+import * as search from "./search.mjs";
+import * as texts from "./texts.mjs";
+import * as units from "./units.mjs";
+import { Visit } from "./visit.mjs";
+
+const scenarios = { ...access, ...cluster, ...keys, ...live, ...search, ...texts, ...units };
+const input = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+
+async function control(verb, node) {
+  console.log(JSON.stringify({ verb, node }));
+  await input.next();
+}
+
+const browser = await launch(process.argv[2]);
+try {
+  for (let line = await input.next(); !line.done; line = await input.next()) {
+    const { scenario, nodes } = JSON.parse(line.value);
+    const visit = new Visit(browser, nodes, control);
+    let error = null;
+    try {
+      await scenarios[scenario](visit);
+      visit.checkConduct();
+    } catch (failure) {
+      error = `${failure.stack}\n${await visit.describe()}`;
+    }
+    await visit.close();
+    console.log(JSON.stringify({ error }));
+  }
+} finally {
+  await browser.close();
+}

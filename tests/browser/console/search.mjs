@@ -1,0 +1,100 @@
+// The page Search, on the data of deploy/quickstart.
+
+import assert from "node:assert/strict";
+import { button, confirm, eventually, field, hasTexts, isAccessible, link, radio, sees } from "./visit.mjs";
+
+const box = (page) => page.getByRole("searchbox", { name: "Search" });
+const hits = (page) => page.locator(".hit");
+const firstHitIs = (page, key) => hasTexts(hits(page).first().getByRole("link"), [key]);
+const total = async (visit, filter) => (await visit.request("POST", "/v1/search", { q: "*", filter })).json().total;
+const showsTotal = (page, count) => page.getByText(`${count} results`, { exact: true }).waitFor();
+
+export async function emptyCluster(visit) {
+  const page = await visit.open("n1");
+  await sees(page, "Nothing to search yet");
+  await sees(page, "troupe import");
+  await isAccessible(page);
+  await link(page, "Keys").click();
+  await sees(page, "No keys yet");
+}
+
+export async function newcomer(visit) {
+  const page = await visit.open("n1");
+  const other = await visit.open("n3", "live");
+  await other.getByRole("status").getByText("Live").waitFor();
+
+  await box(page).pressSequentially("I forgot my login credentials");
+  await firstHitIs(page, "help/password");
+  await link(page, "help/password").click();
+  await button(page, "Edit").click();
+  await field(page, "Value").fill("How do I change my password?");
+  await button(page, "Save").click();
+  await sees(other, "How do I change my password?");
+
+  await link(page, "Versions").click();
+  await hasTexts(page.locator("del mark, ins mark"), ["reset", "change"]);
+  await sees(page, "The history reaches back to");
+  await isAccessible(page);
+  await page.getByRole("button", { name: /^Restore revision/ }).click();
+  await confirm(page, "Restore");
+  await sees(other, "How do I reset my password?");
+  assert.equal(await visit.text("help/password"), "How do I reset my password?");
+}
+
+export async function wordsAndReasons(visit) {
+  const page = await visit.open("n2");
+  await radio(page, "Words").check();
+  await box(page).fill("pasword ");
+  await sees(page, "was read as");
+  await firstHitIs(page, "help/password");
+  await hasTexts(hits(page).first().locator("mark"), ["password"]);
+
+  await visit.put("notes/1", "Größe €5 zymurgy");
+  await box(page).fill("zymur");
+  await hasTexts(hits(page).locator("mark"), ["zymurgy"]);
+  await radio(page, "Both").check();
+  await hits(page)
+    .first()
+    .getByRole("button", { name: /Why here/ })
+    .click();
+  await sees(page, "Words: place 1");
+  await sees(page, "Meaning:");
+  await isAccessible(page);
+
+  await radio(page, "Words").check();
+  await box(page).fill("qqqqqq");
+  await sees(page, "Nothing was found");
+  await field(page, "Filter").fill("price<cheap");
+  await page.getByRole("alert").getByText("compares with a number").waitFor();
+}
+
+export async function facetsRangesAndSorting(visit) {
+  const page = await visit.open("n2", "search?filter=has:brand");
+  await showsTotal(page, await total(visit, "has:brand"));
+  await button(page, "Next").click();
+  await sees(page, "Page 2 of");
+
+  const categories = page.getByRole("group", { name: "category" });
+  await categories.getByRole("checkbox", { name: "kitchen" }).check();
+  await showsTotal(page, await total(visit, "category=kitchen"));
+  const another = categories.locator("label", { hasNotText: "kitchen" }).first();
+  const name = await another.locator(".name").textContent();
+  await another.click();
+  await showsTotal(page, await total(visit, `category IN [kitchen, "${name}"]`));
+
+  await field(page, "price from").fill("10");
+  await field(page, "price to").fill("30");
+  await showsTotal(page, await total(visit, `category IN [kitchen, "${name}"] price>=10 price<=30`));
+  await field(page, "Sort").selectOption("price:desc");
+  await eventually(async () => {
+    const prices = (await page.locator("dt:text-is('price') + dd").allTextContents()).map(Number);
+    assert.ok(prices[0] > prices.at(-1));
+    assert.deepEqual(
+      prices,
+      [...prices].sort((a, b) => b - a),
+    );
+  });
+  await isAccessible(page);
+  await button(page, "Clear filters").click();
+  await showsTotal(page, await total(visit, ""));
+}

@@ -1,0 +1,87 @@
+// What users store stays text: on the page, and in the code that it offers.
+
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { button, confirm, dialog, field, link, radio, sees } from "./visit.mjs";
+
+const inCheckout = (path) => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
+
+export async function markupStaysText(visit) {
+  const markup = '<img src=x onerror="document.title=1"><b class=stored>xylophone</b>';
+  const page = await visit.open("n1", "live");
+  await page.getByRole("status").getByText("Live").waitFor();
+  const staysText = async (text = markup) => {
+    await sees(page.locator("main"), text);
+    assert.equal(await page.locator("main img, .stored").count(), 0);
+  };
+  await visit.put(markup, `${markup} first`);
+  await visit.put(markup, { [markup]: markup });
+  await visit.request("PUT", "/v1/kv?key=odd%FF%0A", "xylophone");
+  await staysText();
+  await link(page, "odd\\xff\\x0a").click();
+  await page.getByRole("heading", { name: "odd\\xff\\x0a" }).waitFor();
+  await link(page, "Search").click();
+  await page.getByRole("searchbox").fill("xylophone");
+  await staysText();
+  await link(page, markup).click();
+  await staysText(JSON.stringify(markup));
+  await link(page, "Versions").click();
+  await staysText(`${markup} first`);
+}
+
+function run(program, args, input, environment = {}) {
+  const running = promisify(execFile)(program, args, { env: { ...process.env, no_proxy: "*", ...environment } });
+  running.child.stdin.end(input);
+  return running.then(({ stdout }) => stdout);
+}
+
+const RUNNERS = {
+  curl: (code) => run("sh", ["-e"], code),
+  Python: (code) => run("/usr/bin/python3", ["-B", "-"], code, { PYTHONPATH: inCheckout("client/python") }),
+  JavaScript: async (code) => {
+    const options = ["--bundle", "--format=esm", `--alias:troupe=${inCheckout("client/js/src/index.ts")}`];
+    const program = await run(inCheckout("console/node_modules/.bin/esbuild"), options, code);
+    return run(process.execPath, ["--input-type=module"], program);
+  },
+};
+
+/** Runs the code that the page offers in each language, and gives `check` what it has printed. */
+async function runCopied(page, within, check) {
+  await button(within, "Copy as code").click();
+  for (const [language, runner] of Object.entries(RUNNERS)) {
+    await radio(dialog(page), language).check();
+    await sees(dialog(page), { curl: "curl ", Python: "import DatabaseClient", JavaScript: "new Client" }[language]);
+    await button(dialog(page), "Copy").click();
+    await sees(dialog(page), "Copied");
+    await check(await runner(await page.evaluate(() => navigator.clipboard.readText())), language);
+  }
+  await confirm(page, "Close");
+}
+
+export async function copiedCodeRuns(visit) {
+  const key = `copied/'a" $(b) \`c\` \\ %41&+é`;
+  const page = await visit.open("n2", "keys?create=1", { permissions: ["clipboard-read", "clipboard-write"] });
+  const form = page.locator("form");
+  await field(form, "Key").fill(key);
+  const json = String.raw`{"it's":[true,null,12345678901234567890,"\"$x\" \\"]}`;
+  const text = `@it's "$HOME" \`x\`\n\\n 100% é`;
+  for (const [type, typed, stored] of [
+    ["Text", text, text],
+    ["JSON", json, json],
+    ["Bytes", "2d 00 ff 27 5c 25 0a", [0x2d, 0, 0xff, 0x27, 0x5c, 0x25, 0x0a]],
+  ]) {
+    await radio(form, type).check();
+    await field(form, "Value").fill(typed);
+    await runCopied(page, form, async (_, language) => {
+      assert.deepEqual((await visit.get(key)).bytes, Buffer.from(stored), `${type} with ${language}`);
+      await visit.request("DELETE", `/v1/kv?key=${encodeURIComponent(key)}`);
+    });
+  }
+  await button(form, "Cancel").click();
+  await link(page, "Search").click();
+  await page.getByRole("searchbox").fill("last month's invoice");
+  await page.locator(".hit").first().getByText("help/invoice").waitFor();
+  await runCopied(page, page, (printed, language) => assert.match(printed, /help\/invoice/, language));
+}

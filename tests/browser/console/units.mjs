@@ -1,0 +1,62 @@
+// The parts of the console that need no page, in states that real nodes reach only with effort.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
+
+function load(path) {
+  const cwd = fileURLToPath(new URL("../../../console", import.meta.url));
+  const code = execFileSync("node_modules/.bin/esbuild", ["--bundle", "--format=esm", `src/${path}.ts`], { cwd });
+  return import(`data:text/javascript;base64,${code.toString("base64")}`);
+}
+
+export async function jsonAsText() {
+  const { compact, indent, members, parseKeepingValues } = await load("lib/json");
+  const nested = { value: { value: [1, { lease: 2 }] }, 'a":,{': ["\\", {}, [], [[]]], previous: { value: null } };
+  for (const value of [nested, [nested], {}, [], "", '"', -1.5, null]) {
+    const [tight, loose] = [JSON.stringify(value), JSON.stringify(value, null, 2)];
+    assert.deepEqual([indent(tight), compact(loose)], [loose, tight]);
+    const answer = `{"items":[{"value": ${loose},"previous":{"value":${tight}},"n":1}],"facets":{"value":[]}}`;
+    assert.deepEqual(parseKeepingValues(answer), {
+      items: [{ value: loose, previous: { value: tight }, n: 1 }],
+      facets: { value: [] },
+    });
+  }
+  const texts = Object.entries(nested).map(([name, value]) => [name, JSON.stringify(value)]);
+  assert.deepEqual(members(JSON.stringify(nested), 9), texts);
+  assert.deepEqual(members("{}", 9), []);
+}
+
+export async function differences() {
+  const { diff } = await load("lib/diff");
+  const texts = Array.from({ length: 40 }, (_, n) => [...n.toString(3)].join("\n"));
+  for (const before of texts) {
+    for (const after of texts) {
+      const without = (change) => diff(before, after).flatMap((line) => (line.change === change ? [] : line.text));
+      assert.deepEqual([without("added").join("\n"), without("removed").join("\n")], [before, after]);
+    }
+  }
+  const changes = diff("a\nb\nc", "x\nb\ny").map(({ change }) => change);
+  assert.deepEqual(changes, ["removed", "added", "same", "removed", "added"]);
+}
+
+export async function verdicts() {
+  const { verdictOf } = await load("cluster/verdict");
+  const verdict = ({ state = "ok", used = 1, alarm = false, failed = 0 }) =>
+    verdictOf({
+      memory: { logical_bytes: used, quota_bytes: 100, alarm },
+      search: { failed },
+      health: { status: "degraded", tolerates: 0, problems: [], members: [{ id: "n 2", state }] },
+    });
+  for (const [trouble, sentence, command] of [
+    [{ state: "log lost" }, /disk of n 2 has lost/, /--join\ntroupe member replace 'n 2'$/],
+    [{ state: "disk full" }, /n 2 has a full disk/, /troupe del/],
+    [{ state: "catching up" }, /n 2 is behind/, /troupe status/],
+    [{ used: 85 }, /^85 % of the memory quota/, /troupe del/],
+    [{ state: "behind", alarm: true }, /only deletes/, /troupe del/],
+    [{ failed: 2 }, /^2 values could not be embedded/, /embeddings retry/],
+  ]) {
+    assert.match(verdict(trouble).sentence, sentence);
+    assert.match(verdict(trouble).command, command);
+  }
+}

@@ -47,9 +47,12 @@ public:
       renewing_ = true;
       call().pause_reading(true);
       const auto id = asked.id();
-      ask<query_result>(id > 0 ? request_body{renew_leases_request{{lease_of(id)}}}
-                               : request_body{revision_query(consistency::stale)},
-                        [this, id](const query_result& renewed) { on_renewed(id, renewed); });
+      submit(request_of(id > 0 ? request_body{renew_leases_request{{lease_of(id)}}}
+                               : request_body{revision_query(consistency::stale)}),
+             [this, id](answer_body& body) {
+               if (needs_new_login(body)) throw bad_request{errors::log_in_again};
+               on_renewed(id, expect<query_result>(body));
+             });
     });
   }
   void on_half_close() override {
@@ -59,6 +62,13 @@ public:
   void on_writable() override { go_on(); }
 
 private:
+  /// etcd renews without a token, so Patroni demotes its primary if a renewal is refused for one. After
+  /// UNAVAILABLE it tries again, and meanwhile its watch ends and logs in.
+  bool needs_new_login(const answer_body& body) const {
+    const auto* why = std::get_if<refusal>(&body);
+    return why && why->kind == refusal_kind::unauthenticated && call().metadata().as_json;
+  }
+
   void on_renewed(std::int64_t id, const query_result& renewed) {
     pb::LeaseResponse response;
     fill_header(*response.mutable_header(), renewed.revision);

@@ -43,13 +43,20 @@ def step(action: Callable[[], str]) -> None:
 
 
 def run(options: argparse.Namespace, folder: Path) -> str:
-    from .scenario import Scenario  # needs the packages that main() installs
+    # These need the packages that main() installs.
+    from . import login
+    from .scenario import Scenario
 
     def watch_as_patroni_does() -> str:
         watches.check(folder / "watched")
         return "from the revision read; a cancelled watch closes"
 
+    def log_in_as_patroni_does() -> str:
+        login.check(folder / "closed")
+        return "with use_proxies; again when the token has ended"
+
     step(watch_as_patroni_does)
+    step(log_in_as_patroni_does)
     with Cluster(folder / "troupe", etcd=True) as store:
         with contextlib.closing(Scenario(store.start(), folder, not options.asynchronous)) as scenario:
             for action in (scenario.bootstrap, scenario.switchover, scenario.kill_the_leader_of_troupe,

@@ -43,6 +43,7 @@ inline constexpr known_error stopped{unavailable, "etcdserver: server stopped"};
 inline constexpr known_error bad_transferee{failed_precondition, "etcdserver: bad leader transferee"};
 inline constexpr known_error no_user{invalid_argument, "etcdserver: user name is empty"};
 inline constexpr known_error invalid_token{unauthenticated, "etcdserver: invalid auth token"};
+inline constexpr known_error log_in_again{unavailable, "missing or invalid auth token; log in again"};
 inline constexpr known_error denied{permission_denied, "etcdserver: permission denied"};
 inline constexpr known_error auth_not_enabled{failed_precondition,
                                               "etcdserver: authentication is not enabled"};

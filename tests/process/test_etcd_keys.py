@@ -160,6 +160,18 @@ def test_a_key_that_is_deleted_and_put_at_one_revision_has_one_event(client):
         assert sorted(pairs(event.kv for event in stream.next().events)) == [(b"~/kept", b"new"), (b"~/lost", b"")]
 
 
+def test_the_longest_keys_can_be_paged_and_watched(client):
+    """A client continues after a key by adding a byte to it."""
+    keys = [(b"longest/%04d" % number).ljust(4_096, b"x") for number in range(1_100)]
+    with client.watch(key=keys[0]) as stream:
+        revision = client.put_all([(key, b"") for key in keys])
+        stream.events(1)
+    span, after = prefix(b"longest/"), {"key": keys[0] + b"\0", "range_end": keys[2] + b"\0"}
+    assert [one.key for one in client.Range(**span).kvs] == keys
+    assert client.Range(**after).count == 2
+    assert client.Range(key=keys[0], revision=revision).count == 1
+
+
 def test_requests_beyond_the_limits_change_nothing(client):
     revision = client.Put(key=b"k" * 4_096, value=bytes(1_500_000)).header.revision
     code, message = client.refusal("Put", key=b"k" * 4_097)

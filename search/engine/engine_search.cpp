@@ -21,6 +21,13 @@ bool wants_vectors(const search_request& request) {
   return request.mode != search_mode::text;
 }
 
+std::size_t nodes_in(const query_node& query) {
+  std::size_t count = 1;
+  for (const auto& child : query.children)
+    count += nodes_in(child);
+  return count;
+}
+
 search_result bad_syntax(std::string part, const query_problem& what) {
   return bad_search(std::move(part), what.detail, what.begin, what.end);
 }
@@ -65,7 +72,7 @@ std::vector<search_snippet> engine::impl::marked_words(const document& d, const 
                                                        const query_node& query,
                                                        std::size_t& bytes_left) const {
   if (bytes_left == 0) return {};
-  pacing().spend(1'000 + 30 * std::min(d.value.size(), bytes_left));
+  pacing().spend(2'000 + (30 + 10 * nodes_in(query)) * std::min(d.value.size(), bytes_left));
   auto content = extract(d, settings.searched);
   if (!request.fields.empty())
     std::erase_if(content.texts, [&](const search::text_part& part) {

@@ -35,7 +35,8 @@ constexpr std::size_t whole_texts_max = 64;
 // Weights of what was not typed so. A joined word counts for each of its two parts.
 constexpr double joined_weight = 0.5;
 constexpr double respaced_text_weight = 0.9;
-constexpr double corrected_text_weight = 0.8;
+constexpr double corrected_text_weight = 0.9;
+constexpr double unlikely_edit_weight = 0.7;
 
 query_node leaf_at(const query_node& place, type tag, std::string text) {
   query_node node;
@@ -63,6 +64,14 @@ bool may_be_compound(std::string_view first, std::string_view second) {
   if (is_number_sign(first.back()) || is_number_sign(second.front()))
     return is_number_sign(first.back()) != is_number_sign(second.front());
   return second.size() > 1 && first.size() + second.size() > 3 && !is_english_stop_word(first);
+}
+
+/// Of a text with this correction. There are few ways to swap or to leave out a letter, and many to type a
+/// wrong one, so each of the former is likelier. People seldom get the first letter wrong.
+double weight_of_correction(std::string_view typed, std::string_view meant) {
+  if (std::ranges::is_permutation(typed, meant)) return corrected_text_weight;
+  return corrected_text_weight * (meant.size() > typed.size() ? 1 : unlikely_edit_weight) *
+         (meant.front() == typed.front() ? 1 : unlikely_edit_weight);
 }
 
 } // namespace
@@ -212,6 +221,9 @@ void typed_query::split_compound(word& w) {
     if (documents > 0 && (!has_word || documents <= split_documents_max))
       splits.push_back({documents, {std::move(first), std::move(second)}});
   }
+  // "netid" is rather "netdi" than "net id".
+  const bool may_be_corrected = spelling.size() > 4 && std::ranges::none_of(spelling, is_number_sign);
+  if (!splits.empty() && may_be_corrected && !is_known(w) && !known_swaps(w).empty()) return;
   std::ranges::sort(splits, std::greater{});
   splits.resize(std::min(splits.size(), splits_max));
   for (auto& split : splits) {
@@ -233,21 +245,42 @@ void typed_query::split_compound(word& w) {
   }
 }
 
+std::vector<std::string> typed_query::known_swaps(const word& w) const {
+  const auto is_letter = [](char c) { return c >= 'a' && c <= 'z'; };
+  std::vector<std::string> known;
+  for (std::size_t at = 1; at < w.spelling.size(); ++at) {
+    if (!is_letter(w.spelling[at - 1]) || !is_letter(w.spelling[at])) continue;
+    auto swapped = w.spelling;
+    std::swap(swapped[at - 1], swapped[at]);
+    if (w.unfinished ? index_.contains_beginning(swapped, view_)
+                     : index_.contains(index_.words().stem(swapped), view_))
+      known.push_back(std::move(swapped));
+  }
+  return known;
+}
+
 /// Replaces a word that no document has by those that were probably meant.
 void typed_query::correct(word& w) {
   if (mistyped_.size() == corrections_max || ++lookups_ > typo_lookups_max) return;
   auto near = w.unfinished ? index_.nearest_beginning(w.spelling, meant_max, view_)
                            : index_.nearest(w.spelling, meant_max, view_);
   if (near.words.empty()) return;
+  // The shortest beginning near "opesn" is "open", but "opens" is likelier.
+  if (!near.beginnings.empty())
+    for (auto& swapped : known_swaps(w))
+      if (std::ranges::find(near.beginnings, swapped) == near.beginnings.end())
+        near.beginnings.push_back(std::move(swapped));
   std::vector<query_node> meant;
   for (const auto& beginning : near.beginnings) {
-    readings_.push_back({w.node.begin, w.node.end, {}, beginning, corrected_text_weight, true});
+    readings_.push_back(
+        {w.node.begin, w.node.end, {}, beginning, weight_of_correction(w.spelling, beginning), true});
     meant.push_back(leaf_at(w.node, type::prefix, beginning));
   }
   for (std::size_t i = 0; i < near.words.size() && near.beginnings.empty(); ++i) {
     auto term = index_.words().stem(near.words[i]);
     if (std::ranges::any_of(meant, [&](const query_node& n) { return n.text == term; })) continue;
-    readings_.push_back({w.node.begin, w.node.end, {term}, {}, corrected_text_weight, true});
+    readings_.push_back(
+        {w.node.begin, w.node.end, {term}, {}, weight_of_correction(w.spelling, near.words[i]), true});
     meant.push_back(leaf_at(w.node, type::word, std::move(term)));
   }
   near.words.resize(std::min(near.words.size(), shown_words));

@@ -51,6 +51,8 @@ private:
   void split_names();
   void join_neighbours();
   void split_compound(word& w);
+  /// The spellings with two neighbours swapped that are a word of a document, or begin one.
+  std::vector<std::string> known_swaps(const word& w) const;
   void correct(word& w);
   bool is_known(const word& w) const;
   /// As it was typed.

@@ -1,77 +1,119 @@
 #include "search/text/field_counts.hpp"
 
-#include <absl/container/flat_hash_map.h>
+#include <absl/hash/hash.h>
 
 #include <algorithm>
-#include <array>
-#include <deque>
+#include <bit>
 #include <functional>
 
 namespace troupe::search {
 
 namespace {
 
-/// A hash table of counters that never stops for long to grow: beyond a small size it is many tables.
-template <class Key>
-class counters {
-public:
-  counters() = default;
-  counters(counters&&) = default; // no copies: the tables point to the entries
+/// A value of any column, or a pair of two small numbers, as a hash table takes it.
+struct counted_key {
+  std::uint64_t bits = 0;
+  std::uint32_t more = 0;
 
-  std::uint32_t& operator[](const Key& key) {
-    auto& counter = place_of(key);
-    if (counter == nullptr) counter = &entries_.emplace_back(key, 0).second;
-    return *counter;
-  }
-  /// In the order in which the keys came.
-  template <class Use>
-  void each(Use use) const {
-    for (const auto& [key, count] : entries_)
-      use(key, count);
-  }
-
-private:
-  static constexpr std::size_t first_max = 16'384;
-
-  std::uint32_t*& place_of(const Key& key) {
-    if (first_.size() < first_max) return first_[key];
-    if (const auto found = first_.find(key); found != first_.end()) return found->second;
-    return others_[(absl::Hash<Key>{}(key) >> 40) % others_.size()][key];
-  }
-
-  std::deque<std::pair<Key, std::uint32_t>> entries_;
-  absl::flat_hash_map<Key, std::uint32_t*> first_;
-  std::array<absl::flat_hash_map<Key, std::uint32_t*>, 64> others_;
+  friend bool operator==(const counted_key&, const counted_key&) = default;
 };
 
-/// What stands for a value in a hash table.
-template <class T>
-T hashable(T value) {
-  return value;
+counted_key key_of_fact(std::uint32_t keyword) {
+  return {keyword};
 }
-std::pair<double, std::int16_t> hashable(json_number value) {
-  return {value.nearest, value.beyond};
+counted_key key_of_fact(std::uint8_t boolean) {
+  return {boolean};
 }
-json_number large_number_of(const std::pair<double, std::int16_t>& key) {
-  json_number number{key.first};
-  number.beyond = key.second;
+counted_key key_of_fact(double number) {
+  return {std::bit_cast<std::uint64_t>(number)};
+}
+counted_key key_of_fact(json_number number) {
+  return {std::bit_cast<std::uint64_t>(number.nearest), static_cast<std::uint16_t>(number.beyond)};
+}
+json_number number_of_key(counted_key key) {
+  json_number number{std::bit_cast<double>(key.bits)};
+  number.beyond = static_cast<std::int16_t>(key.more);
   return number;
 }
 
-template <class T>
-auto count_values(const column_of<T>& column, const slot_table& table, const slot_set& among,
-                  const slot_groups* groups) {
-  using key = decltype(hashable(T{}));
-  counters<key> counts;
-  if (groups == nullptr) {
-    each_among(column, table, among, 20, [&](slot_t, T v) { ++counts[hashable(v)]; });
-    return counts;
+/// Numbers keys from 0 in the order in which they come. A table of its own, with linear probing, because its
+/// lookup is the inner loop of a facet, and because it can be interrupted while it grows.
+class key_numbers {
+public:
+  explicit key_numbers(const pace& pacing) : pacing_(pacing) { grow(); }
+
+  std::uint32_t of(counted_key key) {
+    auto& number = cell_of(key);
+    if (number != unused) [[likely]]
+      return number;
+    number = size();
+    keys_.push_back(key);
+    if (keys_.size() * 2 > cells_.size()) grow();
+    return size() - 1;
   }
-  counters<std::pair<key, std::uint32_t>> in_group;
-  each_among(column, table, among, 60, [&](slot_t s, T v) {
-    if (in_group[{hashable(v), groups->of(s)}]++ == 0) ++counts[hashable(v)];
-  });
-  return counts;
+  std::uint32_t size() const { return static_cast<std::uint32_t>(keys_.size()); }
+  counted_key key(std::uint32_t number) const { return keys_[number]; }
+
+private:
+  static constexpr std::uint32_t unused = UINT32_MAX;
+  static constexpr std::size_t step = 1'024;
+
+  std::uint32_t& cell_of(counted_key key) {
+    auto hash = (key.bits ^ seed_) * 0x9E3779B97F4A7C15U;
+    hash = (hash ^ hash >> 32 ^ key.more) * 0xD6E8FEB86659FD93U;
+    for (auto at = static_cast<std::size_t>(hash >> 32);; ++at)
+      if (auto& number = cells_[at & (cells_.size() - 1)]; number == unused || keys_[number] == key)
+        return number;
+  }
+
+  void grow() {
+    const auto cells = std::max(step, cells_.size() * 4);
+    cells_.clear();
+    cells_.reserve(cells);
+    while (cells_.size() < cells) {
+      pacing_.spend(3 * step);
+      cells_.resize(cells_.size() + step, unused);
+    }
+    auto old = std::exchange(keys_, {});
+    keys_.reserve(cells / 2 + 1);
+    for (const auto key : old) {
+      pacing_.spend(40);
+      cell_of(key) = size();
+      keys_.push_back(key);
+    }
+  }
+
+  pace pacing_;
+  /// Differs between processes, so that nobody can store values that collide. It shows in no result.
+  std::uint64_t seed_ = absl::Hash<int>{}(0);
+  std::vector<std::uint32_t> cells_;
+  std::vector<counted_key> keys_;
+};
+
+/// Calls use(key, count) for each different value.
+template <class T, class Use>
+void count_values(const column_of<T>& column, const slot_table& table, const slot_set& among,
+                  const slot_groups* groups, Use use) {
+  if (column.slots.empty()) return;
+  key_numbers values{table.pacing()};
+  std::vector<std::uint32_t> counts;
+  const auto number_of = [&](T v) {
+    const auto number = values.of(key_of_fact(v));
+    if (number == counts.size()) counts.push_back(0);
+    return number;
+  };
+  if (groups == nullptr) {
+    each_among(column, table, among, 30, [&](slot_t, T v) { ++counts[number_of(v)]; });
+  } else {
+    key_numbers pairs{table.pacing()};
+    each_among(column, table, among, 100, [&](slot_t s, T v) {
+      const auto number = number_of(v);
+      const auto known = pairs.size();
+      if (pairs.of({groups->of(s), number}) == known) ++counts[number];
+    });
+  }
+  for (std::uint32_t number = 0; number < values.size(); ++number)
+    use(values.key(number), counts[number]);
 }
 
 /// The `limit` most frequent values, in a heap with the last of them on top. Ties are in ascending order.
@@ -81,7 +123,7 @@ public:
   most_frequent(std::size_t limit, const pace& pacing) : limit_(limit), pacing_(pacing) {}
 
   void offer(Value value, std::uint32_t count) {
-    pacing_.spend(30);
+    pacing_.spend(50);
     const ranked_value one{-std::int64_t{count}, value};
     if (heap_.size() == limit_) {
       if (limit_ == 0 || !(one < heap_.front())) return;
@@ -111,13 +153,12 @@ slot_groups::slot_groups(const inverted_index& index, std::string_view field, co
     : groups_(index.slots().end()) {
   const auto& table = index.slots();
   const auto group = [&]<class T>(const column_of<T>& column) {
-    counters<decltype(hashable(T{}))> numbers;
-    each_among(column, table, among, 30, [&](slot_t s, T v) {
-      if (groups_[s] != 0) return;
-      auto& number = numbers[hashable(v)];
-      if (number == 0) number = ++count_;
-      groups_[s] = number;
+    if (column.slots.empty()) return;
+    key_numbers values{table.pacing()};
+    each_among(column, table, among, 50, [&](slot_t s, T v) {
+      if (groups_[s] == 0) groups_[s] = count_ + 1 + values.of(key_of_fact(v));
     });
+    count_ += values.size();
   };
   if (const auto* c = index.columns().find(index.fields().find(field))) {
     group(c->numbers);
@@ -137,28 +178,27 @@ facet_counts count_facet(const inverted_index& index, std::string_view field, co
   const auto* c = index.columns().find(index.fields().find(field));
   if (c == nullptr) return out;
   const auto& table = index.slots();
-  const auto counted = [&](const auto& column) { return count_values(column, table, among, groups); };
+  const auto count = [&](const auto& column, auto use) { count_values(column, table, among, groups, use); };
 
   most_frequent<json_number> numbers{limit, table.pacing()};
-  const auto offer_number = [&](json_number v, std::uint32_t count) {
-    numbers.offer(v, count);
+  const auto offer_number = [&](counted_key key, std::uint32_t n) {
+    const auto v = number_of_key(key);
+    numbers.offer(v, n);
     if (!out.range) out.range.emplace(v.nearest, v.nearest);
     *out.range = {std::min(out.range->first, v.nearest), std::max(out.range->second, v.nearest)};
   };
-  counted(c->numbers).each(offer_number);
-  counted(c->large_numbers).each([&](const auto& key, std::uint32_t count) {
-    offer_number(large_number_of(key), count);
-  });
+  count(c->numbers, offer_number);
+  count(c->large_numbers, offer_number);
   numbers.append_to(out.values, facet_value::type::number, [](json_number v) { return to_text(v); });
 
   most_frequent<bool> booleans{limit, table.pacing()};
-  counted(c->booleans).each([&](std::uint8_t v, std::uint32_t count) { booleans.offer(v != 0, count); });
+  count(c->booleans, [&](counted_key key, std::uint32_t n) { booleans.offer(key.bits != 0, n); });
   booleans.append_to(out.values, facet_value::type::boolean,
                      [](bool v) { return std::string{v ? "true" : "false"}; });
 
   most_frequent<std::string_view> strings{limit, table.pacing()};
-  counted(c->keywords).each([&](term_id v, std::uint32_t count) {
-    strings.offer(index.columns().keyword(v), count);
+  count(c->keywords, [&](counted_key key, std::uint32_t n) {
+    strings.offer(index.columns().keyword(static_cast<term_id>(key.bits)), n);
   });
   strings.append_to(out.values, facet_value::type::string, [](std::string_view v) { return std::string{v}; });
 

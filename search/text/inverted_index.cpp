@@ -184,11 +184,8 @@ void inverted_index::append(term_number t, slot_t s, std::uint32_t count,
 }
 
 bool inverted_index::has_word(slot_t s, term_id word) const {
-  const auto skip = [](auto...) {};
-  const auto* columns = read_fields(slots_.record(s), skip);
-  const auto* short_text_hashes = each_ascending(columns, skip);
   bool found = false;
-  each_ascending(each_ascending(short_text_hashes, skip), [&](term_id w) { found = found || w == word; });
+  each_word(s, [&](term_id w) { found = found || w == word; });
   return found;
 }
 
@@ -219,7 +216,7 @@ void inverted_index::delete_slot(slot_t s) {
 std::uint64_t inverted_index::memory_bytes() const {
   return slots_.memory_bytes() + words_.memory_bytes() + infos_.capacity() * sizeof(word_info) +
          terms_.capacity() * sizeof(term_info) + list_bytes_ + fields_.memory_bytes() +
-         columns_.memory_bytes() + whole_texts_.memory_bytes();
+         columns_.memory_bytes() + whole_texts_.memory_bytes() + unions_.memory_bytes();
 }
 
 } // namespace troupe::search

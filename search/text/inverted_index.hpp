@@ -17,6 +17,7 @@
 #include "search/text/short_texts.hpp"
 #include "search/text/slot_table.hpp"
 #include "search/text/term_dictionary.hpp"
+#include "search/text/term_unions.hpp"
 
 #include <span>
 
@@ -94,6 +95,14 @@ public:
   std::uint32_t documents_with(term_id word) const { return infos_[word].documents; }
   /// Whether this document does. Reads all its words.
   bool has_word(slot_t s, term_id word) const;
+  /// Calls use(term) for each different word of a live document.
+  template <class Use>
+  void each_term(slot_t s, Use use) const {
+    each_word(s, [&](term_id w) { use(infos_[w].term); });
+  }
+  /// Larger than the number of each term. Never falls.
+  term_number term_limit() const { return static_cast<term_number>(terms_.size()); }
+  term_unions& unions() const { return unions_; }
   const slot_table& slots() const { return slots_; }
   /// Words and terms.
   const term_dictionary& words() const { return words_; }
@@ -187,6 +196,13 @@ private:
       use(n += static_cast<std::uint32_t>(read_varint(at)));
     return at;
   }
+  template <class Use>
+  void each_word(slot_t s, Use use) const {
+    const auto skip = [](auto...) {};
+    const auto* columns = read_fields(slots_.record(s), skip);
+    const auto* short_text_hashes = each_ascending(columns, skip);
+    each_ascending(each_ascending(short_text_hashes, skip), use);
+  }
   void count_field(field_number f, std::uint32_t words);
   void set_term(term_id word, std::string_view term);
   void add_occurrence(term_id word, field_number f, std::uint32_t position);
@@ -212,6 +228,7 @@ private:
   field_names fields_;
   field_columns columns_;
   short_texts whole_texts_;
+  mutable term_unions unions_;
   std::vector<field_total> field_totals_; ///< by field number
   std::uint64_t list_bytes_ = 0;
   std::uint64_t live_terms_ = 0;

@@ -118,31 +118,31 @@ private:
                             {"whole text: " + n.text, {}});
   }
   cursor_ptr variants(const query_node& n) {
-    std::vector<expansion> terms;
+    std::vector<term_number> terms;
     std::string names;
     for (auto& child : n.children) {
       names += (names.empty() ? "" : " | ") + child.text + (child.tag == type::prefix ? "*" : "");
       if (child.tag == type::prefix) {
         for (auto& word : completions_of(child.text))
-          terms.push_back({word.term, 0});
+          terms.push_back(word.term);
       } else if (const auto id = view_.find_term(child.text); id != no_term) {
-        terms.push_back({id, 0});
+        terms.push_back(id);
       }
     }
     std::uint64_t postings = 0;
     for (std::size_t i = 0; i < terms.size() && postings <= counted_variants_max; ++i)
-      postings += index_.postings(terms[i].term).live();
+      postings += index_.postings(terms[i]).live();
     if (!fields_asked() && postings > counted_variants_max) {
-      slot_set set(index_.slots().end());
-      for (auto& each : terms)
-        index_.postings(each.term).insert_slots(index_.slots(), set);
-      set.keep_live(index_.slots());
+      auto set = index_.unions().of(index_, names, terms);
       if (view_.visible()) set.intersect(*view_.visible());
       if (set.count() > counted_variants_max)
         return present_matches(std::move(set), index_.slots(), view_.documents(), rank_,
                                {std::move(names), {}});
     }
-    return expanded(n, each_once(std::move(terms), index_.slots().pacing()), std::move(names));
+    std::vector<expansion> exact;
+    for (const auto t : terms)
+      exact.push_back({t, 0});
+    return expanded(n, each_once(std::move(exact), index_.slots().pacing()), std::move(names));
   }
 
   /// Scored as if each of them were as rare as all together, so that a rare synonym does not rank above the

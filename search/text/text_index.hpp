@@ -62,7 +62,7 @@ struct similar_words {
   std::vector<std::string> beginnings = {}; ///< of those words, if the typed one was not finished
 };
 
-/// Not thread-safe; const member functions may run concurrently.
+/// Not thread-safe, const member functions included.
 class text_index {
 public:
   /// errc::invalid_argument: an unknown language.

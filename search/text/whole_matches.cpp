@@ -9,6 +9,10 @@ namespace {
 /// A text that more documents have is a category rather than a name. It counts only if it was typed in full.
 constexpr std::uint32_t guessed_text_documents_max = 256;
 
+/// A beginning of more words says little about which one was meant: only those with few further bytes count.
+constexpr std::size_t few_completions = 256;
+constexpr std::uint32_t few_added_bytes = 3;
+
 struct whole_text {
   std::uint32_t hash = 0;
   std::uint32_t words = 0;
@@ -17,7 +21,8 @@ struct whole_text {
 
 /// The fewer letters are missing, the likelier a word was meant.
 double share_of(const completion& word) {
-  return word.added_bytes == 0 ? 0.95 : 0.5 + 0.4 / word.added_bytes;
+  constexpr double shares[few_added_bytes + 1]{0.99, 0.83, 0.66, 0.49};
+  return word.added_bytes <= few_added_bytes ? shares[word.added_bytes] : 0.4 + 0.3 / word.added_bytes;
 }
 
 /// In ascending order of their hashes, each once with its largest weight.
@@ -37,7 +42,9 @@ std::vector<whole_text> texts_of(const index_view& view, const query_node& whole
       texts.push_back({static_cast<std::uint32_t>(hash), words, child.weight});
       continue;
     }
-    for (const auto& last : completions_of(child.text)) {
+    const auto& completions = completions_of(child.text);
+    for (const auto& last : completions) {
+      if (completions.size() > few_completions && last.added_bytes > few_added_bytes) continue;
       view.index().slots().pacing().spend(30);
       const auto completed = short_texts::add_term(hash, view.index().hash_of(last.term));
       texts.push_back({static_cast<std::uint32_t>(completed), words + 1, child.weight * share_of(last)});

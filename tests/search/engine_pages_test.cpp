@@ -146,7 +146,7 @@ TEST_F(result_pages, have_the_best_hit_of_each_group_however_large_one_is) {
   EXPECT_THAT(answer_of(engine_, r).warnings, ElementsAre(testing::HasSubstr("did you mean \"model\"")));
 }
 
-TEST_F(result_pages, count_more_different_values_than_one_table_holds) {
+TEST_F(result_pages, count_thousands_of_different_values) {
   std::string numbers = R"({"n":[0.5)";
   for (int i = 1; i < 20'000; ++i)
     numbers += "," + std::to_string(i) + ".5";

@@ -174,6 +174,43 @@ TEST_F(plain_queries, rank_a_frequent_beginning_as_a_full_list_would) {
   EXPECT_EQ(first(150), all);
 }
 
+TEST_F(plain_queries, find_a_frequent_beginning_while_values_change) {
+  std::vector<bool> has_it(3'000);
+  const auto write = [&](std::size_t i, std::size_t kind) {
+    has_it[i] = kind % 3 != 0;
+    put("k" + std::to_string(i), (has_it[i] ? "s" : "t") + std::to_string(kind % 2 == 0 ? revision_ : 7));
+  };
+  for (std::size_t i = 0; i < has_it.size(); ++i)
+    write(i, i);
+  const auto total = [&](const char* typed) {
+    return ask(typed, [](auto& r) { r.as_you_type = true; }).total;
+  };
+  for (std::size_t round = 0; round < 400; ++round) {
+    for (std::size_t i = 0; i < 25; ++i)
+      write((round * 25 + i) % has_it.size(), round + i * i);
+    if (round % 3 == 0) engine_.merge_some();
+    ASSERT_EQ(total("s"), static_cast<std::uint64_t>(std::ranges::count(has_it, true))) << round;
+  }
+  for (int i = 0; i < 1'100; ++i)
+    put("die" + std::to_string(i), "die");
+  put("dying", "dying");
+  EXPECT_EQ(total("dy"), 1'101U) << "all forms of the word that begins so";
+  for (int i = 0; i < 1'100; ++i)
+    put("dye" + std::to_string(i), "dynamo");
+  EXPECT_EQ(total("dy"), 2'201U);
+  engine_.erase("dying");
+  EXPECT_EQ(total("dy"), 1'100U);
+}
+
+TEST_F(plain_queries, prefer_the_likelier_typo) {
+  put_others(30);
+  for (const auto* name : {"dlocate", "doscan", "lolcat", "netdiag", "net id"})
+    put(name, name);
+  const auto typing = [](search_request& r) { r.as_you_type = true; };
+  EXPECT_THAT(keys("dolca", typing), ElementsAre("dlocate", "doscan", "lolcat"));
+  EXPECT_EQ(keys("netid", typing).at(0), "netdiag");
+}
+
 TEST_F(plain_queries, find_words_whether_they_are_joined_or_not) {
   put_others(14);
   const std::pair<std::string, std::string> spellings[]{{"Spider-Man", "spiderman"},

@@ -33,7 +33,7 @@ bool indexer_driver::keeps_documents(const embedding_model& model) const {
 
 void indexer_driver::make_engine(const storage::embedding_state& embedding) {
   embedding_ = embedding;
-  auto made = search::engine::make({options_.scope, options_.text, graph_settings(embedding.model)});
+  auto made = search::catalog::make({options_.scope, options_.text, graph_settings(embedding.model)});
   if (!made) {
     // The configuration was checked before the node started.
     spdlog::critical("indexer: {}", made.error().detail);
@@ -67,10 +67,11 @@ void indexer_driver::start() {
 void indexer_driver::start_engine(const read_view_opened& view) {
   make_engine(view.embedding);
   if (!engine_) return;
+  engine_->use(view.collections);
   vector_revision_ = {};
   if (options_.files && graph_settings(embedding_.model)) {
     auto loaded = engine_->load_vectors(*options_.files, options_.vector_file);
-    adopting_ = loaded.has_value();
+    adopting_ = loaded || engine_->loaded_revision();
     if (loaded)
       spdlog::info("indexer: the vectors' graph of revision {} was read", engine_->loaded_revision().value);
     else if (loaded.error().code != errc::not_found)
@@ -110,14 +111,17 @@ void indexer_driver::pull_changes() {
   auto generation = generation_;
   pulling_ = true;
   bool keeps = keeps_documents(embedding_.model);
+  // A rebuild may need values at any moment, so until it is done no request waits for a change.
+  changes_request asked{applied_, embedding_.id, ready_ && keeps && engine_->settled(),
+                        keeps ? options_.pull_bytes : 0};
+  const auto scan = engine_->next_scan();
+  if (scan && keeps) asked.scan = {scan->prefix, scan->from};
   // No time-out: storage answers when something has changed.
-  self_
-      ->request(storage_, caf::infinite,
-                changes_request{applied_, embedding_.id, ready_ && keeps, keeps ? options_.pull_bytes : 0})
+  self_->request(storage_, caf::infinite, std::move(asked))
       .then(
-          [this, generation, keeps](storage::change_batch& batch) {
-            runner_.when_idle([this, generation, keeps, arrived = std::move(batch)]() mutable {
-              if (generation == generation_) use_changes(arrived, keeps);
+          [this, generation, keeps, scan](storage::change_batch& batch) {
+            runner_.when_idle([this, generation, keeps, scan, arrived = std::move(batch)]() mutable {
+              if (generation == generation_) use_changes(arrived, keeps, scan);
             });
           },
           [this, generation](const caf::error&) {
@@ -125,7 +129,8 @@ void indexer_driver::pull_changes() {
           });
 }
 
-void indexer_driver::use_changes(storage::change_batch& batch, bool keeps) {
+void indexer_driver::use_changes(storage::change_batch& batch, bool keeps,
+                                 const std::optional<search::scan_position>& scan) {
   pulling_ = false;
   // Another model can decide whether there is anything to index.
   if (!batch.behind && keeps_documents(batch.embedding.model) != keeps) return start();
@@ -134,10 +139,10 @@ void indexer_driver::use_changes(storage::change_batch& batch, bool keeps) {
                  applied_.value);
     return start();
   }
-  follow(batch);
+  follow(batch, scan);
   answer_ready();
   // An index without documents does not follow each write: ask_position() asks when it is needed.
-  if (!keeps) return;
+  if (!keeps && engine_->settled()) return;
   want_merge();
   pull_changes();
 }
@@ -146,15 +151,21 @@ void indexer_driver::ask_position() {
   if (ready_ && !pulling_ && !keeps_documents(embedding_.model)) pull_changes();
 }
 
-void indexer_driver::follow(storage::change_batch& batch) {
+void indexer_driver::follow(storage::change_batch& batch, const std::optional<search::scan_position>& scan) {
   if (batch.access.version() > access_.version()) access_ = batch.access;
   if (batch.embedding.id != embedding_.id) use_model(batch.embedding);
+  engine_->use(batch.collections);
   for (auto& item : batch.items)
     put(item);
+  if (batch.scanned)
+    for (auto& item : batch.scanned->items)
+      put(item);
+  if (scan) engine_->scanned(*scan, batch.scanned ? batch.scanned->next : std::nullopt);
   applied_ = batch.upto;
   revision_ = batch.revision;
   unembedded_ = batch.pending;
   given_up_ = batch.failed;
+  vector_revision_ = std::min(vector_revision_, batch.vector_revision); // values may wait again
   if (!batch.complete) return;
   vector_revision_ = batch.vector_revision;
   drop_unadopted();

@@ -7,6 +7,7 @@
 #include "actors/search/indexer_actor.hpp"
 #include "actors/search/kept_results.hpp"
 #include "actors/search/pending_searches.hpp"
+#include "search/engine/catalog.hpp"
 
 namespace troupe {
 
@@ -30,7 +31,7 @@ public:
   void on_tick(const tick& t);
 
   /// For tests that compare indexes; null before the first start.
-  const search::engine* engine() const { return engine_ ? &*engine_ : nullptr; }
+  const search::catalog* engine() const { return engine_ ? &*engine_ : nullptr; }
 
 private:
   // Following the key space.
@@ -40,10 +41,12 @@ private:
   void end_items(const read_view_opened& view);
   void pull_changes();
   /// `keeps`: whether the request has asked for documents.
-  void use_changes(storage::change_batch& batch, bool keeps);
+  void use_changes(storage::change_batch& batch, bool keeps,
+                   const std::optional<search::scan_position>& scan);
   /// Brings an index without documents up to date, so that waiting searches are answered.
   void ask_position();
-  void follow(storage::change_batch& batch);
+  /// `scan`: what the request for this batch has asked for.
+  void follow(storage::change_batch& batch, const std::optional<search::scan_position>& scan);
   void use_model(const storage::embedding_state& embedding);
   void put(const storage::key_change& change);
   void log_synonym_problems() const;
@@ -61,6 +64,9 @@ private:
   /// Null: the search is not allowed, and was refused.
   const storage::access_rights* rights_for(const routed_search& s);
   void run(routed_search s);
+  /// Whether it has to wait for a collection that was not indexed before.
+  bool waits_for_rebuild(const routed_search& s) const;
+  void list_collections(const routed_search& s);
   /// A request on its way from run() to its answer.
   struct running_search {
     routed_search asked;
@@ -99,7 +105,7 @@ private:
   embed_worker_actor worker_;
   caf::strong_actor_ptr raft_;
 
-  std::optional<search::engine> engine_;
+  std::optional<search::catalog> engine_;
   std::uint64_t generation_ = 0; ///< counts starts; answers to requests of an earlier one are ignored
   bool started_ = false;         ///< false: the next tick calls start()
   bool ready_ = false;

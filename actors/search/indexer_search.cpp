@@ -58,7 +58,7 @@ search_result failure_in(const search_request& asked, std::size_t number, search
 void indexer_driver::accept(search_batch& batch) {
   if (batch.access.version() > access_.version()) access_ = batch.access;
   for (auto& s : batch.searches) {
-    if (auto problem = check_search(s.request))
+    if (auto problem = s.listing ? std::nullopt : check_search(s.request))
       answer(s, std::move(*problem));
     else if (!s.request.cursor.empty())
       search_now(std::make_shared<running_search>(running_search{std::move(s)}));
@@ -84,6 +84,7 @@ void indexer_driver::answer_overdue() {
 }
 
 void indexer_driver::answer(routed_search& s, search_result r) {
+  if (s.listing) return answers_.refuse(s.sink, s.id, {refusal_kind::timed_out, 0, r.detail});
   if (r.code != search_outcome::ok) {
     r.indexed_revision = progress().indexed;
     r.vector_revision = progress().vectors;
@@ -105,6 +106,8 @@ bool indexer_driver::embeds_queries() const {
 void indexer_driver::run(routed_search s) {
   // The client has given up; searching would only delay other searches.
   if (s.due.passed(time())) return answer(s, not_yet(progress()));
+  if (s.listing) return list_collections(s);
+  if (waits_for_rebuild(s)) return pending_searches_.add(applied_, std::move(s));
   for (std::size_t i = 0; i < search_count(s.request); ++i) {
     auto& request = search_at(s.request, i);
     if (request.mode != search_mode::text && browses(request)) request.mode = search_mode::text;
@@ -213,6 +216,10 @@ void indexer_driver::search_and_answer(running_search& s) {
   const auto* rights = rights_for(s.asked);
   if (!rights) return;
   if (!ready_ && s.asked.request.cursor.empty()) return answer(s.asked, not_yet(progress()));
+  // The collections may have changed while the search has waited for its vector or its turn.
+  if (s.asked.request.cursor.empty() && waits_for_rebuild(s.asked))
+    return pending_searches_.full() ? answer(s.asked, not_yet(progress()))
+                                    : pending_searches_.add(applied_, std::move(s.asked));
   if (s.embedded_by && s.embedded_by != embedding_.id)
     return answers_.refuse(
         s.asked.sink, s.asked.id,

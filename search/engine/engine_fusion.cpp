@@ -81,6 +81,17 @@ void engine::impl::join(const plan& p, std::vector<ranked>& texts, const std::ve
   }
 }
 
+double engine::impl::fused_score(const search_request& request, const ranked& r, double best, double nearest,
+                                 double farthest) {
+  const double by_words = !r.has_words ? 0 : best > 0 ? r.text_score / best : 1;
+  const double by_meaning = r.vector_rank == 0 ? 0
+                            : nearest > farthest
+                                ? std::max((r.vector_score - farthest) / (nearest - farthest), 0.0)
+                                : 1;
+  return request.text_weight * by_words + request.vector_weight * by_meaning +
+         (r.is_whole ? request.text_weight + request.vector_weight : 0);
+}
+
 /// Combines both rankings by their scores, each scaled to what it has at most (Bruch, Gai and Ingber, "An
 /// Analysis of Fusion Functions for Hybrid Retrieval", TOIS 2023). Best first, unless they are to be sorted
 /// by fields. A value of which a text is the query itself comes first, whatever it means to the model.
@@ -103,19 +114,8 @@ std::vector<engine::impl::ranked> engine::impl::fused(const plan& p, std::vector
   const auto nearest = others.empty() ? 0 : others.front().vector_score;
   const auto farthest =
       others.empty() ? 0 : others[std::min<std::size_t>(others.size(), fusion_depth) - 1].vector_score;
-  const auto by_words = [&](const ranked& r) {
-    if (!r.has_words) return 0.0;
-    const auto best = r.is_whole ? most_of_wholes : most;
-    return best > 0 ? r.text_score / best : 1;
-  };
-  const auto by_meaning = [&](const ranked& r) {
-    if (r.vector_rank == 0) return 0.0;
-    return nearest > farthest ? std::max((r.vector_score - farthest) / (nearest - farthest), 0.0) : 1;
-  };
-  const auto both = p.request.text_weight + p.request.vector_weight;
   for (auto& r : texts)
-    r.score = p.request.text_weight * by_words(r) + p.request.vector_weight * by_meaning(r) +
-              (r.is_whole ? both : 0);
+    r.score = fused_score(p.request, r, r.is_whole ? most_of_wholes : most, nearest, farthest);
   if (p.order.empty()) sort_hits(p, texts);
   return texts;
 }

@@ -126,6 +126,9 @@ struct engine::impl {
   /// The documents that vector_hits() has chosen from.
   doc_set found_by_meaning(const plan& p) const;
   void join(const plan& p, std::vector<ranked>& texts, const std::vector<ranked>& others) const;
+  /// `best`: the greatest score by words. `nearest`, `farthest`: the range of the scores by meaning.
+  static double fused_score(const search_request& request, const ranked& r, double best, double nearest,
+                            double farthest);
   std::vector<ranked> fused(const plan& p, std::vector<ranked> texts,
                             const std::vector<ranked>& vectors) const;
   /// The first `depth` of some slots, of which `scored`, in their order, have a score.

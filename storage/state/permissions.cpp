@@ -71,9 +71,7 @@ public:
     return reads(range.start, range.end);
   }
   bool may(const search_request&) { return !rights_.read.empty() || lacks("may read no key"); }
-  bool may(const collections_request&) {
-    return rights_.has(permission::collections) || !rights_.read.empty() || lacks("may read no key");
-  }
+  bool may(const collections_request&) { return true; } // the answer has what the caller may see
   bool may(const status_request&) { return has(permission::monitor); }
   bool may(const one_of<transfer_request, member_request, hold_feature_level, retry_embeddings> auto&) {
     return has(permission::members);

@@ -197,7 +197,7 @@ const storage::state_machine* node::machine() const {
   return s ? s->machine.get() : nullptr;
 }
 
-const search::engine* node::index() const {
+const search::catalog* node::index() const {
   auto* s = state_of<indexer_state>(parts_->indexer);
   return s && s->driver ? s->driver->engine() : nullptr;
 }

@@ -15,6 +15,7 @@
 #include "base/fault_file.hpp"
 #include "node/open_data.hpp"
 #include "node/recover.hpp"
+#include "search/engine/catalog.hpp"
 #include "tests/sim/surroundings.hpp"
 
 #include <algorithm>
@@ -119,7 +120,7 @@ public:
   /// Null: the node does not run, or is about to end.
   const storage::state_machine* machine() const;
   /// Null: the node has no index yet.
-  const search::engine* index() const;
+  const search::catalog* index() const;
 
   fault_file_system disk;
   /// Its disk has a fault that may make the node stop or refuse to start.

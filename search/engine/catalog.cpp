@@ -1,0 +1,321 @@
+#include "search/engine/catalog.hpp"
+
+#include "base/assert.hpp"
+#include "base/fingerprint.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace troupe::search {
+
+namespace {
+
+/// Documents that one merge_some() erases, which takes a few milliseconds.
+constexpr std::size_t erased_at_once = 1'000;
+/// A new engine takes over when no more of its vectors are compared one by one.
+constexpr std::size_t unlinked_at_takeover = 2'000;
+
+std::vector<std::string> searched_names(const collection_settings& settings) {
+  std::vector<std::string> names;
+  for (const auto& field : settings.fields)
+    names.push_back(read_weighted_field(field).name);
+  std::ranges::sort(names);
+  return names;
+}
+
+/// Weights, synonyms and the tie-breaking field only concern searches.
+bool indexed_alike(const collection& a, const collection& b) {
+  if (&a == &b) return true;
+  if (a.settings.prefix != b.settings.prefix || a.settings.index != b.settings.index) return false;
+  return !a.settings.index ||
+         (a.embedded_since == b.embedded_since && a.settings.language == b.settings.language &&
+          searched_names(a.settings) == searched_names(b.settings));
+}
+
+void configure_searches(engine& index, const collection_settings& settings) {
+  std::string rules;
+  for (const auto& rule : settings.synonyms)
+    rules.append(rule).push_back('\n');
+  index.set_synonyms(rules);
+  index.set_tie_break(settings.tie_break);
+}
+
+} // namespace
+
+result<catalog> catalog::make(engine_settings settings) {
+  auto rest = engine::make(settings);
+  if (!rest) return rest.error();
+  return catalog{std::move(settings), *std::move(rest)};
+}
+
+catalog::catalog(engine_settings settings, engine rest)
+    : settings_(std::move(settings)), rest_{nullptr, std::move(rest)} {}
+
+const catalog::part& catalog::owner_of(std::string_view key) const {
+  return parts_.empty() || is_synonyms(key) ? rest_ : part_around(key);
+}
+
+const catalog::part& catalog::part_around(std::string_view key) const {
+  for (;;) {
+    const auto after = parts_.upper_bound(key);
+    if (after == parts_.begin()) return rest_;
+    const auto& [prefix, before] = *std::prev(after);
+    if (key.starts_with(prefix)) return before;
+    // Only a prefix of both can still be one of the key.
+    key = {key.begin(), std::mismatch(key.begin(), key.end(), prefix.begin(), prefix.end()).first};
+  }
+}
+
+std::optional<engine>& catalog::engine_to_change(std::string_view key) {
+  auto& owner = const_cast<part&>(owner_of(key));
+  note_work(owner);
+  return owner.index;
+}
+
+void catalog::note_work(part& in) {
+  if (in.of && in.index && !std::exchange(in.has_work, true)) with_work_.push_back(in.of->settings.prefix);
+}
+
+const engine* catalog::filled_with(std::string_view key) const {
+  if (!rebuild_ || !key.starts_with(rebuild_->at.prefix) || is_synonyms(key)) return nullptr;
+  if (!rebuild_->built) return table_.of_key(key) ? nullptr : &*rest_.index;
+  return &*rebuild_->built->index;
+}
+
+engine* catalog::filled_with(std::string_view key) {
+  return const_cast<engine*>(std::as_const(*this).filled_with(key));
+}
+
+catalog::part catalog::make_part(const collection_table::row& of) const {
+  const auto& own = of->settings;
+  if (!own.index) return {of, std::nullopt};
+  auto settings = settings_;
+  settings.scope.synonyms_key.clear();
+  if (settings.text && !own.language.empty()) settings.text->words.language = own.language;
+  settings.searched = searched_names(own);
+  settings.embedded = own.embedded_fields;
+  auto made = engine::make(std::move(settings));
+  TROUPE_ASSERT(made.has_value(),
+                "the settings were checked, and libstemmer has the languages of collections");
+  configure_searches(*made, own);
+  return {of, *std::move(made)};
+}
+
+bool catalog::has_parts_within(const std::string& prefix) const {
+  const auto next = parts_.upper_bound(prefix);
+  return next != parts_.end() && next->first.starts_with(prefix);
+}
+
+bool catalog::is_built(const collection& wanted) const {
+  const auto found = parts_.find(wanted.settings.prefix);
+  return found != parts_.end() && indexed_alike(*found->second.of, wanted) && !has_parts_within(found->first);
+}
+
+bool catalog::is_wanted(const std::string& prefix) const {
+  const auto* found = table_.of_key(prefix);
+  return found && found->settings.prefix == prefix;
+}
+
+std::vector<collection_table::row> catalog::collections_at(const std::string& prefix) const {
+  std::vector<collection_table::row> found;
+  for (const auto& row : table_.rows())
+    if (row->settings.prefix.starts_with(prefix) || prefix.starts_with(row->settings.prefix))
+      found.push_back(row);
+  return found;
+}
+
+void catalog::use(const collection_table& collections) {
+  if (collections.version() == table_.version()) return;
+  table_ = collections;
+  check_rebuild();
+  for (const auto& row : table_.rows()) {
+    const auto& prefix = row->settings.prefix;
+    if (is_built(*row)) {
+      auto& built = parts_.at(prefix);
+      if (built.of == row) continue;
+      if (built.index) configure_searches(*built.index, row->settings);
+      built.of = row;
+      continue;
+    }
+    const auto& former = part_around(prefix);
+    const bool is_empty =
+        former.index && !has_parts_within(prefix) && !former.index->has_any(key_ranges{{prefix}});
+    if (is_empty || !row->settings.index) install(make_part(row));
+  }
+  plan();
+}
+
+/// Ends the rebuild if the table wants something else by now.
+void catalog::check_rebuild() {
+  if (!rebuild_) return;
+  const auto now = collections_at(rebuild_->at.prefix);
+  if (auto& built = rebuild_->built) {
+    if (now.size() != 1 || !indexed_alike(*built->of, *now.front())) return rebuild_.reset();
+    if (std::exchange(built->of, now.front()) != now.front())
+      configure_searches(*built->index, built->of->settings);
+  } else if (now != rebuild_->inside) {
+    rest_.foreign.push_back(rebuild_->at.prefix);
+    rebuild_.reset();
+  }
+}
+
+/// The part takes all keys of its prefix over.
+void catalog::install(part made) {
+  const auto prefix = made.of->settings.prefix;
+  if (rebuild_ && rebuild_->built && rebuild_->at.prefix == prefix) rebuild_.reset();
+  for (auto next = parts_.lower_bound(prefix); next != parts_.end() && next->first.starts_with(prefix);)
+    next = parts_.erase(next);
+  auto& around = const_cast<part&>(part_around(prefix));
+  if (around.index && around.index->has_any(key_ranges{{prefix}})) around.foreign.push_back(prefix);
+  note_work(parts_.emplace(prefix, std::move(made)).first->second);
+}
+
+void catalog::finish_rebuild() {
+  auto done = *std::exchange(rebuild_, std::nullopt);
+  if (done.built)
+    install(*std::move(done.built));
+  else
+    std::erase_if(parts_, [&](const auto& one) {
+      return one.first.starts_with(done.at.prefix) && !is_wanted(one.first);
+    });
+  plan();
+}
+
+/// Begins the next rebuild. Removed collections come last: what is within a new one ends with its rebuild.
+void catalog::plan() {
+  settled_ = false;
+  const auto has_foreign = [](const auto& one) { return !one.second.foreign.empty(); };
+  if (rebuild_ || !rest_.foreign.empty() || std::ranges::any_of(parts_, has_foreign)) return;
+  for (const auto& row : table_.rows()) {
+    if (is_built(*row)) continue;
+    rebuild_ = rebuild{{row->settings.prefix}, false, make_part(row)};
+    return;
+  }
+  for (const auto& one : parts_) {
+    if (is_wanted(one.first)) continue;
+    rebuild_ = rebuild{{one.first}, false, std::nullopt, collections_at(one.first)};
+    return;
+  }
+  settled_ = true;
+}
+
+std::optional<scan_position> catalog::next_scan() const {
+  return rebuild_ && !rebuild_->scanned ? std::optional{rebuild_->at} : std::nullopt;
+}
+
+void catalog::scanned(const scan_position& asked, std::optional<std::string> next) {
+  if (next_scan() != asked) return;
+  rebuild_->scanned = !next;
+  if (next) rebuild_->at.from = *std::move(next);
+  if (rebuild_->scanned && (!rebuild_->built || rebuild_->built->index->unlinked() <= unlinked_at_takeover))
+    finish_rebuild();
+}
+
+void catalog::put(std::string_view key, blob value, media_type type, revision_t mod_revision) {
+  auto& owner = engine_to_change(key);
+  if (auto* filled = filled_with(key)) {
+    filled->put(key, value, type, mod_revision);
+    if (owner && owner->revision_of(key) == mod_revision) return;
+  }
+  if (owner) owner->put(key, std::move(value), type, mod_revision);
+}
+
+void catalog::erase(std::string_view key) {
+  if (auto* filled = filled_with(key)) filled->erase(key);
+  if (auto& owner = engine_to_change(key)) owner->erase(key);
+}
+
+std::optional<revision_t> catalog::revision_of(std::string_view key) const {
+  const auto& owner = owner_of(key).index;
+  const auto held = owner ? owner->revision_of(key) : std::nullopt;
+  const auto* filled = filled_with(key);
+  return !filled || filled->revision_of(key) == held ? held : std::nullopt;
+}
+
+result<void> catalog::put_embedding(std::string_view key, revision_t mod_revision,
+                                    std::vector<passage> passages, std::span<const float> vectors) {
+  // The state keeps the vectors that clients have brought, whatever their collection says.
+  const bool wanted = table_.embeds(key);
+  if (auto* filled = wanted ? filled_with(key) : nullptr)
+    if (auto done = filled->put_embedding(key, mod_revision, passages, vectors); !done) return done;
+  if (const auto& of = owner_of(key).of; !wanted && of && !of->settings.embed) return {};
+  auto& owner = engine_to_change(key);
+  return owner ? owner->put_embedding(key, mod_revision, std::move(passages), vectors) : result<void>{};
+}
+
+result<void> catalog::reset_vectors(std::optional<vector_settings> settings) {
+  result<void> done;
+  each_engine(*this, [&](engine& one) {
+    if (done) done = one.reset_vectors(settings);
+  });
+  if (done) settings_.vectors = settings;
+  return done;
+}
+
+/// Erases some of the documents that other parts have taken over. Returns whether there were any.
+bool catalog::erase_foreign() {
+  auto* from = &rest_;
+  for (auto next = parts_.begin(); from->foreign.empty(); from = &next++->second)
+    if (next == parts_.end()) return false;
+  note_work(*from);
+  if (from->index->erase_some(from->foreign.back(), erased_at_once)) return true;
+  from->foreign.pop_back();
+  plan();
+  return true;
+}
+
+bool catalog::merge_some() {
+  bool more = rest_.index->merge_some();
+  if (!settled_) more = erase_foreign() || more;
+  if (rebuild_ && rebuild_->built) {
+    auto& filled = *rebuild_->built->index;
+    more = filled.merge_some() || more;
+    if (rebuild_->scanned && filled.unlinked() <= unlinked_at_takeover) {
+      finish_rebuild();
+      return true;
+    }
+  }
+  // The parts take turns, so that one call stays short.
+  if (with_work_.empty()) return more;
+  const auto next = parts_.find(with_work_.front());
+  with_work_.pop_front();
+  if (next != parts_.end() && std::exchange(next->second.has_work, false) && next->second.index->merge_some())
+    note_work(next->second);
+  return more || !with_work_.empty();
+}
+
+std::size_t catalog::unlinked() const {
+  std::size_t sum = 0;
+  each_engine(*this, [&](const engine& one) { sum += one.unlinked(); });
+  return sum;
+}
+
+engine::sizes catalog::size() const {
+  engine::sizes sum;
+  each_engine(*this, [&](const engine& one) {
+    const auto s = one.size();
+    sum.text_bytes += s.text_bytes;
+    sum.vector_bytes += s.vector_bytes;
+    if (rebuild_ && rebuild_->built && &one == &*rebuild_->built->index) return; // its documents count once
+    sum.documents += s.documents;
+    sum.terms += s.terms;
+    sum.synonym_rules += s.synonym_rules;
+    sum.synonym_problems += s.synonym_problems;
+    sum.vector_documents += s.vector_documents;
+    sum.vectors += s.vectors;
+  });
+  return sum;
+}
+
+std::string catalog::digest() const {
+  if (parts_.empty()) return rest_.index->digest();
+  fingerprint print;
+  print.bytes(rest_.index->digest());
+  for (const auto& [prefix, one] : parts_) {
+    print.bytes(prefix);
+    print.bytes(one.index ? one.index->digest() : "");
+  }
+  return print.digits();
+}
+
+} // namespace troupe::search

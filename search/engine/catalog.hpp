@@ -1,0 +1,153 @@
+#pragma once
+
+// The engines of a node: one for each collection, and one for all other keys. Each key is in one of them.
+//
+// When the collections change, the former engines go on answering while new ones are filled, one at a time,
+// from the changes of the key space and from a scan of their prefix. An engine takes over when it is
+// complete. Only "no index" takes effect at once. Until then the prefixes of engines may lie within each
+// other, and the longest one has the key.
+
+#include "command/collection_table.hpp"
+#include "search/engine/engine.hpp"
+#include "search/engine/merged_search.hpp"
+
+#include <deque>
+#include <map>
+
+namespace troupe::search {
+
+/// The values that a rebuild needs next: those with this prefix, from this key on.
+struct scan_position {
+  std::string prefix;
+  std::string from = {};
+
+  friend bool operator==(const scan_position&, const scan_position&) = default;
+};
+
+/// Not thread-safe. Functions without a comment are those of `engine`, for all keys.
+class catalog {
+public:
+  /// `settings`: of the keys outside of collections, and what collections do not set. Errors as engine::make.
+  static result<catalog> make(engine_settings settings);
+
+  // catalog.cpp: following the key space.
+  /// Call it before putting values that were read together with this table.
+  void use(const collection_table& collections);
+  /// Whether the engines are those of the table. Until then call next_scan() and merge_some().
+  bool settled() const { return settled_; }
+  /// None: no values are needed now.
+  std::optional<scan_position> next_scan() const;
+  /// The values from `asked` up to `next` (none: to the end) were put. Without effect if they are no longer
+  /// what next_scan() asks for.
+  void scanned(const scan_position& asked, std::optional<std::string> next);
+
+  void put(std::string_view key, blob value, media_type type, revision_t mod_revision);
+  void erase(std::string_view key);
+  /// Nothing also if an engine that is being filled lacks the value.
+  std::optional<revision_t> revision_of(std::string_view key) const;
+  result<void> put_embedding(std::string_view key, revision_t mod_revision, std::vector<passage> passages,
+                             std::span<const float> vectors);
+  result<void> reset_vectors(std::optional<vector_settings> settings);
+  bool merge_some();
+  std::size_t unlinked() const;
+  /// Of the synonyms' key.
+  std::span<const synonym_problem> synonym_problems() const { return rest_.index->synonym_problems(); }
+  engine::sizes size() const;
+  std::string digest() const;
+
+  // catalog_save.cpp: the vectors of collections are in a second file, `path` + ".collections".
+  result<void> save_vectors(file_system& disk, const std::string& path) const;
+  result<void> load_vectors(file_system& disk, const std::string& path);
+  void drop_unadopted();
+  revision_t loaded_revision() const;
+
+  // catalog_search.cpp
+  /// Also bad_request with the `part` "collection".
+  search_result search(const search_request& request, const key_ranges* readable = nullptr) const;
+  std::vector<mistyped_word> mistyped_words(const search_request& request,
+                                            const key_ranges* readable = nullptr) const;
+  void add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left,
+                      const key_ranges* readable = nullptr) const;
+  /// Whether the search concerns keys that were not indexed, and whose engine is not complete yet.
+  bool lacks_values_for(const search_request& request, const key_ranges& readable) const;
+  /// `sees_all`: also the collections of which no key is readable.
+  collection_listing list(const collections_request& asked, const key_ranges& readable, bool sees_all) const;
+
+private:
+  struct part {
+    collection_table::row of;    ///< the settings that it has; null: the keys outside of collections
+    std::optional<engine> index; ///< none: the collection is not indexed
+    /// Prefixes that other parts have taken over. Their documents are hidden, and erased in the background.
+    std::vector<std::string> foreign = {};
+    bool has_work = false; ///< it is in `with_work_`
+  };
+  /// Fills an engine with the keys of a prefix.
+  struct rebuild {
+    scan_position at;
+    bool scanned = false;
+    std::optional<part> built; ///< none: a collection was removed, and its keys return to `rest_`
+    std::vector<collection_table::row> inside = {}; ///< without `built`: the collections that keep theirs
+  };
+  /// A part, and those of its keys that a search concerns.
+  struct selected {
+    const part* in;
+    key_ranges keys;
+  };
+
+  catalog(engine_settings settings, engine rest);
+
+  // catalog.cpp
+  bool is_synonyms(std::string_view key) const {
+    return !settings_.scope.synonyms_key.empty() && key == settings_.scope.synonyms_key;
+  }
+  const part& owner_of(std::string_view key) const;
+  /// The part with the longest prefix of the key, or `rest_`.
+  const part& part_around(std::string_view key) const;
+  std::optional<engine>& engine_to_change(std::string_view key);
+  void note_work(part& in);
+  /// Null: there is none, or the key is not for it.
+  const engine* filled_with(std::string_view key) const;
+  engine* filled_with(std::string_view key);
+  /// Calls use(engine&) for all engines, also for one that is being filled.
+  template <class Self, class Use>
+  static void each_engine(Self& self, Use use) {
+    use(*self.rest_.index);
+    for (auto& entry : self.parts_)
+      if (entry.second.index) use(*entry.second.index);
+    if (self.rebuild_ && self.rebuild_->built) use(*self.rebuild_->built->index);
+  }
+  part make_part(const collection_table::row& of) const;
+  bool has_parts_within(const std::string& prefix) const;
+  /// Whether a part has the keys of the collection, indexed as it says.
+  bool is_built(const collection& wanted) const;
+  bool is_wanted(const std::string& prefix) const;
+  std::vector<collection_table::row> collections_at(const std::string& prefix) const;
+  void check_rebuild();
+  void install(part made);
+  void finish_rebuild();
+  void plan();
+  bool erase_foreign();
+
+  // catalog_search.cpp
+  bool is_plain(const search_request& request) const {
+    return settled_ && parts_.empty() && request.collection.empty();
+  }
+  /// The readable keys that prefix and collection allow; none: the caller sees no such collection.
+  std::optional<key_ranges> keys_of(const search_request& request, const key_ranges* readable) const;
+  key_ranges without_hidden(const part& in, key_ranges keys) const;
+  /// The parts that have documents with some of these keys, ascending by prefix.
+  std::vector<selected> select(const key_ranges& keys) const;
+  merged_search::source source_of(const part& in, const search_request& request,
+                                  const key_ranges* readable) const;
+  collection_status status_of(const collection& wanted, const key_ranges& readable) const;
+
+  engine_settings settings_;
+  collection_table table_;
+  part rest_;
+  std::map<std::string, part, std::less<>> parts_; ///< by prefix
+  std::optional<rebuild> rebuild_;
+  bool settled_ = true;
+  std::deque<std::string> with_work_; ///< prefixes of the parts that may have something to merge
+};
+
+} // namespace troupe::search

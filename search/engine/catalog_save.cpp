@@ -1,0 +1,70 @@
+#include "search/engine/catalog.hpp"
+#include "search/vectors/block_file.hpp"
+
+#include "command/limits.hpp"
+
+#include <algorithm>
+
+namespace troupe::search {
+
+namespace {
+
+constexpr block_file_kind collection_vectors_file{"troupeVC", 1};
+
+std::string collections_path(const std::string& path) {
+  return path + ".collections";
+}
+
+} // namespace
+
+result<void> catalog::save_vectors(file_system& disk, const std::string& path) const {
+  if (auto done = rest_.index->save_vectors(disk, path); !done || !table_.version()) return done;
+  const auto has_vectors = [](const auto& one) {
+    return one.second.index && one.second.index->size().vectors > 0;
+  };
+  block_writer out{disk, collections_path(path), collection_vectors_file};
+  out.value(static_cast<std::uint32_t>(std::ranges::count_if(parts_, has_vectors)));
+  for (const auto& one : parts_) {
+    if (!has_vectors(one)) continue;
+    out.value(static_cast<std::uint32_t>(one.first.size()));
+    out.bytes(one.first.data(), one.first.size());
+    one.second.index->write_vectors(out);
+  }
+  return out.finish();
+}
+
+result<void> catalog::load_vectors(file_system& disk, const std::string& path) {
+  if (auto done = rest_.index->load_vectors(disk, path); !done || parts_.empty()) return done;
+  auto in = block_reader::open(disk, collections_path(path), collection_vectors_file);
+  if (!in) return in.error().code == errc::not_found ? result<void>{} : in.error();
+  std::optional<std::string> last;
+  for (auto left = in->value<std::uint32_t>(); left > 0 && !in->failed(); --left) {
+    const auto length = in->value<std::uint32_t>();
+    std::string prefix(std::min<std::size_t>(length, limits::collection_prefix_bytes_max), '\0');
+    in->bytes(prefix.data(), prefix.size());
+    if (length != prefix.size() || (last && prefix <= *last)) in->refuse("a prefix that cannot be there");
+    // The vectors of a collection that is gone are read only to pass them.
+    std::optional<engine> gone;
+    const auto found = parts_.find(prefix);
+    auto& into = found != parts_.end() && found->second.index ? found->second.index : gone;
+    if (!into) into = engine::make({{}, std::nullopt, settings_.vectors}).value();
+    if (auto done = into->read_vectors(*in, false); !done) return done;
+    if (found != parts_.end()) note_work(found->second);
+    last = std::move(prefix);
+  }
+  return in->finish();
+}
+
+void catalog::drop_unadopted() {
+  each_engine(*this, [](engine& one) { one.drop_unadopted(); });
+  for (auto& one : parts_)
+    note_work(one.second);
+}
+
+revision_t catalog::loaded_revision() const {
+  revision_t newest;
+  each_engine(*this, [&](const engine& one) { newest = std::max(newest, one.loaded_revision()); });
+  return newest;
+}
+
+} // namespace troupe::search

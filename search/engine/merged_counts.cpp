@@ -1,0 +1,74 @@
+#include "search/engine/merged_counts.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <tuple>
+
+namespace troupe::search {
+
+namespace {
+
+/// As one engine lists them: most frequent first; then numbers, booleans and strings, each ascending.
+bool is_listed_before(const facet_value& a, const facet_value& b) {
+  if (a.count != b.count) return a.count > b.count;
+  const auto place = [](const facet_value& v) {
+    long double number = 0;
+    if (v.tag == facet_value::type::number)
+      std::from_chars(v.value.data(), v.value.data() + v.value.size(), number);
+    return std::tuple{v.tag == facet_value::type::string, v.tag, number, std::string_view{v.value}};
+  };
+  return place(a) < place(b);
+}
+
+/// Without the advice, which depends on the fields that an engine knows.
+std::string_view complaint_of(std::string_view warning) {
+  return warning.substr(0, warning.rfind("; did you mean "));
+}
+
+} // namespace
+
+void merged_counts::add(const search_result& found, pace pacing) {
+  total_ += found.total;
+  for (std::size_t i = 0; i < found.facets.size(); ++i) {
+    auto& sum = facets_[i];
+    for (const auto& one : found.facets[i].values) {
+      pacing.spend(200);
+      sum.counts[{one.tag, one.value}] += one.count;
+    }
+    const auto stats = std::ranges::find(found.facet_stats, found.facets[i].field, &facet_range::field);
+    if (stats == found.facet_stats.end()) continue;
+    if (!sum.range) sum.range = *stats;
+    sum.range->min = std::min(sum.range->min, stats->min);
+    sum.range->max = std::max(sum.range->max, stats->max);
+  }
+  keep_common_warnings(found.warnings);
+}
+
+void merged_counts::keep_common_warnings(const std::vector<std::string>& given) {
+  if (!warnings_) warnings_ = given;
+  std::vector<std::string> common;
+  for (const auto& known : *warnings_)
+    if (const auto same = std::ranges::find(given, complaint_of(known), complaint_of); same != given.end())
+      common.push_back(same->size() > known.size() ? *same : known);
+  warnings_ = std::move(common);
+}
+
+search_result merged_counts::sum() const {
+  search_result out;
+  out.total = total_;
+  if (warnings_) out.warnings = *warnings_;
+  for (std::size_t i = 0; i < facets_.size(); ++i) {
+    std::vector<facet_value> values;
+    for (const auto& [value, count] : facets_[i].counts)
+      values.push_back({value.second, count, value.first});
+    const auto listed = std::min<std::size_t>(values.size(), request_.facets[i].limit);
+    std::partial_sort(values.begin(), values.begin() + static_cast<std::ptrdiff_t>(listed), values.end(),
+                      is_listed_before);
+    values.resize(listed);
+    out.facets.push_back({request_.facets[i].field, std::move(values)});
+    if (facets_[i].range) out.facet_stats.push_back(*facets_[i].range);
+  }
+  return out;
+}
+
+} // namespace troupe::search

@@ -1,0 +1,295 @@
+// The engines of collections: their settings, searches over several of them, and rebuilds.
+
+#include "base/fault_file.hpp"
+#include "engine_support.hpp"
+#include "search/engine/catalog.hpp"
+#include "tests/seed.hpp"
+
+#include <map>
+#include <random>
+
+namespace troupe::search::engine_catalog_tests {
+namespace {
+
+/// A key space with collections, and the catalog that follows it.
+struct store {
+  struct value {
+    std::string json;
+    revision_t revision;
+    std::vector<float> vector;
+  };
+
+  catalog index = catalog::make(plain_settings(2)).value();
+  collection_table table = {};
+  std::map<std::string, value> values = {};
+  std::uint64_t entries = 0;
+
+  void feed(const std::string& key) {
+    const auto& v = values.at(key);
+    if (index.revision_of(key) != v.revision) index.put(key, blob{v.json}, media_type::json, v.revision);
+    ASSERT_TRUE(index.put_embedding(key, v.revision, {{0, 9}}, v.vector));
+  }
+  void put(const std::string& key, std::string json, std::vector<float> vector = {1, 0}) {
+    values[key] = {std::move(json), revision_t{++entries}, std::move(vector)};
+    feed(key);
+  }
+  void erase(const std::string& key) {
+    values.erase(key);
+    index.erase(key);
+  }
+  void change(std::string name, std::optional<collection_settings> settings) {
+    std::vector<std::string> embed_anew;
+    table.apply({std::move(name), std::move(settings)}, index_t{++entries}, embed_anew);
+    index.use(table);
+  }
+  /// Scans one value.
+  void step() {
+    index.merge_some();
+    const auto at = index.next_scan();
+    if (!at) return;
+    const auto next = values.lower_bound(std::max(at->prefix, at->from));
+    if (next == values.end() || !next->first.starts_with(at->prefix)) return index.scanned(*at, std::nullopt);
+    feed(next->first);
+    index.scanned(*at, next->first + '\0');
+  }
+  void settle() {
+    while (!index.settled())
+      step();
+  }
+  store afresh() const {
+    store made{.table = table, .values = values};
+    made.index.use(table);
+    for (const auto& one : values)
+      made.feed(one.first);
+    return made;
+  }
+  keys find(std::string query, std::string collection = {}) const {
+    search_request asked;
+    asked.query = std::move(query);
+    asked.collection = std::move(collection);
+    asked.limit = 100;
+    const auto found = index.search(asked);
+    EXPECT_EQ(found.code, search_outcome::ok) << found.detail;
+    return keys_of(found);
+  }
+};
+
+const key_ranges all_keys{{""}};
+
+TEST(catalog, a_collection_has_its_own_dictionary) {
+  store s;
+  s.put("shop/1", R"({"title":"dress"})");
+  s.put("reviews/1", R"({"text":"nice dres"})");
+  search_request asked;
+  asked.query = "dres";
+  asked.prefix = "shop/";
+  EXPECT_EQ(s.index.search(asked).total, 0u);
+  s.change("shop", {{"shop/"}});
+  s.settle();
+  EXPECT_EQ(keys_of(s.index.search(asked)), keys{"shop/1"});
+  EXPECT_EQ(s.find("dres", "shop"), keys{"shop/1"});
+  EXPECT_EQ(s.find("dres"), (keys{"reviews/1", "shop/1"}));
+  EXPECT_EQ(s.find("", "shop"), keys{"shop/1"});
+}
+
+TEST(catalog, fields_weights_language_synonyms_and_tie_break_are_those_of_the_collection) {
+  store s;
+  collection_settings shop{.prefix = "shop/", .fields = {"title^9", "body"}, .language = "german"};
+  shop.synonyms = {"tv, fernseher"};
+  shop.tie_break = sort_key{"sold", true};
+  s.change("shop", shop);
+  s.put("shop/1", R"({"title":"Lampe","body":"Fernseher","url":"hidden","sold":1})");
+  s.put("shop/2", R"({"title":"Fernseher","body":"Lampe","sold":1})");
+  s.put("shop/3", R"({"title":"Häuser","sold":2})");
+  s.put("shop/4", R"({"title":"Häuser","sold":7})");
+  s.put("shop/5", R"({"title":"Stuhl"})");
+  s.put("other", R"({"title":"Häuser Fernseher"})");
+  EXPECT_EQ(s.find("tv"), (keys{"shop/2", "shop/1"}));
+  EXPECT_EQ(s.find("haus", "shop"), (keys{"shop/4", "shop/3"}));
+  EXPECT_EQ(s.find("hidden"), keys{});
+  search_request filtered;
+  filtered.filter = "url=hidden";
+  EXPECT_EQ(keys_of(s.index.search(filtered)), keys{"shop/1"});
+
+  shop.fields = {"title", "body^9"};
+  s.change("shop", shop);
+  EXPECT_TRUE(s.index.settled());
+  EXPECT_EQ(s.find("tv"), (keys{"shop/1", "shop/2"}));
+}
+
+TEST(catalog, the_former_index_answers_and_follows_writes_until_the_new_one_is_complete) {
+  store s;
+  s.change("c", {{.prefix = "c/", .fields = {"a"}}});
+  for (const auto* key : {"c/1", "c/2", "c/3"})
+    s.put(key, R"({"a":"old","b":"new"})");
+  s.change("c", {{.prefix = "c/", .fields = {"b"}}});
+  s.step();
+  s.step();
+  s.erase("c/1");
+  s.put("c/0", R"({"a":"old","b":"new"})");
+  EXPECT_EQ(s.find("old"), (keys{"c/0", "c/2", "c/3"}));
+  EXPECT_EQ(s.find("new"), keys{});
+  const auto status = s.index.list({}, all_keys, true).collections.at(0);
+  EXPECT_FALSE(status.ready);
+  EXPECT_DOUBLE_EQ(status.progress(), 2.0 / 3);
+  s.settle();
+  EXPECT_EQ(s.find("new"), (keys{"c/0", "c/2", "c/3"}));
+  EXPECT_EQ(s.find("old"), keys{});
+}
+
+TEST(catalog, no_index_hides_at_once_and_searches_wait_for_its_end) {
+  store s;
+  s.put("secret/1", R"({"a":"word"})");
+  s.change("secret", {{"secret/", false}});
+  EXPECT_EQ(s.find("word"), keys{});
+  EXPECT_EQ(s.index.search(semantic_ask_of({1, 0})).total, 0u);
+  s.settle();
+  EXPECT_EQ(s.index.size().documents, 0u);
+  s.change("secret", std::nullopt);
+  EXPECT_TRUE(s.index.lacks_values_for(text_ask_of("word"), all_keys));
+  EXPECT_FALSE(s.index.lacks_values_for(text_ask_of("word"), key_ranges{{"open/"}}));
+  s.settle();
+  EXPECT_EQ(s.find("word"), keys{"secret/1"});
+}
+
+TEST(catalog, a_caller_learns_nothing_of_other_keys) {
+  const auto seen = [](int secrets) {
+    store s;
+    s.change("mixed", {{"m/"}});
+    if (secrets > 0) s.change("hidden", {{"h/"}});
+    s.put("m/open/1", R"({"a":"market"})");
+    s.put("open", R"({"a":"market day"})");
+    for (int i = 0; i < secrets; ++i)
+      for (const auto* prefix : {"m/secret/", "h/", "z"})
+        s.put(prefix + std::to_string(i), R"({"a":"market marker","b":1})");
+    const key_ranges readable{{"m/open/", "open"}};
+    std::vector<search_result> results;
+    for (const auto* collection : {"", "mixed", "hidden"}) {
+      auto asked = hybrid_ask_of("marker", {1, 0});
+      asked.syntax = search_syntax::plain;
+      asked.collection = collection;
+      asked.facets = {{"a"}, {"b"}};
+      results.push_back(s.index.search(asked, &readable));
+    }
+    return std::pair{results, s.index.list({}, readable, false)};
+  };
+  EXPECT_EQ(seen(0), seen(5));
+  EXPECT_EQ(seen(5).first.at(0).total, 2u);
+  EXPECT_EQ(seen(5).second.collections.at(0).documents, 1u);
+}
+
+/// The same values with and without collections.
+struct split_and_whole {
+  store split;
+  store whole;
+
+  explicit split_and_whole(std::mt19937_64& random) {
+    split.change("b", {{"b"}});
+    split.change("d", {{"d"}});
+    for (int i = 0; i < 120; ++i) {
+      const auto key = static_cast<char>('a' + random() % 5) + std::to_string(i);
+      const auto json = R"({"text":"w)" + std::to_string(random() % 3) + " x" + std::to_string(random() % 2) +
+                        R"(","colour":"c)" + std::to_string(random() % 15) + R"(","price":)" +
+                        std::to_string(random() % 20) + "}";
+      for (auto* s : {&split, &whole})
+        s->put(key, json, {1, static_cast<float>(i) / 40});
+    }
+  }
+};
+
+TEST(catalog, orders_totals_and_facets_over_collections_are_those_of_one_index) {
+  std::mt19937_64 random{test_seed()};
+  const split_and_whole both{random};
+  std::vector<search_request> all{text_ask_of("*"),  text_ask_of("w1"),       text_ask_of("w0 x1"),
+                                  text_ask_of("w2"), semantic_ask_of({1, 0}), hybrid_ask_of("w1", {1, 0})};
+  all[1].sort = "price";
+  all[1].descending = true;
+  all[2].syntax = search_syntax::plain;
+  all[2].sort = "colour";
+  all[2].then_by = {{std::string{sort_by_revision}, true}};
+  all[3].sort = "price";
+  all[3].filter = "price>3";
+  all[5].text_weight = 0;
+  for (auto& asked : all) {
+    asked.offset = 3;
+    asked.facets = {{"colour", 4}, {"price", 3}};
+    const auto split = both.split.index.search(asked);
+    const auto whole = both.whole.index.search(asked);
+    EXPECT_EQ(keys_of(split), keys_of(whole)) << asked.query;
+    EXPECT_EQ(split.total, whole.total) << asked.query;
+    EXPECT_EQ(split.facets, whole.facets) << asked.query;
+    EXPECT_EQ(split.facet_stats, whole.facet_stats) << asked.query;
+  }
+  auto groups = text_ask_of("*");
+  groups.distinct = "colour";
+  EXPECT_EQ(keys_of(both.split.index.search(groups)), keys_of(both.whole.index.search(groups)));
+}
+
+TEST(catalog, a_search_over_collections_warns_only_of_fields_that_none_has) {
+  store s;
+  s.change("a", {{.prefix = "a/", .fields = {"title^2"}}});
+  s.put("a/1", R"({"price":1})");
+  EXPECT_EQ(s.index.search(text_ask_of("word")).warnings, keys{});
+  s.put("b/1", R"({"colour":"red"})");
+  auto asked = text_ask_of("*");
+  asked.facets = {{"price"}, {"color"}};
+  EXPECT_EQ(s.index.search(asked).warnings,
+            keys{R"(facets: no value has the field "color"; did you mean "colour"?)"});
+  asked.filter = "(";
+  EXPECT_EQ(s.index.search(asked).part, "filter");
+}
+
+TEST(catalog, every_indexed_value_is_found_once_whatever_changes_and_the_end_is_a_new_index) {
+  std::mt19937_64 random{test_seed()};
+  const keys prefixes{"", "a", "aa", "ab", "aab", "b", "ba"};
+  for (int round = 0; round < 60; ++round) {
+    store s;
+    for (int i = 0; i < 150; ++i) {
+      const auto key = prefixes[random() % prefixes.size()] + std::to_string(random() % 3);
+      const auto what = random() % 10;
+      collection_settings settings{prefixes[random() % prefixes.size()], random() % 5 != 0};
+      settings.language = random() % 2 == 0 ? "english" : "";
+      settings.embed = random() % 4 != 0;
+      if (what < 3) s.put(key, R"({"a":"word words"})");
+      if (what == 3) s.erase(key);
+      if (what == 4)
+        s.change("c" + std::to_string(random() % 3),
+                 random() % 3 == 0 ? std::nullopt : std::optional{settings});
+      if (what > 4) s.step();
+      if (s.index.lacks_values_for(text_ask_of("*"), all_keys)) continue;
+      keys indexed;
+      for (const auto& one : s.values)
+        if (const auto* in = s.table.of_key(one.first); !in || in->settings.index)
+          indexed.push_back(one.first);
+      ASSERT_EQ(s.find("*"), indexed) << "round " << round << ", step " << i;
+    }
+    s.settle();
+    ASSERT_EQ(s.index.digest(), s.afresh().index.digest()) << "round " << round;
+  }
+}
+
+TEST(catalog, the_graphs_of_collections_are_saved_and_adopted) {
+  store s;
+  s.change("a", {{"a/"}});
+  s.change("gone", {{"0/"}});
+  for (int i = 0; i < 20; ++i)
+    for (const auto* prefix : {"0/", "a/", "b/"})
+      s.put(prefix + std::to_string(i), "{}", {1, static_cast<float>(i)});
+  while (s.index.merge_some()) {
+  }
+  fault_file_system disk;
+  ASSERT_TRUE(disk.make_folder("data"));
+  ASSERT_TRUE(s.index.save_vectors(disk, "data/vectors"));
+  s.change("gone", std::nullopt);
+  store again{.table = s.table, .values = s.values};
+  again.index.use(s.table);
+  ASSERT_TRUE(again.index.load_vectors(disk, "data/vectors"));
+  for (const auto& one : s.values)
+    again.feed(one.first);
+  again.index.drop_unadopted();
+  EXPECT_EQ(again.index.unlinked(), 20u);
+  EXPECT_EQ(again.index.digest(), s.afresh().index.digest());
+}
+
+} // namespace
+} // namespace troupe::search::engine_catalog_tests

@@ -1,5 +1,6 @@
 // troupe import FILE: checks a file or a directory to its end, then writes it. client/import/ reads them.
 
+#include "client/cli/collections.hpp"
 #include "client/cli/import_etcd.hpp"
 #include "client/cli/json.hpp"
 #include "client/cli/loader.hpp"
@@ -24,6 +25,7 @@ struct import_flags {
   std::vector<std::string> types;
   bool dry_run = false;
   etcd_flags etcd;
+  std::string collection; ///< empty: not given
 };
 
 failure bad_input(const error& why) {
@@ -145,7 +147,14 @@ result<void> write_items(const cli_options& o, importer::source& from, bulk_load
   return {};
 }
 
-exit_code import_file(const cli_options& o, const import_flags& flags) {
+exit_code import_file(cli_options o, const import_flags& flags) {
+  bool creates_collection = false;
+  if (!flags.collection.empty()) {
+    const auto target = find_import_target(o, flags.collection);
+    if (!target) return say(o, target.error());
+    o.prefix = target->prefix;
+    creates_collection = !target->exists;
+  }
   const auto reading = reading_options(o, flags);
   if (!reading) return say(o, reading.error());
   const auto opened = importer::open_source(o.file, *reading);
@@ -159,6 +168,8 @@ exit_code import_file(const cli_options& o, const import_flags& flags) {
   client to{o.endpoints, options_for_loading(o)};
   for (const auto& item : checked->largest)
     if (const auto fits = check_limits(to, from, item); !fits) return say(o, fits.error());
+  if (creates_collection)
+    if (const auto made = to.put_collection(flags.collection, {o.prefix}); !made) return say(o, made.error());
   bulk_loader loader{to, false};
   const auto done = write_items(o, from, loader);
   for (const auto& warning : loader.warnings())
@@ -178,6 +189,11 @@ std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_flags& f
                                        "the column with the keys; else id, key, or the row number");
   return {
       key_field->type_name("NAME")->check(not_empty),
+      command
+          .add_option("--collection", flags.collection,
+                      "the keys get its prefix; it is created if there is none")
+          ->type_name("NAME")
+          ->check(not_empty),
       command.add_flag("--row-numbers", reading.row_numbers, "the keys are 1, 2, 3 and so on")
           ->excludes(key_field),
       command.add_flag("--dry-run", flags.dry_run,

@@ -122,6 +122,7 @@ cli_actions add_commands(CLI::App& app, cli_options& o, raw_options& raw) {
   add_scan_commands(app, o, raw, actions);
   add_watch_command(app, o, actions);
   add_search_command(app, o, raw, actions);
+  add_collection_commands(app, actions);
   add_status_commands(app, raw, actions);
   add_backup_command(app, o, actions);
   add_restore_command(app, o, actions);

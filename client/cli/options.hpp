@@ -49,6 +49,7 @@ void add_batch_commands(CLI::App& app, cli_options& o, cli_actions& actions);
 void add_scan_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions);
 void add_watch_command(CLI::App& app, cli_options& o, cli_actions& actions);
 void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions);
+void add_collection_commands(CLI::App& app, cli_actions& actions);
 void add_status_commands(CLI::App& app, raw_options& raw, cli_actions& actions);
 void add_backup_command(CLI::App& app, cli_options& o, cli_actions& actions);
 void add_restore_command(CLI::App& app, cli_options& o, cli_actions& actions);

@@ -47,6 +47,42 @@ result<void> warn_if_unprotected(const cli_options& o, client& to, const storage
   return {};
 }
 
+/// Before the first key: a collection may keep its values from the embedder.
+result<void> load_collections(const cli_options& o, client& to, const collection_table& backup) {
+  const auto overlap = [](std::string_view a, std::string_view b) {
+    return a.starts_with(b) || b.starts_with(a);
+  };
+  std::vector<const collection*> wanted;
+  for (const auto& row : backup.rows())
+    if (overlap(row->settings.prefix, o.prefix)) wanted.push_back(row.get());
+  if (wanted.empty()) return {};
+  const auto present = to.collections();
+  if (!present) return present.error();
+  for (const auto& one : present->collections) {
+    const auto same = std::ranges::find(wanted, one.name, &collection::name);
+    if (same == wanted.end()) continue;
+    if ((*same)->settings == one.settings)
+      wanted.erase(same);
+    else if (!o.replace)
+      return failure{failure_kind::conflict,
+                     "the cluster has a collection " + one.name +
+                         " with other settings; nothing was changed. --replace overwrites them"};
+  }
+  for (const auto* one : wanted)
+    for (const auto& other : present->collections)
+      if (other.name != one->name && overlap(one->settings.prefix, other.settings.prefix))
+        return failure{failure_kind::conflict,
+                       "the collection " + one->name + " of the backup overlaps " + other.name +
+                           " of the cluster; nothing was changed. Remove that one first"};
+  for (const auto* one : wanted)
+    if (const auto made = to.put_collection(one->name, one->settings); !made) {
+      auto why = made.error();
+      why.detail = "no key was written, because the collection " + one->name + " was not: " + why.detail;
+      return why;
+    }
+  return {};
+}
+
 /// The ends that the keys of a backup get in a running cluster.
 class restored_ends {
 public:
@@ -135,6 +171,7 @@ exit_code load_state(const cli_options& o, storage::state_machine& state) {
   if (const auto warned = warn_if_unprotected(o, to, state); !warned) return say(o, warned.error());
   auto ends = restored_ends::make(state, to);
   if (!ends) return say(o, ends.error());
+  if (const auto made = load_collections(o, to, state.collections()); !made) return say(o, made.error());
   bulk_loader loader{to, !o.replace};
   const auto done = load_keys(o, *view, *ends, *with_vectors, state.keys(), loader);
   if (loader.written() > 0) ends->report_detached(o);

@@ -44,6 +44,7 @@ inline constexpr error_response bad_search{400, "BadSearch"};
 inline constexpr error_response unauthenticated{401, "Unauthenticated"};
 inline constexpr error_response forbidden{403, "Forbidden"};
 inline constexpr error_response access_not_found{404, "AccessNotFound"};
+inline constexpr error_response collection_not_found{404, "CollectionNotFound"};
 inline constexpr error_response lease_not_found{404, "LeaseNotFound"};
 inline constexpr error_response not_found{404, "NotFound"};
 inline constexpr error_response not_possible{409, "NotPossible"};

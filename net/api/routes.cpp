@@ -6,10 +6,10 @@ namespace troupe::net {
 
 namespace {
 
-constexpr std::array tables{&kv_routes,      &range_routes,  &version_routes,   &batch_routes,
-                            &lease_routes,   &search_routes, &embedding_routes, &watch_routes,
-                            &cluster_routes, &member_routes, &access_routes,    &health_routes,
-                            &docs_routes,    &console_routes};
+constexpr std::array tables{&kv_routes,     &range_routes,   &version_routes,   &batch_routes,
+                            &lease_routes,  &search_routes,  &embedding_routes, &collection_routes,
+                            &watch_routes,  &cluster_routes, &member_routes,    &access_routes,
+                            &health_routes, &docs_routes,    &console_routes};
 
 /// Removes the next segment from a path of the table and returns it.
 std::string_view next_segment(std::string_view& path) {

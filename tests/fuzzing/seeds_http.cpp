@@ -58,6 +58,8 @@ void make_request_seeds(const seed_sink& keep) {
       "Last-Event-ID: 7\r\n", "");
   ask("whoami", "GET /v1/whoami", "Authorization: Bearer troupe_0123\r\n", "");
   ask("role", "PUT /v1/roles/r", json, R"({"read":["a"],"write":[{"base64":"/w=="}],"cluster":["users"]})");
+  ask("collection", "PUT /v1/collections/c", json,
+      R"({"prefix":"a","fields":["t^2"],"embed":["t"],"synonyms":["x, y"],"tie_break":"-n"})");
   ask("user", "PUT /v1/users/ada", json, R"({"roles":["r"],"password":"12345678"})");
   ask("user-delete", "DELETE /v1/users/ada", "", "");
   ask("login", "POST /v1/login", json, R"({"user":"ada","password":"12345678","ttl":"1h"})");

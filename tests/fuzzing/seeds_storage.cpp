@@ -109,6 +109,10 @@ void make_storage_seeds(const seed_sink& keep) {
   with_users.apply({{}, {}, open_session{}, caller_id{9}});
   with_users.apply({{}, {}, grant_lease{lease_id{7}, 9}, caller_id{9}});
   make_snapshot_seeds(keep, "users", std::move(with_users));
+  storage::testing::driver with_collections;
+  with_collections.apply({{}, {}, raise_feature_level{11}});
+  with_collections.apply({{}, {}, collection_change{"shop", collection_settings{"a", true, {"t^2"}}}});
+  make_snapshot_seeds(keep, "collections", std::move(with_collections));
   make_snapshot_seeds(keep, "empty", storage::testing::driver{});
   fault_file_system disk;
   require_success(disk.make_folder("data"), "a folder can be made");

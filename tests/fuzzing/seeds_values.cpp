@@ -105,6 +105,21 @@ void make_access_seeds(const seed_sink& keep) {
   keep("commands", "answer-access", '\2' + encode_answers({{1, listing}}, 7));
 }
 
+void make_collection_seeds(const seed_sink& keep) {
+  const collection_settings shop{"a", true, {"t^2"}, true, {"t"}, "german", {"x, y"}, sort_key{"n", true}};
+  const command commands[]{{{}, {}, raise_feature_level{11}},
+                           {{}, {}, collection_change{"shop", shop}},
+                           {{}, {}, collection_change{"shop", std::nullopt}}};
+  std::string entries;
+  for (auto& c : commands) {
+    const auto name = "collection-" + std::to_string(&c - commands);
+    keep("commands", name, '\0' + std::string(encode_command(c).view()));
+    keep("apply", name, entries += entry_of(0, 1, c));
+  }
+  keep("commands", "answer-collections",
+       '\2' + encode_answers({{1, collection_listing{{{"shop", shop}}}}}, 11));
+}
+
 } // namespace
 
 void make_value_seeds(const seed_sink& keep) {
@@ -142,6 +157,7 @@ void make_value_seeds(const seed_sink& keep) {
            entry_of(100, 1, {{}, {}, expire_keys{{lease_id{7}}, INT64_MAX, 5}}) +
            entry_of(0, 1, {{}, {}, revoke_lease{lease_id{7}}}));
   make_access_seeds(keep);
+  make_collection_seeds(keep);
   make_level_9_seeds(keep);
   make_rich_seeds(keep);
   keep("apply", "every-command", every);

@@ -53,12 +53,13 @@ EXAMPLES = {
     "POST /v1/leases/renew": ("", {"leases": [99]}),
     "POST /v1/cluster/members": ("", {"id": "nobody"}),
     "POST /v1/cluster/members/{id}/replace": ("", {}),
+    "PUT /v1/collections/{name}": ("", {}),
     "PUT /v1/roles/{name}": ("", {}),
     "PUT /v1/users/{name}": ("", {"password": PASSWORD}),
     "POST /v1/tokens": ("", {"user": "admin"}),
     "POST /v1/login": ("", {"user": "guest", "password": PASSWORD}),
 }
-OF_CLUSTER = {"monitor", "members", "snapshots", "users"}
+OF_CLUSTER = {"monitor", "members", "snapshots", "users", "collections"}
 
 
 def test_every_route_has_a_row():
@@ -87,7 +88,8 @@ def test_a_route_with_none_too_little_and_enough(cluster, route):
         assert (refused.status, refused.json()["type"]) == (401, "urn:troupe:problem:unauthenticated")
         assert refused.headers["WWW-Authenticate"].startswith("Bearer")
     for missing in needs - {"token", "any"}:
-        refused = answer_with(({"read", "write"} | OF_CLUSTER) - (OF_CLUSTER if missing == "monitor" else {missing}))
+        including = {"monitor": OF_CLUSTER, "collections": {"collections", "users"}}.get(missing, {missing})
+        refused = answer_with(({"read", "write"} | OF_CLUSTER) - including)
         assert (refused.status, refused.json()["type"]) == (403, "urn:troupe:problem:forbidden")
     if needs <= {"read", "write"}:
         assert answer_with(needs, prefix="ab").status == 403

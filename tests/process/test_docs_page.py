@@ -55,8 +55,9 @@ def test_every_example_works_as_it_stands(node):
     paths = http_request(node, "GET", "/openapi.json").json()["paths"].values()
     operations = [operation["operationId"] for path in paths for operation in path.values()]
     # From the last to the first: what reads comes before what writes. But a lease is granted first and revoked last,
-    # and likewise a user.
-    first = ["putRole", "putUser"] + [name for name in operations if "Lease" in name]
+    # and likewise a user and a collection.
+    first = ["putRole", "putUser", "putCollection", "getCollection"]
+    first += [name for name in operations if "Lease" in name]
     operations = first + [name for name in reversed(operations) if name not in first]
     answers = dict(zip(operations, press_execute(node, *((operation, {}) for operation in operations))))
     wrong = {name: answer for name, answer in answers.items() if answer["status"] not in REFUSED.get(name, SUCCESS)}

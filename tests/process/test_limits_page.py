@@ -39,6 +39,7 @@ ROWS = {
         "search_facets_max facet_values_max search_fields_max sort_keys_max",
     "hits": "search_limit_max search_answer_bytes_max search_results_max",
     "synonyms": "search/words/synonyms.hpp:synonyms_bytes_max search/words/synonyms.hpp:synonym_lines_max",
+    "collections; settings of one; of all": "collections_max collection_bytes_max collections_bytes_max",
     "vector dimension": "vector_dimension_max",
     "passages of a value": "passages_max",
     "roles; users": "roles_max users_max user_roles_max access_name_bytes_max",

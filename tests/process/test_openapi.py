@@ -129,6 +129,12 @@ def searches(api):
     api("GET /v1/search?q=%22shoes&syntax=query", status=400)
     api("GET /v1/search?q=shoes&min_revision=1000000&timeout=1ms", status=504)
     api("POST /v1/embeddings/retry")
+    api("PUT /v1/collections/shop", {"fields": ["title^2"], "embed": ["title"], "tie_break": "-size"})
+    api("PUT /v1/collections/other", {"prefix": "shop/a"}, 409)
+    api("GET /v1/collections")
+    for status in (200, 404):
+        api("GET /v1/collections/shop", status=status)
+        api("DELETE /v1/collections/shop", status=status)
 
 
 def access(api):

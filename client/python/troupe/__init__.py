@@ -4,6 +4,7 @@ from .access import Token
 from .async_client import AsyncDatabaseClient
 from .changes import Event
 from .client import DatabaseClient
+from .collection import Collection
 from .errors import (
     BadSearch,
     Compacted,
@@ -33,6 +34,7 @@ from .transactions import Compare, Delete, DeleteRange, Get, Incr, Patch, Put, R
 __all__ = [
     "AsyncDatabaseClient",
     "BadSearch",
+    "Collection",
     "Compacted",
     "Compare",
     "Conflict",

@@ -17,13 +17,14 @@ from typing import (
     Union,
 )
 
-from . import access, leasing, listings, previous, protocol, search, transactions
+from . import access, collection, leasing, listings, previous, protocol, search, transactions
 from .access import Token
 from .async_lease import AsyncLease
 from .async_lock import AsyncLock
 from .async_transport import AsyncTransport, each
 from .async_watch import AsyncWatch
 from .changes import Changes
+from .collection import Collection
 from .deadline import Deadline
 from .ends import Duration, duration, end_of, lease_id
 from .errors import InvalidRequest, OtherCluster, TroupeError, is_from_other_cluster
@@ -509,6 +510,39 @@ class AsyncDatabaseClient:
         body = search.body_of(wait, searches=bodies, consistency=consistency, min_revision=min_revision, wait_vectors=wait_vectors)
         answer = await self._transport.call(protocol.post("/v1/searches", body, write=False, waits=wait))
         return search.results_of(protocol.json_in(answer))
+
+    async def put_collection(
+        self,
+        name: str,
+        prefix: Optional[Key] = None,
+        *,
+        index: bool = True,
+        fields: Sequence[str] = (),
+        embed: Union[bool, Sequence[str]] = True,
+        language: Optional[str] = None,
+        synonyms: Sequence[str] = (),
+        tie_break: Optional[str] = None,
+    ) -> None:
+        """Gives the keys with ``prefix`` (by default the name and a slash) their own index, or replaces all its settings.
+
+        ``fields`` are searched, with weights as in "title^3"; none means all. ``embed`` may name the fields that are embedded.
+        ``synonyms`` are rules like "tv, television". ``tie_break`` orders equal hits, as in "popularity:desc". With
+        ``index=False`` the values reach no index and no embedder. Raises Conflict if the prefix overlaps another collection's.
+        """
+        request = collection.put(name, prefix, index, fields, embed, language, synonyms, tie_break)
+        protocol.json_in(await self._transport.call(request))
+
+    async def remove_collection(self, name: str) -> bool:
+        """Removes a collection; its keys stay. Returns whether it existed."""
+        return collection.was_removed(await self._transport.call(collection.remove(name)))
+
+    async def collection(self, name: str) -> Optional[Collection]:
+        """The settings of a collection, with counts and progress in one node's index. None if there is none."""
+        return collection.one_in(await self._transport.call(collection.get(name)))
+
+    async def collections(self) -> List[Collection]:
+        """The collections of which this user may read a key, by name."""
+        return collection.all_in(await self._transport.call(Request("GET", "/v1/collections")))
 
     async def retry_embeddings(self) -> None:
         """Has the values embedded again that the embedding endpoint refused; ``cluster()["search"]["failed"]`` counts them.

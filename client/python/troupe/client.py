@@ -16,13 +16,14 @@ from typing import (
     Union,
 )
 
-from . import access, leasing, listings, previous, protocol, search, transactions
+from . import access, collection, leasing, listings, previous, protocol, search, transactions
 from .access import Token
 from .lease import Lease
 from .lock import Lock
 from .transport import Transport
 from .watch import Watch
 from .changes import Changes
+from .collection import Collection
 from .deadline import Deadline
 from .ends import Duration, duration, end_of, lease_id
 from .errors import InvalidRequest, OtherCluster, TroupeError, is_from_other_cluster
@@ -508,6 +509,39 @@ class DatabaseClient:
         body = search.body_of(wait, searches=bodies, consistency=consistency, min_revision=min_revision, wait_vectors=wait_vectors)
         answer = self._transport.call(protocol.post("/v1/searches", body, write=False, waits=wait))
         return search.results_of(protocol.json_in(answer))
+
+    def put_collection(
+        self,
+        name: str,
+        prefix: Optional[Key] = None,
+        *,
+        index: bool = True,
+        fields: Sequence[str] = (),
+        embed: Union[bool, Sequence[str]] = True,
+        language: Optional[str] = None,
+        synonyms: Sequence[str] = (),
+        tie_break: Optional[str] = None,
+    ) -> None:
+        """Gives the keys with ``prefix`` (by default the name and a slash) their own index, or replaces all its settings.
+
+        ``fields`` are searched, with weights as in "title^3"; none means all. ``embed`` may name the fields that are embedded.
+        ``synonyms`` are rules like "tv, television". ``tie_break`` orders equal hits, as in "popularity:desc". With
+        ``index=False`` the values reach no index and no embedder. Raises Conflict if the prefix overlaps another collection's.
+        """
+        request = collection.put(name, prefix, index, fields, embed, language, synonyms, tie_break)
+        protocol.json_in(self._transport.call(request))
+
+    def remove_collection(self, name: str) -> bool:
+        """Removes a collection; its keys stay. Returns whether it existed."""
+        return collection.was_removed(self._transport.call(collection.remove(name)))
+
+    def collection(self, name: str) -> Optional[Collection]:
+        """The settings of a collection, with counts and progress in one node's index. None if there is none."""
+        return collection.one_in(self._transport.call(collection.get(name)))
+
+    def collections(self) -> List[Collection]:
+        """The collections of which this user may read a key, by name."""
+        return collection.all_in(self._transport.call(Request("GET", "/v1/collections")))
 
     def retry_embeddings(self) -> None:
         """Has the values embedded again that the embedding endpoint refused; ``cluster()["search"]["failed"]`` counts them.

@@ -1,0 +1,163 @@
+// troupe collection put, remove, show and list.
+
+#include "client/cli/collections.hpp"
+
+#include "client/cli/options.hpp"
+#include "client/cli/table.hpp"
+#include "client/cli/text_input.hpp"
+#include "command/key_ranges.hpp"
+#include "net/json/collection_documents.hpp"
+
+#include <sstream>
+
+namespace troupe::client {
+
+namespace {
+
+struct collection_arguments {
+  std::string name;
+  collection_settings settings; ///< the rest of it is made from the members below
+  std::optional<std::string> prefix;
+  bool no_index = false;
+  bool no_embed = false;
+  std::string synonyms_file;
+  std::string tie_break;
+};
+
+result<collection_settings> settings_from(const collection_arguments& a) {
+  auto settings = a.settings;
+  settings.prefix = a.prefix.value_or(a.name + "/");
+  settings.index = !a.no_index;
+  settings.embed = !a.no_embed;
+  if (!a.synonyms_file.empty()) {
+    const auto text = read_text(a.synonyms_file, "FILE", "");
+    if (!text) return text.error();
+    std::istringstream lines{*text};
+    for (std::string line; std::getline(lines, line);)
+      settings.synonyms.push_back(line.ends_with('\r') ? line.substr(0, line.size() - 1) : line);
+  }
+  if (a.tie_break.empty()) return settings;
+  const auto key = read_tie_break(a.tie_break);
+  if (!key) return failure{failure_kind::invalid, key.error().detail};
+  settings.tie_break = *key;
+  return settings;
+}
+
+exit_code show_collection_change(const cli_options& o, const result<command_result>& done) {
+  if (!done) return say(o, done.error());
+  return show_change(o, (o.json_output ? net::collection_changed_document(*done) : "done") + "\n");
+}
+
+exit_code run_collection_put(const cli_options& o, const collection_arguments& a) {
+  auto settings = settings_from(a);
+  if (!settings) return say(o, settings.error());
+  return show_collection_change(o,
+                                client{o.endpoints, o.client}.put_collection(a.name, *std::move(settings)));
+}
+
+exit_code run_collection_remove(const cli_options& o, const collection_arguments& a) {
+  return show_collection_change(o, client{o.endpoints, o.client}.remove_collection(a.name));
+}
+
+std::string collection_line(const collection_status& c) {
+  const auto line = c.name + "\t" + quoted_key(c.settings.prefix, c.settings.prefix.size()) + "\t";
+  if (!c.settings.index) return line + "not indexed\n";
+  const auto state =
+      c.ready ? "ready" : "building, " + std::to_string(static_cast<int>(c.progress() * 100)) + " %";
+  return line + std::to_string(c.documents) + " values\t" + std::to_string(c.vectors) + " vectors\t" +
+         size_of(c.memory_bytes) + "\t" + state + "\n";
+}
+
+std::string settings_lines(const collection_settings& s) {
+  const auto listed = [](const std::vector<std::string>& fields) {
+    std::string out;
+    for (const auto& field : fields)
+      out.append(out.empty() ? "" : ", ").append(field);
+    return out.empty() ? "all texts" : out;
+  };
+  auto out = "fields:    " + listed(s.fields) +
+             "\nembed:     " + (s.embeds() ? listed(s.embedded_fields) : "nothing") + "\n";
+  if (!s.language.empty()) out += "language:  " + s.language + "\n";
+  if (s.tie_break) out += "tie-break: " + tie_break_text(*s.tie_break) + "\n";
+  for (const auto& rule : s.synonyms)
+    out += "synonyms:  " + rule + "\n";
+  return out;
+}
+
+exit_code run_collection_show(const cli_options& o, const collection_arguments& a) {
+  const auto listing = client{o.endpoints, o.client}.collections(a.name);
+  if (!listing) return say(o, listing.error());
+  if (listing->collections.empty()) return say(o, {failure_kind::conflict, "there is no such collection"});
+  const auto& found = listing->collections.front();
+  if (o.json_output) return show(o, net::collection_document(found) + "\n");
+  warn(o, found.warnings);
+  return show(o, collection_line(found) + (found.settings.index ? settings_lines(found.settings) : ""));
+}
+
+exit_code run_collection_list(const cli_options& o, const collection_arguments&) {
+  const auto listing = client{o.endpoints, o.client}.collections();
+  if (!listing) return say(o, listing.error());
+  if (o.json_output) return show(o, net::collections_document(*listing) + "\n");
+  std::string lines;
+  for (const auto& one : listing->collections)
+    lines += collection_line(one);
+  return show(o, lines);
+}
+
+void add_collection_settings(CLI::App& put, collection_arguments& a) {
+  const auto list = [&](const char* name, std::vector<std::string>& into, const char* what) {
+    return put.add_option(name, into, what)->type_name("FIELD,...")->delimiter(',')->allow_extra_args(false);
+  };
+  put.add_option("--prefix", a.prefix, "of its keys; else NAME/")->check(not_empty);
+  put.add_flag("--no-index", a.no_index, "its values reach no index and no embedder");
+  list("--fields", a.settings.fields, "search only these, with weights: title^3,body");
+  auto* embedded = list("--embed", a.settings.embedded_fields, "embed only these");
+  put.add_flag("--no-embed", a.no_embed, "its values get no vectors")->excludes(embedded);
+  put.add_option("--language", a.settings.language, "such as german, or none; else that of [search]")
+      ->check(not_empty);
+  put.add_option("--synonyms", a.settings.synonyms, "such as 'tv, television'; may be repeated")
+      ->type_name("RULE")
+      ->allow_extra_args(false);
+  put.add_option("--synonyms-file", a.synonyms_file, "a rule on each line; - is standard input")
+      ->type_name("FILE")
+      ->check(not_empty);
+  put.add_option("--tie-break", a.tie_break, "orders equal hits: popularity:desc")
+      ->type_name("FIELD")
+      ->check(not_empty);
+}
+
+} // namespace
+
+result<import_target> find_import_target(const cli_options& o, const std::string& collection) {
+  if (auto valid = validate_name(collection, "a collection"); !valid)
+    return failure{failure_kind::invalid, valid.error().detail};
+  const auto listing = client{o.endpoints, o.client}.collections(collection);
+  if (!listing) return listing.error();
+  if (listing->collections.empty())
+    return import_target{o.prefix.empty() ? collection + "/" : o.prefix, false};
+  const auto& prefix = listing->collections.front().settings.prefix;
+  if (!o.prefix.empty() && !o.prefix.starts_with(prefix))
+    return failure{failure_kind::invalid, "the keys of the collection " + collection + " begin with " +
+                                              quoted_key(prefix) + ", and --prefix does not"};
+  return import_target{o.prefix.empty() ? prefix : o.prefix, true};
+}
+
+void add_collection_commands(CLI::App& app, cli_actions& actions) {
+  const auto a = std::make_shared<collection_arguments>();
+  auto* group = add_command(app, "collection", "give a key prefix its own search index and settings");
+  group->require_subcommand(1);
+  const auto add = [&](const char* name, bool named, const char* what, auto run) {
+    auto* added = add_command(*group, name, what);
+    if (named) added->add_option("NAME", a->name)->required()->check(not_empty);
+    actions[added] = [a, run](const cli_options& o) { return run(o, *a); };
+    return added;
+  };
+  add_collection_settings(
+      *add("put", true, "create a collection, or replace all its settings", run_collection_put), *a);
+  add("remove", true, "remove a collection; its keys stay, and are indexed like others",
+      run_collection_remove);
+  add("show", true, "show the settings of a collection", run_collection_show);
+  add("list", false, "show all collections, with counts and progress", run_collection_list);
+}
+
+} // namespace troupe::client

@@ -1,0 +1,150 @@
+"""Collections on real nodes: by HTTP, the command line and the Python client, with an embedding endpoint."""
+
+import json
+
+import pytest
+from support.access import ask, manage, new_user, start_with_access_control
+from support.cli import Cli, peers
+from support.cluster import Cluster
+from support.deadline import wait_until
+from support.embedding_endpoint import Endpoint
+
+from troupe import BadSearch, Conflict, DatabaseClient, InvalidRequest
+
+
+@pytest.fixture(scope="module")
+def endpoint():
+    with Endpoint() as server:
+        yield server
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory, endpoint):
+    with Cluster(tmp_path_factory.mktemp("collections"), settings=endpoint.settings()) as made:
+        start_with_access_control(made).wait_feature_level(11)
+        wait_until(lambda: all(node.status()["search"]["model"] for node in made.nodes), 30, "the model is set")
+        yield made
+
+
+@pytest.fixture
+def db(cluster):
+    with DatabaseClient(nodes=[cluster.follower().address], token=cluster.token) as client:
+        yield client
+
+
+def found(db, *query, **options):
+    return [hit.key for hit in db.search(*query, **options).hits]
+
+
+def built(db, name):
+    wait_until(lambda: db.collection(name).ready, 30, "the collection is built")
+    return db.collection(name)
+
+
+def test_a_collection_of_existing_keys_corrects_by_its_own_words(db):
+    db.bulk_set({"shop/1": {"title": "dress", "sold": 1}, "shop/2": {"title": "dress", "sold": 9}})
+    db.set("reviews/1", "a nice dres")
+    assert found(db, "dres", prefix="shop/") == []
+    db.put_collection("shop", fields=["title"], synonyms=["frock, dress", "=>"], tie_break="sold:desc")
+    shown = built(db, "shop")
+    assert (shown.prefix, shown.documents, shown.progress, shown.tie_break) == ("shop/", 2, 1, "sold:desc")
+    assert "rule 2" in shown.warnings[0]
+    assert found(db, "dres", prefix="shop/") == found(db, "frock", collection="shop") == ["shop/2", "shop/1"]
+    assert found(db, "dres") == ["reviews/1", "shop/2", "shop/1"]
+    with pytest.raises(Conflict, match="another collection"):
+        db.put_collection("shoes", "shop/shoes/")
+    assert (db.remove_collection("shop"), db.remove_collection("shop"), db.collection("shop")) == (True, False, None)
+    assert sorted(found(db, "dress", prefix="shop/")) == ["shop/1", "shop/2"]
+    with pytest.raises(BadSearch, match="no collection"):
+        db.search("dress", collection="shop")
+
+
+def test_the_embedder_sees_only_the_chosen_fields_and_no_secret(db, endpoint):
+    db.put_collection("secrets", index=False)
+    db.put_collection("books", embed=["title"])
+    for number, embed in enumerate((False, True)):
+        db.set(f"secrets/{number}", "hunter2", embed=embed)
+        book = {"isbn": "hunter2", "title": f"title{number}", "author": f"author{number}"}
+        db.set(f"books/{number}", book, embed=embed)
+    assert found(db, "title", mode="semantic", collection="books", wait_vectors=True, limit=1)
+    assert {"title0", "title1"} <= set(endpoint.embedded())
+    db.put_collection("books", embed=["author", "title"])
+    assert db.search("title", mode="semantic", collection="books", wait_vectors=True).total == 2
+    assert "author0. title0" in endpoint.embedded()
+    assert not [text for text in endpoint.embedded() if "hunter2" in text]
+    assert sorted(found(db, "hunter2")) == ["books/0", "books/1"]
+    db.put_collection("secrets", embed=False)
+    assert found(db, "hunter2", collection="secrets") == ["secrets/0", "secrets/1"]
+
+
+def test_every_write_is_found_during_rebuilds(db):
+    db.put_collection("many", embed=False)
+    db.bulk_set({f"many/{number}": {"text": f"running {number}"} for number in range(20_000)})
+    for number, language in enumerate(["none", "german", "english"] * 2):
+        db.put_collection("many", embed=False, language=language)
+        db.set(f"many/new{number}", {"text": "running"})
+        db.delete(f"many/{number}")
+        assert db.search("running", collection="many").total == 20_000
+    assert built(db, "many").documents == db.search("runs", collection="many").total == 20_000
+    db.delete_range(prefix="many/")
+
+
+@pytest.mark.parametrize("body, cause", [
+    ({"field": []}, '"field" is not known'),
+    ({"fields": "title"}, "fields: must be an array"),
+    ({"fields": ["title^0"]}, "weight"),
+    ({"fields": ["a", "a^2"]}, "twice"),
+    ({"language": "klingon"}, "german"),
+    ({"tie_break": "a,b"}, "one field"),
+    ({"synonyms": ["a, b\nc, d"]}, "one line"),
+    ({"embed": "title"}, "embed: must be"),
+])
+def test_wrong_settings_are_refused_with_the_cause(cluster, body, cause):
+    assert cause in manage(cluster, "PUT /v1/collections/wrong", body, 400)["detail"]
+
+
+def test_what_is_shown_can_be_put_again(cluster, db):
+    manage(cluster, "PUT /v1/collections/again", {"fields": ["a^2"], "embed": ["a"], "tie_break": '"a, b" desc'})
+    shown = manage(cluster, "GET /v1/collections/again")
+    manage(cluster, "PUT /v1/collections/again", shown)
+    assert shown in manage(cluster, "GET /v1/collections")["collections"]
+    with pytest.raises(InvalidRequest):
+        db.put_collection("again", fields="title")
+
+
+def test_a_tenant_sees_its_own_collection_and_counts(cluster, db):
+    db.put_collection("tenant")
+    db.put_collection("neighbour")
+    db.bulk_set({"tenant/open/1": "word", "tenant/closed/1": "word", "neighbour/1": "word"})
+    token, node = new_user(cluster, read=["tenant/open/"])["token"], cluster.follower()
+    [own] = ask(node, token, "GET /v1/collections", status=200)["collections"]
+    assert (own["name"], own["documents"], own["memory_bytes"]) == ("tenant", 1, 0)
+    assert ask(node, token, "GET /v1/search?q=word", status=200)["total"] == 1
+    ask(node, token, "GET /v1/collections/neighbour", status=404)
+    ask(node, token, "GET /v1/search?q=word&collection=neighbour", status=400)
+
+
+def test_the_command_line_imports_and_a_backup_keeps_the_settings(make_cluster, tmp_path):
+    first, second = make_cluster(size=1).start(), make_cluster(size=1).start()
+    for one in (first, second):
+        one.wait_feature_level(11)
+    cli, other = Cli(peers(first)), Cli(peers(second))
+    cli.ok("import", "--collection", "films", stdin=b"id,title,plot\n1,Alien,space\n2,Space Jam,ball\n")
+    cli.ok("collection", "put", "films", "--fields", "title^2", "--synonyms", "cosmos, space", "--tie-break=-year")
+    outside = cli.refused("import", "--collection", "films", "--prefix", "x/", stdin=b"id\n1\n", code=2)
+    assert "--prefix does not" in outside
+    cli.ok("backup", str(tmp_path / "backup"))
+    cli.ok("snapshot")
+    first.nodes[0].kill()
+    first.start()
+    other.ok("collection", "put", "wide", "--prefix", "f")
+    assert "overlaps wide" in other.refused("restore", str(tmp_path / "backup"), code=1)
+    other.ok("collection", "remove", "wide")
+    other.ok("restore", str(tmp_path / "backup"))
+    for each in (cli, other):
+        hits = json.loads(each.ok("--output", "json", "search", "cosmos", "--collection", "films"))["hits"]
+        assert [hit["key"] for hit in hits] == ["films/2"]
+        assert each.ok("collection", "list").startswith(b'films\t"films/"\t2 values')
+        assert b"tie-break: year:desc" in each.ok("collection", "show", "films")
+    cli.ok("collection", "remove", "films")
+    assert "no such collection" in cli.refused("collection", "show", "films", code=1)

@@ -85,6 +85,8 @@ const std::vector<std::string>& coverage::required() {
       "acknowledged entries forgotten by a disk",
       "disk that forgot was found out",
       "indexes compared",
+      "collection changed",
+      "searches in collections compared",
       "copied folder refused",
       "cluster begun from a backup",
       "watch answered with changes",

@@ -59,6 +59,8 @@ request client::make_request() {
     r.body = write_request{encode_command({{}, {}, troupe::open_session{}})};
   else if (std::holds_alternative<transaction>(current_->what))
     r.body = write_request{encode_command(stamped_), current_->embed};
+  else if (auto* change = std::get_if<collection_change>(&current_->what))
+    r.body = write_request{encode_command({{}, {}, *change})};
   else if (auto* read = std::get_if<read_request>(&current_->what))
     r.body = *read;
   else
@@ -122,6 +124,11 @@ void client::learn(const answer& a) {
 }
 
 void client::learn_write(const command_result& r) {
+  if (std::holds_alternative<collection_change>(current_->what)) {
+    const bool applied = r.code == outcome::applied;
+    around_.reached(applied ? "collection changed" : "change of a collection refused");
+    return finish(applied ? checkers::outcome_kind::ok : checkers::outcome_kind::failed);
+  }
   if (r.replayed) around_.reached(answer_lost_ ? "retry after a lost answer" : "retry answered as before");
   if (r.code == current_->refused_with) {
     around_.reached("transaction rolled back");

@@ -92,9 +92,9 @@ std::int64_t balance_of(const std::string& value) {
 } // namespace
 
 const std::vector<std::string>& workload_kinds() {
-  static const std::vector<std::string> kinds{"write",    "read",       "cas",    "transfer", "bulk",
-                                              "append",   "text",       "search", "count",    "clear",
-                                              "rollback", "count_keys", "rich"};
+  static const std::vector<std::string> kinds{"write",    "read",       "cas",    "transfer",   "bulk",
+                                              "append",   "text",       "search", "count",      "clear",
+                                              "rollback", "count_keys", "rich",   "collection", "switched"};
   return kinds;
 }
 
@@ -143,8 +143,10 @@ task workload::of_kind(const std::string& kind) {
   if (kind == "append") return append();
   if (kind == "count") return count();
   if (kind == "count_keys") return count_keys();
-  if (kind == "text") return text();
-  if (kind == "search") return search();
+  if (kind == "text") return text("s/", "word");
+  if (kind == "search") return search("s/", "word");
+  if (kind == "collection") return change_collection();
+  if (kind == "switched") return random_.one_in(2) ? text("t/", "term") : switched_search();
   return register_read();
 }
 
@@ -393,10 +395,10 @@ task workload::count_keys() {
   return t;
 }
 
-task workload::text() {
-  auto key = key_of("s/", random_.below(texts));
+task workload::text(const char* prefix, const char* word) {
+  auto key = key_of(prefix, random_.below(texts));
   if (random_.one_in(5)) return erase(key);
-  auto value = "word" + std::to_string(random_.below(words)) + " word" +
+  auto value = word + std::to_string(random_.below(words)) + " " + word +
                std::to_string(random_.below(words)) + " " + "of" + std::to_string(client_) + "x" +
                std::to_string(++made_);
   task t{checkers::make_put(key, value), transaction{{}, {putting(key, value, media_type::text)}, {}}};
@@ -405,10 +407,10 @@ task workload::text() {
   return t;
 }
 
-task workload::search() {
+task workload::search(const char* prefix, const char* word) {
   search_request r;
-  r.query = "word" + std::to_string(random_.below(words));
-  r.prefix = "s/";
+  r.query = word + std::to_string(random_.below(words));
+  r.prefix = prefix;
   r.limit = 1'000;
   task t{checkers::make_search(r.query, {}), r};
   t.found = [](checkers::operation& op, const search_result& found) {

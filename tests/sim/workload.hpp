@@ -20,7 +20,7 @@ namespace troupe::simulation {
 /// handles the answer adds what was read.
 struct task {
   checkers::operation op;
-  std::variant<transaction, read_request, search_request> what;
+  std::variant<transaction, read_request, search_request, collection_change> what;
   bool embed = false;
   std::function<void(checkers::operation&, const command_result&)> wrote = {};
   std::function<void(checkers::operation&, const query_result&)> read = {};
@@ -57,13 +57,16 @@ private:
   task append();
   task count();
   task count_keys();
-  task text();
-  task search();
+  task text(const char* prefix, const char* word);
+  task search(const char* prefix, const char* word);
   task open_accounts();
   task read_accounts(bool stale);
   task list_read(const std::string& key);
   std::string fresh();
   std::string filled(std::string value);
+  // workload_collections.cpp
+  task change_collection();
+  task switched_search();
   // workload_transactions.cpp
   task rich();
   task translated(checkers::operation op);

@@ -1,7 +1,8 @@
 #include "tests/sim/world.hpp"
 
 #include "command/codec.hpp"
-#include "search/engine/engine.hpp"
+#include "search/engine/catalog.hpp"
+#include "search/engine/chosen_fields.hpp"
 #include "tests/actors/fake_model.hpp"
 #include "tests/actors/search_samples.hpp"
 #include "tests/checkers/check.hpp"
@@ -201,7 +202,7 @@ void world::compare_states() {
 /// Reads everything that every node holds in the end, for the checkers.
 void world::read_everything() {
   for (auto* n : cluster_.members())
-    for (auto* prefix : {"r/", "c/", "a/", "b/", "n/", "s/", "x/", "d/"}) {
+    for (auto* prefix : {"r/", "c/", "a/", "b/", "n/", "s/", "t/", "x/", "d/"}) {
       range_query all;
       all.start = prefix;
       all.end = prefix_end(prefix);
@@ -221,24 +222,28 @@ void world::read_everything() {
     }
 }
 
-std::string world::built_afresh(const storage::state_machine& m) {
+search::catalog world::built_afresh(const storage::state_machine& m) {
   search::engine_settings settings;
   settings.vectors.emplace();
   settings.vectors->dimension = test::test_model().dimension;
-  auto made = search::engine::make(settings);
+  auto made = search::catalog::make(settings);
+  made->use(m.collections());
   test::fake_model model{test::test_model().dimension};
   range_query all;
   all.limit = 100'000;
   all.bytes_max = 1u << 30;
   for (auto& item : m.run(all).items) {
     made->put(item.key, item.value, item.type, item.mod_revision);
-    auto text = search::embeddable_text({item.key, item.value.view(), item.type, item.mod_revision});
+    const auto* in = m.collections().of_key(item.key);
+    if (in && !in->settings.embeds()) continue;
+    auto text = search::embeddable_text({item.key, item.value.view(), item.type, item.mod_revision},
+                                        in ? in->settings.embedded_fields : std::vector<std::string>{});
     auto vectors = model.embed(text);
     if (text.empty() || !vectors) continue;
     if (!made->put_embedding(item.key, item.mod_revision, vectors->passages, vectors->vectors))
       violated("index", "a vector that was made cannot be kept");
   }
-  return made->digest();
+  return *std::move(made);
 }
 
 void world::compare_indexes() {
@@ -248,9 +253,17 @@ void world::compare_indexes() {
   for (auto* n : cluster_.members()) {
     auto* index = n->index();
     if (!index) return violated("index", n->name() + " has none");
-    if (index->digest() != built_afresh(*n->machine()))
+    const auto model = built_afresh(*n->machine());
+    if (index->digest() != model.digest())
       return violated("index", "the index of " + n->name() + " is not what its key space says");
     around_.reached("indexes compared");
+    for (const auto* query : {"word0", "word1 word2", "alias", "term3", "*"}) {
+      search_request asked;
+      asked.query = query;
+      if (index->search(asked).hits != model.search(asked).hits)
+        return violated("index", n->name() + " answers a search for " + query + " unlike a new index");
+    }
+    if (!n->machine()->collections().empty()) around_.reached("searches in collections compared");
   }
 }
 

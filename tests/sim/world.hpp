@@ -43,7 +43,7 @@ private:
   void read_everything();
   void compare_states();
   void compare_indexes();
-  std::string built_afresh(const storage::state_machine& m);
+  search::catalog built_afresh(const storage::state_machine& m);
   void check_history();
   void begin_from_backup();
   std::optional<command_result> ask_alone(node& n, const command& c);

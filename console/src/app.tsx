@@ -12,6 +12,7 @@ import { useStore } from "./lib/store";
 import { LivePage } from "./live/page";
 import { useLasting } from "./node/hooks";
 import { type Reach, useSession } from "./node/session";
+import { CollectionsPage } from "./search/collections";
 import { SearchPage } from "./search/page";
 import { Button } from "./ui/controls";
 import { Notice, Skeleton, Slow, Toast } from "./ui/feedback";
@@ -20,6 +21,7 @@ import { theme, toggleTheme } from "./ui/theme";
 
 const PAGES = {
   search: ["Search", SearchPage],
+  collections: ["Collections", CollectionsPage],
   keys: ["Keys", KeysPage],
   live: ["Live", LivePage],
   cluster: ["Cluster", ClusterPage],
@@ -57,6 +59,7 @@ function HealthLink() {
 function Header({ page }: { page: PageName }) {
   const dark = useStore(theme, (now) => now.dark);
   const identity = useSession((now) => now.identity);
+  const section = page === "collections" ? "search" : page;
   return (
     <header class="top">
       <a class="brand" href={link("search")}>
@@ -65,7 +68,7 @@ function Header({ page }: { page: PageName }) {
       </a>
       <nav aria-label="Pages">
         {SECTIONS.map((name) => (
-          <a key={name} href={link(name)} aria-current={name === page ? "page" : undefined}>
+          <a key={name} href={link(name)} aria-current={name === section ? "page" : undefined}>
             <Icon name={name} />
             {PAGES[name][0]}
           </a>

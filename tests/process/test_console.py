@@ -22,7 +22,7 @@ CONTROLS = {
     "thaw": lambda node: node.process.popen.send_signal(signal.SIGCONT),
 }
 SCENARIOS = (
-    "newcomer", "wordsAndReasons", "facetsRangesAndSorting", "treeByKeyboard", "createEditDelete",
+    "newcomer", "wordsAndReasons", "facetsRangesAndSorting", "collections", "treeByKeyboard", "createEditDelete",
     "leasesAndLineEnds", "manyVersions", "twoEditors", "markupStaysText", "copiedCodeRuns", "phoneInTheDark",
     "followerShowsAllNodes", "pauseWithoutGap", "slowNode", "failover", "lostQuorum",
     "jsonAsText", "differences", "verdicts",

@@ -21,6 +21,7 @@ const PERMISSIONS = {
   monitor: "status and metrics",
   members: "members and the leader",
   snapshots: "backups, which have all keys",
+  collections: "collections and their settings",
   users: "users, roles and tokens",
 };
 

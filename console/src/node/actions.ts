@@ -1,7 +1,8 @@
 // Everything that the console asks of a node: the request that it sends, and the same as a call of each client.
 
-import { type Bytes, fromText, percentEncode, toText, toWire } from "../lib/bytes";
+import { type Bytes, fromText, fromWire, percentEncode, toText, toWire } from "../lib/bytes";
 import { MEDIA_TYPES, type Value } from "../lib/value";
+import type { CollectionSettings } from "./documents";
 import * as quoting from "./quoting";
 import { argumentsOf, Code, keyCode, stringLiteral } from "./quoting";
 import { session } from "./session";
@@ -178,6 +179,21 @@ export function search({ q, ...options }: Search): Action {
     ...calls("search", "search", argumentsOf([q], options), true),
   };
 }
+
+export const collections = (): Action => ({
+  ...get("/v1/collections"),
+  ...calls("collections", "collections.list", argumentsOf([]), true),
+});
+
+export function putCollection(name: string, settings: CollectionSettings): Action {
+  const args = argumentsOf([name], { ...settings, prefix: keyCode(fromWire(settings.prefix)) });
+  return {
+    ...withJson("PUT", named("/v1/collections", name), settings),
+    ...calls("put_collection", "collections.put", args),
+  };
+}
+
+export const removeCollection = removal("/v1/collections", "remove_collection", "collections.delete");
 
 // The cluster
 

@@ -75,6 +75,26 @@ export interface Found {
   warnings?: string[];
 }
 
+export interface CollectionSettings {
+  prefix: WireKey;
+  index: boolean;
+  fields: string[];
+  embed: boolean | string[];
+  language: string | null;
+  synonyms: string[];
+  tie_break: string | null;
+}
+
+export interface Collection extends CollectionSettings {
+  name: string;
+  documents: number;
+  vectors: number;
+  ready: boolean;
+  progress: number;
+  memory_bytes: number;
+  warnings?: string[];
+}
+
 export interface Member {
   id: string;
   http_address: string;

@@ -3,9 +3,10 @@ import { fromText, toText } from "../lib/bytes";
 import { counted, number } from "../lib/format";
 import { link, remember, type Route } from "../lib/route";
 import * as actions from "../node/actions";
+import type { Collection } from "../node/documents";
 import { useLoad } from "../node/hooks";
 import { shellWord } from "../node/quoting";
-import { NODE_URL } from "../node/send";
+import { ask, NODE_URL } from "../node/send";
 import { useSession } from "../node/session";
 import { Button, Field, Segments, Select } from "../ui/controls";
 import { Copyable, CopyAsCode } from "../ui/copy";
@@ -14,6 +15,7 @@ import { Icon } from "../ui/icon";
 import { Facets } from "./facets";
 import { HitView } from "./hit";
 import { fieldsOfKind, type Mode, PAGE, type Query, REACHABLE_HITS, type Results, runQuery } from "./query";
+import { SearchTabs } from "./tabs";
 
 const TYPING_PAUSE_MS = 100;
 const MODES: Record<Mode, string> = { hybrid: "Both", text: "Words", semantic: "Meaning" };
@@ -135,6 +137,10 @@ export function SearchPage(route: Route) {
     last.current ? TYPING_PAUSE_MS : 0,
   );
   const results = (last.current = loaded.data);
+  const listed = useLoad((signal) => ask<{ collections: Collection[] }>(actions.collections(), { signal }), []);
+  const names = new Set(
+    [...(listed.data?.collections.map(({ name }) => name) ?? []), query.collection].filter(Boolean),
+  );
 
   const followed = useRef(route.parameters);
   useLayoutEffect(() => {
@@ -152,6 +158,7 @@ export function SearchPage(route: Route) {
 
   return (
     <>
+      <SearchTabs page="search" />
       <div class="box" role="search">
         <Icon name="search" />
         <input
@@ -167,6 +174,15 @@ export function SearchPage(route: Route) {
       </div>
       <div class="row">
         <Segments label="Search by" value={query.mode} options={MODES} onChange={(mode) => change({ mode })} />
+        {names.size > 0 && (
+          <Select
+            inline
+            label="Collection"
+            value={query.collection}
+            options={[["", "All values"], ...Array.from(names, (name): [string, string] => [name, name])]}
+            onChange={(collection) => change({ ...UNNARROWED, sort: "", collection })}
+          />
+        )}
         <span class="grow" />
         <Select
           inline

@@ -1,7 +1,19 @@
 // The page Search, on the data of deploy/quickstart.
 
 import assert from "node:assert/strict";
-import { button, confirm, eventually, field, hasTexts, isAccessible, link, radio, sees } from "./visit.mjs";
+import {
+  button,
+  confirm,
+  dialog,
+  eventually,
+  field,
+  hasTexts,
+  isAccessible,
+  link,
+  radio,
+  region,
+  sees,
+} from "./visit.mjs";
 
 const box = (page) => page.getByRole("searchbox", { name: "Search" });
 const hits = (page) => page.locator(".hit");
@@ -97,4 +109,31 @@ export async function facetsRangesAndSorting(visit) {
   await isAccessible(page);
   await button(page, "Clear filters").click();
   await showsTotal(page, await total(visit, ""));
+}
+
+export async function collections(visit) {
+  const page = await visit.open("n1", "collections");
+  await sees(page, "No collections");
+  await button(page, "New collection").click();
+  await field(page, "Name").fill("help");
+  await field(page, "Synonyms").fill("parcel, shipment");
+  await isAccessible(page);
+  await confirm(page, "Save");
+  await region(page, "Collections").getByText("Ready").waitFor();
+
+  await link(page, "help").click();
+  await radio(page, "Words").check();
+  await box(page).fill("shipment");
+  await firstHitIs(page, "help/delivery");
+
+  await link(page, "Collections").click();
+  await button(page, "Settings of help").click();
+  await field(dialog(page), "Order of equal scores").fill("rating:desc");
+  await confirm(page, "Save");
+  const { synonyms, tie_break } = (await visit.request("GET", "/v1/collections/help")).json();
+  assert.deepEqual([synonyms, tie_break], [["parcel, shipment"], "rating:desc"]);
+  await isAccessible(page);
+  await button(page, "Delete help").click();
+  await confirm(page, "Delete");
+  await sees(page, "No collections");
 }

@@ -1,0 +1,183 @@
+// Collections and their settings.
+
+import { useEffect, useState } from "preact/hooks";
+import { fromText, fromWire, shown } from "../lib/bytes";
+import { number, size } from "../lib/format";
+import { link } from "../lib/route";
+import * as actions from "../node/actions";
+import type { Collection } from "../node/documents";
+import { useLoad } from "../node/hooks";
+import { ask } from "../node/send";
+import { may, useSession } from "../node/session";
+import { ActionDialog } from "../ui/action_dialog";
+import { Button, Check, Field } from "../ui/controls";
+import { CopyAsCode } from "../ui/copy";
+import { Badge, Empty, Notice, toast, WhenLoaded } from "../ui/feedback";
+import { Table } from "../ui/table";
+import { SearchTabs } from "./tabs";
+
+const REBUILD_POLL_MS = 1000;
+
+const listIn = (text: string, separator: string) =>
+  text
+    .split(separator)
+    .map((one) => one.trim())
+    .filter(Boolean);
+
+function Settings({ old, onDone, onClose }: { old: Collection | undefined; onDone: () => void; onClose: () => void }) {
+  const oldPrefix = old ? shown(fromWire(old.prefix)) : "";
+  const [form, setForm] = useState({
+    name: old?.name ?? "",
+    prefix: oldPrefix,
+    index: old?.index ?? true,
+    fields: old?.fields.join(", ") ?? "",
+    embed: old?.embed !== false,
+    embedded: Array.isArray(old?.embed) ? old.embed.join(", ") : "",
+    language: old?.language ?? "",
+    synonyms: old?.synonyms.join("\n") ?? "",
+    tieBreak: old?.tie_break ?? "",
+  });
+  const text = (name: Exclude<keyof typeof form, "index" | "embed">) => ({
+    value: form[name],
+    onInput: (value: string) => setForm({ ...form, [name]: value }),
+  });
+  const embedded = listIn(form.embedded, ",");
+  const action = actions.putCollection(form.name, {
+    prefix: old && form.prefix === oldPrefix ? old.prefix : form.prefix || `${form.name}/`,
+    index: form.index,
+    fields: listIn(form.fields, ","),
+    embed: form.embed && (embedded.length === 0 || embedded),
+    language: form.language.trim() || null,
+    synonyms: listIn(form.synonyms, "\n"),
+    tie_break: form.tieBreak.trim() || null,
+  });
+  return (
+    <ActionDialog
+      title={old ? `Collection ${old.name}` : "New collection"}
+      verb="Save"
+      action={action}
+      onDone={onDone}
+      onClose={onClose}
+    >
+      <div class="row fields">
+        {!old && <Field label="Name" required autofocus {...text("name")} />}
+        <Field label="Prefix" placeholder={`${form.name || "name"}/`} {...text("prefix")} />
+      </div>
+      <Check checked={form.index} onChange={(index) => setForm({ ...form, index })}>
+        Its values can be searched
+      </Check>
+      <Field
+        label="Searched fields"
+        placeholder="All"
+        hint="With commas, and weights if you like: title^3, description"
+        {...text("fields")}
+      />
+      <Check checked={form.embed} onChange={(embed) => setForm({ ...form, embed })}>
+        Also by meaning
+      </Check>
+      {form.embed && <Field label="Fields for the meaning" placeholder="All" {...text("embedded")} />}
+      <div class="row fields">
+        <Field label="Language" placeholder="That of the nodes" {...text("language")} />
+        <Field label="Order of equal scores" placeholder="rating:desc" {...text("tieBreak")} />
+      </div>
+      <Field label="Synonyms" rows={3} hint="One group on each line: tv, television" {...text("synonyms")} />
+    </ActionDialog>
+  );
+}
+
+function State({ collection: { index, ready, progress } }: { collection: Collection }) {
+  if (!ready) return <Badge tone="warn">Rebuilding, {Math.floor(progress * 100)} %</Badge>;
+  return index ? <Badge tone="ok">Ready</Badge> : <Badge>Not indexed</Badge>;
+}
+
+export function CollectionsPage() {
+  const loaded = useLoad((signal) => ask<{ collections: Collection[] }>(actions.collections(), { signal }), []);
+  const manages = useSession((now) => may(now.identity, "collections"));
+  const [editing, setEditing] = useState<{ old?: Collection } | null>(null);
+  const [deleting, setDeleting] = useState<string | null>(null);
+  useEffect(() => {
+    const rebuilding = loaded.data?.collections.some(({ ready }) => !ready);
+    const timer = rebuilding ? setTimeout(loaded.reload, REBUILD_POLL_MS) : undefined;
+    return () => clearTimeout(timer);
+  }, [loaded.data]);
+  const close = () => {
+    setEditing(null);
+    setDeleting(null);
+  };
+  const done = (text: string) => () => {
+    close();
+    toast(text);
+    loaded.reload();
+  };
+  const cells = (one: Collection) => [
+    <a href={link("search", { collection: fromText(one.name) })}>{one.name}</a>,
+    <span class="key">{shown(fromWire(one.prefix))}</span>,
+    one.fields.join(", ") || "All",
+    number(one.documents),
+    one.embed === false ? "Off" : number(one.vectors),
+    size(one.memory_bytes),
+    <State collection={one} />,
+    manages && (
+      <div class="row end">
+        <Button label={`Settings of ${one.name}`} onClick={() => setEditing({ old: one })}>
+          Settings
+        </Button>
+        <Button label={`Delete ${one.name}`} onClick={() => setDeleting(one.name)}>
+          Delete
+        </Button>
+      </div>
+    ),
+  ];
+  return (
+    <>
+      <SearchTabs page="collections" />
+      <section class="card" aria-label="Collections">
+        <div class="row">
+          <h2 class="grow">Collections</h2>
+          <CopyAsCode action={actions.collections} />
+          {manages && (
+            <Button icon="plus" onClick={() => setEditing({})}>
+              New collection
+            </Button>
+          )}
+        </div>
+        <WhenLoaded loaded={loaded}>
+          {({ collections }) =>
+            collections.length === 0 ? (
+              <Empty icon="search" title="No collections">
+                <p>
+                  A collection gives the values under a prefix their own fields, language and synonyms. Search works
+                  without one.
+                </p>
+              </Empty>
+            ) : (
+              <>
+                <Table
+                  label="Collections"
+                  columns={["Name", "Prefix", "Fields", "Values", "Vectors", "Memory", "State", ""]}
+                  rows={collections.map((one) => ({ id: one.name, cells: cells(one) }))}
+                />
+                {collections.flatMap(({ name, warnings = [] }) =>
+                  warnings.map((text) => <Notice tone="warn" title={`${name}: ${text}`} />),
+                )}
+              </>
+            )
+          }
+        </WhenLoaded>
+      </section>
+      {editing && <Settings old={editing.old} onDone={done("The collection was saved.")} onClose={close} />}
+      {deleting !== null && (
+        <ActionDialog
+          title={`Delete the collection ${deleting}?`}
+          verb="Delete"
+          danger
+          action={actions.removeCollection(deleting)}
+          onDone={done("The collection was deleted.")}
+          onClose={close}
+        >
+          <p>Its settings are lost. Its keys and values stay.</p>
+        </ActionDialog>
+      )}
+    </>
+  );
+}

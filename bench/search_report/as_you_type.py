@@ -1,0 +1,103 @@
+"""Unfinished and mistyped names of Debian's packages, beside Meilisearch."""
+
+# mypy: allow-untyped-calls
+
+import random
+import string
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+from compare_lib.systems import TEXT_INDEX, Troupe, wait_indexed
+from relevance_lib import packages
+
+from .peers import Json, Meilisearch, Searcher
+
+NAME_LETTERS_MIN = 7
+Questions = dict[str, list[tuple[str, str]]]  # by kind: what is typed, and the name that is meant
+
+
+@dataclass
+class Figures:
+    found: dict[str, tuple[int, int]]  # by kind: how often the package is first, and among ten
+    short_word_ms: float
+
+
+def _swapped(word: str, dice: random.Random) -> str:
+    """Two neighbours after the first letter change places; they may be equal."""
+    at = dice.randrange(1, len(word) - 1)
+    return word[:at] + word[at + 1] + word[at] + word[at + 2:]
+
+
+def questions(names: list[str], count: int) -> Questions:
+    """For names that are one word. Always the same ones for the same list."""
+    dice = random.Random(1)
+    chosen = dice.sample(sorted(name for name in names if name.isalpha() and len(name) >= NAME_LETTERS_MIN), count)
+    typed = {
+        "last two letters missing": [(name[:-2], name) for name in chosen],
+        "two letters swapped": [(_swapped(name, dice), name) for name in chosen],
+        "both": [(_swapped(name[:-2], dice), name) for name in chosen],
+    }
+    for kind in ("two letters swapped", "both"):
+        typed[kind] = [(text, name) for text, name in typed[kind] if not name.startswith(text)]
+    return typed
+
+
+def short_words(summaries: list[str]) -> list[str]:
+    """The first one or two letters of a word: alone, and after the word before it."""
+    dice = random.Random(1)
+    texts = list(string.ascii_lowercase)
+    while len(texts) < 104:
+        words = [word for word in dice.choice(summaries).lower().split() if word.isalpha()]
+        if len(words) >= 2:
+            texts += [words[0][:2], f"{words[0]} {words[1][:1]}", f"{words[0]} {words[1][:2]}"]
+    return texts
+
+
+def _figures(server: Searcher, options: Json, asked: Questions, short: list[str]) -> Figures:
+    def names(text: str) -> list[str]:
+        return [hit.get("value", hit)["name"] for hit in server.ask({"q": text, **options})["hits"]]
+
+    found = {}
+    for kind, pairs in asked.items():
+        pages = [(meant, names(text)) for text, meant in pairs]
+        found[kind] = sum(page[:1] == [meant] for meant, page in pages), sum(meant in page for meant, page in pages)
+    return Figures(found, server.cpu_ms([{"q": text, **options} for text in short], 2))
+
+
+def report(folder: Path, meilisearch: Path | None, count: int) -> list[str]:
+    """Measures, and returns the lines of the section."""
+    main, others = packages.read()
+    values = dict(sorted({**main, **others}.items()))
+    asked = questions([value["name"] for value in values.values()], count)
+    short = short_words([value["summary"] for value in values.values()])
+    columns = {}
+    with Troupe(folder / "typing", TEXT_INDEX, size=1) as system:
+        system.put(values.items())
+        wait_indexed(system.leader)
+        server = Searcher(system.port, "/v1/search", system.pids()[0])
+        columns["troupe"] = _figures(server, {"as_you_type": True}, asked, short)
+    if meilisearch:
+        with Meilisearch(meilisearch, folder / "meilisearch") as peer:
+            server = peer.load(values.values(), ["name", "summary"])
+            columns["Meilisearch"] = _figures(server, {"limit": 10, "attributesToHighlight": ["*"]}, asked, short)
+
+    def row(title: str, cell: Callable[[Figures], str]) -> str:
+        return f"| {title} | {' | '.join(cell(one) for one in columns.values())} |"
+
+    lines = [
+        f"The names and summaries of Debian's {len(values):,} packages. Asked are names of one word and at least "
+        f"{NAME_LETTERS_MIN} letters;",
+        "the cells say how often the package is first / among ten. Both servers return ten hits with highlights.",
+        "",
+        f"| Typed | {' | '.join(columns)} |",
+        "|---|" + "--:|" * len(columns),
+    ]
+    for kind, pairs in asked.items():
+        cells = " | ".join(f"{one.found[kind][0]} / {one.found[kind][1]}" for one in columns.values())
+        lines.append(f"| {kind}, of {len(pairs)} | {cells} |")
+    lines.append(row("CPU for a last word of one or two letters, ms", lambda one: f"{one.short_word_ms:.2f}"))
+    if meilisearch:
+        peer_ms = columns["Meilisearch"].short_word_ms
+        lines.append(row("as a share of Meilisearch's", lambda one: f"{one.short_word_ms / peer_ms:.2f}"))
+    return lines

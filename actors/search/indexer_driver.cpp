@@ -84,15 +84,19 @@ void indexer_driver::pull_items(const read_view_opened& view) {
   auto generation = generation_;
   self_->request(storage_, storage_timeout, read_view_items_pull{view.number})
       .then(
-          [this, generation, view](const read_view_items& items) {
+          [this, generation, view](read_view_items& items) {
             if (generation != generation_) return;
             if (!items.ok) {
               started_ = false; // the read view has expired: the tick starts over
               return;
             }
-            for (auto& item : items.items)
-              put(item);
-            items.done ? end_items(view) : pull_items(view);
+            // Pages of a cursor are shown while the index is being built.
+            runner_.when_idle([this, generation, view, arrived = std::move(items)] {
+              if (generation != generation_) return;
+              for (auto& item : arrived.items)
+                put(item);
+              arrived.done ? end_items(view) : pull_items(view);
+            });
           },
           [this, generation](const caf::error&) {
             if (generation == generation_) started_ = false;

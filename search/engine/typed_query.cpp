@@ -30,7 +30,9 @@ constexpr std::size_t splits_max = 2;
 /// A word that documents have is not split into two that are both in more documents than this: looking for
 /// the phrase would take many times as long as for the word.
 constexpr std::uint64_t split_documents_max = 20'000;
+/// Ways to read a query that are looked up as whole texts, and steps of listing them, dead ends included.
 constexpr std::size_t whole_texts_max = 64;
+constexpr std::size_t whole_text_steps_max = 512;
 
 // Weights of what was not typed so. A joined word counts for each of its two parts.
 constexpr double joined_weight = 0.5;
@@ -332,40 +334,37 @@ std::vector<query_node> typed_query::telling_words() const {
 
 /// Adds the texts that begin as `text` does and go on with the token `next`, as it was typed or as it is
 /// read.
-void typed_query::add_texts(std::size_t next, query_node text, bool with_corrections,
-                            std::vector<query_node>& out) const {
-  if (out.size() == whole_texts_max) return;
-  index_.inverted().slots().pacing().spend(300);
-  if (next == tokens_.size()) return out.push_back(std::move(text));
+void typed_query::add_texts(std::size_t next, query_node text, text_list& out) const {
+  if (out.texts.size() == whole_texts_max || out.steps == whole_text_steps_max) return;
+  ++out.steps;
+  if (next == tokens_.size()) return out.texts.push_back(std::move(text));
   if (index_.contains(tokens_[next].term, view_)) {
     auto longer = text;
     longer.terms.push_back(tokens_[next].term);
-    add_texts(next + 1, std::move(longer), with_corrections, out);
+    add_texts(next + 1, std::move(longer), out);
   }
   for (const auto& other : readings_) {
-    if (other.begin != tokens_[next].begin || (other.guessed && !with_corrections)) continue;
+    if (other.begin != tokens_[next].begin || (other.guessed && !out.with_corrections)) continue;
+    const auto after = static_cast<std::size_t>(
+        std::ranges::upper_bound(tokens_, other.end, {}, &typed_token::end) - tokens_.begin());
+    if (after <= next) continue; // of a part of a name
     auto longer = text;
     longer.terms.insert(longer.terms.end(), other.terms.begin(), other.terms.end());
     longer.weight *= other.weight;
     if (!other.beginning.empty()) longer.tag = type::prefix;
     longer.text = other.beginning;
-    const auto after = std::ranges::upper_bound(tokens_, other.end, {}, &typed_token::end);
-    add_texts(static_cast<std::size_t>(after - tokens_.begin()), std::move(longer), with_corrections, out);
+    add_texts(after, std::move(longer), out);
   }
 }
 
 query_node typed_query::whole_texts(bool with_corrections) const {
   auto whole = leaf_at({}, type::whole, {});
-  // Without a way to read each token, all ways to read the ones before it would be tried in vain.
-  const auto is_readable = [&](const typed_token& t) {
-    return index_.contains(t.term, view_) || std::ranges::any_of(readings_, [&](const reading& r) {
-             return r.begin <= t.begin && t.end <= r.end && (with_corrections || !r.guessed);
-           });
-  };
-  if (tokens_.size() > short_texts::words_max || !std::ranges::all_of(tokens_, is_readable)) return whole;
+  if (tokens_.size() > short_texts::words_max) return whole;
   for (const auto& t : tokens_)
     whole.text += (whole.text.empty() ? "" : " ") + t.term;
-  add_texts(0, leaf_at({}, type::phrase, {}), with_corrections, whole.children);
+  text_list list{with_corrections};
+  add_texts(0, leaf_at({}, type::phrase, {}), list);
+  whole.children = std::move(list.texts);
   return whole;
 }
 

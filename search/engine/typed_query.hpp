@@ -46,6 +46,11 @@ private:
     double weight = 1;
     bool guessed = false;
   };
+  struct text_list {
+    bool with_corrections = false;
+    std::vector<query_node> texts = {};
+    std::size_t steps = 0;
+  };
 
   void keep_rarest(plain_query& typed) const;
   void split_names();
@@ -58,8 +63,7 @@ private:
   /// As it was typed.
   std::string_view name_of(const word& w) const;
   query_node node_of(const word& w) const;
-  void add_texts(std::size_t next, query_node text, bool with_corrections,
-                 std::vector<query_node>& out) const;
+  void add_texts(std::size_t next, query_node text, text_list& out) const;
 
   const search_request& request_;
   const text_index& index_;

@@ -202,6 +202,14 @@ TEST_F(plain_queries, find_a_frequent_beginning_while_values_change) {
   EXPECT_EQ(total("dy"), 1'100U);
 }
 
+TEST_F(plain_queries, with_a_mistyped_part_of_a_name_are_read_to_their_end) {
+  for (const auto* word : {"report", "libreoffice", "officesuite"})
+    put(word, word);
+  EXPECT_THAT(keys("reprot_2024 libre office suite"),
+              UnorderedElementsAre("report", "libreoffice", "officesuite"));
+  EXPECT_THAT(keys("reprot_2024"), ElementsAre("report"));
+}
+
 TEST_F(plain_queries, prefer_the_likelier_typo) {
   put_others(30);
   for (const auto* name : {"dlocate", "doscan", "lolcat", "netdiag", "net id"})

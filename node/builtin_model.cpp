@@ -1,6 +1,5 @@
 #include "node/builtin_model.hpp"
 
-#include "base/file.hpp"
 #include "base/process.hpp"
 #include "search/model/bert_model.hpp"
 #include "search/model/use_model.hpp"
@@ -66,20 +65,13 @@ bool is_there(const std::filesystem::path& path) {
   return std::filesystem::exists(path, failed);
 }
 
-result<void> create_empty_file(const std::string& directory, const std::string& path) {
-  auto& files = real_file_system();
-  if (auto made = files.make_folder(directory); !made) return made;
-  if (auto made = files.open(path, open_mode::replace); !made) return made.error();
-  return files.sync_folder(directory);
-}
-
 } // namespace
 
 result<builtin_model> open_builtin_model(const config::embedding_settings& e) {
   return e.model_dir.empty() ? open_model_file(e.model_file) : open_model_dir(e);
 }
 
-result<void> choose_installed_model(config::node_config& config, bool has_file, bool check_only) {
+result<void> choose_installed_model(config::node_config& config, bool has_file) {
   auto& e = config.embedding;
   const bool needs_file =
       e.provider == embedding_provider::builtin && e.model_file.empty() && e.model_dir.empty();
@@ -93,17 +85,13 @@ result<void> choose_installed_model(config::node_config& config, bool has_file, 
   if (needs_file) e.model_file = use;
   if (has_file) return {};
 
-  // Existing data keeps its model, and the nodes of a cluster must agree. So where both models are installed,
-  // only a new single node takes MiniLM.
-  const auto mark = config.data_dir + "/model.minilm";
-  const bool is_new = !is_there(config.data_dir + "/node.id") && config.members.size() <= 1 && !config.join;
-  if (is_there(minilm) && (is_new || is_there(mark) || !is_there(use))) {
-    e.provider = embedding_provider::builtin;
-    e.model_dir = minilm;
-    if (!check_only && !is_there(mark)) return create_empty_file(config.data_dir, mark);
-  } else if (is_there(use)) {
+  // The earlier model comes first, so that installing the newer one beside it changes nothing.
+  if (is_there(use)) {
     e.provider = embedding_provider::builtin;
     e.model_file = use;
+  } else if (is_there(minilm)) {
+    e.provider = embedding_provider::builtin;
+    e.model_dir = minilm;
   }
   return {};
 }

@@ -23,8 +23,7 @@ struct builtin_model {
 result<builtin_model> open_builtin_model(const config::embedding_settings& e);
 
 /// Names an installed model where the configuration names none. These are in PREFIX/share/troupe, beside the
-/// programs in PREFIX/bin. Unless `check_only`, notes the choice of a node without a configuration file in
-/// its data directory.
-result<void> choose_installed_model(config::node_config& config, bool has_file, bool check_only);
+/// programs in PREFIX/bin.
+result<void> choose_installed_model(config::node_config& config, bool has_file);
 
 } // namespace troupe

@@ -96,7 +96,7 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "trouped: %s\n", config.error().detail.c_str());
     return static_cast<int>(exit_code::refused);
   }
-  if (auto chosen = troupe::choose_installed_model(*config, flags.config.has_value(), check_only); !chosen) {
+  if (auto chosen = troupe::choose_installed_model(*config, flags.config.has_value()); !chosen) {
     std::fprintf(stderr, "trouped: %s\n", chosen.error().detail.c_str());
     return static_cast<int>(exit_code::refused);
   }

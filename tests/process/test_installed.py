@@ -59,15 +59,13 @@ def model_without_a_cluster_file(installed, data, ports):
 
 def test_a_node_without_a_cluster_file_finds_by_meaning_and_keeps_its_model(installed, tmp_path):
     ports = free_port(), free_port()
-    for _ in range(2):
-        assert model_without_a_cluster_file(installed, tmp_path / "new", ports).startswith("all-MiniLM-L6-v2")
-    minilm = installed / "share/troupe/all-MiniLM-L6-v2"
-    aside = minilm.rename(minilm.with_name("aside"))
+    assert model_without_a_cluster_file(installed, tmp_path / "both", ports).startswith("use-lite-en@")
+    earlier = installed / "share/troupe/use-lite-en.troupe-model"
+    aside = earlier.rename(earlier.with_name("aside"))
     try:
-        assert model_without_a_cluster_file(installed, tmp_path / "old", ports).startswith("use-lite-en@")
+        assert model_without_a_cluster_file(installed, tmp_path / "one", ports).startswith("all-MiniLM-L6-v2")
     finally:
-        aside.rename(minilm)
-    assert model_without_a_cluster_file(installed, tmp_path / "old", ports).startswith("use-lite-en@")
+        aside.rename(earlier)
 
 
 def ready(port):

@@ -3,7 +3,7 @@
 import { OutcomeUnknown, type TroupeError, Unavailable } from "./errors.js";
 import { randomHex } from "./json.js";
 import { type Answer, errorOf, hasProblem, type Request } from "./protocol.js";
-import type { Settings } from "./settings.js";
+import { inBrowser, type Settings } from "./settings.js";
 
 /** Before all nodes are tried again: the limit for a node's Retry-After, and the pause without it. */
 const PAUSE_MAX = 1000;
@@ -149,7 +149,8 @@ export class Attempts {
       return false;
     }
     const error = errorOf(answer);
-    if (this.key !== undefined && !this.inDoubt && error.problem === "idempotency-full") {
+    // A browser itself sends a request again when a reused connection closes, so there a write keeps its key.
+    if (this.key !== undefined && !this.inDoubt && error.problem === "idempotency-full" && !inBrowser()) {
       // A write without a key needs no space, and is applied at most once because it is sent at most once.
       this.memory.keylessUntil = now + KEYLESS;
       this.key = undefined;

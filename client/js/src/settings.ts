@@ -16,7 +16,7 @@ export interface ClientOptions {
   timeout?: Duration | undefined;
   /** Sent with every request. */
   headers?: Record<string, string> | undefined;
-  /** If false, a write whose answer is lost is not sent again, but throws `OutcomeUnknown`. */
+  /** If false, a write whose answer is lost is not sent again, but throws `OutcomeUnknown`. Not in browsers. */
   idempotencyKeys?: boolean | undefined;
   /** Told why search will not find a written value. By default the first ten go to `console.warn`. */
   onWarning?: ((text: string) => void) | undefined;
@@ -35,6 +35,11 @@ export interface Settings {
   token: string | undefined;
 }
 
+/** In a page or its worker. */
+export function inBrowser(): boolean {
+  return "location" in globalThis;
+}
+
 export function settingsOf(nodes: string | readonly string[], options: ClientOptions): Settings {
   checkNames(options, "token", "timeout", "headers", "idempotencyKeys", "onWarning", "fetch");
   const listed: unknown = typeof nodes === "string" ? nodes.split(",") : nodes;
@@ -44,6 +49,8 @@ export function settingsOf(nodes: string | readonly string[], options: ClientOpt
   if (timeout === 0 || timeout > TIMEOUT_MAX) throw new InvalidRequest("timeout is more than 0 and at most 5 minutes");
   const own = Object.keys(options.headers ?? {}).find((name) => OWN_HEADERS.test(name));
   if (own) throw new InvalidRequest(`the client sets the header ${own} itself`);
+  if (options.idempotencyKeys === false && inBrowser())
+    throw new InvalidRequest("a browser may send a write twice by itself, so it needs idempotencyKeys");
   let warnings = 0;
   return {
     addresses: listed.map((node) => parseAddress(String(node).trim())),

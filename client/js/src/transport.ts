@@ -4,7 +4,7 @@ import { type Attempt, Attempts, Memory, NoAnswer } from "./attempts.js";
 import { OutcomeUnknown } from "./errors.js";
 import type { CallOptions } from "./options.js";
 import { type Answer, jsonIn, type Request } from "./protocol.js";
-import type { Settings } from "./settings.js";
+import { inBrowser, type Settings } from "./settings.js";
 import { after, follow, now, sleep } from "./time.js";
 
 export interface Limits extends CallOptions {
@@ -32,7 +32,7 @@ function causeOf(error: unknown): Cause | undefined {
 function noAnswerFrom(error: unknown): NoAnswer {
   const cause = causeOf(error);
   let message = cause?.message ?? (error instanceof Error ? error.message : String(error));
-  if (!cause && "location" in globalThis) message += " (the node is down, or [http] cors_origins lacks this page)";
+  if (!cause && inBrowser()) message += " (the node is down, or [http] cors_origins lacks this page)";
   if (/CERT|SELF_SIGNED|UNABLE_TO_VERIFY|WRONG_VERSION/.test(cause?.code ?? "") || message === "bad port")
     return new NoAnswer("hopeless", message, error);
   const notSent =

@@ -79,6 +79,15 @@ describe("retries", LIMIT, () => {
     assert.deepEqual(idempotencyKeys(doubtful), Array(3).fill(idempotencyKeys(doubtful)[0]));
   });
 
+  it("never writes without a key in a browser", async (t) => {
+    globalThis.location = { href: "http://localhost/" };
+    t.after(() => delete globalThis.location);
+    const server = await scripted(t, problem(503, "idempotency-full"), written);
+    await new Client(server.address).set("a", 1);
+    assert.deepEqual(idempotencyKeys(server).map(Boolean), [true, true]);
+    assert.throws(() => new Client(server.address, { idempotencyKeys: false }), InvalidRequest);
+  });
+
   it("leaves a frozen node long before its share of the timeout", async (t) => {
     const frozen = Object.assign(await scripted(t, hang), { frozen: true });
     const db = new Client([frozen.address, (await scripted(t, written)).address], { timeout: "5m" });

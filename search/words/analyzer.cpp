@@ -57,8 +57,8 @@ public:
   }
 
 private:
-  static constexpr std::size_t chunk_bytes = 64 * 1024;
-  static constexpr std::size_t chunks_kept = 16; // 1 MiB stays allocated between calls
+  static constexpr std::size_t chunk_bytes = 4 * 1024;
+  static constexpr std::size_t chunks_kept = 256; // 1 MiB stays allocated between calls
 
   char* room_for(std::size_t size) {
     if (chunks_.empty() || used_ + std::max(size, stem_cache::word_bytes_max) > chunk_bytes) next_chunk();
@@ -192,15 +192,15 @@ struct analyzer::impl {
     stem_cache::key key;
     std::memcpy(&key.low, word.bytes.data(), sizeof key.low);
     std::memcpy(&key.high, word.bytes.data() + sizeof key.low, sizeof key.high);
-    auto& slot = cache.at(key);
-    if (slot.word != key) {
-      const auto made = stem(word.view());
-      if (made.size() > slot.stem.size()) return arena.keep(made.data(), made.size());
+    if (const auto& known = cache.at(key); known.word == key)
+      return arena.keep_padded(known.stem.data(), known.size);
+    const auto made = stem(word.view());
+    if (auto& slot = cache.missed(key); made.size() <= slot.stem.size()) {
       slot.word = key;
       slot.size = static_cast<std::uint8_t>(made.size());
       std::memcpy(slot.stem.data(), made.data(), made.size());
     }
-    return arena.keep_padded(slot.stem.data(), slot.size);
+    return arena.keep(made.data(), made.size());
   }
 
   /// `with_terms` false: with the parts of words instead.

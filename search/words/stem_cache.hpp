@@ -9,8 +9,8 @@
 
 namespace troupe::search {
 
-/// Direct-mapped: each word has one slot, which holds the last word stored there. Fixed size; never changes a
-/// result.
+/// Direct-mapped: each word has one slot, which holds the last word stored there. It begins small, because
+/// each collection has one, and grows with its misses. Never changes a result.
 class stem_cache {
 public:
   static constexpr std::size_t word_bytes_max = 16;
@@ -28,19 +28,26 @@ public:
     std::uint8_t size = 0; ///< of the stem
   };
 
-  stem_cache() : slots_(slot_count) {}
-
-  /// The slot of a word. It holds the word if slot.word == word; otherwise the caller may overwrite it.
+  /// The slot of a word. It holds the word if slot.word == word.
   slot& at(const key& word) {
     // Multiplicative hashing (Knuth, volume 3, section 6.4) of both halves; the high bits are mixed best.
     const auto mixed = (word.low ^ (word.high << 29 | word.high >> 35)) * 0x9E3779B97F4A7C15ULL;
-    return slots_[mixed >> (64 - slot_bits)];
+    return slots_[mixed >> (64 - slot_bits_)];
+  }
+  /// The slot to overwrite after at() has not had the word. Other slots are no longer valid.
+  slot& missed(const key& word) {
+    if (slot_bits_ < slot_bits_max && ++misses_ > slots_.size()) {
+      slot_bits_ += 2;
+      slots_.assign(std::size_t{1} << slot_bits_, {});
+    }
+    return at(word);
   }
 
 private:
-  static constexpr unsigned slot_bits = 14;
-  static constexpr std::size_t slot_count = std::size_t{1} << slot_bits;
-  std::vector<slot> slots_;
+  static constexpr unsigned slot_bits_max = 14;
+  unsigned slot_bits_ = 4;
+  std::size_t misses_ = 0;
+  std::vector<slot> slots_ = std::vector<slot>(std::size_t{1} << slot_bits_);
 };
 
 } // namespace troupe::search

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import { BadSearch, quoted, splitHighlight } from "troupe";
+import { BadSearch, NotFound, quoted, splitHighlight } from "troupe";
 import { createSearchClient } from "troupe/instantsearch";
-import { Cluster, LIMIT } from "./support/cluster.mjs";
+import { Cluster, LIMIT, waitUntil } from "./support/cluster.mjs";
 
 const LABELS = [
   'say "hi" \\',
@@ -74,6 +74,19 @@ describe("search", LIMIT, () => {
       (error) => error instanceof BadSearch && error.part === "filter" && error.position[0] === 6,
     );
     await assert.rejects(db.search("a", { limt: 1 }), /limt/);
+  });
+
+  it("manages collections", async () => {
+    await db.collections.put("lamps", { synonyms: ["lamp, light"], tieBreak: "price:desc" });
+    await db.set("lamps/1", { name: "desk lamp" });
+    await waitUntil(async () => (await db.collections.get("lamps")).ready, "the index is built");
+    assert.deepEqual(keys(await db.search("light", { collection: "lamps" })), ["lamps/1"]);
+    assert.equal((await instant("all", { query: "light " }, { indexes: { all: { collection: "lamps" } } })).nbHits, 1);
+    await db.collections.put("lamps", { ...(await db.collections.get("lamps")), fields: ["name"] });
+    const [{ prefix, fields, tieBreak }] = await db.collections.list();
+    assert.deepEqual([prefix, fields, tieBreak], ["lamps/", ["name"], "price:desc"]);
+    await db.collections.delete("lamps");
+    await assert.rejects(db.collections.get("lamps"), NotFound);
   });
 
   it("finds for InstantSearch what each value of a facet has counted", async () => {

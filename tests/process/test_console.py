@@ -25,7 +25,7 @@ SCENARIOS = (
     "newcomer", "wordsAndReasons", "facetsRangesAndSorting", "collections", "treeByKeyboard", "createEditDelete",
     "leasesAndLineEnds", "manyVersions", "twoEditors", "markupStaysText", "copiedCodeRuns", "phoneInTheDark",
     "followerShowsAllNodes", "pauseWithoutGap", "slowNode", "failover", "lostQuorum",
-    "jsonAsText", "differences", "verdicts",
+    "jsonAsText", "drafts", "differences", "verdicts",
 )
 
 
@@ -49,8 +49,8 @@ def play(cluster):
         assert line, "the driver has ended"
         return json.loads(line)
 
-    def run(scenario):
-        said = exchange({"scenario": scenario, "nodes": {node.id: node.url for node in cluster.nodes}})
+    def run(scenario, on=cluster):
+        said = exchange({"scenario": scenario, "nodes": {node.id: node.url for node in on.nodes}})
         while "verb" in said:
             CONTROLS[said["verb"]](nodes[said["node"]])
             said = exchange({})
@@ -99,6 +99,10 @@ def test_the_files_are_small_and_guarded(cluster):
 # Before there is data.
 def test_an_empty_cluster_says_how_to_import(play):
     play("emptyCluster")
+
+
+def test_a_node_without_a_model_searches_by_words(play, make_cluster):
+    play("withoutModel", on=make_cluster(size=1).start())
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)

@@ -10,7 +10,7 @@ import { ActionDialog } from "../ui/action_dialog";
 import { Check, Field, Select, toggled } from "../ui/controls";
 import { Copyable } from "../ui/copy";
 import { Dialog } from "../ui/dialog";
-import { Notice } from "../ui/feedback";
+import { Notice, Replacing } from "../ui/feedback";
 
 export interface Ends {
   onDone: () => void;
@@ -24,12 +24,6 @@ const PERMISSIONS = {
   collections: "collections and their settings",
   users: "users, roles and tokens",
 };
-
-function Replacing({ name, taken }: { name: string; taken: { name: string }[] }) {
-  return taken.some((one) => one.name === name) ? (
-    <Notice tone="warn" title={`${name} exists. Saving changes it.`} />
-  ) : null;
-}
 
 interface UserProps extends Ends {
   old?: User;

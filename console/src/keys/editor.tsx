@@ -21,6 +21,8 @@ interface Conflict {
   mine: Value;
 }
 
+const expires = (stored: Stored | null) => stored !== null && (stored.expiresAt !== null || stored.lease !== null);
+
 function BothSides({ theirs, mine }: Conflict) {
   return (
     <>
@@ -28,7 +30,7 @@ function BothSides({ theirs, mine }: Conflict) {
         tone="warn"
         title={theirs ? "Somebody else has written this key." : "This key was deleted, or has expired."}
       >
-        <p>Your value was not saved.</p>
+        <p>Your value was not saved.{expires(theirs) && " The stored one has a TTL or lease."}</p>
       </Notice>
       <div class="sides">
         <section class="stack" aria-label="Stored now">
@@ -44,6 +46,13 @@ function BothSides({ theirs, mine }: Conflict) {
   );
 }
 
+function hintFor({ kind, mixedLineEnds }: Draft): string | undefined {
+  if (kind === "bytes") return "Two hexadecimal digits for each byte.";
+  return mixedLineEnds
+    ? "The line ends of this value differ. A change makes them alike, unless you make it in Bytes."
+    : undefined;
+}
+
 interface Props {
   /** Null: the user types it, beginning with `prefix`. */
   name: Bytes | null;
@@ -56,28 +65,28 @@ interface Props {
 
 export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
   const initial = useMemo((): Draft => (base ? draftOf(base) : { kind: "text", text: "", style: "plain" }), []);
-  const expires = base !== null && (base.expiresAt !== null || base.lease !== null);
   const [draft, setDraft] = useState(initial);
   const [typedName, setTypedName] = useState(toText(prefix) ?? "");
-  const [expiry, setExpiry] = useState<Expiry>(expires ? "keep" : "never");
+  const [chosenExpiry, setExpiry] = useState<Expiry>("keep");
   const [expiryText, setExpiryText] = useState("");
   const [conflict, setConflict] = useState<Conflict | null>(null);
   const [mistake, setMistake] = useState("");
   const form = useRef<HTMLFormElement>(null);
   const task = useTask();
+  const replaced = conflict ? conflict.theirs : base;
+  const expiry = chosenExpiry === "keep" && !expires(replaced) ? "never" : chosenExpiry;
   const key = name ?? fromText(typedName);
   useLeaveWarning(draft.text !== initial.text);
   useLayoutEffect(() => form.current?.querySelector<HTMLElement>("input[type=text], textarea")?.focus(), []);
 
   const write = (): { action: actions.Action; mine: Value } | string => {
-    const untouched = base && draft.text === initial.text && draft.kind === base.kind;
-    const mine = untouched ? base : valueOf(draft);
+    const mine = valueOf(draft);
     const given = expiryText.trim();
     if (typeof mine === "string") return mine;
     if (key === "") return "The key is missing.";
     if (expiry === "lease" && !/^[1-9]\d*$/.test(given)) return "A lease is a number.";
     const end = { keep: { ttl: "keep" }, never: {}, ttl: { ttl: given }, lease: { lease: given } }[expiry];
-    return { action: actions.putKey(key, mine, (conflict ? conflict.theirs : base)?.revision ?? null, end), mine };
+    return { action: actions.putKey(key, mine, replaced?.revision ?? null, end), mine };
   };
   const save = () => {
     const planned = write();
@@ -90,7 +99,12 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
         onSaved(key);
       } catch (error) {
         if (!(error instanceof Failure && error.problem === "precondition-failed")) throw error;
-        setConflict({ theirs: await readKey(key), mine: planned.mine });
+        const theirs = await readKey(key);
+        setConflict({ theirs, mine: planned.mine });
+        // The expiry that was to be kept has gone with the key. A lock must not come back for good.
+        if (theirs || expiry !== "keep") return;
+        setExpiry(replaced?.lease ? "lease" : "ttl");
+        setExpiryText(replaced?.lease ?? "");
       }
     });
   };
@@ -100,7 +114,8 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
     ["lease", "With a lease"],
   ];
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) save();
+    // Overwriting takes a look at both sides, and the button.
+    if (event.key === "Enter" && (event.ctrlKey || event.metaKey) && !event.repeat && !conflict) save();
   };
   return (
     <form class="stack" ref={form} onSubmit={submitting(save)} onKeyDown={onKeyDown}>
@@ -123,7 +138,7 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
       <Field
         label="Value"
         rows={conflict ? 6 : 13}
-        hint={draft.kind === "bytes" ? "Two hexadecimal digits for each byte." : undefined}
+        hint={hintFor(draft)}
         value={draft.text}
         onInput={(text) => setDraft({ ...draft, text })}
       />
@@ -131,7 +146,7 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
         <Select
           label="Expires"
           value={expiry}
-          options={expires ? [["keep", "As before"], ...expiries] : expiries}
+          options={expires(replaced) ? [["keep", "As it does now"], ...expiries] : expiries}
           onChange={setExpiry}
         />
         {expiry === "ttl" && (

@@ -47,6 +47,8 @@ export interface Draft {
   kind: Kind;
   text: string;
   style: "plain" | "compact" | "crlf";
+  /** Of a value that no style describes: its bytes, which count for as long as the text is this one. */
+  mixedLineEnds?: { text: string; bytes: Bytes };
 }
 
 export function draftOf(value: Value): Draft {
@@ -54,28 +56,36 @@ export function draftOf(value: Value): Draft {
   if (text === null) return { kind: "bytes", text: toHex(value.bytes), style: "plain" };
   if (value.kind === "json" && compact(text) === text) return { kind: "json", text: indent(text), style: "compact" };
   // A text area turns every line end into a line feed.
-  return { kind: value.kind, text: text.replace(/\r\n?/g, "\n"), style: text.includes("\r\n") ? "crlf" : "plain" };
+  const typed = text.replace(/\r\n?/g, "\n");
+  const style = text.includes("\r\n") ? "crlf" : "plain";
+  const alike = text === (style === "crlf" ? typed.replaceAll("\n", "\r\n") : typed);
+  return {
+    kind: value.kind,
+    text: typed,
+    style,
+    ...(!alike && { mixedLineEnds: { text: typed, bytes: value.bytes } }),
+  };
 }
 
 /** A string says what is wrong with the draft. */
-export function valueOf({ kind, text, style }: Draft): Value | string {
+export function valueOf({ kind, text, style, mixedLineEnds }: Draft): Value | string {
   if (kind === "bytes") {
     const bytes = fromHex(text);
     return bytes === null ? "Bytes are pairs of hexadecimal digits, such as 00 ff 1a." : { kind, bytes };
   }
   const mistake = kind === "json" ? jsonMistake(text) : null;
   if (mistake) return `This is not JSON: ${mistake}`;
+  if (mixedLineEnds?.text === text) return { kind, bytes: mixedLineEnds.bytes };
   if (style === "compact" && kind === "json") return { kind, bytes: fromText(compact(text)) };
   return { kind, bytes: fromText(style === "crlf" ? text.replaceAll("\n", "\r\n") : text) };
 }
 
 /** The same bytes as another kind, where they can be. */
 export function converted(draft: Draft, kind: Kind): Draft {
-  if (kind === "bytes") {
-    const value = valueOf({ ...draft, kind: "text" });
-    return typeof value === "string" ? draft : draftOf({ kind, bytes: value.bytes });
-  }
-  const bytes = draft.kind === "bytes" ? fromHex(draft.text) : null;
-  if (bytes === null || toText(bytes) === null) return { ...draft, kind };
-  return { ...draftOf({ kind: "text", bytes }), kind };
+  const own = valueOf(draft);
+  const value = typeof own === "string" ? valueOf({ ...draft, kind: "text" }) : own;
+  if (typeof value === "string") return draft;
+  const text = toText(value.bytes);
+  if (kind === "bytes" || (text !== null && jsonMistake(text) === null)) return draftOf({ kind, bytes: value.bytes });
+  return { ...(text === null ? draft : draftOf({ kind: "text", bytes: value.bytes })), kind };
 }

@@ -115,8 +115,7 @@ export function putKey(
     },
     body: value.bytes,
     ...calls("set", "set", argumentsOf([keyCode(key), valueCode(value)], options)),
-    // Python's client would store a string as text.
-    ...(value.kind === "json" && /^\s*"/.test(value.bytes) && { python: undefined }),
+    ...(value.kind === "json" && !quoting.survivesPython(value.bytes) && { python: undefined }),
   };
 }
 

@@ -44,6 +44,13 @@ export const javascriptJson = (json: string): string => literalOf(json, {});
 export const survivesParsing = (json: string): boolean =>
   !/^\s*"|"__proto__"/.test(json) && JSON.stringify(JSON.parse(json)) === compact(json);
 
+/** The same for Python, whose whole numbers have any size, and whose client stores a string as text. */
+export const survivesPython = (json: string): boolean =>
+  !/^\s*"/.test(json) &&
+  Array.from(tokens(json)).every(
+    ({ token }) => !/^-?\d+[.eE]/.test(token) || /^-?[\d.]{1,16}$/.test(token) || String(Number(token)) === token,
+  );
+
 /** An argument in both languages. */
 export class Code {
   readonly python: string;

@@ -12,7 +12,7 @@ import { may, useSession } from "../node/session";
 import { ActionDialog } from "../ui/action_dialog";
 import { Button, Check, Field } from "../ui/controls";
 import { CopyAsCode } from "../ui/copy";
-import { Badge, Empty, Notice, toast, WhenLoaded } from "../ui/feedback";
+import { Badge, Empty, Notice, Replacing, toast, WhenLoaded } from "../ui/feedback";
 import { Table } from "../ui/table";
 import { SearchTabs } from "./tabs";
 
@@ -24,7 +24,14 @@ const listIn = (text: string, separator: string) =>
     .map((one) => one.trim())
     .filter(Boolean);
 
-function Settings({ old, onDone, onClose }: { old: Collection | undefined; onDone: () => void; onClose: () => void }) {
+interface SettingsProps {
+  old: Collection | undefined;
+  all: Collection[];
+  onDone: () => void;
+  onClose: () => void;
+}
+
+function Settings({ old, all, onDone, onClose }: SettingsProps) {
   const oldPrefix = old ? shown(fromWire(old.prefix)) : "";
   const [form, setForm] = useState({
     name: old?.name ?? "",
@@ -63,6 +70,7 @@ function Settings({ old, onDone, onClose }: { old: Collection | undefined; onDon
         {!old && <Field label="Name" required autofocus {...text("name")} />}
         <Field label="Prefix" placeholder={`${form.name || "name"}/`} {...text("prefix")} />
       </div>
+      {!old && <Replacing name={form.name} taken={all} />}
       <Check checked={form.index} onChange={(index) => setForm({ ...form, index })}>
         Its values can be searched
       </Check>
@@ -165,7 +173,14 @@ export function CollectionsPage() {
           }
         </WhenLoaded>
       </section>
-      {editing && <Settings old={editing.old} onDone={done("The collection was saved.")} onClose={close} />}
+      {editing && (
+        <Settings
+          old={editing.old}
+          all={loaded.data?.collections ?? []}
+          onDone={done("The collection was saved.")}
+          onClose={close}
+        />
+      )}
       {deleting !== null && (
         <ActionDialog
           title={`Delete the collection ${deleting}?`}

@@ -34,6 +34,7 @@ export const REACHABLE_HITS = 10_000;
 const CHOICES_MAX = 6;
 const NUMBERS_MAX = 6;
 const CHOICE_LENGTH_MAX = 40;
+const NAME_LENGTH_MAX = 64;
 
 export const fieldName = (field: string): string =>
   /^[\p{L}_][\p{L}\p{N}_.]*$/u.test(field) && !/^(?:has|and|or|not)$/i.test(field)
@@ -63,7 +64,12 @@ function fieldsOf(hits: Hit[], known: Results["fields"]): Results["fields"] {
   for (const hit of hits.filter((one) => kindOf(one.media_type) === "json")) {
     for (const [field, value] of leaves(JSON.parse(hit.value))) {
       // Lists of facets and sort keys give these signs a meaning. An id narrows nothing down.
-      if (fields.get(field) !== null && !/[,:"]|^[-@\s]|\s$/.test(field) && field !== "id")
+      if (
+        fields.get(field) !== null &&
+        !/[,:"]|^[-@\s]|\s$/.test(field) &&
+        field !== "id" &&
+        field.length <= NAME_LENGTH_MAX
+      )
         fields.set(field, kindOfField(value));
     }
   }
@@ -79,14 +85,17 @@ const facetsOf = (fields: Results["fields"]) => [
   ...fieldsOfKind(fields, "number").slice(0, NUMBERS_MAX),
 ];
 
+/** In the syntax of JSON. A whole number keeps its digits. */
+const numberIn = (typed: string) => String(/^-?\d+$/.test(typed) ? BigInt(typed) : Number(typed));
+
 function filterOf({ filter, ticked, ranges }: Query, except?: string): string | undefined {
   const parts = filter.trim() ? [filter.trim()] : [];
   for (const [field, values] of ticked) {
     if (field !== except && values.length > 0) parts.push(values.map((one) => one.filter).join(" OR "));
   }
   for (const [field, { min, max }] of ranges) {
-    if (min) parts.push(`${fieldName(field)}>=${Number(min)}`);
-    if (max) parts.push(`${fieldName(field)}<=${Number(max)}`);
+    if (min) parts.push(`${fieldName(field)}>=${numberIn(min)}`);
+    if (max) parts.push(`${fieldName(field)}<=${numberIn(max)}`);
   }
   return parts.length > 1 ? parts.map((part) => `(${part})`).join(" ") : parts[0];
 }
@@ -135,6 +144,10 @@ export async function runQuery(query: Query, last: Results | undefined, signal: 
       explain: undefined,
       values: false,
       highlights: false,
+    }).catch((error: unknown) => {
+      // The user has not chosen these fields, so the hits stay if one cannot be counted.
+      if (!(error instanceof Failure && error.problem === "bad-search")) throw error;
+      return { ...found, warnings: [error.message] };
     });
   const facets = facetsOf(all);
   // The values of one field are alternatives, so they are counted without that field's own filter.
@@ -146,5 +159,6 @@ export async function runQuery(query: Query, last: Results | undefined, signal: 
   const choices = new Map([counts, ...alternatives].flatMap((one) => Object.entries(one.facets ?? {})));
   const order = [...(last?.fields.keys() ?? []), ...all.keys()];
   const fields = new Map([...all].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)));
-  return { ...found, facet_stats: counts.facet_stats, query, search, byMeaning, fields, choices };
+  const warnings = [...new Set([found, counts].flatMap((one) => one.warnings ?? []))];
+  return { ...found, facet_stats: counts.facet_stats, warnings, query, search, byMeaning, fields, choices };
 }

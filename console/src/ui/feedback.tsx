@@ -24,6 +24,13 @@ export function Notice({ tone, title, children }: { tone: Tone; title: string; c
   );
 }
 
+/** For a form that makes something new. */
+export function Replacing({ name, taken }: { name: string; taken: { name: string }[] }) {
+  return taken.some((one) => one.name === name) ? (
+    <Notice tone="warn" title={`${name} exists. Saving replaces its settings.`} />
+  ) : null;
+}
+
 const TITLES: Record<Failure["kind"], string> = {
   down: "The node cannot be reached.",
   silent: "The node did not answer in time.",

@@ -99,6 +99,14 @@ export async function leasesAndLineEnds(visit) {
   await button(page, "Edit").waitFor();
   const { bytes, headers } = await visit.get("leased");
   assert.deepEqual([String(bytes), headers.get("Troupe-Lease")], ["one\r\nthree\r\n", "9007199254740993"]);
+
+  await sees(page, "three");
+  await button(page, "Edit").click();
+  await visit.request("DELETE", "/v1/leases/9007199254740993");
+  await button(page, "Save").click();
+  await button(page, "Overwrite with mine").click();
+  await sees(page, "The lease does not exist");
+  assert.equal((await visit.get("leased")).status, 404);
 }
 
 export async function manyVersions(visit) {
@@ -120,13 +128,16 @@ export async function twoEditors(visit) {
   for (const page of pages) await button(page, "Edit").click();
   await field(ada, "Value").fill("the left draft");
   await field(bob, "Value").fill("the right draft");
+  await field(ada, "Expires").selectOption("ttl");
+  await field(ada, "TTL").fill("1h");
   await button(ada, "Save").click();
   await sees(ada, "Saved at revision");
   await button(bob, "Save").click();
   await sees(region(bob, "Stored now"), "the left draft");
   await sees(region(bob, "Yours"), "the right draft");
-  assert.equal(await visit.text("shared"), "the left draft");
+  await field(bob, "Value").press("Control+Enter");
   await isAccessible(bob);
+  assert.equal(await visit.text("shared"), "the left draft");
 
   await hasTexts(ada.locator("pre"), ["the left draft"]);
   await button(ada, "Delete").click();
@@ -134,7 +145,8 @@ export async function twoEditors(visit) {
   await hasTexts(ada.locator("pre"), ["the right draft"]);
   await button(dialog(ada), "Delete").click();
   await sees(ada, "Somebody has changed the key meanwhile");
-  assert.equal(await visit.text("shared"), "the right draft");
+  const { bytes, headers } = await visit.get("shared");
+  assert.deepEqual([String(bytes), headers.has("Troupe-TTL-Ms")], ["the right draft", true]);
 }
 
 export async function phoneInTheDark(visit) {

@@ -30,6 +30,16 @@ export async function emptyCluster(visit) {
   await sees(page, "No keys yet");
 }
 
+export async function withoutModel(visit) {
+  const odd = { "a b": 1, "c^2": "x", "(d)": true, "e=f": 2, ["g".repeat(300)]: "y", "": 3, OR: 4, value: "z" };
+  for (const key of ["odd/1", "odd/2"]) await visit.put(key, { text: "plain words", ...odd });
+  const page = await visit.open("n1", "search?q=plain");
+  await sees(page, "Searched by words only");
+  await showsTotal(page, 2);
+  await field(page, "a b from").fill("2");
+  await sees(page, "Nothing was found");
+}
+
 export async function newcomer(visit) {
   const page = await visit.open("n1");
   const other = await visit.open("n3", "live");
@@ -133,6 +143,10 @@ export async function collections(visit) {
   const { synonyms, tie_break } = (await visit.request("GET", "/v1/collections/help")).json();
   assert.deepEqual([synonyms, tie_break], [["parcel, shipment"], "rating:desc"]);
   await isAccessible(page);
+  await button(page, "New collection").click();
+  await field(page, "Name").fill("help");
+  await sees(page, "help exists.");
+  await confirm(page, "Cancel");
   await button(page, "Delete help").click();
   await confirm(page, "Delete");
   await sees(page, "No collections");

@@ -27,6 +27,20 @@ export async function jsonAsText() {
   assert.deepEqual(members("{}", 9), []);
 }
 
+export async function drafts() {
+  const { converted, draftOf, valueOf } = await load("lib/value");
+  for (const bytes of ['{"a":[1.50]}', '{ "a": 1 }\r\n', "[1,\r\n2,\n3\r]"]) {
+    const draft = draftOf({ kind: "json", bytes });
+    for (const kind of ["json", "text", "bytes"]) {
+      assert.deepEqual(valueOf(converted(draft, kind)), { kind, bytes });
+      assert.deepEqual(valueOf(converted(converted(draft, kind), "json")), { kind: "json", bytes });
+    }
+  }
+  const { survivesPython } = await load("node/quoting");
+  const values = ["[1.50,12345678901234567890]", "0.12345678901234567890", "1e999", '"text"'];
+  assert.deepEqual(values.map(survivesPython), [true, false, false, false]);
+}
+
 export async function differences() {
   const { diff } = await load("lib/diff");
   const texts = Array.from({ length: 40 }, (_, n) => [...n.toString(3)].join("\n"));

@@ -69,11 +69,9 @@ function Remarks({ results }: { results: Results }) {
   const { corrections = [], warnings = [], byMeaning, search } = results;
   return (
     <>
-      {corrections.map(({ word, meant }) => (
-        <p key={word} class="muted">
-          “{word}” was read as <b>{meant.join(", ")}</b>.
-        </p>
-      ))}
+      {corrections.length > 0 && (
+        <p class="muted">Also searched for similar spellings: {corrections.flatMap(({ meant }) => meant).join(", ")}</p>
+      )}
       {!byMeaning && <p class="muted">Searched by words only: no embedding model serves these values.</p>}
       {search.mode !== "text" && pending > 0 && (
         <p class="muted">

@@ -67,7 +67,7 @@ export async function wordsAndReasons(visit) {
   const page = await visit.open("n2");
   await radio(page, "Words").check();
   await box(page).fill("pasword ");
-  await sees(page, "was read as");
+  await sees(page, "similar spellings: password");
   await firstHitIs(page, "help/password");
   await hasTexts(hits(page).first().locator("mark"), ["password"]);
 

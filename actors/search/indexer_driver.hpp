@@ -80,7 +80,9 @@ private:
   void embed_and_run(const std::shared_ptr<running_search>& s);
   void use_embedding(const std::shared_ptr<running_search>& s, std::size_t number, embedded_texts& made);
   void search_now(const std::shared_ptr<running_search>& s);
+  void run_in_turns(const std::shared_ptr<running_search>& s, std::function<void()> work);
   /// These may be suspended (search_runner), and meanwhile other searches use the members of this class.
+  void embed_query(const std::shared_ptr<running_search>& s, std::size_t number);
   void search_and_answer(running_search& s);
   search_result find_all(const running_search& s, const storage::access_rights& rights);
   search_result find(const search_request& r, const storage::access_rights& rights);

@@ -138,6 +138,11 @@ void indexer_driver::embed_and_run(const std::shared_ptr<running_search>& s) {
   while (number < search_count(asked.request) && !needs_vector(search_at(asked.request, number)))
     ++number;
   if (number == search_count(asked.request)) return search_now(s);
+  run_in_turns(s, [this, s, number] { embed_query(s, number); });
+}
+
+void indexer_driver::embed_query(const std::shared_ptr<running_search>& s, std::size_t number) {
+  auto& asked = s->asked;
   const auto refuse = [this, s](std::string why, std::uint32_t retry_after_ms = 1'000) {
     answers_.refuse(s->asked.sink, s->asked.id, {refusal_kind::overloaded, retry_after_ms, std::move(why)});
   };
@@ -147,13 +152,14 @@ void indexer_driver::embed_and_run(const std::shared_ptr<running_search>& s) {
   if (!rights) return;
   if (embedding_queries_ >= embedding_queries_max)
     return refuse("too many queries wait for their vector", 200);
-  ++embedding_queries_;
   const auto& request = search_at(asked.request, number);
   embed_texts texts{{request.query}, asked.due.end_ms(time())};
   texts.role = search::text_role::query;
+  const auto readable = rights->read; // the table may be replaced while this is suspended
   // Other models are not asked what they know.
   if (embedding_.model.provider == embedding_provider::builtin)
-    texts.mistyped = engine_->mistyped_words(request, &rights->read);
+    texts.mistyped = engine_->mistyped_words(request, &readable);
+  ++embedding_queries_;
   if (!s->embedded_by) s->embedded_by = embedding_.id;
   self_->request(worker_, caf::infinite, std::move(texts))
       .then(
@@ -199,6 +205,10 @@ void indexer_driver::use_embedding(const std::shared_ptr<running_search>& s, std
 }
 
 void indexer_driver::search_now(const std::shared_ptr<running_search>& s) {
+  run_in_turns(s, [this, s] { search_and_answer(*s); });
+}
+
+void indexer_driver::run_in_turns(const std::shared_ptr<running_search>& s, std::function<void()> work) {
   if (runner_.full())
     return answers_.refuse(s->asked.sink, s->asked.id,
                            {refusal_kind::overloaded, 200, "too many slow searches wait"});
@@ -208,7 +218,7 @@ void indexer_driver::search_now(const std::shared_ptr<running_search>& s) {
                     {refusal_kind::timed_out, 0, "the search took longer than its timeout"});
     return true;
   };
-  runner_.start({[this, s] { search_and_answer(*s); }, gives_up});
+  runner_.start({std::move(work), gives_up});
   if (runner_.busy()) wake();
 }
 

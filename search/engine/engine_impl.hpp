@@ -138,6 +138,8 @@ struct engine::impl {
   // engine_search.cpp
   text_request text_part(const plan& p, std::size_t hits_max) const;
   std::vector<ranked> text_hits(const text_request& ask, std::uint64_t& total) const;
+  /// As rank(), with so many hits of each ranking in semantic and hybrid mode.
+  std::vector<ranked> rank_among(plan& p, std::size_t candidates, search_result& out) const;
   slot_set found_by(const plan& p) const;
   void add_facets(const plan& p, const slot_set& found, const slot_groups* groups, search_result& out) const;
   search_hit hit_of(const plan& p, const ranked& r) const;

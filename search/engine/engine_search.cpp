@@ -1,4 +1,5 @@
 #include "command/check_search.hpp"
+#include "command/limits.hpp"
 #include "search/documents/selection.hpp"
 #include "search/engine/chosen_fields.hpp"
 #include "search/engine/engine_impl.hpp"
@@ -159,6 +160,7 @@ std::vector<engine::impl::ranked> engine::impl::text_hits(const text_request& as
   auto found = text->search(ask);
   total = found.total;
   std::vector<ranked> hits;
+  hits.reserve(found.hits.size());
   for (auto& each : found.hits) {
     ranked r;
     r.doc = each.doc;
@@ -233,13 +235,14 @@ void engine::impl::explain(const plan& p, std::span<const ranked> ranks,
   }
 }
 
-std::vector<engine::impl::ranked> engine::impl::rank(plan& p, search_result& out) const {
+std::vector<engine::impl::ranked> engine::impl::rank_among(plan& p, std::size_t candidates,
+                                                           search_result& out) const {
   const auto& request = p.request;
   const bool is_grouped = !request.distinct.empty();
   std::vector<ranked> hits;
   if (wants_vectors(request)) {
     const bool is_deep = wants_text(request) || request.min_similarity || is_grouped;
-    const auto depth = is_deep ? std::max<std::size_t>(p.depth(), fusion_depth) : p.depth();
+    const auto depth = is_deep ? std::max(p.depth(), candidates) : p.depth();
     auto near = vector_hits(p, depth);
     if (!near) {
       out = bad_search("vector", near.error().detail);
@@ -268,12 +271,24 @@ std::vector<engine::impl::ranked> engine::impl::rank(plan& p, search_result& out
   } else {
     hits = first_matches(p, nullptr, p.depth(), out.total);
   }
-  if (wants_text(request)) out.corrections = std::move(p.corrections);
+  return hits;
+}
+
+std::vector<engine::impl::ranked> engine::impl::rank(plan& p, search_result& out) const {
+  auto hits = rank_among(p, fusion_depth, out);
+  if (wants_vectors(p.request) && !p.request.distinct.empty() &&
+      hits.size() < std::min<std::uint64_t>(p.depth(), out.total)) {
+    out = {};
+    hits = rank_among(p, limits::search_results_max, out); // the candidates had too few groups
+  }
+  if (out.code != search_outcome::ok) return {};
+  if (wants_text(p.request)) out.corrections = std::move(p.corrections);
   if (text) out.warnings = warnings(p);
   return hits;
 }
 
 void engine::impl::present(const plan& p, std::span<const ranked> page, search_result& out) const {
+  if (out.hits.empty()) out.hits.reserve(page.size());
   for (auto& r : page)
     out.hits.push_back(hit_of(p, r));
   if (p.request.explain) explain(p, page, out.hits);

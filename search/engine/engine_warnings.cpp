@@ -42,6 +42,13 @@ public:
     out_.push_back(std::move(text));
   }
 
+  void check_distinct(const std::string& name) {
+    check_field("distinct", name);
+    if (known_.has_long_strings(name) && is_first("long", name))
+      out_.push_back("distinct: strings of more than " + std::to_string(keyword_bytes_max) + " bytes in " +
+                     shown(name) + " are not compared");
+  }
+
   void check_fields(std::string_view part, const query_node& tree) {
     if (!tree.field.empty()) check_field(part, tree.field, tree.tag == query_node::type::has_field);
     for (const auto& child : tree.children)
@@ -127,7 +134,7 @@ std::vector<std::string> engine::impl::warnings(const plan& p) const {
     if (key.field != sort_by_revision && key.field != sort_by_score) list.check_field("sort", key.field);
   for (const auto& facet : request.facets)
     list.check_field("facets", facet.field);
-  if (!request.distinct.empty()) list.check_field("distinct", request.distinct);
+  if (!request.distinct.empty()) list.check_distinct(request.distinct);
   for (const auto& path : request.select)
     list.check_field("select", path, true);
   if (by_words)

@@ -18,6 +18,8 @@ public:
   bool contains(std::string_view name) const;
   /// Also for "author" if a document has "author.name".
   bool contains_path(const std::string& name) const;
+  /// Whether a document has a string in this field that is too long to be compared.
+  bool has_long_strings(std::string_view name) const;
   /// The field that was most likely meant by a name that no document has: the same in other letter case, one
   /// or two edits away, or nested. Empty: none. Takes time for each field of the index.
   std::string nearest(std::string_view name) const;

@@ -146,6 +146,23 @@ TEST_F(result_pages, have_the_best_hit_of_each_group_however_large_one_is) {
   EXPECT_THAT(answer_of(engine_, r).warnings, ElementsAre(testing::HasSubstr("did you mean \"model\"")));
 }
 
+TEST_F(result_pages, look_further_for_groups_when_the_nearest_values_are_of_one) {
+  for (int i = 0; i < 1'100; ++i) {
+    const auto key = "k" + std::to_string(i);
+    put_json(engine_, key, R"({"model":)" + std::to_string(i / 1'050) + "}", ++revision_);
+    put_embedding(engine_, key, revision_, {1, static_cast<float>(i) / 100, 0, 0});
+  }
+  auto r = semantic_ask_of({1, 0, 0, 0});
+  r.distinct = "model";
+  r.facets = {{"model", 5}};
+  const auto found = answer_of(engine_, r);
+  EXPECT_THAT(keys_of(found), ElementsAre("k0", "k1050"));
+  EXPECT_EQ(found.facets.size(), 1U);
+  EXPECT_THAT(found.warnings, IsEmpty());
+  put_json(engine_, "long", R"({"model":")" + std::string(300, 'x') + "\"}", ++revision_);
+  EXPECT_THAT(answer_of(engine_, r).warnings, ElementsAre(testing::HasSubstr("are not compared")));
+}
+
 TEST_F(result_pages, count_thousands_of_different_values) {
   std::string numbers = R"({"n":[0.5)";
   for (int i = 1; i < 20'000; ++i)

@@ -24,7 +24,9 @@ class Cli:
 
     def ok(self, *arguments, stdin=b""):
         code, out, err = self(*arguments, stdin=stdin)
-        assert (code, err) == (OK, ""), err
+        # On a busy machine any command may take long enough to report its progress.
+        said = [line for line in err.splitlines() if not line.startswith("troupe: progress: ")]
+        assert (code, said) == (OK, []), err
         return out
 
     def refused(self, *arguments, stdin=b"", code):

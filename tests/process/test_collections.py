@@ -148,3 +148,29 @@ def test_the_command_line_imports_and_a_backup_keeps_the_settings(make_cluster, 
         assert b"tie-break: year:desc" in each.ok("collection", "show", "films")
     cli.ok("collection", "remove", "films")
     assert "no such collection" in cli.refused("collection", "show", "films", code=1)
+
+
+def test_weights_change_at_once(db):
+    db.put_collection("weights", fields=["title^9", "body"], embed=False)
+    db.bulk_set({"weights/1": {"title": "lamp", "body": "sofa"}, "weights/2": {"title": "sofa", "body": "lamp"}})
+    assert found(db, "sofa", collection="weights") == ["weights/2", "weights/1"]
+    db.put_collection("weights", fields=["title", "body^9"], embed=False)
+    assert found(db, "sofa", collection="weights") == ["weights/1", "weights/2"]
+
+
+def test_secrets_in_and_beside_collections_change_no_answer(cluster, db):
+    db.put_collection("mixed")
+    db.bulk_set({"mixed/open/1": {"a": "market"}, "open": {"a": "market day"}}, embed=True)
+    token = new_user(cluster, read=["mixed/open/", "open"])["token"]
+
+    def seen():
+        search = "GET /v1/search?q=marker&mode=hybrid&facets=a,b&vectors=wait&explain=true"
+        lines = [search, search + "&collection=mixed", search + "&collection=hidden", "GET /v1/collections"]
+        answers = (ask(cluster.leader(), token, line).json() for line in lines)
+        varying = ("took_ms", "indexed_revision", "vector_revision")
+        return [{name: value for name, value in answer.items() if name not in varying} for answer in answers]
+
+    before = seen()
+    db.put_collection("hidden")
+    db.bulk_set({f"{prefix}/{n}": {"a": "market marker", "b": 1} for prefix in ("mixed", "hidden", "z") for n in "12"})
+    assert before[0]["total"] == 2 and seen() == before

@@ -134,6 +134,7 @@ std::vector<engine::impl::ranked> engine::impl::first_scored(const plan& p, cons
   const auto slot = [&](const ranked* r) { return slot_of(r->doc); };
   std::ranges::sort(inside, {}, slot);
   std::vector<scored_doc> scores;
+  scores.reserve(inside.size());
   for (const auto* r : inside)
     scores.push_back({r->doc, r->score});
   hits = first_by_keys(p, among, depth, scores);

@@ -19,7 +19,7 @@ struct sort_value {
   std::string text = {};   ///< as sortable_text() returns it
 
   /// Ascending.
-  friend auto operator<=>(const sort_value&, const sort_value&) = default;
+  friend auto operator<=>(const sort_value&, const sort_value&) = default; // NOLINT(modernize-use-nullptr)
 };
 
 /// Less: `a` comes first. In either direction numbers come first, then booleans, strings, and documents

@@ -123,7 +123,8 @@ def searches(api):
     page = api("GET /v1/search?q=runnign+shoes&facets=title,size,new&paged=true&limit=2").json()
     assert page["corrections"] and page["facets"]
     api("GET /v1/search?q=shoes&explain=true")
-    api("POST /v1/searches", {"searches": [{"q": "shoes", "highlights": "html", "select": ["title"]}, {"distinct": "size"}]})
+    searches = [{"q": "shoes", "highlights": "html", "select": ["title"]}, {"distinct": "size"}]
+    api("POST /v1/searches", {"searches": searches})
     assert api("POST /v1/search", {"cursor": page["cursor"]}).json()["cursor"] is None
     assert api("POST /v1/search", {"q": "shoes", "mode": "hybrid", "vector": [1, 0, 0], "explain": True}).json()["hits"]
     api("GET /v1/search?q=%22shoes&syntax=query", status=400)

@@ -1,5 +1,7 @@
 """What etcd's clients can make a node hold."""
 
+from concurrent.futures import ThreadPoolExecutor
+
 import grpc
 import pytest
 from support.cluster import Cluster
@@ -29,6 +31,15 @@ def test_a_nested_transaction_is_answered_or_refused(node, depth, expected):
     assert ("YQ==" if status == 200 else "nested 30 deep") in str(answer)
 
 
+def is_answered(call):
+    try:
+        assert len(next(call).responses[1].response_range.kvs) == 4
+        return True
+    except grpc.RpcError as error:
+        assert error.code() == grpc.StatusCode.RESOURCE_EXHAUSTED
+        return False
+
+
 def test_unread_results_of_writes_are_bounded_and_none_is_lost(node):
     path, request, answer = methods()["Txn"]
     options = [("grpc.enable_http_proxy", 0), ("grpc.http2.bdp_probe", 0), ("grpc.max_receive_message_length", -1)]
@@ -47,11 +58,7 @@ def test_unread_results_of_writes_are_bounded_and_none_is_lost(node):
         assert wait_until(refused, TIMEOUT, "full memory") == ("RESOURCE_EXHAUSTED", "etcdserver: too many requests")
         client.Put(key=b"other")
         assert node.metrics()["troupe_http_memory_bytes"] < BUDGET + 5 * MIB
-        answered = 0
-        for call in calls:
-            try:
-                assert len(next(call).responses[1].response_range.kvs) == 4
-                answered += 1
-            except grpc.RpcError as error:
-                assert error.code() == grpc.StatusCode.RESOURCE_EXHAUSTED
+        # All at once: an answer may wait for the memory of any other.
+        with ThreadPoolExecutor(len(calls)) as readers:
+            answered = sum(readers.map(is_answered, calls))
         assert client.Range(key=b"count").kvs[0].version == answered

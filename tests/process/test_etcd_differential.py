@@ -119,6 +119,7 @@ class Comparison:
         self.sides = (Side(etcd, stack), Side(troupe, stack))
         self._requests = Requests(random.Random(SEED))
         self._watches = {}
+        self._from_the_past = set()
         self._history = []  # the events that a watch may still see
         self.counts = collections.Counter()
 
@@ -145,7 +146,9 @@ class Comparison:
     def _call(self, method, fields):
         requests, over_json = self._requests, self._requests.chance(0.4)
         if method == "Compact":
-            self._compare_events()  # whether a watch that lags is cancelled depends on time
+            # Whether a watch that lags is cancelled depends on time, and a quiet one may lag unseen.
+            self._compare_events()
+            self._cancel(sorted(self._from_the_past))
         answer = self.both(f"{method} {fields}, {over_json=}", lambda side: side.call(method, fields, over_json))
         self.counts[method, answer.get("message", "ok")] += 1
         requests.revision = max(requests.revision, int(answer.get("header", {}).get("revision", 0)))
@@ -158,8 +161,7 @@ class Comparison:
         requests = self._requests
         if len(self._watches) == WATCHES_MAX:
             self._compare_events()
-            for old in requests.random.sample(sorted(self._watches), WATCHES_MAX // 2):
-                self.both(f"cancel {self._watches.pop(old)}", lambda side: side.close_watch(old))
+            self._cancel(requests.random.sample(sorted(self._watches), WATCHES_MAX // 2))
         fields, over_json = requests.watch(), requests.chance(0.4)
         first = self.both(f"watch {fields}, {over_json=}", lambda side: side.open_watch(number, fields, over_json))
         start = fields.get("start_revision", requests.revision + 1)
@@ -169,6 +171,13 @@ class Comparison:
             self.both(f"the compacted watch {fields}", lambda side: side.watched(number, 2))
         else:
             self._watches[number] = {**fields, "start_revision": start}
+            if start <= requests.revision:
+                self._from_the_past.add(number)
+
+    def _cancel(self, numbers):
+        for number in numbers:
+            self._from_the_past.discard(number)
+            self.both(f"cancel {self._watches.pop(number)}", lambda side: side.close_watch(number))
 
     def _compare_events(self):
         oldest = min([self._requests.compacted, *(watch["start_revision"] for watch in self._watches.values())])

@@ -9,7 +9,7 @@ namespace {
 class readiness_test : public testing::Test {
 protected:
   /// Empty: the request is let in.
-  static std::string why_not(const raft_context& ctx, credentials from) {
+  static std::string why_not(const raft_context& ctx, const credentials& from) {
     const auto why = refuse_until_ready(ctx, {1, 5'000, read_request{get_query{"k", std::nullopt}}, from});
     return why ? why->detail : "";
   }

@@ -122,7 +122,7 @@ def test_completion(installed, shell):
 
     assert offered("troupe", "") == {name.split()[0] for name in commands()}
     assert offered("troupe", "--timeout", "1s", "member", "") == {name.split()[1] for name in commands() if name.startswith("member ")}
-    assert offered("troupe", "search", "--m") == {"--mode", "--min-revision", "--min-similarity"}
+    assert offered("troupe", "search", "--m") == {"--many", "--mode", "--min-revision", "--min-similarity"}
     assert offered("troupe", "search", "--mode", "") == {"text", "semantic", "hybrid"}
     assert {"--format", "--key-field", "--type", "--encoding", "--dry-run"} <= offered("troupe", "import", "--")
     assert {"csv", "tsv", "json", "jsonl"} <= offered("troupe", "import", "--format", "")

@@ -78,9 +78,7 @@ credentials read_authorization(std::string_view header) {
     return {};
   const auto token = trim(header.substr(scheme.size()));
   if (token.empty()) return {};
-  auto from = credentials_of(token);
-  from.maybe_for_proxy = !looks_like_token(token);
-  return from;
+  return credentials_of_header(token);
 }
 
 translation handled(const route& by, route_request& request) {

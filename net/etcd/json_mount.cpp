@@ -30,9 +30,7 @@ credentials credentials_in(std::string_view authorization) {
   if (absl::StartsWithIgnoreCase({authorization.data(), authorization.size()}, "Bearer "))
     authorization = trim(authorization.substr(7));
   if (authorization.empty() || authorization.find(' ') != std::string_view::npos) return {};
-  auto from = credentials_of(authorization);
-  from.maybe_for_proxy = !looks_like_token(authorization);
-  return from;
+  return credentials_of_header(authorization);
 }
 
 http_response plain_error(unsigned status, std::string_view text, std::string headers = {}) {

@@ -23,9 +23,7 @@ credentials credentials_in(std::string_view value) {
   constexpr std::string_view scheme = "Bearer ";
   if (value.size() > scheme.size() && ::strncasecmp(value.data(), scheme.data(), scheme.size()) == 0)
     value.remove_prefix(scheme.size());
-  auto from = credentials_of(value);
-  from.maybe_for_proxy = !looks_like_token(value);
-  return from;
+  return credentials_of_header(value);
 }
 
 } // namespace

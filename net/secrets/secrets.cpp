@@ -49,6 +49,12 @@ token_hash hash_of_token(std::string_view token) {
 }
 #pragma GCC diagnostic pop
 
+credentials credentials_of_header(std::string_view token) {
+  auto from = credentials_of(token);
+  from.maybe_for_proxy = !looks_like_token(token);
+  return from;
+}
+
 std::int64_t unix_now_ms() {
   return std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds{1};
 }

@@ -29,6 +29,8 @@ drawn_token draw_token(std::string user, std::string name, std::chrono::millisec
 bool looks_like_token(std::string_view text);
 /// The sender of a request that arrives now with this token.
 credentials credentials_of(std::string_view token);
+/// The same for a token from an Authorization header, where one that no node drew may be meant for a proxy.
+credentials credentials_of_header(std::string_view token);
 std::int64_t unix_now_ms();
 
 inline constexpr std::size_t password_bytes_min = 8;

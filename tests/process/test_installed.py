@@ -49,7 +49,7 @@ def model_without_a_cluster_file(installed, data, ports):
         own = re.findall(r"this node's model is ([^,]+)", node.log(100_000))[-1]
         wait_until(lambda: http_request(port, "GET", "/v1/cluster").json()["search"]["model"] == own, 30, "the model is the cluster's")
         put = http_request(port, "PUT", "/v1/kv/help?embed=sync", "How do I reset my password?", {"Content-Type": "text/plain"})
-        assert put.status in (200, 201), put
+        assert put.status == 201, put
         found = http_request(port, "GET", "/v1/search?mode=semantic&q=I+forgot+my+login+credentials").json()
         assert [hit["key"] for hit in found["hits"]] == ["help"]
         return own

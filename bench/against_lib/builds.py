@@ -34,11 +34,11 @@ class Build:
         command = [program("trouped", build=self._folder), "--config", config, "--node", "n1", "--check-config"]
         return subprocess.run(command, capture_output=True, check=False).returncode == 0
 
-    def cluster(self, settings):
-        """Creates a cluster of three nodes without starting it. Settings that this commit does not know are left out."""
+    def cluster(self, settings, size=3, etcd=False):
+        """Creates a cluster without starting it. Settings that this commit does not know are left out."""
         settings = settings if self.knows(settings) else {}
         if not self._certificates:
-            return self._system(self._data, settings, self._folder)
-        system = self._system(self._data, {**settings, "http.tls": https(self._certificates)}, self._folder)
+            return self._system(self._data, settings, self._folder, size, etcd)
+        system = self._system(self._data, {**settings, "http.tls": https(self._certificates)}, self._folder, size, etcd)
         system.cluster.tls = ssl.create_default_context(cafile=self._certificates / "ca.pem")
         return system

@@ -52,10 +52,10 @@ def fill(address: str, keys: int) -> None:
     _call(address, "fill", keys)
 
 
-def run(address: str, load: Load, keys: int, seconds: float) -> Measurement:
+def run(address: str, load: Load, keys: int, seconds: float, warm_up: float = WARM_UP_SECONDS) -> Measurement:
     """Raises RuntimeError when a call failed or its answer was wrong."""
     output = _call(address, load.operation, keys, "-callers", str(load.callers), "-connections", str(load.connections),
-                   "-seconds", str(seconds), "-warmup", str(WARM_UP_SECONDS))
+                   "-seconds", str(seconds), "-warmup", str(warm_up))
     said = dict(field.split("=") for field in output.split())
     rate = float(said["requests_per_s"])
     return Measurement(round(rate * seconds), rate, float(said["p50_ms"]), float(said["p99_ms"]))

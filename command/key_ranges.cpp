@@ -18,6 +18,21 @@ key_ranges::key_ranges(std::vector<std::string> prefixes) {
   }
 }
 
+key_ranges key_ranges::union_of(std::vector<range> ranges) {
+  std::ranges::sort(ranges, {}, &range::start);
+  key_ranges out;
+  for (auto& next : ranges) {
+    if (!next.end.empty() && next.start >= next.end) continue;
+    auto* last = out.empty() ? nullptr : &out.ranges_.back();
+    if (last && last->end.empty()) break;
+    if (!last || last->end < next.start)
+      out.ranges_.push_back(std::move(next));
+    else if (next.end.empty() || next.end > last->end)
+      last->end = std::move(next.end);
+  }
+  return out;
+}
+
 const key_ranges::range* key_ranges::range_of(std::string_view key) const {
   const auto after = std::ranges::partition_point(ranges_, [key](const range& r) { return r.start <= key; });
   if (after == ranges_.begin()) return nullptr;

@@ -6,7 +6,8 @@
 
 namespace troupe {
 
-/// The keys that begin with one of some prefixes. Questions take logarithmic time.
+/// The keys that begin with one of some prefixes, or lie in one of some ranges. Questions take logarithmic
+/// time.
 class key_ranges {
 public:
   /// The keys k with start <= k < end (empty end: no upper bound).
@@ -19,6 +20,8 @@ public:
   /// No keys.
   key_ranges() = default;
   explicit key_ranges(std::vector<std::string> prefixes);
+  /// The ranges may have any order, overlap and be empty.
+  static key_ranges union_of(std::vector<range> ranges);
 
   bool contains(std::string_view key) const { return range_of(key) != nullptr; }
   /// Whether it contains every key of this range.

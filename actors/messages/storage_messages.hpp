@@ -55,6 +55,7 @@ struct storage_facts {
   std::uint64_t leases = 0;
   std::optional<std::int64_t> next_end_ms; ///< log time; none: no key ends by itself
   storage::access_table access = {};
+  bool newest_may_delete = false;
 };
 
 /// Answers an apply_batch with the results of the entries that this process proposed, by proposal_id::number.
@@ -156,6 +157,9 @@ struct events_request {
   revision_t after;
   bool wait = false; ///< answer only when there is a later revision
   std::size_t bytes_max = 0;
+  /// Revisions that change none of these keys are left out, and end the waiting only at the next tick or
+  /// position_request. Null: all keys.
+  std::shared_ptr<const key_ranges> keys = {};
 };
 /// Requests the revision of the key space when this log index is applied.
 struct position_request {

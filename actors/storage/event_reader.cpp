@@ -19,15 +19,29 @@ void event_reader::ask(events_promise promise, const events_request& what, stora
   if (!what.wait || what.after < machine.revision()) answer(place, machine);
 }
 
-/// Answers the request, unless its changes have to be found first.
+/// Answers the request, unless its changes have to be found first, or it waits on for its keys.
 void event_reader::answer(std::optional<open_request>& from, storage::state_machine& machine) {
   auto& r = *from;
   r.prepares = r.what.after < machine.revision() && !machine.prepare_events(r.what.after, work_);
   if (r.prepares || !r.what.wait) past_used_until_ = deadline{now_ms_, keep_ms};
   if (r.prepares) return;
   if (!r.what.wait) begin_to_keep(machine);
-  r.promise.deliver(machine.events_after(r.what.after, r.what.bytes_max));
+  auto batch = machine.events_after(r.what.after, r.what.bytes_max, r.what.keys.get());
+  if (r.what.wait && r.what.keys && batch.events.empty() && batch.upto == batch.newest) {
+    r.what.after = batch.upto;
+    r.has_skipped = true;
+    return;
+  }
+  r.promise.deliver(std::move(batch));
   from.reset();
+}
+
+/// Tells the hub how far nothing has happened to its keys, which its watchers see as progress.
+void event_reader::report_skipped(storage::state_machine& machine) {
+  if (!live_ || !live_->has_skipped) return;
+  live_->promise.deliver(
+      storage::event_batch{false, live_->what.after, machine.revision(), {}, machine.access()});
+  live_.reset();
 }
 
 void event_reader::prepare(storage::state_machine& machine) {
@@ -48,6 +62,7 @@ void event_reader::ask(position_promise promise, const position_request& what,
 
 void event_reader::answer(position_promise& promise, storage::state_machine& machine) {
   begin_to_keep(machine);
+  report_skipped(machine);
   promise.deliver(position{machine.revision()});
 }
 
@@ -72,6 +87,7 @@ void event_reader::applied(storage::state_machine& machine) {
 
 void event_reader::time_passed(std::int64_t now_ms, storage::state_machine& machine) {
   now_ms_ = now_ms;
+  report_skipped(machine);
   if (kept_after_ && kept_until_.passed(now_ms)) keep(std::nullopt, machine);
   if (next_sample_.passed(now_ms)) {
     next_sample_ = deadline{now_ms, keep_ms};

@@ -42,10 +42,12 @@ private:
     events_promise promise;
     events_request what;
     bool prepares = false;
+    bool has_skipped = false; ///< what.after has moved past revisions of other keys
   };
 
   void answer(std::optional<open_request>& from, storage::state_machine& machine);
   void answer(position_promise& promise, storage::state_machine& machine);
+  void report_skipped(storage::state_machine& machine);
   void begin_to_keep(storage::state_machine& machine);
 
   std::size_t work_;

@@ -270,6 +270,7 @@ storage_facts facts_of(const storage::state_machine& m) {
   facts.leases = m.leases().size();
   facts.next_end_ms = m.next_end_ms();
   facts.access = m.access();
+  facts.newest_may_delete = m.newest_may_delete();
   return facts;
 }
 

@@ -216,6 +216,7 @@ bool key_space::bury(std::string_view key, version*& newest, bool expired) {
   set(v, blob{key});
   v->create_revision = {};
   v->set_tombstone(expired);
+  last_deletion_ = revision_ + 1;
   return true;
 }
 
@@ -437,6 +438,7 @@ result<void> key_space::load(std::string_view key, const version& v, end_mark en
     loaded->set_tombstone(v.expired());
   else
     loaded->set_value(v.type(), v.number());
+  if (v.tombstone()) last_deletion_ = std::max(last_deletion_, v.mod_revision);
   if (auto* ending = ending_version::of(loaded)) ending->end = end;
   bytes_ += version_charge + v.value.size();
   if (same_key) {

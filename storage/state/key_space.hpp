@@ -117,6 +117,8 @@ public:
   void keep_for_watchers(std::optional<revision_t> floor) {
     watch_floor_ = floor ? std::optional{std::max(*floor, kept_from())} : std::nullopt;
   }
+  /// False: revision() has deleted no key. A deletion that was rolled back counts too.
+  bool newest_may_delete() const { return last_deletion_ && last_deletion_ >= revision_; }
   /// All changes after this revision are kept, for reads or for watchers.
   revision_t kept_from() const { return watch_floor_ ? std::min(compacted_, *watch_floor_) : compacted_; }
 
@@ -164,6 +166,7 @@ private:
   std::vector<revision_t> read_view_floors_; ///< one per open read view
   revision_t revision_;
   revision_t compacted_;
+  revision_t last_deletion_;
   std::uint64_t keys_ = 0;
   std::uint64_t bytes_ = 0;
   std::uint64_t newest_bytes_ = 0; ///< of the newest values, with their keys

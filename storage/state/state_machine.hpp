@@ -112,8 +112,11 @@ public:
   /// whether they are; if not, call again. Each call visits about `work` versions.
   bool prepare_events(revision_t after, std::size_t work);
   /// The changes after a revision, about `bytes_max` bytes, and at least those of one whole revision.
-  /// Precondition: prepare_events(after) has returned true.
-  event_batch events_after(revision_t after, std::size_t bytes_max);
+  /// Precondition: prepare_events(after) has returned true. Revisions that change none of `keys` are left
+  /// out; null: all keys.
+  event_batch events_after(revision_t after, std::size_t bytes_max, const key_ranges* keys = nullptr);
+  /// False: revision() has deleted no key.
+  bool newest_may_delete() const;
   /// Frees what prepare_events() has made.
   void release_events();
   /// Keeps the changes after this revision, even if compaction allows to free them. None: nobody watches.

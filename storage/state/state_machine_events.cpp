@@ -13,6 +13,8 @@ namespace {
 constexpr std::size_t event_cost = 192;
 /// Counted as bytes for each newer version that is passed over, so that a batch is bounded in time too.
 constexpr std::size_t step_cost = 16;
+/// Likewise for each change of a key that nobody watches.
+constexpr std::size_t skip_cost = 64;
 /// A walk begins so many revisions early, so that it also serves watchers that come back later and have seen
 /// less.
 constexpr std::uint64_t look_back = past_changes::records_max / 8;
@@ -46,7 +48,6 @@ void state_parts::add_events(revision_t at, std::vector<std::string_view>& chang
     auto& event = events.changes.emplace_back(event_of(key, *v));
     bytes += 2 * key.size() + event.now.value.size() + (event.before ? event.before->value.size() : 0);
   }
-  changed.clear();
   const auto* order = keys->orders().first_after(at - 1);
   if (order && order->revision == at && order->positions.size() == events.changes.size())
     for (std::size_t i = 0; i < events.changes.size(); ++i)
@@ -55,13 +56,19 @@ void state_parts::add_events(revision_t at, std::vector<std::string_view>& chang
 }
 
 template <class Record>
-void state_parts::read_events(Record record, Record end, std::size_t bytes_max, event_batch& to) {
+void state_parts::read_events(Record record, Record end, std::size_t bytes_max, const key_ranges* wanted,
+                              event_batch& to) {
   std::vector<std::string_view> changed;
   for (std::size_t bytes = 0; record != end && bytes <= bytes_max;) {
     const auto at = record->revision;
     for (; record != end && record->revision == at; ++record)
       changed.push_back(record->key.view());
-    add_events(at, changed, to, bytes);
+    // All of a revision or nothing, because the order of its writes is known only for the whole.
+    if (!wanted || std::ranges::any_of(changed, [wanted](auto key) { return wanted->contains(key); }))
+      add_events(at, changed, to, bytes);
+    else
+      bytes += changed.size() * skip_cost;
+    changed.clear();
     to.upto = at;
   }
 }
@@ -76,7 +83,7 @@ bool state_machine::prepare_events(revision_t after, std::size_t work) {
   return p.past->advance(*p.keys, work) && after < p.past->end();
 }
 
-event_batch state_machine::events_after(revision_t after, std::size_t bytes_max) {
+event_batch state_machine::events_after(revision_t after, std::size_t bytes_max, const key_ranges* keys) {
   auto& p = *parts_;
   event_batch batch;
   batch.newest = revision();
@@ -90,16 +97,20 @@ event_batch state_machine::events_after(revision_t after, std::size_t bytes_max)
                   "events are prepared before they are read");
     auto& records = p.past->records();
     p.read_events(std::upper_bound(records.begin(), records.end(), after, later), records.end(), bytes_max,
-                  batch);
+                  keys, batch);
     // The table has every change up to its end, even if the last revisions changed nothing that is kept.
     const bool all = records.empty() || batch.upto >= records.back().revision;
     if (all) batch.upto = p.past->end();
     return batch;
   }
-  p.read_events(p.feed.first_after(after), p.feed.end(), bytes_max, batch);
+  p.read_events(p.feed.first_after(after), p.feed.end(), bytes_max, keys, batch);
   const bool all = p.feed.first_after(batch.upto) == p.feed.end();
   if (all) batch.upto = batch.newest;
   return batch;
+}
+
+bool state_machine::newest_may_delete() const {
+  return parts_->keys->newest_may_delete();
 }
 
 void state_machine::release_events() {

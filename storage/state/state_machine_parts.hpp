@@ -46,7 +46,8 @@ struct state_parts {
 
   /// Adds the events of the changes from `record` on, for whole revisions, until there are `bytes_max`.
   template <class Record>
-  void read_events(Record record, Record end, std::size_t bytes_max, event_batch& to);
+  void read_events(Record record, Record end, std::size_t bytes_max, const key_ranges* wanted,
+                   event_batch& to);
 
 private:
   struct executor;

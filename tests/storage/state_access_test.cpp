@@ -344,6 +344,25 @@ TEST(command_author, cannot_come_from_a_client_or_stand_twice) {
   EXPECT_EQ(decode_command(with_author(stamped.view(), caller_id{1}).view()).error().code, errc::corrupt);
 }
 
+TEST(key_ranges, a_union_has_the_keys_of_its_ranges) {
+  const names texts{"", "a", "ab", "b", "ba", "c", "d"};
+  std::mt19937_64 random{test_seed()};
+  for (int round = 0; round < 2'000; ++round) {
+    std::vector<key_ranges::range> parts(random() % 5);
+    for (auto& part : parts)
+      part = {texts[random() % texts.size()], texts[random() % texts.size()]};
+    const auto all = key_ranges::union_of(parts);
+    for (auto& part : parts)
+      ASSERT_TRUE(all.covers(part.start, part.end));
+    for (auto& key : texts) {
+      const auto has_key = [&](auto& part) {
+        return part.start <= key && (part.end.empty() || key < part.end);
+      };
+      ASSERT_EQ(all.contains(key), std::ranges::any_of(parts, has_key));
+    }
+  }
+}
+
 TEST(key_ranges, agree_with_their_prefixes) {
   names texts{""};
   for (std::size_t i = 0; texts[i].size() < 3; ++i)

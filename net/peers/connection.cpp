@@ -1,9 +1,10 @@
 #include "net/peers/connection.hpp"
 
+#include "net/peers/direct_stream.hpp"
+
 #include <caf/io/basp_broker.hpp>
 #include <caf/io/network/default_multiplexer.hpp>
 #include <caf/io/network/doorman_impl.hpp>
-#include <caf/io/network/stream_impl.hpp>
 #include <caf/policy/tcp.hpp>
 
 #include <openssl/bio.h>
@@ -157,12 +158,12 @@ private:
   }
 
   /// A node that refuses a certificate sends an alert and closes the connection at once. A write may find it
-  /// closed while the alert still waits to be read.
+  /// closed while the alert still waits to be read. Bytes of a frame stay where they are.
   void receive_alert() {
     char unused = 0;
     std::size_t size = 0;
     ::ERR_clear_error();
-    ::SSL_read_ex(connection_.get(), &unused, 1, &size);
+    ::SSL_peek_ex(connection_.get(), &unused, 1, &size);
   }
 
   ssl_pointer connection_;
@@ -221,7 +222,7 @@ public:
     stream_.graceful_shutdown();
     detach(&stream_.backend(), false);
   }
-  void flush() override { stream_.flush(this); }
+  void flush() override { stream_.write_now(this); }
   std::string addr() const override {
     auto text = caf::io::network::remote_addr_of_fd(stream_.fd());
     return text ? *text : std::string{};
@@ -237,16 +238,16 @@ public:
   std::shared_ptr<const void> counted; ///< the doorman counts its connections by these references
 
 private:
-  class stream final : public caf::io::network::stream_impl<Policy> {
+  class stream final : public direct_stream<Policy> {
   public:
     template <class... Ts>
     explicit stream(peer_scribe& owner, Ts&&... xs)
-        : caf::io::network::stream_impl<Policy>(std::forward<Ts>(xs)...), owner_(owner) {}
+        : direct_stream<Policy>(std::forward<Ts>(xs)...), owner_(owner) {}
 
     void handle_event(caf::io::network::operation what) override {
       const bool shakes_hands = owner_.begun_ && owner_.begun_->socket >= 0;
       if (what == caf::io::network::operation::read && !shakes_hands) owner_.end_silence();
-      caf::io::network::stream_impl<Policy>::handle_event(what);
+      direct_stream<Policy>::handle_event(what);
     }
 
   private:

@@ -1,0 +1,94 @@
+#pragma once
+
+// CAF's stream with one system call for a small frame in each direction. CAF itself reads head, body and then
+// nothing; and it writes only after asking epoll to report room, which it then has to take back.
+
+#include <caf/io/network/stream.hpp>
+#include <caf/policy/tcp.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <memory>
+#include <type_traits>
+#include <utility>
+
+namespace troupe::net {
+
+/// A policy of CAF's stream that reads more from `Policy` than it is asked for.
+template <class Policy>
+class read_ahead {
+public:
+  using rw_state = caf::io::network::rw_state;
+
+  template <class... Ts>
+  explicit read_ahead(Ts&&... policy) : policy_(std::forward<Ts>(policy)...) {}
+
+  /// The socket has been reported as readable.
+  void readable() { drained_ = false; }
+
+  rw_state read_some(std::size_t& size, int socket, void* to, std::size_t room) {
+    size = 0;
+    if (begin_ == end_) {
+      // If more has arrived after all, the socket is reported again.
+      if (drained_) return rw_state::success;
+      if (room >= capacity) return policy_.read_some(size, socket, to, room);
+      begin_ = end_ = 0;
+      const auto state = policy_.read_some(end_, socket, bytes_->data(), capacity);
+      if (state != rw_state::success) return state;
+      // TLS returns one record at a time, whatever else waits.
+      drained_ = std::is_same_v<Policy, caf::policy::tcp> && end_ < capacity;
+    }
+    size = std::min(room, end_ - begin_);
+    std::copy_n(bytes_->data() + begin_, size, static_cast<char*>(to));
+    begin_ += size;
+    return rw_state::success;
+  }
+  rw_state write_some(std::size_t& size, int socket, const void* from, std::size_t bytes) {
+    return policy_.write_some(size, socket, from, bytes);
+  }
+  /// epoll knows nothing of the bytes that wait here.
+  bool must_read_more(int socket, std::size_t threshold) {
+    return begin_ != end_ || policy_.must_read_more(socket, threshold);
+  }
+
+private:
+  /// The largest record of TLS, so that no read leaves a part of one behind.
+  static constexpr std::size_t capacity = 16u << 10;
+
+  Policy policy_;
+  std::unique_ptr<std::array<char, capacity>> bytes_ =
+      std::make_unique_for_overwrite<std::array<char, capacity>>();
+  std::size_t begin_ = 0;
+  std::size_t end_ = 0;
+  bool drained_ = false; ///< the last read found less than it had room for
+};
+
+template <class Policy>
+class direct_stream : public caf::io::network::stream {
+public:
+  template <class... Ts>
+  direct_stream(caf::io::network::default_multiplexer& loop, int socket, Ts&&... policy)
+      : stream(loop, socket), policy_(std::forward<Ts>(policy)...) {}
+
+  void handle_event(caf::io::network::operation what) override {
+    if (what == caf::io::network::operation::read) policy_.readable();
+    handle_event_impl(what, policy_);
+  }
+
+  /// Writes what the socket takes at once, and leaves the rest to CAF. So is a failure, which its attempt
+  /// meets again: the broker is not prepared to lose a connection while it writes.
+  void write_now(const manager_ptr& owner) {
+    auto& bytes = wr_buf();
+    std::size_t written = 0;
+    if (!state_.writing && !bytes.empty() &&
+        policy_.write_some(written, fd(), bytes.data(), bytes.size()) == caf::io::network::rw_state::success)
+      bytes.erase(bytes.begin(), bytes.begin() + static_cast<std::ptrdiff_t>(written));
+    flush(owner);
+  }
+
+private:
+  read_ahead<Policy> policy_;
+};
+
+} // namespace troupe::net

@@ -1,11 +1,13 @@
 #include "node/actor_specs.hpp"
 
 #include "actors/cluster/ticker_actor.hpp"
+#include "actors/steady_clock.hpp"
 #include "actors/storage/log_reader_actor.hpp"
 #include "actors/storage/snapshotter_actor.hpp"
 #include "actors/storage/storage_actor.hpp"
 #include "actors/storage/wal_writer_actor.hpp"
 #include "actors/watch/watch_hub_actor.hpp"
+#include "net/peers/actor_loop.hpp"
 #include "net/secrets/secrets.hpp"
 #include "node/client_port.hpp"
 #include "node/process_stats.hpp"
@@ -15,6 +17,7 @@
 #include <caf/all.hpp>
 
 #include <cmath>
+#include <thread>
 
 namespace troupe {
 
@@ -34,6 +37,15 @@ constexpr unsigned watch_restarts_max = 3;
 /// Search actors may be restarted: indexes are derived data, and the list of values without a vector is
 /// replicated.
 constexpr unsigned search_restarts_max = 3;
+
+/// For actors that sometimes take long. With fewer cores a thread of their own costs more than it gains.
+template <class... Ts>
+auto spawn_apart_if_cores(node_parts& p, Ts&&... behavior_and_arguments) {
+  constexpr unsigned cores_min = 4;
+  return std::thread::hardware_concurrency() >= cores_min
+             ? p.system->spawn<caf::detached>(std::forward<Ts>(behavior_and_arguments)...)
+             : p.system->spawn(std::forward<Ts>(behavior_and_arguments)...);
+}
 
 unsigned ticks(std::chrono::milliseconds time, std::chrono::milliseconds tick) {
   return static_cast<unsigned>(
@@ -149,7 +161,7 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
                    storage_options o;
                    o.incarnation = p->incarnation;
                    o.supervisor = supervisor;
-                   p->workers.storage = p->system->spawn(storage_behavior, p->data.state, o);
+                   p->workers.storage = spawn_apart_if_cores(*p, storage_behavior, p->data.state, o);
                    return caf::actor_cast<caf::actor>(p->workers.storage);
                  }});
   out.push_back({"log_reader", [p](const supervisor_actor& supervisor) {
@@ -180,8 +192,8 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
          return caf::actor_cast<caf::actor>(p->raft);
        }});
   out.push_back({"peer_identity", [p](const supervisor_actor& supervisor) {
-                   p->peer_identity = p->system->spawn(peer_identity_behavior, options_of_peer_identity(*p),
-                                                       p->raft, supervisor);
+                   p->peer_identity = spawn_apart_if_cores(*p, peer_identity_behavior,
+                                                           options_of_peer_identity(*p), p->raft, supervisor);
                    return caf::actor_cast<caf::actor>(p->peer_identity);
                  }});
 }
@@ -296,9 +308,12 @@ void add_watch_hub(std::vector<child_spec>& out, const shared_parts& p) {
 
 void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
   // Behind all actors that it sends ticks to.
-  out.push_back({"ticker", [p](const supervisor_actor&) {
-                   ticker_options o{p->config->raft.tick.count()};
-                   p->ticker = p->system->spawn<ticker>(o, tick_receivers(*p));
+  out.push_back({"ticker", [p](const supervisor_actor& supervisor) {
+                   p->ticker = p->system->spawn(ticker_behavior, tick_receivers(*p));
+                   auto send_tick = [ticker = p->ticker] { caf::anon_send(ticker, tick{steady_now_ms()}); };
+                   if (auto set = net::actor_loop::of(*p->system).repeat(p->config->raft.tick, send_tick);
+                       !set)
+                     caf::anon_send(supervisor, fatal_failure{exit_code::refused, set.error().detail});
                    return p->ticker;
                  }});
   out.push_back({"client_endpoint", [p](const supervisor_actor& supervisor) {

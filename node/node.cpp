@@ -97,20 +97,15 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
   return o;
 }
 
-void configure(caf::actor_system_config& system, const net::middleman_options& middleman,
-               const char* program) {
+void configure(caf::actor_system_config& system, net::middleman_options middleman, const char* program) {
   // /dev/null: CAF would otherwise read an INI file from the working directory.
   std::string name{program};
   char* argv[] = {name.data(), nullptr};
   if (auto e = system.parse(1, argv, "/dev/null"))
     spdlog::warn("caf: {}", caf::actor_system_config::render(e));
   announce_network_messages(system);
+  middleman.actor_loop = true;
   net::configure_middleman(system, middleman);
-  // A request passes through a chain of actors, from gateway to storage; disk and HTTP have their own
-  // threads. The main cost of a message is waking a thread, so use few scheduler threads.
-  auto threads = std::clamp<std::size_t>(std::thread::hardware_concurrency() / 2, 1, 4);
-  system.set("scheduler.max-threads", threads);
-  system.set("scheduler.policy", caf::atom("sharing"));
 }
 
 /// Blocks these signals in this thread and all that it starts.

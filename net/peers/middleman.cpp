@@ -3,6 +3,7 @@
 #include "base/assert.hpp"
 #include "base/process.hpp"
 #include "net/peers/connection.hpp"
+#include "net/peers/loop_scheduler.hpp"
 #include "net/peers/node_identity.hpp"
 #include "net/peers/tcp.hpp"
 
@@ -18,7 +19,13 @@ void configure_middleman(caf::actor_system_config& config, const middleman_optio
   // CAF reads pointers from an internal pipe. If it had the descriptor of stdout, printed text would be read
   // as pointers.
   occupy_standard_descriptors();
-  config.load<caf::io::middleman>();
+  if (options.actor_loop) {
+    config.load<loop_scheduler>().load<caf::io::middleman, actor_loop>();
+    // They would decode frames in turns of their own, on the same thread.
+    config.set("middleman.workers", std::size_t{0});
+  } else {
+    config.load<caf::io::middleman>();
+  }
   config.set("middleman.heartbeat-interval", caf::timespan(options.heartbeat));
   config.set("middleman.connection-timeout", caf::timespan(options.silence));
 }

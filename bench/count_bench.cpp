@@ -1,5 +1,4 @@
-// The time that counting a range of a million keys takes of the storage actor. Prints the table of
-// docs/benchmarks.md, "Counting".
+// The time that counting a range of a million keys takes of the storage actor. Prints a table.
 
 #include "storage/state/key_space.hpp"
 #include "storage/state/range_count.hpp"

@@ -1,4 +1,4 @@
-"""Writes docs/benchmarks.md. Several commands share the file; each replaces only its own section."""
+"""Parts of the reports that the commands print."""
 
 import datetime
 import os
@@ -6,24 +6,6 @@ import platform
 import re
 import subprocess
 from statistics import median
-
-TITLE = "# Benchmarks\n\nEach section is written by a command; run it to get the figures of your machine.\n"
-
-
-def write(path, name, text):
-    """Replaces the section of `name` by `text`. A new one follows the last section of the same command, or else ends the file."""
-    begin, end = f"<!-- {name} begins -->", f"<!-- {name} ends -->"
-    section = f"{begin}\n{text.strip()}\n{end}\n"
-    whole = path.read_text(encoding="utf-8") if path.exists() else TITLE
-    pattern = re.compile(re.escape(begin) + ".*?" + re.escape(end) + "\n", re.DOTALL)
-    if pattern.search(whole):
-        whole = pattern.sub(lambda _: section, whole)
-    elif same_command := list(re.finditer(rf"<!-- {re.escape(name.split()[0])}( .*)? ends -->\n", whole)):
-        place = same_command[-1].end()
-        whole = whole[:place] + "\n" + section + whole[place:]
-    else:
-        whole = whole.rstrip("\n") + "\n\n" + section
-    path.write_text(whole, encoding="utf-8")
 
 
 def figure(value):
@@ -50,9 +32,18 @@ def _cpu_model():
     return platform.machine()
 
 
-def about_the_run(command, checkout, load_before, *versions):
-    """Returns the lines that name command, commit and machine of a measurement, and the `versions` of other programs."""
-    revision = first_line("git", "-C", str(checkout), "rev-parse", "--short", "HEAD")
+def machine():
     memory_gb = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 1e9
-    machine = f"{_cpu_model()}, {os.cpu_count()} cores, {memory_gb:.0f} GB, Linux {platform.release()}, load average {load_before:.2f}"
-    return [f"`{command}` at commit {revision}, {datetime.date.today().isoformat()}.", "; ".join([machine, *versions]) + "."]
+    cpu = _cpu_model().replace("(R)", "").replace(" Processor", "")
+    return f"{cpu}, {os.cpu_count()} cores, {memory_gb:.0f} GB, Linux {platform.release().split('-')[0]}"
+
+
+def version(name, program):
+    """The name, and the version that the program states."""
+    return f"{name} " + re.search(r"\d+(\.\d+)+", first_line(program, "--version"))[0]
+
+
+def about_the_run(command, checkout, load_before):
+    """Returns the lines that name command, commit and machine of a measurement."""
+    revision = first_line("git", "-C", str(checkout), "rev-parse", "--short", "HEAD")
+    return [f"`{command}` at commit {revision}, {datetime.date.today().isoformat()}.", f"{machine()}, load average {load_before:.2f}."]

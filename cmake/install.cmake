@@ -24,7 +24,8 @@ install(FILES ${docs_ui}/swagger-ui-bundle.js.LICENSE.txt DESTINATION ${CMAKE_IN
 install(FILES ${console_dist}/licenses.txt DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME console.LICENSE COMPONENT server)
 install(FILES deploy/cluster.toml deploy/cluster-tls.toml deploy/single.toml deploy/nginx.conf deploy/alerts.yml deploy/dashboard.json
   DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples COMPONENT server)
-install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT server FILES_MATCHING PATTERN "*.md")
+install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT server FILES_MATCHING PATTERN "*.md"
+        PATTERN "*.svg")
 # bash-completion looks for a file with the name of the program. The manual pages are made at the installation, from the programs.
 install(CODE "
   set(root \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_DATADIR}\")

@@ -13,9 +13,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from compare_lib import grpcload, wrk
-from compare_lib.systems import Troupe, wait_indexed
-from support.deadline import wait_until  # type: ignore[import]
+from compare_lib import grpcload, http_load
+from compare_lib.systems import Troupe
 from support.watchers import idle_watchers  # type: ignore[import]
 
 from . import threads
@@ -23,8 +22,6 @@ from .builds import Build
 
 KEYS = 2_000
 LOADS = (("put", 1), ("get", 1), ("put", 64), ("get", 64))
-WARM_UP_S = 0.2
-HANDSHAKE_S = 0.02
 LEAST_SHOWN = 0.05  # of a part of a count, as a share of the largest part
 
 # Name of a count -> its parts (threads, system calls) -> number. The part "" is the sum.
@@ -76,19 +73,11 @@ def _each(parts: Counter[str], divisor: float) -> dict[str, float]:
     return {"": sum(parts.values()) / divisor, **{name: count / divisor for name, count in sorted(parts.items())}}
 
 
-def _answered(node: Any) -> float:
-    return float(sum(n for name, n in node.metrics().items() if name.startswith("troupe_http_requests_total")))
-
-
 def _over_http(system: Troupe, operation: str, callers: int, options: argparse.Namespace) -> tuple[Window, float]:
-    leader = system.leader
-    with wrk.running(leader.url, callers, ["troupe", operation, KEYS], "requests.lua", system.token):
-        wait_until(lambda: leader.metrics()["troupe_http_connections"] > callers, 60, "wrk has connected")
-        time.sleep(WARM_UP_S + (callers * HANDSHAKE_S if system.cluster.tls else 0))
-        with _window(system, options) as window:
-            first = _answered(leader)
-            time.sleep(options.seconds)
-            requests = _answered(leader) - first
+    with http_load.running(system, operation, callers, KEYS, options.watchers), _window(system, options) as window:
+        first = http_load.answered(system)
+        time.sleep(options.seconds)
+        requests = http_load.answered(system) - first
     return window, requests
 
 
@@ -113,7 +102,7 @@ def _request(system: Troupe, operation: str, callers: int, options: argparse.Nam
 
 def _idle(system: Troupe, options: argparse.Namespace) -> Counts:
     with _window(system, argparse.Namespace(calls=False, with_perf=False)) as window:
-        time.sleep(options.seconds)
+        time.sleep(options.idle_seconds)
     node_seconds = window.seconds * len(system.cluster.nodes)
     return {
         "idle node: wake-ups a second": _each(window.wake_ups, node_seconds),
@@ -121,7 +110,7 @@ def _idle(system: Troupe, options: argparse.Namespace) -> Counts:
     }
 
 
-def _measure(build: Build, counter: Path, options: argparse.Namespace) -> Counts:
+def measure(build: Build, counter: Path, options: argparse.Namespace) -> Counts:
     settings = {"limits": {"connections": options.watchers + 1_000}} if options.watchers else {}
     system = build.cluster(settings, size=options.nodes, etcd=bool(options.grpc))
     for node in system.cluster.nodes:
@@ -132,17 +121,15 @@ def _measure(build: Build, counter: Path, options: argparse.Namespace) -> Counts
             grpcload.fill(system.grpc_addresses()[0], KEYS)
         else:
             system.load(KEYS)
-        for node in system.cluster.nodes:
-            wait_indexed(node)
+        system.settle()
         term = system.leader.status()["term"]
         counts: Counts = {}
         with idle_watchers(system.port, (f"key=idle-{number}" for number in range(options.watchers))):
             time.sleep(1)  # the work that follows a start and a load is not idleness
             idle = _idle(system, options)
-            for operation, callers in LOADS:
+            for operation, callers in options.loads:
                 counts |= _request(system, operation, callers, options)
-                for node in system.cluster.nodes:
-                    wait_indexed(node)
+                system.settle()
         if system.leader.status()["term"] != term:
             raise RuntimeError("the leader has changed; the machine is too busy to count anything")
     return counts | idle
@@ -164,13 +151,18 @@ def _table(columns: list[tuple[str, Counts]], options: argparse.Namespace) -> st
     return "\n".join(lines)
 
 
+def allocation_counter(directory: Path) -> Path:
+    """Builds the library that nodes preload."""
+    counter, source = directory.resolve() / "count_allocations.so", Path(__file__).with_name("count_allocations.cpp")
+    subprocess.run(["c++", "-O2", "-shared", "-fPIC", "-o", counter, source], check=True)
+    return counter
+
+
 def report(builds: list[Build], data: Path, options: argparse.Namespace) -> str:
     """Counts for one build after the other, and returns a table with a column for each."""
-    counter = data.resolve() / "count_allocations.so"
-    source = Path(__file__).with_name("count_allocations.cpp")
-    subprocess.run(["c++", "-O2", "-shared", "-fPIC", "-o", counter, source], check=True)
+    counter = allocation_counter(data)
     if options.grpc:
         grpcload.build()
-    options.with_perf = threads.can_count_calls()
-    table = _table([(build.name, _measure(build, counter, options)) for build in builds], options)
+    options.with_perf, options.loads, options.idle_seconds = threads.can_count_calls(), LOADS, options.seconds
+    table = _table([(build.name, measure(build, counter, options)) for build in builds], options)
     return table + ("" if options.with_perf else "\nSystem calls are not counted: that needs perf, and root.")

@@ -1,40 +1,39 @@
-"""The measurements of bench/compare beside Redis. The generators start their servers one after the other, and yield (what was measured,
-of whom, value)."""
+"""One node of troupe beside Valkey or Redis, which syncs every write too."""
 
 import hashlib
 import time
+from functools import partial
 
+from figures import Row, rates
 from support.deadline import wait_until
 
-from . import light_load, wrk
+from . import turns
 from .single import Redis, TroupeNode
 
 CONNECTIONS = 64
-REDIS, TROUPE, WITH_INDEX = "Redis", "troupe", "troupe, text index"
 
 
-def measure(options):
-    """Runs one round of all measurements."""
-    yield from _puts(options)
+def rows(options):
+    found = [_puts(options)]
     if options.memory_keys:
-        yield from _memory(options)
-        yield from _restarts(options)
-    yield from light_load.measure(options)
+        (their_mb, their_s), (our_mb, our_s) = (_memory_and_restart(server, options.memory_keys) for server in _servers(options))
+        found.append(Row(f"memory, {options.memory_keys:,} distinct words, MB", our_mb, options.redis.name, their_mb))
+        found.append(Row("restart with them until a read, s", our_s, options.redis.name, their_s))
+    return found
 
 
-def _server(who, options):
-    if who == REDIS:
-        return Redis(options.folder / "redis")
-    return TroupeNode(options.folder / "troupe", text_index=who == WITH_INDEX)
+def _servers(options):
+    return Redis(options.folder / "redis", options.redis), TroupeNode(options.folder / "troupe")
 
 
 def _puts(options):
-    for who in (REDIS, TROUPE, WITH_INDEX):
-        with _server(who, options) as server:
+    title, servers = "puts/s, one node, 64 connections", _servers(options)
+    with servers[0], servers[1]:
+        for server in servers:
             server.load(options.keys)
-            yield "puts", who, server.put_rate(CONNECTIONS, options.seconds, options.keys)
-            if who == TROUPE:
-                yield "empty answers", who, wrk.run(server.url() + "/healthz", CONNECTIONS, options.seconds).rate
+        measures = {server.name: partial(server.put_rate, CONNECTIONS, options.seconds, options.keys) for server in servers}
+        results = turns.take(title, options.rounds, measures)
+    return rates(title, results["troupe"], options.redis.name, results[options.redis.name])
 
 
 def _random_text(number):
@@ -42,30 +41,15 @@ def _random_text(number):
     return hashlib.blake2b(str(number).encode()).hexdigest()
 
 
-def _memory(options):
-    """Measures memory after compaction, and a restart after that."""
-    for who in (REDIS, TROUPE, WITH_INDEX):
-        with _server(who, options) as server:
-            server.load(options.memory_keys, _random_text)
-            server.compact()
-            time.sleep(10)  # jemalloc, which Redis uses, takes that long to return memory to the kernel
-            yield "memory", who, server.memory() / 1e6
-            if who != WITH_INDEX:
-                yield "restart from a snapshot", who, _restart(server, options.memory_keys - 1)
-
-
-def _restarts(options):
-    """Measures restarts with the files as the writes have left them."""
-    for who in (REDIS, TROUPE):
-        with _server(who, options) as server:
-            server.load(options.memory_keys, _random_text)
-            yield "restart from the log", who, _restart(server, options.memory_keys - 1)
-
-
-def _restart(server, last):
-    """Kills the server and starts it again. Returns the seconds until it answers a read of the last key."""
-    server.kill()
-    started = time.monotonic()
-    server.start()
-    wait_until(lambda: server.reads(last), 300, "the server answers reads again")
-    return time.monotonic() - started
+def _memory_and_restart(server, keys):
+    """Returns the MB after compaction, and the seconds from a start after kill -9 until the last key is read."""
+    with server:
+        server.load(keys, _random_text)
+        server.compact()
+        time.sleep(min(10, keys / 100_000))  # jemalloc takes 10 s to return memory to the kernel
+        memory = server.memory() / 1e6
+        server.kill()
+        started = time.monotonic()
+        server.start()
+        wait_until(lambda: server.reads(keys - 1), 300, "the server answers reads again")
+        return memory, time.monotonic() - started

@@ -9,7 +9,7 @@ from .wrk import Measurement
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 PROGRAM = CHECKOUT / "build" / "grpcload"
-WARM_UP_SECONDS = 0.5
+WARM_UP_SECONDS = 0.3
 
 
 @dataclass(frozen=True)
@@ -20,15 +20,15 @@ class Load:
     connections: int
 
 
-# Gets come before the texts, whose indexing would go on meanwhile.
+PUTS_OF_64 = Load("puts/s, 64 callers, 64 connections", "put", 64, 64)
+# Gets come before the texts, since they check the values.
 LOADS = (
-    Load("durable put", "put", 1, 1),
-    Load("durable put", "put", 64, 64),
-    Load("durable put", "put", 64, 1),
-    Load("linearizable get", "get", 1, 1),
-    Load("linearizable get", "get", 64, 64),
-    Load("linearizable get", "get", 64, 1),
-    Load("durable put of a text", "text", 64, 1),
+    Load("puts/s, one caller", "put", 1, 1),
+    PUTS_OF_64,
+    Load("puts/s, 64 callers, one connection", "put", 64, 1),
+    Load("gets/s, one caller", "get", 1, 1),
+    Load("gets/s, 64 callers, 64 connections", "get", 64, 64),
+    Load("puts/s of texts, 64 callers, one connection", "text", 64, 1),
 )
 
 

@@ -1,16 +1,16 @@
-"""Leases of etcd and troupe: the processor time that it takes to keep 100,000 of them alive."""
+"""Leases of etcd and troupe: the processor time that it takes to renew one."""
 
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 from against_lib import processor
+from figures import Row
 
 from . import etcd_grpc
-from .systems import Etcd, KeptConnection, TroupeWithoutSearch
+from .systems import Etcd, KeptConnection, Troupe
 
-LEASES = 100_000
-LEASE_SECONDS = 30
-RENEWAL_SECONDS = LEASE_SECONDS // 3  # as in the clients of both
+LEASES = 2_000
+LEASE_SECONDS = 600
 BATCH = 1_000  # leases that are renewed together
 GRANTERS = 20
 
@@ -25,7 +25,7 @@ class EtcdLeases(Etcd):
         return etcd_grpc.renew(self.port, leases, LEASE_SECONDS)
 
 
-class TroupeLeases(TroupeWithoutSearch):
+class TroupeLeases(Troupe):
     def __enter__(self):
         super().__enter__().cluster.wait_feature_level(6)
         return self
@@ -39,37 +39,20 @@ class TroupeLeases(TroupeWithoutSearch):
         return len(KeptConnection(self.port).post("/v1/leases/renew", {"leases": list(leases)})["gone"])
 
 
-def _renew(system, leases):
-    if gone := system.renew(leases):
-        raise RuntimeError(f"{system.name} has lost {gone} of {len(leases)} leases")
+def _renewal_us(system, seconds):
+    """Returns the processor time of all nodes for one renewal."""
+    leases = range(1, LEASES + 1)
+    with system:
+        with ThreadPoolExecutor(GRANTERS) as pool:
+            list(pool.map(system.grant, [leases[first::GRANTERS] for first in range(GRANTERS)]))
+        count, before, end = 0, sum(map(processor.seconds, system.pids())), time.monotonic() + seconds
+        while time.monotonic() < end:
+            if gone := system.renew(leases[count % LEASES :][:BATCH]):
+                raise RuntimeError(f"{system.name} has lost {gone} of {BATCH} leases")
+            count += BATCH
+        return (sum(map(processor.seconds, system.pids())) - before) / count * 1e6
 
 
-def _grant(system, batches):
-    """This may take longer than a lease lasts, so the first leases are renewed meanwhile."""
-    renewed = time.monotonic()
-    with ThreadPoolExecutor(GRANTERS) as pool:
-        for count, batch in enumerate(batches, 1):
-            list(pool.map(system.grant, [batch[first::GRANTERS] for first in range(GRANTERS)]))
-            if time.monotonic() - renewed > RENEWAL_SECONDS:
-                renewed = time.monotonic()
-                for granted in batches[:count]:
-                    _renew(system, granted)
-
-
-def _renew_each_once(system, batches):
-    """Returns the percent of one processor that all nodes take meanwhile."""
-    before, began = sum(map(processor.seconds, system.pids())), time.monotonic()
-    for count, batch in enumerate(batches, 1):
-        _renew(system, batch)
-        time.sleep(max(0.0, began + count * RENEWAL_SECONDS / len(batches) - time.monotonic()))
-    return 100 * (sum(map(processor.seconds, system.pids())) - before) / (time.monotonic() - began)
-
-
-def measure(options):
-    """Yields (measurement, system, value)."""
-    batches = [range(first, first + BATCH) for first in range(1, LEASES + 1, BATCH)]
-    for kind in (EtcdLeases, TroupeLeases):
-        with kind(options.folder / kind.name, *([options.etcd] if issubclass(kind, Etcd) else [])) as system:
-            _grant(system, batches)
-            _renew_each_once(system, batches)  # not counted: the grants may still cause work, such as a snapshot
-            yield "leases", system.name, _renew_each_once(system, batches)
+def rows(options):
+    theirs = _renewal_us(EtcdLeases(options.folder / "etcd", options.etcd), options.seconds)
+    return [Row("CPU for renewing a lease, µs", _renewal_us(TroupeLeases(options.folder / "troupe"), options.seconds), "etcd", theirs)]

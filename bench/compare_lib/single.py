@@ -1,35 +1,34 @@
-"""Starts, loads, restarts and stops a single node of Redis or troupe. Both classes can do the same."""
+"""Starts, loads, restarts and stops a single node of Valkey, Redis or troupe. Both classes can do the same."""
 
 import http.client
 import shutil
 import socket
 from pathlib import Path
+from typing import NamedTuple
 
 from support.cluster import Process, http_request
 from support.deadline import wait_until
 from support.ports import free_port
 
-from . import redis_benchmark, wrk
-from .systems import NO_INDEX, TEXT_INDEX, Troupe, key_of, resident_bytes, value_of, wait_indexed
+from . import http_load, redis_benchmark
+from .systems import Troupe, key_of, resident_bytes, value_of, wait_indexed
 
 
 class TroupeNode(Troupe):
-    """A cluster of one node, with or without the text index."""
+    """A cluster of one node."""
 
-    def __init__(self, folder, text_index=False):
-        super().__init__(folder, TEXT_INDEX if text_index else NO_INDEX, size=1)
-        self._text_index = text_index
+    def __init__(self, folder):
+        super().__init__(folder, size=1)
 
     def load(self, count, value_of=value_of):
         super().load(count, value_of)
-        if self._text_index:
-            wait_indexed(self.leader)
+        wait_indexed(self.leader)
 
     def memory(self):
         return self.resident()[0]
 
     def put_rate(self, connections, seconds, keys):
-        return wrk.run(self.url(), connections, seconds, ["troupe", "put", keys]).rate
+        return http_load.rate(self, "put", connections, keys, seconds)
 
     def kill(self):
         self.leader.kill()
@@ -45,12 +44,27 @@ class TroupeNode(Troupe):
             return False
 
 
+class Programs(NamedTuple):
+    name: str
+    server: str
+    benchmark: str
+
+
+def find_redis(server=None):
+    """The named server, or else Valkey if it is installed, or else Redis. Its load generator lies beside it."""
+    server = Path(server or ("valkey-server" if shutil.which("valkey-server") else "redis-server"))
+    family = "redis" if server.name.startswith("redis") else "valkey"
+    return Programs(family.capitalize(), str(server), str(server.with_name(f"{family}-benchmark")))
+
+
 class Redis:
     """A server that syncs each write to its append-only file before it answers, and writes no other files."""
 
     batch = 1000
 
-    def __init__(self, folder):
+    def __init__(self, folder, programs):
+        self.name = programs.name
+        self._programs = programs
         self._folder = Path(folder)
         shutil.rmtree(self._folder, ignore_errors=True)
         self._folder.mkdir(parents=True)
@@ -72,7 +86,7 @@ class Redis:
         shutil.rmtree(self._folder, ignore_errors=True)
 
     def start(self):
-        arguments = ["redis-server", "--port", str(self._port), "--bind", "127.0.0.1", "--dir", str(self._folder)]
+        arguments = [self._programs.server, "--port", str(self._port), "--bind", "127.0.0.1", "--dir", str(self._folder)]
         arguments += ["--appendonly", "yes", "--appendfsync", "always", "--save", ""]
         self._process = Process(arguments, self._folder / "redis.log")
 
@@ -105,7 +119,9 @@ class Redis:
         return resident_bytes(self._process.pid)
 
     def put_rate(self, connections, seconds, keys):
-        return redis_benchmark.sets(self._port, connections, seconds, keys).rate
+        rate = redis_benchmark.sets(self._programs.benchmark, self._port, connections, seconds, keys).rate
+        self._wait_rewritten()
+        return rate
 
     def reads(self, number):
         """Whether the server answers a read of this key. While it loads its file, it answers with an error."""

@@ -1,6 +1,5 @@
 """Starts, loads and stops a cluster of etcd or troupe on the loopback interface, of three nodes unless told otherwise."""
 
-import base64
 import http.client
 import itertools
 import json
@@ -96,6 +95,14 @@ class Troupe:
         while batch := [{"key": key, "value": value} for key, value in itertools.islice(items, self.batch)]:
             connection.post("/v1/bulk", {"items": batch})
 
+    def settle(self):
+        """Waits until all nodes have applied and indexed every write, and finds the leader again."""
+        self.cluster.wait_settled()
+        for node in self.cluster.nodes:
+            wait_indexed(node)
+        self.leader = self.cluster.leader()
+        self.port = self.leader.http_port
+
     def compact(self):
         for node in self.cluster.nodes:
             answer = node.request("POST", "/v1/snapshot", timeout=120)
@@ -119,7 +126,6 @@ class Troupe:
 
 class Etcd:
     name = "etcd"
-    batch = 100  # etcd allows 128 operations in a transaction
 
     def __init__(self, folder, program="etcd"):
         self._program = str(program)
@@ -148,6 +154,9 @@ class Etcd:
             arguments += ["--initial-advertise-peer-urls", f"http://127.0.0.1:{peer}", "--initial-cluster", members]
             arguments += ["--logger", "zap", "--log-level", "error", "--quota-backend-bytes", str(8 << 30)]
             self._processes.append(Process(arguments, self._folder / f"e{i}.log"))
+        self.settle()
+
+    def settle(self):
         self.port = wait_until(self._leader_port, 30, "etcd has a leader")
 
     def _leader_port(self):
@@ -164,19 +173,6 @@ class Etcd:
         for process in self._processes:
             process.kill()
         shutil.rmtree(self._folder, ignore_errors=True)
-
-    def load(self, count):
-        connection = KeptConnection(self.port)
-        for start in range(0, count, self.batch):
-            puts = [self._put(n) for n in range(start, min(start + self.batch, count))]
-            connection.post("/v3/kv/txn", {"success": puts})
-
-    @staticmethod
-    def _put(number):
-        def encode(text):
-            return base64.b64encode(text.encode()).decode()
-
-        return {"requestPut": {"key": encode(key_of(number)), "value": encode(value_of(number))}}
 
     def compact(self):
         connection = KeptConnection(self.port)
@@ -197,13 +193,6 @@ class Etcd:
     def grpc_addresses(self):
         """Of all nodes, the leader's first."""
         return [f"127.0.0.1:{port}" for port in sorted(self._clients, key=lambda port: port != self.port)]
-
-
-class TroupeWithoutSearch(Troupe):
-    """For the comparison with etcd, which has no search."""
-
-    def __init__(self, folder):
-        super().__init__(folder, NO_INDEX)
 
 
 class TroupeWithUsers(Troupe):

@@ -4,11 +4,13 @@ import contextlib
 import selectors
 import threading
 import time
+from functools import partial
 
+from figures import rates
 from support.watchers import idle_watchers
 
-from . import etcd_grpc, wrk
-from .systems import Etcd, TroupeWithoutSearch
+from . import etcd_grpc, turns, wrk
+from .systems import Etcd, Troupe
 
 WATCHERS = 1_000
 WRITERS = 64
@@ -89,27 +91,24 @@ class WatchedEtcd(Etcd):
         return _GrpcWatchers(self.port)
 
 
-class WatchedTroupe(TroupeWithoutSearch):
+class WatchedTroupe(Troupe):
     def watchers(self):
         return _StreamWatchers(self.port)
 
 
 def events_a_second(system, seconds, keys):
-    """Returns the events that all watchers got, and the puts, each second."""
+    """Returns the events that all watchers got each second."""
     with system.watchers() as watchers:
         began = time.monotonic()
-        puts = wrk.run(system.url(), WRITERS, seconds, [system.name, "put", str(keys)])
-        events, took = watchers.events(), time.monotonic() - began
-    return events / took, puts.rate
+        wrk.run(system.url(), WRITERS, seconds, [system.name, "put", str(keys)])
+        rate = watchers.events() / (time.monotonic() - began)
+    system.settle()
+    return rate
 
 
-SYSTEMS = (WatchedEtcd, WatchedTroupe)
-
-
-def measure(options):
-    """Yields (measurement, system, value)."""
-    for kind in SYSTEMS:
-        with kind(options.folder / kind.name, *([options.etcd] if issubclass(kind, Etcd) else [])) as system:
-            events, puts = events_a_second(system, options.seconds, options.keys)
-            yield "events", system.name, events
-            yield "puts", system.name, puts
+def rows(options):
+    title = f"events/s to {WATCHERS:,} watchers"
+    with WatchedEtcd(options.folder / "etcd", options.etcd) as etcd, WatchedTroupe(options.folder / "troupe") as troupe:
+        measures = {system.name: partial(events_a_second, system, options.seconds, options.keys) for system in (etcd, troupe)}
+        results = turns.take(title, options.rounds, measures)
+    return [rates(title, results["troupe"], "etcd", results["etcd"])]

@@ -8,6 +8,7 @@ import sqlite3
 from pathlib import Path
 
 from compare_lib.systems import KeptConnection, Troupe
+from figures import Row
 
 from . import engines
 from .judged import RANKS, Collection, Rankings, ndcg_at_10, recall_at_100
@@ -51,19 +52,17 @@ def fts5(collection: Collection) -> Rankings:
         return {query: ask(text) for query, text in collection.queries.items()}
 
 
-def table(collections: list[Collection], folder: Path, builds: dict[str, Path | None]) -> str:
-    rows = []
+def rows(collections: list[Collection], folder: Path, builds: dict[str, Path | None]) -> list[Row]:
+    """Also prints both measures for every engine."""
+    found = []
     for collection in collections:
         results = {"SQLite FTS5": fts5(collection)}
         for name, build in builds.items():
             print(f"asking {name} about {collection.name}", flush=True)
             results |= {f"{name}, {mode}": rankings for mode, rankings in troupe(collection, folder, build).items()}
-        cells = [
-            f"{ndcg_at_10(collection, rankings):.3f} / {recall_at_100(collection, rankings):.3f}"
-            for rankings in results.values()
-        ]
-        rows.append(
-            f"| {collection.name} | {len(collection.documents):,} | {len(collection.queries):,} | {' | '.join(cells)} |"
-        )
-    head = f"| nDCG@10 / recall@100 | Documents | Queries | {' | '.join(results)} |"
-    return "\n".join([head, "|---|--:|--:|" + "--:|" * len(results), *rows])
+        ndcg = {engine: f"{ndcg_at_10(collection, rankings):.3f}" for engine, rankings in results.items()}
+        for engine, rankings in results.items():
+            print(f"{engine:30} nDCG@10 {ndcg[engine]}, recall@100 {recall_at_100(collection, rankings):.3f}")
+        ours = f"{ndcg['troupe, full-text']}; {ndcg['troupe, hybrid']}"
+        found.append(Row(f"nDCG@10 on {collection.name}, full-text; hybrid", ours, "FTS5", ndcg["SQLite FTS5"]))
+    return found

@@ -1,8 +1,6 @@
-"""The report of bench/relevance, a section of docs/benchmarks.md."""
+"""The report of bench/relevance."""
 
-import sqlite3
-
-import sections
+from figures import Row
 
 from .engines import HITS, HYBRID
 
@@ -55,20 +53,8 @@ def misses(results, questions):
     return "\n".join(lines)
 
 
-def document(results, questions, sizes, options, checkout):
-    """The section of bench/relevance in docs/benchmarks.md. `sizes`: how many packages, embedded packages and sections there are."""
-    handbook = sections.first_line("dpkg-query", "--show", "--showformat=${Version}", "debian-reference-en")
-    unanswered = _places(results[f"troupe, {HYBRID}"], questions).count(None)
-    current = {engine: hits for engine, hits in results.items() if engine.startswith(("troupe,", "FTS5,"))}  # not those of --beside
-    lines = [
-        "## Relevance",
-        "",
-        *sections.about_the_run(options.command, checkout, options.load_before, f"SQLite {sqlite3.sqlite_version}"),
-        "",
-        f"{len(questions)} questions about the {sizes['packages']:,} packages of Debian 12 ({sizes['embedded']:,} with vectors) and the {sizes['sections']:,} sections of Debian Reference {handbook}.",
-        "Questions and answers are **model-labelled**, and were fixed before any engine was asked (`bench/relevance_lib/questions.toml`). A cell",
-        f"counts the questions with a right answer first / in three / in ten. Hybrid search leaves {unanswered} without one in ten.",
-        "",
-        table(current, questions),
-    ]
-    return "\n".join(lines)
+def rows(results, questions):
+    """For docs/benchmarks.md: how often hybrid search, and FTS5 at its best, have a right answer first and among ten."""
+    ours, theirs = (_counts(_places(results[engine], questions)) for engine in (f"troupe, {HYBRID}", "FTS5, any word"))
+    title = f"of {len(questions)} model-labelled questions, answered first; in ten"
+    return [Row(title, f"{ours[0]}; {ours[2]}", "FTS5", f"{theirs[0]}; {theirs[2]}")]

@@ -13,6 +13,7 @@ from statistics import median
 from typing import Any
 
 import sections
+from figures import Row
 from support.programs import MODEL_DIR  # type: ignore[import]
 
 from .judged import Collection
@@ -55,8 +56,8 @@ def _write_texts(path: Path, texts: list[str], count: int) -> Path:
     return path
 
 
-def model_table(collection: Collection, programs: Path, python: Path, work: Path) -> tuple[str, list[str]]:
-    """Returns the table and the versions of what it measures. The engines take turns, so all meet the same load."""
+def model_row(collection: Collection, programs: Path, python: Path, work: Path) -> tuple[Row, str]:
+    """Also returns the peer's version, and prints all times. The engines take turns, so all meet the same load."""
     work.mkdir(parents=True, exist_ok=True)
     texts = {
         "query": _write_texts(work / "queries.txt", list(collection.queries.values()), 100),
@@ -82,7 +83,10 @@ def model_table(collection: Collection, programs: Path, python: Path, work: Path
             f"| {name} | {' | '.join(sections.with_range(times[kind, role]) for role in texts)} | {cosine:.5f} |"
         )
     shutil.rmtree(work)
-    return "\n".join(lines), [f"ONNX Runtime {about['version']}", f"kernel {ours['kernel']}"]
+    print("\n".join([f"kernel {ours['kernel']}", "", *lines]))
+    title = f"all-MiniLM-L6-v2 embeds {document:.0f} tokens, CPU ms"
+    row = Row(title, median(times["int16", "stored"]), "ONNX int8", median(times["int8", "stored"]))
+    return row, f"ONNX Runtime {about['version']}"
 
 
 def products_table(programs: Path) -> str:

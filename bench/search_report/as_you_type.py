@@ -2,13 +2,13 @@
 
 # mypy: allow-untyped-calls
 
+import argparse
 import random
 import string
-from collections.abc import Callable
 from dataclasses import dataclass
-from pathlib import Path
 
 from compare_lib.systems import TEXT_INDEX, Troupe, wait_indexed
+from figures import Row
 from relevance_lib import packages
 
 from .peers import Json, Meilisearch, Searcher
@@ -65,11 +65,11 @@ def _figures(server: Searcher, options: Json, asked: Questions, short: list[str]
     return Figures(found, server.cpu_ms([{"q": text, **options} for text in short], 2))
 
 
-def report(folder: Path, meilisearch: Path | None, count: int) -> list[str]:
-    """Measures, and returns the lines of the section."""
+def rows(options: argparse.Namespace) -> list[Row]:
+    folder, meilisearch = options.folder, options.meilisearch
     main, others = packages.read()
     values = dict(sorted({**main, **others}.items()))
-    asked = questions([value["name"] for value in values.values()], count)
+    asked = questions([value["name"] for value in values.values()], options.names)
     short = short_words([value["summary"] for value in values.values()])
     columns = {}
     with Troupe(folder / "typing", TEXT_INDEX, size=1) as system:
@@ -81,23 +81,11 @@ def report(folder: Path, meilisearch: Path | None, count: int) -> list[str]:
         with Meilisearch(meilisearch, folder / "meilisearch") as peer:
             server = peer.load(values.values(), ["name", "summary"])
             columns["Meilisearch"] = _figures(server, {"limit": 10, "attributesToHighlight": ["*"]}, asked, short)
-
-    def row(title: str, cell: Callable[[Figures], str]) -> str:
-        return f"| {title} | {' | '.join(cell(one) for one in columns.values())} |"
-
-    lines = [
-        f"The names and summaries of Debian's {len(values):,} packages. Asked are names of one word and at least "
-        f"{NAME_LETTERS_MIN} letters;",
-        "the cells say how often the package is first / among ten. Both servers return ten hits with highlights.",
-        "",
-        f"| Typed | {' | '.join(columns)} |",
-        "|---|" + "--:|" * len(columns),
-    ]
-    for kind, pairs in asked.items():
-        cells = " | ".join(f"{one.found[kind][0]} / {one.found[kind][1]}" for one in columns.values())
-        lines.append(f"| {kind}, of {len(pairs)} | {cells} |")
-    lines.append(row("CPU for a last word of one or two letters, ms", lambda one: f"{one.short_word_ms:.2f}"))
-    if meilisearch:
-        peer_ms = columns["Meilisearch"].short_word_ms
-        lines.append(row("as a share of Meilisearch's", lambda one: f"{one.short_word_ms / peer_ms:.2f}"))
-    return lines
+    for name, one in columns.items():
+        print(f"{name}, first and among ten:", ", ".join(f"{kind} {found}" for kind, found in one.found.items()))
+    first = [sum(count for count, _ in one.found.values()) for one in columns.values()]
+    cpu_ms = [one.short_word_ms for one in columns.values()]
+    titles = {f"unfinished or mistyped names found first, of {sum(map(len, asked.values()))}": list(map(float, first)),
+              "CPU for a word's first letters, ms": cpu_ms}
+    return [Row(title, values[0], "Meilisearch", values[1]) if meilisearch else Row(title, values[0])
+            for title, values in titles.items()]

@@ -2,6 +2,7 @@
 
 # mypy: allow-untyped-calls
 
+import argparse
 import contextlib
 import itertools
 import json
@@ -12,10 +13,10 @@ import threading
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 from statistics import mean
 
 from compare_lib.systems import TEXT_INDEX, Troupe, wait_indexed
+from figures import Row, table
 from support.cluster import http_request  # type: ignore[import]
 
 from .peers import JSON_HEADERS, Json, Searcher
@@ -71,8 +72,8 @@ def _sqlite_ms(database: sqlite3.Connection, page: Json) -> float:
     return min(times)
 
 
-def _latencies(server: Searcher, words: list[str], seconds: float, more: threading.Event | None = None) -> str:
-    """Of searches for one word, one every 20 ms. Those that a late answer delays count from when they were due."""
+def _latencies(server: Searcher, words: list[str], seconds: float, more: threading.Event | None = None) -> float:
+    """The p99 of searches for one word, one every 20 ms. Those that a late answer delays count from their time."""
     dice, start = random.Random(3), time.monotonic()
     times: list[float] = []
     while (due := start + len(times) * 0.02) < start + seconds or (more and not more.is_set()):
@@ -80,11 +81,11 @@ def _latencies(server: Searcher, words: list[str], seconds: float, more: threadi
         server.ask({"q": dice.choice(words)})
         times.append((time.monotonic() - due) * 1000)
     times.sort()
-    return f"{times[len(times) // 2]:.1f}, {times[len(times) * 99 // 100]:.1f}"
+    return times[len(times) * 99 // 100]
 
 
-def _beside_heaviest(server: Searcher, port: int, words: list[str], seconds: float) -> tuple[str, str]:
-    """Returns those latencies, and the seconds of the heaviest search."""
+def _beside_heaviest(server: Searcher, port: int, words: list[str], seconds: float) -> tuple[float, float]:
+    """Returns that p99, and the seconds of the heaviest search."""
     answered, stop, body = threading.Event(), threading.Event(), json.dumps(heaviest(words)).encode()
 
     def loop() -> list[float]:
@@ -107,45 +108,38 @@ def _beside_heaviest(server: Searcher, port: int, words: list[str], seconds: flo
             latencies = _latencies(server, words, seconds, answered)
         finally:
             stop.set()
-        return latencies, f"{mean(heavy.result()):.1f}"
+        return latencies, mean(heavy.result())
 
 
-def _measure(system: Troupe, database: sqlite3.Connection, words: list[str], seconds: float) -> dict[str, str]:
+def _measure(system: Troupe, database: sqlite3.Connection, words: list[str], size: int, seconds: float) -> list[Row]:
     server = Searcher(system.port, "/v1/search", system.pids()[0])
     scan_ms = _sqlite_ms(database, server.ask(PAGE))
-    page_ms = server.cpu_ms([PAGE], 1)
-    figures = {"SQLite, CPU ms": f"{scan_ms:.1f}", "troupe, CPU ms": f"{page_ms:.2f}"}
-    figures["troupe / SQLite"] = f"{page_ms / scan_ms:.3f}"
-    figures["troupe with `distinct`, CPU ms"] = f"{server.cpu_ms([{**PAGE, 'distinct': 'model'}], 1):.2f}"
-    figures["one word alone: p50, p99 ms"] = _latencies(server, words, seconds / 4)
+    page_ms, distinct_ms = server.cpu_ms([PAGE], 1), server.cpu_ms([{**PAGE, "distinct": "model"}], 1)
+    alone = _latencies(server, words, seconds / 4)
     beside, heavy = _beside_heaviest(server, system.port, words, seconds)
-    return {**figures, "one word beside the heaviest search: p50, p99 ms": beside, "the heaviest search, s": heavy}
+    return [
+        Row(f"category page of {size:,} records, CPU ms", page_ms, "SQLite", scan_ms),
+        Row("the same with `distinct`", distinct_ms),
+        Row(f"one word beside a search of {heavy:.0f} s, p99 ms", beside, "alone", alone),
+    ]
 
 
-def report(folder: Path, sizes: list[int], seconds: float) -> list[str]:
-    """Measures, and returns the lines of the section."""
+def rows(options: argparse.Namespace) -> list[Row]:
+    """Those of the largest size."""
     words = vocabulary()
-    source, loaded, columns = products(words), 0, {}
+    source, loaded = products(words), 0
     database = sqlite3.connect(":memory:")
-    with contextlib.closing(database), Troupe(folder / "pages", TEXT_INDEX, size=1) as system:
+    with contextlib.closing(database), Troupe(options.folder / "pages", TEXT_INDEX, size=1) as system:
         database.execute(f"CREATE TABLE products (key, {', '.join(FIELDS)})")
-        for size in sorted(set(sizes)):
+        for size in sorted(set(options.records)):
             while batch := list(itertools.islice(source, min(50_000, size - loaded))):
                 system.put(batch)
-                rows = [(key, *one.values()) for key, one in batch]
-                database.executemany(f"INSERT INTO products VALUES (?{', ?' * len(FIELDS)})", rows)
+                records = [(key, *one.values()) for key, one in batch]
+                database.executemany(f"INSERT INTO products VALUES (?{', ?' * len(FIELDS)})", records)
                 loaded += len(batch)
             system.compact()  # or a snapshot would be written during the measurement
             wait_indexed(system.leader)
-            columns[f"{size:,} records"] = _measure(system, database, words, seconds)
-    titles = next(iter(columns.values()))
-    return [
-        "`filter=price<500` (half match), one facet, `sort=price` and 20 hits: the CPU time of the whole node, HTTP",
-        "included, beside that of SQLite for the page and the counts from a table in memory without indexes. Then 50",
-        "searches a second for one word, while another client repeats a search at the limits of prefixes, fuzzy words,",
-        "sort keys and hits. Nothing is written meanwhile.",
-        "",
-        f"| | {' | '.join(columns)} |",
-        "|---|" + "--:|" * len(columns),
-        *(f"| {title} | {' | '.join(column[title] for column in columns.values())} |" for title in titles),
-    ]
+            found = _measure(system, database, words, size, options.seconds)
+            if size < max(options.records):
+                print(table(found), flush=True)
+    return found

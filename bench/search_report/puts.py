@@ -1,42 +1,30 @@
-"""Measures durable puts over HTTP at 64 connections, with and without indexes."""
+"""Durable puts of texts over HTTP at 64 connections, with and without the built-in model."""
 
-import shutil
-import time
+from functools import partial
 
-from support.cluster import Cluster
 from support.deadline import wait_until
+from support.programs import MODEL
 
-from compare_lib import wrk
-from compare_lib.systems import NO_INDEX, TEXT_INDEX, wait_indexed
+from compare_lib import turns, wrk
+from compare_lib.systems import Troupe
+from figures import rates
+
+from . import texts
 
 CONNECTIONS = 64
+KEYS = 20_000
 
 
-def kinds(model):
-    """Returns {name: settings of the cluster file}."""
-    return {
-        "no index": NO_INDEX,
-        "text index": TEXT_INDEX,
-        "text index and built-in model": {"embedding": {"provider": "builtin", "model_file": str(model)}},
-    }
+def _rate(settings, glosses, options):
+    """Of a new cluster: one that embeds would go on with that during the other's turn."""
+    with Troupe(options.folder / "puts", settings) as system:
+        if settings:
+            wait_until(lambda: system.leader.status()["search"]["model"], 60, "the model is the cluster's")
+        return wrk.run(system.url(), CONNECTIONS, options.seconds, [glosses, KEYS], "texts.lua").rate
 
 
-def measure(folder, settings, texts, keys, seconds):
-    """Starts a new cluster and sends puts at full speed. Returns the result of wrk and the seconds until the index caught up."""
-    shutil.rmtree(folder, ignore_errors=True)
-    with Cluster(folder, size=3, settings={"log": {"level": "warn"}, **settings}) as cluster:
-        cluster.start()
-        leader = cluster.leader()
-        if "embedding" in settings:
-            wait_until(lambda: leader.status()["search"]["model"], 60, "the model is the cluster's")
-        sample = wrk.run(f"http://127.0.0.1:{leader.http_port}", CONNECTIONS, seconds, [texts, keys], "texts.lua")
-        behind = _catch_up(leader) if settings is not NO_INDEX else None
-    shutil.rmtree(folder, ignore_errors=True)
-    return sample, behind
-
-
-def _catch_up(leader):
-    """Returns the seconds from the end of the load until a linearizable search is answered."""
-    started = time.monotonic()
-    wait_indexed(leader)
-    return time.monotonic() - started
+def rows(options):
+    title, glosses = "puts/s while the leader embeds", texts.write(texts.glosses(), options.folder / "glosses.txt")
+    kinds = {"without": {}, "with": {"embedding": {"provider": "builtin", "model_file": str(MODEL)}}}
+    results = turns.take(title, options.rounds, {name: partial(_rate, settings, glosses, options) for name, settings in kinds.items()})
+    return [rates(title, results["with"], "without", results["without"])]

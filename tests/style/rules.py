@@ -181,7 +181,7 @@ GENERATED_NAMES = ("package-lock.json",)
 # Documents: Markdown in the root and in docs/.
 DOCUMENT = re.compile(r"(?:docs/.+|[^/]+)\.md")
 DOCUMENT_COLUMNS = 120
-# Written by the commands in bench/, whose prose has other lines.
+# The commands in bench/ write lines of any length into it.
 GENERATED_DOCUMENTS = ("docs/benchmarks.md",)
 # The glossary explains former names, and the changelog keeps what it once said.
 DOCUMENTS_WITH_FORMER_WORDS = ("docs/glossary.md", "CHANGELOG.md")

@@ -1,0 +1,168 @@
+"""Keeps the latest figures of each benchmark in figures.json, and makes the tables and the chart of docs/benchmarks.md.
+
+The page has `<!-- figures GROUP... -->` and `<!-- end -->` around each table. Run this file to rewrite them all.
+"""
+
+# mypy: allow-untyped-calls
+
+import dataclasses
+import datetime
+import json
+import os
+import re
+import shlex
+import sys
+import traceback
+from collections.abc import Callable, Iterable, Sequence
+from pathlib import Path
+from statistics import median
+from typing import Any
+
+import chart
+import sections
+
+CHECKOUT = Path(__file__).resolve().parents[1]
+DATA, PAGE, CHART = "bench/figures.json", "docs/benchmarks.md", "docs/benchmarks.svg"
+BLOCK = re.compile(r"(<!-- (machine|figures [^>]+) -->\n).*?(<!-- end -->)", re.DOTALL)
+# Their values are paths of one machine. The page names the peers' versions instead.
+LOCAL_OPTIONS = ("--etcd", "--valkey", "--meilisearch", "--programs", "--onnx", "--folder")
+
+Groups = dict[str, dict[str, Any]]  # the content of DATA
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    title: str  # with the unit
+    ours: float | str
+    other: str = ""  # what it is compared with
+    theirs: float | str = ""
+    spread: Sequence[float] = ()  # the lowest and the highest ratio of a round; such rows are charted
+
+    @property
+    def ratio(self) -> float | None:
+        if isinstance(self.ours, str) or isinstance(self.theirs, str) or not self.theirs:
+            return None
+        return self.ours / self.theirs
+
+
+def rates(title: str, ours: list[float], other: str, theirs: list[float]) -> Row:
+    """From the rate of each round."""
+    ratios = [round(a / b, 3) for a, b in zip(ours, theirs, strict=True)]
+    return Row(title, median(ours), other, median(theirs), (min(ratios), max(ratios)))
+
+
+def _shown(value: float | str) -> str:
+    return value if isinstance(value, str) else str(sections.figure(value))
+
+
+def _ratio(row: Row) -> str:
+    return "" if row.ratio is None else f"{row.ratio:.{0 if row.ratio >= 10 else 2 if row.ratio >= 0.1 else 3}f}"
+
+
+def table(rows: Iterable[Row]) -> str:
+    lines = ["| Measurement | troupe | Compared with | Ratio |", "|---|--:|--:|--:|"]
+    for row in rows:
+        other = f"{row.other}: {_shown(row.theirs)}" if row.other else ""
+        lines.append(f"| {row.title} | {_shown(row.ours)} | {other} | {_ratio(row)} |")
+    return "\n".join(lines)
+
+
+def _rows(groups: Iterable[dict[str, Any]]) -> list[Row]:
+    return [Row(**row) for group in groups for row in group["rows"]]
+
+
+def _runs(groups: list[dict[str, Any]], usual_machine: str) -> str:
+    peers: dict[str, list[str]] = {}
+    for group in groups:
+        where = "" if group["machine"] == usual_machine else f" on {group['machine']}"
+        peers.setdefault(f"`{group['command']}` at {group['commit']}{where}", []).extend(group["peers"])
+    return "\n".join(f"{', '.join([run, *dict.fromkeys(versions)])}." for run, versions in peers.items())
+
+
+def page(text: str, groups: Groups) -> str:
+    """The text with its blocks filled in. A group that was never measured is left out."""
+    machines = [group["machine"] for group in groups.values()]
+    usual_machine = max(machines, key=machines.count)
+
+    def filled(block: re.Match[str]) -> str:
+        shown = [groups[name] for name in block[2].split()[1:] if name in groups]
+        content = f"{table(_rows(shown))}\n\n{_runs(shown, usual_machine)}" if shown else ""
+        return f"{block[1]}{usual_machine + '.' if block[2] == 'machine' else content}\n{block[3]}"
+
+    return BLOCK.sub(filled, text)
+
+
+def _on_page(text: str) -> list[str]:
+    return [name for block in BLOCK.finditer(text) for name in block[2].split()[1:]]
+
+
+def picture(text: str, groups: Groups) -> str:
+    """The rates, in the order of the page."""
+    rows = _rows(groups[name] for name in _on_page(text) if name in groups)
+    return chart.svg([chart.Bar(row.title, row.other, row.ratio, row.spread[0], row.spread[1], _ratio(row))
+                      for row in rows if row.spread and row.ratio])
+
+
+def rewrite(root: Path, changed: Groups) -> None:
+    """Replaces these groups, and makes page and chart again."""
+    text = (root / PAGE).read_text(encoding="utf-8")
+    if missing := changed.keys() - _on_page(text):
+        raise ValueError(f"no table of {PAGE} shows {', '.join(missing)}")
+    groups = json.loads((root / DATA).read_text(encoding="utf-8")) | changed
+    # One line for each row, and one for each run.
+    entries = (f'"{name}": ' + re.sub(r'(?=\{"title":)', "\n  ", json.dumps(group, ensure_ascii=False))
+               for name, group in groups.items())
+    (root / DATA).write_text("{\n" + ",\n".join(entries).replace(" \n", "\n") + "\n}\n", encoding="utf-8")
+    (root / PAGE).write_text(page(text, groups), encoding="utf-8")
+    (root / CHART).write_text(picture(text, groups), encoding="utf-8")
+
+
+def command_line(program: str, words: Sequence[str]) -> str:
+    """Without what only concerns this machine."""
+    kept = [Path(word).name if os.sep in word else word for before, word in zip(["", *words], words)
+            if word.split("=")[0] not in (*LOCAL_OPTIONS, "--no-install") and before not in LOCAL_OPTIONS]
+    return shlex.join([f"bench/{Path(program).name}", *kept])
+
+
+def _stored(row: Row) -> dict[str, object]:
+    fields = {name: value for name, value in dataclasses.asdict(row).items() if value not in ("", ())}
+    return {name: float(f"{value:.6g}") if isinstance(value, float) else value for name, value in fields.items()}
+
+
+class Run:
+    """One run of a command. Make it before any work, since it notes the machine's load."""
+
+    def __init__(self, write: bool) -> None:
+        self._write = write
+        self._about = {
+            "command": command_line(sys.argv[0], sys.argv[1:]),
+            "commit": sections.first_line("git", "-C", str(CHECKOUT), "rev-parse", "--short", "HEAD"),
+            "date": datetime.date.today().isoformat(),
+            "machine": sections.machine(),
+            "load_before": round(os.getloadavg()[0], 2),
+        }
+
+    def publish(self, group: str, rows: Sequence[Row], *peers: str) -> None:
+        """Prints the rows, and replaces the group's figures by them. `peers`: names and versions."""
+        print(f"\n{table(rows)}\n", flush=True)
+        if self._write:
+            rewrite(CHECKOUT, {group: {**self._about, "peers": peers, "rows": [_stored(row) for row in rows]}})
+            print(f"written to {PAGE}", flush=True)
+
+    def publish_each(self, parts: dict[str, Callable[[], tuple[list[Row], list[str]]]]) -> int:
+        """Each part returns rows and peers. One that fails does not cost the others. Returns the exit code."""
+        failed = []
+        for group, measure in parts.items():
+            try:
+                rows, peers = measure()
+                self.publish(group, rows, *peers)
+            except Exception:
+                traceback.print_exc()
+                failed.append(group)
+        if failed:
+            print(f"failed, and left as it was: {', '.join(failed)}", file=sys.stderr)
+        return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    rewrite(CHECKOUT, {})

@@ -1,0 +1,48 @@
+"""The text index beside SQLite's FTS5, and the built-in model beside the same one under Node.js."""
+
+# mypy: allow-untyped-calls
+
+import argparse
+import json
+import shlex
+import subprocess
+from typing import Any
+
+from figures import CHECKOUT, Row
+from support.programs import MODEL, program  # type: ignore[import]
+
+
+def read_json(*command: object) -> list[Any]:
+    """Runs a program, and shows and returns its output, one JSON object a line."""
+    words = [str(word) for word in command]
+    print("$", shlex.join(words), flush=True)
+    output = subprocess.run(words, check=True, stdout=subprocess.PIPE, text=True).stdout
+    print(output, end="", flush=True)
+    return [json.loads(line) for line in output.splitlines()]
+
+
+def text_rows(options: argparse.Namespace) -> list[Row]:
+    sizes = ["--quick"] if options.quick else []
+    lines = read_json(program("text_bench"), "--folder", options.folder, *sizes, "--queries", options.queries)
+
+    def found(field: str, **wanted: str) -> float:
+        return next(float(line[field]) for line in lines if wanted.items() <= line.items())
+
+    def row(title: str, field: str, scale: float = 1, **wanted: str) -> Row:
+        ours, theirs = (found(field, data="wordnet", system=name, **wanted) * scale for name in ("troupe", "fts5"))
+        return Row(title, ours, "FTS5", theirs)
+
+    ratios = "; ".join(f"{found('ratio', data=data, what='memory'):.2f}" for data in ("wordnet", "manpages"))
+    return [
+        row("short texts indexed/s", "changes_per_second", what="index"),
+        row("two-word query, p99 ms", "p99_us", 1e-3, what="query", kind="two words"),
+        Row("index size / text size, short; long texts", ratios),
+    ]
+
+
+def model_rows(_: argparse.Namespace) -> list[Row]:
+    sentences = CHECKOUT / "bench" / "search_lib" / "sentences.txt"
+    kernels = read_json(program("embedding_bench"), MODEL, sentences)[0]["kernels"]
+    theirs = read_json(CHECKOUT / "bench" / "model_under_node" / "run", sentences)[0]["mean_ms"]
+    ours = min(one["mean_ms"] for one in kernels.values())
+    return [Row("use-lite-en embeds ten words, ms", ours, "Node.js", theirs)]

@@ -5,9 +5,12 @@ import pathlib
 
 FOLDER = pathlib.Path(__file__).resolve().parent / "troupe"
 #: Each is made of the file with "async_" before its name.
-MADE = ("client.py", "watch.py", "grant.py", "lease.py", "lock.py")
+MADE = (
+    "client.py", "client_base.py", "client_listing.py", "client_leases.py", "client_search.py", "client_admin.py",
+    "watch.py", "grant.py", "lease.py", "lock.py",
+)
 REPLACED = (
-    ("    AsyncIterable,\n", ""),
+    ("Any, AsyncIterable, ", "Any, "),
     ("from .async_transport import AsyncTransport, each", "from .transport import Transport"),
     ("Iterable[Tuple[Key, Any]], AsyncIterable[Tuple[Key, Any]]", "Iterable[Tuple[Key, Any]]"),
     ("Union[Iterable[Key], AsyncIterable[Key]]", "Iterable[Key]"),

@@ -1,0 +1,85 @@
+"""Members and users for asyncio. client_admin.py is made of this file: after a change run make_sync.py."""
+
+from __future__ import annotations
+
+from typing import Any, Dict, Optional, Sequence
+
+from . import access, protocol
+from .access import Token
+from .async_client_base import AsyncClientBase
+from .ends import Duration
+from .retries import Request
+from .values import Key
+
+
+class AsyncAdminMethods(AsyncClientBase):
+    async def cluster(self) -> Dict[str, Any]:
+        """Returns the cluster status of one node: leader, members with their progress, and nodes that wait to join."""
+        return protocol.json_in(await self._transport.call(Request("GET", "/v1/cluster")))
+
+    async def add_member(self, node: str, peer: Optional[str] = None) -> bool:
+        """Adds a node that was started with --join, as a learner. Returns whether the membership changed.
+
+        Raises Conflict, with the reason, when the change is not possible now. After OutcomeUnknown call the method
+        again, which is safe. Both apply to all four methods that change the membership.
+        """
+        body = {"id": node} if peer is None else {"id": node, "peer": peer}
+        return await self._change_members("POST", "/v1/cluster/members", body)
+
+    async def promote_member(self, node: str) -> bool:
+        """Makes a learner a voter. Raises Conflict while it has not caught up."""
+        return await self._change_members("POST", protocol.member_path(node) + "/promote")
+
+    async def remove_member(self, node: str) -> bool:
+        """Removes a node from the cluster. Its process stops by itself."""
+        return await self._change_members("DELETE", protocol.member_path(node))
+
+    async def replace_member(self, node: str, peer: Optional[str] = None) -> bool:
+        """Replaces a member by a node with the same id that was started with --join and becomes a learner."""
+        body = {} if peer is None else {"peer": peer}
+        return await self._change_members("POST", protocol.member_path(node) + "/replace", body)
+
+    async def _change_members(self, method: str, target: str, body: Optional[Dict[str, Any]] = None) -> bool:
+        answer = await self._transport.call(protocol.change_members(method, target, body))
+        return bool(protocol.field(protocol.json_in(answer), "changed"))
+
+    async def login(self, user: str, password: str, ttl: Optional[Duration] = None) -> Token:
+        """Exchanges a password for a token, which this client uses from now on. It is valid for 12 hours unless ``ttl``
+        says so.
+
+        Raises Unauthenticated, or Unavailable after too many wrong passwords.
+        """
+        request = access.new_token("/v1/login", ttl, user=user, password=password)
+        token = access.token_in(await self._transport.call(request))
+        self._settings.headers["Authorization"] = f"Bearer {token.secret}"
+        return token
+
+    async def whoami(self) -> Dict[str, Any]:
+        """The user of this client, with its roles and tokens."""
+        return protocol.json_in(await self._transport.call(Request("GET", "/v1/whoami")))
+
+    async def put_role(
+        self, name: str, read: Sequence[Key] = (), write: Sequence[Key] = (), cluster: Sequence[str] = ()
+    ) -> None:
+        """Creates or replaces a role. ``read`` and ``write`` are prefixes of keys; "" is that of all."""
+        protocol.json_in(await self._transport.call(access.put_role(name, read, write, cluster)))
+
+    async def put_user(self, name: str, roles: Optional[Sequence[str]] = None, password: Optional[str] = None) -> None:
+        """Creates a user, or changes what is given. The first administrator turns access control on for good."""
+        protocol.json_in(await self._transport.call(access.put_user(name, roles, password)))
+
+    async def create_token(self, user: str, name: Optional[str] = None, ttl: Optional[Duration] = None) -> Token:
+        """Makes a token for a user, valid for 30 days unless ``ttl`` says so."""
+        return access.token_in(await self._transport.call(access.new_token("/v1/tokens", ttl, user=user, name=name)))
+
+    async def remove_role(self, name: str) -> None:
+        """Raises NotFound, or Conflict while a user has the role."""
+        protocol.json_in(await self._transport.call(access.remove("roles", name)))
+
+    async def remove_user(self, name: str) -> None:
+        """Ends its tokens too. Raises NotFound, or Conflict for the last administrator."""
+        protocol.json_in(await self._transport.call(access.remove("users", name)))
+
+    async def revoke_token(self, id: str) -> None:
+        """Raises NotFound, or Conflict if no administrator could log in afterwards."""
+        protocol.json_in(await self._transport.call(access.remove("tokens", id)))

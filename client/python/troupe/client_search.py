@@ -1,0 +1,144 @@
+"""Search and collections. Made of async_client_search.py by make_sync.py: change that file instead."""
+
+from __future__ import annotations
+
+from typing import Any, List, Mapping, Optional, Sequence, Union
+
+from . import collection, protocol, search
+from .client_base import ClientBase
+from .collection import Collection
+from .retries import Request
+from .search import Facet, SearchResult
+from .values import Key
+
+
+class SearchMethods(ClientBase):
+    def search(
+        self,
+        q: Optional[str] = None,
+        *,
+        mode: str = "text",
+        syntax: str = "plain",
+        typos: bool = True,
+        as_you_type: bool = False,
+        sort: Union[str, Sequence[str], None] = None,
+        limit: int = 10,
+        offset: int = 0,
+        prefix: Optional[Key] = None,
+        filter: Optional[str] = None,
+        fields: Optional[Sequence[str]] = None,
+        facets: Optional[Sequence[Facet]] = None,
+        vector: Optional[Sequence[float]] = None,
+        consistency: str = "linearizable",
+        min_revision: Optional[int] = None,
+        timeout: Optional[float] = None,
+        wait_vectors: bool = False,
+        explain: bool = False,
+        values: bool = True,
+        highlights: bool = True,
+        text_weight: float = 1,
+        vector_weight: float = 1,
+        min_similarity: Optional[float] = None,
+        paged: bool = False,
+        cursor: Optional[str] = None,
+        collection: Optional[str] = None,
+        distinct: Optional[str] = None,
+        select: Optional[Sequence[str]] = None,
+        relevant: bool = False,
+        fill: Optional[int] = None,
+    ) -> SearchResult:
+        """Searches values by words (``mode="text"``), by meaning ("semantic") or by both ("hybrid").
+
+        ``q`` is text as a person types it. With ``syntax="query"`` it is in the query language, as ``filter`` always
+        is; ``troupe.quoted`` puts words of other people into that. A word that no value has stands for the most similar
+        ones unless ``typos`` is False; the result names them in ``corrections``. With ``as_you_type`` the last word may
+        be the beginning of one. ``sort`` orders by up to four fields: "price:desc,name", ["price", "@revision:desc"].
+        Without ``q``, or with "*", all values that pass ``filter`` are found. The result's ``warnings`` name unknown
+        fields. ``min_similarity`` is the least score with which a value is found by its meaning; ``relevant`` chooses
+        one. ``distinct`` gives one hit for each value of a field, and ``select`` only these members of JSON values.
+        Values with some of the words follow where fewer than ``fill`` have all: by default ``limit``, at least 10.
+
+        ``timeout`` is the time in seconds that a node waits for its index to reach the requested revision; by default
+        half the time that the client gives to one node, so that it can try the others, too. With ``paged`` the result
+        has a ``cursor`` for the next page. Only the node that created a cursor accepts it, so use a client with a
+        single node.
+
+        May also raise BadSearch, IndexBehind and CursorGone.
+        """
+        wait = search.wait_of(timeout, self._settings)
+        body = search.body_of(
+            wait, prefix=prefix, fields=fields, facets=facets, vector=vector, wait_vectors=wait_vectors,
+            collection=collection, distinct=distinct, select=select, relevant=relevant or None, fill=fill,
+            q=q, mode=mode, syntax=syntax, typos=bool(typos), as_you_type=as_you_type, sort=sort, limit=limit,
+            offset=offset, filter=filter, consistency=consistency, min_revision=min_revision,
+            explain=explain, values=values, highlights=highlights, text_weight=text_weight, vector_weight=vector_weight,
+            min_similarity=min_similarity, paged=paged, cursor=cursor,
+        )  # fmt: skip
+        answer = self._transport.call(protocol.post("/v1/search", body, write=False, waits=wait))
+        return search.result_of(protocol.json_in(answer))
+
+    def search_many(
+        self,
+        searches: Sequence[Mapping[str, Any]],
+        *,
+        consistency: str = "linearizable",
+        min_revision: Optional[int] = None,
+        timeout: Optional[float] = None,
+        wait_vectors: bool = False,
+    ) -> List[SearchResult]:
+        """Answers up to 32 searches at one revision. If one of them is wrong, all fail.
+
+        Each is a dictionary with arguments of ``search``, except for those of this method, ``paged`` and ``cursor``.
+        """
+        bodies = search.bodies_of(searches)
+        if not bodies:
+            return []
+        wait = search.wait_of(timeout, self._settings)
+        body = search.body_of(
+            wait, searches=bodies, consistency=consistency, min_revision=min_revision, wait_vectors=wait_vectors
+        )
+        answer = self._transport.call(protocol.post("/v1/searches", body, write=False, waits=wait))
+        return search.results_of(protocol.json_in(answer))
+
+    def put_collection(
+        self,
+        name: str,
+        prefix: Optional[Key] = None,
+        *,
+        index: bool = True,
+        fields: Sequence[str] = (),
+        embed: Union[bool, Sequence[str]] = True,
+        language: Optional[str] = None,
+        synonyms: Sequence[str] = (),
+        tie_break: Optional[str] = None,
+    ) -> None:
+        """Gives the keys with ``prefix`` (by default the name and a slash) their own index, or replaces all its
+        settings.
+
+        ``fields`` are searched, with weights as in "title^3"; none means all. ``embed`` may name the fields that are
+        embedded. ``synonyms`` are rules like "tv, television". ``tie_break`` orders equal hits, as in
+        "popularity:desc". With ``index=False`` the values reach no index and no embedder. Raises Conflict if the prefix
+        overlaps another collection's.
+        """
+        request = collection.put(name, prefix, index, fields, embed, language, synonyms, tie_break)
+        protocol.json_in(self._transport.call(request))
+
+    def remove_collection(self, name: str) -> bool:
+        """Removes a collection; its keys stay. Returns whether it existed."""
+        return collection.was_removed(self._transport.call(collection.remove(name)))
+
+    def collection(self, name: str) -> Optional[Collection]:
+        """The settings of a collection, with counts and progress in one node's index. None if there is none."""
+        return collection.one_in(self._transport.call(collection.get(name)))
+
+    def collections(self) -> List[Collection]:
+        """The collections of which this user may read a key, by name."""
+        return collection.all_in(self._transport.call(Request("GET", "/v1/collections")))
+
+    def retry_embeddings(self) -> None:
+        """Has the values embedded again that the embedding endpoint refused; ``cluster()["search"]["failed"]`` counts
+        them.
+
+        Raises Conflict until all nodes run a version that knows this.
+        """
+        protocol.json_in(self._transport.call(protocol.retry_embeddings()))

@@ -19,9 +19,10 @@ std::size_t change_feed::charge(const record& r) {
   return sizeof r + (r.key.is_short() ? 0 : r.key.view().size());
 }
 
-void change_feed::add(index_t index, revision_t revision, std::string_view key) {
+void change_feed::add(index_t index, revision_t revision, std::string_view key, std::size_t keys) {
   bytes_ += charge(records_.emplace_back(record{index, revision, compact_key{key}}));
-  while (records_.size() > records_max || bytes_ > bytes_max) {
+  const auto records_allowed = std::max(keys, keys_within_bounds) / (keys_within_bounds / records_max);
+  while (records_.size() > records_allowed || bytes_ > records_allowed * (bytes_max / records_max)) {
     // The remaining records of that entry are skipped from now on, and removed later.
     floor_ = records_.front().index;
     revision_floor_ = records_.front().revision;

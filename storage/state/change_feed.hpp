@@ -33,8 +33,12 @@ public:
   explicit change_feed(index_t begin = {}, revision_t revision = {})
       : floor_(begin), revision_floor_(revision) {}
 
-  /// Neither the index nor the revision may decrease.
-  void add(index_t index, revision_t revision, std::string_view key);
+  /// Beyond so many keys both bounds grow in proportion, as the time to build an index does. The changes
+  /// during a build must fit, or it begins again without end.
+  static constexpr std::size_t keys_within_bounds = 4 * records_max;
+
+  /// Neither the index nor the revision may decrease. `keys`: how many the key space has.
+  void add(index_t index, revision_t revision, std::string_view key, std::size_t keys = 0);
 
   /// Every change after this index is in the feed.
   index_t floor() const { return floor_; }

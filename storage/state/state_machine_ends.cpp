@@ -32,7 +32,7 @@ std::size_t state_parts::remove_ended(end_mark from, end_mark to, std::size_t ke
   return keys->erase_ended(from, to, keys_max, bytes_max,
                            [this](std::string_view key, const version& newest) {
                              if (embedding->keeps_vectors()) embedding->forget(key, newest.mod_revision);
-                             feed.add(index, keys->revision() + 1, key);
+                             feed.add(index, keys->revision() + 1, key, keys->keys());
                            });
 }
 

@@ -184,7 +184,8 @@ void write_transaction::publish(state_parts& state, const side_effect& effect) {
     if (has_value && table.nodes_make_vectors()) table.add_pending(effect.key, effect.revision);
   }
   // The feed already has the keys that this transaction wrote, and bounds the changes of one entry.
-  if (effect.what != kind::erase_own_write) state.feed.add(state.index, effect.revision, effect.key);
+  if (effect.what != kind::erase_own_write)
+    state.feed.add(state.index, effect.revision, effect.key, state.keys->keys());
 }
 
 void write_transaction::note_order() {

@@ -154,6 +154,16 @@ TEST(change_feed, forgets_the_oldest_when_it_has_too_many) {
   EXPECT_EQ(feed.first_after(index_t{entries + 1}), feed.end());
 }
 
+TEST(change_feed, keeps_more_for_a_large_key_space) {
+  change_feed feed;
+  constexpr auto kept = 2 * change_feed::records_max;
+  for (std::uint64_t i = 1; i <= kept + 1; ++i)
+    feed.add(index_t{i}, revision_t{i}, "k", 2 * change_feed::keys_within_bounds);
+  EXPECT_EQ(feed.floor().value, 1u);
+  feed.add(index_t{kept + 2}, revision_t{kept + 2}, "k", 1);
+  EXPECT_EQ(feed.floor().value, kept + 2 - change_feed::records_max);
+}
+
 TEST(change_feed, forgets_the_oldest_when_keys_are_long) {
   change_feed feed{index_t{10}};
   EXPECT_EQ(feed.floor().value, 10u);

@@ -11,6 +11,9 @@ namespace troupe::storage {
 namespace {
 
 constexpr std::size_t step_bytes = 1u << 20;
+/// Linux caches a file in units as large as the write that filled them, and later walks all blocks of a unit
+/// for each small write and each sync.
+constexpr std::size_t zeros_per_write = 32u << 10;
 
 } // namespace
 
@@ -54,13 +57,15 @@ result<void> segment_allocator::allocate(std::uint64_t bytes) {
 }
 
 result<void> segment_allocator::write_zeros() {
-  static const std::string zeros(step_bytes, '\0');
+  static const std::string zeros(zeros_per_write, '\0');
   auto& s = files_.front();
-  auto count = std::min<std::uint64_t>(step_bytes, s.bytes - s.zeroed);
-  auto done = s.content->write(s.zeroed, std::string_view{zeros}.substr(0, count));
+  const auto end = std::min<std::uint64_t>(s.zeroed + step_bytes, s.bytes);
+  result<void> done;
+  for (auto at = s.zeroed; done && at < end; at += zeros.size())
+    done = s.content->write(at, std::string_view{zeros}.substr(0, end - at));
   if (done) done = s.content->sync();
   if (!done) return discard_front(done.error());
-  s.zeroed += count;
+  s.zeroed = end;
   return {};
 }
 

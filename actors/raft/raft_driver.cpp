@@ -211,10 +211,10 @@ void raft_driver::maintain() {
   stall.maintain();
 }
 
-void raft_driver::finish_turn() {
+void raft_driver::finish_turn(bool last) {
   if (gate.advance()) submit_accepted();
   ctx.answers.flush(&ctx.out);
-  ctx.schedule_ready();
+  last && !ctx.ready_scheduled ? process_ready() : ctx.schedule_ready();
 }
 
 cluster_status raft_driver::status() const {

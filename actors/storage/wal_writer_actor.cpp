@@ -42,16 +42,6 @@ void prepare_next(wal_writer_pointer self) {
   if (!done && done.error().code != errc::disk_full) fail_stop(self, done.error());
 }
 
-void persist(wal_writer_pointer self, raft::persist_batch& batch) {
-  auto& s = self->state;
-  bool first = !s.raft;
-  s.raft = self->current_sender();
-  if (first)
-    if (auto started = s.disk->start(); !started) return fail_stop(self, started.error());
-  if (auto added = s.commits->add(batch); !added) return fail_stop(self, added.error());
-  request_flush(self);
-}
-
 /// Measures a sync, unless there is nothing to write. (Not measured are the rare ones within a batch that is
 /// too large for one sync.)
 template <class Sync>
@@ -73,6 +63,16 @@ void flush(wal_writer_pointer self) {
   if (s.staged_reset) self->send(raft_of(self), log_reset_done{*std::exchange(s.staged_reset, std::nullopt)});
   prepare_next(self);
   s.disk->report_room();
+}
+
+void persist(wal_writer_pointer self, raft::persist_batch& batch) {
+  auto& s = self->state;
+  bool first = !s.raft;
+  s.raft = self->current_sender();
+  if (first)
+    if (auto started = s.disk->start(); !started) return fail_stop(self, started.error());
+  if (auto added = s.commits->add(batch); !added) return fail_stop(self, added.error());
+  self->mailbox().empty() ? flush(self) : request_flush(self);
 }
 
 void compact(wal_writer_pointer self, const log_compaction& c) {

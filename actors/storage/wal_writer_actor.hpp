@@ -15,9 +15,10 @@
 
 namespace troupe {
 
-/// Group commit needs no timer. The actor stages each batch when it arrives and sends itself one flush_log
-/// message, unless one is in its mailbox already. The mailbox is first-in first-out, so all batches that
-/// arrived during the last sync are staged before the next flush_log is handled.
+/// Group commit needs no timer. The actor stages each batch when it arrives, and syncs at once if its mailbox
+/// is empty. Otherwise it sends itself one flush_log, unless one is there already. The mailbox is first-in
+/// first-out, so all batches that arrived during the last sync are staged before the next flush_log is
+/// handled.
 struct wal_writer_state {
   static inline const char* name = "wal_writer";
 

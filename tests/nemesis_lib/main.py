@@ -26,7 +26,8 @@ from .nodes import Cluster
 from .records import Operation, Recorder, now
 from .workload import ACCOUNTS, FINAL_PREFIXES, OPENING, Client, Shared, cells_of, opening
 
-PROGRAMS = ["bin/trouped", "tests/check_history", "tests/nemesis_client", "lib/libslowsync.so", "lib/libshiftedclock.so"]
+PROGRAMS = ["bin/trouped", "tests/check_history", "tests/nemesis_client", "lib/libslowsync.so", "lib/libshiftedclock.so",
+            "lib/libmanycores.so"]
 
 
 def parse(arguments):

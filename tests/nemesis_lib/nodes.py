@@ -64,8 +64,10 @@ class Node:
         clock_path.write_bytes(bytes(8))
         self._clock_file = open(clock_path, "r+b")
         self._clock = mmap.mmap(self._clock_file.fileno(), 8)
+        # Every second node arranges its threads as on a large machine.
+        preloaded = ["slowsync", "shiftedclock", *(["manycores"] if len(cluster.nodes) % 2 else [])]
         self._environment = {} if cluster.settings is not None else {
-            "LD_PRELOAD": f"{library('slowsync')}:{library('shiftedclock')}",
+            "LD_PRELOAD": ":".join(map(library, preloaded)),
             "SLOW_SYNC_FILE": str(self.sync_path), "SHIFTED_CLOCK_FILE": str(clock_path),
         }
 

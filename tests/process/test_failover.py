@@ -7,8 +7,9 @@ import shutil
 import signal
 import time
 
+import pytest
 from support.deadline import wait_until
-from support.preload import slow_sync
+from support.preload import many_cores, slow_sync
 from workload import Writers, judge
 
 from durability import content_of
@@ -92,8 +93,9 @@ def test_a_leader_whose_disk_hangs_hands_over(make_cluster, tmp_path):
     hanging.kill()
 
 
-def test_random_kills_under_write_load(make_cluster):
-    cluster = make_cluster(settings=SMALL).start()
+@pytest.mark.parametrize("large_machine", [False, True])
+def test_random_kills_under_write_load(make_cluster, large_machine):
+    cluster = make_cluster(settings=SMALL, environment=many_cores() if large_machine else None).start()
     writers = Writers(cluster.addresses, singles=3, groups=2)
     writers.start()
     try:

@@ -39,3 +39,8 @@ def shifted_clock(told, seconds):
     """Variables for a process whose time of day is off by so many seconds. Writes the file `told`."""
     pathlib.Path(told).write_bytes((seconds * 10**9).to_bytes(8, sys.byteorder, signed=True))
     return {"LD_PRELOAD": library("shiftedclock"), "SHIFTED_CLOCK_FILE": str(told)}
+
+
+def many_cores():
+    """Variables for a process that believes the machine to have eight cores."""
+    return {"LD_PRELOAD": library("manycores")}

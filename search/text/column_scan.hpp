@@ -4,6 +4,7 @@
 // to 64 consecutive slots, as they do when all documents have the field, one word of a bitmap answers for all
 // of them, and values are compared with vector instructions.
 
+#include "search/text/fact_slots.hpp"
 #include "search/text/slot_set.hpp"
 
 #include <algorithm>
@@ -21,7 +22,7 @@ inline constexpr std::size_t chunk_facts = 64;
 
 template <class T>
 struct column_of {
-  std::vector<slot_t> slots; ///< stored slot numbers (see slot_table), ascending
+  fact_slots slots; ///< stored slot numbers (see slot_table), ascending
   std::vector<T> values;
   bool repeats = false; ///< a slot may have several values
 
@@ -30,9 +31,7 @@ struct column_of {
     slots.push_back(stored);
     values.push_back(value);
   }
-  std::uint64_t memory_bytes() const {
-    return slots.capacity() * sizeof(slot_t) + values.capacity() * sizeof(T);
-  }
+  std::uint64_t memory_bytes() const { return slots.memory_bytes() + values.capacity() * sizeof(T); }
 
   std::span<const T> chunk(std::size_t at) const {
     return std::span{values}.subspan(at, std::min(chunk_facts, values.size() - at));
@@ -44,10 +43,14 @@ struct column_of {
   }
   /// The first fact of this slot or of a later one.
   std::size_t first_of(const slot_table& table, slot_t s, std::size_t from = 0) const {
-    const auto at =
-        std::lower_bound(slots.begin() + static_cast<std::ptrdiff_t>(from), slots.end(), s,
-                         [&](slot_t stored, slot_t wanted) { return table.from_stored(stored) < wanted; });
-    return static_cast<std::size_t>(at - slots.begin());
+    for (auto end = slots.size(); from < end;) {
+      const auto middle = from + (end - from) / 2;
+      if (table.from_stored(slots[middle]) < s)
+        from = middle + 1;
+      else
+        end = middle;
+    }
+    return from;
   }
   std::span<const T> of_slot(const slot_table& table, slot_t s) const {
     const auto first = first_of(table, s);
@@ -143,9 +146,13 @@ void each_chunk_among(const column_of<T>& column, const slot_table& table, const
       at = is_near ? following : column.first_of(table, next, following);
       continue;
     }
-    const auto is_member = [&](slot_t stored) { return among.contains(table.from_stored(stored)); };
-    use(at, column.is_run(at) ? among.window(slot(at))
-                              : bits_where(std::span{column.slots}.subspan(at, size), is_member));
+    std::uint64_t bits = 0;
+    if (column.is_run(at))
+      bits = among.window(slot(at));
+    else
+      for (std::size_t i = 0; i < size; ++i)
+        bits |= std::uint64_t{among.contains(slot(at + i))} << i;
+    use(at, bits);
     at += size;
   }
 }

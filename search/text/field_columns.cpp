@@ -81,28 +81,27 @@ void copy_facts(column_of<T>& c, const slot_table& table, slot_t from, slot_t to
 
 template <class T, class Dropped>
 void reclaim_facts(column_of<T>& c, const slot_table& table, Dropped dropped) {
-  std::size_t kept = 0;
+  fact_slots kept;
   c.repeats = false;
   for (std::size_t i = 0; i < c.slots.size(); ++i) {
-    if (!table.live(table.from_stored(c.slots[i]))) {
+    const auto stored = c.slots[i];
+    if (!table.live(table.from_stored(stored))) {
       dropped(c.values[i]);
       continue;
     }
-    c.repeats = c.repeats || (kept > 0 && c.slots[kept - 1] == c.slots[i]);
-    c.slots[kept] = c.slots[i];
-    c.values[kept++] = c.values[i];
+    c.repeats = c.repeats || (!kept.empty() && kept.back() == stored);
+    c.values[kept.size()] = c.values[i];
+    kept.push_back(stored);
   }
-  c.slots.resize(kept);
-  c.values.resize(kept);
-  if (c.slots.capacity() / 2 > kept) {
-    c.slots.shrink_to_fit();
-    c.values.shrink_to_fit();
-  }
+  c.values.resize(kept.size());
+  if (c.values.capacity() / 2 > kept.size()) c.values.shrink_to_fit();
+  c.slots = std::move(kept);
 }
 
 } // namespace
 
-void field_columns::add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact) {
+void field_columns::add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact,
+                        const blob& value) {
   if (f >= columns_.size()) columns_.resize(std::size_t{f} + 1);
   auto& c = columns_[f];
   const auto stored = slots.to_stored(s);
@@ -117,13 +116,10 @@ void field_columns::add(const slot_table& slots, slot_t s, field_number f, const
     break;
   case field_fact::type::boolean: c.booleans.add(stored, fact.number != 0); break;
   case field_fact::type::long_string: c.long_strings.add(stored, {}); break;
-  case field_fact::type::keyword: {
-    const auto id = keywords_.intern(std::string_view(fact.keyword).substr(0, keyword_bytes_max));
-    if (id >= keyword_facts_.size()) keyword_facts_.resize(std::size_t{id} + 1);
-    ++keyword_facts_[id];
-    c.keywords.add(stored, id);
+  case field_fact::type::keyword:
+    c.keywords.add(stored,
+                   keywords_.acquire(std::string_view(fact.keyword).substr(0, keyword_bytes_max), value));
     break;
-  }
   }
 }
 
@@ -137,7 +133,7 @@ void field_columns::copy(const slot_table& slots, field_number f, slot_t from, s
   const auto had = c.keywords.values.size();
   copy_facts(c.keywords, slots, from, to);
   for (auto i = had; i < c.keywords.values.size(); ++i)
-    ++keyword_facts_[c.keywords.values[i]];
+    keywords_.acquire(c.keywords.values[i]);
 }
 
 void field_columns::match_keywords(const slot_table& slots, const column& c, const query_node& node,
@@ -198,8 +194,7 @@ void field_columns::matches(const slot_table& slots, field_number f, const query
 bool field_columns::has_any(const slot_table& slots, field_number f, const slot_set& among) const {
   if (f >= columns_.size()) return false;
   const auto any = [&](const auto& column) {
-    return std::ranges::any_of(column.slots,
-                               [&](slot_t stored) { return among.contains(slots.from_stored(stored)); });
+    return column.slots.any_of([&](slot_t stored) { return among.contains(slots.from_stored(stored)); });
   };
   const auto& c = columns_[f];
   return any(c.numbers) || any(c.large_numbers) || any(c.booleans) || any(c.keywords) || any(c.long_strings);
@@ -213,21 +208,19 @@ std::size_t field_columns::reclaim(const slot_table& slots, field_number f) {
   reclaim_facts(c.large_numbers, slots, [](json_number) {});
   reclaim_facts(c.booleans, slots, [](std::uint8_t) {});
   reclaim_facts(c.long_strings, slots, [](no_value) {});
-  reclaim_facts(c.keywords, slots, [&](term_id id) { --keyword_facts_[id]; });
+  reclaim_facts(c.keywords, slots, [&](term_id id) { keywords_.release(id); });
   return looked_at;
 }
 
-void field_columns::remove_unused_keywords() {
-  std::vector<term_id> gone;
-  keywords_.each_with_prefix("", [&](term_id id) {
-    if (keyword_facts_[id] == 0) gone.push_back(id);
-  });
-  if (gone.size() > keywords_.size() / 8) keywords_.remove(gone);
+void field_columns::share_keywords(const slot_table& slots, const value_finder& value_of) {
+  for (const auto& c : columns_)
+    for (std::size_t i = 0; i < c.keywords.slots.size(); ++i)
+      if (const auto s = slots.from_stored(c.keywords.slots[i]); slots.live(s))
+        keywords_.share(c.keywords.values[i], value_of(slots.doc(s)));
 }
 
 std::uint64_t field_columns::memory_bytes() const {
-  std::uint64_t bytes = keywords_.memory_bytes() + keyword_facts_.capacity() * sizeof(std::uint32_t) +
-                        columns_.capacity() * sizeof(column);
+  std::uint64_t bytes = keywords_.memory_bytes() + columns_.capacity() * sizeof(column);
   for (auto& c : columns_)
     bytes += c.numbers.memory_bytes() + c.large_numbers.memory_bytes() + c.keywords.memory_bytes() +
              c.booleans.memory_bytes() + c.long_strings.memory_bytes();

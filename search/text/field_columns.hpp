@@ -7,11 +7,16 @@
 
 #include "search/text/column_scan.hpp"
 #include "search/text/field_names.hpp"
-#include "search/text/term_dictionary.hpp"
+#include "search/text/keyword_table.hpp"
 #include "search/text/text_index.hpp"
 #include "search/words/query_tree.hpp"
 
+#include <functional>
+
 namespace troupe::search {
+
+/// Returns the stored value of a document.
+using value_finder = std::function<const blob&(doc_id)>;
 
 class field_columns {
 public:
@@ -26,7 +31,7 @@ public:
   };
 
   /// Adds a fact of the newest slot. The facts of one field may come in any order, each once.
-  void add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact);
+  void add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact, const blob& value);
   /// Copies the facts of slot `from` in this field to slot `to`, which is the newest one.
   void copy(const slot_table& slots, field_number f, slot_t from, slot_t to);
 
@@ -43,8 +48,10 @@ public:
 
   /// Removes the facts of deleted documents from a column; returns how many facts were examined.
   std::size_t reclaim(const slot_table& slots, field_number f);
-  /// Removes keywords without facts from the dictionary when there are many of them.
-  void remove_unused_keywords();
+  /// Call after all columns were reclaimed.
+  void shrink() { keywords_.shrink(); }
+  /// Offers each keyword the values of its live documents: see keyword_table::share().
+  void share_keywords(const slot_table& slots, const value_finder& value_of);
   std::size_t limit() const { return columns_.size(); }
   std::uint64_t memory_bytes() const;
 
@@ -52,9 +59,7 @@ private:
   void match_keywords(const slot_table& slots, const column& c, const query_node& node, slot_set& out) const;
 
   std::vector<column> columns_; ///< by field number
-  term_dictionary keywords_;
-  std::vector<std::uint32_t> keyword_facts_; ///< by keyword: number of facts that have it, facts of deleted
-                                             ///< documents included
+  keyword_table keywords_;
 };
 
 } // namespace troupe::search

@@ -97,7 +97,7 @@ void inverted_index::add_occurrence(term_id word, field_number f, std::uint32_t 
   found_.push_back({position, parts_, f, t.group});
 }
 
-void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts) {
+void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts, const blob& value) {
   erase(d);
   std::vector<const field_fact*> sorted;
   sorted.reserve(facts.size());
@@ -116,10 +116,11 @@ void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts) {
   write_record(columns);
   const auto s = slots_.add(d, length_, record_);
   append_terms(s);
+  sort_unique(wholes_);
   for (auto hash : wholes_)
     whole_texts_.add(slots_, hash, s);
   for (std::size_t i = 0; i < sorted.size(); ++i)
-    columns_.add(slots_, s, column_of[i], *sorted[i]);
+    columns_.add(slots_, s, column_of[i], *sorted[i], value);
   reset(found_);
   reset(groups_);
   reset(order_);
@@ -145,8 +146,6 @@ void inverted_index::write_record(const std::vector<field_number>& columns) {
   auto facts = columns;
   sort_unique(facts);
   append_ascending(record_, facts);
-  sort_unique(wholes_);
-  append_ascending(record_, wholes_);
   std::sort(found_words_.begin(), found_words_.end());
   for (auto w : found_words_)
     ++infos_[w].documents;
@@ -200,7 +199,6 @@ void inverted_index::delete_slot(slot_t s) {
     fields_.release(f);
   });
   at = each_ascending(at, [&](field_number f) { fields_.release(f); });
-  at = each_ascending(at, [](std::uint32_t) {});
   each_ascending(at, [&](term_id w) {
     --infos_[w].documents;
     auto& term = terms_[infos_[w].term];

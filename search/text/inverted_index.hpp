@@ -85,8 +85,12 @@ public:
   void add_part(std::string_view field, const Tokens& tokens) {
     add_part(field, tokens, [](std::string_view word) { return word; });
   }
-  void commit(doc_id d, const std::vector<field_fact>& facts);
+  /// `value`: the one that the facts are from, see keyword_table.
+  void commit(doc_id d, const std::vector<field_fact>& facts, const blob& value = {});
   void erase(doc_id d);
+
+  /// See field_columns::share_keywords().
+  void share_keywords(const value_finder& value_of) { columns_.share_keywords(slots_, value_of); }
 
   /// See text_index::reclaim_some().
   bool reclaim_some(std::size_t work);
@@ -200,8 +204,7 @@ private:
   void each_word(slot_t s, Use use) const {
     const auto skip = [](auto...) {};
     const auto* columns = read_fields(slots_.record(s), skip);
-    const auto* short_text_hashes = each_ascending(columns, skip);
-    each_ascending(each_ascending(short_text_hashes, skip), use);
+    each_ascending(each_ascending(columns, skip), use);
   }
   void count_field(field_number f, std::uint32_t words);
   void set_term(term_id word, std::string_view term);
@@ -248,8 +251,8 @@ private:
   std::uint32_t parts_ = 0;
   std::uint32_t length_ = 0;          ///< words, without the parts of words
   std::vector<std::uint32_t> wholes_; ///< hashes of short texts
-  /// The record for the slot table: text fields, each followed by its number of words; columns; hashes of
-  /// short texts; words. Each as a count and ascending differences.
+  /// The record for the slot table: text fields, each followed by its number of words; columns; words.
+  /// Each as a count and ascending differences.
   std::vector<std::uint8_t> record_;
   std::vector<std::uint8_t> places_;
   std::vector<std::uint32_t> order_; ///< scratch: indexes into found_, by group

@@ -27,8 +27,7 @@ bool inverted_index::reclaim_some(std::size_t work) {
   using step = pass::step;
   if (pass_.at == step::idle) {
     if (!begin_pass()) {
-      if (words_.is_sorted()) return false;
-      words_.sort_new_terms();
+      if (words_.is_worth_sorting()) words_.sort_new_terms();
       return false;
     }
   }
@@ -74,7 +73,6 @@ std::size_t inverted_index::move_document(slot_t from) {
   std::vector<term_id> words;
   std::vector<term_number> terms;
   std::vector<field_number> columns;
-  std::vector<std::uint32_t> wholes;
   std::vector<std::pair<field_number, std::uint32_t>> fields;
   const auto* at = read_fields(begin, [&](field_number f, std::uint32_t words_in_it) {
     fields_.acquire(f);
@@ -84,7 +82,6 @@ std::size_t inverted_index::move_document(slot_t from) {
     fields_.acquire(f);
     columns.push_back(f);
   });
-  at = each_ascending(at, [&](std::uint32_t hash) { wholes.push_back(hash); });
   at = each_ascending(at, [&](term_id w) {
     words.push_back(w);
     const auto t = infos_[w].term;
@@ -118,8 +115,7 @@ std::size_t inverted_index::move_document(slot_t from) {
     append(terms[i], to, pieces[i].count, {places.data() + pieces[i].begin, places.data() + pieces[i].end});
   for (auto f : columns)
     columns_.copy(slots_, f, from, to);
-  for (auto hash : wholes)
-    whole_texts_.add(slots_, hash, to);
+  whole_texts_.moved(from, to);
   record_.clear();
   return terms.size();
 }
@@ -173,7 +169,7 @@ void inverted_index::remove_unused_words() {
 
 void inverted_index::finish_pass() {
   remove_unused_words();
-  columns_.remove_unused_keywords();
+  columns_.shrink();
   words_.sort_new_terms();
   whole_texts_.reclaim(slots_);
   slots_.drop_front(pass_.cutoff);

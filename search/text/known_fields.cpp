@@ -31,10 +31,10 @@ bool known_fields::contains_path(const std::string& name) const {
 
 bool known_fields::has_long_strings(std::string_view name) const {
   const auto* column = index_.columns().find(index_.fields().find(name));
-  return column != nullptr && std::ranges::any_of(column->long_strings.slots, [&](slot_t stored) {
-           const auto s = index_.slots().from_stored(stored);
-           return visible_ != nullptr ? visible_->contains(s) : index_.slots().live(s);
-         });
+  return column != nullptr && column->long_strings.slots.any_of([&](slot_t stored) {
+    const auto s = index_.slots().from_stored(stored);
+    return visible_ != nullptr ? visible_->contains(s) : index_.slots().live(s);
+  });
 }
 
 std::string known_fields::nearest(std::string_view name) const {

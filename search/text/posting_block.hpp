@@ -4,12 +4,14 @@
 // bits as the largest value in the block needs, then the places of all occurrences.
 //
 // Encoding of one posting's places, for each occurrence: varint(step * 2) when it is in the same text part as
-// the previous occurrence, `step` words after it; otherwise varint(position * 2 + 1), varint(difference of
-// the part numbers), varint(field). The first occurrence is relative to part 0, field 0, position 0.
+// the previous occurrence, `step` words after it; otherwise varint(position * 2 + 1), then
+// varint(difference of the part numbers * 8 + field code), then varint(field) if that code is 7. The first
+// occurrence is relative to part 0, field 0, position 0.
 
 #include "search/text/slot_table.hpp"
 #include "search/text/varint.hpp"
 
+#include <algorithm>
 #include <array>
 #include <memory>
 #include <vector>
@@ -22,6 +24,14 @@ inline constexpr std::uint32_t block_postings = 128;
 /// lower, so that a phrase never matches across two parts.
 using place_t = std::uint64_t;
 
+/// Fields are numbered as they first occur, so in records of one kind the number of a field is near that of
+/// its part. Codes below `spelt_out` stand for field - part + bias.
+struct field_code {
+  static constexpr unsigned bits = 3;
+  static constexpr std::uint32_t spelt_out = 7;
+  static constexpr std::uint32_t bias = 2;
+};
+
 /// Calls use(place, field) for `count` occurrences; returns the end of their encoding.
 template <class Use>
 const std::uint8_t* each_place(const std::uint8_t* at, std::uint32_t count, Use use) {
@@ -32,8 +42,11 @@ const std::uint8_t* each_place(const std::uint8_t* at, std::uint32_t count, Use 
     auto v = read_varint(at);
     if ((v & 1) != 0) {
       position = v >> 1;
-      part += read_varint(at);
-      field = static_cast<std::uint32_t>(read_varint(at));
+      const auto step = read_varint(at);
+      const auto code = step & field_code::spelt_out;
+      part += step >> field_code::bits;
+      field = static_cast<std::uint32_t>(code == field_code::spelt_out ? read_varint(at)
+                                                                       : part + code - field_code::bias);
     } else {
       position += v >> 1;
     }
@@ -46,7 +59,10 @@ inline const std::uint8_t* skip_places(const std::uint8_t* at, std::uint32_t cou
   for (; count > 0; --count) {
     const bool opens_part = (*at & 1) != 0;
     at = skip_varint(at);
-    if (opens_part) at = skip_varint(skip_varint(at));
+    if (!opens_part) continue;
+    const bool has_field = (*at & field_code::spelt_out) == field_code::spelt_out;
+    at = skip_varint(at);
+    if (has_field) at = skip_varint(at);
   }
   return at;
 }
@@ -61,8 +77,9 @@ public:
       append_varint(out_, std::uint64_t{position - position_} << 1);
     } else {
       append_varint(out_, std::uint64_t{position} << 1 | 1);
-      append_varint(out_, part - part_);
-      append_varint(out_, field);
+      const auto code = std::min(field - part + field_code::bias, field_code::spelt_out); // wraps if negative
+      append_varint(out_, std::uint64_t{part - part_} << field_code::bits | code);
+      if (code == field_code::spelt_out) append_varint(out_, field);
       part_ = part;
       field_ = field;
     }

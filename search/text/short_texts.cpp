@@ -11,19 +11,40 @@ namespace {
 constexpr std::size_t recent_flat = 256;
 constexpr std::size_t recent_share = 16;
 
+/// Those of `old` for which keeps() holds, and all of `more`, which is sorted on the way.
+template <class Keeps>
+ascending_numbers merged_texts(const ascending_numbers& old, std::vector<std::uint64_t>& more, Keeps keeps) {
+  std::sort(more.begin(), more.end());
+  ascending_numbers all;
+  all.reserve(old.encoded_bytes() + more.size() * varint_bytes_max);
+  auto next = more.begin();
+  old.each_from(0, [&](std::uint64_t t) {
+    for (; next != more.end() && *next < t; ++next)
+      all.push_back(*next);
+    if (keeps(t)) all.push_back(t);
+    return true;
+  });
+  for (; next != more.end(); ++next)
+    all.push_back(*next);
+  return all;
+}
+
 } // namespace
 
 void short_texts::add(const slot_table& slots, std::uint32_t hash, slot_t s) {
   recent_.push_back(text{hash} << 32 | slots.to_stored(s));
-  if (recent_.size() > recent_flat + sorted_.size() / recent_share) merge();
+  if (recent_.size() <= recent_flat + sorted_.size() / recent_share) return;
+  sorted_ = merged_texts(sorted_, recent_, [](text) { return true; });
+  recent_.clear();
 }
 
-void short_texts::merge() {
-  const auto old = static_cast<std::ptrdiff_t>(sorted_.size());
-  std::sort(recent_.begin(), recent_.end());
-  sorted_.insert(sorted_.end(), recent_.begin(), recent_.end());
-  std::inplace_merge(sorted_.begin(), sorted_.begin() + old, sorted_.end());
-  recent_.clear();
+std::optional<slot_t> short_texts::live_slot(const slot_table& slots, text t) const {
+  const auto s = slots.from_stored(static_cast<slot_t>(t));
+  if (s >= slots.end()) return std::nullopt;
+  if (slots.live(s)) return s;
+  const auto found = std::ranges::lower_bound(moves_, s, {}, &slot_move::from);
+  if (found == moves_.end() || found->from != s || !slots.live(found->to)) return std::nullopt;
+  return found->to;
 }
 
 void short_texts::find(const slot_table& slots, std::span<const std::uint32_t> hashes,
@@ -31,17 +52,19 @@ void short_texts::find(const slot_table& slots, std::span<const std::uint32_t> h
   if (hashes.empty()) return;
   const auto goes_on = [&](std::size_t i, text t) {
     slots.pacing().spend(20);
-    const auto s = slots.from_stored(static_cast<slot_t>(t));
-    return s >= slots.end() || !slots.live(s) || use(i, s);
+    const auto s = live_slot(slots, t);
+    return !s || use(i, *s);
   };
   std::vector<bool> ended(hashes.size());
   std::bitset<65'536> maybe; // spares most of the recent texts a binary search
   for (std::size_t i = 0; i < hashes.size(); ++i) {
-    slots.pacing().spend(200);
+    slots.pacing().spend(300);
     maybe[hashes[i] % maybe.size()] = true;
-    auto at = std::ranges::lower_bound(sorted_, text{hashes[i]} << 32);
-    for (; at != sorted_.end() && *at >> 32 == hashes[i] && !ended[i]; ++at)
-      ended[i] = !goes_on(i, *at);
+    sorted_.each_from(text{hashes[i]} << 32, [&](text t) {
+      if (t >> 32 != hashes[i]) return false;
+      ended[i] = !goes_on(i, t);
+      return !ended[i];
+    });
   }
   for (const auto t : recent_) {
     const auto hash = static_cast<std::uint32_t>(t >> 32);
@@ -51,14 +74,34 @@ void short_texts::find(const slot_table& slots, std::span<const std::uint32_t> h
   }
 }
 
-void short_texts::reclaim(const slot_table& slots) {
-  const auto is_dead = [&](text t) {
+ascending_numbers short_texts::live_texts(const slot_table& slots) const {
+  const auto stays = [&](text t) {
     const auto s = slots.from_stored(static_cast<slot_t>(t));
-    return s >= slots.end() || !slots.live(s);
+    return s < slots.end() && slots.live(s);
   };
-  std::erase_if(sorted_, is_dead);
-  std::erase_if(recent_, is_dead);
-  if (sorted_.capacity() > 2 * sorted_.size() + recent_flat) sorted_.shrink_to_fit();
+  std::vector<text> more;
+  const auto gather = [&](text t) {
+    if (const auto s = live_slot(slots, t)) more.push_back(t >> 32 << 32 | slots.to_stored(*s));
+  };
+  std::ranges::for_each(recent_, gather);
+  if (!moves_.empty())
+    sorted_.each_from(0, [&](text t) {
+      if (!stays(t)) gather(t);
+      return true;
+    });
+  return merged_texts(sorted_, more, stays);
+}
+
+void short_texts::reclaim(const slot_table& slots) {
+  sorted_ = live_texts(slots);
+  sorted_.shrink();
+  recent_ = std::vector<text>{};
+  moves_ = std::vector<slot_move>{};
+}
+
+void short_texts::restore(std::span<const text> texts) {
+  for (const auto t : texts)
+    sorted_.push_back(t);
 }
 
 } // namespace troupe::search

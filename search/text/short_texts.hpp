@@ -4,20 +4,24 @@
 // nothing else.
 
 #include "base/fingerprint.hpp"
+#include "search/text/ascending_numbers.hpp"
 #include "search/text/slot_table.hpp"
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <vector>
 
 namespace troupe::search {
 
-/// Eight bytes for each text: a hash of its terms, and the slot of the document. Different terms have the
-/// same hash once in four billion cases; a search that uses this for ranking then ranks one document too
-/// high.
+/// For each text a hash of its terms, and the slot of the document: about seven bytes, and one or two for a
+/// text that many documents have. Different terms have the same hash once in four billion cases; a search
+/// that uses this for ranking then ranks one document too high.
 class short_texts {
 public:
+  using text = std::uint64_t; ///< the hash in the upper half, the stored slot number in the lower
+
   /// Longer texts are not found.
   static constexpr std::size_t words_max = 8;
   /// Of one document; further ones are not found.
@@ -42,17 +46,33 @@ public:
   /// The hashes ascend, and are different.
   void find(const slot_table& slots, std::span<const std::uint32_t> hashes,
             const std::function<bool(std::size_t, slot_t)>& use) const;
+  /// The texts of slot `from` now belong to `to`. Between two calls of reclaim(), `from` ascends, and no
+  /// document moves twice.
+  void moved(slot_t from, slot_t to) { moves_.push_back({from, to}); }
   /// Removes the texts of deleted slots. Call before their pages are dropped.
   void reclaim(const slot_table& slots);
 
-  std::uint64_t memory_bytes() const { return (sorted_.capacity() + recent_.capacity()) * sizeof(text); }
+  /// A copy of the texts of live slots.
+  ascending_numbers live_texts(const slot_table& slots) const;
+  /// Appends some of what live_texts() has returned. Precondition: they ascend, also from call to call, and
+  /// add() was not called.
+  void restore(std::span<const text> texts);
+
+  std::uint64_t memory_bytes() const {
+    return sorted_.memory_bytes() + recent_.capacity() * sizeof(text) + moves_.capacity() * sizeof(slot_move);
+  }
 
 private:
-  using text = std::uint64_t; ///< the hash in the upper half, the stored slot number in the lower
-  void merge();
+  struct slot_move {
+    slot_t from;
+    slot_t to;
+  };
+  /// Where the document of a text is now; none: it was deleted.
+  std::optional<slot_t> live_slot(const slot_table& slots, text t) const;
 
-  std::vector<text> sorted_;
-  std::vector<text> recent_; ///< few compared to sorted_
+  ascending_numbers sorted_;
+  std::vector<text> recent_;     ///< few compared to sorted_
+  std::vector<slot_move> moves_; ///< since the last reclaim()
 };
 
 } // namespace troupe::search

@@ -87,7 +87,8 @@ public:
   /// Merges the strings added since the last call into the sorted list; prefix searches are faster
   /// afterwards.
   void sort_new_terms();
-  bool is_sorted() const { return unsorted_.empty(); }
+  /// Merging moves most of the sorted list, so a large dictionary does not do it for each new string.
+  bool is_worth_sorting() const { return unsorted_.size() > sorted_.size() / 1024; }
 
   std::uint64_t memory_bytes() const;
 

@@ -72,7 +72,8 @@ public:
   ~text_index();
 
   /// Inserts or replaces.
-  void put(doc_id d, const extracted& content);
+  /// `value`: what `content` was extracted from; the index may refer to it instead of copying its strings.
+  void put(doc_id d, const extracted& content, const blob& value = {});
   void erase(doc_id d);
   /// Background work: reclaims space of replaced and erased documents and merges posting blocks, examining
   /// about `work` postings. Returns whether more work is left. Search results do not change.

@@ -1,0 +1,98 @@
+#include "search/text/keyword_table.hpp"
+
+#include "search/documents/document.hpp"
+
+#include <utility>
+
+namespace troupe::search {
+
+namespace {
+
+/// A keyword keeps a value in memory that is at most so many times as large.
+constexpr std::size_t shared_value_ratio = 32;
+static_assert(keyword_bytes_max * shared_value_ratio <= UINT16_MAX);
+/// A keyword with more facts is copied, because it may outlive any one document. Two, because a document that
+/// is replaced mostly keeps its strings, and its old facts still count.
+constexpr std::uint32_t shared_facts_max = 2;
+
+} // namespace
+
+void keyword_table::place(keyword& k, blob bytes, std::size_t begin, std::size_t size) {
+  copied_bytes_ -= k.is_shared() ? 0 : k.size;
+  k.bytes = std::move(bytes);
+  k.begin = static_cast<std::uint16_t>(begin);
+  k.size = static_cast<std::uint16_t>(size);
+  copied_bytes_ += k.is_shared() ? 0 : k.size;
+}
+
+bool keyword_table::refer_to(keyword& k, std::string_view text, const blob& value) {
+  if (k.facts > shared_facts_max || value.size() > text.size() * shared_value_ratio) return false;
+  const auto begin = value.view().find(text); // it is not there if JSON has escaped some of it
+  if (begin == std::string_view::npos) return false;
+  place(k, value, begin, text.size());
+  return true;
+}
+
+term_id keyword_table::acquire(std::string_view text, const blob& value) {
+  const auto id = *by_text_.lazy_emplace(text, [&](const auto& insert) {
+    if (free_.empty()) {
+      insert(static_cast<term_id>(keywords_.size()));
+      keywords_.emplace_back();
+    } else {
+      insert(free_.back());
+      free_.pop_back();
+    }
+  });
+  auto& k = keywords_[id];
+  ++k.facts;
+  if (!refer_to(k, text, value) && (k.facts == 1 || k.is_shared())) place(k, blob{text}, 0, text.size());
+  return id;
+}
+
+void keyword_table::release(term_id id) {
+  auto& k = keywords_[id];
+  if (--k.facts > 0) return;
+  by_text_.erase(id);
+  place(k, {}, 0, 0);
+  free_.push_back(id);
+}
+
+void keyword_table::shrink() {
+  if (by_text_.size() < by_text_.capacity() / 8) by_text_.rehash(0);
+}
+
+term_id keyword_table::find(std::string_view text) const {
+  const auto found = by_text_.find(text);
+  return found == by_text_.end() ? term_dictionary::none : *found;
+}
+
+void keyword_table::reserve(std::size_t keywords) {
+  keywords_.reserve(keywords);
+  by_text_.reserve(keywords);
+}
+
+bool keyword_table::restore(std::string_view text, std::uint32_t facts) {
+  const auto id = static_cast<term_id>(keywords_.size());
+  if (facts == 0) {
+    keywords_.emplace_back();
+    free_.push_back(id);
+    return true;
+  }
+  if (*by_text_.lazy_emplace(text, [id](const auto& insert) { insert(id); }) != id) return false;
+  auto& k = keywords_.emplace_back();
+  k.facts = facts;
+  place(k, blob{text}, 0, text.size());
+  return true;
+}
+
+void keyword_table::share(term_id id, const blob& value) {
+  auto& k = keywords_[id];
+  refer_to(k, k.text(), value);
+}
+
+std::uint64_t keyword_table::memory_bytes() const {
+  return keywords_.capacity() * sizeof(keyword) + by_text_.capacity() * (sizeof(term_id) + 1) +
+         free_.capacity() * sizeof(term_id) + copied_bytes_;
+}
+
+} // namespace troupe::search

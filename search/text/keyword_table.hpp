@@ -1,0 +1,90 @@
+#pragma once
+
+// Numbers the keywords of all columns, and counts the facts that have each.
+//
+// Most bytes of keywords belong to strings that only one document has: names, addresses, descriptions. Such a
+// keyword is not copied; it refers to its place in the stored value. That keeps a replaced value in memory
+// until its facts are reclaimed, so only values of at most 32 times the keyword's size are shared.
+
+#include "base/blob.hpp"
+#include "search/text/term_dictionary.hpp"
+
+#include <absl/container/flat_hash_set.h>
+#include <absl/hash/hash.h>
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+namespace troupe::search {
+
+class keyword_table {
+public:
+  keyword_table() = default;
+  // by_text_ points to the keywords.
+  keyword_table(const keyword_table&) = delete;
+  keyword_table& operator=(const keyword_table&) = delete;
+
+  /// Counts one more fact with a text of at most keyword_bytes_max bytes, and returns the text's number.
+  /// `value`: that of the fact's document; it need not contain the text.
+  term_id acquire(std::string_view text, const blob& value);
+  void acquire(term_id id) { ++keywords_[id].facts; }
+  /// After the last fact the number is reused for another text.
+  void release(term_id id);
+  /// Frees the room of released keywords if they were most of all.
+  void shrink();
+
+  /// term_dictionary::none if no fact has it.
+  term_id find(std::string_view text) const;
+  /// Valid until the next change.
+  std::string_view text(term_id id) const { return keywords_[id].text(); }
+  /// Those of deleted documents included. 0: the number is free.
+  std::uint32_t facts(term_id id) const { return keywords_[id].facts; }
+  /// Larger than every number in use.
+  std::size_t limit() const { return keywords_.size(); }
+
+  void reserve(std::size_t keywords);
+  /// Gives the number limit() to a copy of a text; without facts that number is free. Returns false, and
+  /// changes nothing, if the text has a number already.
+  bool restore(std::string_view text, std::uint32_t facts);
+  /// Gives up the copy of a rare keyword if this value, of a document with the keyword, can take its place.
+  void share(term_id id, const blob& value);
+
+  std::uint64_t memory_bytes() const;
+
+private:
+  struct keyword {
+    blob bytes; ///< the text alone, or a value that contains it
+    std::uint16_t begin = 0;
+    std::uint16_t size = 0;
+    std::uint32_t facts = 0;
+
+    std::string_view text() const { return {bytes.view().data() + begin, size}; }
+    bool is_shared() const { return bytes.size() != size; }
+  };
+  struct text_hash {
+    using is_transparent = void;
+    const std::vector<keyword>* keywords;
+
+    std::size_t operator()(term_id id) const { return (*this)((*keywords)[id].text()); }
+    std::size_t operator()(std::string_view text) const { return absl::Hash<std::string_view>{}(text); }
+  };
+  struct text_equal {
+    using is_transparent = void;
+    const std::vector<keyword>* keywords;
+
+    bool operator()(term_id a, term_id b) const { return a == b; }
+    bool operator()(term_id a, std::string_view b) const { return (*keywords)[a].text() == b; }
+  };
+
+  bool refer_to(keyword& k, std::string_view text, const blob& value);
+  void place(keyword& k, blob bytes, std::size_t begin, std::size_t size);
+
+  std::vector<keyword> keywords_; ///< by number
+  absl::flat_hash_set<term_id, text_hash, text_equal> by_text_{0, text_hash{&keywords_},
+                                                               text_equal{&keywords_}};
+  std::vector<term_id> free_;
+  std::uint64_t copied_bytes_ = 0;
+};
+
+} // namespace troupe::search

@@ -3,36 +3,37 @@
 namespace troupe::search {
 
 doc_id corpus::reserve(std::string_view key) {
-  if (auto d = place_of(key)) return *d;
-  doc_id d = static_cast<doc_id>(entries_.size());
-  if (free_.empty()) {
-    entries_.emplace_back();
-  } else {
-    d = free_.back();
-    free_.pop_back();
-  }
-  entries_[d].key = key;
-  by_hash_.insert(d);
-  by_key_.insert(d);
-  return d;
+  return *by_hash_.lazy_emplace(key, [&](const auto& insert) {
+    auto d = static_cast<doc_id>(rows_.size());
+    if (free_.empty()) {
+      rows_.emplace_back(key);
+    } else {
+      d = free_.back();
+      free_.pop_back();
+      rows_[d] = corpus_row{key};
+    }
+    insert(d);
+    by_key_.insert(by_key_.end(), d); // snapshots and imports bring keys in order
+  });
+}
+
+void corpus::make_room(std::size_t documents) {
+  rows_.reserve(documents);
+  by_hash_.reserve(documents);
 }
 
 doc_id corpus::put(std::string_view key, blob value, media_type type, revision_t mod_revision) {
-  auto d = reserve(key);
-  auto& e = entries_[d];
-  present_ += e.present ? 0 : 1;
-  e.value = std::move(value);
-  e.type = type;
-  e.present = true;
-  e.mod_revision = mod_revision;
+  const auto d = reserve(key);
+  present_ += rows_[d].present() ? 0 : 1;
+  rows_[d].set(std::move(value), type, mod_revision);
   return d;
 }
 
 void corpus::release(doc_id d) {
-  present_ -= entries_[d].present ? 1 : 0;
+  present_ -= rows_[d].present() ? 1 : 0;
   by_hash_.erase(d);
   by_key_.erase(d);
-  entries_[d] = {};
+  rows_[d] = {};
   free_.push_back(d);
 }
 
@@ -44,7 +45,7 @@ std::optional<doc_id> corpus::place_of(std::string_view key) const {
 
 std::optional<doc_id> corpus::find(std::string_view key) const {
   auto d = place_of(key);
-  if (!d || !entries_[*d].present) return std::nullopt;
+  if (!d || !rows_[*d].present()) return std::nullopt;
   return d;
 }
 
@@ -54,7 +55,7 @@ doc_set corpus::with_keys(const key_ranges& keys, const pace& pacing) const {
     const auto last = end.empty() ? by_key_.end() : by_key_.lower_bound(std::string_view{end});
     for (auto at = by_key_.lower_bound(std::string_view{start}); at != last; ++at) {
       pacing.spend(20);
-      if (entries_[*at].present) found.insert(*at);
+      if (rows_[*at].present()) found.insert(*at);
     }
   }
   return found;
@@ -65,8 +66,8 @@ std::vector<doc_id> corpus::first_with_keys(const key_ranges& keys, std::size_t 
   for (auto& [start, end] : keys.ranges())
     for (auto at = by_key_.lower_bound(std::string_view{start}); at != by_key_.end(); ++at) {
       if (found.size() == most) return found;
-      if (!end.empty() && entries_[*at].key >= end) break;
-      if (entries_[*at].present) found.push_back(*at);
+      if (!end.empty() && rows_[*at].key() >= end) break;
+      if (rows_[*at].present()) found.push_back(*at);
     }
   return found;
 }

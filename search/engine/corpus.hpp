@@ -7,6 +7,7 @@
 #include "search/documents/doc_set.hpp"
 #include "search/documents/document.hpp"
 #include "search/documents/pace.hpp"
+#include "search/engine/corpus_row.hpp"
 
 #include <absl/container/btree_set.h>
 #include <absl/container/flat_hash_set.h>
@@ -21,16 +22,16 @@ namespace troupe::search {
 
 class corpus {
 public:
+  /// Refers to the corpus; valid until its next change.
   struct entry {
-    std::string key;
-    blob value;
-    media_type type = media_type::bytes;
-    bool present = false; ///< false: the number is free, or reserved for the key
+    std::string_view key;
+    const blob& value;
+    media_type type;
     revision_t mod_revision;
   };
 
   corpus() = default;
-  // key_order points to the entries.
+  // key_order points to the rows.
   corpus(const corpus&) = delete;
   corpus& operator=(const corpus&) = delete;
 
@@ -38,6 +39,8 @@ public:
   doc_id put(std::string_view key, blob value, media_type type, revision_t mod_revision);
   /// The number of a key, reserved until put() or release(). A key that has a number keeps it.
   doc_id reserve(std::string_view key);
+  /// Prepares for so many documents in all.
+  void make_room(std::size_t documents);
   /// Frees the number, whether the document is present or its number only reserved.
   void release(doc_id d);
 
@@ -46,8 +49,11 @@ public:
   /// The number of a key, present or reserved.
   std::optional<doc_id> place_of(std::string_view key) const;
   /// Precondition: present or reserved.
-  const entry& at(doc_id d) const { return entries_[d]; }
-  bool contains(doc_id d) const { return d < entries_.size() && entries_[d].present; }
+  entry at(doc_id d) const {
+    const auto& row = rows_[d];
+    return {row.key(), row.value(), row.type(), row.mod_revision()};
+  }
+  bool contains(doc_id d) const { return d < rows_.size() && rows_[d].present(); }
   std::size_t size() const { return present_; }
 
   doc_set with_keys(const key_ranges& keys, const pace& pacing = {}) const;
@@ -57,7 +63,7 @@ public:
   template <class Use>
   void each(Use use) const {
     for (auto d : by_key_)
-      if (entries_[d].present) use(d);
+      if (rows_[d].present()) use(d);
   }
 
   /// The callback by which the indexes order documents of equal score. `self` is a corpus.
@@ -68,9 +74,9 @@ public:
 private:
   struct key_order {
     using is_transparent = void;
-    const std::vector<entry>* entries;
+    const std::vector<corpus_row>* rows;
 
-    std::string_view key(doc_id d) const { return (*entries)[d].key; }
+    std::string_view key(doc_id d) const { return (*rows)[d].key(); }
     bool operator()(doc_id a, doc_id b) const { return key(a) < key(b); }
     bool operator()(doc_id a, std::string_view b) const { return key(a) < b; }
     bool operator()(std::string_view a, doc_id b) const { return a < key(b); }
@@ -85,10 +91,10 @@ private:
     bool operator()(doc_id a, std::string_view b) const { return key(a) == b; }
   };
 
-  std::vector<entry> entries_;
+  std::vector<corpus_row> rows_;
   /// The same documents twice: a write looks for its key only, a search for a prefix needs their order.
-  absl::flat_hash_set<doc_id, key_hash, key_equal> by_hash_{0, key_hash{{&entries_}}, key_equal{{&entries_}}};
-  absl::btree_set<doc_id, key_order> by_key_{key_order{&entries_}};
+  absl::flat_hash_set<doc_id, key_hash, key_equal> by_hash_{0, key_hash{{&rows_}}, key_equal{{&rows_}}};
+  absl::btree_set<doc_id, key_order> by_key_{key_order{&rows_}};
   std::vector<doc_id> free_;
   std::size_t present_ = 0;
 };

@@ -44,7 +44,7 @@ engine::impl::value_embedding& engine::impl::embedding_of(doc_id d) {
 void engine::impl::drop_vectors(doc_id d) {
   if (vectors) vectors->erase(d);
   reserve.erase(d);
-  embedding_of(d) = {};
+  if (d < value_embeddings.size()) value_embeddings[d] = {};
 }
 
 void engine::impl::set_synonyms(std::optional<synonyms> rules, revision_t revision) {
@@ -59,9 +59,10 @@ void engine::put(std::string_view key, blob value, media_type type, revision_t m
     return i.set_synonyms(synonyms{value.view(), i.text->words()}, mod_revision);
   if (!i.settings.scope.covers(key, type, value.size())) return erase(key);
   auto d = i.docs.put(key, std::move(value), type, mod_revision);
-  if (i.text) i.text->put(d, extract(i.document_of(d), i.settings.searched));
+  if (i.text) i.text->put(d, extract(i.document_of(d), i.settings.searched), i.docs.at(d).value);
+  if (d >= i.value_embeddings.size()) return; // it has never had vectors
   // Vectors in reserve may belong to a revision that the indexer has not read yet.
-  auto held = i.embedding_of(d).revision;
+  auto held = i.value_embeddings[d].revision;
   if (i.reserve.contains(d) ? held < mod_revision : held != mod_revision) i.drop_vectors(d);
 }
 
@@ -189,7 +190,7 @@ std::string engine::digest() const {
   auto& i = *impl_;
   fingerprint print;
   i.docs.each([&](doc_id d) {
-    auto& e = i.docs.at(d);
+    const auto e = i.docs.at(d);
     print.bytes(e.key);
     print.number(e.mod_revision.value);
     print.number(static_cast<std::uint64_t>(e.type));

@@ -150,7 +150,7 @@ struct engine::impl {
                                            const query_node& query, std::size_t& bytes_left) const;
 
   document document_of(doc_id d) const {
-    auto& e = docs.at(d);
+    const auto e = docs.at(d);
     return {e.key, e.value.view(), e.type, e.mod_revision};
   }
 
@@ -185,7 +185,7 @@ struct engine::impl {
   std::optional<vector_index> vectors;
   std::optional<synonyms> synonym_rules;
   revision_t synonyms_revision;
-  std::vector<value_embedding> value_embeddings; ///< by document
+  std::vector<value_embedding> value_embeddings; ///< by document; grows only for those with vectors
   doc_set reserve;   ///< documents whose vectors were loaded and not adopted yet: hidden in `vectors`
   revision_t loaded; ///< newest mod_revision in the loaded file
 };

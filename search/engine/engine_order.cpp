@@ -74,7 +74,7 @@ void engine::impl::choose_by_key(slot_choice& choice) const {
   leading_slots<std::string_view> leading{choice.wanted, false};
   choice.undecided.each([&](slot_t s) {
     pacing().spend(20);
-    leading.offer(s, std::string_view{docs.at(slots().doc(s)).key});
+    leading.offer(s, docs.at(slots().doc(s)).key);
   });
   leading.decide(choice);
   choice.undecided.each([&](slot_t s) { choice.chosen.push_back(s); }); // the last one, if any

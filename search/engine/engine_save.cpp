@@ -50,7 +50,7 @@ void engine::write_vectors(block_writer& out) const {
   all.unite(i.reserve);
   out.value(static_cast<std::uint32_t>(all.size()));
   all.each([&](doc_id d) {
-    auto& key = i.docs.at(d).key;
+    const auto key = i.docs.at(d).key;
     out.value(i.value_embeddings[d].revision.value);
     out.value(static_cast<std::uint32_t>(key.size()));
     out.bytes(key.data(), key.size());

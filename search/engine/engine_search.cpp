@@ -202,7 +202,7 @@ std::vector<search_snippet> engine::impl::highlights(const plan& p, const ranked
 }
 
 search_hit engine::impl::hit_of(const plan& p, const ranked& r) const {
-  auto& e = docs.at(r.doc);
+  const auto e = docs.at(r.doc);
   search_hit hit;
   hit.key = e.key;
   hit.mod_revision = e.mod_revision;

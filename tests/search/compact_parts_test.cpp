@@ -1,0 +1,175 @@
+// Tests of the parts of an index that save memory.
+
+#include "search/engine/corpus.hpp"
+#include "search/text/ascending_numbers.hpp"
+#include "search/text/fact_slots.hpp"
+#include "search/text/inverted_index.hpp"
+#include "search/text/keyword_table.hpp"
+#include "tests/search/index_support.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+namespace troupe::search::test::compact_parts_tests {
+namespace {
+
+bool lies_in(std::string_view part, const blob& whole) {
+  const auto all = whole.view();
+  return std::less_equal{}(all.data(), part.data()) && std::less{}(part.data(), all.data() + all.size());
+}
+
+TEST(fact_slots, are_what_was_appended) {
+  dice random(seed_of(1));
+  fact_slots slots;
+  std::vector<slot_t> expected;
+  slot_t next = UINT32_MAX - 500; // stored numbers wrap around
+  for (int i = 0; i < 5'000; ++i) {
+    next += random.one_in(100) ? static_cast<slot_t>(random.below(4)) : 1;
+    slots.push_back(next);
+    expected.push_back(next);
+    ASSERT_EQ(slots.back(), next);
+  }
+  ASSERT_EQ(slots.size(), expected.size());
+  for (std::size_t i = 0; i < expected.size(); ++i)
+    ASSERT_EQ(slots[i], expected[i]);
+}
+
+TEST(fact_slots, take_less_than_a_byte_if_they_are_consecutive) {
+  fact_slots slots;
+  for (slot_t s = 7; s < 10'000; ++s)
+    slots.push_back(s);
+  EXPECT_LT(slots.memory_bytes(), slots.size() / 2);
+}
+
+TEST(ascending_numbers, are_read_from_any_number_on) {
+  dice random(seed_of(2));
+  std::vector<std::uint64_t> expected{0, UINT64_MAX};
+  for (int i = 0; i < 500; ++i)
+    expected.insert(expected.end(), random.one_in(100) ? 150 : 1, random.next() >> random.below(64));
+  std::ranges::sort(expected);
+  ascending_numbers numbers;
+  for (const auto n : expected)
+    numbers.push_back(n);
+  for (const auto n : expected) {
+    const auto least = n + random.below(3) - 1;
+    std::vector<std::uint64_t> read;
+    numbers.each_from(least, [&](std::uint64_t one) {
+      read.push_back(one);
+      return true;
+    });
+    ASSERT_EQ(read, std::vector(std::ranges::lower_bound(expected, least), expected.end()));
+  }
+}
+
+TEST(keyword_table, refers_to_the_value_of_a_rare_keyword) {
+  keyword_table table;
+  const blob first{R"({"name":"harbour lights"})"};
+  const auto id = table.acquire("harbour lights", first);
+  EXPECT_TRUE(lies_in(table.text(id), first));
+  const blob replaced{R"({"price":1,"name":"harbour lights"})"};
+  EXPECT_EQ(table.acquire("harbour lights", replaced), id);
+  EXPECT_TRUE(lies_in(table.text(id), replaced));
+  EXPECT_EQ(table.acquire("harbour lights", first), id);
+  EXPECT_FALSE(lies_in(table.text(id), first) || lies_in(table.text(id), replaced));
+  EXPECT_EQ(table.text(id), "harbour lights");
+}
+
+TEST(keyword_table, keeps_no_large_value_in_memory) {
+  keyword_table table;
+  const blob large{"harbour" + std::string(1'000, ' ')};
+  const auto id = table.acquire("harbour", large);
+  table.share(id, large);
+  EXPECT_FALSE(lies_in(table.text(id), large));
+  EXPECT_EQ(table.text(id), "harbour");
+}
+
+TEST(keyword_table, shares_what_was_restored) {
+  keyword_table table;
+  ASSERT_TRUE(table.restore("", 0));
+  ASSERT_TRUE(table.restore("harbour", 1));
+  EXPECT_FALSE(table.restore("harbour", 1));
+  const blob value{R"(["harbour"])"};
+  table.share(1, value);
+  EXPECT_TRUE(lies_in(table.text(1), value));
+  EXPECT_EQ(table.find("harbour"), 1U);
+  EXPECT_EQ(table.acquire("lights", {}), 0U);
+  EXPECT_EQ(table.limit(), 2U);
+}
+
+TEST(keyword_table, is_a_counted_set) {
+  dice random(seed_of(3));
+  keyword_table table;
+  std::map<std::string, std::uint32_t> expected;
+  for (int i = 0; i < 20'000; ++i) {
+    const std::string text(random.below(100), static_cast<char>('a' + random.below(3)));
+    auto& facts = expected[text];
+    if (facts > 0 && !random.one_in(3)) {
+      table.release(table.find(text));
+      --facts;
+    } else {
+      table.acquire(text, blob{random.one_in(3) ? "escaped" : "<" + text + ">"});
+      ++facts;
+    }
+    const auto id = table.find(text);
+    ASSERT_EQ(id == term_dictionary::none, facts == 0);
+    if (facts == 0) continue;
+    ASSERT_EQ(table.text(id), text);
+    ASSERT_EQ(table.facts(id), facts);
+  }
+  EXPECT_LE(table.limit(), expected.size());
+}
+
+TEST(short_texts, follow_documents_that_move) {
+  inverted_index index;
+  const auto put = [&](doc_id d, std::string_view word) {
+    index.add_part("", std::vector<occurrence>{{word, 0}});
+    index.commit(d, {});
+  };
+  std::multiset<doc_id> resting;
+  for (doc_id d = 1; d <= 20; ++d) {
+    put(d, "resting");
+    resting.insert(d);
+  }
+  const std::array hash{
+      static_cast<std::uint32_t>(short_texts::add_term(0, short_texts::hash_of_term("resting")))};
+  const auto first = index.slots().to_stored(*index.slots().slot_of(1));
+  for (int i = 0; i < 12'000; ++i) {
+    put(0, "busy");
+    if (!index.reclaim_some(8)) continue;
+    std::multiset<doc_id> found;
+    index.whole_texts().find(index.slots(), hash, [&](std::size_t, slot_t s) {
+      found.insert(index.slots().doc(s));
+      return true;
+    });
+    ASSERT_EQ(found, resting);
+    ASSERT_EQ(index.whole_texts().live_texts(index.slots()).size(), resting.size() + 1);
+  }
+  EXPECT_NE(index.slots().to_stored(*index.slots().slot_of(1)), first);
+}
+
+TEST(corpus, keeps_keys_of_any_length) {
+  corpus docs;
+  const revision_t revision{(std::uint64_t{1} << 53) - 1};
+  for (int round = 0; round < 2; ++round) {
+    for (std::size_t size = 40; size > 0; --size)
+      docs.put(std::string(size, 'k'), blob{std::to_string(size)}, media_type::json, revision);
+    const auto all = docs.first_with_keys(key_ranges{{"k"}}, 100);
+    ASSERT_EQ(all.size(), 40U);
+    for (std::size_t size = 1; const auto d : all) {
+      const auto e = docs.at(d);
+      EXPECT_EQ(e.key, std::string(size, 'k'));
+      EXPECT_EQ(e.value.view(), std::to_string(size++));
+      EXPECT_EQ(e.type, media_type::json);
+      EXPECT_EQ(e.mod_revision, revision);
+      EXPECT_EQ(docs.find(e.key), d);
+      docs.release(d);
+    }
+    EXPECT_EQ(docs.size(), 0U);
+  }
+}
+
+} // namespace
+} // namespace troupe::search::test::compact_parts_tests

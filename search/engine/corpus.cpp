@@ -24,9 +24,13 @@ void corpus::make_room(std::size_t documents) {
 
 doc_id corpus::put(std::string_view key, blob value, media_type type, revision_t mod_revision) {
   const auto d = reserve(key);
+  put(d, std::move(value), type, mod_revision);
+  return d;
+}
+
+void corpus::put(doc_id d, blob value, media_type type, revision_t mod_revision) {
   present_ += rows_[d].present() ? 0 : 1;
   rows_[d].set(std::move(value), type, mod_revision);
-  return d;
 }
 
 void corpus::release(doc_id d) {

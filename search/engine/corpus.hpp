@@ -37,6 +37,8 @@ public:
 
   /// Inserts or replaces; a key keeps its number.
   doc_id put(std::string_view key, blob value, media_type type, revision_t mod_revision);
+  /// The same for the number that reserve() has returned.
+  void put(doc_id d, blob value, media_type type, revision_t mod_revision);
   /// The number of a key, reserved until put() or release(). A key that has a number keeps it.
   doc_id reserve(std::string_view key);
   /// Prepares for so many documents in all.

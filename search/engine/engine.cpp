@@ -15,6 +15,14 @@ namespace {
 constexpr std::size_t reclaim_work = 20'000;
 constexpr std::size_t link_work = 8;
 
+/// Whether the text index has nothing to do for a new value: after a touch or a heartbeat, and for bytes. An
+/// equal copy of a JSON value is indexed again, or its keywords would keep the former one in memory.
+bool has_same_text(const corpus::entry& former, const blob& value, media_type type) {
+  if (former.type != type) return false;
+  if (type == media_type::json) return former.value.view().data() == value.view().data();
+  return type == media_type::bytes || former.value == value;
+}
+
 } // namespace
 
 result<engine> engine::make(engine_settings settings) {
@@ -58,8 +66,11 @@ void engine::put(std::string_view key, blob value, media_type type, revision_t m
   if (i.text && i.is_synonyms(key))
     return i.set_synonyms(synonyms{value.view(), i.text->words()}, mod_revision);
   if (!i.settings.scope.covers(key, type, value.size())) return erase(key);
-  auto d = i.docs.put(key, std::move(value), type, mod_revision);
-  if (i.text) i.text->put(d, extract(i.document_of(d), i.settings.searched), i.docs.at(d).value);
+  const auto d = i.docs.reserve(key);
+  const bool is_indexed = i.docs.contains(d) && has_same_text(i.docs.at(d), value, type);
+  i.docs.put(d, std::move(value), type, mod_revision);
+  if (i.text && !is_indexed)
+    i.text->put(d, extract(i.document_of(d), i.settings.searched), i.docs.at(d).value);
   if (d >= i.value_embeddings.size()) return; // it has never had vectors
   // Vectors in reserve may belong to a revision that the indexer has not read yet.
   auto held = i.value_embeddings[d].revision;

@@ -27,6 +27,7 @@ public:
   ~byte_run() { clear(); }
 
   const std::uint8_t* data() const { return on_heap() ? pointer() : storage_; }
+  std::uint8_t* data() { return on_heap() ? pointer() : storage_; }
   std::size_t size() const { return size_; }
   std::size_t heap_bytes() const { return on_heap() ? heap_capacity() : 0; }
 
@@ -35,8 +36,25 @@ public:
     const auto wanted = size_ + static_cast<std::uint32_t>(bytes.size());
     if (wanted > capacity()) grow(wanted);
     auto* to = wanted > sizeof storage_ ? pointer() : storage_;
-    std::memcpy(to + size_, bytes.data(), bytes.size());
+    to += size_;
     size_ = wanted;
+    // Most postings have two or three bytes, which are copied sooner than memcpy() is called.
+    if (bytes.size() > 4)
+      std::memcpy(to, bytes.data(), bytes.size());
+    else
+      for (const auto b : bytes)
+        *to++ = b;
+  }
+
+  /// Keeps the first bytes, and the room for more unless that is most of it.
+  void truncate(std::uint32_t size) {
+    if (!on_heap() || (size > sizeof storage_ && size >= heap_capacity() / 4)) {
+      size_ = size;
+      return;
+    }
+    byte_run smaller;
+    smaller.append({data(), size});
+    *this = std::move(smaller);
   }
 
   void clear() {

@@ -212,13 +212,6 @@ std::size_t field_columns::reclaim(const slot_table& slots, field_number f) {
   return looked_at;
 }
 
-void field_columns::share_keywords(const slot_table& slots, const value_finder& value_of) {
-  for (const auto& c : columns_)
-    for (std::size_t i = 0; i < c.keywords.slots.size(); ++i)
-      if (const auto s = slots.from_stored(c.keywords.slots[i]); slots.live(s))
-        keywords_.share(c.keywords.values[i], value_of(slots.doc(s)));
-}
-
 std::uint64_t field_columns::memory_bytes() const {
   std::uint64_t bytes = keywords_.memory_bytes() + columns_.capacity() * sizeof(column);
   for (auto& c : columns_)

@@ -50,8 +50,6 @@ public:
   std::size_t reclaim(const slot_table& slots, field_number f);
   /// Call after all columns were reclaimed.
   void shrink() { keywords_.shrink(); }
-  /// Offers each keyword the values of its live documents: see keyword_table::share().
-  void share_keywords(const slot_table& slots, const value_finder& value_of);
   std::size_t limit() const { return columns_.size(); }
   std::uint64_t memory_bytes() const;
 

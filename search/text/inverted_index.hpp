@@ -89,9 +89,6 @@ public:
   void commit(doc_id d, const std::vector<field_fact>& facts, const blob& value = {});
   void erase(doc_id d);
 
-  /// See field_columns::share_keywords().
-  void share_keywords(const value_finder& value_of) { columns_.share_keywords(slots_, value_of); }
-
   /// See text_index::reclaim_some().
   bool reclaim_some(std::size_t work);
 

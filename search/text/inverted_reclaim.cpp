@@ -21,6 +21,14 @@ constexpr std::size_t empty_share = 8;
 /// Checking so many lists that need no reclaiming counts as one posting of work.
 constexpr std::size_t lists_per_work = 4;
 
+/// Precondition: the list has this live slot. Documents that move are old, so a tail has them near its
+/// beginning.
+posting_places posting_of(const posting_list& list, const slot_table& slots, slot_t s) {
+  if (const auto found = list.find_in_tail(slots, s)) return *found;
+  posting_cursor at(list, slots, s);
+  return {at.count(), at.places()};
+}
+
 } // namespace
 
 bool inverted_index::reclaim_some(std::size_t work) {
@@ -97,11 +105,10 @@ std::size_t inverted_index::move_document(slot_t from) {
   };
   std::vector<piece> pieces;
   for (auto t : terms) {
-    posting_cursor c(postings(t), slots_, from);
-    const auto* p = c.places();
+    const auto [count, p] = posting_of(postings(t), slots_, from);
     const auto first = places.size();
-    places.insert(places.end(), p, skip_places(p, c.count()));
-    pieces.push_back({c.count(), first, places.size()});
+    places.insert(places.end(), p, skip_places(p, count));
+    pieces.push_back({count, first, places.size()});
   }
   const auto d = slots_.doc(from);
   const auto length = slots_.length(from);

@@ -71,25 +71,6 @@ void keyword_table::reserve(std::size_t keywords) {
   by_text_.reserve(keywords);
 }
 
-bool keyword_table::restore(std::string_view text, std::uint32_t facts) {
-  const auto id = static_cast<term_id>(keywords_.size());
-  if (facts == 0) {
-    keywords_.emplace_back();
-    free_.push_back(id);
-    return true;
-  }
-  if (*by_text_.lazy_emplace(text, [id](const auto& insert) { insert(id); }) != id) return false;
-  auto& k = keywords_.emplace_back();
-  k.facts = facts;
-  place(k, blob{text}, 0, text.size());
-  return true;
-}
-
-void keyword_table::share(term_id id, const blob& value) {
-  auto& k = keywords_[id];
-  refer_to(k, k.text(), value);
-}
-
 std::uint64_t keyword_table::memory_bytes() const {
   return keywords_.capacity() * sizeof(keyword) + by_text_.capacity() * (sizeof(term_id) + 1) +
          free_.capacity() * sizeof(term_id) + copied_bytes_;

@@ -38,17 +38,10 @@ public:
   term_id find(std::string_view text) const;
   /// Valid until the next change.
   std::string_view text(term_id id) const { return keywords_[id].text(); }
-  /// Those of deleted documents included. 0: the number is free.
-  std::uint32_t facts(term_id id) const { return keywords_[id].facts; }
   /// Larger than every number in use.
   std::size_t limit() const { return keywords_.size(); }
 
   void reserve(std::size_t keywords);
-  /// Gives the number limit() to a copy of a text; without facts that number is free. Returns false, and
-  /// changes nothing, if the text has a number already.
-  bool restore(std::string_view text, std::uint32_t facts);
-  /// Gives up the copy of a rare keyword if this value, of a document with the keyword, can take its place.
-  void share(term_id id, const blob& value);
 
   std::uint64_t memory_bytes() const;
 

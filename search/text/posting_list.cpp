@@ -10,15 +10,35 @@ namespace {
 /// A list or a block is rewritten when more than one posting in so many is a tombstone.
 constexpr std::uint32_t dead_share = 4;
 
+/// Writes what precedes the places of a posting in a tail; returns the end.
+std::uint8_t* write_tail_head(std::uint8_t* at, slot_t step, std::uint32_t count) {
+  at = write_varint(at, std::uint64_t{step} << 1 | (count > 1 ? 1 : 0));
+  return count > 1 ? write_varint(at, count - 2) : at;
+}
+
+/// Reads the postings of a tail one after the other.
+struct tail_reader {
+  const std::uint8_t* end; ///< of the current posting
+  const std::uint8_t* places = nullptr;
+  slot_t stored = 0;
+  std::uint32_t count = 0;
+
+  void next() {
+    const auto v = read_varint(end);
+    stored += static_cast<slot_t>(v >> 1);
+    count = (v & 1) != 0 ? static_cast<std::uint32_t>(read_varint(end)) + 2 : 1;
+    places = end;
+    end = skip_places(end, count);
+  }
+};
+
 } // namespace
 
 std::size_t posting_list::append(const slot_table& slots, slot_t s, std::uint32_t count,
                                  std::span<const std::uint8_t> places) {
   const auto stored = slots.to_stored(s);
   std::uint8_t head[2 * varint_bytes_max];
-  const std::uint64_t step = tail_count_ == 0 ? stored : stored - last_;
-  auto* end = write_varint(head, step << 1 | (count > 1 ? 1 : 0));
-  if (count > 1) end = write_varint(end, count - 2);
+  auto* end = write_tail_head(head, tail_count_ == 0 ? stored : stored - last_, count);
   const bool seals = tail_count_ + 1 == block_postings;
   const auto had = seals ? heap_bytes() : tail_.heap_bytes();
   tail_.append({head, end});
@@ -33,17 +53,25 @@ std::size_t posting_list::append(const slot_table& slots, slot_t s, std::uint32_
 
 std::uint32_t posting_list::read_tail(const slot_table& slots, slot_t* at, std::uint32_t* counts,
                                       const std::uint8_t** places) const {
-  const auto* from = tail_.data();
-  slot_t stored = 0;
+  tail_reader in{tail_.data()};
   for (std::uint32_t i = 0; i < tail_count_; ++i) {
-    const auto v = read_varint(from);
-    stored += static_cast<slot_t>(v >> 1);
-    at[i] = slots.from_stored(stored);
-    counts[i] = (v & 1) != 0 ? static_cast<std::uint32_t>(read_varint(from)) + 2 : 1;
-    places[i] = from;
-    from = skip_places(from, counts[i]);
+    in.next();
+    at[i] = slots.from_stored(in.stored);
+    counts[i] = in.count;
+    places[i] = in.places;
   }
   return tail_count_;
+}
+
+std::optional<posting_places> posting_list::find_in_tail(const slot_table& slots, slot_t s) const {
+  tail_reader in{tail_.data()};
+  for (std::uint32_t i = 0; i < tail_count_; ++i) {
+    in.next();
+    const auto at = slots.from_stored(in.stored);
+    if (at == s) return posting_places{in.count, in.places};
+    if (at > s) break;
+  }
+  return std::nullopt;
 }
 
 void posting_list::insert_slots(const slot_table& slots, slot_set& into) const {
@@ -153,19 +181,22 @@ void posting_list::reclaim_block(const slot_table& slots, slot_t cutoff, std::si
 }
 
 void posting_list::reclaim_tail(const slot_table& slots) {
-  decoded_postings live;
-  read_live_tail(slots, live);
-  if (live.size() == tail_count_) return;
-  total_ -= tail_count_;
-  live_ -= static_cast<std::uint32_t>(live.size());
-  tail_.clear();
-  tail_count_ = 0;
-  const auto* from = live.places.data();
-  for (std::size_t i = 0; i < live.size(); ++i) {
-    const auto* to = skip_places(from, live.counts[i]);
-    append(slots, live.slots[i], live.counts[i], {from, to});
-    from = to;
+  // In place: the sum of several steps never takes more bytes than they did.
+  auto* const begin = tail_.data();
+  auto* out = begin;
+  tail_reader in{begin};
+  std::uint32_t kept = 0;
+  for (std::uint32_t i = 0; i < tail_count_; ++i) {
+    in.next();
+    if (!slots.live(slots.from_stored(in.stored))) continue;
+    out = write_tail_head(out, kept++ == 0 ? in.stored : in.stored - last_, in.count);
+    last_ = in.stored;
+    for (const auto* from = in.places; from != in.end;)
+      *out++ = *from++;
   }
+  total_ -= tail_count_ - kept;
+  tail_count_ = kept;
+  tail_.truncate(static_cast<std::uint32_t>(out - begin));
 }
 
 } // namespace troupe::search

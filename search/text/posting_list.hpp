@@ -9,10 +9,17 @@
 #include "search/text/slot_set.hpp"
 
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
 namespace troupe::search {
+
+/// The occurrences of a term in one document, see each_place().
+struct posting_places {
+  std::uint32_t count;
+  const std::uint8_t* places;
+};
 
 class posting_list {
 public:
@@ -34,6 +41,9 @@ public:
   /// posting's places. Returns the number of postings.
   std::uint32_t read_tail(const slot_table& slots, slot_t* at, std::uint32_t* counts,
                           const std::uint8_t** places) const;
+
+  /// Reads the tail only up to that slot.
+  std::optional<posting_places> find_in_tail(const slot_table& slots, slot_t s) const;
 
   /// Inserts the slots of all postings, tombstones among them.
   void insert_slots(const slot_table& slots, slot_set& into) const;

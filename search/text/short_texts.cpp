@@ -99,9 +99,4 @@ void short_texts::reclaim(const slot_table& slots) {
   moves_ = std::vector<slot_move>{};
 }
 
-void short_texts::restore(std::span<const text> texts) {
-  for (const auto t : texts)
-    sorted_.push_back(t);
-}
-
 } // namespace troupe::search

@@ -54,9 +54,6 @@ public:
 
   /// A copy of the texts of live slots.
   ascending_numbers live_texts(const slot_table& slots) const;
-  /// Appends some of what live_texts() has returned. Precondition: they ascend, also from call to call, and
-  /// add() was not called.
-  void restore(std::span<const text> texts);
 
   std::uint64_t memory_bytes() const {
     return sorted_.memory_bytes() + recent_.capacity() * sizeof(text) + moves_.capacity() * sizeof(slot_move);

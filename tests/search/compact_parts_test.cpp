@@ -81,22 +81,8 @@ TEST(keyword_table, keeps_no_large_value_in_memory) {
   keyword_table table;
   const blob large{"harbour" + std::string(1'000, ' ')};
   const auto id = table.acquire("harbour", large);
-  table.share(id, large);
   EXPECT_FALSE(lies_in(table.text(id), large));
   EXPECT_EQ(table.text(id), "harbour");
-}
-
-TEST(keyword_table, shares_what_was_restored) {
-  keyword_table table;
-  ASSERT_TRUE(table.restore("", 0));
-  ASSERT_TRUE(table.restore("harbour", 1));
-  EXPECT_FALSE(table.restore("harbour", 1));
-  const blob value{R"(["harbour"])"};
-  table.share(1, value);
-  EXPECT_TRUE(lies_in(table.text(1), value));
-  EXPECT_EQ(table.find("harbour"), 1U);
-  EXPECT_EQ(table.acquire("lights", {}), 0U);
-  EXPECT_EQ(table.limit(), 2U);
 }
 
 TEST(keyword_table, is_a_counted_set) {
@@ -117,7 +103,6 @@ TEST(keyword_table, is_a_counted_set) {
     ASSERT_EQ(id == term_dictionary::none, facts == 0);
     if (facts == 0) continue;
     ASSERT_EQ(table.text(id), text);
-    ASSERT_EQ(table.facts(id), facts);
   }
   EXPECT_LE(table.limit(), expected.size());
 }

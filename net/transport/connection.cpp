@@ -2,26 +2,28 @@
 
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 
 namespace troupe::net {
 
 connection::connection(accepted_socket&& accepted)
-    : owner_(accepted.owner), socket_(std::move(accepted.socket)), id_(accepted.id),
+    : owner_(accepted.owner), socket_(owner_.context(), std::move(accepted.socket)), id_(accepted.id),
       surplus_(accepted.surplus) {}
 
 /// Asks the system, because a protocol does not read while it has no room for requests.
 bool connection::client_has_closed() {
-  pollfd state{socket_.native_handle(), POLLRDHUP, 0};
+  pollfd state{socket_.descriptor(), POLLRDHUP, 0};
   return ::poll(&state, 1, 0) > 0;
 }
 
 std::string connection::client_address() const {
   namespace ip = boost::asio::ip;
-  error_code gone;
-  const auto address = socket_.remote_endpoint(gone).address();
-  if (gone) return {};
+  ip::tcp::endpoint client;
+  auto size = static_cast<socklen_t>(client.capacity());
+  if (::getpeername(socket_.descriptor(), client.data(), &size) != 0) return {};
+  const auto address = client.address();
   if (address.is_v4()) return address.to_string();
   if (address.to_v6().is_v4_mapped()) return ip::make_address_v4(ip::v4_mapped, address.to_v6()).to_string();
   auto bytes = address.to_v6().to_bytes();
@@ -43,26 +45,19 @@ void connection::handshake(std::function<void(error_code)> done) {
 void connection::acknowledge_now() {
   const int on = 1;
   // If it fails, the acknowledgement only comes later.
-  ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
-}
-
-void connection::cancel() {
-  error_code ignored;
-  socket_.cancel(ignored);
+  ::setsockopt(socket_.descriptor(), IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
 }
 
 void connection::finish_sending() {
   finished_ = true;
   if (tls_) tls_->finish();
-  error_code ignored;
-  socket_.shutdown(boost::asio::ip::tcp::socket::shutdown_send, ignored);
+  ::shutdown(socket_.descriptor(), SHUT_WR); // if it fails, so does the next read
 }
 
 void connection::close_socket(bool writing) {
   if (std::exchange(closed_, true)) return;
   if (tls_ && !writing && !finished_) tls_->finish();
-  error_code ignored;
-  socket_.close(ignored);
+  socket_.close();
   owner_.remove(id_);
 }
 

@@ -3,11 +3,11 @@
 // What the connections of all protocols have in common: a socket, perhaps with TLS, and a slot in the table
 // of their listener. Includes Asio, so keep the files that include this header few.
 
+#include "net/transport/client_socket.hpp"
 #include "net/transport/listener.hpp"
 #include "net/transport/tls_session.hpp"
 
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/write.hpp>
 
 #include <optional>
 #include <span>
@@ -22,9 +22,9 @@ struct accepted_socket {
   bool surplus = false;
 };
 
-/// One read, one peek and one write may be open at a time. Each calls done(error_code, bytes) once, never
-/// before it returns; `done` has to keep the connection and the buffers alive. Once closed() is true, it must
-/// use nothing else, because listener and protocol may be gone.
+/// One read, one peek and one write may be open at a time. Each calls done(error_code, bytes read) once,
+/// never before it returns; `done` has to keep the connection and the buffers alive. Once closed() is true,
+/// it must use nothing else, because listener and protocol may be gone.
 class connection : public std::enable_shared_from_this<connection> {
 public:
   using clock = std::chrono::steady_clock;
@@ -72,7 +72,7 @@ protected:
     if (tls_ && !finished_)
       tls_->read_some(into, std::forward<Handler>(done));
     else
-      socket_.async_read_some(into, std::forward<Handler>(done));
+      socket_.read_some(into, std::forward<Handler>(done));
   }
   /// Waits until there is something to read, or the client has ended. Not while a read is open.
   template <class Handler>
@@ -80,24 +80,20 @@ protected:
     if (tls_)
       tls_->peek(std::forward<Handler>(done));
     else
-      socket_.async_receive(boost::asio::buffer(&peeked_, 1), boost::asio::socket_base::message_peek,
-                            std::forward<Handler>(done));
+      socket_.read_some(boost::asio::buffer(&peeked_, 1), std::forward<Handler>(done), true);
   }
   /// Writes all bytes. No buffer may be empty. With TLS each is a record and a system call of its own.
   template <class Handler>
   void write(std::span<const boost::asio::const_buffer> buffers, Handler&& done) {
     if (tls_)
       tls_->write(buffers, std::forward<Handler>(done));
-    else if (buffers.size() == 1)
-      boost::asio::async_write(socket_, boost::asio::const_buffer{buffers.front()},
-                               std::forward<Handler>(done));
     else
-      boost::asio::async_write(socket_, buffers, std::forward<Handler>(done));
+      socket_.write(buffers, std::forward<Handler>(done));
   }
   /// Has TCP acknowledge what has arrived now, and not with the next answer. One system call.
   void acknowledge_now();
   /// Ends the open operations with operation_aborted.
-  void cancel();
+  void cancel() { socket_.cancel(); }
   /// Closes the sending side. Go on reading until the client closes: closing a socket with unread bytes
   /// resets the connection, and a reset may destroy the last answer before the client has read it.
   void finish_sending();
@@ -115,7 +111,7 @@ private:
   friend class listener;
 
   listener& owner_;
-  boost::asio::ip::tcp::socket socket_;
+  client_socket socket_;
   std::unique_ptr<tls_session> tls_; ///< null: not encrypted
   connection_id id_;
   bool surplus_;

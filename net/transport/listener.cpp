@@ -3,10 +3,15 @@
 #include "net/transport/connection.hpp"
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 
 #include <netinet/tcp.h>
+#include <sys/epoll.h>
+
+#include <array>
+#include <bit>
 
 namespace troupe::net {
 
@@ -19,6 +24,8 @@ namespace {
 /// Pause after a failed accept. Without file descriptors, an immediate retry would fail again and keep the
 /// CPU busy.
 constexpr std::chrono::milliseconds accept_pause{100};
+/// Of one turn of the event loop.
+constexpr int polled_events_max = 128;
 
 result<tcp::endpoint> resolve(asio::io_context& context, const listener_options& options) {
   error_code ec;
@@ -57,10 +64,12 @@ void probe_when_idle(tcp::socket& socket) {
 
 struct listener::sockets {
   explicit sockets(asio::io_context& loop)
-      : context(loop), acceptor(loop), accept_timer(loop), sweep_timer(loop) {}
+      : context(loop), acceptor(loop), epoll(loop), accept_timer(loop), sweep_timer(loop) {}
 
   asio::io_context& context;
   tcp::acceptor acceptor;
+  asio::posix::stream_descriptor epoll; ///< of the connections; readable while it has events
+  std::array<epoll_event, polled_events_max> events{};
   asio::steady_timer accept_timer;
   asio::steady_timer sweep_timer;
 };
@@ -72,7 +81,11 @@ result<std::shared_ptr<listener>> listener::bind(asio::io_context& context, list
   auto bound = std::make_unique<sockets>(context);
   auto& acceptor = bound->acceptor;
   error_code ec;
-  acceptor.open(endpoint->protocol(), ec);
+  if (const int epoll = ::epoll_create1(EPOLL_CLOEXEC); epoll >= 0)
+    bound->epoll.assign(epoll, ec);
+  else
+    ec.assign(errno, boost::system::system_category());
+  if (!ec) acceptor.open(endpoint->protocol(), ec);
   // Without this option a restarted node cannot listen while old connections are in TIME_WAIT.
   if (!ec) acceptor.set_option(tcp::acceptor::reuse_address{true}, ec);
   if (!ec) acceptor.bind(*endpoint, ec);
@@ -88,9 +101,13 @@ listener::listener(std::unique_ptr<sockets> bound, listener_options options,
 
 listener::~listener() = default;
 
+asio::io_context& listener::context() const {
+  return sockets_->context;
+}
+
 void listener::start() {
   accept();
-  sweep();
+  poll();
 }
 
 void listener::drain() {
@@ -103,6 +120,8 @@ void listener::close() {
   stop_accepting();
   for_each([](connection& each) { each.close(); });
   sockets_->sweep_timer.cancel();
+  error_code ignored;
+  sockets_->epoll.close(ignored);
 }
 
 void listener::for_each(const std::function<void(connection&)>& action) {
@@ -148,7 +167,17 @@ void listener::add(accepted_socket&& accepted) {
   }
   auto& entry = table_[free_.back()];
   accepted.id = {free_.back(), ++entry.generation};
+  epoll_event wanted{client_socket::events, {.u64 = std::bit_cast<std::uint64_t>(accepted.id)}};
+  if (::epoll_ctl(sockets_->epoll.native_handle(), EPOLL_CTL_ADD, accepted.socket.native_handle(), &wanted) !=
+      0) {
+    if (!accepted.surplus) ++counters_.refused; // the kernel has no memory for it
+    return;
+  }
   free_.pop_back();
+  if (!std::exchange(sweeping_, true)) {
+    options_.on_sweep();
+    sweep();
+  }
   const auto made = options_.make_connection(std::move(accepted));
   entry.open = made;
   ++counters_.connections;
@@ -161,6 +190,24 @@ void listener::remove(connection_id id) {
   --counters_.connections;
   --budget_->connections;
   table_[id.slot].open.reset();
+}
+
+void listener::poll() {
+  constexpr auto readable = asio::posix::descriptor_base::wait_read;
+  sockets_->epoll.async_wait(readable, [this, self = shared_from_this()](error_code ec) {
+    if (closed_) return;
+    if (ec) throw boost::system::system_error{ec, "waiting for connections"};
+    auto& events = sockets_->events;
+    const int count = ::epoll_wait(sockets_->epoll.native_handle(), events.data(), polled_events_max, 0);
+    for (const auto& event : std::span{events}.first(static_cast<std::size_t>(std::max(count, 0)))) {
+      // A handler may close any connection. The copy keeps its own alive.
+      const auto id = std::bit_cast<connection_id>(std::uint64_t{event.data.u64});
+      if (find(id)) std::shared_ptr {
+          table_[id.slot].open
+          } -> socket_.on_events(event.events);
+    }
+    if (!closed_) poll();
+  });
 }
 
 void listener::proceed_later(std::shared_ptr<connection> waiting) {
@@ -183,7 +230,8 @@ void listener::sweep() {
     options_.on_sweep();
     const auto now = connection::clock::now();
     for_each([now](connection& each) { each.check_deadlines(now); });
-    sweep();
+    sweeping_ = counters_.connections > 0;
+    if (sweeping_) sweep();
   });
 }
 

@@ -44,7 +44,7 @@ struct listener_options {
   std::chrono::milliseconds sweep_interval{250};
   /// Makes the protocol's connection.
   std::function<std::shared_ptr<connection>(accepted_socket&&)> make_connection = {};
-  /// Called before the deadlines are checked.
+  /// Called before the deadlines are checked, and for the first connection after a time without any.
   std::function<void()> on_sweep = [] {};
 };
 
@@ -94,12 +94,16 @@ private:
   };
 
   listener(std::unique_ptr<sockets> bound, listener_options options, std::shared_ptr<node_budget> budget);
+  boost::asio::io_context& context() const;
   void accept();
   void accept_later();
   void stop_accepting();
   void add(accepted_socket&& accepted);
   void remove(connection_id id);
+  /// Waits for the events of the connections, and passes them on.
+  void poll();
   void proceed_later(std::shared_ptr<connection> waiting);
+  /// Goes on while there are connections.
   void sweep();
 
   std::unique_ptr<sockets> sockets_;
@@ -111,6 +115,7 @@ private:
   std::vector<std::shared_ptr<connection>> to_proceed_;
   std::vector<std::shared_ptr<connection>> proceeding_;
   bool accepting_ = true;
+  bool sweeping_ = false;
   bool closed_ = false;
 };
 

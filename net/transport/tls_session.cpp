@@ -1,10 +1,7 @@
 #include "net/transport/tls_session.hpp"
 
-#include <boost/asio/post.hpp>
 #include <openssl/err.h>
 #include <openssl/x509.h>
-
-#include <sys/socket.h>
 
 #include <utility>
 
@@ -13,7 +10,15 @@ namespace troupe::net {
 namespace asio = boost::asio;
 
 template <class Call>
-void tls_session::attempt(Call call, handler done) {
+auto tls_session::next_attempt(Call call, handler done) {
+  return [this, call = std::move(call), done = std::move(done)](error_code ec) mutable {
+    if (ec) return done(ec, 0);
+    attempt(std::move(call), std::move(done), true);
+  };
+}
+
+template <class Call>
+void tls_session::attempt(Call call, handler done, bool waited) {
   std::size_t bytes = 0;
   error_code ec;
   may_read_ = true;
@@ -21,21 +26,13 @@ void tls_session::attempt(Call call, handler done) {
   if (::ERR_peek_error() != 0) ::ERR_clear_error();
   switch (failed_ ? SSL_ERROR_SSL : ::SSL_get_error(ssl_.get(), call(bytes))) {
   case SSL_ERROR_NONE: break;
-  case SSL_ERROR_WANT_READ: return attempt_when(wait_type::wait_read, std::move(call), std::move(done));
-  case SSL_ERROR_WANT_WRITE: return attempt_when(wait_type::wait_write, std::move(call), std::move(done));
+  case SSL_ERROR_WANT_READ: return socket_.when_readable(next_attempt(std::move(call), std::move(done)));
+  case SSL_ERROR_WANT_WRITE: return socket_.when_writable(next_attempt(std::move(call), std::move(done)));
   case SSL_ERROR_ZERO_RETURN: ec = asio::error::eof; break;
   default: failed_ = true; ec = make_error_code(boost::system::errc::protocol_error);
   }
-  asio::post(socket_.get_executor(), [done = std::move(done), ec, bytes] { done(ec, bytes); });
-}
-
-template <class Call>
-void tls_session::attempt_when(wait_type ready, Call call, handler done) {
-  socket_.async_wait(ready, [this, call = std::move(call), done = std::move(done)](error_code ec) mutable {
-    if (!socket_.is_open()) ec = asio::error::operation_aborted;
-    if (ec) return done(ec, 0);
-    attempt(std::move(call), std::move(done));
-  });
+  if (waited) return done(ec, bytes);
+  socket_.later([done = std::move(done), ec, bytes] { done(ec, bytes); });
 }
 
 /// As the sockets of OpenSSL, but with at most one read for each attempt. OpenSSL would read until it has
@@ -61,18 +58,26 @@ const BIO_METHOD* tls_session::socket_method() {
 
 int tls_session::receive(BIO* bio, char* into, int size) {
   BIO_clear_retry_flags(bio);
-  const bool reads = std::exchange(may_read_, false);
-  const auto bytes = reads ? ::recv(socket_.native_handle(), into, static_cast<std::size_t>(size), 0) : -1;
-  if (bytes < 0 && (!reads || errno == EAGAIN || errno == EINTR)) BIO_set_retry_read(bio);
-  if (bytes == 0) client_ended_ = true;
-  return static_cast<int>(bytes);
+  error_code ec;
+  std::size_t bytes = 0;
+  if (std::exchange(may_read_, false))
+    bytes = socket_.receive({into, static_cast<std::size_t>(size)}, ec);
+  else
+    ec = asio::error::would_block;
+  if (!ec) return static_cast<int>(bytes);
+  if (ec == asio::error::would_block) BIO_set_retry_read(bio);
+  if (ec != asio::error::eof) return -1;
+  client_ended_ = true;
+  return 0;
 }
 
 int tls_session::send(BIO* bio, const char* bytes, int size) {
   BIO_clear_retry_flags(bio);
-  const auto sent = ::send(socket_.native_handle(), bytes, static_cast<std::size_t>(size), MSG_NOSIGNAL);
-  if (sent < 0 && (errno == EAGAIN || errno == EINTR)) BIO_set_retry_write(bio);
-  return static_cast<int>(sent);
+  error_code ec;
+  const auto sent = socket_.send({bytes, static_cast<std::size_t>(size)}, ec);
+  if (!ec) return static_cast<int>(sent);
+  if (ec == asio::error::would_block) BIO_set_retry_write(bio);
+  return -1;
 }
 
 bool tls_session::attach_socket() {
@@ -87,16 +92,15 @@ bool tls_session::attach_socket() {
 void tls_session::handshake(handler done) {
   auto begin = [this, done = std::move(done)](error_code ec, std::size_t) mutable {
     if (!ec && peeked_ != SSL3_RT_HANDSHAKE) ec = make_error_code(boost::system::errc::wrong_protocol_type);
-    if (!ec) socket_.non_blocking(true, ec);
     if (!ec && !attach_socket()) ec = asio::error::no_memory;
     if (ec) return done(ec, 0);
     // Many clients close without close_notify. Protocols notice by themselves that a request was cut off.
     ::SSL_set_options(ssl_.get(), SSL_OP_IGNORE_UNEXPECTED_EOF);
     ::SSL_set_mode(ssl_.get(), SSL_MODE_RELEASE_BUFFERS);
     ::SSL_set_read_ahead(ssl_.get(), 1); // one system call for a record, instead of two
-    attempt([this](std::size_t&) { return ::SSL_accept(ssl_.get()); }, std::move(done));
+    attempt([this](std::size_t&) { return ::SSL_accept(ssl_.get()); }, std::move(done), true);
   };
-  socket_.async_receive(asio::buffer(&peeked_, 1), asio::socket_base::message_peek, std::move(begin));
+  socket_.read_some(asio::buffer(&peeked_, 1), std::move(begin), true);
 }
 
 bool tls_session::has_input() const {
@@ -106,7 +110,7 @@ bool tls_session::has_input() const {
 template <class Call>
 void tls_session::attempt_with_input(Call call, handler done) {
   if (failed_ || has_input()) return attempt(std::move(call), std::move(done));
-  attempt_when(wait_type::wait_read, std::move(call), std::move(done));
+  socket_.when_readable(next_attempt(std::move(call), std::move(done)));
 }
 
 void tls_session::read_some(asio::mutable_buffer into, handler done) {
@@ -138,7 +142,7 @@ void tls_session::write(std::span<const asio::const_buffer> buffers, handler don
 }
 
 void tls_session::finish() {
-  if (ssl_ && !failed_ && ::SSL_is_init_finished(ssl_.get()) == 1 && socket_.is_open())
+  if (ssl_ && !failed_ && ::SSL_is_init_finished(ssl_.get()) == 1 && socket_.descriptor() >= 0)
     ::SSL_shutdown(ssl_.get());
 }
 

@@ -1,12 +1,11 @@
 #pragma once
 
-// TLS on the socket of one connection. OpenSSL reads and writes the socket itself, and Asio only waits
-// until it is ready. Asio's own ssl::stream is not used: it holds four buffers of 17 KB for every connection,
-// also for an idle watcher, it cannot peek, and a read of it cannot be aborted safely.
+// TLS on the socket of one connection. OpenSSL reads and writes the socket itself, and the event loop
+// only waits until it is ready. Asio's own ssl::stream is not used: it holds four buffers of 17 KB for every
+// connection, also for an idle watcher, it cannot peek, and a read of it cannot be aborted safely.
 
 #include "net/tls/credentials.hpp"
-
-#include <boost/asio/ip/tcp.hpp>
+#include "net/transport/client_socket.hpp"
 
 #include <functional>
 #include <optional>
@@ -25,8 +24,7 @@ public:
   using handler = std::function<void(error_code, std::size_t bytes)>;
 
   /// With a null `ssl` the handshake fails.
-  tls_session(boost::asio::ip::tcp::socket& socket, ssl_pointer ssl)
-      : socket_(socket), ssl_(std::move(ssl)) {}
+  tls_session(client_socket& socket, ssl_pointer ssl) : socket_(socket), ssl_(std::move(ssl)) {}
   tls_session(const tls_session&) = delete; // OpenSSL has its address
 
   /// Comes before all other operations. errc::wrong_protocol_type: the client does not speak TLS, and nothing
@@ -44,14 +42,14 @@ public:
   std::optional<std::string> client_name() const;
 
 private:
-  using wait_type = boost::asio::socket_base::wait_type;
-
   /// Repeats `call(bytes)`, which returns what OpenSSL does, until it no longer needs to wait for the socket.
+  /// `waited`: the operation has returned to its caller, so `done` may be called at once.
   template <class Call>
-  void attempt(Call call, handler done);
+  void attempt(Call call, handler done, bool waited = false);
+  /// What the socket calls when the wait is over.
   template <class Call>
-  void attempt_when(wait_type ready, Call call, handler done);
-  /// Saves the system call that would only find that the socket has nothing yet.
+  auto next_attempt(Call call, handler done);
+  /// Does not ask OpenSSL while neither it nor the socket has anything.
   template <class Call>
   void attempt_with_input(Call call, handler done);
   bool has_input() const;
@@ -61,7 +59,7 @@ private:
   int receive(BIO* bio, char* into, int size);
   int send(BIO* bio, const char* bytes, int size);
 
-  boost::asio::ip::tcp::socket& socket_;
+  client_socket& socket_;
   ssl_pointer ssl_;
   bool peeking_ = false;  ///< a peek is open, and no read has begun since
   bool failed_ = false;   ///< OpenSSL must not be asked to write after an error

@@ -168,6 +168,44 @@ TEST_P(http_server_test, answers_a_client_that_has_closed_its_sending_side) {
   EXPECT_TRUE(client.ended());
 }
 
+// In the next three the client acts on the thread of the server, so that one event reports all of it.
+
+TEST_P(http_server_test, notices_an_end_that_arrives_with_a_request) {
+  start();
+  http_client client{address()};
+  client.send(get("/a"));
+  ASSERT_TRUE(client.receive());
+  on_server([&] {
+    client.send(get("/b"));
+    client.finish_sending();
+  });
+  EXPECT_EQ(client.receive().value().body, "/b ");
+  EXPECT_TRUE(client.ended());
+}
+
+TEST_P(http_server_test, notices_a_reset_that_arrives_with_a_request) {
+  start();
+  std::optional<http_client> client{address()};
+  client->send(get("/hold/1"));
+  answer(handler.take(1).at(0));
+  ASSERT_TRUE(eventually([](auto now) { return now.memory_bytes == 0; })) << "the response is written";
+  on_server([&] {
+    client->send(get("/hold/2"));
+    client.reset(); // with an unread response
+  });
+  EXPECT_TRUE(eventually([](auto now) { return now.connections == 0; }));
+}
+
+TEST_P(http_server_test, reads_on_after_a_read_that_fills_its_buffer) {
+  start();
+  for (const std::size_t bytes : {16'383, 16'384, 16'385, 32'768, 40'000}) {
+    const std::string body(bytes - put("/a", std::string(10'000, 'b')).size() + 10'000, 'b');
+    http_client client{address()};
+    on_server([&] { client.send(put("/a", body)); });
+    EXPECT_EQ(client.receive().value().body, "/a " + body) << bytes;
+  }
+}
+
 TEST_P(http_server_test, sends_100_continue_in_order) {
   start();
   http_client client{address()};

@@ -71,7 +71,10 @@ public:
   clock::time_point now() const override { return clock::now(); }
 
   void send(request&& asked) override {
-    if (batch_.requests.empty()) asio::post(context_, [this] { send_batch(); });
+    if (batch_.requests.empty()) {
+      batch_.requests.reserve(last_batch_size_);
+      asio::post(context_, [this] { send_batch(); });
+    }
     batch_.requests.push_back(std::move(asked));
   }
 
@@ -146,7 +149,9 @@ private:
 
   void send_batch() {
     if (batch_.requests.empty() || ended_) return;
+    last_batch_size_ = batch_.requests.size();
     companion_->send(handler_, std::exchange(batch_, {}), sink_);
+    front_.keep_sweeping();
   }
 
   /// Ends the actor and notifies its monitors. (CAF 0.17.6 declares actor_companion::disconnect, but does not
@@ -181,6 +186,7 @@ private:
   std::vector<caf::mailbox_element_ptr> working_;
 
   request_batch batch_;
+  std::size_t last_batch_size_ = 0;
   bool ended_ = false;
   bool actor_ended_ = false;
   std::thread thread_;

@@ -47,6 +47,7 @@ std::string frontend::metrics_text() {
 }
 
 void frontend::log_slow(const answered_request& request) {
+  keep_sweeping();
   warn_if_any(slow_.line(request));
 }
 
@@ -66,7 +67,6 @@ void frontend::start() {
   requests_.reopen();
   for (const auto& each : protocols_)
     each->start();
-  sweep();
 }
 
 void frontend::answered(answer& one) {
@@ -76,6 +76,12 @@ void frontend::answered(answer& one) {
     requests_.answered(one);
 }
 
+void frontend::keep_sweeping() {
+  if (sweep_timer_) return;
+  warn_if_any(slow_.time_passed(loop_.now())); // its period may have ended meanwhile
+  sweep();
+}
+
 void frontend::sweep() {
   sweep_timer_ = after(deadline_sweep_interval, [this] {
     const auto now = loop_.now();
@@ -83,6 +89,8 @@ void frontend::sweep() {
     watches_.time_passed(now);
     passwords_.time_passed(now);
     warn_if_any(slow_.time_passed(now));
+    if (requests_.empty() && watches_.empty() && passwords_.empty() && !slow_.owes_line())
+      return sweep_timer_.reset();
     sweep();
   });
 }

@@ -120,6 +120,8 @@ private:
   void stop(std::function<void()> stopped);
   void close();
 
+  /// Deadlines are checked only while something has one, so that an idle loop sleeps.
+  void keep_sweeping();
   void sweep();
   void wait_until(std::function<bool()> condition, clock::time_point deadline, std::function<void()> then);
   void give_up();
@@ -135,8 +137,8 @@ private:
   watch_streams watches_{loop_, *budget_};
   authenticator passwords_{loop_, requests_};
   slow_requests slow_{options_.slow_request};
-  timer sweep_timer_;
-  timer stop_timer_; ///< null unless it stops
+  timer sweep_timer_; ///< null while nothing has a deadline
+  timer stop_timer_;  ///< null unless it stops
   std::vector<std::unique_ptr<protocol>> protocols_;
 };
 

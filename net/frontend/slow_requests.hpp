@@ -38,6 +38,8 @@ public:
   std::optional<std::string> line(const answered_request& request);
   /// Call several times in each period: at its end returns the line about the others, if there were any.
   std::optional<std::string> time_passed(clock::time_point now);
+  /// Whether time_passed() will return a line.
+  bool owes_line() const { return others_ > 0; }
   /// Ends the period early, as when the node stops.
   std::optional<std::string> end_period();
 

@@ -30,7 +30,8 @@ public:
   /// Whether a stream has sent the request with this id. The ids of other requests have a zero in this bit.
   static bool asked(std::uint64_t request_id) { return (request_id & id_bit) != 0; }
   void answered(const answer& got);
-  /// Call it several times a second.
+  bool empty() const { return free_.size() == streams_.size(); }
+  /// Call it several times a second, until it is empty() afterwards.
   void time_passed(clock::time_point now);
   /// The node stops.
   void end_all();

@@ -66,7 +66,6 @@ result<void> http_gateway::listen() {
 void http_gateway::start() {
   server_->start();
   sample_metrics();
-  end_abandoned_watches();
 }
 
 void http_gateway::close() {
@@ -101,7 +100,10 @@ void http_gateway::on_request(http_request&& request, request_token token) {
   auto& call = *translated.call;
   if (call.password) return submit_password(std::move(call), exchange);
   const auto id = call.stream ? submit_stream(std::move(call), exchange) : submit(std::move(call), exchange);
-  if (exchange.family == route_family::watch) watches_.push_back({id, exchange});
+  if (exchange.family != route_family::watch) return;
+  watches_.push_back({id, exchange});
+  if (!abandoned_timer_)
+    abandoned_timer_ = front_.after(abandoned_interval, [this] { end_abandoned_watches(); });
 }
 
 void http_gateway::pass_to(http_mount& routes, http_request&& request, const http_exchange& exchange) {
@@ -162,6 +164,7 @@ void http_gateway::end_abandoned_watches() {
         front_.cancel(one.id))
       respond(one.exchange, problem(problems::request_timeout,
                                     "a watch ends when the client closes its side of the connection"));
+  if (watches_.empty()) return abandoned_timer_.reset();
   abandoned_timer_ = front_.after(abandoned_interval, [this] { end_abandoned_watches(); });
 }
 

@@ -105,8 +105,8 @@ private:
   timer sample_timer_;
   http_api api_;
   std::vector<std::shared_ptr<http_mount>> mounts_;
-  std::vector<waiting_watch> watches_; ///< those that are open, and those of the last second
-  timer abandoned_timer_;
+  std::vector<waiting_watch> watches_;  ///< those that are open, and those of the last second
+  timer abandoned_timer_;               ///< null while there are none
   std::unique_ptr<http_server> server_; ///< last, because closing it calls the handlers
 };
 

@@ -1,6 +1,7 @@
 #include "net/api/conditions.hpp"
 
 #include "net/api/problems.hpp"
+#include "net/http/append.hpp"
 #include "net/json/media_types.hpp"
 #include "net/json/text.hpp"
 
@@ -55,10 +56,8 @@ parsed<std::optional<tag_condition>> read_condition(const std::optional<std::str
 } // namespace
 
 void append_etag(std::string& headers, entity_tag tag) {
-  headers += "ETag: \"";
-  append_number(headers, tag.revision.value);
-  if (tag.envelope) headers += envelope_mark;
-  headers += "\"\r\n";
+  append_all(headers, "ETag: \"", decimal_digits{tag.revision.value}, tag.envelope ? envelope_mark : "",
+             "\"\r\n");
 }
 
 bool tag_condition::includes(revision_t revision) const {

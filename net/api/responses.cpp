@@ -1,6 +1,7 @@
 #include "net/api/responses.hpp"
 
 #include "net/api/problems.hpp"
+#include "net/http/append.hpp"
 #include "net/json/text.hpp"
 
 namespace troupe::net::api {
@@ -11,9 +12,9 @@ http_response json_response(unsigned status, std::string&& body, std::string&& h
 }
 
 std::string revision_header(revision_t revision) {
-  std::string header = "Troupe-Revision: ";
-  append_number(header, revision.value);
-  header += "\r\n";
+  std::string header;
+  header.reserve(127); // for the lines that most callers add
+  append_all(header, "Troupe-Revision: ", decimal_digits{revision.value}, "\r\n");
   return header;
 }
 

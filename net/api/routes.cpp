@@ -11,20 +11,14 @@ constexpr std::array tables{&kv_routes,     &range_routes,   &version_routes,   
                             &watch_routes,  &cluster_routes, &member_routes,    &access_routes,
                             &health_routes, &docs_routes,    &console_routes};
 
-/// Removes the next segment from a path of the table and returns it.
-std::string_view next_segment(std::string_view& path) {
-  path.remove_prefix(1);
-  const auto segment = path.substr(0, path.find('/'));
-  path.remove_prefix(segment.size());
-  return segment;
-}
-
 bool matches(std::string_view path, std::span<const std::string> segments) {
   if (path == "/") return segments.empty() || (segments.size() == 1 && segments[0].empty());
   for (auto& segment : segments) {
     if (path.empty()) return false;
-    const auto wanted = next_segment(path);
+    path.remove_prefix(1);
+    const std::string_view wanted{path.begin(), std::ranges::find(path, '/')};
     if (!wanted.starts_with('{') && wanted != segment) return false;
+    path.remove_prefix(wanted.size());
   }
   return path.empty();
 }
@@ -41,15 +35,15 @@ std::span<const route_table* const> routes() {
 
 route_match find_route(http_method method, std::span<const std::string> segments) {
   if (method == http_method::head) method = http_method::get;
+  for (auto* table : tables)
+    for (auto& candidate : *table)
+      if (candidate.method == method && matches(candidate.path, segments))
+        return {&candidate, candidate.family, {}};
   route_match match;
   for (auto* table : tables)
     for (auto& candidate : *table) {
       if (!matches(candidate.path, segments)) continue;
       match.family = candidate.family;
-      if (candidate.method == method) {
-        match.found = &candidate;
-        return match;
-      }
       if (!match.allow.empty()) match.allow += ", ";
       match.allow += allowed_methods(candidate.method);
     }

@@ -43,14 +43,15 @@ bool is_reserved(char c) {
 
 /// Whether split_plain() does what Boost.URL would do, which ignores a first segment ".".
 bool is_plain_path(std::string_view target) {
-  return target.starts_with('/') && !target.starts_with("/./") && std::ranges::all_of(target, is_plain);
+  return target.starts_with('/') && !target.starts_with("/./") &&
+         std::ranges::all_of(target, [](char c) { return is_plain(c); });
 }
 
 /// The segments of a path that has nothing to decode. Most targets are no more than that.
 std::vector<std::string> split_plain(std::string_view path) {
   std::vector<std::string> segments;
   if (path == "/") return segments;
-  segments.reserve(static_cast<std::size_t>(std::ranges::count(path, '/')));
+  segments.reserve(4); // as many as the longest routes have
   while (!path.empty()) {
     path.remove_prefix(1);
     const auto segment = path.substr(0, path.find('/'));

@@ -95,6 +95,7 @@ void http_connection::on_read(error_code ec, std::size_t bytes) {
 
 void http_connection::parse() {
   parsing_ = true;
+  if (input_.size() > 0 || request_waits()) parsing_since_ = clock::now();
   if (its_turn()) dispatch();
   while (!closed() && !read_ended_ && input_.size() > 0 && has_room())
     if (!parse_some()) break;
@@ -117,7 +118,7 @@ bool http_connection::parse_some() {
     parser_->header_limit(static_cast<std::uint32_t>(limits.header_bytes_max));
     parser_->body_limit(limits.body_bytes_max);
     header_bytes_ = 0;
-    if (!surplus()) read_deadline_ = clock::now() + limits.header_timeout;
+    if (!surplus()) read_deadline_ = parsing_since_ + limits.header_timeout;
   }
   const bool header_was_done = parser_->is_header_done();
   error_code ec;
@@ -152,8 +153,8 @@ bool http_connection::parse_some() {
 
 void http_connection::on_header() {
   const auto length = parser_->content_length();
-  read_deadline_ = clock::now() + allowance(shared_.limits.body_timeout, shared_.limits.slowest_pace,
-                                            length ? *length : shared_.limits.body_bytes_max);
+  read_deadline_ = parsing_since_ + allowance(shared_.limits.body_timeout, shared_.limits.slowest_pace,
+                                              length ? *length : shared_.limits.body_bytes_max);
   if (!parser_->expects_continue() || parser_->is_done() || parser_->http10()) return;
   slot interim;
   interim.ready = true;
@@ -163,7 +164,8 @@ void http_connection::on_header() {
 
 void http_connection::dispatch() {
   auto& counters = shared_.counters;
-  slot next;
+  const request_token token{id(), front_sequence_ + pipeline_.size(), parser_->release_charge()};
+  auto& next = pipeline_.emplace_back();
   next.head = parser_->request().method == http_method::head;
   next.http10 = parser_->http10();
   next.resumed_event = resumed_event();
@@ -171,9 +173,8 @@ void http_connection::dispatch() {
   const bool preflight = parser_->is_preflight();
   if (!parser_->keep_alive()) read_ended_ = true;
   auto request = std::move(parser_->request());
-  const request_token token{id(), front_sequence_ + pipeline_.size(), parser_->release_charge()};
   parser_.reset();
-  read_deadline_ = clock::now() + shared_.limits.idle_timeout;
+  read_deadline_ = parsing_since_ + shared_.limits.idle_timeout;
   // Release the memory of a large body, because the connection may stay idle.
   if (input_.size() == 0 && input_.capacity() > 2 * read_bytes) input_.shrink_to_fit();
   // A browser would hide the refusal of a preflight from the page.
@@ -184,7 +185,6 @@ void http_connection::dispatch() {
     respond(next, unavailable(problems::overloaded,
                               "too many requests are open on this node; nothing was applied", 1'000));
   }
-  pipeline_.push_back(std::move(next));
   if (overloaded || preflight) {
     shared_.budget->memory.used -= token.charge;
     return;
@@ -294,7 +294,6 @@ void http_connection::gather() {
     pipeline_.pop_front();
     ++front_sequence_;
   }
-  append_body({});
 }
 
 void http_connection::gather_response(slot& next) {
@@ -333,11 +332,13 @@ void http_connection::write_gathered() {
       buffers_.emplace_back(text_.data() + part.text_begin, part.text_end - part.text_begin);
     if (part.body.size() > 0) buffers_.emplace_back(part.body.view().data(), part.body.size());
   }
+  if (const auto rest = segments_.empty() ? 0 : segments_.back().text_end; rest < text_.size())
+    buffers_.emplace_back(text_.data() + rest, text_.size() - rest);
   for (auto& buffer : buffers_)
     bytes += buffer.size();
   writing_ = true;
-  write_deadline_ =
-      clock::now() + allowance(shared_.limits.write_timeout, shared_.limits.slowest_pace, bytes);
+  write_allowance_ = allowance(shared_.limits.write_timeout, shared_.limits.slowest_pace, bytes);
+  write_deadline_.reset();
   write(buffers_, [this, self = shared_from_this()](error_code ec, std::size_t) { on_written(ec); });
 }
 
@@ -367,7 +368,8 @@ void http_connection::linger() {
 
 void http_connection::check_deadlines(clock::time_point now) {
   if (closed()) return;
-  if ((writing_ && now >= write_deadline_) || (handshaking_ && now >= read_deadline_)) {
+  if (writing_ && !write_deadline_) write_deadline_ = now + write_allowance_;
+  if ((writing_ && now >= *write_deadline_) || (handshaking_ && now >= read_deadline_)) {
     count_timeout();
     return close();
   }

@@ -153,7 +153,10 @@ private:
   std::vector<boost::asio::const_buffer> buffers_;
 
   clock::time_point read_deadline_;
-  clock::time_point write_deadline_;
+  clock::time_point parsing_since_; ///< one reading of the clock serves all that parse() does
+  std::chrono::milliseconds write_allowance_{};
+  /// Most writes end at once, so the first check_deadlines() during a write sets it.
+  std::optional<clock::time_point> write_deadline_;
   bool handshaking_ = false;
   bool reading_ = false;
   bool paused_ = false; ///< reading waits until has_room()

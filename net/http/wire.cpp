@@ -1,6 +1,6 @@
 #include "net/http/wire.hpp"
 
-#include "net/json/text.hpp"
+#include "net/http/append.hpp"
 
 #include <ostream> // boost/beast/http/status.hpp needs it, but does not include it
 
@@ -27,33 +27,18 @@ std::string_view cache_header(cache_control caching) {
 
 void append_head(std::string& out, const http_response& response, connection_header connection,
                  std::string_view date, body_framing framing, std::string_view common) {
-  out += "HTTP/1.1 ";
-  append_number(out, std::uint64_t{response.status});
-  out += ' ';
   const auto reason = boost::beast::http::obsolete_reason(boost::beast::http::int_to_status(response.status));
-  out.append(reason.data(), reason.size());
-  out += "\r\n";
-  out += date;
-  if (!response.content_type.empty()) {
-    out += "Content-Type: ";
-    out += response.content_type;
-    out += "\r\n";
-  }
-  out += cache_header(response.caching);
-  out += common;
-  out += response.headers;
-  if (response.retry_after_s != 0) {
-    append_field(out, "Retry-After: ", std::uint64_t{response.retry_after_s});
-    out += "\r\n";
-  }
+  append_all(out, "HTTP/1.1 ", decimal_digits{response.status}, " ",
+             std::string_view{reason.data(), reason.size()}, "\r\n", date);
+  if (!response.content_type.empty()) append_all(out, "Content-Type: ", response.content_type, "\r\n");
+  append_all(out, cache_header(response.caching), common, response.headers);
+  if (response.retry_after_s != 0)
+    append_all(out, "Retry-After: ", decimal_digits{response.retry_after_s}, "\r\n");
   // A 204 has no Content-Length, and that of a 304 would have to be that of the 200 response (RFC 9110 §8.6).
-  if (framing == body_framing::chunks) {
+  if (framing == body_framing::chunks)
     out += "Transfer-Encoding: chunked\r\n";
-  } else if (framing == body_framing::length && response.status != 304 && response.status != 204) {
-    out += "Content-Length: ";
-    append_number(out, std::uint64_t{response.body.size()});
-    out += "\r\n";
-  }
+  else if (framing == body_framing::length && response.status != 304 && response.status != 204)
+    append_all(out, "Content-Length: ", decimal_digits{response.body.size()}, "\r\n");
   if (connection == connection_header::close) out += "Connection: close\r\n";
   if (connection == connection_header::keep_alive) out += "Connection: keep-alive\r\n";
   out += "\r\n";

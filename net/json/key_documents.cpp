@@ -55,7 +55,9 @@ std::string value_document(const key_value& item, const item_end* end) {
 std::string put_document(std::string_view key, const command_result& result, const key_end& end,
                          bool previous) {
   const auto* put = first_result<put_result>(result);
-  std::string document = "{\"key\":";
+  std::string document;
+  document.reserve(key.size() + 64); // enough for most, also with a line end
+  document += "{\"key\":";
   append_json_bytes(document, key);
   document += ",\"revision\":";
   append_number(document, result.revision.value);

@@ -15,7 +15,7 @@ template <class Number>
 void append_digits(std::string& out, Number number) {
   char digits[32];
   auto [end, code] = std::to_chars(digits, digits + sizeof digits, number);
-  out.append(digits, end);
+  out.append(digits, static_cast<std::size_t>(end - digits));
 }
 
 } // namespace

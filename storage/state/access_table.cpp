@@ -31,6 +31,10 @@ struct known_user : access_user {
   bool has_role(std::string_view role) const { return std::ranges::find(roles, role) != roles.end(); }
 };
 
+struct known_token : add_token {
+  user_id owner; ///< every request looks the user up, and numbers are compared faster than names
+};
+
 std::string_view row_key(const access_role& role) {
   return role.name;
 }
@@ -76,7 +80,7 @@ struct sorted_rows {
 struct access_rows {
   sorted_rows<access_role> roles;
   sorted_rows<known_user> users;
-  sorted_rows<add_token> tokens;
+  sorted_rows<known_token> tokens;
   std::vector<const known_user*> users_by_id; ///< as of the last index_users()
 
   void index_users() {
@@ -87,10 +91,16 @@ struct access_rows {
   }
   /// Null: the caller is none of a user, or its token or user has gone.
   const known_user* user_of(caller_id caller) const {
-    if (const auto* token = tokens.find(caller)) return users.find(token->user);
-    const user_id id{caller.value ^ certified_bits};
+    const auto* token = tokens.find(caller);
+    const auto id = token ? token->owner : user_id{caller.value ^ certified_bits};
     const auto place = std::ranges::lower_bound(users_by_id, id, {}, &known_user::id);
     return place != users_by_id.end() && (*place)->id == id ? *place : nullptr;
+  }
+
+  /// Precondition: its user exists.
+  void store_token(add_token token) {
+    const auto owner = users.find(token.user)->id;
+    tokens.put({std::move(token), owner});
   }
 
   const access_role* role(std::string_view name) const {
@@ -156,13 +166,13 @@ struct access_rows {
   outcome apply(const add_token& added, index_t) {
     const auto* user = users.find(added.user);
     if (!user || (added.password && added.password != user->password)) return outcome::user_unknown;
-    if (auto* known = tokens.find(added.hash.id()))
+    if (const add_token* known = tokens.find(added.hash.id()))
       return *known == added ? outcome::applied : outcome::malformed;
     if (added.evictable)
       evict_for(added);
     else if (!make_room_for(added))
       return outcome::access_full;
-    tokens.put(added);
+    store_token(added);
     return outcome::applied;
   }
   bool make_room_for(const add_token& added) {
@@ -196,7 +206,7 @@ struct access_rows {
     const auto& name = reset.token.user;
     store({user_or_new(name, entry).id, name, {name}, {}});
     tokens.erase_if([&](auto& token) { return token.user == name; });
-    tokens.put(reset.token);
+    store_token(reset.token);
     return outcome::applied;
   }
   outcome apply(const initial_administrator& first, index_t entry) {
@@ -214,7 +224,7 @@ struct access_rows {
   }
   bool load(add_token&& one, index_t) {
     if (!tokens.follows_all(one.hash.id()) || !users.find(one.user) || !validate({one})) return false;
-    tokens.put(std::move(one));
+    store_token(std::move(one));
     return true;
   }
 };
@@ -308,7 +318,7 @@ access_table::item access_table::item_at(std::size_t place) const {
   if (place < c.roles.rows.size()) return *c.roles.rows[place];
   place -= c.roles.rows.size();
   if (place < c.users.rows.size()) return static_cast<const access_user&>(*c.users.rows[place]);
-  return *c.tokens.rows[place - c.users.rows.size()];
+  return static_cast<const add_token&>(*c.tokens.rows[place - c.users.rows.size()]);
 }
 
 result<access_table> access_table::load(index_t version, index_t on_since, std::vector<item> items) {

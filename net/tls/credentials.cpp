@@ -8,6 +8,7 @@
 #include <openssl/x509_vfy.h>
 
 #include <algorithm>
+#include <array>
 #include <ctime>
 #include <filesystem>
 #include <fstream>
@@ -160,6 +161,37 @@ int select_protocol(SSL* connection, const unsigned char** chosen, unsigned char
   return SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
+/// A resumed session shows no certificate, and that of a client has to be valid when a connection begins.
+bool resumes_sessions(const tls_files& files) {
+  return (files.port == tls_port::http || files.port == tls_port::etcd) && files.authority.empty();
+}
+
+/// A resumed session gets no new ticket, so that a client checks the certificate again when its ticket ends.
+SSL_TICKET_RETURN on_ticket(SSL*, SSL_SESSION*, const unsigned char*, std::size_t, SSL_TICKET_STATUS status,
+                            void*) {
+  const bool valid = status == SSL_TICKET_SUCCESS || status == SSL_TICKET_SUCCESS_RENEW;
+  return valid ? SSL_TICKET_RETURN_USE : SSL_TICKET_RETURN_IGNORE_RENEW;
+}
+
+void set_resumption(SSL_CTX* settings, bool resumes) {
+  ::SSL_CTX_set_session_cache_mode(settings, SSL_SESS_CACHE_OFF); // clients keep them, as tickets
+  ::SSL_CTX_set_num_tickets(settings, resumes ? 1 : 0);
+  if (!resumes) ::SSL_CTX_set_options(settings, SSL_OP_NO_TICKET);
+  ::SSL_CTX_set_session_ticket_cb(settings, nullptr, on_ticket, nullptr);
+  // The key of tickets would decrypt recorded sessions of TLS 1.2. TLS 1.3 exchanges new keys.
+  ::SSL_CTX_set_not_resumable_session_callback(
+      settings, [](SSL* connection, int) { return ::SSL_version(connection) < TLS1_3_VERSION ? 1 : 0; });
+}
+
+/// Tickets stay valid as long as the certificate is the same. If this fails, clients only shake hands anew.
+void keep_ticket_keys(SSL_CTX* before, SSL_CTX* now) {
+  if (::X509_cmp(::SSL_CTX_get0_certificate(before), ::SSL_CTX_get0_certificate(now)) != 0) return;
+  std::array<unsigned char, 80> keys{}; // the name, and those of HMAC and AES
+  if (SSL_CTX_get_tlsext_ticket_keys(before, keys.data(), keys.size()) == 1)
+    SSL_CTX_set_tlsext_ticket_keys(now, keys.data(), keys.size());
+  ::OPENSSL_cleanse(keys.data(), keys.size());
+}
+
 } // namespace
 
 result<tls_credentials::content> tls_credentials::read_files(const tls_files& files) {
@@ -187,10 +219,8 @@ result<tls_credentials::content> tls_credentials::read_files(const tls_files& fi
   // For TLS 1.2, what TLS 1.3 always has: forward secrecy and authenticated encryption (RFC 9325,
   // section 4.2).
   ::SSL_CTX_set_cipher_list(settings, "ECDHE+AESGCM:ECDHE+CHACHA20");
-  // No connection is resumed: its certificates have to be valid when it begins.
-  ::SSL_CTX_set_options(settings, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET);
-  ::SSL_CTX_set_num_tickets(settings, 0);
-  ::SSL_CTX_set_session_cache_mode(settings, SSL_SESS_CACHE_OFF);
+  ::SSL_CTX_set_options(settings, SSL_OP_NO_RENEGOTIATION);
+  set_resumption(settings, resumes_sessions(files));
 
   const auto expires = end_of_chain(settings, own, authority);
   if (!expires) return expires.error();
@@ -209,6 +239,7 @@ result<void> tls_credentials::refresh() {
   auto content = read_files(files_);
   if (!content) return content.error();
   const std::lock_guard guard{lock_};
+  keep_ticket_keys(now_.settings.get(), content->settings.get());
   now_ = std::move(*content);
   return {};
 }

@@ -48,6 +48,8 @@ http_client::http_client(const server_address& server) : http_client(server.port
   if (!usable) throw std::runtime_error("cannot read the certificates of the client");
   tls_.reset(SSL_new(settings.get()));
   SSL_set_fd(tls_.get(), fd_);
+  SSL_set_max_proto_version(tls_.get(), server.tls_version_max);
+  if (server.session) SSL_set_session(tls_.get(), server.session.get());
   SSL_set_alpn_protos(tls_.get(), reinterpret_cast<const unsigned char*>(server.alpn.data()),
                       static_cast<unsigned>(server.alpn.size()));
   if (SSL_connect(tls_.get()) != 1) shutdown(fd_, SHUT_RDWR);
@@ -62,6 +64,11 @@ std::string http_client::protocol() const {
   unsigned size = 0;
   SSL_get0_alpn_selected(tls_.get(), &name, &size);
   return {name, name + size};
+}
+
+std::shared_ptr<SSL_SESSION> http_client::session() const {
+  // A copy, because OpenSSL invalidates the session of a connection that ends without close_notify.
+  return {SSL_SESSION_dup(SSL_get_session(tls_.get())), SSL_SESSION_free};
 }
 
 int http_client::unacknowledged() const {

@@ -5,6 +5,7 @@
 #include "net/tls/credentials.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,7 +22,9 @@ struct server_address {
   std::uint16_t port = 0;
   /// For HTTPS: the authority of the server, and if they are not empty, certificate and key of the client.
   std::optional<tls_files> tls;
-  std::string alpn = {}; ///< the protocols to offer, each with its length before it
+  std::string alpn = {};                          ///< the protocols to offer, each with its length before it
+  std::shared_ptr<SSL_SESSION> session = nullptr; ///< to resume
+  int tls_version_max = 0;                        ///< 0: the newest
 };
 
 class http_client {
@@ -35,6 +38,9 @@ public:
 
   /// What the server has chosen by ALPN.
   std::string protocol() const;
+  /// For a later connection. Call it after a response.
+  std::shared_ptr<SSL_SESSION> session() const;
+  bool resumed() const { return SSL_session_reused(tls_.get()) == 1; }
   /// False when the server has closed the connection.
   bool send(std::string_view bytes);
   void finish_sending();

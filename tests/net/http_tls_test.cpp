@@ -16,6 +16,20 @@ protected:
     const auto response = client.receive();
     return response && response->body == "/a ";
   }
+  /// Whether a second connection resumes the session of the first.
+  bool resumes(
+      server_address as, const std::function<void()>& between = [] {}) {
+    bool resumed = false;
+    for (const bool first : {true, false}) {
+      http_client client{as};
+      client.send(get("/a"));
+      EXPECT_EQ(client.receive().value().body, "/a ");
+      as.session = client.session();
+      resumed = client.resumed();
+      if (first) between();
+    }
+    return resumed;
+  }
   /// The address, for a client that shows this certificate.
   server_address showing(const certificate& own) { return {server->port(), of_client.put(own, authority)}; }
 
@@ -82,6 +96,52 @@ TEST_P(http_tls_test, new_connections_get_a_new_certificate_and_open_ones_go_on)
   EXPECT_TRUE(serves(address()));
   open.send(get("/b"));
   EXPECT_EQ(open.receive()->body, "/b ");
+}
+
+TEST_P(http_tls_test, a_session_is_resumed_until_the_certificate_changes) {
+  start();
+  EXPECT_TRUE(resumes(address()));
+  EXPECT_TRUE(resumes(address(), [this] { ASSERT_TRUE(credentials->refresh()); }));
+  EXPECT_FALSE(resumes(address(), [this] {
+    of_server.put(certificate{"n1", &authority}, authority);
+    ASSERT_TRUE(credentials->refresh());
+  }));
+}
+
+TEST_P(http_tls_test, only_a_full_handshake_gives_a_ticket) {
+  start();
+  auto as = address();
+  const auto next_ticket = [&](bool resumed) {
+    http_client client{as};
+    client.send(get("/a"));
+    EXPECT_TRUE(client.receive());
+    EXPECT_EQ(client.resumed(), resumed);
+    as.session = client.session();
+    const unsigned char* ticket = nullptr;
+    std::size_t size = 0;
+    SSL_SESSION_get0_ticket(as.session.get(), &ticket, &size);
+    return std::string(ticket, ticket + size);
+  };
+  const auto first = next_ticket(false);
+  EXPECT_EQ(next_ticket(true), first);
+  of_server.put(certificate{"n1", &authority}, authority);
+  ASSERT_TRUE(credentials->refresh());
+  const auto second = next_ticket(false);
+  EXPECT_NE(second, first);
+  EXPECT_EQ(next_ticket(true), second);
+}
+
+TEST_P(http_tls_test, no_session_of_tls_1_2_is_resumed) {
+  start();
+  auto older = address();
+  older.tls_version_max = TLS1_2_VERSION;
+  EXPECT_FALSE(resumes(older));
+}
+
+TEST_P(http_tls_test, a_client_shows_its_certificate_for_every_connection) {
+  files.authority = of_server.files().authority;
+  start();
+  EXPECT_FALSE(resumes(showing(certificate{"ada", &authority})));
 }
 
 INSTANTIATE_TEST_SUITE_P(, http_tls_test, ::testing::Values(scheme::https), scheme_name);

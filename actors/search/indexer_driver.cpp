@@ -230,7 +230,7 @@ void indexer_driver::put_vectors(const storage::key_change& change) {
   auto decoded = decode_vectors(change.embedding->vectors.view(), embedding_.model.dimension);
   if (!decoded) return spdlog::error("indexer: vectors that cannot be read: {}", decoded.error().detail);
   if (auto done = engine_->put_embedding(change.key, change.mod_revision, std::move(decoded->passages),
-                                         decoded->vectors);
+                                         decoded->vectors, change.embedding->vectors);
       !done)
     return spdlog::warn("indexer: a value is found by words only: {}", done.error().detail);
   ++unsaved_;

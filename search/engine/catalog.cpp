@@ -233,14 +233,16 @@ std::optional<revision_t> catalog::revision_of(std::string_view key) const {
 }
 
 result<void> catalog::put_embedding(std::string_view key, revision_t mod_revision,
-                                    std::vector<passage> passages, std::span<const float> vectors) {
+                                    std::vector<passage> passages, std::span<const float> vectors,
+                                    const blob& stored) {
   // The state keeps the vectors that clients have brought, whatever their collection says.
   const bool wanted = table_.embeds(key);
   if (auto* filled = wanted ? filled_with(key) : nullptr)
-    if (auto done = filled->put_embedding(key, mod_revision, passages, vectors); !done) return done;
+    if (auto done = filled->put_embedding(key, mod_revision, passages, vectors, stored); !done) return done;
   if (const auto& of = owner_of(key).of; !wanted && of && !of->settings.embed) return {};
   auto& owner = engine_to_change(key);
-  return owner ? owner->put_embedding(key, mod_revision, std::move(passages), vectors) : result<void>{};
+  return owner ? owner->put_embedding(key, mod_revision, std::move(passages), vectors, stored)
+               : result<void>{};
 }
 
 result<void> catalog::reset_vectors(std::optional<vector_settings> settings) {

@@ -46,7 +46,7 @@ public:
   /// Nothing also if an engine that is being filled lacks the value.
   std::optional<revision_t> revision_of(std::string_view key) const;
   result<void> put_embedding(std::string_view key, revision_t mod_revision, std::vector<passage> passages,
-                             std::span<const float> vectors);
+                             std::span<const float> vectors, const blob& stored = {});
   result<void> reset_vectors(std::optional<vector_settings> settings);
   bool merge_some();
   std::size_t unlinked() const;

@@ -119,7 +119,8 @@ std::optional<revision_t> engine::revision_of(std::string_view key) const {
 }
 
 result<void> engine::put_embedding(std::string_view key, revision_t mod_revision,
-                                   std::vector<passage> passages, std::span<const float> vectors) {
+                                   std::vector<passage> passages, std::span<const float> vectors,
+                                   const blob& stored) {
   auto& i = *impl_;
   auto d = i.docs.find(key);
   if (!i.vectors || !d || i.docs.at(*d).mod_revision != mod_revision) return {};
@@ -131,10 +132,12 @@ result<void> engine::put_embedding(std::string_view key, revision_t mod_revision
                                              std::to_string(vectors.size()) +
                                              " numbers do not belong together"};
   auto& held = i.embedding_of(*d);
-  if (held.revision == mod_revision && i.vectors->holds(*d, vectors))
+  if (held.revision == mod_revision && i.vectors->holds(*d, vectors)) {
+    i.vectors->share(*d, vectors, stored);
     i.vectors->show(*d);
-  else if (auto done = i.vectors->put(*d, vectors); !done)
+  } else if (auto done = i.vectors->put(*d, vectors, stored); !done) {
     return done;
+  }
   i.reserve.erase(*d);
   held = {mod_revision, std::move(passages)};
   return {};

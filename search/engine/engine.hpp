@@ -65,9 +65,10 @@ public:
   /// The mod_revision of the indexed value, or of the synonyms; nothing when the key is not indexed.
   std::optional<revision_t> revision_of(std::string_view key) const;
   /// Adds the vectors of the value with this mod_revision; without effect when the engine holds another
-  /// revision of the key or none. errc::invalid_argument as vector_index::put; nothing is changed then.
+  /// revision of the key or none. `stored` and errc::invalid_argument as vector_index::put; an error changes
+  /// nothing.
   result<void> put_embedding(std::string_view key, revision_t mod_revision, std::vector<passage> passages,
-                             std::span<const float> vectors);
+                             std::span<const float> vectors, const blob& stored = {});
   /// Drops all vectors and begins an empty vector index with other settings, or removes the vector index.
   /// errc::invalid_argument as check(); nothing is changed then.
   result<void> reset_vectors(std::optional<vector_settings> settings);

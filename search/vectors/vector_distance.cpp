@@ -1,3 +1,5 @@
+// Compiled with -ffp-contract=off, as vector_store.cpp is: a fused multiply-add rounds differently.
+
 #include "search/vectors/vector_distance.hpp"
 
 #include <cstring>
@@ -10,146 +12,99 @@ namespace troupe::search {
 
 namespace {
 
-// Four floats are one register on every processor that troupe is built for (SSE2, NEON).
-using four = float __attribute__((vector_size(16)));
+/// Every level keeps so many partial sums, and adds them in the same order.
+constexpr std::size_t partial_sums = 16;
 
-four load(const float* from) {
-  four v;
-  std::memcpy(&v, from, sizeof v);
-  return v;
+using four_floats = float __attribute__((vector_size(16)));
+using four_doubles = double __attribute__((vector_size(32)));
+using eight_floats = float __attribute__((vector_size(32)));
+using eight_doubles = double __attribute__((vector_size(64)));
+
+template <class Doubles, class Floats>
+[[gnu::always_inline]] inline void load_scaled(Floats& into, scaled_floats from, bool is_scaled,
+                                               std::size_t at) {
+  std::memcpy(&into, from.numbers + at, sizeof into);
+  if (!is_scaled) return;
+  Doubles wide{};
+#pragma GCC unroll 8
+  for (std::size_t lane = 0; lane < sizeof into / sizeof(float); ++lane)
+    wide[lane] = into[lane]; // g++ 12 splits __builtin_convertvector into halves
+  into = __builtin_convertvector(wide * from.factor, Floats);
 }
 
-float sum(four v) {
-  return (v[0] + v[1]) + (v[2] + v[3]);
-}
-
-float minus_dot_portable(const float* a, const float* b, std::size_t n) {
-  four s0{}, s1{}, s2{}, s3{};
-  std::size_t i = 0;
-  for (; i + 16 <= n; i += 16) {
-    s0 += load(a + i) * load(b + i);
-    s1 += load(a + i + 4) * load(b + i + 4);
-    s2 += load(a + i + 8) * load(b + i + 8);
-    s3 += load(a + i + 12) * load(b + i + 12);
+/// Inlined, and thereby compiled, into the function of each level.
+template <class Floats, class Doubles, bool IsProduct>
+[[gnu::always_inline]] inline float distance_in(scaled_floats a, scaled_floats b, std::size_t size) {
+  constexpr auto lanes = sizeof(Floats) / sizeof(float);
+  Floats sums[partial_sums / lanes] = {};
+  const bool scales_a = a.factor != 1, scales_b = b.factor != 1;
+  std::size_t at = 0;
+  for (; at + partial_sums <= size; at += partial_sums) {
+#pragma GCC unroll 8
+    for (std::size_t part = 0; part < partial_sums / lanes; ++part) {
+      Floats x, y;
+      load_scaled<Doubles>(x, a, scales_a, at + part * lanes);
+      load_scaled<Doubles>(y, b, scales_b, at + part * lanes);
+      sums[part] += IsProduct ? x * y : (x - y) * (x - y);
+    }
   }
-  auto total = sum((s0 + s1) + (s2 + s3));
-  for (; i < n; ++i)
-    total += a[i] * b[i];
-  return -total;
+  float parts[partial_sums];
+#pragma GCC unroll 16
+  for (std::size_t i = 0; i < partial_sums; ++i)
+    parts[i] = sums[i / lanes][i % lanes];
+  auto total = 0.f;
+#pragma GCC unroll 4
+  for (std::size_t i = 0; i < 4; ++i)
+    total += (parts[i] + parts[i + 8]) + (parts[i + 4] + parts[i + 12]);
+  for (; at < size; ++at)
+    total += IsProduct ? a[at] * b[at] : (a[at] - b[at]) * (a[at] - b[at]);
+  return IsProduct ? -total : total;
 }
 
-float square_portable(const float* a, const float* b, std::size_t n) {
-  four s0{}, s1{}, s2{}, s3{};
-  std::size_t i = 0;
-  for (; i + 16 <= n; i += 16) {
-    auto d0 = load(a + i) - load(b + i);
-    auto d1 = load(a + i + 4) - load(b + i + 4);
-    auto d2 = load(a + i + 8) - load(b + i + 8);
-    auto d3 = load(a + i + 12) - load(b + i + 12);
-    s0 += d0 * d0;
-    s1 += d1 * d1;
-    s2 += d2 * d2;
-    s3 += d3 * d3;
-  }
-  auto total = sum((s0 + s1) + (s2 + s3));
-  for (; i < n; ++i)
-    total += (a[i] - b[i]) * (a[i] - b[i]);
+template <bool IsProduct>
+float distance_portable(scaled_floats a, scaled_floats b, std::size_t size) {
+  return distance_in<four_floats, four_doubles, IsProduct>(a, b, size);
+}
+
+template <class Code>
+std::int32_t code_product_portable(const Code* a, const std::int8_t* b, std::size_t size) {
+  std::int32_t total = 0;
+  // The compiler vectorises a loop that it knows to have no remainder.
+  for (std::size_t at = 0; at < size / code_block * code_block; ++at)
+    total += a[at] * b[at];
   return total;
 }
 
 #if defined(__x86_64__)
 
-__attribute__((target("avx2,fma"))) float sum_avx2(__m256 v) {
-  float parts[8];
-  _mm256_storeu_ps(parts, v);
-  return ((parts[0] + parts[1]) + (parts[2] + parts[3])) + ((parts[4] + parts[5]) + (parts[6] + parts[7]));
+template <bool IsProduct>
+__attribute__((target("avx2"))) float distance_avx2(scaled_floats a, scaled_floats b, std::size_t size) {
+  return distance_in<four_floats, four_doubles, IsProduct>(a, b, size);
 }
 
-__attribute__((target("avx2,fma"))) float minus_dot_avx2(const float* a, const float* b, std::size_t n) {
-  auto s0 = _mm256_setzero_ps(), s1 = s0, s2 = s0, s3 = s0;
-  std::size_t i = 0;
-  for (; i + 32 <= n; i += 32) {
-    s0 = _mm256_fmadd_ps(_mm256_loadu_ps(a + i), _mm256_loadu_ps(b + i), s0);
-    s1 = _mm256_fmadd_ps(_mm256_loadu_ps(a + i + 8), _mm256_loadu_ps(b + i + 8), s1);
-    s2 = _mm256_fmadd_ps(_mm256_loadu_ps(a + i + 16), _mm256_loadu_ps(b + i + 16), s2);
-    s3 = _mm256_fmadd_ps(_mm256_loadu_ps(a + i + 24), _mm256_loadu_ps(b + i + 24), s3);
-  }
-  for (; i + 8 <= n; i += 8)
-    s0 = _mm256_fmadd_ps(_mm256_loadu_ps(a + i), _mm256_loadu_ps(b + i), s0);
-  auto total = sum_avx2(_mm256_add_ps(_mm256_add_ps(s0, s1), _mm256_add_ps(s2, s3)));
-  for (; i < n; ++i)
-    total += a[i] * b[i];
-  return -total;
+template <bool IsProduct>
+__attribute__((target("avx512f"))) float distance_avx512(scaled_floats a, scaled_floats b, std::size_t size) {
+  return distance_in<eight_floats, eight_doubles, IsProduct>(a, b, size);
 }
 
-__attribute__((target("avx2,fma"))) __m256 square_step_avx2(const float* a, const float* b, __m256 s) {
-  auto d = _mm256_sub_ps(_mm256_loadu_ps(a), _mm256_loadu_ps(b));
-  return _mm256_fmadd_ps(d, d, s);
+__attribute__((target("avx2"))) __m256i code_block_at(const std::int8_t* from) {
+  return _mm256_cvtepi8_epi16(_mm_loadu_si128(reinterpret_cast<const __m128i*>(from)));
 }
 
-__attribute__((target("avx2,fma"))) float square_avx2(const float* a, const float* b, std::size_t n) {
-  auto s0 = _mm256_setzero_ps(), s1 = s0, s2 = s0, s3 = s0;
-  std::size_t i = 0;
-  for (; i + 32 <= n; i += 32) {
-    s0 = square_step_avx2(a + i, b + i, s0);
-    s1 = square_step_avx2(a + i + 8, b + i + 8, s1);
-    s2 = square_step_avx2(a + i + 16, b + i + 16, s2);
-    s3 = square_step_avx2(a + i + 24, b + i + 24, s3);
-  }
-  for (; i + 8 <= n; i += 8)
-    s0 = square_step_avx2(a + i, b + i, s0);
-  auto total = sum_avx2(_mm256_add_ps(_mm256_add_ps(s0, s1), _mm256_add_ps(s2, s3)));
-  for (; i < n; ++i)
-    total += (a[i] - b[i]) * (a[i] - b[i]);
-  return total;
+__attribute__((target("avx2"))) __m256i code_block_at(const std::int16_t* from) {
+  return _mm256_loadu_si256(reinterpret_cast<const __m256i*>(from));
 }
 
-// Not _mm512_reduce_add_ps: g++ 12 warns inside it.
-__attribute__((target("avx512f"))) float sum_avx512(__m512 v) {
-  float parts[16];
-  _mm512_storeu_ps(parts, v);
-  auto total = 0.f;
-  for (auto part : parts)
-    total += part;
-  return total;
-}
-
-/// The floats after the last whole register, as a mask of 16.
-__attribute__((target("avx512f"))) __mmask16 rest_mask(std::size_t rest) {
-  return static_cast<__mmask16>((1u << rest) - 1);
-}
-
-__attribute__((target("avx512f"))) float minus_dot_avx512(const float* a, const float* b, std::size_t n) {
-  auto s0 = _mm512_setzero_ps(), s1 = s0;
-  std::size_t i = 0;
-  for (; i + 32 <= n; i += 32) {
-    s0 = _mm512_fmadd_ps(_mm512_loadu_ps(a + i), _mm512_loadu_ps(b + i), s0);
-    s1 = _mm512_fmadd_ps(_mm512_loadu_ps(a + i + 16), _mm512_loadu_ps(b + i + 16), s1);
-  }
-  for (; i + 16 <= n; i += 16)
-    s0 = _mm512_fmadd_ps(_mm512_loadu_ps(a + i), _mm512_loadu_ps(b + i), s0);
-  auto rest = rest_mask(n - i);
-  s1 = _mm512_fmadd_ps(_mm512_maskz_loadu_ps(rest, a + i), _mm512_maskz_loadu_ps(rest, b + i), s1);
-  return -sum_avx512(_mm512_add_ps(s0, s1));
-}
-
-__attribute__((target("avx512f"))) float square_avx512(const float* a, const float* b, std::size_t n) {
-  auto s0 = _mm512_setzero_ps(), s1 = s0;
-  std::size_t i = 0;
-  for (; i + 32 <= n; i += 32) {
-    auto d0 = _mm512_sub_ps(_mm512_loadu_ps(a + i), _mm512_loadu_ps(b + i));
-    auto d1 = _mm512_sub_ps(_mm512_loadu_ps(a + i + 16), _mm512_loadu_ps(b + i + 16));
-    s0 = _mm512_fmadd_ps(d0, d0, s0);
-    s1 = _mm512_fmadd_ps(d1, d1, s1);
-  }
-  for (; i + 16 <= n; i += 16) {
-    auto d = _mm512_sub_ps(_mm512_loadu_ps(a + i), _mm512_loadu_ps(b + i));
-    s0 = _mm512_fmadd_ps(d, d, s0);
-  }
-  auto rest = rest_mask(n - i);
-  auto d = _mm512_sub_ps(_mm512_maskz_loadu_ps(rest, a + i), _mm512_maskz_loadu_ps(rest, b + i));
-  s1 = _mm512_fmadd_ps(d, d, s1);
-  return sum_avx512(_mm512_add_ps(s0, s1));
+template <class Code>
+__attribute__((target("avx2"))) std::int32_t code_product_avx2(const Code* a, const std::int8_t* b,
+                                                               std::size_t size) {
+  auto sums = _mm256_setzero_si256();
+#pragma GCC unroll 4
+  for (std::size_t at = 0; at < size; at += code_block)
+    sums = _mm256_add_epi32(sums, _mm256_madd_epi16(code_block_at(a + at), code_block_at(b + at)));
+  auto four = _mm_add_epi32(_mm256_castsi256_si128(sums), _mm256_extracti128_si256(sums, 1));
+  auto two = _mm_add_epi32(four, _mm_unpackhi_epi64(four, four));
+  return _mm_cvtsi128_si32(two) + _mm_extract_epi32(two, 1);
 }
 
 #endif
@@ -164,13 +119,20 @@ simd widest_simd() {
   return simd::portable;
 }
 
-distance_function distance_for(vector_metric m, simd level) {
+distance_function distance_for(vector_metric m, [[maybe_unused]] simd level) {
+  const bool is_product = m == vector_metric::inner_product;
 #if defined(__x86_64__)
-  if (level == simd::avx512) return m != vector_metric::inner_product ? square_avx512 : minus_dot_avx512;
-  if (level == simd::avx2) return m != vector_metric::inner_product ? square_avx2 : minus_dot_avx2;
+  if (level == simd::avx512) return is_product ? distance_avx512<true> : distance_avx512<false>;
+  if (level == simd::avx2) return is_product ? distance_avx2<true> : distance_avx2<false>;
 #endif
-  static_cast<void>(level);
-  return m != vector_metric::inner_product ? square_portable : minus_dot_portable;
+  return is_product ? distance_portable<true> : distance_portable<false>;
+}
+
+code_products code_products_for([[maybe_unused]] simd level) {
+#if defined(__x86_64__)
+  if (level != simd::portable) return {code_product_avx2<std::int8_t>, code_product_avx2<std::int16_t>};
+#endif
+  return {code_product_portable<std::int8_t>, code_product_portable<std::int16_t>};
 }
 
 } // namespace troupe::search

@@ -3,6 +3,8 @@
 #include "base/assert.hpp"
 #include "search/vectors/vector_graph_impl.hpp"
 
+#include <cmath>
+
 namespace troupe::search {
 
 namespace {
@@ -33,9 +35,7 @@ std::uint64_t vector_graph::impl::seen_set::memory_bytes() const {
 }
 
 vector_graph::impl::impl(const vector_settings& s)
-    : settings(s), to_query{distance_for(s.distance, widest_simd()), s.dimension},
-      to_vector{distance_for(vector_metric::l2, widest_simd()), s.dimension}, vectors(s.dimension),
-      ground(1 + 1 + 2 * std::size_t{s.m}) {}
+    : settings(s), vectors(s.dimension), ground(1 + 1 + 2 * std::size_t{s.m}) {}
 
 vector_graph::vector_graph(const vector_settings& settings) : impl_(std::make_unique<impl>(settings)) {}
 vector_graph::vector_graph(vector_graph&&) noexcept = default;
@@ -46,8 +46,12 @@ std::uint32_t vector_graph::size() const {
   return impl_->vectors.size();
 }
 
-const float* vector_graph::vector(std::uint32_t id) const {
-  return impl_->vectors[id];
+const vector_store& vector_graph::vectors() const {
+  return impl_->vectors;
+}
+
+void vector_graph::replace(std::uint32_t id, stored_vector v) {
+  impl_->vectors.replace(id, std::move(v));
 }
 
 /// Number of levels above 0 on which the vector exists.
@@ -64,10 +68,10 @@ vector_graph::impl::link_list vector_graph::impl::links(std::uint32_t id, std::u
   return {list, list + 1, settings.m};
 }
 
-/// Appends a vector without numbers or links.
-std::uint32_t vector_graph::impl::append(std::uint32_t levels) {
+/// Appends a vector without links.
+std::uint32_t vector_graph::impl::append(stored_vector v, std::uint32_t levels) {
   TROUPE_ASSERT(vectors.size() < size_max, "ids have 32 bits");
-  vectors.append();
+  vectors.append(std::move(v));
   auto record = ground.append();
   record[0] = none;
   if (levels != 0) {
@@ -85,15 +89,19 @@ std::uint32_t vector_graph::impl::append(std::uint32_t levels) {
   return id;
 }
 
+float vector_graph::impl::distance(const target& to, std::uint32_t id) const {
+  return to.is_exact ? vectors.distance(to.metric, to.probe.floats(), id)
+                     : vectors.estimate(to.metric, to.probe, id);
+}
+
 /// Greedy search from the highest level down to the one above `level`; returns where to search `level`.
-vector_graph::neighbour vector_graph::impl::descend(const float* v, const measure& distance,
-                                                    std::uint32_t level) {
-  neighbour at{distance(v, vectors[entry]), entry};
+vector_graph::neighbour vector_graph::impl::descend(const target& to, std::uint32_t level) {
+  neighbour at{distance(to, entry), entry};
   for (auto above = levels_of(entry); above > level; --above) {
     for (bool moved = true; moved;) {
       moved = false;
       for (auto id : links(at.id, above)) {
-        neighbour next{distance(v, vectors[id]), id};
+        neighbour next{distance(to, id), id};
         if (next.distance >= at.distance) continue;
         at = next;
         moved = true;
@@ -104,9 +112,9 @@ vector_graph::neighbour vector_graph::impl::descend(const float* v, const measur
 }
 
 /// Algorithm 2 of the paper, on one level: vector_graph::search() explains the arguments.
-bool vector_graph::impl::explore(const float* v, const measure& distance, neighbour start,
-                                 std::uint32_t level, std::size_t ef, const id_filter& filter,
-                                 std::size_t work_max, std::vector<neighbour>& found) {
+bool vector_graph::impl::explore(const target& to, neighbour start, std::uint32_t level, std::size_t ef,
+                                 const id_filter& filter, std::size_t work_max,
+                                 std::vector<neighbour>& found) {
   found.clear();
   ef = std::min<std::size_t>(ef, vectors.size());
   found.reserve(ef + 1);
@@ -139,12 +147,12 @@ bool vector_graph::impl::explore(const float* v, const measure& distance, neighb
     unvisited.clear();
     for (auto id : links(next.id, level)) {
       if (!seen.insert(id)) continue;
-      __builtin_prefetch(vectors[id]);
+      vectors.prefetch_code(id);
       unvisited.push_back({0, id});
     }
     work += unvisited.size();
     for (auto& each : unvisited)
-      each.distance = distance(v, vectors[each.id]);
+      each.distance = distance(to, each.id);
     for (auto& each : unvisited)
       consider(each);
   }
@@ -152,12 +160,31 @@ bool vector_graph::impl::explore(const float* v, const measure& distance, neighb
   return true;
 }
 
-bool vector_graph::search(const float* query, std::size_t ef, const id_filter& filter, std::size_t work_max,
-                          std::vector<neighbour>& found) const {
+/// Replaces estimates by distances. Returns false if the estimates were too rough to choose by, as when all
+/// that was found is about equally far: if their errors are large beside the range of the farther half.
+bool vector_graph::impl::rescore(const target& to, std::vector<neighbour>& found) const {
+  if (found.empty()) return true;
+  const auto range = found.back().distance - found[(found.size() - 1) / 2].distance;
+  for (auto& each : found)
+    vectors.prefetch_floats(each.id);
+  for (auto& each : found) {
+    const auto exact = vectors.distance(to.metric, to.probe.floats(), each.id);
+    if (2 * std::abs(exact - std::exchange(each.distance, exact)) > range) return false;
+  }
+  std::sort(found.begin(), found.end());
+  return true;
+}
+
+bool vector_graph::search(const vector_probe& query, std::size_t ef, const id_filter& filter,
+                          std::size_t work_max, std::vector<neighbour>& found) const {
   found.clear();
   if (size() == 0 || ef == 0) return true;
-  auto start = impl_->descend(query, impl_->to_query, 0);
-  return impl_->explore(query, impl_->to_query, start, 0, ef, filter, work_max, found);
+  impl::target to{query, impl_->settings.distance};
+  auto walk = [&] { return impl_->explore(to, impl_->descend(to, 0), 0, ef, filter, work_max, found); };
+  if (!walk()) return false;
+  if (impl_->rescore(to, found)) return true;
+  to.is_exact = true;
+  return walk();
 }
 
 std::uint64_t vector_graph::memory_bytes() const {

@@ -6,6 +6,7 @@
 
 #include "base/result.hpp"
 #include "search/vectors/vector_index.hpp"
+#include "search/vectors/vector_store.hpp"
 
 #include <cstdint>
 #include <limits>
@@ -47,17 +48,21 @@ public:
   /// `v` has settings.dimension floats, all finite and small enough that no distance overflows. Takes about
   /// as long as a search with ef_construction. If `stands_for` accepts a vector that differs from `v` by less
   /// than 20 bits of precision, nothing is added and that one is returned. Precondition: size() < size_max.
-  std::uint32_t add(const float* v, const id_filter& stands_for);
-  std::uint32_t add(const float* v) { return add(v, {}); }
+  std::uint32_t add(const stored_vector& v, const id_filter& stands_for);
+  std::uint32_t add(const stored_vector& v) { return add(v, {}); }
+  /// Precondition: the numbers are the same.
+  void replace(std::uint32_t id, stored_vector v);
   std::uint32_t size() const;
-  const float* vector(std::uint32_t id) const;
+  const vector_store& vectors() const;
 
   /// Algorithms 5 and 2 of the paper: finds up to `ef` vectors near `query` that the filter accepts (all, if
   /// its function is null), and writes them to `found`, nearest first, replacing its contents. Returns false,
-  /// with an incomplete `found`, when it has compared more than about `work_max` vectors.
-  bool search(const float* query, std::size_t ef, const id_filter& filter, std::size_t work_max,
+  /// with an incomplete `found`, when it has compared more than about `work_max` vectors. The walk goes by
+  /// int8, but the distances in `found` are those of the floats.
+  bool search(const vector_probe& query, std::size_t ef, const id_filter& filter, std::size_t work_max,
               std::vector<neighbour>& found) const;
 
+  /// Without the floats.
   std::uint64_t memory_bytes() const;
 
   void write(block_writer& out) const;

@@ -9,7 +9,7 @@ void vector_graph::write(block_writer& out) const {
   for (std::uint32_t id = 0; id < size(); ++id) {
     auto levels = i.levels_of(id);
     out.value(static_cast<std::uint8_t>(levels));
-    out.bytes(vector(id), i.settings.dimension * sizeof(float));
+    out.bytes(i.vectors.numbers_of(id).data(), i.settings.dimension * sizeof(float));
     for (std::uint32_t level = 0; level <= levels; ++level) {
       auto list = i.links(id, level);
       auto count = list.end() - list.begin();
@@ -64,14 +64,14 @@ result<vector_graph> vector_graph::read(block_reader& in, const vector_settings&
     in.refuse("the graph's size is impossible");
   vector_graph graph{settings};
   auto& i = *graph.impl_;
+  std::vector<float> v(settings.dimension);
   for (std::uint32_t id = 0; id < count && !in.failed(); ++id) {
     auto levels = in.value<std::uint8_t>();
     if (levels > levels_max) in.refuse("the level of a vector is impossible");
+    in.bytes(v.data(), v.size() * sizeof(float));
+    if (!admissible(v, settings)) in.refuse("a vector of the graph is impossible");
     if (in.failed()) break;
-    i.append(levels);
-    auto v = i.vectors[id];
-    in.bytes(v, settings.dimension * sizeof(float));
-    if (!admissible({v, settings.dimension}, settings)) in.refuse("a vector of the graph is impossible");
+    i.append(stored_vector{v}, levels);
     for (std::uint32_t level = 0; level <= levels && !in.failed(); ++level)
       if (!i.read_links(in, id, level, count)) in.refuse("a link of the graph is impossible");
   }

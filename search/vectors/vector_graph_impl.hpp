@@ -3,7 +3,6 @@
 // Private implementation of vector_graph, shared by its .cpp files.
 
 #include "search/vectors/record_array.hpp"
-#include "search/vectors/vector_distance.hpp"
 #include "search/vectors/vector_graph.hpp"
 
 #include <algorithm>
@@ -15,12 +14,11 @@ namespace troupe::search {
 inline constexpr std::uint32_t levels_max = 63;
 
 struct vector_graph::impl {
-  /// A distance function with the number of floats that it compares.
-  struct measure {
-    distance_function function;
-    std::size_t floats;
-
-    float operator()(const float* a, const float* b) const { return function(a, b, floats); }
+  /// How a walk compares the vectors on its way with the one that it looks for.
+  struct target {
+    const vector_probe& probe;
+    vector_metric metric;
+    bool is_exact = false; ///< false: by vector_store::estimate()
   };
   /// The links of a vector on one level, in the graph's memory.
   struct link_list {
@@ -50,19 +48,21 @@ struct vector_graph::impl {
   // vector_graph.cpp
   std::uint32_t levels_of(std::uint32_t id) const;
   link_list links(std::uint32_t id, std::uint32_t level);
-  std::uint32_t append(std::uint32_t levels);
-  neighbour descend(const float* v, const measure& distance, std::uint32_t level);
-  bool explore(const float* v, const measure& distance, neighbour start, std::uint32_t level, std::size_t ef,
+  std::uint32_t append(stored_vector v, std::uint32_t levels);
+  float distance(const target& to, std::uint32_t id) const;
+  neighbour descend(const target& to, std::uint32_t level);
+  bool explore(const target& to, neighbour start, std::uint32_t level, std::size_t ef,
                const id_filter& filter, std::size_t work_max, std::vector<neighbour>& found);
+  bool rescore(const target& to, std::vector<neighbour>& found) const;
 
   // vector_graph_links.cpp
   std::uint32_t draw_levels(std::uint32_t id) const;
-  void connect(std::uint32_t id, std::uint32_t level, std::vector<neighbour>& found);
+  void connect(std::uint32_t id, const vector_probe& v, std::uint32_t level, std::vector<neighbour>& found);
   bool may_be_parent(std::uint32_t id, std::uint32_t level);
-  void link_answers(std::uint32_t id);
-  void choose(const std::vector<neighbour>& found, const measure& distance,
+  void link_answers(std::uint32_t id, const vector_probe& v);
+  void choose(const std::vector<neighbour>& found, vector_metric metric,
               std::vector<neighbour>& chosen) const;
-  std::uint32_t nearer_to(const neighbour& next, const measure& distance,
+  std::uint32_t nearer_to(const neighbour& next, vector_metric metric,
                           const std::vector<neighbour>& chosen) const;
   void link(std::uint32_t from, const neighbour& to, std::uint32_t level);
   void choose_again(std::uint32_t from, const neighbour& added, std::uint32_t level);
@@ -72,9 +72,9 @@ struct vector_graph::impl {
   bool check_links();
 
   vector_settings settings;
-  measure to_query;  ///< from a query to a stored vector
-  measure to_vector; ///< from one stored vector to another
-  record_array<float> vectors;
+  /// Links follow this metric, whatever that of queries is.
+  static constexpr auto to_vector = vector_metric::l2;
+  vector_store vectors;
   /// By id: position in `upper`, or `none` for a vector of level 0 only; then the links of level 0.
   record_array<std::uint32_t> ground;
   /// For each vector that exists above level 0: the number of levels above 0, then the links of each.

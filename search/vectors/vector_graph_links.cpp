@@ -32,10 +32,10 @@ constexpr auto no_limit = std::numeric_limits<std::size_t>::max();
 
 /// Squared distance below which two vectors differ by less than 20 bits of precision. A float has 24, so from
 /// elsewhere their distances are hardly different.
-float alike_below(const float* v, std::size_t size) {
+float alike_below(std::span<const float> v) {
   double squares = 0;
-  for (std::size_t i = 0; i < size; ++i)
-    squares += static_cast<double>(v[i]) * v[i];
+  for (double x : v)
+    squares += x * x;
   return static_cast<float>(std::ldexp(squares, -40));
 }
 
@@ -51,31 +51,34 @@ std::uint32_t vector_graph::impl::draw_levels(std::uint32_t id) const {
   return std::min(levels_max, static_cast<std::uint32_t>(levels));
 }
 
-std::uint32_t vector_graph::add(const float* v, const id_filter& stands_for) {
+std::uint32_t vector_graph::add(const stored_vector& added, const id_filter& stands_for) {
   auto& i = *impl_;
+  std::vector<float> numbers(i.settings.dimension);
+  added.floats().copy_to(numbers);
+  const vector_probe v{std::move(numbers)};
   auto levels = i.draw_levels(size());
   std::vector<std::vector<neighbour>> near; // by level, nearest first
   if (size() != 0) {
     near.resize(std::min(levels, i.levels_of(i.entry)) + 1);
-    auto start = i.descend(v, i.to_vector, levels);
+    auto start = i.descend({v, impl::to_vector}, levels);
     for (auto level = static_cast<std::uint32_t>(near.size()); level-- > 0; start = near[level].front())
-      i.explore(v, i.to_vector, start, level, std::max(i.settings.ef_construction, i.settings.m), {},
+      i.explore({v, impl::to_vector}, start, level, std::max(i.settings.ef_construction, i.settings.m), {},
                 no_limit, near[level]);
-    auto alike = alike_below(v, i.settings.dimension);
+    auto alike = alike_below(v.numbers());
     for (auto each = near[0].begin(); each != near[0].end() && each->distance <= alike; ++each)
       if (stands_for.accepts != nullptr && stands_for.accepts(stands_for.context, each->id)) return each->id;
   }
-  auto id = i.append(levels);
-  std::copy_n(v, i.settings.dimension, i.vectors[id]);
+  auto id = i.append(added, levels);
   for (std::uint32_t level = 0; level < near.size(); ++level)
-    i.connect(id, level, near[level]);
-  if (id != 0 && i.settings.distance == vector_metric::inner_product) i.link_answers(id);
+    i.connect(id, v, level, near[level]);
+  if (id != 0 && i.settings.distance == vector_metric::inner_product) i.link_answers(id, v);
   if (id == 0 || levels > i.levels_of(i.entry)) i.entry = id;
   return id;
 }
 
 /// Links a new vector on one level. `found`: the vectors near it, nearest first.
-void vector_graph::impl::connect(std::uint32_t id, std::uint32_t level, std::vector<neighbour>& found) {
+void vector_graph::impl::connect(std::uint32_t id, const vector_probe& v, std::uint32_t level,
+                                 std::vector<neighbour>& found) {
   auto find_parent = [&] {
     return std::find_if(found.begin(), found.end(),
                         [&](auto& each) { return may_be_parent(each.id, level); });
@@ -83,7 +86,7 @@ void vector_graph::impl::connect(std::uint32_t id, std::uint32_t level, std::vec
   auto parent = find_parent();
   // A level has fewer children than vectors, so one that may have another child is found at last.
   for (auto ef = 2 * found.size(); parent == found.end(); ef *= 2) {
-    explore(vectors[id], to_vector, neighbour{found.front()}, level, ef, {}, no_limit, found);
+    explore({v, to_vector}, neighbour{found.front()}, level, ef, {}, no_limit, found);
     parent = find_parent();
   }
   std::vector<neighbour> chosen{*parent};
@@ -106,13 +109,13 @@ bool vector_graph::impl::may_be_parent(std::uint32_t id, std::uint32_t level) {
 }
 
 /// Rule 4.
-void vector_graph::impl::link_answers(std::uint32_t id) {
+void vector_graph::impl::link_answers(std::uint32_t id, const vector_probe& v) {
   std::vector<neighbour> found;
-  auto start = descend(vectors[id], to_query, 0);
-  explore(vectors[id], to_query, start, 0, settings.ef_construction, {}, no_limit, found);
+  auto start = descend({v, settings.distance}, 0);
+  explore({v, settings.distance}, start, 0, settings.ef_construction, {}, no_limit, found);
   std::erase_if(found, [&](auto& each) { return each.id == id; });
   std::vector<neighbour> chosen;
-  choose(found, to_query, chosen);
+  choose(found, settings.distance, chosen);
   auto list = links(id, 0);
   for (auto& each : chosen)
     if (auto end = list.end();
@@ -121,18 +124,18 @@ void vector_graph::impl::link_answers(std::uint32_t id) {
 }
 
 /// Algorithm 4: adds vectors found, nearest first, to `chosen` until it has M.
-void vector_graph::impl::choose(const std::vector<neighbour>& found, const measure& distance,
+void vector_graph::impl::choose(const std::vector<neighbour>& found, vector_metric metric,
                                 std::vector<neighbour>& chosen) const {
   for (auto each = found.begin(); each != found.end() && chosen.size() < settings.m; ++each)
-    if (nearer_to(*each, distance, chosen) == none) chosen.push_back(*each);
+    if (nearer_to(*each, metric, chosen) == none) chosen.push_back(*each);
 }
 
 /// The first of the chosen vectors that is nearer to `next` than the one whose links are chosen, or is `next`
 /// itself; otherwise `none`.
-std::uint32_t vector_graph::impl::nearer_to(const neighbour& next, const measure& distance,
+std::uint32_t vector_graph::impl::nearer_to(const neighbour& next, vector_metric metric,
                                             const std::vector<neighbour>& chosen) const {
   for (auto& each : chosen)
-    if (each.id == next.id || distance(vectors[each.id], vectors[next.id]) < next.distance) return each.id;
+    if (each.id == next.id || vectors.estimate(metric, each.id, next.id) < next.distance) return each.id;
   return none;
 }
 
@@ -156,11 +159,11 @@ void vector_graph::impl::choose_again(std::uint32_t from, const neighbour& added
   auto list = links(from, level);
   candidates.assign(1, added);
   for (auto id : list) {
-    __builtin_prefetch(vectors[id]);
+    vectors.prefetch_code(id);
     candidates.push_back({0, id});
   }
   for (auto each = candidates.begin() + 1; each != candidates.end(); ++each)
-    each->distance = to_vector(vectors[from], vectors[each->id]);
+    each->distance = vectors.estimate(to_vector, from, each->id);
   std::sort(candidates.begin(), candidates.end());
   auto must_stay = [&](const neighbour& each) {
     return each.id == *list.parent || *links(each.id, level).parent == from;
@@ -172,7 +175,7 @@ void vector_graph::impl::choose_again(std::uint32_t from, const neighbour& added
     if (!must_stay(each)) {
       auto nearer = nearer_to(each, to_vector, kept);
       if (nearer != none && passed_on.size() < passed_on_max)
-        passed_on.push_back({nearer, {to_vector(vectors[nearer], vectors[each.id]), each.id}});
+        passed_on.push_back({nearer, {vectors.estimate(to_vector, nearer, each.id), each.id}});
       if (nearer != none || room == 0) continue;
       --room;
     }

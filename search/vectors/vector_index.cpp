@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstring>
+#include <limits>
 
 namespace troupe::search {
 
@@ -20,6 +21,13 @@ double squared_length(std::span<const float> v) {
   for (double x : v)
     sum += x * x;
   return sum;
+}
+
+/// What a vector is multiplied with before it is compared. Infinite: it has no direction.
+double factor_for(std::span<const float> v, vector_metric m) {
+  if (m != vector_metric::cosine) return 1;
+  auto length = std::sqrt(squared_length(v));
+  return length == 0 ? std::numeric_limits<double>::infinity() : 1 / length;
 }
 
 error refused(std::string detail) {
@@ -59,15 +67,40 @@ result<std::vector<float>> vector_index::impl::prepared(std::span<const float> v
     std::span<float> v{copies.data() + at, floats};
     if (!std::all_of(v.begin(), v.end(), [](float x) { return std::isfinite(x); }))
       return refused("a number of the vector is not finite");
-    if (settings.distance == vector_metric::cosine) {
-      auto length = std::sqrt(squared_length(v));
-      if (length == 0) return refused("a vector of length 0 has no direction");
-      for (auto& x : v)
-        x = static_cast<float>(x / length);
-    }
+    auto factor = factor_for(v, settings.distance);
+    if (std::isinf(factor)) return refused("a vector of length 0 has no direction");
+    scaled_floats{v.data(), factor}.copy_to(v);
     if (!admissible(v, settings)) return refused("a number of the vector is larger than 1e16");
   }
   return copies;
+}
+
+/// Precondition: prepared() accepts the vectors.
+std::vector<stored_vector> vector_index::impl::to_store(std::span<const float> vectors,
+                                                        const blob& stored) const {
+  const std::string_view bytes{reinterpret_cast<const char*>(vectors.data()), vectors.size_bytes()};
+  TROUPE_ASSERT(stored.empty() || (stored.view().ends_with(bytes) && stored.size() % sizeof(float) == 0),
+                "the stored bytes end with the vectors");
+  std::vector<stored_vector> all;
+  all.reserve(vectors.size() / floats);
+  for (auto rest = vectors; !rest.empty(); rest = rest.subspan(floats)) {
+    auto factor = factor_for(rest.first(floats), settings.distance);
+    if (stored.empty()) {
+      std::vector<float> copy(floats);
+      scaled_floats{rest.data(), factor}.copy_to(copy);
+      all.emplace_back(copy);
+    } else {
+      all.emplace_back(stored, static_cast<std::uint32_t>(stored.size() - rest.size_bytes()), factor);
+    }
+  }
+  return all;
+}
+
+std::uint64_t vector_index::impl::waiting_doc::memory_bytes() const {
+  std::uint64_t bytes = vectors.capacity() * sizeof(stored_vector);
+  for (auto& v : vectors)
+    bytes += v.own_bytes();
+  return bytes;
 }
 
 vector_index::vector_index(const vector_settings& settings, vector_tie_break ties) {
@@ -79,21 +112,34 @@ vector_index::vector_index(vector_index&&) noexcept = default;
 vector_index& vector_index::operator=(vector_index&&) noexcept = default;
 vector_index::~vector_index() = default;
 
-result<void> vector_index::put(doc_id d, std::span<const float> vectors) {
-  auto copies = impl_->prepared(vectors, limits::passages_max);
-  if (!copies) return copies.error();
+result<void> vector_index::put(doc_id d, std::span<const float> vectors, const blob& stored) {
+  if (auto checked = impl_->prepared(vectors, limits::passages_max); !checked) return checked.error();
   erase(d);
   auto& i = *impl_;
   if (i.docs.size() <= d) i.docs.resize(std::max<std::size_t>(d + std::size_t{1}, i.docs.size() * 2));
-  auto passages = static_cast<std::uint32_t>(copies->size() / i.floats);
+  auto passages = static_cast<std::uint32_t>(vectors.size() / i.floats);
   ++i.known_docs;
   i.docs[d] = {passages, 0, vector_places::none, i.queue_begin + i.queue.size()};
   i.waiting += passages;
-  i.waiting_bytes += copies->capacity() * sizeof(float);
-  i.queue.push_back({d, std::move(*copies)});
+  i.queue.push_back({d, i.to_store(vectors, stored)});
+  i.waiting_bytes += i.queue.back().memory_bytes();
   i.shown.insert(d);
   i.shown_vectors += passages;
   return {};
+}
+
+void vector_index::share(doc_id d, std::span<const float> vectors, const blob& stored) {
+  if (stored.empty()) return;
+  auto& i = *impl_;
+  auto shared = i.to_store(vectors, stored);
+  auto& state = i.docs[d];
+  for (auto at = state.last; at != vector_places::none; at = i.places.at(at).next)
+    i.places.share(at, shared[i.places.at(at).passage]);
+  if (state.linked == state.passages) return;
+  auto& entry = i.queue[state.queue_number - i.queue_begin];
+  i.waiting_bytes -= entry.memory_bytes();
+  entry.vectors = std::move(shared);
+  i.waiting_bytes += entry.memory_bytes();
 }
 
 void vector_index::erase(doc_id d) {
@@ -110,7 +156,7 @@ void vector_index::erase(doc_id d) {
   if (state.linked == state.passages) return;
   auto& entry = i.queue[state.queue_number - i.queue_begin];
   i.waiting -= state.passages - state.linked;
-  i.waiting_bytes -= entry.vectors.capacity() * sizeof(float);
+  i.waiting_bytes -= entry.memory_bytes();
   entry = {};
   i.forget_queue_front();
 }
@@ -125,11 +171,11 @@ void vector_index::impl::forget_queue_front() {
 void vector_index::impl::link_one() {
   auto& entry = queue.front();
   auto& state = docs[entry.doc];
-  state.last = places.add(entry.doc, state.linked, entry.vectors.data() + state.linked * floats, state.last);
+  state.last = places.add(entry.doc, state.linked, entry.vectors[state.linked], state.last);
   ++state.linked;
   --waiting;
   if (state.linked != state.passages) return;
-  waiting_bytes -= entry.vectors.capacity() * sizeof(float);
+  waiting_bytes -= entry.memory_bytes();
   entry.doc = no_doc;
   forget_queue_front();
 }
@@ -166,21 +212,15 @@ void vector_index::show(doc_id d) {
 bool vector_index::holds(doc_id d, std::span<const float> vectors) const {
   if (!impl_->known(d) || vectors.size() != impl_->docs[d].passages * impl_->floats) return false;
   auto copies = impl_->prepared(vectors, limits::passages_max);
-  if (!copies) return false;
-  auto same = true;
-  auto bytes = impl_->floats * sizeof(float);
-  impl_->each_vector(d, [&](std::uint32_t passage, const float* v) {
-    same = same && std::memcmp(copies->data() + passage * impl_->floats, v, bytes) == 0;
-  });
-  return same;
+  return copies && std::memcmp(copies->data(), vectors_of(d).data(), vectors.size_bytes()) == 0;
 }
 
 std::vector<float> vector_index::vectors_of(doc_id d) const {
   std::vector<float> all;
   if (!impl_->known(d)) return all;
   all.resize(impl_->docs[d].passages * impl_->floats);
-  impl_->each_vector(d, [&](std::uint32_t passage, const float* v) {
-    std::copy(v, v + impl_->floats, all.data() + passage * impl_->floats);
+  impl_->each_vector(d, [&](std::uint32_t passage, scaled_floats v) {
+    v.copy_to(std::span{all}.subspan(passage * impl_->floats, impl_->floats));
   });
   return all;
 }

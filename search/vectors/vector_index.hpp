@@ -4,6 +4,7 @@
 // nearest neighbor search using Hierarchical Navigable Small World graphs", 2016/2018). Adds replacement,
 // deletion with reclaiming, filters, and an exact scan where that is faster.
 
+#include "base/blob.hpp"
 #include "base/file.hpp"
 #include "base/result.hpp"
 #include "command/embedding.hpp"
@@ -67,7 +68,13 @@ public:
   /// vectors, one after the other. They can be found immediately: searches compare vectors that are not in
   /// the graph yet one by one. errc::invalid_argument, with nothing changed: a wrong number of floats, a
   /// float that is not finite or above vector_float_max, or (cosine) a vector of length 0.
-  result<void> put(doc_id d, std::span<const float> vectors);
+  ///
+  /// `stored`, unless it is empty, ends with the same floats, as encode_vectors() makes it. The index then
+  /// shares these bytes until the document is replaced or erased, and keeps no copy.
+  result<void> put(doc_id d, std::span<const float> vectors, const blob& stored = {});
+  /// Frees the index's copy of a document's vectors, such as a loaded one, for bytes that it can share.
+  /// Preconditions: holds(d, vectors), and `stored` is as for put().
+  void share(doc_id d, std::span<const float> vectors, const blob& stored);
   void erase(doc_id d);
   /// Background work: inserts up to `count` waiting vectors into the graph, or copies that many during a
   /// rebuild. Returns whether more work is left.
@@ -97,6 +104,7 @@ public:
   const doc_set& contained() const;
   std::uint64_t documents() const;
   std::uint64_t vectors() const;
+  /// Without the floats that are shared.
   std::uint64_t memory_bytes() const;
   const vector_settings& settings() const;
 

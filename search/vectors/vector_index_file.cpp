@@ -43,26 +43,29 @@ void vector_index::write(block_writer& out) const {
     out.value(static_cast<std::uint8_t>(i.docs[d].linked));
   }
   i.places.write(out);
+  std::vector<float> numbers(i.floats);
+  auto write_vector = [&](const stored_vector& v) {
+    v.floats().copy_to(numbers);
+    out.bytes(numbers.data(), numbers.size() * sizeof(float));
+  };
   std::vector<std::uint32_t> members;
   for (auto& state : i.docs) {
     members.resize(state.linked);
     for (auto at = state.last; at != vector_places::none; at = i.places.at(at).next)
       members[i.places.at(at).passage] = at;
     for (auto m : members) {
-      auto id = i.places.id_of(m);
-      auto v = i.places.vector_of(m);
-      auto has_own = v != i.places.graph().vector(id);
-      out.value(id);
-      out.value(static_cast<std::uint8_t>(has_own));
-      if (has_own) out.bytes(v, i.floats * sizeof(float));
+      auto* own = i.places.own_vector_of(m);
+      out.value(i.places.id_of(m));
+      out.value(static_cast<std::uint8_t>(own != nullptr));
+      if (own != nullptr) write_vector(*own);
     }
   }
   for (auto& entry : i.queue) {
     if (entry.doc == no_doc) continue;
     auto& state = i.docs[entry.doc];
     out.value(positions[entry.doc]);
-    auto from = state.linked * i.floats;
-    out.bytes(entry.vectors.data() + from, (entry.vectors.size() - from) * sizeof(float));
+    for (auto passage = state.linked; passage < state.passages; ++passage)
+      write_vector(entry.vectors[passage]);
   }
 }
 
@@ -109,7 +112,8 @@ void vector_index::impl::read_linked(block_reader& in, std::span<const doc_id> i
       if (has_own) in.bytes(own.data(), floats * sizeof(float));
       if (in.failed()) return;
       if (has_own && !admissible(own, settings)) return in.refuse("a vector is impossible");
-      state.last = places.restore(d, passage, id, has_own ? own.data() : nullptr, state.last);
+      auto copy = has_own ? stored_vector{own} : stored_vector{};
+      state.last = places.restore(d, passage, id, has_own ? &copy : nullptr, state.last);
       if (state.last == vector_places::none) return in.refuse("a passage has no vector in the graph");
     }
   }
@@ -120,6 +124,7 @@ void vector_index::impl::read_waiting(block_reader& in, std::span<const doc_id> 
   for (auto d : ids)
     expected += docs[d].linked != docs[d].passages ? 1 : 0;
   std::vector<bool> seen(ids.size());
+  std::vector<float> numbers(floats);
   for (; expected != 0 && !in.failed(); --expected) {
     auto place = in.value<std::uint32_t>();
     if (place >= ids.size() || seen[place]) return in.refuse("a waiting document is impossible");
@@ -128,15 +133,16 @@ void vector_index::impl::read_waiting(block_reader& in, std::span<const doc_id> 
     auto left = (state.passages - state.linked) * floats;
     if (left == 0 || left * sizeof(float) > in.remaining_max())
       return in.refuse("a waiting document is impossible");
-    std::vector<float> vectors(state.passages * floats);
-    in.bytes(vectors.data() + state.linked * floats, left * sizeof(float));
-    for (auto from = state.linked * floats; from < vectors.size(); from += floats)
-      if (!admissible({vectors.data() + from, floats}, settings))
-        return in.refuse("a waiting vector is impossible");
+    std::vector<stored_vector> vectors(state.passages);
+    for (auto passage = state.linked; passage < state.passages; ++passage) {
+      in.bytes(numbers.data(), floats * sizeof(float));
+      if (!admissible(numbers, settings)) return in.refuse("a waiting vector is impossible");
+      vectors[passage] = stored_vector{numbers};
+    }
     state.queue_number = queue_begin + queue.size();
     waiting += state.passages - state.linked;
-    waiting_bytes += vectors.capacity() * sizeof(float);
     queue.push_back({ids[place], std::move(vectors)});
+    waiting_bytes += queue.back().memory_bytes();
   }
 }
 

@@ -18,8 +18,10 @@ struct vector_index::impl {
 
   /// A document with vectors that are not in the graph yet: those from docs[doc].linked on.
   struct waiting_doc {
-    doc_id doc = no_doc;        ///< no_doc: erased, replaced, or completely linked
-    std::vector<float> vectors; ///< all vectors of the document
+    doc_id doc = no_doc;                ///< no_doc: erased, replaced, or completely linked
+    std::vector<stored_vector> vectors; ///< by passage; those that are linked may be empty
+
+    std::uint64_t memory_bytes() const;
   };
   struct doc_state {
     std::uint32_t passages = 0; ///< number of vectors; 0: no such document
@@ -31,6 +33,7 @@ struct vector_index::impl {
 
   // vector_index.cpp
   result<std::vector<float>> prepared(std::span<const float> vectors, std::size_t vectors_max) const;
+  std::vector<stored_vector> to_store(std::span<const float> vectors, const blob& stored) const;
   bool known(doc_id d) const { return d < docs.size() && docs[d].passages != 0; }
   const waiting_doc& waiting_of(const doc_state& state) const {
     return queue[state.queue_number - queue_begin];
@@ -46,11 +49,11 @@ struct vector_index::impl {
   double score(float d) const;
   template <class Use>
   void each_vector(doc_id d, Use use) const;
-  vector_hit nearest_passage(const float* query, doc_id d, bool waiting_only) const;
-  std::vector<vector_hit> scan(const float* query, std::size_t k, const doc_set& among) const;
-  void add_hits(const float* query, const vector_graph::neighbour& found, std::size_t k, const doc_set& among,
-                std::vector<vector_hit>& hits) const;
-  bool search_graph(const float* query, std::size_t k, const doc_set& among,
+  vector_hit nearest_passage(const vector_probe& query, doc_id d, double least, bool waiting_only) const;
+  std::vector<vector_hit> scan(const vector_probe& query, std::size_t k, const doc_set& among) const;
+  void add_hits(const vector_probe& query, const vector_graph::neighbour& found, std::size_t k,
+                const doc_set& among, std::vector<vector_hit>& hits) const;
+  bool search_graph(const vector_probe& query, std::size_t k, const doc_set& among,
                     std::vector<vector_hit>& hits) const;
 
   // vector_index_file.cpp
@@ -79,10 +82,8 @@ void vector_index::impl::each_vector(doc_id d, Use use) const {
   auto& state = docs[d];
   for (auto at = state.last; at != vector_places::none; at = places.at(at).next)
     use(places.at(at).passage, places.vector_of(at));
-  if (state.linked == state.passages) return;
-  auto from = waiting_of(state).vectors.data();
   for (auto passage = state.linked; passage < state.passages; ++passage)
-    use(passage, from + passage * floats);
+    use(passage, waiting_of(state).vectors[passage].floats());
 }
 
 } // namespace troupe::search

@@ -1,10 +1,13 @@
 #include "search/vectors/vector_index_impl.hpp"
 
 #include <algorithm>
+#include <limits>
 
 namespace troupe::search {
 
 namespace {
+
+constexpr auto below_all_scores = -std::numeric_limits<double>::infinity();
 
 /// Orders hits best first.
 class better {
@@ -42,33 +45,35 @@ double vector_index::impl::score(float d) const {
   return std::max(-1.0, 1 - static_cast<double>(d) / 2); // of the squared distance between unit vectors
 }
 
-/// Precondition: the document has at least one passage to compare.
-vector_hit vector_index::impl::nearest_passage(const float* query, doc_id d, bool waiting_only) const {
-  vector_hit best{d, 0, vector_places::none};
-  auto compare = [&](std::uint32_t passage, const float* v) {
-    auto s = score(distance(query, v, floats));
-    if (best.passage == vector_places::none || s > best.score || (s == best.score && passage < best.passage))
-      best = {d, s, passage};
+/// Passages may be left out if their score is below `least`; the hit's score is below_all_scores if all are.
+vector_hit vector_index::impl::nearest_passage(const vector_probe& query, doc_id d, double least,
+                                               bool waiting_only) const {
+  vector_hit best{d, below_all_scores, 0};
+  auto compare = [&](std::uint32_t passage, scaled_floats v) {
+    auto s = score(distance(query.floats(), v, floats));
+    if (s > best.score || (s == best.score && passage < best.passage)) best = {d, s, passage};
   };
-  if (!waiting_only) {
-    each_vector(d, compare);
-    return best;
-  }
+  auto is_too_far = [&](std::uint32_t m) {
+    if (least == below_all_scores || places.own_vector_of(m) != nullptr) return false;
+    return score(places.graph().vectors().least_distance(settings.distance, query, places.id_of(m))) < least;
+  };
   auto& state = docs[d];
-  auto from = waiting_of(state).vectors.data();
+  for (auto m = waiting_only ? vector_places::none : state.last; m != vector_places::none;
+       m = places.at(m).next)
+    if (!is_too_far(m)) compare(places.at(m).passage, places.vector_of(m));
   for (auto passage = state.linked; passage < state.passages; ++passage)
-    compare(passage, from + passage * floats);
+    compare(passage, waiting_of(state).vectors[passage].floats());
   return best;
 }
 
-std::vector<vector_hit> vector_index::impl::scan(const float* query, std::size_t k,
+std::vector<vector_hit> vector_index::impl::scan(const vector_probe& query, std::size_t k,
                                                  const doc_set& among) const {
   std::vector<vector_hit> hits; // a heap with the worst hit on top
   hits.reserve(k + 1);
   better before{ties};
   among.each([&](doc_id d) {
     settings.pacing.spend(docs[d].passages * (20 + floats / 4));
-    auto hit = nearest_passage(query, d, false);
+    auto hit = nearest_passage(query, d, hits.size() == k ? hits.front().score : below_all_scores, false);
     if (hits.size() == k && !before(hit, hits.front())) return;
     hits.push_back(hit);
     std::push_heap(hits.begin(), hits.end(), before);
@@ -81,13 +86,14 @@ std::vector<vector_hit> vector_index::impl::scan(const float* query, std::size_t
 }
 
 /// Adds the documents that have a vector of the graph. Of those with equal scores the first k are enough.
-void vector_index::impl::add_hits(const float* query, const vector_graph::neighbour& found, std::size_t k,
-                                  const doc_set& among, std::vector<vector_hit>& hits) const {
+void vector_index::impl::add_hits(const vector_probe& query, const vector_graph::neighbour& found,
+                                  std::size_t k, const doc_set& among, std::vector<vector_hit>& hits) const {
   auto equal = score(found.distance);
   auto before = no_doc;
-  places.each_member(found.id, [&](const vector_places::member& m, const float* own) {
+  places.each_member(found.id, [&](const vector_places::member& m, const stored_vector* own) {
     if (!among.contains(m.doc)) return true;
-    hits.push_back({m.doc, own == nullptr ? equal : score(distance(query, own, floats)), m.passage});
+    hits.push_back(
+        {m.doc, own == nullptr ? equal : score(distance(query.floats(), own->floats(), floats)), m.passage});
     if (own == nullptr && m.doc != std::exchange(before, m.doc)) --k;
     return k != 0;
   });
@@ -95,7 +101,7 @@ void vector_index::impl::add_hits(const float* query, const vector_graph::neighb
 
 /// Searches the graph and doubles ef until k documents are found. Returns false when comparing all of `among`
 /// exactly is cheaper.
-bool vector_index::impl::search_graph(const float* query, std::size_t k, const doc_set& among,
+bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, const doc_set& among,
                                       std::vector<vector_hit>& hits) const {
   // Estimate the number of candidate vectors from the average number of vectors per document; an estimate is
   // good enough to choose between graph and scan.
@@ -109,7 +115,7 @@ bool vector_index::impl::search_graph(const float* query, std::size_t k, const d
   auto accepts = [](const void* c, std::uint32_t id) {
     auto& of = *static_cast<const filter_context*>(c);
     auto accepted = false;
-    of.places.each_member(id, [&](const vector_places::member& m, const float*) {
+    of.places.each_member(id, [&](const vector_places::member& m, const stored_vector*) {
       accepted = of.among.contains(m.doc);
       return !accepted;
     });
@@ -118,10 +124,11 @@ bool vector_index::impl::search_graph(const float* query, std::size_t k, const d
   auto everyone = places.unused() == 0 && among.size() == known_docs;
   std::vector<vector_hit> certain;
   for (auto& entry : queue)
-    if (among.contains(entry.doc)) certain.push_back(nearest_passage(query, entry.doc, true));
+    if (among.contains(entry.doc))
+      certain.push_back(nearest_passage(query, entry.doc, below_all_scores, true));
   // The graph may miss an exact match; a query with the vector of a stored value must find that value.
-  if (auto equal = places.find(query); equal != vector_places::none)
-    add_hits(query, {distance(query, places.graph().vector(equal), floats), equal}, k, among, certain);
+  if (auto equal = places.find(query.numbers()); equal != vector_places::none)
+    add_hits(query, {distance(query.floats(), query.floats(), floats), equal}, k, among, certain);
   std::vector<vector_graph::neighbour> found;
   auto wanted = static_cast<std::size_t>(static_cast<double>(k) * per_doc);
   for (auto ef = std::max<std::size_t>(settings.ef, wanted);; ef *= 2) {
@@ -148,9 +155,10 @@ result<std::vector<vector_hit>> vector_index::search(std::span<const float> quer
   k = std::min(k, among.size());
   std::vector<vector_hit> hits;
   if (k == 0) return hits;
+  const vector_probe probe{std::move(*q)};
   auto few = static_cast<double>(among.size()) * impl_->vectors_per_doc() <=
              static_cast<double>(impl_->settings.scan_below);
-  if (few || !impl_->search_graph(q->data(), k, among, hits)) return impl_->scan(q->data(), k, among);
+  if (few || !impl_->search_graph(probe, k, among, hits)) return impl_->scan(probe, k, among);
   return hits;
 }
 
@@ -162,7 +170,7 @@ result<std::vector<vector_hit>> vector_index::search_exactly(std::span<const flo
   if (within != nullptr) among.intersect(*within);
   k = std::min(k, among.size());
   if (k == 0) return std::vector<vector_hit>{};
-  return impl_->scan(q->data(), k, among);
+  return impl_->scan(vector_probe{std::move(*q)}, k, among);
 }
 
 } // namespace troupe::search

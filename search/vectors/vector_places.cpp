@@ -11,6 +11,16 @@ constexpr std::size_t near_max = 1'000;
 /// Most vectors without members that one step of a rebuild passes over, which bounds the time of a step.
 constexpr int passed_over_max = 64;
 
+std::string_view bytes_of_floats(std::span<const float> v) {
+  return {reinterpret_cast<const char*>(v.data()), v.size_bytes()};
+}
+
+std::uint64_t hash_of_floats(std::span<const float> v) {
+  fingerprint print;
+  print.bytes(bytes_of_floats(v));
+  return print.value();
+}
+
 } // namespace
 
 bool vector_places::order::operator()(std::uint32_t a, std::uint32_t b) const {
@@ -25,38 +35,53 @@ bool vector_places::order::operator()(std::uint32_t a, std::uint32_t b) const {
 vector_places::vector_places(const vector_settings& settings, vector_tie_break ties)
     : settings_(settings), ties_(ties), graph_(settings) {}
 
-std::string_view vector_places::bytes_of(const float* v) const {
-  return {reinterpret_cast<const char*>(v), settings_.dimension * sizeof(float)};
-}
-
-std::uint64_t vector_places::hash_of(const float* v) const {
-  fingerprint print;
-  print.bytes(bytes_of(v));
-  return print.value();
-}
-
-std::uint32_t vector_places::find(const float* v) const {
-  auto found = by_hash_.find(hash_of(v));
+std::uint32_t vector_places::find(std::span<const float> v) const {
+  auto found = by_hash_.find(hash_of_floats(v));
   if (found == by_hash_.end()) return none;
   auto id = places_[found->second].id;
-  return bytes_of(graph_.vector(id)) == bytes_of(v) ? id : none;
+  return bytes_of_floats(graph_.vectors().numbers_of(id)) == bytes_of_floats(v) ? id : none;
 }
 
-std::uint32_t vector_places::add(doc_id d, std::uint32_t passage, const float* v, std::uint32_t next) {
-  if (auto id = find(v); id != none) return join(place_of_[id], d, passage, nullptr, next);
+std::uint32_t vector_places::add(doc_id d, std::uint32_t passage, const stored_vector& v,
+                                 std::uint32_t next) {
+  std::vector<float> numbers(settings_.dimension);
+  v.floats().copy_to(numbers);
   auto has_room = [](const void* self, std::uint32_t id) {
     auto& of = *static_cast<const vector_places*>(self);
     if (of.place_of_[id] == none) return false;
     auto& p = of.places_[of.place_of_[id]];
     return p.all == nullptr || p.all->near.size() < near_max;
   };
-  auto id = graph_.add(v, {has_room, this});
-  if (id < place_of_.size()) return join(place_of_[id], d, passage, v, next);
-  return join(new_place(id, v), d, passage, nullptr, next);
+  auto id = find(numbers);
+  if (id == none) {
+    id = graph_.add(v, {has_room, this});
+    if (id < place_of_.size()) return join(place_of_[id], d, passage, &v, next);
+    new_place(id, numbers);
+  }
+  auto m = join(place_of_[id], d, passage, nullptr, next);
+  share(m, v);
+  return m;
+}
+
+void vector_places::share(std::uint32_t m, const stored_vector& v) {
+  if (!v.is_shared()) return;
+  auto& p = places_[members_[m].place];
+  if (auto* own = own_vector_of(m)) {
+    near_bytes_ -= own->own_bytes();
+    p.all->near[m] = v;
+  } else if (p.lender == none || p.lender == m) {
+    p.lender = m;
+    set_floats(p, v);
+  }
+}
+
+void vector_places::set_floats(const place& p, const stored_vector& v) {
+  graph_.replace(p.id, v);
+  if (p.new_id != none) rebuilding_->graph.replace(p.new_id, v);
 }
 
 /// Makes the place of the newest vector of the graph.
-std::uint32_t vector_places::new_place(std::uint32_t id, const float* v) {
+void vector_places::new_place(std::uint32_t id, std::span<const float> v) {
   auto at = static_cast<std::uint32_t>(places_.size());
   if (free_places_.empty()) {
     places_.emplace_back();
@@ -66,12 +91,11 @@ std::uint32_t vector_places::new_place(std::uint32_t id, const float* v) {
   }
   places_[at].id = id;
   place_of_.push_back(at);
-  by_hash_[hash_of(v)] = at;
-  return at;
+  by_hash_[hash_of_floats(v)] = at;
 }
 
-std::uint32_t vector_places::join(std::uint32_t place, doc_id d, std::uint32_t passage, const float* own,
-                                  std::uint32_t next) {
+std::uint32_t vector_places::join(std::uint32_t place, doc_id d, std::uint32_t passage,
+                                  const stored_vector* own, std::uint32_t next) {
   auto m = removed_;
   if (m == none) {
     m = static_cast<std::uint32_t>(members_.size());
@@ -94,18 +118,23 @@ std::uint32_t vector_places::join(std::uint32_t place, doc_id d, std::uint32_t p
   if (own == nullptr) {
     p.all->equal.insert(m);
   } else {
-    p.all->near.emplace(m, std::vector<float>(own, own + settings_.dimension));
-    ++near_;
+    p.all->near.emplace(m, *own);
+    near_bytes_ += sizeof *own + own->own_bytes();
   }
   return m;
 }
 
 void vector_places::remove(std::uint32_t m) {
   auto& p = places_[members_[m].place];
+  if (p.lender == m) {
+    p.lender = none;
+    set_floats(p, stored_vector{graph_.vectors().numbers_of(p.id)});
+  }
   if (p.only == m) {
     p.only = none;
-  } else if (p.all->near.erase(m) != 0) {
-    --near_;
+  } else if (auto* own = own_vector_of(m)) {
+    near_bytes_ -= sizeof *own + own->own_bytes();
+    p.all->near.erase(m);
   } else {
     p.all->equal.erase(m);
   }
@@ -118,11 +147,16 @@ void vector_places::remove(std::uint32_t m) {
   ++free_members_;
 }
 
-const float* vector_places::vector_of(std::uint32_t m) const {
+const stored_vector* vector_places::own_vector_of(std::uint32_t m) const {
   auto& p = places_[members_[m].place];
-  if (p.all != nullptr)
-    if (auto own = p.all->near.find(m); own != p.all->near.end()) return own->second.data();
-  return graph_.vector(p.id);
+  if (p.all == nullptr) return nullptr;
+  auto own = p.all->near.find(m);
+  return own == p.all->near.end() ? nullptr : &own->second;
+}
+
+scaled_floats vector_places::vector_of(std::uint32_t m) const {
+  auto* own = own_vector_of(m);
+  return (own != nullptr ? *own : graph_.vectors()[id_of(m)]).floats();
 }
 
 bool vector_places::rebuild_due() const {
@@ -141,7 +175,7 @@ void vector_places::rebuild_some() {
       drop(place);
       continue;
     }
-    rebuilding_->graph.add(graph_.vector(id));
+    places_[place].new_id = rebuilding_->graph.add(graph_.vectors()[id]);
     rebuilding_->place_of.push_back(place);
     return;
   }
@@ -150,7 +184,7 @@ void vector_places::rebuild_some() {
 /// Frees a place without members. Its vector stays in the old graph until the rebuild ends.
 void vector_places::drop(std::uint32_t place) {
   auto id = std::exchange(places_[place].id, none);
-  auto taking = by_hash_.find(hash_of(graph_.vector(id)));
+  auto taking = by_hash_.find(hash_of_floats(graph_.vectors().numbers_of(id)));
   if (taking != by_hash_.end() && taking->second == place) by_hash_.erase(taking);
   place_of_[id] = none;
   free_places_.push_back(place);
@@ -160,8 +194,8 @@ void vector_places::finish_rebuild() {
   graph_ = std::move(rebuilding_->graph);
   place_of_ = std::move(rebuilding_->place_of);
   rebuilding_.reset();
-  for (std::uint32_t id = 0; id < place_of_.size(); ++id)
-    places_[place_of_[id]].id = id;
+  for (auto at : place_of_)
+    places_[at].id = std::exchange(places_[at].new_id, none);
 }
 
 std::uint64_t vector_places::memory_bytes() const {
@@ -170,7 +204,7 @@ std::uint64_t vector_places::memory_bytes() const {
                places_.capacity() * sizeof places_[0] + free_places_.capacity() * sizeof free_places_[0] +
                by_hash_.capacity() * (sizeof(decltype(by_hash_)::value_type) + 1) +
                members_.capacity() * sizeof members_[0] + (members() - used_) * set_entry_bytes +
-               near_ * settings_.dimension * sizeof(float);
+               near_bytes_ + graph_.vectors().own_bytes();
   if (rebuilding_)
     bytes += rebuilding_->graph.memory_bytes() + rebuilding_->place_of.capacity() * sizeof place_of_[0];
   return bytes;
@@ -181,12 +215,12 @@ result<void> vector_places::read(block_reader& in) {
   if (!graph) return graph.error();
   graph_ = std::move(*graph);
   for (std::uint32_t id = 0; id < graph_.size(); ++id)
-    new_place(id, graph_.vector(id));
+    new_place(id, graph_.vectors().numbers_of(id));
   return {};
 }
 
-std::uint32_t vector_places::restore(doc_id d, std::uint32_t passage, std::uint32_t id, const float* own,
-                                     std::uint32_t next) {
+std::uint32_t vector_places::restore(doc_id d, std::uint32_t passage, std::uint32_t id,
+                                     const stored_vector* own, std::uint32_t next) {
   if (id >= graph_.size()) return none;
   return join(place_of_[id], d, passage, own, next);
 }

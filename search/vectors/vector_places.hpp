@@ -18,7 +18,10 @@ namespace troupe::search {
 inline constexpr std::uint32_t no_doc = std::numeric_limits<std::uint32_t>::max();
 
 /// Vectors that differ by less than 20 bits of precision share a place too: seen from elsewhere, their
-/// distances are equal as well. Each member is still compared by its own vector. Not thread-safe.
+/// distances are equal as well. Each member is still compared by its own vector.
+///
+/// The floats of a place are the shared ones of a member. When that member goes they are copied, so that the
+/// index keeps no bytes that the state machine has dropped. Not thread-safe.
 class vector_places {
 public:
   static constexpr std::uint32_t none = vector_graph::none;
@@ -37,17 +40,21 @@ public:
 
   /// Adds a passage and returns the number of the member. `next`: another member of the document, or none.
   /// Takes as long as vector_graph::add(), unless an equal vector has a place already, in use or not.
-  std::uint32_t add(doc_id d, std::uint32_t passage, const float* v, std::uint32_t next);
+  std::uint32_t add(doc_id d, std::uint32_t passage, const stored_vector& v, std::uint32_t next);
+  /// Replaces the floats of a member, if they are a copy, by these equal ones.
+  void share(std::uint32_t m, const stored_vector& v);
   void remove(std::uint32_t m);
   const member& at(std::uint32_t m) const { return members_[m]; }
-  /// Valid until the next add(), remove() or rebuild_some().
-  const float* vector_of(std::uint32_t m) const;
+  /// The vector of a member if it differs from that of the graph, otherwise null. This and the next are valid
+  /// until the next change.
+  const stored_vector* own_vector_of(std::uint32_t m) const;
+  scaled_floats vector_of(std::uint32_t m) const;
 
   const vector_graph& graph() const { return graph_; }
   /// The vector of the graph whose place a member shares.
   std::uint32_t id_of(std::uint32_t m) const { return places_[members_[m].place].id; }
   /// The vector of the graph that is equal to `v`, or none. It may have no members.
-  std::uint32_t find(const float* v) const;
+  std::uint32_t find(std::span<const float> v) const;
   /// Calls use(member, own vector) for the members of a vector of the graph until it returns false. First
   /// come those whose own vector differs a little, then, with a null pointer, the others, ordered by `ties`
   /// and passage.
@@ -69,7 +76,7 @@ public:
   result<void> read(block_reader& in);
   /// Adds a member to a vector of the saved graph. `own`: its own vector, if it differs. Returns none, and
   /// changes nothing, when the graph has no such vector.
-  std::uint32_t restore(doc_id d, std::uint32_t passage, std::uint32_t id, const float* own,
+  std::uint32_t restore(doc_id d, std::uint32_t passage, std::uint32_t id, const stored_vector* own,
                         std::uint32_t next);
 
 private:
@@ -79,12 +86,14 @@ private:
     bool operator()(std::uint32_t a, std::uint32_t b) const;
   };
   struct shared {
-    absl::btree_set<std::uint32_t, order> equal;             ///< members with the vector of the graph
-    absl::btree_map<std::uint32_t, std::vector<float>> near; ///< the others, with their vectors
+    absl::btree_set<std::uint32_t, order> equal;        ///< members with the vector of the graph
+    absl::btree_map<std::uint32_t, stored_vector> near; ///< the others, with their vectors
   };
   struct place {
     std::uint32_t id = none;     ///< in the graph
     std::uint32_t only = none;   ///< the member, if there is one and it has the vector of the graph
+    std::uint32_t lender = none; ///< the member whose shared floats the graph has; none: it has a copy
+    std::uint32_t new_id = none; ///< in the graph that is being rebuilt
     std::unique_ptr<shared> all; ///< the members otherwise; null: none or one
   };
   struct rebuild {
@@ -93,10 +102,9 @@ private:
     std::uint32_t next = 0; ///< vector of the old graph to copy
   };
 
-  std::string_view bytes_of(const float* v) const;
-  std::uint64_t hash_of(const float* v) const;
-  std::uint32_t new_place(std::uint32_t id, const float* v);
-  std::uint32_t join(std::uint32_t place, doc_id d, std::uint32_t passage, const float* own,
+  void new_place(std::uint32_t id, std::span<const float> v);
+  void set_floats(const place& p, const stored_vector& v);
+  std::uint32_t join(std::uint32_t place, doc_id d, std::uint32_t passage, const stored_vector* own,
                      std::uint32_t next);
   bool is_used(const place& p) const { return p.only != none || p.all != nullptr; }
   void drop(std::uint32_t place);
@@ -113,7 +121,7 @@ private:
   std::vector<member> members_;
   std::uint32_t removed_ = none; ///< head of the list of removed members
   std::size_t free_members_ = 0; ///< length of that list
-  std::size_t near_ = 0;         ///< members with their own vectors
+  std::size_t near_bytes_ = 0;   ///< of the members with their own vectors
   std::optional<rebuild> rebuilding_;
 };
 
@@ -121,11 +129,11 @@ template <class Use>
 void vector_places::each_member(std::uint32_t id, Use use) const {
   if (place_of_[id] == none) return;
   auto& p = places_[place_of_[id]];
-  constexpr const float* same = nullptr;
+  constexpr const stored_vector* same = nullptr;
   if (p.only != none) use(members_[p.only], same);
   if (p.all == nullptr) return;
   for (auto& [m, own] : p.all->near)
-    if (!use(members_[m], own.data())) return;
+    if (!use(members_[m], &own)) return;
   for (auto m : p.all->equal)
     if (!use(members_[m], same)) return;
 }

@@ -187,10 +187,10 @@ TEST(vector_graph, every_vector_can_be_reached_from_every_other) {
     vector_graph graph{settings};
     crowd source;
     for (int i = 0; i < 1'500; ++i)
-      graph.add(source.draw(i % 3 == 0 ? 0.5f : 0.01f).data());
+      graph.add(stored_vector{source.draw(i % 3 == 0 ? 0.5f : 0.01f)});
     std::vector<vector_graph::neighbour> found;
     for (int i = 0; i < 20; ++i) {
-      ASSERT_TRUE(graph.search(source.draw(0.5f).data(), graph.size(), {}, 10'000'000, found));
+      ASSERT_TRUE(graph.search(vector_probe{source.draw(0.5f)}, graph.size(), {}, 10'000'000, found));
       EXPECT_EQ(found.size(), graph.size());
     }
   }

@@ -180,6 +180,103 @@ TEST(catalog, a_caller_learns_nothing_of_other_keys) {
   EXPECT_EQ(seen(5).second.collections.at(0).documents, 1u);
 }
 
+/// A graph so poor that its answers differ from exact ones, and show every vector that was ever in it.
+struct poor_graphs : store {
+  static constexpr std::uint32_t dimension = 24;
+
+  /// `secrets`: so many values follow each open one, next to it in meaning.
+  explicit poor_graphs(int secrets, const std::vector<std::string>& collections) {
+    auto settings = plain_settings(dimension);
+    settings.vectors->m = 2;
+    settings.vectors->ef_construction = 2;
+    settings.vectors->ef = 1;
+    settings.vectors->scan_below = 0;
+    settings.vectors->rebuild_at = 1;
+    index = catalog::make(settings).value();
+    for (const auto& prefix : collections)
+      change("shop", {{prefix}});
+    clusters source{1, 3, dimension};
+    for (int i = 0; i < 200; ++i) {
+      auto v = source.draw();
+      put("a/open/" + std::to_string(i), "{}", v);
+      for (int n = 0; n < secrets; ++n) {
+        v[0] += 0.1f;
+        put((n % 2 == 0 ? "a/secret/" : "b/") + std::to_string(i * secrets + n), "{}", v);
+      }
+    }
+    link();
+  }
+  void link() {
+    while (index.merge_some()) {
+    }
+  }
+  using answers = std::vector<std::pair<std::string, double>>;
+  answers seen_with(const key_ranges& readable, const std::string& collection = {}) const {
+    answers all;
+    clusters source{1, 5, dimension};
+    for (int i = 0; i < 8; ++i) {
+      auto asked = semantic_ask_of(source.draw());
+      asked.limit = 3;
+      asked.collection = collection;
+      const auto found = index.search(asked, &readable);
+      all.emplace_back("total", found.total);
+      for (const auto& hit : found.hits)
+        all.emplace_back(hit.key, hit.score);
+    }
+    return all;
+  }
+};
+
+const key_ranges open_keys{{"a/open/"}};
+
+TEST(catalog, the_reader_of_a_whole_collection_walks_its_graph_which_tells_nothing_of_other_keys) {
+  const auto exact = poor_graphs{0, {}}.seen_with(open_keys);
+  const poor_graphs alone{0, {"a/open/"}};
+  const poor_graphs among_secrets{2, {"a/open/"}};
+  const auto walked = among_secrets.seen_with(open_keys);
+  EXPECT_NE(walked, exact);
+  EXPECT_EQ(walked, among_secrets.seen_with(all_keys, "shop"));
+  EXPECT_EQ(walked, alone.seen_with(open_keys));
+  // A permission that is narrowed takes effect with the next search.
+  const key_ranges fewer{{"a/open/1"}};
+  EXPECT_EQ(among_secrets.seen_with(fewer), poor_graphs(0, {}).seen_with(fewer));
+}
+
+TEST(catalog, no_graph_that_has_held_unreadable_keys_is_walked) {
+  const auto exact = poor_graphs{0, {}}.seen_with(open_keys);
+  for (const auto& before : {std::vector<std::string>{}, {"a/"}}) {
+    poor_graphs s{2, before};
+    EXPECT_EQ(s.seen_with(open_keys), exact);
+    // Deleted vectors stay in a graph for a while.
+    for (auto values = s.values; const auto& one : values)
+      if (!open_keys.contains(one.first)) s.erase(one.first);
+    EXPECT_EQ(s.seen_with(open_keys), exact);
+  }
+}
+
+TEST(catalog, nothing_is_learnt_of_other_keys_while_a_collection_is_narrowed_widened_and_removed) {
+  const auto exact = poor_graphs{0, {}}.seen_with(open_keys);
+  poor_graphs alone{0, {"a/"}};
+  poor_graphs among_secrets{2, {"a/"}};
+  for (const std::string prefix : {"a/open/", "a/", "a/open/", ""}) {
+    SCOPED_TRACE(prefix);
+    for (auto* s : {&alone, &among_secrets}) {
+      const auto former = s->seen_with(open_keys);
+      s->change("shop", std::nullopt);
+      if (!prefix.empty()) s->change("shop", {{prefix}});
+      for (int steps = 0; s->index.next_scan(); ++steps, s->step()) {
+        if (steps % 50 != 0) continue;
+        const auto meanwhile = s->seen_with(open_keys);
+        ASSERT_TRUE(meanwhile == former || meanwhile == exact) << steps;
+      }
+      s->settle();
+      s->link();
+    }
+    EXPECT_EQ(among_secrets.seen_with(open_keys), alone.seen_with(open_keys));
+    EXPECT_EQ(among_secrets.seen_with(open_keys) == exact, prefix != "a/open/");
+  }
+}
+
 /// The same values with and without collections.
 struct split_and_whole {
   store split;

@@ -1,13 +1,18 @@
 // Compares the vector index with plain hnswlib in a loop: recall at 10 and queries per second, with the same
 // vectors and graph parameters. Prints one JSON object. Times are processor times of this process, so that
-// other load on the machine disturbs them less; the two systems alternate.
+// other load on the machine disturbs them less; the two systems alternate. Memory is what the allocator has
+// handed out for the index, without the stored float32 vectors, which a node holds with an index or without.
 //
 // Usage: vectors_bench [--vectors FILE --dimension N] [--count N] [--queries N] [--ef N] [--rounds N]
-// [--equal N] FILE contains float32 vectors, one after the other; without it, clustered random vectors of
-// dimension 256 are used. The last --queries vectors are not indexed but searched for. --equal: percent of
-// the indexed vectors that are replaced by one and the same.
+//                      [--equal N] [--part graph|users]
+// FILE contains float32 vectors, one after the other; without it, clustered random vectors of dimension 256
+// are used. The last --queries vectors are not indexed but searched for. --equal: percent of the indexed
+// vectors that are replaced by one and the same. --part users measures restricted_search.hpp instead.
 
 #include "bare_hnswlib.hpp"
+#include "base/fault_file.hpp"
+#include "command/vectors.hpp"
+#include "restricted_search.hpp"
 #include "search/vectors/vector_distance.hpp"
 #include "search/vectors/vector_index.hpp"
 
@@ -18,6 +23,7 @@
 #include <cstring>
 #include <ctime>
 #include <fstream>
+#include <malloc.h>
 #include <span>
 #include <string>
 #include <vector>
@@ -36,6 +42,7 @@ struct options {
   std::uint32_t ef = vector_settings{}.ef;
   int rounds = 5;
   std::size_t equal = 0; ///< percent
+  bool of_users = false;
 };
 
 [[noreturn]] void fail(const std::string& why) {
@@ -51,6 +58,12 @@ options read_options(int count, char** arguments) {
     auto number = std::strtoull(arguments[at + 1], nullptr, 10);
     if (name == "--vectors") {
       o.file = arguments[at + 1];
+      continue;
+    }
+    if (name == "--part") {
+      std::string part = arguments[at + 1];
+      if (part != "graph" && part != "users") fail("--part is graph or users");
+      o.of_users = part == "users";
       continue;
     }
     if (number == 0) fail(name + " needs a number above 0");
@@ -117,6 +130,57 @@ double seconds_since(std::clock_t start) {
   return static_cast<double>(std::clock() - start) / CLOCKS_PER_SEC;
 }
 
+double allocated_bytes() {
+  auto heap = mallinfo2();
+  return static_cast<double>(heap.uordblks + heap.hblkhd);
+}
+
+/// The vectors as the state machine holds them.
+struct stored_vectors {
+  std::span<const float> all;
+  std::size_t dimension;
+  std::vector<troupe::blob> encoded = {};
+
+  std::span<const float> at(std::size_t i) const { return all.subspan(i * dimension, dimension); }
+};
+
+/// Bytes of a vector in the index.
+struct memory {
+  double built = 0;
+  double loading = 0;   ///< when the saved graph has been read, with its own floats
+  double restarted = 0; ///< when it shares the stored ones again
+};
+
+void fill(vector_index& index, const stored_vectors& stored) {
+  for (std::size_t i = 0; i < stored.encoded.size(); ++i) {
+    if (auto done = index.put(static_cast<doc_id>(i), stored.at(i), stored.encoded[i]); !done)
+      fail(done.error().detail);
+    index.link_some(1);
+  }
+}
+
+void restart(const vector_index& index, const stored_vectors& stored, memory& bytes) {
+  troupe::fault_file_system disk;
+  if (!disk.make_folder("data") || !index.save(disk, "data/vectors")) fail("cannot save the index");
+  auto count = static_cast<double>(stored.encoded.size());
+  auto before = allocated_bytes();
+  auto loaded = vector_index::load(disk, "data/vectors", index.settings());
+  if (!loaded) fail(loaded.error().detail);
+  bytes.loading = (allocated_bytes() - before) / count;
+  for (doc_id d = 0; d < stored.encoded.size(); ++d) {
+    if (!loaded->holds(d, stored.at(d))) fail("a vector was not restored");
+    loaded->share(d, stored.at(d), stored.encoded[d]);
+  }
+  bytes.restarted = (allocated_bytes() - before) / count;
+}
+
+/// `float32` is the least that an index with its own floats takes: those, and the links of level 0.
+void print(const memory& bytes, const vector_settings& settings) {
+  std::printf(
+      "\"bytes_per_vector\": {\"built\": %.0f, \"loading\": %.0f, \"restarted\": %.0f, \"float32\": %u}, ",
+      bytes.built, bytes.loading, bytes.restarted, 4 * settings.dimension + 8 * settings.m);
+}
+
 struct outcome {
   double build_seconds = 0;
   double recall = 0;
@@ -149,30 +213,24 @@ void print(const char* name, const outcome& o) {
               o.build_seconds, o.recall, o.queries_a_second);
 }
 
-} // namespace
-
-int main(int argument_count, char** arguments) {
-  auto o = read_options(argument_count, arguments);
-  auto all = o.file.empty() ? random_vectors(o) : file_vectors(o);
-  if (o.count <= o.queries + k) fail("too few vectors");
-  normalise(all, o.dimension);
+void measure_graph(const options& o, std::span<const float> all) {
   auto indexed = o.count - o.queries;
+  stored_vectors stored{all, o.dimension};
+  auto at = [&](std::size_t i) { return stored.at(i); };
   for (std::size_t i = 0; i < indexed; ++i)
-    if (i * 61 % 100 < o.equal)
-      std::copy_n(all.begin(), o.dimension, all.begin() + static_cast<std::ptrdiff_t>(i * o.dimension));
-  auto at = [&](std::size_t i) { return std::span<const float>{all.data() + i * o.dimension, o.dimension}; };
+    stored.encoded.push_back(troupe::encode_vectors({{{0, 0}}, {at(i).begin(), at(i).end()}}));
 
   vector_settings settings;
   settings.dimension = o.dimension;
   settings.ef = o.ef;
+  auto before = allocated_bytes();
   vector_index index{settings};
   outcome ours, bare;
   auto start = std::clock();
-  for (std::size_t i = 0; i < indexed; ++i)
-    if (auto done = index.put(static_cast<doc_id>(i), at(i)); !done) fail(done.error().detail);
-  while (index.link_some(1'000)) {
-  }
+  fill(index, stored);
   ours.build_seconds = seconds_since(start);
+  memory bytes{(allocated_bytes() - before) / static_cast<double>(indexed)};
+  restart(index, stored, bytes);
   start = std::clock();
   bare_hnswlib peer{o.dimension, indexed, settings.m, settings.ef_construction};
   for (std::size_t i = 0; i < indexed; ++i)
@@ -212,8 +270,25 @@ int main(int argument_count, char** arguments) {
               "\"instructions\": \"%s\", \"memory_bytes\": %llu, ",
               indexed, o.dimension, settings.m, settings.ef_construction, o.ef,
               levels[static_cast<int>(widest_simd())], static_cast<unsigned long long>(index.memory_bytes()));
+  print(bytes, settings);
   print("troupe", ours);
   print("hnswlib", bare);
   std::printf("\"exact_queries_per_s\": %.0f, \"ratio\": %.3f}\n", exact,
               ours.queries_a_second / bare.queries_a_second);
+}
+
+} // namespace
+
+int main(int argument_count, char** arguments) {
+  auto o = read_options(argument_count, arguments);
+  auto all = o.file.empty() ? random_vectors(o) : file_vectors(o);
+  if (o.count <= o.queries + k) fail("too few vectors");
+  normalise(all, o.dimension);
+  for (std::size_t i = 0; i < o.count - o.queries; ++i)
+    if (i * 61 % 100 < o.equal)
+      std::copy_n(all.begin(), o.dimension, all.begin() + static_cast<std::ptrdiff_t>(i * o.dimension));
+  if (!o.of_users)
+    measure_graph(o, all);
+  else if (!measure_restricted_search(all, o.dimension, o.queries, o.rounds))
+    fail("a value was not indexed, or a search has found too few");
 }

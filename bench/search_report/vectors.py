@@ -1,4 +1,4 @@
-"""The vector index beside hnswlib, with embeddings of WordNet's glosses."""
+"""The vector index beside hnswlib, with embeddings of WordNet's glosses, and the searches of restricted users."""
 
 # mypy: allow-untyped-calls
 
@@ -12,14 +12,32 @@ from . import texts
 from .indexes import read_json
 
 
+def restricted_rows(options: argparse.Namespace) -> list[Row]:
+    """Random vectors in clusters, because embedding so many texts would take minutes."""
+    values, queries = 10_000 if options.quick else 100_000, 200
+    found = read_json(program("vectors_bench"), "--part", "users", "--dimension", 384, "--count", values + queries,
+                      "--queries", queries, "--rounds", 3)[0]
+    administrator = found["administrator_us"]
+    return [
+        Row(f"semantic search, own collection, half of {values:,} values, µs", found["reader_of_collection_us"],
+            "administrator", administrator),
+        Row("the same with only part of it readable", found["reader_of_most_of_collection_us"],
+            "administrator", administrator),
+    ]
+
+
 def rows(options: argparse.Namespace) -> list[Row]:
     glosses, vectors = texts.write(texts.glosses(), options.folder / "glosses.txt"), options.folder / "vectors.f32"
     subprocess.run([program("embed_texts"), MODEL, glosses, str(options.vectors), vectors], check=True)
     found = read_json(program("vectors_bench"), "--vectors", vectors, "--dimension", 512, "--count", options.vectors)[0]
     vectors.unlink()
     ours, theirs = found["troupe"], found["hnswlib"]
+    memory = found["bytes_per_vector"]
     return [
         Row(f"searches/s among {found['vectors']:,} vectors", ours["queries_per_s"],
             "hnswlib", theirs["queries_per_s"]),
         Row("their recall@10", f"{ours['recall_at_10']:.3f}", "hnswlib", f"{theirs['recall_at_10']:.3f}"),
+        Row("bytes of a vector in the index, 512 dimensions", max(memory["built"], memory["restarted"]),
+            "float32 and links", memory["float32"]),
+        *restricted_rows(options),
     ]

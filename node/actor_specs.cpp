@@ -151,7 +151,8 @@ std::vector<ticked> tick_receivers(const node_parts& p) {
   out.push_back(
       {as_actor(p.indexer), std::max<std::uint64_t>(1, per_second / 10)}); // has a thread of its own
   out.push_back({as_actor(p.embedder), 1});
-  out.push_back({as_actor(p.watches), std::max<std::uint64_t>(1, per_second / 10)});
+  out.push_back({as_actor(p.watches), std::max<std::uint64_t>(1, per_second),
+                 std::max<std::uint64_t>(1, per_second / 10)});
   return out;
 }
 

@@ -3,6 +3,7 @@
 // The ticker passes the node's ticks on to the actors that need the time. Tests leave it out and send ticks
 // themselves.
 
+#include "actors/messages/ticker_messages.hpp"
 #include "messages/tick.hpp"
 
 #include <caf/all.hpp>
@@ -16,6 +17,8 @@ namespace troupe {
 struct ticked {
   caf::actor receiver;
   std::uint64_t every = 1;
+  std::uint64_t soon_every = 1; ///< in its place, for one tick after tick_soon
+  bool soon = false;
 };
 
 /// Replaces the list of actors, after one of them was restarted.
@@ -29,7 +32,7 @@ struct ticker_state {
   std::uint64_t count = 0;
 };
 
-/// Understands tick and tick_these.
+/// Understands tick, tick_soon and tick_these.
 caf::behavior ticker_behavior(caf::stateful_actor<ticker_state>* self, std::vector<ticked> actors);
 
 } // namespace troupe

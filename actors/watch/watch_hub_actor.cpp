@@ -1,5 +1,6 @@
 #include "actors/watch/watch_hub_actor.hpp"
 
+#include "actors/messages/ticker_messages.hpp"
 #include "base/deliberate_bug.hpp"
 #include "storage/state/permissions.hpp"
 
@@ -28,11 +29,13 @@ void follow_access(watch_hub_state& s, const storage::access_table& table) {
 void pull_new(watch_hub_pointer self, revision_t after) {
   auto& s = self->state;
   s.pulls_new = after;
-  self->request(s.storage, caf::infinite, events_request{after, true, s.options.pull_bytes})
+  s.pulls_keys = s.table->new_keys_wanted();
+  const auto pull = ++s.last_pull;
+  self->request(s.storage, caf::infinite, events_request{after, true, s.options.pull_bytes, s.pulls_keys})
       .then([=](const storage::event_batch& batch) {
         auto& state = self->state;
-        // After a pause of all watches another request has taken its place.
-        if (state.pulls_new != after) return;
+        // After a pause of all watches, or for other keys, another request has taken its place.
+        if (state.last_pull != pull) return;
         state.pulls_new.reset();
         follow_access(state, batch.access);
         if (state.table->new_events_wanted() == after) state.table->new_events(batch);
@@ -43,11 +46,12 @@ void pull_new(watch_hub_pointer self, revision_t after) {
 void pull_past(watch_hub_pointer self, revision_t after) {
   auto& s = self->state;
   s.pulls_past = after;
-  self->request(s.storage, caf::infinite, events_request{after, false, s.options.pull_bytes})
+  const auto keys = std::make_shared<const key_ranges>(s.table->past_keys_wanted());
+  self->request(s.storage, caf::infinite, events_request{after, false, s.options.pull_bytes, keys})
       .then([=](const storage::event_batch& batch) {
         self->state.pulls_past.reset();
         follow_access(self->state, batch.access);
-        self->state.table->past_events(after, batch);
+        self->state.table->past_events(after, *keys, batch);
         finish_turn(self);
       });
 }
@@ -56,16 +60,26 @@ void keep_events_for_later(watch_hub_pointer self) {
   self->send(self->state.storage, keep_events{self->state.table->new_events_wanted()});
 }
 
+/// Without watches the hub gets few ticks, because each wakes its thread.
+void ask_for_tick(watch_hub_pointer self) {
+  auto& s = self->state;
+  if (s.table->size() == 0 && s.starting.empty()) return;
+  if (const auto ticker = caf::actor_cast<caf::actor>(std::exchange(s.ticker, {})))
+    caf::anon_send(ticker, tick_soon{self->address()});
+}
+
 /// Sends the answers, and asks for the events that the table needs.
 void finish_turn(watch_hub_pointer self) {
   auto& s = self->state;
   s.answers.flush(static_cast<watch_hub_actor::base*>(self));
-  if (auto after = s.table->new_events_wanted(); after && s.pulls_new != after) {
+  const bool other_keys = s.pulls_keys != s.table->new_keys_wanted();
+  if (auto after = s.table->new_events_wanted(); after && (s.pulls_new != after || other_keys)) {
     if (!s.pulls_new) keep_events_for_later(self);
     pull_new(self, *after);
   }
   if (auto after = s.table->past_events_wanted(); after && !s.pulls_past) pull_past(self, *after);
   if (s.table->catches_up() && !std::exchange(s.catch_up_sent, true)) self->send(self, catch_up_watch{});
+  ask_for_tick(self);
 }
 
 void add(watch_hub_state& s, const routed_watch& w) {
@@ -81,11 +95,19 @@ void start_when_reached(watch_hub_pointer self, index_t index) {
                 position_request{deliberately(bug::watch_from_own_revision) ? index_t{} : index})
       .then([=](const position& now) {
         while (auto next = self->state.starting.extract(index)) {
-          next.mapped().request.from = now.revision + 1;
+          if (auto& from = next.mapped().request.from; !from) from = now.revision + 1;
           add(self->state, next.mapped());
         }
         finish_turn(self);
       });
+}
+
+void start_later(watch_hub_pointer self, index_t index, routed_watch&& w) {
+  auto& s = self->state;
+  if (s.table->size() + s.starting.size() >= s.options.limits.watches_max)
+    return s.answers.refuse(w.sink, w.id, overloaded());
+  if (!s.starting.contains(index)) start_when_reached(self, index);
+  s.starting.emplace(index, std::move(w));
 }
 
 void refuse_all(watch_hub_state& s, const refusal& why) {
@@ -101,27 +123,31 @@ void accept(watch_hub_pointer self, watch_batch& batch) {
   auto& s = self->state;
   follow_access(s, batch.access);
   if (batch.cut_off) refuse_all(s, *batch.cut_off);
-  const bool asked = s.starting.contains(batch.index);
+  // A watch that does not wait is told the table's revision, which writes of other keys leave behind.
+  const bool lags = s.table->new_keys_wanted() != nullptr;
   for (auto& w : batch.watches) {
-    if (w.request.from)
-      add(s, w);
-    else if (s.table->size() + s.starting.size() < s.options.limits.watches_max)
-      s.starting.emplace(batch.index, std::move(w));
+    if (!w.request.from)
+      start_later(self, batch.index, std::move(w));
+    else if (!w.request.wait && lags)
+      start_later(self, index_t{}, std::move(w));
     else
-      s.answers.refuse(w.sink, w.id, overloaded());
+      add(s, w);
   }
-  if (!asked && s.starting.contains(batch.index)) start_when_reached(self, batch.index);
   finish_turn(self);
 }
 
 void time_passed(watch_hub_pointer self, std::int64_t now_ms) {
   auto& s = self->state;
+  s.ticker = caf::actor_cast<caf::actor_addr>(self->current_sender());
   s.table->time_passed(now_ms);
   erase_values_if(s.starting, [&](auto& entry) {
     auto& w = entry.second;
     if (!w.due.passed(now_ms)) return false;
-    s.answers.refuse(w.sink, w.id,
-                     {refusal_kind::timed_out, 0, "this node has not applied the newest writes"});
+    if (w.request.from)
+      add(s, w); // an older revision is a right answer too
+    else
+      s.answers.refuse(w.sink, w.id,
+                       {refusal_kind::timed_out, 0, "this node has not applied the newest writes"});
     return true;
   });
   if (now_ms >= s.next_keep_ms && s.table->new_events_wanted()) {

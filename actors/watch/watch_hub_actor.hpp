@@ -1,8 +1,8 @@
 #pragma once
 
 // The watch hub: pulls from the storage actor what happened to the key space, and answers this node's watches
-// with it. It has a thread of its own, so that no filter delays a write. While nobody watches it pulls
-// nothing.
+// with it. It has a thread of its own, so that no filter delays a write. It names the watched keys, so
+// that writes of others do not wake it. While nobody watches it pulls nothing.
 
 #include "actors/answer_collector.hpp"
 #include "actors/messages/storage_messages.hpp"
@@ -29,9 +29,13 @@ struct watch_hub_state {
   std::optional<watch_table> table;
   storage::access_table access; ///< allows all watches in `table`, and is not older than any event there
   answer_collector answers;
-  std::optional<revision_t> pulls_new;           ///< events after this revision were requested
-  std::optional<revision_t> pulls_past;          ///< likewise, of the past
-  std::multimap<index_t, routed_watch> starting; ///< watches without a revision, until this index is applied
+  std::optional<revision_t> pulls_new;          ///< events after this revision were requested
+  std::shared_ptr<const key_ranges> pulls_keys; ///< of these keys
+  std::uint64_t last_pull = 0;                  ///< numbers those requests
+  std::optional<revision_t> pulls_past;         ///< likewise, of the past
+  /// Watches that need the newest revision, until this index is applied.
+  std::multimap<index_t, routed_watch> starting;
+  caf::actor_addr ticker; ///< the sender of the last tick, until it is asked for a prompt one
   bool catch_up_sent = false;
   std::int64_t next_keep_ms = 0;
 };

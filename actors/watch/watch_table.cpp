@@ -4,6 +4,7 @@
 #include "base/excess.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 namespace troupe {
@@ -12,6 +13,8 @@ namespace {
 
 /// Pages, and groups without a watch, are kept for watchers that ask at about the same time.
 constexpr std::int64_t pages_keep_ms = 1'000;
+/// Listing the watched keys takes time for each group, so it waits until no group has been made for so long.
+constexpr std::int64_t list_keys_after_ms = 250;
 
 std::size_t bytes_of(const key_event& e) {
   const auto before = e.before ? e.before->key.size() + e.before->value.size() + sizeof(key_value) : 0;
@@ -43,6 +46,12 @@ bool has(const watch_selection& what, std::string_view key) {
 
 watch_result no_events(revision_t upto) {
   return {watch_outcome::ok, upto, {}, {}};
+}
+
+void reschedule(watch_group::agenda& agenda, watch_group& group, std::int64_t at_ms) {
+  auto entry = agenda.extract(group.next_look);
+  entry.key() = at_ms;
+  group.next_look = agenda.insert(std::move(entry));
 }
 
 } // namespace
@@ -97,6 +106,7 @@ watch_result watch_table::keep_page(watch_group& group, revision_t from, revisio
     page.events = std::make_shared<const std::vector<revision_events>>(std::move(events));
   }
   group.pages.push_back({from, page});
+  look_soon(group);
   if (group.pages.size() > watch_group::pages_max) group.pages.pop_front();
   return page;
 }
@@ -112,7 +122,11 @@ result<watch_group*> watch_table::make_group(watch_selection what) {
   group_bytes_ += bytes_of(what);
   auto& [selection, group] = *groups_.emplace(std::move(what), std::move(made)).first;
   group.what = &selection;
+  group.known_after = skipped_upto_;
+  group.next_look = agenda_.emplace(now_ms_, &group);
   ranges_.insert(selection, &group);
+  watched_keys_.reset();
+  list_keys_ = deadline{now_ms_, list_keys_after_ms};
   return &group;
 }
 
@@ -139,7 +153,8 @@ bool watch_table::add(const routed_watch& w) {
 /// Answers the watch, or lets it wait for newer events, for older ones, or for its next step.
 void watch_table::place(watch_group& group, waiting_watch watch) {
   if (answer_from_page(group, watch)) return;
-  if (!position_ || watch.from <= recent_after_) return late_.push_back({&group, std::move(watch)});
+  if (!position_ || watch.from <= std::max(recent_after_, group.known_after))
+    return late_.push_back({&group, std::move(watch)});
   if (watch.from <= *position_ && !deliberately(bug::skip_events_between_watches)) {
     if (step_is_full()) return behind_.push_back({&group, std::move(watch)});
     const auto upto = read_recent(group, watch.from);
@@ -149,6 +164,7 @@ void watch_table::place(watch_group& group, waiting_watch watch) {
   }
   if (!watch.wait) return answer(group, watch, no_events(std::max(*position_, watch.from - 1)));
   group.waiting.push_back(std::move(watch));
+  look_soon(group);
 }
 
 void watch_table::catch_up() {
@@ -163,6 +179,7 @@ void watch_table::answer(watch_group& group, const waiting_watch& watch, watch_r
   --size_;
   --group.watches;
   group.used_ms = now_ms_;
+  look_soon(group);
   answer_(watch, std::move(result));
 }
 
@@ -221,6 +238,7 @@ void watch_table::new_events(const storage::event_batch& batch) {
         if (first && !group.matched.empty()) concerned.push_back(&group);
       });
   position_ = batch.upto;
+  if (watched_keys_) skipped_upto_ = batch.upto;
   keep_recent(batch);
   for (auto* group : concerned)
     if (!group->matched.empty()) distribute(*group, from);
@@ -253,7 +271,15 @@ std::optional<revision_t> watch_table::past_events_wanted() const {
   return first->watch.from - 1;
 }
 
-void watch_table::past_events(revision_t after, const storage::event_batch& batch) {
+key_ranges watch_table::past_keys_wanted() const {
+  std::vector<key_ranges::range> ranges;
+  ranges.reserve(late_.size());
+  for (const auto& late : late_)
+    ranges.push_back({late.group->what->start, late.group->what->end});
+  return key_ranges::union_of(std::move(ranges));
+}
+
+void watch_table::past_events(revision_t after, const key_ranges& keys, const storage::event_batch& batch) {
   if (!position_ && !batch.compacted && batch.upto == batch.newest) {
     position_ = recent_after_ = batch.upto;
     recent_.clear();
@@ -265,8 +291,9 @@ void watch_table::past_events(revision_t after, const storage::event_batch& batc
       answer(*group, watch, {watch_outcome::compacted, batch.newest, {}, {}});
       continue;
     }
-    // Those that came after the request may need earlier events: they stay late.
-    if (watch.from <= after || batch.compacted || watch.from > batch.upto || step_is_full()) {
+    // Those that came after the request may need earlier events, or other keys: they stay late.
+    const bool is_served = watch.from > after && keys.covers(group->what->start, group->what->end);
+    if (!is_served || batch.compacted || watch.from > batch.upto || step_is_full()) {
       place(*group, std::move(watch));
       continue;
     }
@@ -288,6 +315,7 @@ void watch_table::remove_if(const std::function<bool(const watch_selection&, con
     if (!ends(*group.what, watch)) return false;
     --size_;
     --group.watches;
+    look_soon(group);
     return true;
   };
   for (auto& entry : groups_)
@@ -298,37 +326,63 @@ void watch_table::remove_if(const std::function<bool(const watch_selection&, con
 
 void watch_table::time_passed(std::int64_t now_ms) {
   now_ms_ = now_ms;
-  for (auto& entry : groups_) {
-    auto& group = entry.second;
-    std::erase_if(group.waiting, [&](auto& watch) {
-      if (!watch.due.passed(now_ms)) return false;
-      answer(group, watch, no_events(std::max(*position_, watch.from - 1)));
-      return true;
-    });
-    if (now_ms - group.used_ms > pages_keep_ms) group.pages.clear();
-  }
   for (auto* queue : {&late_, &behind_})
     std::erase_if(*queue, [&](auto& late) {
       if (!late.watch.due.passed(now_ms)) return false;
       answer(*late.group, late.watch, no_events(late.watch.from - 1));
       return true;
     });
-  forget_idle_groups();
-}
-
-void watch_table::forget_idle_groups() {
-  std::erase_if(groups_, [this](auto& entry) {
-    auto& [what, group] = entry;
-    if (group.watches > 0 || now_ms_ - group.used_ms <= pages_keep_ms) return false;
-    ranges_.erase(what, &group);
-    group_bytes_ -= bytes_of(what);
-    return true;
-  });
+  while (!agenda_.empty() && agenda_.begin()->first <= now_ms)
+    look_at(*agenda_.begin()->second);
+  if (list_keys_ && list_keys_->passed(now_ms)) list_watched_keys();
   if (!groups_.empty()) watched_ms_ = now_ms_;
   if (now_ms_ - watched_ms_ <= limits_.idle_ms) return;
   position_.reset();
   recent_.clear();
   recent_bytes_ = 0;
+}
+
+/// At the next tick.
+void watch_table::look_soon(watch_group& group) {
+  if (group.next_look->first > now_ms_) reschedule(agenda_, group, now_ms_);
+}
+
+/// Does what is due in a group, and moves it to a later place in the agenda, or forgets it.
+void watch_table::look_at(watch_group& group) {
+  auto next_ms = std::numeric_limits<std::int64_t>::max();
+  std::erase_if(group.waiting, [&](auto& watch) {
+    if (watch.due.passed(now_ms_)) {
+      answer(group, watch, no_events(std::max(*position_, watch.from - 1)));
+      return true;
+    }
+    // A deadline that has not begun to count needs the next tick for that.
+    next_ms = std::min(next_ms, watch.due.elapsed_ms(now_ms_) > 0 ? watch.due.end_ms(now_ms_) : now_ms_ + 1);
+    return false;
+  });
+  if (const auto unused_ms = group.used_ms + pages_keep_ms + 1; now_ms_ < unused_ms)
+    next_ms = std::min(next_ms, unused_ms);
+  else if (group.watches > 0)
+    group.pages.clear();
+  else
+    return forget(group);
+  reschedule(agenda_, group, next_ms);
+}
+
+void watch_table::forget(watch_group& group) {
+  agenda_.erase(group.next_look);
+  ranges_.erase(*group.what, &group);
+  group_bytes_ -= bytes_of(*group.what);
+  groups_.erase(groups_.find(*group.what));
+  if (!list_keys_) list_keys_ = deadline{now_ms_, limits_.idle_ms};
+}
+
+void watch_table::list_watched_keys() {
+  std::vector<key_ranges::range> ranges;
+  ranges.reserve(groups_.size());
+  for (const auto& entry : groups_)
+    ranges.push_back({entry.first.start, entry.first.end});
+  watched_keys_ = std::make_shared<const key_ranges>(key_ranges::union_of(std::move(ranges)));
+  list_keys_.reset();
 }
 
 } // namespace troupe

@@ -63,6 +63,11 @@ struct watch_group {
   std::deque<page> pages;             ///< the newest last
   std::int64_t used_ms = 0;
   std::vector<revision_events> matched; ///< while new events are distributed
+  revision_t known_after; ///< up to here the recent events may lack its keys, which nobody watched then
+
+  /// Groups by the time at which the table has to look at them next.
+  using agenda = std::multimap<std::int64_t, watch_group*>;
+  agenda::iterator next_look;
 };
 
 class watch_table {
@@ -79,13 +84,18 @@ public:
 
   /// The revision after which new events are wanted; none: nobody needs them.
   std::optional<revision_t> new_events_wanted() const { return position_; }
+  /// The keys whose new events are wanted; null: all. When it changes, events that were requested for the
+  /// former keys must not be given.
+  const std::shared_ptr<const key_ranges>& new_keys_wanted() const { return watched_keys_; }
   /// The events after that revision.
   void new_events(const storage::event_batch& batch);
 
   /// The revision after which older events are wanted, for watches that come from further back.
   std::optional<revision_t> past_events_wanted() const;
-  /// The events after `after`.
-  void past_events(revision_t after, const storage::event_batch& batch);
+  /// The keys of those watches.
+  key_ranges past_keys_wanted() const;
+  /// The events after `after`, at least those of `keys`.
+  void past_events(revision_t after, const key_ranges& keys, const storage::event_batch& batch);
 
   /// Whether there are watches for which further recent events have to be read. catch_up() does one step for
   /// one of them.
@@ -116,22 +126,30 @@ private:
   void keep_recent(const storage::event_batch& batch);
   revision_t read_recent(watch_group& group, revision_t from);
   void distribute(watch_group& group, revision_t from);
-  void forget_idle_groups();
+  void look_soon(watch_group& group);
+  void look_at(watch_group& group);
+  void forget(watch_group& group);
+  void list_watched_keys();
 
   watch_limits limits_;
   search::value_filter filters_;
   answer_function answer_;
   std::map<watch_selection, watch_group> groups_;
   watch_ranges ranges_;
-  std::deque<late_watch> late_;   ///< need events that are not in recent_
-  std::deque<late_watch> behind_; ///< have not read all of recent_ yet
+  watch_group::agenda agenda_; ///< has each group once, so that a tick costs nothing for quiet ones
+  std::shared_ptr<const key_ranges>
+      watched_keys_;                  ///< of all groups and perhaps of former ones; null: all keys
+  std::optional<deadline> list_keys_; ///< when watched_keys_ is made anew
+  std::deque<late_watch> late_;       ///< need events that are not in recent_
+  std::deque<late_watch> behind_;     ///< have not read all of recent_ yet
   std::size_t group_bytes_ = 0;
   std::size_t step_copies_ = 0; ///< bytes, since events were last given or catch_up() was called
   std::size_t page_copies_ = 0; ///< bytes, since all pages were last dropped
   std::size_t size_ = 0;        ///< of all watches
 
   std::optional<revision_t> position_; ///< all events up to here were looked at
-  revision_t recent_after_;            ///< recent_ has all events after this revision, up to position_
+  revision_t recent_after_;            ///< recent_ has all wanted events after this revision, up to position_
+  revision_t skipped_upto_;            ///< after it, recent_ has the events of all keys
   std::deque<std::pair<revision_events, std::size_t>> recent_; ///< with their bytes
   std::size_t recent_bytes_ = 0;
   std::int64_t now_ms_ = 0;

@@ -38,6 +38,13 @@ TEST_F(ticker_test, each_actor_gets_ticks_at_its_own_period) {
   EXPECT_EQ(received(second, 2), (times{1, 4}));
 }
 
+TEST_F(ticker_test, an_actor_may_ask_for_one_earlier_tick) {
+  send_ticks(1, 1);
+  caf::anon_send(ticker, tick_soon{second->address()});
+  send_ticks(2, 4);
+  EXPECT_EQ(received(second, 3), (times{1, 2, 4}));
+}
+
 TEST_F(ticker_test, the_list_of_actors_can_be_replaced) {
   caf::anon_send(ticker, tick_these{{{caf::actor{second}, 1}}});
   send_ticks(1, 2);

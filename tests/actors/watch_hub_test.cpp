@@ -1,5 +1,6 @@
 // The watch hub beside a storage actor.
 
+#include "actors/messages/ticker_messages.hpp"
 #include "actors/storage/storage_actor.hpp"
 #include "actors/watch/watch_hub_actor.hpp"
 #include "tests/actors/actor_samples.hpp"
@@ -35,6 +36,19 @@ protected:
     watch_batch b{index_t{index}, {}};
     b.watches.push_back({sink.as<answer_sink_actor>(), id, w, {now, 1'000}});
     raft.tell(hub, std::move(b));
+  }
+  void watch_key(std::uint64_t id, const std::string& key, std::uint64_t from, bool wait = true) {
+    watch_batch b;
+    b.watches.push_back(
+        {sink.as<answer_sink_actor>(), id, {key, key + '\0', revision_t{from}, {}, wait}, {now, 1'000}});
+    raft.tell(hub, std::move(b));
+    s.run();
+  }
+  /// The hub then has told the storage actor which keys it wants.
+  void watch_idle_key() {
+    watch_key(1, "idle", 1);
+    tick_to(200);
+    tick_to(500);
   }
   /// A state with this many revisions, as a snapshot has it.
   static std::shared_ptr<storage::state_machine> loaded(int revisions) {
@@ -105,6 +119,50 @@ TEST_F(watch_hub_test, goes_on_from_any_revision) {
   r = answer();
   ASSERT_TRUE(r);
   EXPECT_FALSE(r->events);
+}
+
+TEST_F(watch_hub_test, writes_of_other_keys_do_not_reach_the_hub) {
+  watch_idle_key();
+  raft.tell(storage, apply_batch{{put_entry(1, "other", "v")}});
+  s.step();
+  EXPECT_FALSE(s.step()) << "the storage actor has woken the hub";
+  put(2, "idle");
+  const auto r = answer().value();
+  ASSERT_EQ(r.events->size(), 1u);
+  EXPECT_EQ(r.events->at(0).revision.value, 2u);
+}
+
+TEST_F(watch_hub_test, writes_of_other_keys_count_as_progress) {
+  watch_idle_key();
+  put(1, "other");
+  watch_key(2, "idle", 1, false);
+  EXPECT_EQ(answer().value().revision.value, 1u);
+  put(2, "other");
+  tick_to(600);
+  tick_to(1'300);
+  EXPECT_EQ(answer().value().revision.value, 2u);
+}
+
+TEST_F(watch_hub_test, a_new_watch_gets_the_writes_that_were_skipped) {
+  watch_idle_key();
+  put(1, "k");
+  tick_to(600);
+  put(2, "k"); // the hub has not heard yet that this one was skipped
+  watch_key(2, "k", 2);
+  EXPECT_EQ(answer().value().events->size(), 1u);
+  watch_key(3, "k", 1);
+  EXPECT_EQ(answer().value().events->size(), 2u);
+}
+
+TEST_F(watch_hub_test, asks_for_prompt_ticks_only_while_it_has_watches) {
+  EXPECT_EQ(raft.take<tick_soon>().size(), 0u);
+  watch(1, 1);
+  EXPECT_EQ(raft.take<tick_soon>().size(), 1u);
+  tick_to(200);
+  EXPECT_EQ(raft.take<tick_soon>().size(), 1u);
+  put(1, "a");
+  tick_to(300);
+  EXPECT_EQ(raft.take<tick_soon>().size(), 0u);
 }
 
 TEST_F(watch_hub_test, finds_changes_that_only_a_snapshot_has_shown) {

@@ -42,15 +42,18 @@ struct watched_state {
   /// Gives the table the events that it wants now; at most `bytes_max` at a time.
   void give_new(std::size_t bytes_max = SIZE_MAX) {
     auto after = table.new_events_wanted();
-    if (after && *after < d.m.revision()) table.new_events(events_after(*after, bytes_max));
+    if (after && *after < d.m.revision())
+      table.new_events(events_after(*after, bytes_max, table.new_keys_wanted().get()));
     d.m.keep_for_watchers(table.new_events_wanted());
   }
   /// Reads the past events that the table wants, or gives it those that were read: it may change in between.
   void give_past(std::size_t bytes_max = SIZE_MAX) {
-    if (auto read = std::exchange(past, std::nullopt))
-      table.past_events(read->first, read->second);
-    else if (auto after = table.past_events_wanted())
-      past.emplace(*after, events_after(*after, bytes_max));
+    if (auto read = std::exchange(past, std::nullopt)) {
+      table.past_events(read->first, past_keys, read->second);
+    } else if (auto after = table.past_events_wanted()) {
+      past_keys = table.past_keys_wanted();
+      past.emplace(*after, events_after(*after, bytes_max, &past_keys));
+    }
   }
   void settle() {
     while (table.past_events_wanted())
@@ -59,10 +62,10 @@ struct watched_state {
          after = table.new_events_wanted())
       give_new();
   }
-  storage::event_batch events_after(revision_t after, std::size_t bytes_max) {
+  storage::event_batch events_after(revision_t after, std::size_t bytes_max, const key_ranges* keys) {
     while (!d.m.prepare_events(after, 100)) {
     }
-    return d.m.events_after(after, bytes_max);
+    return d.m.events_after(after, bytes_max, keys);
   }
   void tick_to(std::int64_t ms) {
     now_ms = ms;
@@ -78,6 +81,7 @@ struct watched_state {
   std::map<std::uint64_t, watch_result> answers;
   watch_table table;
   std::optional<std::pair<revision_t, storage::event_batch>> past; ///< on their way to the table
+  key_ranges past_keys;
 };
 
 std::vector<std::string> keys_in(const std::optional<watch_result>& r) {
@@ -142,6 +146,33 @@ TEST(watch_table, a_watch_that_comes_while_later_events_are_read_waits_for_its_o
   s.settle();
   EXPECT_EQ(keys_in(s.answer(1)), names{"k"});
   EXPECT_EQ(keys_in(s.answer(2)), (names{"k", "k", "k"}));
+}
+
+TEST(watch_table, a_watch_that_comes_while_events_of_other_keys_are_read_waits_for_its_own) {
+  watched_state s;
+  for (auto* key : {"a", "b"})
+    s.d.apply(putting(key, "v"));
+  s.ask(1, key_watch("a", 1));
+  s.give_past();
+  s.ask(2, key_watch("b", 1));
+  s.settle();
+  EXPECT_EQ(keys_in(s.answer(1)), names{"a"});
+  EXPECT_EQ(keys_in(s.answer(2)), names{"b"});
+}
+
+TEST(watch_table, a_new_watch_gets_the_events_that_were_skipped_before_it_came) {
+  watched_state s;
+  s.ask(1, key_watch("idle", 1), 60'000);
+  s.settle();
+  s.tick_to(200);
+  s.tick_to(500);
+  ASSERT_TRUE(s.table.new_keys_wanted());
+  s.d.apply(putting("k", "v"));
+  s.settle();
+  s.ask(2, key_watch("k", 1));
+  EXPECT_FALSE(s.table.new_keys_wanted());
+  s.settle();
+  EXPECT_EQ(keys_in(s.answer(2)), names{"k"});
 }
 
 TEST(watch_table, an_answer_without_events_says_where_to_go_on) {

@@ -129,6 +129,19 @@ def test_a_watch_may_begin_at_the_revision_that_an_idle_cluster_has_compacted(ma
         client.Compact(revision=newest - 1)  # comes too late, which is not its fault
 
 
+def test_an_idle_cluster_keeps_the_deletions_of_its_newest_revision(make_cluster):
+    node = make_cluster(size=1, etcd=True, settings={"storage": {"history_keep_time": "1s"}}).start().nodes[0]
+    with GrpcClient(node.etcd_address) as client:
+        first = client.Put(key=b"idle").header.revision
+        client.Put(key=b"idle", value=b"last")
+        newest = client.DeleteRange(key=b"idle").header.revision
+        older = f"/v1/kv/idle?revision={first - 1}"
+        wait_until(lambda: node.request("GET", older).status == 410, TIMEOUT, "a compaction")
+        with client.watch(key=b"idle", start_revision=newest) as stream:
+            client.Put(key=b"idle")
+            assert revisions(stream.events(1))[0] == newest
+
+
 def test_a_quiet_watch_outlives_compactions(client):
     with client.watch(key=b"outlive", prev_kv=True) as stream:
         client.Put(key=b"outlive", value=b"old")

@@ -4,6 +4,24 @@
 
 namespace troupe::net::etcd {
 
+namespace {
+
+/// Clients add a zero byte to a key to name the place behind it, so the bound of a range may be one byte
+/// longer than a key. None: the command has a key that is too long, which these bounds would let pass.
+std::optional<command_bounds> bounds_for_long_ranges(const command& proposed,
+                                                     const config::limit_settings& most) {
+  const auto is_long_key = [&](const auto& part) {
+    const auto keys = part.footprint().keys;
+    return !keys.is_range && keys.start.size() > most.key_bytes;
+  };
+  const auto* txn = std::get_if<transaction>(&proposed.body);
+  if (!txn || any_part(*txn, is_long_key)) return std::nullopt;
+  return command_bounds{std::min<std::size_t>(most.key_bytes + 1, limits::key_bytes_max), most.value_bytes,
+                        most.command_bytes};
+}
+
+} // namespace
+
 handler::~handler() {
   if (open_ != 0) front().cancel(open_);
   if (needs_leader_) context_.leader.remove(call_);
@@ -20,6 +38,10 @@ request handler::request_of(request_body body) const {
 
 write_request handler::write_of(const command& proposed) const {
   auto encoded = front().encode(proposed);
+  if (!encoded) {
+    if (const auto wider = bounds_for_long_ranges(proposed, front().limits()))
+      encoded = encode_checked(proposed, *wider);
+  }
   if (!encoded) throw bad_request{{rpc_code::invalid_argument, encoded.error().detail}};
   write_request write{*std::move(encoded)};
   // The protocol has no place for warnings, but the metrics count them.

@@ -172,6 +172,20 @@ def test_the_longest_keys_can_be_paged_and_watched(client):
     assert client.Range(key=keys[0], revision=revision).count == 1
 
 
+def test_the_place_behind_a_longest_key_may_bound_a_transaction_or_deletion(client):
+    keys = [(b"bound/%d" % number).ljust(4_096, b"x") for number in range(3)]
+    client.put_all([(key, b"") for key in keys])
+    second = {"key": keys[0] + b"\0", "range_end": keys[1] + b"\0"}
+    exists = {**second, "target": "VERSION", "result": "EQUAL", "version": 1}
+    read = client.Txn(compare=[exists], success=[{"request_range": second}])
+    assert [one.key for one in read.responses[0].response_range.kvs] == [keys[1]]
+    assert client.Range(**second, sort_target="MOD").count == 1
+    assert client.refusal("Txn", success=[{"request_range": second}, put(keys[0] + b"x")])[0] == "INVALID_ARGUMENT"
+    assert client.DeleteRange(**second).deleted == 1
+    assert client.Txn(success=[{"request_delete_range": {"key": keys[0], "range_end": keys[0] + b"\0"}}]).succeeded
+    assert [one.key for one in client.Range(**prefix(b"bound/")).kvs] == [keys[2]]
+
+
 def test_requests_beyond_the_limits_change_nothing(client):
     revision = client.Put(key=b"k" * 4_096, value=bytes(1_500_000)).header.revision
     code, message = client.refusal("Put", key=b"k" * 4_097)

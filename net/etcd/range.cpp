@@ -30,8 +30,15 @@ private:
     ask<query_result>(read_request{get_query{request_.key(), range_.at}, mode, false}, [this](auto& read) {
       get_result got;
       if (!read.items.empty()) got.found = std::move(read.items.front());
-      fill(response_, request_, std::move(got));
-      finish(read.revision);
+      // A message that is used again keeps the memory of its parts. But a read of an older revision asks
+      // again before it responds.
+      thread_local pb::RangeResponse reused;
+      const bool at_once = request_.revision() <= 0;
+      auto& response = at_once ? reused : response_;
+      response.clear_kvs();
+      response.clear_count();
+      fill(response, request_, std::move(got));
+      return at_once ? respond(response, read.revision) : finish(read.revision);
     });
   }
 

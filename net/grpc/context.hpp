@@ -55,6 +55,7 @@ struct grpc_context {
   std::string advice = {};
   std::function<void(const ended_call&)> on_ended = [](const ended_call&) {};
   std::size_t calls = 0; ///< open
+  std::span<const rpc_method> methods = service.methods();
 };
 
 /// What a session needs of its connection.

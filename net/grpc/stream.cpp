@@ -17,7 +17,7 @@ rpc_status cut_off_message() {
 
 grpc_stream::grpc_stream(grpc_link& link, std::int32_t id)
     : link_(link), id_(id), output_(link.context.memory) {
-  head_.method = link.context.service.methods().size();
+  head_.method = link.context.methods.size();
   head_.metadata.received = link.now;
   ++link.context.calls;
 }
@@ -29,8 +29,7 @@ grpc_stream::~grpc_stream() {
 
 void grpc_stream::on_header(std::string_view name, std::string_view value) {
   head_.bytes += name.size() + value.size() + 32;
-  if (head_.bytes <= link_.context.limits.header_bytes_max)
-    head_.add(name, value, link_.context.service.methods());
+  if (head_.bytes <= link_.context.limits.header_bytes_max) head_.add(name, value, link_.context.methods);
 }
 
 std::optional<rpc_status> grpc_stream::refusal_of_head() const {
@@ -40,8 +39,7 @@ std::optional<rpc_status> grpc_stream::refusal_of_head() const {
                       "the metadata of a call has at most " + std::to_string(most) + " bytes"};
   if (is_plain()) return rpc_status{rpc_code::invalid_argument};
   if (head_.bad_timeout) return rpc_status{rpc_code::internal, "grpc-timeout is malformed"};
-  if (head_.method == context.service.methods().size())
-    return context.service.unknown_method(head_.unknown_path);
+  if (head_.method == context.methods.size()) return context.service.unknown_method(head_.unknown_path);
   if (context.calls > grpc_limits::calls_max)
     return rpc_status{rpc_code::unavailable, "too many calls are open on this node; nothing was applied"};
   return std::nullopt;

@@ -68,7 +68,7 @@ public:
   std::size_t place = 0; ///< in the session's table
 
 private:
-  const rpc_method& method() const { return link_.context.service.methods()[head_.method]; }
+  const rpc_method& method() const { return link_.context.methods[head_.method]; }
   std::string_view unread() const { return std::string_view{input_}.substr(read_); }
   bool holds_input() const { return !status_ && (paused_ || congested_); }
   std::optional<rpc_status> refusal_of_head() const;

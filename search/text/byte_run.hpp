@@ -38,12 +38,15 @@ public:
     auto* to = wanted > sizeof storage_ ? pointer() : storage_;
     to += size_;
     size_ = wanted;
-    // Most postings have two or three bytes, which are copied sooner than memcpy() is called.
-    if (bytes.size() > 4)
+    if (bytes.size() > 3) {
       std::memcpy(to, bytes.data(), bytes.size());
-    else
-      for (const auto b : bytes)
-        *to++ = b;
+      return;
+    }
+    // Most postings are that short. memcpy() would wait for memory that is not in the cache; these stores do
+    // not.
+    to[0] = bytes.front();
+    to[bytes.size() / 2] = bytes[bytes.size() / 2];
+    to[bytes.size() - 1] = bytes.back();
   }
 
   /// Keeps the first bytes, and the room for more unless that is most of it.

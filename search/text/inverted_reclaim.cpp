@@ -16,6 +16,9 @@ constexpr std::uint64_t deleted_flat = 256;
 constexpr std::uint64_t slots_high_halves = 4;
 constexpr std::uint64_t slots_low_halves = 3;
 constexpr std::uint64_t slots_flat = 4 * slot_table::page_slots;
+/// A small index may have two more slots per document, up to so many: with random overwrites a sixth as many
+/// documents then have to move.
+constexpr std::uint64_t spare_slots_max = 128 * slot_table::page_slots;
 /// Terms without postings are removed from the dictionary when they are more than one in so many.
 constexpr std::size_t empty_share = 8;
 /// Checking so many lists that need no reclaiming counts as one posting of work.
@@ -52,8 +55,9 @@ bool inverted_index::begin_pass() {
   pass_.at = pass::step::moving;
   const auto documents = slots_.documents();
   const std::uint64_t held = slots_.end();
-  if (held > documents * slots_high_halves / 2 + slots_flat)
-    pass_.move_until = static_cast<slot_t>(held - documents * slots_low_halves / 2);
+  const auto spare = std::min(2 * documents, spare_slots_max);
+  if (held > documents * slots_high_halves / 2 + spare + slots_flat)
+    pass_.move_until = static_cast<slot_t>(held - documents * slots_low_halves / 2 - spare);
   return true;
 }
 

@@ -446,6 +446,19 @@ TEST(engine_search, says_which_index_is_missing) {
   EXPECT_FALSE(engine::make(settings).has_value());
 }
 
+TEST(engine_search, follows_revision_and_type_of_a_value_whose_bytes_stay) {
+  auto e = make_engine();
+  const blob value{R"({"name":"word"})"};
+  std::uint64_t revision = 0;
+  for (const auto type : {media_type::text, media_type::text, media_type::bytes, media_type::bytes,
+                          media_type::json, media_type::json, media_type::text}) {
+    e.put("k", value, type, revision_t{++revision});
+    EXPECT_EQ(e.revision_of("k"), revision_t{revision});
+    EXPECT_EQ(answer_of(e, text_ask_of("word")).total, type == media_type::bytes ? 0U : 1U);
+    EXPECT_EQ(answer_of(e, text_ask_of("name")).total, type == media_type::text ? 1U : 0U);
+  }
+}
+
 TEST(engine_search, holds_what_its_scope_covers) {
   auto settings = plain_settings();
   settings.scope.prefixes = {"docs/", "notes/"};

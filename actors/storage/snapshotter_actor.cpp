@@ -168,7 +168,7 @@ void install(snapshotter_pointer self, const raft::incoming_chunk& chunk) {
   if (!loaded) return reject(self, chunk, loaded.error());
   auto state = std::make_shared<storage::state_machine>(std::move(*loaded));
   snapshot_received received{chunk.meta, state->leader_time_ms(), {}};
-  self->request(s.storage, storage_timeout, state_install{std::move(state)})
+  self->request(s.storage, storage_timeout, state_install{state})
       .then(
           [=, installed = *info](const storage_facts& facts) {
             // Set `newest` only now: a report of this snapshot must not reach Raft before the notice that it
@@ -179,6 +179,7 @@ void install(snapshotter_pointer self, const raft::incoming_chunk& chunk) {
                          received.meta.term.value);
             self->send(raft_of(self),
                        snapshot_received{received.meta, received.leader_time_ms, facts, installed.bytes});
+            *state = storage::state_machine{}; // storage has left its former state here
           },
           [=](caf::error& e) {
             fail_stop(self, error{errc::io_error, "storage did not install: " + self->system().render(e)});

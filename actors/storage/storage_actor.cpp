@@ -317,7 +317,8 @@ storage_actor::behavior_type storage_behavior(storage_pointer self,
       [=](const state_install& install) {
         auto& s = self->state;
         TROUPE_ASSERT(install.state->applied() > s.machine->applied(), "a snapshot never takes state back");
-        s.machine = install.state;
+        // The sender frees the former state: that takes a second for ten million keys.
+        std::swap(*s.machine, *install.state);
         for (auto& q : s.counts.abandon())
           answer_read(self, std::move(q));
         answer_ready_reads(self);

@@ -4,6 +4,7 @@
 #include "messages/type_ids.hpp"
 #include "net/peers/tcp.hpp"
 #include "node/actor_specs.hpp"
+#include "node/allocator.hpp"
 #include "node/certificate_watch.hpp"
 #include "node/etcd_port.hpp"
 #include "node/initial_token.hpp"
@@ -318,6 +319,8 @@ exit_code run_node(const config::node_config& config, const char* program) {
   auto log = log_output::open(config.log);
   if (!log) return report({exit_code::refused, log.error().detail});
   log_start(config);
+  if (!return_freed_memory_in_background())
+    spdlog::warn("no thread could be started that returns freed memory");
   auto random = seeded();
   const auto initial_token = read_initial_token(config.initial_admin_token_file);
   if (!initial_token) return report({exit_code::refused, initial_token.error().detail});

@@ -49,6 +49,8 @@ function setup(thread)
 end
 
 local requests = {}
+-- Each key has two requests, which take turns: troupe does not index a value again that has not changed.
+local others = {}
 local values_max = 256
 
 function init(arguments)
@@ -61,9 +63,12 @@ function init(arguments)
   for number = 0, keys - 1 do
     local key = string.format("key-%012d", number)
     requests[number + 1] = prepare(system, operation, key, values[number % values_max + 1])
+    others[number + 1] = prepare(system, operation, key, values[(number + 1) % values_max + 1])
   end
 end
 
 function request()
-  return requests[math.random(1, #requests)]
+  local at = math.random(1, #requests)
+  requests[at], others[at] = others[at], requests[at]
+  return requests[at]
 end

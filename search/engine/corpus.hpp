@@ -7,11 +7,11 @@
 #include "search/documents/doc_set.hpp"
 #include "search/documents/document.hpp"
 #include "search/documents/pace.hpp"
+#include "search/documents/text_hash.hpp"
 #include "search/engine/corpus_row.hpp"
 
 #include <absl/container/btree_set.h>
 #include <absl/container/flat_hash_set.h>
-#include <absl/hash/hash.h>
 
 #include <optional>
 #include <string>
@@ -86,7 +86,7 @@ private:
 
   struct key_hash : key_order {
     std::size_t operator()(doc_id d) const { return (*this)(key_order::key(d)); }
-    std::size_t operator()(std::string_view key) const { return absl::Hash<std::string_view>{}(key); }
+    std::size_t operator()(std::string_view key) const { return hash_of_text(key); }
   };
   struct key_equal : key_order {
     bool operator()(doc_id a, doc_id b) const { return a == b; }

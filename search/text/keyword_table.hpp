@@ -7,10 +7,10 @@
 // until its facts are reclaimed, so only values of at most 32 times the keyword's size are shared.
 
 #include "base/blob.hpp"
+#include "search/documents/text_hash.hpp"
 #include "search/text/term_dictionary.hpp"
 
 #include <absl/container/flat_hash_set.h>
-#include <absl/hash/hash.h>
 
 #include <cstdint>
 #include <string_view>
@@ -60,7 +60,7 @@ private:
     const std::vector<keyword>* keywords;
 
     std::size_t operator()(term_id id) const { return (*this)((*keywords)[id].text()); }
-    std::size_t operator()(std::string_view text) const { return absl::Hash<std::string_view>{}(text); }
+    std::size_t operator()(std::string_view text) const { return hash_of_text(text); }
   };
   struct text_equal {
     using is_transparent = void;

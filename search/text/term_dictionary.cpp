@@ -1,8 +1,7 @@
 #include "search/text/term_dictionary.hpp"
 
 #include "base/assert.hpp"
-
-#include <absl/hash/hash.h>
+#include "search/documents/text_hash.hpp"
 
 #include <algorithm>
 #include <cstring>
@@ -21,7 +20,7 @@ constexpr std::size_t unsorted_share = 16;
 // The hash only determines the position in the table, never an order that is visible outside, so absl's
 // random seed per process does no harm. It prevents attacks with colliding strings.
 std::uint32_t hash_of(std::string_view term) {
-  return static_cast<std::uint32_t>(absl::Hash<std::string_view>{}(term) >> 16);
+  return static_cast<std::uint32_t>(hash_of_text(term) >> 16);
 }
 
 template <class T>

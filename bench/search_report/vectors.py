@@ -17,7 +17,7 @@ def restricted_rows(options: argparse.Namespace) -> list[Row]:
     values, queries = 10_000 if options.quick else 100_000, 200
     found = read_json(program("vectors_bench"), "--part", "users", "--dimension", 384, "--count", values + queries,
                       "--queries", queries, "--rounds", 3)[0]
-    administrator = found["administrator_us"]
+    administrator = found["administrator_in_collection_us"]  # the same keys; all of them take twice as long
     return [
         Row(f"semantic search, own collection, half of {values:,} values, µs", found["reader_of_collection_us"],
             "administrator", administrator),

@@ -4,17 +4,19 @@ import contextlib
 import selectors
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 from figures import rates
 from support.watchers import idle_watchers
 
-from . import etcd_grpc, turns, wrk
+from . import etcd_grpc, grpcload, turns
 from .systems import Etcd, Troupe
 
 WATCHERS = 1_000
-WRITERS = 64
-PREFIX = "key-"
+WRITERS = grpcload.Load("writers", "text", 64, 64)
+PREFIX = "key/"  # of the keys that they write
+MARGIN_S = 0.5  # they write this long before and after the events are counted
 
 
 class _Counted:
@@ -98,17 +100,21 @@ class WatchedTroupe(Troupe):
 
 def events_a_second(system, seconds, keys):
     """Returns the events that all watchers got each second."""
-    with system.watchers() as watchers:
-        began = time.monotonic()
-        wrk.run(system.url(), WRITERS, seconds, [system.name, "put", str(keys)])
-        rate = watchers.events() / (time.monotonic() - began)
+    with system.watchers() as watchers, ThreadPoolExecutor(1) as pool:
+        writing = pool.submit(grpcload.run, system.grpc_addresses()[0], WRITERS, keys, seconds + MARGIN_S, MARGIN_S)
+        time.sleep(MARGIN_S)
+        began, before = time.monotonic(), watchers.events()
+        time.sleep(seconds)
+        rate = (watchers.events() - before) / (time.monotonic() - began)
+        writing.result()
     system.settle()
     return rate
 
 
 def rows(options):
+    grpcload.build()
     title = f"events/s to {WATCHERS:,} watchers"
-    with WatchedEtcd(options.folder / "etcd", options.etcd) as etcd, WatchedTroupe(options.folder / "troupe") as troupe:
+    with WatchedEtcd(options.folder / "etcd", options.etcd) as etcd, WatchedTroupe(options.folder / "troupe", etcd=True) as troupe:
         measures = {system.name: partial(events_a_second, system, options.seconds, options.keys) for system in (etcd, troupe)}
         results = turns.take(title, options.rounds, measures)
     return [rates(title, results["troupe"], "etcd", results["etcd"])]

@@ -18,7 +18,7 @@ struct ticked {
   caf::actor receiver;
   std::uint64_t every = 1;
   std::uint64_t soon_every = 1; ///< in its place, for one tick after tick_soon
-  bool soon = false;
+  bool soon = true; ///< at first, since a new list forgets who has asked, and a new actor cannot ask yet
 };
 
 /// Replaces the list of actors, after one of them was restarted.

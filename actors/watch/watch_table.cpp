@@ -5,13 +5,14 @@
 
 #include <algorithm>
 #include <limits>
+#include <unordered_set>
 #include <utility>
 
 namespace troupe {
 
 namespace {
 
-/// Pages, and groups without a watch, are kept for watchers that ask at about the same time.
+/// Pages are kept for watchers that ask at about the same time.
 constexpr std::int64_t pages_keep_ms = 1'000;
 /// Listing the watched keys takes time for each group, so it waits until no group has been made for so long.
 constexpr std::int64_t list_keys_after_ms = 250;
@@ -178,7 +179,7 @@ void watch_table::catch_up() {
 void watch_table::answer(watch_group& group, const waiting_watch& watch, watch_result result) {
   --size_;
   --group.watches;
-  group.used_ms = now_ms_;
+  group.used_ms = watched_ms_ = now_ms_;
   look_soon(group);
   answer_(watch, std::move(result));
 }
@@ -273,9 +274,9 @@ std::optional<revision_t> watch_table::past_events_wanted() const {
 
 key_ranges watch_table::past_keys_wanted() const {
   std::vector<key_ranges::range> ranges;
-  ranges.reserve(late_.size());
+  std::unordered_set<const watch_group*> listed;
   for (const auto& late : late_)
-    ranges.push_back({late.group->what->start, late.group->what->end});
+    if (listed.insert(late.group).second) ranges.push_back({late.group->what->start, late.group->what->end});
   return key_ranges::union_of(std::move(ranges));
 }
 
@@ -335,7 +336,7 @@ void watch_table::time_passed(std::int64_t now_ms) {
   while (!agenda_.empty() && agenda_.begin()->first <= now_ms)
     look_at(*agenda_.begin()->second);
   if (list_keys_ && list_keys_->passed(now_ms)) list_watched_keys();
-  if (!groups_.empty()) watched_ms_ = now_ms_;
+  if (size_ > 0) watched_ms_ = now_ms_;
   if (now_ms_ - watched_ms_ <= limits_.idle_ms) return;
   position_.reset();
   recent_.clear();
@@ -360,12 +361,14 @@ void watch_table::look_at(watch_group& group) {
     return false;
   });
   if (const auto unused_ms = group.used_ms + pages_keep_ms + 1; now_ms_ < unused_ms)
-    next_ms = std::min(next_ms, unused_ms);
-  else if (group.watches > 0)
-    group.pages.clear();
-  else
-    return forget(group);
-  reschedule(agenda_, group, next_ms);
+    return reschedule(agenda_, group, std::min(next_ms, unused_ms));
+  group.pages.clear();
+  if (group.watches > 0) return reschedule(agenda_, group, next_ms);
+  // While the group is there its events are kept, for a watcher that pauses between two requests.
+  const auto idle_ms = group.used_ms + limits_.idle_ms + 1;
+  if (now_ms_ < idle_ms && group_bytes_ <= limits_.group_bytes_max / 2)
+    return reschedule(agenda_, group, idle_ms);
+  forget(group);
 }
 
 void watch_table::forget(watch_group& group) {

@@ -32,7 +32,7 @@ struct watch_limits {
   /// Each group has its own copy of the events that it sees. After copies of so many bytes, further groups
   /// wait for a later step, and kept pages are dropped.
   std::size_t copy_bytes_max = 64u << 20;
-  /// The recent events are forgotten when nobody has watched for this time.
+  /// The recent events are forgotten when nobody has watched for this time, and so is a group.
   std::int64_t idle_ms = 10'000;
 };
 
@@ -153,7 +153,7 @@ private:
   std::deque<std::pair<revision_events, std::size_t>> recent_; ///< with their bytes
   std::size_t recent_bytes_ = 0;
   std::int64_t now_ms_ = 0;
-  std::int64_t watched_ms_ = 0; ///< when there last was a group
+  std::int64_t watched_ms_ = 0; ///< when there last was a watch
 };
 
 } // namespace troupe

@@ -45,6 +45,13 @@ TEST_F(ticker_test, an_actor_may_ask_for_one_earlier_tick) {
   EXPECT_EQ(received(second, 3), (times{1, 2, 4}));
 }
 
+TEST_F(ticker_test, a_new_list_begins_with_an_early_tick) {
+  send_ticks(1, 1);
+  caf::anon_send(ticker, tick_these{{{caf::actor{second}, 3}}});
+  send_ticks(2, 4);
+  EXPECT_EQ(received(second, 3), (times{1, 2, 4}));
+}
+
 TEST_F(ticker_test, the_list_of_actors_can_be_replaced) {
   caf::anon_send(ticker, tick_these{{{caf::actor{second}, 1}}});
   send_ticks(1, 2);

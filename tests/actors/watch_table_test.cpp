@@ -175,6 +175,26 @@ TEST(watch_table, a_new_watch_gets_the_events_that_were_skipped_before_it_came) 
   EXPECT_EQ(keys_in(s.answer(2)), names{"k"});
 }
 
+TEST(watch_table, a_watcher_that_pauses_for_seconds_outlives_a_compaction) {
+  watched_state s;
+  s.ask(1, key_watch("k", 1), 60'000);
+  s.settle();
+  s.tick_to(200);
+  s.tick_to(500);
+  ASSERT_TRUE(s.table.new_keys_wanted());
+  s.d.apply(putting("k", "a"));
+  s.settle();
+  ASSERT_TRUE(s.answer(1));
+  s.d.apply(putting("k", "b"));
+  s.d.apply(storage::testing::compacting(2));
+  s.settle();
+  s.tick_to(2'500);
+  s.tick_to(9'000);
+  s.ask(2, key_watch("k", 2));
+  s.settle();
+  EXPECT_EQ(keys_in(s.answer(2)), names{"k"});
+}
+
 TEST(watch_table, an_answer_without_events_says_where_to_go_on) {
   watched_state s;
   s.d.apply(putting("a", "1"));

@@ -1,5 +1,5 @@
+#include "search/documents/block_file.hpp"
 #include "search/engine/catalog.hpp"
-#include "search/vectors/block_file.hpp"
 
 #include "command/limits.hpp"
 

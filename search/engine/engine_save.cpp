@@ -1,5 +1,5 @@
+#include "search/documents/block_file.hpp"
 #include "search/engine/engine_impl.hpp"
-#include "search/vectors/block_file.hpp"
 
 #include <algorithm>
 

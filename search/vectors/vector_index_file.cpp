@@ -1,4 +1,4 @@
-#include "search/vectors/block_file.hpp"
+#include "search/documents/block_file.hpp"
 #include "search/vectors/vector_index_impl.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 // is refused or at least harmless.
 
 #include "base/fault_file.hpp"
-#include "search/vectors/block_file.hpp"
+#include "search/documents/block_file.hpp"
 #include "vector_support.hpp"
 
 #include <gtest/gtest.h>

@@ -9,6 +9,7 @@
 
 #include <bit>
 #include <cstdint>
+#include <cstring>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -28,27 +29,40 @@ struct block_file_kind {
   std::uint32_t version = 1;
 };
 
+/// The directory of a file.
+std::string folder_of(const std::string& path);
+
 /// Writes "<path>.tmp"; finish() syncs it and renames it to `path`. After an error every later call fails
-/// with the same error, so callers need to check only finish().
+/// with the same error, so callers need to check only finish(). A file that is not finished is removed.
 class block_writer {
 public:
   block_writer(file_system& disk, std::string path, block_file_kind kind);
+  block_writer(const block_writer&) = delete;
+  block_writer& operator=(const block_writer&) = delete;
+  ~block_writer();
 
-  void bytes(const void* data, std::size_t size);
+  void bytes(const void* data, std::size_t size) {
+    if (size == 0 || size >= pending_.size() - filled_) return bytes_to_next_blocks(data, size);
+    std::memcpy(pending_.data() + filled_, data, size);
+    filled_ += size;
+  }
   template <class T>
   void value(const T& v) {
     static_assert(std::is_trivially_copyable_v<T> && (std::is_arithmetic_v<T> || std::is_enum_v<T>));
     bytes(&v, sizeof v);
   }
+  bool failed() const { return !state_.has_value(); }
   result<void> finish();
 
 private:
+  void bytes_to_next_blocks(const void* data, std::size_t size);
   void flush(std::size_t least);
 
   file_system& disk_;
   std::string path_;
   std::unique_ptr<file> out_;
-  std::string pending_;
+  std::string pending_ = std::string(block_bytes_max, '\0');
+  std::size_t filled_ = 0; ///< of pending_
   std::uint64_t offset_ = 0;
   std::uint64_t blocks_ = 0;
   result<void> state_;
@@ -61,7 +75,11 @@ public:
   /// errc::not_found; errc::corrupt; errc::foreign: another kind or version.
   static result<block_reader> open(file_system& disk, const std::string& path, block_file_kind kind);
 
-  void bytes(void* data, std::size_t size);
+  void bytes(void* data, std::size_t size) {
+    if (size == 0 || size > block_.size() - taken_) return bytes_of_next_blocks(data, size);
+    std::memcpy(data, block_.data() + taken_, size);
+    taken_ += size;
+  }
   template <class T>
   T value() {
     static_assert(std::is_arithmetic_v<T>);
@@ -79,6 +97,7 @@ public:
 
 private:
   block_reader(std::unique_ptr<file> in, std::string path, std::uint64_t size);
+  void bytes_of_next_blocks(void* data, std::size_t size);
   bool next_block();
 
   std::unique_ptr<file> in_;

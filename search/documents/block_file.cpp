@@ -1,4 +1,4 @@
-#include "search/vectors/block_file.hpp"
+#include "search/documents/block_file.hpp"
 
 #include "base/checksum.hpp"
 
@@ -11,6 +11,8 @@ namespace {
 
 constexpr std::size_t head_bytes = 8 + 4;       // magic, version
 constexpr std::size_t block_head_bytes = 4 + 4; // length, checksum
+/// One sync of a whole large file would hold up the caller, and the syncs of the log on the same disk.
+constexpr std::uint64_t blocks_per_sync = 16;
 
 template <class T>
 void append(std::string& out, T v) {
@@ -24,13 +26,13 @@ std::uint32_t block_checksum(std::uint64_t number, std::string_view payload) {
   return crc32c(payload, crc32c(head));
 }
 
+} // namespace
+
 std::string folder_of(const std::string& path) {
   auto slash = path.rfind('/');
   if (slash == std::string::npos) return ".";
   return slash == 0 ? "/" : path.substr(0, slash);
 }
-
-} // namespace
 
 block_writer::block_writer(file_system& disk, std::string path, block_file_kind kind)
     : disk_(disk), path_(std::move(path)) {
@@ -46,11 +48,16 @@ block_writer::block_writer(file_system& disk, std::string path, block_file_kind 
   offset_ = head.size();
 }
 
-void block_writer::bytes(const void* data, std::size_t size) {
+block_writer::~block_writer() {
+  if (out_) static_cast<void>(disk_.remove(path_ + ".tmp")); // else the next writer replaces it
+}
+
+void block_writer::bytes_to_next_blocks(const void* data, std::size_t size) {
   auto from = static_cast<const char*>(data);
   while (size != 0 && state_.has_value()) {
-    auto part = std::min(size, block_bytes_max - pending_.size());
-    pending_.append(from, part);
+    auto part = std::min(size, block_bytes_max - filled_);
+    std::memcpy(pending_.data() + filled_, from, part);
+    filled_ += part;
     from += part;
     size -= part;
     flush(block_bytes_max);
@@ -59,16 +66,17 @@ void block_writer::bytes(const void* data, std::size_t size) {
 
 /// Writes a block when at least `least` bytes have gathered.
 void block_writer::flush(std::size_t least) {
-  if (!state_.has_value() || pending_.size() < least) return;
+  if (!state_.has_value() || filled_ < least) return;
+  const std::string_view payload{pending_.data(), filled_};
   std::string block;
-  block.reserve(block_head_bytes + pending_.size());
-  append(block, static_cast<std::uint32_t>(pending_.size()));
-  append(block, block_checksum(blocks_, pending_));
-  block += pending_;
+  block.reserve(block_head_bytes + filled_);
+  append(block, static_cast<std::uint32_t>(filled_));
+  append(block, block_checksum(blocks_, payload));
+  block += payload;
   state_ = out_->write(offset_, block);
   offset_ += block.size();
-  ++blocks_;
-  pending_.clear();
+  if (++blocks_ % blocks_per_sync == 0 && state_.has_value()) state_ = out_->sync();
+  filled_ = 0;
 }
 
 result<void> block_writer::finish() {
@@ -145,7 +153,7 @@ bool block_reader::next_block() {
   return !ended_ && state_.has_value();
 }
 
-void block_reader::bytes(void* data, std::size_t size) {
+void block_reader::bytes_of_next_blocks(void* data, std::size_t size) {
   auto to = static_cast<char*>(data);
   while (size != 0) {
     if (taken_ == block_.size() && (failed() || ended_ || !next_block())) {

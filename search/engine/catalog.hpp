@@ -10,6 +10,7 @@
 #include "command/collection_table.hpp"
 #include "search/engine/engine.hpp"
 #include "search/engine/merged_search.hpp"
+#include "search/engine/saved_text.hpp"
 
 #include <deque>
 #include <map>
@@ -33,6 +34,7 @@ public:
   // catalog.cpp: following the key space.
   /// Call it before putting values that were read together with this table.
   void use(const collection_table& collections);
+  index_t table_version() const { return table_.version(); }
   /// Whether the engines are those of the table. Until then call next_scan() and merge_some().
   bool settled() const { return settled_; }
   /// None: no values are needed now.
@@ -60,6 +62,22 @@ public:
   result<void> load_vectors(file_system& disk, const std::string& path);
   void drop_unadopted();
   revision_t loaded_revision() const;
+
+  // catalog_save_text.cpp. Precondition: there are text indexes.
+  /// Writes them into one file, atomically. Inside `pacing` anything may be called but use() with another
+  /// table; values that are written meanwhile may be left out. Precondition: settled().
+  result<void> save_text(file_system& disk, const std::string& path, const saved_text_origin& origin,
+                         const pace& pacing = {});
+  /// Fills an empty catalog, after use(). Before it is searched, put all values of the key space and call
+  /// drop_unconfirmed(): a put costs little if the file has that key, mod_revision and value. Returns why
+  /// parts of the file are not used. Errors as read_saved_text_origin(); then the catalog can only be
+  /// destroyed.
+  result<std::vector<std::string>> load_text(file_system& disk, const std::string& path,
+                                             const pace& pacing = {});
+  /// Erases the loaded documents that were not put. Returns how many values did not have to be indexed.
+  std::uint64_t drop_unconfirmed(const pace& pacing = {});
+  /// About the bytes that a restart would have to index again.
+  std::uint64_t unsaved_text_bytes() const;
 
   // catalog_search.cpp
   /// Also bad_request with the `part` "collection".

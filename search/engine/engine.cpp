@@ -66,11 +66,14 @@ void engine::put(std::string_view key, blob value, media_type type, revision_t m
   if (i.text && i.is_synonyms(key))
     return i.set_synonyms(synonyms{value.view(), i.text->words()}, mod_revision);
   if (!i.settings.scope.covers(key, type, value.size())) return erase(key);
-  const auto d = i.docs.reserve(key);
+  const auto d = i.number_for(key);
   const bool is_indexed = i.docs.contains(d) && has_same_text(i.docs.at(d), value, type);
   i.docs.put(d, std::move(value), type, mod_revision);
-  if (i.text && !is_indexed)
-    i.text->put(d, extract(i.document_of(d), i.settings.searched), i.docs.at(d).value);
+  if (i.text && !i.confirm(d)) {
+    const auto stored = i.docs.at(d);
+    if (!is_indexed) i.text->put(d, extract(i.document_of(d), i.settings.searched), stored.value);
+    i.text_changes += impl::text_change_bytes + (type == media_type::bytes ? 0 : stored.value.size());
+  }
   if (d >= i.value_embeddings.size()) return; // it has never had vectors
   // Vectors in reserve may belong to a revision that the indexer has not read yet.
   auto held = i.value_embeddings[d].revision;
@@ -81,7 +84,7 @@ void engine::erase(std::string_view key) {
   if (impl_->is_synonyms(key)) impl_->set_synonyms(std::nullopt, {});
   auto d = impl_->docs.place_of(key);
   if (!d) return;
-  if (impl_->text && impl_->docs.contains(*d)) impl_->text->erase(*d);
+  if (impl_->text) impl_->erase_text(*d);
   impl_->drop_vectors(*d);
   impl_->docs.release(*d);
 }

@@ -22,6 +22,8 @@ namespace troupe::search {
 
 class block_reader;
 class block_writer;
+class index_reader;
+class index_writer;
 
 struct engine_settings {
   index_scope scope;
@@ -89,6 +91,22 @@ public:
   void drop_unadopted();
   /// The newest mod_revision in the file that load_vectors() read; 0 when none was read.
   revision_t loaded_revision() const;
+
+  // engine_save_text.cpp: see catalog::save_text(). Precondition: there is a text index.
+  /// Something that decides what is indexed of a value.
+  struct text_dependency {
+    std::string_view name;
+    std::string value;
+  };
+  std::vector<text_dependency> text_dependencies() const;
+  /// Returns unsaved_text_bytes() as they were when it began.
+  std::uint64_t write_text(index_writer& out) const;
+  /// For an empty engine, which can only be destroyed if the reader fails.
+  void read_text(index_reader& in);
+  std::uint64_t drop_unconfirmed(const pace& pacing);
+  std::uint64_t unsaved_text_bytes() const;
+  /// `unsaved_bytes`: what write_text() has returned.
+  void text_was_saved(std::uint64_t unsaved_bytes);
 
   /// Does a bounded part of the background work (merging, linking, rebuilding). Returns whether there is
   /// more.

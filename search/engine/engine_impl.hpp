@@ -78,6 +78,16 @@ struct engine::impl {
   }
   void set_synonyms(std::optional<synonyms> rules, revision_t revision);
 
+  // engine_save_text.cpp
+  /// As docs.reserve().
+  doc_id number_for(std::string_view key);
+  /// Whether the loaded text index has the value that was just put.
+  bool confirm(doc_id d);
+  void erase_text(doc_id d);
+  std::function<const blob&(doc_id)> values() const {
+    return [this](doc_id d) -> const blob& { return docs.at(d).value; };
+  }
+
   // engine_search.cpp
   std::optional<search_result> problem_with(const search_request& request) const;
   std::optional<search_result> parse(plan& p) const;
@@ -188,6 +198,19 @@ struct engine::impl {
   std::vector<value_embedding> value_embeddings; ///< by document; grows only for those with vectors
   doc_set reserve;   ///< documents whose vectors were loaded and not adopted yet: hidden in `vectors`
   revision_t loaded; ///< newest mod_revision in the loaded file
+
+  /// A value that the loaded text index has, and that was not put yet. Its key is reserved in `docs`.
+  struct loaded_value {
+    revision_t mod_revision;
+    std::uint32_t checksum = 0;
+    bool is_loaded = false;
+  };
+  std::vector<loaded_value> unconfirmed; ///< by document
+  doc_id next_unconfirmed = 0;           ///< follows the one that was put last
+  std::uint64_t confirmed = 0;
+  /// What a put or an erase counts for beside the bytes of its value.
+  static constexpr std::uint64_t text_change_bytes = 32;
+  std::uint64_t text_changes = 0; ///< see catalog::unsaved_text_bytes()
 };
 
 } // namespace troupe::search

@@ -53,11 +53,28 @@ public:
   std::size_t limit() const { return columns_.size(); }
   std::uint64_t memory_bytes() const;
 
+  // saved_columns.cpp: the slots in front of `end`.
+  void write(index_writer& out, const slot_table& slots, slot_t end, const value_finder& value_of) const;
+  void read(index_reader& in, const slot_table& slots, slot_t end);
+  /// Of a keyword that refers to its document's value, only the place is saved. Call this when the values are
+  /// there again, and before that neither matches() nor reclaim().
+  void read_keywords_in_values(const slot_table& slots, const value_finder& value_of, const pace& pacing);
+  bool awaits_values() const { return !in_values_.empty(); }
+
 private:
+  struct keyword_in_value {
+    field_number field;
+    std::uint32_t fact; ///< its place in the column
+    std::uint16_t offset;
+    std::uint16_t size;
+  };
+
+  term_id read_keyword(index_reader& in, field_number f, std::vector<term_id>& by_code);
   void match_keywords(const slot_table& slots, const column& c, const query_node& node, slot_set& out) const;
 
   std::vector<column> columns_; ///< by field number
   keyword_table keywords_;
+  std::vector<keyword_in_value> in_values_;
 };
 
 } // namespace troupe::search

@@ -12,6 +12,9 @@
 
 namespace troupe::search {
 
+class index_reader;
+class index_writer;
+
 using field_number = std::uint32_t;
 
 class field_names {
@@ -66,6 +69,13 @@ public:
       use(name, number);
   }
   std::uint64_t memory_bytes() const { return bytes_ * 2 + users_.capacity() * sizeof(user); }
+
+  // saved_dictionaries.cpp. After read(), acquire the references and call release_unused().
+  void write(index_writer& out) const;
+  void read(index_reader& in);
+  void release_unused();
+  std::size_t limit() const { return users_.size(); }
+  bool is_named(field_number n) const { return n == 0 || (n < limit() && !users_[n].name.empty()); }
 
 private:
   static constexpr std::uint64_t per_name = 48;

@@ -131,6 +131,21 @@ public:
   std::uint64_t live_terms() const { return live_terms_; }
   std::uint64_t memory_bytes() const;
 
+  // saved_index.cpp
+  /// Calls write_documents(end) last, which has to list the documents in slots in front of `end`. Meanwhile
+  /// reclaim_some() does nothing.
+  void write(index_writer& out, const value_finder& value_of,
+             const std::function<void(slot_t end)>& write_documents) const;
+  /// For an empty index: read(), restore() for each listed document, and recount(). If the reader has failed
+  /// after one of them, the index can only be destroyed.
+  void read(index_reader& in);
+  bool restore(slot_t s, doc_id d) { return slots_.restore(s, d); }
+  void recount(index_reader& in);
+  /// See field_columns.
+  void read_keywords_in_values(const value_finder& value_of, const pace& pacing) {
+    columns_.read_keywords_in_values(slots_, value_of, pacing);
+  }
+
 private:
   /// What is known of an entry of the dictionary, which may be a word of documents, a term, or both.
   struct word_info {
@@ -219,6 +234,8 @@ private:
   void reclaim_columns(std::size_t& work);
   void remove_unused_words();
   void finish_pass();
+  void read_terms(index_reader& in, const std::vector<bool>& words);
+  std::optional<std::uint64_t> recount_slot(slot_t s, std::vector<slot_t>& found_in);
 
   slot_table slots_;
   term_dictionary words_;
@@ -234,6 +251,7 @@ private:
   std::uint64_t live_terms_ = 0;
   std::uint64_t deleted_slots_ = 0; ///< slots deleted since the last pass began
   pass pass_;
+  mutable bool being_saved_ = false;
 
   std::uint32_t turn_ = 1; ///< changes before and after each document that is added or erased
 

@@ -36,6 +36,7 @@ posting_places posting_of(const posting_list& list, const slot_table& slots, slo
 
 bool inverted_index::reclaim_some(std::size_t work) {
   using step = pass::step;
+  if (being_saved_ || columns_.awaits_values()) return true;
   if (pass_.at == step::idle) {
     if (!begin_pass()) {
       if (words_.is_worth_sorting()) words_.sort_new_terms();

@@ -27,14 +27,22 @@ void keyword_table::place(keyword& k, blob bytes, std::size_t begin, std::size_t
 
 bool keyword_table::refer_to(keyword& k, std::string_view text, const blob& value) {
   if (k.facts > shared_facts_max || value.size() > text.size() * shared_value_ratio) return false;
-  const auto begin = value.view().find(text); // it is not there if JSON has escaped some of it
+  const auto known = offset_within(value.view(), text);
+  const auto begin = known ? *known : value.view().find(text); // not found if JSON has escaped some of it
   if (begin == std::string_view::npos) return false;
   place(k, value, begin, text.size());
   return true;
 }
 
-term_id keyword_table::acquire(std::string_view text, const blob& value) {
-  const auto id = *by_text_.lazy_emplace(text, [&](const auto& insert) {
+keyword_table::hashed keyword_table::prefetch(std::string_view text) const {
+  const hashed one{text, hash_of_text(text)};
+  by_text_.prefetch(one);
+  return one;
+}
+
+term_id keyword_table::acquire(const hashed& wanted, const blob& value) {
+  const auto text = wanted.text;
+  const auto id = *by_text_.lazy_emplace(wanted, [&](const auto& insert) {
     if (free_.empty()) {
       insert(static_cast<term_id>(keywords_.size()));
       keywords_.emplace_back();
@@ -62,7 +70,7 @@ void keyword_table::shrink() {
 }
 
 term_id keyword_table::find(std::string_view text) const {
-  const auto found = by_text_.find(text);
+  const auto found = by_text_.find(hashed{text, hash_of_text(text)});
   return found == by_text_.end() ? term_dictionary::none : *found;
 }
 

@@ -13,10 +13,18 @@
 #include <absl/container/flat_hash_set.h>
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <vector>
 
 namespace troupe::search {
+
+/// Where the text is in the value, if these are the same bytes in memory.
+inline std::optional<std::size_t> offset_within(std::string_view value, std::string_view text) {
+  const auto offset =
+      reinterpret_cast<std::uintptr_t>(text.data()) - reinterpret_cast<std::uintptr_t>(value.data());
+  return offset < value.size() ? std::optional{offset} : std::nullopt;
+}
 
 class keyword_table {
 public:
@@ -27,7 +35,16 @@ public:
 
   /// Counts one more fact with a text of at most keyword_bytes_max bytes, and returns the text's number.
   /// `value`: that of the fact's document; it need not contain the text.
-  term_id acquire(std::string_view text, const blob& value);
+  term_id acquire(std::string_view text, const blob& value) {
+    return acquire(hashed{text, hash_of_text(text)}, value);
+  }
+  /// The same in two steps, so that the cache misses of many texts overlap.
+  struct hashed {
+    std::string_view text;
+    std::size_t hash = 0;
+  };
+  hashed prefetch(std::string_view text) const;
+  term_id acquire(const hashed& wanted, const blob& value);
   void acquire(term_id id) { ++keywords_[id].facts; }
   /// After the last fact the number is reused for another text.
   void release(term_id id);
@@ -59,15 +76,15 @@ private:
     using is_transparent = void;
     const std::vector<keyword>* keywords;
 
-    std::size_t operator()(term_id id) const { return (*this)((*keywords)[id].text()); }
-    std::size_t operator()(std::string_view text) const { return hash_of_text(text); }
+    std::size_t operator()(term_id id) const { return hash_of_text((*keywords)[id].text()); }
+    std::size_t operator()(const hashed& one) const { return one.hash; }
   };
   struct text_equal {
     using is_transparent = void;
     const std::vector<keyword>* keywords;
 
     bool operator()(term_id a, term_id b) const { return a == b; }
-    bool operator()(term_id a, std::string_view b) const { return (*keywords)[a].text() == b; }
+    bool operator()(term_id a, const hashed& b) const { return (*keywords)[a].text() == b.text; }
   };
 
   bool refer_to(keyword& k, std::string_view text, const blob& value);

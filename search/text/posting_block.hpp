@@ -135,6 +135,12 @@ public:
 
   std::size_t heap_bytes() const { return bytes_size_; }
 
+  // saved_postings.cpp
+  void write(index_writer& out) const;
+  void read(index_reader& in);
+  /// Whether the bytes that were read hold as many places as the counts say.
+  bool has_all_places() const;
+
 private:
   std::unique_ptr<std::uint8_t[]> bytes_;
   slot_t first_ = 0; ///< stored slot number

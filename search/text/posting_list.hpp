@@ -57,6 +57,14 @@ public:
   /// appended between them.
   bool reclaim_some(const slot_table& slots, slot_t cutoff, std::size_t& at, std::size_t& work);
 
+  // saved_postings.cpp
+  /// Writes the postings in front of `end`.
+  void write(index_writer& out, const slot_table& slots, slot_t end) const;
+  void read(index_reader& in);
+  /// Checks what was read, and counts the live postings. Returns the sum of scattered() over their slots;
+  /// nothing if the list is impossible.
+  std::optional<std::uint64_t> recount(const slot_table& slots);
+
 private:
   struct sealed_blocks {
     std::vector<posting_block> blocks;

@@ -59,6 +59,10 @@ public:
     return sorted_.memory_bytes() + recent_.capacity() * sizeof(text) + moves_.capacity() * sizeof(slot_move);
   }
 
+  // saved_slots.cpp
+  void write(index_writer& out, const slot_table& slots) const;
+  void read(index_reader& in, const slot_table& slots, slot_t end);
+
 private:
   struct slot_move {
     slot_t from;

@@ -21,6 +21,9 @@
 
 namespace troupe::search {
 
+class index_reader;
+class index_writer;
+
 using slot_t = std::uint32_t;
 
 class slot_table {
@@ -69,6 +72,14 @@ public:
   std::uint64_t renumberings() const { return renumberings_; }
 
   std::uint64_t memory_bytes() const;
+
+  // saved_slots.cpp. For an empty table: begin_at(), read(), and restore() for each document.
+  void write(index_writer& out, slot_t end) const;
+  void begin_at(slot_t stored) { base_ = stored; }
+  void read(index_reader& in, slot_t end);
+  /// Makes a slot live. False: there is no such slot, or it is live already.
+  bool restore(slot_t s, doc_id d);
+  std::span<const std::uint8_t> whole_record(slot_t s) const;
 
 private:
   struct page {

@@ -1,9 +1,12 @@
 #include "search/text/term_dictionary.hpp"
 
 #include "base/assert.hpp"
+#include "search/documents/pace.hpp"
 #include "search/documents/text_hash.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <cstring>
 #include <utility>
 
@@ -106,6 +109,34 @@ void term_dictionary::rehash(std::size_t cells) {
       i = (i + 1) & mask;
     table_[i] = c;
   }
+}
+
+bool term_dictionary::fill_table(const pace& pacing) {
+  rehash(std::max(first_cells, std::bit_ceil(used_ * 4 / 3 + 1)));
+  const auto mask = table_.size() - 1;
+  // In groups, so that the cache misses overlap.
+  std::array<std::uint32_t, 32> hashes;
+  std::size_t begin = 0; // read() has stored the sorted strings one after the other
+  for (std::size_t first = 0; first < sorted_.size(); first += hashes.size()) {
+    const auto count = std::min(hashes.size(), sorted_.size() - first);
+    for (std::size_t n = 0; n < count; ++n) {
+      const auto length = lengths_[sorted_[first + n]];
+      hashes[n] = hash_of({bytes_.data() + begin, length});
+      begin += length;
+      __builtin_prefetch(&table_[hashes[n] & mask]);
+    }
+    for (std::size_t n = 0; n < count; ++n) {
+      auto i = hashes[n] & mask;
+      while (table_[i].id != none)
+        i = (i + 1) & mask;
+      table_[i] = {hashes[n], sorted_[first + n]};
+    }
+    pacing.spend(50 * count);
+  }
+  return std::ranges::all_of(unsorted_, [&](term_id id) {
+    const auto hash = hash_of(text(id));
+    return std::exchange(table_[find_cell(text(id), hash)], {hash, id}).id == none;
+  });
 }
 
 void term_dictionary::sort_new_terms() {

@@ -12,6 +12,10 @@
 
 namespace troupe::search {
 
+class index_reader;
+class index_writer;
+struct pace;
+
 using term_id = std::uint32_t;
 
 class term_dictionary {
@@ -92,6 +96,10 @@ public:
 
   std::uint64_t memory_bytes() const;
 
+  /// saved_dictionaries.cpp. read() fills an empty dictionary, and returns which numbers are in use.
+  void write(index_writer& out) const;
+  std::vector<bool> read(index_reader& in);
+
 private:
   struct cell {
     std::uint32_t hash = 0;
@@ -112,6 +120,8 @@ private:
   term_id add_or_find(std::string_view term);
   std::size_t find_cell(std::string_view term, std::uint32_t hash) const;
   void rehash(std::size_t cells);
+  /// Enters all strings into an empty table. Returns whether they differ, given that the sorted ones do.
+  bool fill_table(const pace& pacing);
   std::pair<std::size_t, std::size_t> sorted_range(std::string_view front) const;
 
   std::vector<recent_term> recent_; ///< by a hash of the string; size is a power of two

@@ -133,6 +133,10 @@ const inverted_index& text_index::inverted() const {
   return impl_->index;
 }
 
+inverted_index& text_index::inverted() {
+  return impl_->index;
+}
+
 bool text_index::contains(std::string_view term, const index_view* view) const {
   return impl_->or_all(view).find_term(term) != no_term;
 }

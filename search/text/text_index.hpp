@@ -82,6 +82,7 @@ public:
   /// What an index_view is made of, for searches that must tell nothing about other documents. It stays in
   /// its place when this object is moved.
   const inverted_index& inverted() const;
+  inverted_index& inverted();
 
   text_answer search(const text_request& ask) const;
   /// All matching documents, without ranking.

@@ -20,7 +20,7 @@ void make_seeds(const seed_sink& keep);
 void make_value_seeds(const seed_sink& keep);   ///< commands, apply, http_answer
 void make_raft_seeds(const seed_sink& keep);    ///< bootstrap, raft_core
 void make_storage_seeds(const seed_sink& keep); ///< log_files, node_file, snapshot_chunks, snapshot_file
-void make_search_seeds(const seed_sink& keep);  ///< model_*, search_query, search_value, vector_files
+void make_search_seeds(const seed_sink& keep);  ///< model_*, saved_text, search_*, vector_files
 void make_text_seeds(const seed_sink& keep);    ///< cluster_file, start_line
 void make_grpc_seeds(const seed_sink& keep);    ///< grpc_frames, etcd_messages
 void make_http_seeds(const seed_sink& keep);    ///< http_request, http_text, embedder_answer

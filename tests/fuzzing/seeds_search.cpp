@@ -3,6 +3,7 @@
 #include "search/engine/engine.hpp"
 #include "search/vectors/vector_index.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
+#include "tests/fuzzing/saved_text_samples.hpp"
 #include "tests/fuzzing/seeds.hpp"
 #include "tests/search/bert_samples.hpp"
 
@@ -102,6 +103,7 @@ void make_search_seeds(const seed_sink& keep) {
          test::packed(
              test::tiny_bert{.width = 2, .heads = 2, .intermediate = 3, .layers = 1, .type = type}.files()));
   keep("model_file", "small", small_model());
+  keep("saved_text", "records", saved_text_seed());
   keep("vector_files", "index", saved_index());
   keep("vector_files", "engine", saved_engine());
   keep("search_query", "words", "quick dog -lazy OR (red door)");

@@ -1,0 +1,126 @@
+#include "search/engine/catalog.hpp"
+#include "search/text/saved_stream.hpp"
+
+#include <algorithm>
+
+namespace troupe::search {
+
+namespace {
+
+/// The version changes with the layout, and with any rule that changes what is indexed of a value.
+constexpr block_file_kind saved_text_file{"troupeTX", 1};
+constexpr std::uint64_t free_bytes_least = std::uint64_t{256} << 20;
+
+saved_text_origin read_origin(block_reader& in) {
+  saved_text_origin origin;
+  origin.cluster.high = in.value<std::uint64_t>();
+  origin.cluster.low = in.value<std::uint64_t>();
+  origin.applied = index_t{in.value<std::uint64_t>()};
+  return origin;
+}
+
+/// The first dependency of the saved index that is not that of the engine; empty: there is none.
+std::string read_difference(index_reader& in, const engine& reader) {
+  std::string difference;
+  for (const auto& now : reader.text_dependencies())
+    if (const auto saved = in.text(); saved != now.value && difference.empty())
+      difference = std::string{now.name} + " was " + quoted_key(saved) + " and is " + quoted_key(now.value);
+  return difference;
+}
+
+} // namespace
+
+result<saved_text_origin> read_saved_text_origin(file_system& disk, const std::string& path) {
+  auto in = block_reader::open(disk, path, saved_text_file);
+  if (!in) return in.error();
+  const auto origin = read_origin(*in);
+  if (in->failed()) return in->finish().error();
+  return origin;
+}
+
+result<void> make_room_for_saved_text(file_system& disk, const std::string& path, std::uint64_t bytes) {
+  const auto free = disk.space(folder_of(path));
+  if (!free) return free.error();
+  const auto kept_free = std::max(bytes, free_bytes_least);
+  const auto needed = bytes + kept_free;
+  if (*free >= needed) return {};
+  if (auto former = disk.open(path, open_mode::read)) {
+    const auto size = (*former)->size();
+    if (!size) return size.error();
+    const bool helps = *free + *size >= needed;
+    if (helps || *free < kept_free)
+      if (auto removed = disk.remove(path); !removed || helps) return removed;
+  }
+  return error{errc::disk_full, path + ": needs " + std::to_string(needed >> 20) +
+                                    " MiB of free space, and there are " + std::to_string(*free >> 20)};
+}
+
+result<void> catalog::save_text(file_system& disk, const std::string& path, const saved_text_origin& origin,
+                                const pace& pacing) {
+  std::vector<std::pair<part*, std::uint64_t>> saved{{&rest_, 0}};
+  for (auto& one : parts_)
+    if (one.second.index) saved.emplace_back(&one.second, 0);
+  block_writer file{disk, path, saved_text_file};
+  index_writer out{file, pacing};
+  for (const auto number : {origin.cluster.high, origin.cluster.low, origin.applied.value})
+    out.value(number);
+  out.number(saved.size() - 1);
+  for (auto& [one, changes] : saved) {
+    if (file.failed()) break;
+    if (one->of) out.text(one->of->settings.prefix);
+    for (const auto& dependency : one->index->text_dependencies())
+      out.text(dependency.value);
+    changes = one->index->write_text(out);
+    out.may_pause(100'000);
+  }
+  if (auto done = file.finish(); !done) return done;
+  for (const auto& [one, changes] : saved)
+    one->index->text_was_saved(changes);
+  return {};
+}
+
+result<std::vector<std::string>> catalog::load_text(file_system& disk, const std::string& path,
+                                                    const pace& pacing) {
+  auto file = block_reader::open(disk, path, saved_text_file);
+  if (!file) return file.error();
+  read_origin(*file);
+  index_reader in{*file, pacing};
+  std::vector<std::string> unused;
+  const auto read_part = [&](part* into) {
+    const auto difference = read_difference(in, into ? *into->index : *rest_.index);
+    pacing.spend(100'000);
+    if (into && difference.empty()) return into->index->read_text(in);
+    if (into)
+      unused.push_back(
+          (into->of ? "collection " + quoted_key(into->of->name) : "keys outside of collections") + ": " +
+          difference);
+    engine::make({}).value().read_text(in); // only to pass it
+  };
+  auto collections = in.count(1);
+  read_part(&rest_);
+  for (std::optional<std::string> before; collections > 0 && !in.failed(); --collections) {
+    std::string prefix{in.text()};
+    if (!in.require(!before || *before < prefix, "collections are out of order")) break;
+    const auto found = parts_.find(prefix);
+    read_part(found != parts_.end() && found->second.index ? &found->second : nullptr);
+    before = std::move(prefix);
+  }
+  if (auto done = file->finish(); !done) return done.error();
+  return unused;
+}
+
+std::uint64_t catalog::drop_unconfirmed(const pace& pacing) {
+  std::uint64_t confirmed = 0;
+  each_engine(*this, [&](engine& one) { confirmed += one.drop_unconfirmed(pacing); });
+  for (auto& one : parts_)
+    note_work(one.second);
+  return confirmed;
+}
+
+std::uint64_t catalog::unsaved_text_bytes() const {
+  std::uint64_t sum = 0;
+  each_engine(*this, [&](const engine& one) { sum += one.unsaved_text_bytes(); });
+  return sum;
+}
+
+} // namespace troupe::search

@@ -1,0 +1,164 @@
+// The text index of one engine as a part of a file, and its comparison with the key space after loading.
+
+#include "base/checksum.hpp"
+#include "base/fingerprint.hpp"
+#include "command/limits.hpp"
+#include "search/engine/engine_impl.hpp"
+#include "search/text/inverted_index.hpp"
+#include "search/text/saved_stream.hpp"
+#include "search/words/library_versions.hpp"
+
+namespace troupe::search {
+
+namespace {
+
+std::uint32_t checksum_of(const document& d) {
+  return d.type == media_type::bytes ? 0 : crc32c(d.value, static_cast<std::uint32_t>(d.type));
+}
+
+/// Changes with most rules of extraction and analysis. For the others the file gets a new version.
+std::string analysis_of_sample(analyzer& words) {
+  constexpr std::string_view sample =
+      R"({"title":"The runners' CAFÉS, naïvely: don't e-mail O'Neil@example.org/report.pdf",)"
+      R"("code":["camelCase snake_case C++ 3.14 1,000 v2.0 4070ti","ﬁ Ａ İı Straße Häuser ёлки Σοφός"],)"
+      R"("other":{"scripts":"東京都 한국어 ภาษาไทย الكتاب שָׁלוֹם हिन्दी 👍🏽","n":4070,"x":-1.5,"b":true}})";
+  const auto content = extract({"", sample, media_type::json, {}});
+  fingerprint print;
+  std::vector<token> tokens;
+  for (const auto& part : content.texts) {
+    print.bytes(part.field);
+    words.split(part.text, tokens);
+    for (const auto& t : tokens) {
+      print.number(t.position);
+      print.bytes(t.word);
+      print.bytes(words.stem(t.word));
+    }
+  }
+  for (const auto& fact : content.facts)
+    print.bytes(fact.field + fact.keyword + to_text(fact.number));
+  for (const auto limit :
+       {term_bytes_max, word_bytes_max, keyword_bytes_max, fields_per_document_max, json_depth_max,
+        field_bytes_max, parts_per_document_max, short_texts::words_max, short_texts::texts_max})
+    print.number(limit);
+  return print.digits();
+}
+
+} // namespace
+
+std::vector<engine::text_dependency> engine::text_dependencies() const {
+  const auto& settings = impl_->settings;
+  std::string fields;
+  for (const auto& name : settings.searched)
+    fields += (fields.empty() ? "" : ",") + std::to_string(name.size()) + ":" + name;
+  return {{"language", settings.text->words.language},
+          {"fold_accents", settings.text->words.fold_accents ? "true" : "false"},
+          {"fields", std::move(fields)},
+          {"the Unicode library", unicode_library_version()},
+          {"the stemmer library", stemmer_library_version()},
+          {"the analyzer", analysis_of_sample(impl_->text->words())}};
+}
+
+std::uint64_t engine::write_text(index_writer& out) const {
+  const auto& i = *impl_;
+  const auto changes = i.text_changes;
+  i.text->inverted().write(out, i.values(), [&](slot_t end) {
+    std::vector<doc_id> by_key;
+    by_key.reserve(i.docs.size());
+    i.docs.each([&](doc_id d) { by_key.push_back(d); });
+    out.number(by_key.size());
+    std::string before;
+    for (const auto d : by_key) {
+      // A document that was written since, or a new one with this number, has a later slot.
+      const auto slot = i.slots().slot_of(d);
+      if (!slot || *slot >= end) continue;
+      const auto one = i.document_of(d);
+      const auto shared =
+          static_cast<std::size_t>(std::ranges::mismatch(before, one.key).in1 - before.begin());
+      out.number(*slot + 1);
+      out.number(shared);
+      out.text(one.key.substr(shared));
+      out.number(one.mod_revision.value);
+      out.value(checksum_of(one));
+      before = one.key;
+      out.may_pause(200 + one.value.size() / 4);
+    }
+    out.number(0);
+  });
+  return changes;
+}
+
+void engine::read_text(index_reader& in) {
+  auto& i = *impl_;
+  auto& index = i.text->inverted();
+  index.read(in);
+  if (in.failed()) return;
+  const auto most = std::min(in.number(), std::uint64_t{index.slots().end()});
+  i.docs.make_room(most);
+  i.unconfirmed.reserve(most);
+  std::string key;
+  while (const auto slot = in.number(index.slots().end())) {
+    const auto shared = in.number(key.size());
+    const auto rest = in.text();
+    in.require(i.unconfirmed.empty() || std::string_view{key}.substr(shared) < rest, "keys are out of order");
+    key.resize(shared);
+    key += rest;
+    const revision_t mod_revision{in.number()};
+    const auto checksum = in.value<std::uint32_t>();
+    if (in.failed() || !in.require(key.size() <= limits::key_bytes_max, "a key is too long")) return;
+    const auto d = i.docs.reserve(key);
+    if (!in.require(index.restore(static_cast<slot_t>(slot - 1), d), "two keys have one slot")) return;
+    i.unconfirmed.resize(std::size_t{d} + 1);
+    i.unconfirmed[d] = {mod_revision, checksum, true};
+    in.pacing().spend(300);
+  }
+  if (!in.failed()) index.recount(in);
+}
+
+/// The loaded documents are numbered in the order of their keys, in which a read view brings them too.
+doc_id engine::impl::number_for(std::string_view key) {
+  const auto d = next_unconfirmed;
+  return d < unconfirmed.size() && unconfirmed[d].is_loaded && docs.at(d).key == key ? d : docs.reserve(key);
+}
+
+bool engine::impl::confirm(doc_id d) {
+  if (d >= unconfirmed.size()) return false;
+  next_unconfirmed = d + 1;
+  const auto saved = std::exchange(unconfirmed[d], {});
+  const auto now = document_of(d);
+  const bool same =
+      saved.is_loaded && saved.mod_revision == now.mod_revision && saved.checksum == checksum_of(now);
+  confirmed += same ? 1 : 0;
+  return same;
+}
+
+void engine::impl::erase_text(doc_id d) {
+  if (d < unconfirmed.size()) unconfirmed[d] = {};
+  text->erase(d);
+  text_changes += text_change_bytes;
+}
+
+std::uint64_t engine::drop_unconfirmed(const pace& pacing) {
+  auto& i = *impl_;
+  for (doc_id d = 0; d < i.unconfirmed.size(); ++d) {
+    if (!i.unconfirmed[d].is_loaded) continue;
+    i.erase_text(d);
+    if (!i.reserve.contains(d)) i.docs.release(d);
+    pacing.spend(3'000);
+  }
+  i.unconfirmed = std::vector<impl::loaded_value>{};
+  i.text->inverted().read_keywords_in_values(i.values(), pacing);
+  // A view that was made meanwhile would never learn of the documents in older slots.
+  i.views = {};
+  i.last_marked.reset();
+  return std::exchange(i.confirmed, 0);
+}
+
+std::uint64_t engine::unsaved_text_bytes() const {
+  return impl_->text_changes;
+}
+
+void engine::text_was_saved(std::uint64_t unsaved_bytes) {
+  impl_->text_changes -= unsaved_bytes;
+}
+
+} // namespace troupe::search

@@ -1,0 +1,28 @@
+#pragma once
+
+// The file with the text indexes of all engines of a node (docs/formats.md). catalog::save_text() writes it.
+
+#include "base/file.hpp"
+#include "base/ids.hpp"
+
+#include <string>
+
+namespace troupe::search {
+
+/// Where the file comes from.
+struct saved_text_origin {
+  cluster_id cluster;
+  index_t applied; ///< the log index that the indexes had reached
+
+  friend bool operator==(const saved_text_origin&, const saved_text_origin&) = default;
+};
+
+/// Reads only the beginning. errc::not_found, errc::corrupt; errc::foreign: another kind or version.
+result<saved_text_origin> read_saved_text_origin(file_system& disk, const std::string& path);
+
+/// Whether a new file of about so many bytes leaves the log and the snapshots enough space: as much again,
+/// and at least 256 MiB. Removes the former file if that is the only way, or if they lack the space already.
+/// errc::disk_full if there is no room.
+result<void> make_room_for_saved_text(file_system& disk, const std::string& path, std::uint64_t bytes);
+
+} // namespace troupe::search

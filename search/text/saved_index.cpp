@@ -1,0 +1,156 @@
+// Saving and loading an inverted index.
+//
+// Writes go on while it is saved, and nothing is copied for that. As long as no space is reclaimed, all parts
+// of the index only grow, so the slots in front of the end that the table had at the start keep their
+// postings and facts while they are live. The documents are listed last: one that is still in such a slot
+// then is in the file whole, and the others are tombstones or left out. Counts would be of different moments,
+// so none is saved. Loading counts again, which also checks that the parts fit together.
+
+#include "search/text/inverted_index.hpp"
+#include "search/text/saved_stream.hpp"
+
+namespace troupe::search {
+
+namespace {
+
+class flag_in_scope {
+public:
+  explicit flag_in_scope(bool& flag) : flag_(flag) { flag_ = true; }
+  flag_in_scope(const flag_in_scope&) = delete;
+  flag_in_scope& operator=(const flag_in_scope&) = delete;
+  ~flag_in_scope() { flag_ = false; }
+
+private:
+  bool& flag_;
+};
+
+/// As inverted_index::each_ascending(), as long as use(number) returns true.
+template <class Use>
+bool all_ascending(checked_varints& record, Use use) {
+  std::uint32_t n = 0;
+  for (auto count = record.next(); count > 0; --count)
+    if (n += static_cast<std::uint32_t>(record.next()); record.failed() || !use(n)) return false;
+  return true;
+}
+
+} // namespace
+
+void inverted_index::write(index_writer& out, const value_finder& value_of,
+                           const std::function<void(slot_t)>& write_documents) const {
+  const flag_in_scope saving{being_saved_};
+  const auto end = slots_.end();
+  const auto terms = term_limit();
+  out.value(slots_.to_stored(0));
+  out.number(end);
+  fields_.write(out);
+  whole_texts_.write(out, slots_); // before the first pause, so all its slots are in front of `end`
+  const auto words = words_.limit();
+  words_.write(out);
+  out.number(terms);
+  for (std::size_t w = 0; w < words; ++w) {
+    for (const auto t : {infos_[w].term, infos_[w].as_term})
+      out.number(t < terms ? t + 1 : 0);
+    out.may_pause();
+  }
+  for (term_number t = 0; t < terms; ++t) {
+    terms_[t].postings.write(out, slots_, end);
+    out.may_pause();
+  }
+  columns_.write(out, slots_, end, value_of);
+  slots_.write(out, end);
+  write_documents(end);
+}
+
+void inverted_index::read(index_reader& in) {
+  slots_.begin_at(in.value<slot_t>());
+  const auto end = in.count(2);
+  in.require(end < slot_table::slots_max, "there are too many slots");
+  fields_.read(in);
+  whole_texts_.read(in, slots_, end);
+  if (in.failed()) return;
+  const auto words = words_.read(in);
+  if (!in.failed()) read_terms(in, words);
+  if (!in.failed()) columns_.read(in, slots_, end);
+  slots_.read(in, end);
+}
+
+void inverted_index::read_terms(index_reader& in, const std::vector<bool>& words) {
+  terms_.resize(in.count(3));
+  infos_.resize(words.size());
+  std::vector<bool> named(terms_.size());
+  for (term_id w = 0; w < infos_.size() && !in.failed(); ++w) {
+    in.pacing().spend(100);
+    // 0 becomes no_term.
+    const auto term = static_cast<term_number>(in.number(terms_.size()) - 1);
+    const auto as_term = static_cast<term_number>(in.number(terms_.size()) - 1);
+    if (!words[w]) continue; // a free number, or that of a word which came during the save
+    infos_[w] = {term, as_term};
+    if (as_term == no_term || !in.require(!named[as_term], "a term has two names")) continue;
+    named[as_term] = true;
+    terms_[as_term].hash = short_texts::hash_of_term(words_.text(w));
+  }
+  for (auto& info : infos_)
+    if (info.term != no_term && !named[info.term]) info.term = no_term;
+  for (term_number t = 0; t < terms_.size() && !in.failed(); ++t) {
+    auto& list = terms_[t].postings;
+    list.read(in);
+    list_bytes_ += list.heap_bytes();
+    if (!named[t] && in.require(list.empty(), "a term has no name")) free_terms_.push_back(t);
+  }
+}
+
+/// The reverse of delete_slot(). Returns the sum of scattered() over the terms; nothing if the record is
+/// impossible. `found_in`: by term, the last slot that has it.
+std::optional<std::uint64_t> inverted_index::recount_slot(slot_t s, std::vector<slot_t>& found_in) {
+  checked_varints record{slots_.whole_record(s)};
+  std::uint64_t length = 0;
+  std::uint64_t sum = 0;
+  const auto column = [&](field_number f) {
+    if (!fields_.is_named(f)) return false;
+    fields_.acquire(f);
+    return true;
+  };
+  const auto text_field = [&](field_number f) {
+    if (!column(f)) return false;
+    const auto words = static_cast<std::uint32_t>(record.next());
+    count_field(f, words);
+    length += words;
+    return true;
+  };
+  const auto word = [&](term_id w) {
+    if (w >= infos_.size() || infos_[w].term == no_term) return false;
+    ++infos_[w].documents;
+    if (std::exchange(found_in[infos_[w].term], s) != s) sum += scattered(infos_[w].term);
+    return true;
+  };
+  const bool possible = all_ascending(record, text_field) && all_ascending(record, column) &&
+                        all_ascending(record, word) && record.is_at_end() && length == slots_.length(s);
+  return possible ? std::optional{sum} : std::nullopt;
+}
+
+void inverted_index::recount(index_reader& in) {
+  // Records and posting lists both say which slot has which term. Each pair is added once and taken off once.
+  std::uint64_t balance = 0;
+  std::vector<slot_t> found_in(terms_.size(), slot_table::slots_max);
+  field_totals_.resize(fields_.limit());
+  for (slot_t s = 0; s < slots_.end(); ++s) {
+    if (!slots_.live(s)) continue;
+    const auto terms = recount_slot(s, found_in);
+    if (!in.require(terms.has_value(), "a document has an impossible record")) return;
+    balance += scattered(s) * *terms;
+    in.pacing().spend(100 + slots_.length(s) * std::size_t{10});
+  }
+  for (term_number t = 0; t < terms_.size(); ++t) {
+    auto& list = terms_[t].postings;
+    const auto live = list.recount(slots_);
+    if (!in.require(live.has_value(), "a term has impossible postings")) return;
+    balance -= *live * scattered(t);
+    live_terms_ += list.live() > 0 ? 1 : 0;
+    in.pacing().spend(20 + list.live() * std::size_t{10});
+  }
+  in.require(balance == 0, "the postings are not those of the documents");
+  fields_.release_unused();
+  deleted_slots_ = slots_.end() - slots_.documents();
+}
+
+} // namespace troupe::search

@@ -1,0 +1,133 @@
+#pragma once
+
+// The encodings of a saved text index (docs/formats.md), on top of a file of checksummed blocks.
+
+#include "search/documents/block_file.hpp"
+#include "search/documents/pace.hpp"
+#include "search/text/varint.hpp"
+
+#include <span>
+#include <string>
+#include <utility>
+
+namespace troupe::search {
+
+class index_writer {
+public:
+  index_writer(block_writer& out, pace pacing) : out_(out), pacing_(pacing) {}
+
+  void bytes(const void* data, std::size_t size) {
+    out_.bytes(data, size);
+    work_ += size + 10;
+  }
+  template <class T>
+  void value(T v) {
+    bytes(&v, sizeof v);
+  }
+  void number(std::uint64_t v) {
+    if (v < 0x80) return value(static_cast<std::uint8_t>(v));
+    std::uint8_t encoded[varint_bytes_max];
+    bytes(encoded, static_cast<std::size_t>(write_varint(encoded, v) - encoded));
+  }
+  void text(std::string_view t) {
+    number(t.size());
+    bytes(t.data(), t.size());
+  }
+  /// Documents may be put and erased during this call, so hold no pointer into the index across it.
+  void may_pause(std::size_t other_work = 0) { pacing_.spend(std::exchange(work_, 0) + other_work); }
+
+private:
+  block_writer& out_;
+  pace pacing_;
+  std::size_t work_ = 0;
+};
+
+/// After a failure, what is returned is still within the bounds that were asked for.
+class index_reader {
+public:
+  index_reader(block_reader& in, pace pacing) : in_(in), pacing_(pacing) {}
+
+  void bytes(void* data, std::size_t size) {
+    in_.bytes(data, size);
+    pacing_.spend(size + 40);
+  }
+  template <class T>
+  T value() {
+    return in_.value<T>();
+  }
+  std::uint64_t number(std::uint64_t most = UINT64_MAX) {
+    std::uint64_t v = 0;
+    for (unsigned shift = 0; shift < 64; shift += 7) {
+      const auto byte = in_.value<std::uint8_t>();
+      v |= std::uint64_t{byte & 0x7FU} << shift;
+      if (byte < 0x80) return require(v <= most, "a number is too large") ? v : 0;
+    }
+    in_.refuse("a number does not end");
+    return 0;
+  }
+  /// The number of things that follow, each of at least so many bytes.
+  std::uint32_t count(std::size_t least_bytes) {
+    return static_cast<std::uint32_t>(
+        number(std::min<std::uint64_t>(count_max(least_bytes), UINT32_MAX - 1)));
+  }
+  std::uint64_t count_max(std::size_t least_bytes) const { return in_.remaining_max() / least_bytes; }
+  /// Valid until the next call of this function.
+  std::string_view text() {
+    text_.resize(count(1));
+    bytes(text_.data(), text_.size());
+    return text_;
+  }
+
+  /// Returns `holds`; if false, the file is damaged.
+  bool require(bool holds, const char* otherwise) {
+    if (!holds) [[unlikely]]
+      in_.refuse(otherwise);
+    return holds;
+  }
+  bool failed() const { return in_.failed(); }
+  const pace& pacing() const { return pacing_; }
+
+private:
+  block_reader& in_;
+  pace pacing_;
+  std::string text_;
+};
+
+/// Reads the varints of bytes that came from a file, before read_varint() is trusted with them.
+class checked_varints {
+public:
+  explicit checked_varints(std::span<const std::uint8_t> bytes)
+      : at_(bytes.data()), end_(bytes.data() + bytes.size()) {}
+
+  /// Of at most five bytes. 0 after a failure.
+  std::uint64_t next() {
+    if (at_ != end_ && *at_ < 0x80) return *at_++;
+    return longer();
+  }
+  bool failed() const { return failed_; }
+  bool is_at_end() const { return !failed_ && at_ == end_; }
+
+private:
+  std::uint64_t longer() {
+    std::uint64_t v = 0;
+    for (unsigned shift = 0; shift < 35 && at_ != end_; shift += 7) {
+      v |= std::uint64_t{*at_ & 0x7FU} << shift;
+      if (*at_++ < 0x80) return v;
+    }
+    at_ = end_;
+    failed_ = true;
+    return 0;
+  }
+
+  const std::uint8_t* at_;
+  const std::uint8_t* end_;
+  bool failed_ = false;
+};
+
+/// Sums of these tell whether two sets of numbers are the same.
+inline std::uint64_t scattered(std::uint32_t number) {
+  const auto v = (number + std::uint64_t{1}) * 0x9E3779B97F4A7C15U;
+  return v ^ v >> 29;
+}
+
+} // namespace troupe::search

@@ -22,11 +22,26 @@ raft_actor raft_of(embedder_pointer self) {
   return caf::actor_cast<raft_actor>(self->state.raft);
 }
 
+/// The last tick may be a second old.
+void note_time(embedder_state& s) {
+  if (s.options.own_tick_ms != 0) s.now_ms = std::max(s.now_ms, s.options.now_ms());
+}
+
+/// A tick begins the next batch, from resume_ms on.
+void await_tick(embedder_pointer self) {
+  auto& s = self->state;
+  s.busy = false;
+  if (s.options.own_tick_ms == 0 || !s.background || s.now_ms < s.own_tick_due_ms) return;
+  s.own_tick_due_ms = std::max(s.resume_ms, s.now_ms + s.options.own_tick_ms);
+  self->delayed_send(self, std::chrono::milliseconds(s.own_tick_due_ms - s.now_ms), tick{s.own_tick_due_ms});
+}
+
 /// Retries after pause_ms, by the tick. The values are still waiting in the replicated state.
 void pause(embedder_pointer self) {
   auto& s = self->state;
-  s.busy = false;
+  note_time(s);
   s.resume_ms = s.now_ms + s.options.pause_ms;
+  await_tick(self);
 }
 
 void propose(embedder_pointer self, command c) {
@@ -88,10 +103,7 @@ void on_embedded(embedder_pointer self, const std::vector<key_value>& values,
     failed += outcome == embedding_outcome::failed;
   }
   s.options.report(embedded, failed, seconds);
-  if (t.success.empty()) {
-    s.busy = false; // the tick asks again
-    return;
-  }
+  if (t.success.empty()) return await_tick(self);
   command c;
   c.body = std::move(t);
   propose(self, std::move(c));
@@ -118,6 +130,7 @@ void embed(embedder_pointer self, std::vector<key_value> values) {
           [=](embedded_texts& made) mutable {
             auto& s = self->state;
             if (s.epoch != epoch) return;
+            note_time(s);
             for (std::size_t i = 0; i < places.size(); ++i)
               attempts[places[i]] = std::move(made.attempts[i]);
             s.rest_ms = made.rest_ms;
@@ -197,7 +210,9 @@ bool set_model(embedder_pointer self, const storage::embedding_state& now, featu
 
 void next_batch(embedder_pointer self) {
   auto& s = self->state;
-  if (!s.leads || s.busy || s.now_ms < s.resume_ms) return;
+  if (!s.leads || s.busy) return;
+  note_time(s);
+  if (s.now_ms < s.resume_ms) return await_tick(self);
   s.busy = true;
   auto epoch = s.epoch;
   // The first request of an epoch must not wait for values: its answer says which model the cluster has.
@@ -209,19 +224,18 @@ void next_batch(embedder_pointer self) {
           [=](pending_values& p) {
             auto& s = self->state;
             if (s.epoch != epoch) return;
+            note_time(s);
             s.collections = std::move(p.collections);
             if (set_model(self, p.embedding, p.level)) return;
             const auto rest_ms = std::exchange(s.rest_ms, 0);
             const bool are_writes = std::exchange(s.written, p.revision) != p.revision;
             if (are_writes && rest_ms > 0) {
-              s.busy = false;
               s.resume_ms = s.now_ms + rest_ms;
-              return;
+              return await_tick(self);
             }
             if (p.values.empty() || !s.background) {
-              s.busy = false; // the tick asks again, from the oldest value on
-              s.skip_to = {};
-              return;
+              s.skip_to = {}; // the tick asks again, from the oldest value on
+              return await_tick(self);
             }
             std::pair last{p.values.back().mod_revision, p.values.back().key};
             auto batch = s.suspects.next_batch(std::move(p.values), s.options.batch_values, s.now_ms);
@@ -308,7 +322,7 @@ embedder_actor::behavior_type embedder_behavior(embedder_pointer self, embedder_
       [=](embed_writes& batch, const answer_sink_actor& sink) { embed_and_write(self, batch, sink); },
       [=](const leadership& l) { on_leadership(self, l.leads); },
       [=](const tick& t) {
-        self->state.now_ms = t.steady_ms;
+        self->state.now_ms = std::max(self->state.now_ms, t.steady_ms);
         next_batch(self);
       },
   };

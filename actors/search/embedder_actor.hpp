@@ -38,6 +38,9 @@ struct embedder_options {
   std::size_t command_bytes_max = limits::command_bytes_max;
   /// The node's steady clock in milliseconds; null: the time is that of the last tick.
   std::function<std::int64_t()> now_ms = {};
+  /// While values wait, it sends itself ticks at most so often; then a tick a second is enough. 0: it does
+  /// not.
+  std::int64_t own_tick_ms = 0;
   /// Receives the outcomes of a batch and how long it took; must not block.
   std::function<void(std::uint64_t embedded, std::uint64_t failed, double seconds)> report =
       [](std::uint64_t, std::uint64_t, double) {};
@@ -59,6 +62,7 @@ struct embedder_state {
   bool has_model = false;       ///< that was the model of the options
   bool busy = false;            ///< a batch is being embedded or proposed
   std::int64_t now_ms = 0;
+  std::int64_t own_tick_due_ms = 0;
   std::int64_t resume_ms = 0; ///< earliest begin of the next batch
   std::int64_t rest_ms = 0;   ///< how long the embedder gives way after the last batch, if there are writes
   revision_t written;         ///< the newest write when the last batch began

@@ -26,7 +26,9 @@ void stop_next(supervisor_pointer self) {
   auto position = s.stopping_at - 1;
   auto handle = s.children[position].handle;
   self->send_exit(handle, caf::exit_reason::user_shutdown);
-  self->delayed_send(self, std::chrono::milliseconds(s.options.child_end_ms), kill_child{position});
+  const auto further_ms = s.code == exit_code::clean ? s.options.children[position].clean_end_ms : 0;
+  self->delayed_send(self, std::chrono::milliseconds(s.options.child_end_ms + further_ms),
+                     kill_child{position});
 }
 
 void stop(supervisor_pointer self, exit_code code, const std::string& why) {

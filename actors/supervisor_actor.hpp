@@ -23,6 +23,8 @@ struct child_spec {
   unsigned restarts_max = 0;
   /// Called after each restart, to send the new handle to the actors that need it.
   std::function<void()> restarted = {};
+  /// How much longer than supervisor_options::child_end_ms it may take to end, if the node was asked to stop.
+  std::int64_t clean_end_ms = 0;
 };
 
 struct supervisor_options {

@@ -37,6 +37,8 @@ constexpr unsigned watch_restarts_max = 3;
 /// Search actors may be restarted: indexes are derived data, and the list of values without a vector is
 /// replicated.
 constexpr unsigned search_restarts_max = 3;
+/// For saving the text index at a stop. Kubernetes kills a pod after 30 seconds.
+constexpr std::int64_t indexer_end_ms = 20'000;
 
 /// For actors that sometimes take long. With fewer cores a thread of their own costs more than it gains.
 template <class... Ts>
@@ -148,9 +150,9 @@ std::vector<ticked> tick_receivers(const node_parts& p) {
                           {as_actor(p.workers.wal), std::max<std::uint64_t>(1, per_second)},
                           {as_actor(p.peer_identity), std::max<std::uint64_t>(1, per_second / 4)}};
   out.push_back({as_actor(p.links), 1});
-  out.push_back(
-      {as_actor(p.indexer), std::max<std::uint64_t>(1, per_second / 10)}); // has a thread of its own
-  out.push_back({as_actor(p.embedder), 1});
+  // These two send themselves further ticks while something waits.
+  out.push_back({as_actor(p.indexer), std::max<std::uint64_t>(1, per_second)});
+  out.push_back({as_actor(p.embedder), std::max<std::uint64_t>(1, per_second)});
   out.push_back({as_actor(p.watches), std::max<std::uint64_t>(1, per_second),
                  std::max<std::uint64_t>(1, per_second / 10)});
   return out;
@@ -278,8 +280,12 @@ void add_search(std::vector<child_spec>& out, const shared_parts& p) {
   child_spec indexes;
   indexes.name = "indexer";
   indexes.restarts_max = search_restarts_max;
-  indexes.start = [p, raft](const supervisor_actor&) {
+  indexes.clean_end_ms = indexer_end_ms;
+  const auto log_end = p->data.recovered ? p->data.recovered->last_index : index_t{};
+  indexes.start = [p, raft, log_end](const supervisor_actor&) {
     auto o = p->search.indexer;
+    o.cluster = [known = p->cluster] { return known->get(); };
+    o.log_end = log_end;
     // Only 32 bits: the seed is visible in cursors, and shorter ones are easier to handle.
     o.seed = p->random() & 0xffff'ffff;
     o.report = [m = p->searches](const search_status& s, const search::engine::sizes& z) { m->show(s, z); };

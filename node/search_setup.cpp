@@ -140,6 +140,7 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
   out.embedder.scope = scope_of(s);
   out.embedder.command_bytes_max = config.limits.command_bytes;
   out.embedder.now_ms = steady_now_ms;
+  out.embedder.own_tick_ms = 20;
   if (out.model.provider == embedding_provider::builtin) {
     // Short batches, so that the embedder can give way between them.
     out.embedder.batch_bytes = 4 * 1024;
@@ -161,6 +162,9 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
   i.model = out.model;
   i.files = &real_file_system();
   i.vector_file = config.data_dir + "/vectors.index";
+  i.text_file = config.data_dir + "/text.index";
+  i.own_tick_ms = 100;
+  i.rest_ms = 50;
   i.on_thread = niceness(indexer_niceness);
   i.now_ms = steady_now_ms;
   if (i.text) {

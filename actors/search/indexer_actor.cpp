@@ -9,7 +9,8 @@ namespace troupe {
 
 namespace {
 
-constexpr std::int64_t report_period_ms = 1'000;
+/// Less than a second, so that each of the ticker's ticks brings a report.
+constexpr std::int64_t report_period_ms = 900;
 
 } // namespace
 
@@ -55,15 +56,24 @@ void indexer_driver::save_if_due() {
 }
 
 void indexer_driver::on_tick(const tick& t) {
-  now_ms_ = t.steady_ms;
+  now_ms_ = std::max(now_ms_, t.steady_ms);
   if (!started_) start();
+  if (rests_until_ms_ && now_ms_ >= *rests_until_ms_) pull_changes();
   answer_overdue();
+  want_tick();
   kept_results_.expire(now_ms_);
   bool report_due = now_ms_ >= next_report_ms_;
-  if (report_due || pending_searches_.size() != 0) ask_position();
+  if ((report_due && !rests_until_ms_) || pending_searches_.size() != 0) ask_position();
   if (!report_due) return;
   report();
   save_if_due();
+  tend_saved_text();
+}
+
+void indexer_driver::want_tick() {
+  if (options_.own_tick_ms == 0 || pending_searches_.size() == 0 || time() < own_tick_due_ms_) return;
+  own_tick_due_ms_ = time() + options_.own_tick_ms;
+  self_->delayed_send(self_, std::chrono::milliseconds(options_.own_tick_ms), tick{own_tick_due_ms_});
 }
 
 indexer_actor::behavior_type indexer_behavior(indexer_pointer self, indexer_options options,
@@ -73,9 +83,16 @@ indexer_actor::behavior_type indexer_behavior(indexer_pointer self, indexer_opti
   self->state.driver = std::make_shared<indexer_driver>(self, std::move(options), std::move(storage),
                                                         std::move(worker), std::move(raft));
   auto* d = self->state.driver.get();
+  self->set_exit_handler([d](caf::scheduled_actor* actor, caf::exit_msg& message) {
+    if (message.reason == caf::exit_reason::user_shutdown) d->stop();
+    caf::scheduled_actor::default_exit_handler(actor, message);
+  });
   d->start();
   return {
-      [=](search_batch& batch) { d->accept(batch); },
+      [=](search_batch& batch) {
+        d->accept(batch);
+        d->want_tick();
+      },
       [=](merge_index) { d->merge(); },
       [=](const tick& t) { d->on_tick(t); },
   };

@@ -29,10 +29,18 @@ struct indexer_options {
   embedding_model model;
   std::uint64_t seed = 1;                   ///< of the graph; also the incarnation in cursors
   std::size_t pull_bytes = 256 * 1024;      ///< of changes in one portion
-  file_system* files = nullptr;             ///< null: the vector graph is not saved
+  file_system* files = nullptr;             ///< null: no index is saved
   std::string vector_file;                  ///< path of the saved vector graph
   std::uint64_t save_after_changes = 1'000; ///< changed vectors before it is saved again
   std::int64_t save_period_ms = 5 * 60 * 1000;
+  std::string text_file; ///< path of the saved text index; empty: it is not saved
+  std::function<cluster_id()> cluster = [] { return cluster_id{}; };
+  index_t log_end;                    ///< of this node's log when it started
+  std::int64_t task_turn = 4'000'000; ///< of saving and loading the text index, between two messages
+  /// While searches wait, it sends itself ticks so often; then a tick a second is enough. 0: it does not.
+  std::int64_t own_tick_ms = 0;
+  /// While nobody searches, it pulls changes only so often, and wakes once for many writes. 0: at once.
+  std::int64_t rest_ms = 0;
   std::function<void()> on_thread = [] {}; ///< called once on the indexer's thread, to set its priority
   /// The node's steady clock in milliseconds; null: the time is that of the last tick.
   std::function<std::int64_t()> now_ms = {};

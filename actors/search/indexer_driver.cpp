@@ -13,7 +13,8 @@ namespace troupe {
 indexer_driver::indexer_driver(indexer_pointer self, indexer_options options, storage_actor storage,
                                embed_worker_actor worker, caf::strong_actor_ptr raft)
     : self_(self), options_(std::move(options)), storage_(std::move(storage)), worker_(std::move(worker)),
-      raft_(std::move(raft)), kept_results_(options_.seed), runner_(options_.turns) {
+      raft_(std::move(raft)), kept_results_(options_.seed), task_(options_.task_turn),
+      runner_(options_.turns) {
   if (options_.text) options_.text->pacing = {&runner_};
   options_.graph.pacing = {&runner_};
 }
@@ -45,8 +46,17 @@ void indexer_driver::make_engine(const storage::embedding_state& embedding) {
 
 void indexer_driver::start() {
   started_ = true;
-  ready_ = pulling_ = false;
-  auto generation = ++generation_;
+  ready_ = pulling_ = refreshing_ = false;
+  rests_until_ms_.reset();
+  ++generation_;
+  task_.cancel();
+  awaiting_.reset();
+  loaded_.reset();
+  start_from_saved_text();
+}
+
+void indexer_driver::open_view() {
+  auto generation = generation_;
   self_->request(storage_, storage_timeout, open_read_view_request{})
       .then(
           [this, generation](const read_view_opened& view) {
@@ -67,6 +77,11 @@ void indexer_driver::start() {
 void indexer_driver::start_engine(const read_view_opened& view) {
   make_engine(view.embedding);
   if (!engine_) return;
+  confirming_ = loaded_.has_value();
+  if (loaded_) {
+    engine_ = std::exchange(loaded_, std::nullopt);
+    use_model(view.embedding);
+  }
   engine_->use(view.collections);
   vector_revision_ = {};
   if (options_.files && graph_settings(embedding_.model)) {
@@ -91,7 +106,7 @@ void indexer_driver::pull_items(const read_view_opened& view) {
               return;
             }
             // Pages of a cursor are shown while the index is being built.
-            runner_.when_idle([this, generation, view, arrived = std::move(items)] {
+            runner_.when_idle([this, generation, view, arrived = std::move(items)]() mutable {
               if (generation != generation_) return;
               for (auto& item : arrived.items)
                 put(item);
@@ -107,6 +122,7 @@ void indexer_driver::end_items(const read_view_opened& view) {
   self_->send(storage_, close_read_view{view.number});
   applied_ = view.meta.index;
   revision_ = view.revision;
+  if (std::exchange(confirming_, false)) return drop_unconfirmed();
   want_merge();
   pull_changes();
 }
@@ -114,9 +130,10 @@ void indexer_driver::end_items(const read_view_opened& view) {
 void indexer_driver::pull_changes() {
   auto generation = generation_;
   pulling_ = true;
+  rests_until_ms_.reset();
   bool keeps = keeps_documents(embedding_.model);
   // A rebuild may need values at any moment, so until it is done no request waits for a change.
-  changes_request asked{applied_, embedding_.id, ready_ && keeps && engine_->settled(),
+  changes_request asked{applied_, embedding_.id, ready_ && keeps && engine_->settled() && !refreshing_,
                         keeps ? options_.pull_bytes : 0};
   const auto scan = engine_->next_scan();
   if (scan && keeps) asked.scan = {scan->prefix, scan->from};
@@ -135,7 +152,7 @@ void indexer_driver::pull_changes() {
 
 void indexer_driver::use_changes(storage::change_batch& batch, bool keeps,
                                  const std::optional<search::scan_position>& scan) {
-  pulling_ = false;
+  pulling_ = refreshing_ = false;
   // Another model can decide whether there is anything to index.
   if (!batch.behind && keeps_documents(batch.embedding.model) != keeps) return start();
   if (batch.behind) {
@@ -148,16 +165,29 @@ void indexer_driver::use_changes(storage::change_batch& batch, bool keeps,
   // An index without documents does not follow each write: ask_position() asks when it is needed.
   if (!keeps && engine_->settled()) return;
   want_merge();
-  pull_changes();
+  if (!rest_after(batch)) pull_changes();
+}
+
+bool indexer_driver::rest_after(const storage::change_batch& batch) {
+  constexpr std::int64_t idle_after_ms = 1'000;
+  const bool is_searched =
+      pending_searches_.size() != 0 || (searched_ms_ && time() < *searched_ms_ + idle_after_ms);
+  if (options_.rest_ms == 0 || is_searched || !batch.complete || batch.items.empty() || !engine_->settled())
+    return false;
+  rests_until_ms_ = time() + options_.rest_ms;
+  self_->delayed_send(self_, std::chrono::milliseconds(options_.rest_ms), tick{*rests_until_ms_});
+  return true;
 }
 
 void indexer_driver::ask_position() {
-  if (ready_ && !pulling_ && !keeps_documents(embedding_.model)) pull_changes();
+  if (rests_until_ms_) refreshing_ = true;
+  if (ready_ && !pulling_ && (refreshing_ || !keeps_documents(embedding_.model))) pull_changes();
 }
 
 void indexer_driver::follow(storage::change_batch& batch, const std::optional<search::scan_position>& scan) {
   if (batch.access.version() > access_.version()) access_ = batch.access;
   if (batch.embedding.id != embedding_.id) use_model(batch.embedding);
+  if (batch.collections.version() != engine_->table_version()) task_.cancel(); // it saves the former engines
   engine_->use(batch.collections);
   for (auto& item : batch.items)
     put(item);
@@ -197,15 +227,16 @@ void indexer_driver::use_model(const storage::embedding_state& embedding) {
     spdlog::error("indexer: no vectors of this model are kept: {}", done.error().detail);
 }
 
-void indexer_driver::put(const storage::key_change& change) {
+void indexer_driver::put(storage::key_change& change) {
   if (!change.exists) {
     if (deliberately(bug::index_misses_deletes)) return;
     engine_->erase(change.key);
     ++unsaved_;
     return;
   }
-  if (engine_->revision_of(change.key) != change.mod_revision) {
-    engine_->put(change.key, change.value, change.type, change.mod_revision);
+  // A read view brings each key once.
+  if (confirming_ || engine_->revision_of(change.key) != change.mod_revision) {
+    engine_->put(change.key, std::move(change.value), change.type, change.mod_revision);
     if (change.key == options_.scope.synonyms_key) log_synonym_problems();
   }
   if (change.embedding && change.embedding->outcome == embedding_outcome::embedded) put_vectors(change);
@@ -252,9 +283,16 @@ void indexer_driver::merge() {
     runner_.when_idle([this] {
       if (engine_ && engine_->merge_some()) want_merge();
     });
+  if (task_.running() && !std::exchange(stepping_, true)) {
+    const auto step = [this] {
+      stepping_ = false;
+      task_.step();
+    };
+    ready_ ? step() : runner_.when_idle(step); // saving changes nothing
+  }
   runner_.step();
   answers_.flush(static_cast<indexer_actor::base*>(self_));
-  if (runner_.busy()) wake();
+  if (runner_.busy() || task_.running()) wake();
 }
 
 } // namespace troupe

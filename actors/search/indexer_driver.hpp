@@ -1,12 +1,15 @@
 #pragma once
 
 // The work of the indexer actor. indexer_driver.cpp follows the key space, indexer_search.cpp answers
-// searches, and indexer_actor.cpp has the table of messages and the periodic work.
+// searches, indexer_saved_text.cpp saves and loads the text index, and indexer_actor.cpp has the table of
+// messages and the periodic work.
 
 #include "actors/answer_collector.hpp"
 #include "actors/search/indexer_actor.hpp"
 #include "actors/search/kept_results.hpp"
+#include "actors/search/long_task.hpp"
 #include "actors/search/pending_searches.hpp"
+#include "actors/search/save_schedule.hpp"
 #include "search/engine/catalog.hpp"
 
 namespace troupe {
@@ -17,7 +20,7 @@ public:
                  embed_worker_actor worker, caf::strong_actor_ptr raft);
 
   // indexer_driver.cpp
-  /// Starts over with an empty engine, from a read view of the key space.
+  /// Starts over, from the saved text index and a read view of the key space.
   void start();
   /// Does a bounded part of the engine's background work and of the slow searches, and schedules the next.
   void merge();
@@ -29,6 +32,12 @@ public:
 
   // indexer_actor.cpp
   void on_tick(const tick& t);
+  /// Asks for an early tick if a deadline may pass before the ticker's next one.
+  void want_tick();
+
+  // indexer_saved_text.cpp
+  /// Saves the text index for the next start, if that is worth the time.
+  void stop();
 
   /// For tests that compare indexes; null before the first start.
   const search::catalog* engine() const { return engine_ ? &*engine_ : nullptr; }
@@ -36,6 +45,7 @@ public:
 private:
   // Following the key space.
   void make_engine(const storage::embedding_state& embedding);
+  void open_view();
   void start_engine(const read_view_opened& view);
   void pull_items(const read_view_opened& view);
   void end_items(const read_view_opened& view);
@@ -43,12 +53,15 @@ private:
   /// `keeps`: whether the request has asked for documents.
   void use_changes(storage::change_batch& batch, bool keeps,
                    const std::optional<search::scan_position>& scan);
-  /// Brings an index without documents up to date, so that waiting searches are answered.
+  /// Brings an index that rests or has no documents up to date, so that waiting searches are answered.
   void ask_position();
+  /// Returns whether the next pull is left to a tick or a search.
+  bool rest_after(const storage::change_batch& batch);
   /// `scan`: what the request for this batch has asked for.
   void follow(storage::change_batch& batch, const std::optional<search::scan_position>& scan);
   void use_model(const storage::embedding_state& embedding);
-  void put(const storage::key_change& change);
+  /// Takes the value.
+  void put(storage::key_change& change);
   void log_synonym_problems() const;
   void put_vectors(const storage::key_change& change);
   void drop_unadopted();
@@ -58,6 +71,20 @@ private:
   /// Whether the configuration and this model give the index anything to contain.
   bool keeps_documents(const embedding_model& model) const;
   std::optional<search::vector_settings> graph_settings(const embedding_model& model) const;
+
+  // The saved text index.
+  bool saves_text() const;
+  void remove_file(const std::string& path) const;
+  /// Leads to open_view(), with or without `loaded_`.
+  void start_from_saved_text();
+  void refuse_saved_text(const std::string& why);
+  void await_log(index_t saved);
+  void load_text();
+  void drop_unconfirmed();
+  bool can_save_text() const;
+  void save_text();
+  /// For each tick.
+  void tend_saved_text();
 
   // Answering searches.
   void answer(routed_search& s, search_result r);
@@ -131,7 +158,24 @@ private:
   std::int64_t next_save_ms_ = 0;
   bool adopting_ = false;     ///< changes may still adopt vectors of the loaded graph
   std::uint64_t unsaved_ = 0; ///< vectors added or removed since the graph was saved
-  search_runner runner_;      ///< last: a suspended search refers to the other members
+  std::int64_t own_tick_due_ms_ = 0;
+  std::optional<std::int64_t> searched_ms_;    ///< when the last search came
+  std::optional<std::int64_t> rests_until_ms_; ///< none: it does not rest
+  bool refreshing_ = false; ///< a search has ended the rest; even stale ones wait for that pull
+
+  struct log_wait {
+    storage::change_batch position; ///< without items
+    std::int64_t until_ms = 0;
+  };
+  std::optional<log_wait> awaiting_;      ///< the log is not applied as far as the saved text index yet
+  std::optional<search::catalog> loaded_; ///< from the saved text index, until it becomes `engine_`
+  bool confirming_ = false;               ///< `engine_` was loaded, and the read view is being put
+  bool stepping_ = false;                 ///< a step of `task_` waits for suspended searches
+  save_schedule text_saves_;
+
+  // Last: when they are suspended, they refer to the other members.
+  long_task task_;
+  search_runner runner_;
 };
 
 } // namespace troupe

@@ -56,6 +56,8 @@ search_result failure_in(const search_request& asked, std::size_t number, search
 } // namespace
 
 void indexer_driver::accept(search_batch& batch) {
+  if (options_.own_tick_ms != 0) now_ms_ = time(); // the last tick may be a second old
+  searched_ms_ = now_ms_;
   if (batch.access.version() > access_.version()) access_ = batch.access;
   for (auto& s : batch.searches) {
     if (auto problem = s.listing ? std::nullopt : check_search(s.request))
@@ -72,8 +74,9 @@ void indexer_driver::accept(search_batch& batch) {
 }
 
 void indexer_driver::answer_ready() {
-  for (auto& s : pending_searches_.ready(progress()))
-    run(std::move(s));
+  if (!refreshing_)
+    for (auto& s : pending_searches_.ready(progress()))
+      run(std::move(s));
   answers_.flush(static_cast<indexer_actor::base*>(self_));
 }
 

@@ -1,0 +1,55 @@
+#pragma once
+
+// When the text index is saved. The file is written whole, so a save has to be paid for by writes of a fixed
+// share of its size. That share is also about what a restart has to index again.
+
+#include <algorithm>
+#include <cstdint>
+
+namespace troupe {
+
+class save_schedule {
+public:
+  /// Fewer are indexed again in a tenth of a second.
+  static constexpr std::uint64_t unsaved_bytes_least = 1 << 20;
+  static constexpr std::uint64_t unsaved_share = 32;
+  static constexpr std::uint64_t unsaved_share_at_stop = 128;
+  /// Is saved in a tenth of a second.
+  static constexpr std::uint64_t small_index_bytes = 16 << 20;
+  /// After so long without a change, the writes have paused.
+  static constexpr std::int64_t quiet_ms = 3'000;
+  static constexpr std::int64_t period_ms = 60'000;
+
+  /// Ask about once a second. `unsaved`: bytes written since the last save; `size`: of the index.
+  bool is_due(std::int64_t now_ms, std::uint64_t unsaved, std::uint64_t size) {
+    if (unsaved != unsaved_) changed_ms_ = now_ms;
+    unsaved_ = unsaved;
+    if (unsaved < std::max(unsaved_bytes_least, size / unsaved_share)) {
+      worthwhile_ms_ = 0;
+      return false;
+    }
+    if (worthwhile_ms_ == 0) worthwhile_ms_ = now_ms;
+    // Under writes, saving takes at most a twentieth of the time.
+    const auto patience_ms = std::max(period_ms, 20 * took_ms_);
+    return now_ms >= earliest_ms_ &&
+           (now_ms - changed_ms_ >= quiet_ms || now_ms - worthwhile_ms_ >= patience_ms);
+  }
+  static bool is_due_at_stop(std::uint64_t unsaved, std::uint64_t size) {
+    return unsaved > (size <= small_index_bytes ? 0 : size / unsaved_share_at_stop);
+  }
+
+  void ended(std::int64_t began_ms, std::int64_t now_ms, bool saved) {
+    took_ms_ = now_ms - began_ms;
+    earliest_ms_ = now_ms + (saved ? 4 * took_ms_ : 5 * period_ms);
+    worthwhile_ms_ = 0;
+  }
+
+private:
+  std::uint64_t unsaved_ = 0;
+  std::int64_t changed_ms_ = 0;
+  std::int64_t worthwhile_ms_ = 0; ///< since when enough is unsaved; 0: it is not
+  std::int64_t earliest_ms_ = 0;
+  std::int64_t took_ms_ = 0;
+};
+
+} // namespace troupe

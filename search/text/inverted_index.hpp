@@ -123,7 +123,9 @@ public:
     read_fields(slots_.record(s), use);
   }
   /// Words that a document with this field has in it, on average.
-  double average_words(field_number f) const { return field_totals_[f].average(); }
+  double average_words(field_number f) const {
+    return f < field_totals_.size() ? field_totals_[f].average() : 0; // it may have only facts
+  }
   const short_texts& whole_texts() const { return whole_texts_; }
   /// See short_texts::hash_of_term().
   std::uint32_t hash_of(term_number t) const { return terms_[t].hash; }

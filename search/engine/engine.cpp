@@ -68,10 +68,11 @@ void engine::put(std::string_view key, blob value, media_type type, revision_t m
   if (!i.settings.scope.covers(key, type, value.size())) return erase(key);
   const auto d = i.number_for(key);
   const bool is_indexed = i.docs.contains(d) && has_same_text(i.docs.at(d), value, type);
+  const auto replaced = i.docs.at(d).value;
   i.docs.put(d, std::move(value), type, mod_revision);
   if (i.text && !i.confirm(d)) {
     const auto stored = i.docs.at(d);
-    if (!is_indexed) i.text->put(d, extract(i.document_of(d), i.settings.searched), stored.value);
+    if (!is_indexed) i.text->put(d, extract(i.document_of(d), i.settings.searched), stored.value, replaced);
     i.text_changes += impl::text_change_bytes + (type == media_type::bytes ? 0 : stored.value.size());
   }
   if (d >= i.value_embeddings.size()) return; // it has never had vectors

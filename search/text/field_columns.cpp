@@ -101,7 +101,7 @@ void reclaim_facts(column_of<T>& c, const slot_table& table, Dropped dropped) {
 } // namespace
 
 void field_columns::add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact,
-                        const blob& value) {
+                        const blob& value, const blob& replaced) {
   if (f >= columns_.size()) columns_.resize(std::size_t{f} + 1);
   auto& c = columns_[f];
   const auto stored = slots.to_stored(s);
@@ -117,8 +117,8 @@ void field_columns::add(const slot_table& slots, slot_t s, field_number f, const
   case field_fact::type::boolean: c.booleans.add(stored, fact.number != 0); break;
   case field_fact::type::long_string: c.long_strings.add(stored, {}); break;
   case field_fact::type::keyword:
-    c.keywords.add(stored,
-                   keywords_.acquire(std::string_view(fact.keyword).substr(0, keyword_bytes_max), value));
+    c.keywords.add(stored, keywords_.acquire(std::string_view(fact.keyword).substr(0, keyword_bytes_max),
+                                             value, replaced));
     break;
   }
 }

@@ -31,7 +31,8 @@ public:
   };
 
   /// Adds a fact of the newest slot. The facts of one field may come in any order, each once.
-  void add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact, const blob& value);
+  void add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact, const blob& value,
+           const blob& replaced);
   /// Copies the facts of slot `from` in this field to slot `to`, which is the newest one.
   void copy(const slot_table& slots, field_number f, slot_t from, slot_t to);
 

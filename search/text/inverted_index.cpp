@@ -97,7 +97,8 @@ void inverted_index::add_occurrence(term_id word, field_number f, std::uint32_t 
   found_.push_back({position, parts_, f, t.group});
 }
 
-void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts, const blob& value) {
+void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts, const blob& value,
+                            const blob& replaced) {
   erase(d);
   std::vector<const field_fact*> sorted;
   sorted.reserve(facts.size());
@@ -120,7 +121,7 @@ void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts, cons
   for (auto hash : wholes_)
     whole_texts_.add(slots_, hash, s);
   for (std::size_t i = 0; i < sorted.size(); ++i)
-    columns_.add(slots_, s, column_of[i], *sorted[i], value);
+    columns_.add(slots_, s, column_of[i], *sorted[i], value, replaced);
   reset(found_);
   reset(groups_);
   reset(order_);

@@ -85,8 +85,9 @@ public:
   void add_part(std::string_view field, const Tokens& tokens) {
     add_part(field, tokens, [](std::string_view word) { return word; });
   }
-  /// `value`: the one that the facts are from, see keyword_table.
-  void commit(doc_id d, const std::vector<field_fact>& facts, const blob& value = {});
+  /// `value`: the one that the facts are from; `replaced`: the one before it. See keyword_table.
+  void commit(doc_id d, const std::vector<field_fact>& facts, const blob& value = {},
+              const blob& replaced = {});
   void erase(doc_id d);
 
   /// See text_index::reclaim_some().

@@ -11,9 +11,6 @@ namespace {
 /// A keyword keeps a value in memory that is at most so many times as large.
 constexpr std::size_t shared_value_ratio = 32;
 static_assert(keyword_bytes_max * shared_value_ratio <= UINT16_MAX);
-/// A keyword with more facts is copied, because it may outlive any one document. Two, because a document that
-/// is replaced mostly keeps its strings, and its old facts still count.
-constexpr std::uint32_t shared_facts_max = 2;
 
 } // namespace
 
@@ -26,7 +23,7 @@ void keyword_table::place(keyword& k, blob bytes, std::size_t begin, std::size_t
 }
 
 bool keyword_table::refer_to(keyword& k, std::string_view text, const blob& value) {
-  if (k.facts > shared_facts_max || value.size() > text.size() * shared_value_ratio) return false;
+  if (value.size() > text.size() * shared_value_ratio) return false;
   const auto known = offset_within(value.view(), text);
   const auto begin = known ? *known : value.view().find(text); // not found if JSON has escaped some of it
   if (begin == std::string_view::npos) return false;
@@ -40,7 +37,7 @@ keyword_table::hashed keyword_table::prefetch(std::string_view text) const {
   return one;
 }
 
-term_id keyword_table::acquire(const hashed& wanted, const blob& value) {
+term_id keyword_table::acquire(const hashed& wanted, const blob& value, const blob& replaced) {
   const auto text = wanted.text;
   const auto id = *by_text_.lazy_emplace(wanted, [&](const auto& insert) {
     if (free_.empty()) {
@@ -52,8 +49,11 @@ term_id keyword_table::acquire(const hashed& wanted, const blob& value) {
     }
   });
   auto& k = keywords_[id];
-  ++k.facts;
-  if (!refer_to(k, text, value) && (k.facts == 1 || k.is_shared())) place(k, blob{text}, 0, text.size());
+  const bool is_new = k.facts++ == 0;
+  if (!is_new && (!k.is_shared() || k.refers_to(value))) return id;
+  // A keyword of several documents is copied, because it may outlive any one of them.
+  const bool has_one_document = is_new || k.refers_to(replaced);
+  if (!has_one_document || !refer_to(k, text, value)) place(k, blob{text}, 0, text.size());
   return id;
 }
 

@@ -34,9 +34,10 @@ public:
   keyword_table& operator=(const keyword_table&) = delete;
 
   /// Counts one more fact with a text of at most keyword_bytes_max bytes, and returns the text's number.
-  /// `value`: that of the fact's document; it need not contain the text.
-  term_id acquire(std::string_view text, const blob& value) {
-    return acquire(hashed{text, hash_of_text(text)}, value);
+  /// `value`: that of the fact's document; it need not contain the text. `replaced`: the value that the
+  /// document had before.
+  term_id acquire(std::string_view text, const blob& value, const blob& replaced = {}) {
+    return acquire(hashed{text, hash_of_text(text)}, value, replaced);
   }
   /// The same in two steps, so that the cache misses of many texts overlap.
   struct hashed {
@@ -44,7 +45,7 @@ public:
     std::size_t hash = 0;
   };
   hashed prefetch(std::string_view text) const;
-  term_id acquire(const hashed& wanted, const blob& value);
+  term_id acquire(const hashed& wanted, const blob& value, const blob& replaced = {});
   void acquire(term_id id) { ++keywords_[id].facts; }
   /// After the last fact the number is reused for another text.
   void release(term_id id);
@@ -71,6 +72,7 @@ private:
 
     std::string_view text() const { return {bytes.view().data() + begin, size}; }
     bool is_shared() const { return bytes.size() != size; }
+    bool refers_to(const blob& value) const { return bytes.view().data() == value.view().data(); }
   };
   struct text_hash {
     using is_transparent = void;

@@ -92,13 +92,13 @@ text_index::text_index(text_index&&) noexcept = default;
 text_index& text_index::operator=(text_index&&) noexcept = default;
 text_index::~text_index() = default;
 
-void text_index::put(doc_id d, const extracted& content, const blob& value) {
+void text_index::put(doc_id d, const extracted& content, const blob& value, const blob& replaced) {
   for (auto& part : content.texts) {
     impl_->words.split(part.text, impl_->tokens);
     impl_->index.add_part(part.field, impl_->tokens,
                           [&](std::string_view word) { return impl_->words.stem(word); });
   }
-  impl_->index.commit(d, content.facts, value);
+  impl_->index.commit(d, content.facts, value, replaced);
 }
 
 void text_index::erase(doc_id d) {

@@ -73,7 +73,8 @@ public:
 
   /// Inserts or replaces.
   /// `value`: what `content` was extracted from; the index may refer to it instead of copying its strings.
-  void put(doc_id d, const extracted& content, const blob& value = {});
+  /// `replaced`: the value of the last put() of this document.
+  void put(doc_id d, const extracted& content, const blob& value = {}, const blob& replaced = {});
   void erase(doc_id d);
   /// Background work: reclaims space of replaced and erased documents and merges posting blocks, examining
   /// about `work` postings. Returns whether more work is left. Search results do not change.

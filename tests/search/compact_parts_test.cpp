@@ -69,11 +69,20 @@ TEST(keyword_table, refers_to_the_value_of_a_rare_keyword) {
   const blob first{R"({"name":"harbour lights"})"};
   const auto id = table.acquire("harbour lights", first);
   EXPECT_TRUE(lies_in(table.text(id), first));
-  const blob replaced{R"({"price":1,"name":"harbour lights"})"};
-  EXPECT_EQ(table.acquire("harbour lights", replaced), id);
-  EXPECT_TRUE(lies_in(table.text(id), replaced));
-  EXPECT_EQ(table.acquire("harbour lights", first), id);
-  EXPECT_FALSE(lies_in(table.text(id), first) || lies_in(table.text(id), replaced));
+  const blob second{R"({"price":1,"name":"harbour lights"})"};
+  EXPECT_EQ(table.acquire("harbour lights", second, first), id);
+  EXPECT_EQ(table.acquire("harbour lights", second, first), id); // in another field
+  EXPECT_TRUE(lies_in(table.text(id), second));
+  EXPECT_EQ(table.text(id), "harbour lights");
+}
+
+TEST(keyword_table, copies_a_keyword_of_two_documents) {
+  keyword_table table;
+  const blob one{R"({"name":"harbour lights"})"};
+  const blob other{R"({"title":"harbour lights"})"};
+  const auto id = table.acquire("harbour lights", one);
+  EXPECT_EQ(table.acquire("harbour lights", other), id);
+  EXPECT_FALSE(lies_in(table.text(id), one) || lies_in(table.text(id), other));
   EXPECT_EQ(table.text(id), "harbour lights");
 }
 

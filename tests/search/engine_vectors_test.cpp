@@ -27,6 +27,19 @@ TEST(engine_vectors, belong_to_one_revision_of_a_value) {
   EXPECT_EQ(e.size().vectors, 0u);
 }
 
+TEST(engine_vectors, end_with_their_revision_although_the_bytes_stay) {
+  auto e = make_engine();
+  const blob value{R"("one")"};
+  std::uint64_t revision = 0;
+  for (const auto type : {media_type::text, media_type::json, media_type::bytes})
+    for (int again = 0; again < 2; ++again) {
+      e.put("k", value, type, revision_t{++revision});
+      EXPECT_EQ(e.size().vector_documents, 0u);
+      put_embedding(e, "k", revision, {1, 0, 0, 0});
+      EXPECT_EQ(e.size().vector_documents, 1u);
+    }
+}
+
 TEST(engine_vectors, are_refused_when_passages_and_numbers_do_not_fit) {
   auto e = make_engine();
   put_text(e, "k", "one", 1);

@@ -25,8 +25,10 @@ void stop_next(supervisor_pointer self) {
   }
   auto position = s.stopping_at - 1;
   auto handle = s.children[position].handle;
-  self->send_exit(handle, caf::exit_reason::user_shutdown);
-  const auto further_ms = s.code == exit_code::clean ? s.options.children[position].clean_end_ms : 0;
+  const auto clean_end_ms = s.options.children[position].clean_end_ms;
+  const auto further_ms = s.code == exit_code::clean ? clean_end_ms : 0;
+  self->send_exit(handle,
+                  further_ms < clean_end_ms ? caf::exit_reason::kill : caf::exit_reason::user_shutdown);
   self->delayed_send(self, std::chrono::milliseconds(s.options.child_end_ms + further_ms),
                      kill_child{position});
 }

@@ -24,6 +24,7 @@ struct child_spec {
   /// Called after each restart, to send the new handle to the actors that need it.
   std::function<void()> restarted = {};
   /// How much longer than supervisor_options::child_end_ms it may take to end, if the node was asked to stop.
+  /// After a failure such a child is killed, so that it writes nothing to a disk that is in doubt.
   std::int64_t clean_end_ms = 0;
 };
 

@@ -18,6 +18,7 @@ x-node: &node
     certificates:
       condition: service_completed_successfully
   restart: on-failure:5 # an engine cannot tell exit code 2, after which another start is no use
+  stop_grace_period: 30s # to save the text index
   read_only: true
   cap_drop: [ALL]
   mem_limit: 1g

@@ -32,6 +32,19 @@ std::function<void()> niceness(int nice) {
   };
 }
 
+/// Files may come and go meanwhile, so one that cannot be opened does not count.
+std::uint64_t largest_file_bytes(const std::string& folder) {
+  auto& files = real_file_system();
+  const auto names = files.list(folder);
+  if (!names) return 0;
+  const auto inside = folder + "/";
+  std::uint64_t largest = 0;
+  for (const auto& name : *names)
+    if (const auto file = files.open(inside + name, open_mode::read))
+      if (const auto size = (*file)->size()) largest = std::max(largest, *size);
+  return largest;
+}
+
 search::index_scope scope_of(const config::search_settings& s) {
   return {s.prefixes, s.value_bytes, s.text_values, s.json_values, s.synonyms_key};
 }
@@ -163,6 +176,8 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
   i.files = &real_file_system();
   i.vector_file = config.data_dir + "/vectors.index";
   i.text_file = config.data_dir + "/text.index";
+  i.log_room_bytes = config.storage.reserve_bytes + 2 * config.storage.segment_bytes;
+  i.snapshot_bytes = [snapshots = config.data_dir + "/snapshots"] { return largest_file_bytes(snapshots); };
   i.own_tick_ms = 100;
   i.rest_ms = 50;
   i.on_thread = niceness(indexer_niceness);

@@ -34,6 +34,9 @@ struct indexer_options {
   std::uint64_t save_after_changes = 1'000; ///< changed vectors before it is saved again
   std::int64_t save_period_ms = 5 * 60 * 1000;
   std::string text_file; ///< path of the saved text index; empty: it is not saved
+  /// The text index gives way if less space is free: the log's reserve and two segments.
+  std::uint64_t log_room_bytes = 0;
+  std::function<std::uint64_t()> snapshot_bytes = [] { return std::uint64_t{0}; }; ///< of the largest one
   std::function<cluster_id()> cluster = [] { return cluster_id{}; };
   index_t log_end;                    ///< of this node's log when it started
   std::int64_t task_turn = 4'000'000; ///< of saving and loading the text index, between two messages

@@ -187,7 +187,8 @@ void indexer_driver::ask_position() {
 void indexer_driver::follow(storage::change_batch& batch, const std::optional<search::scan_position>& scan) {
   if (batch.access.version() > access_.version()) access_ = batch.access;
   if (batch.embedding.id != embedding_.id) use_model(batch.embedding);
-  if (batch.collections.version() != engine_->table_version()) task_.cancel(); // it saves the former engines
+  if (batch.collections.version() != engine_->table().version())
+    task_.cancel(); // it saves the former engines
   engine_->use(batch.collections);
   for (auto& item : batch.items)
     put(item);

@@ -82,6 +82,10 @@ private:
   void load_text();
   void drop_unconfirmed();
   bool can_save_text() const;
+  /// For save_schedule.
+  std::uint64_t unsaved_text_bytes() const;
+  void remove_saved_text();
+  void yield_disk_space();
   void save_text();
   /// For each tick.
   void tend_saved_text();
@@ -165,13 +169,15 @@ private:
 
   struct log_wait {
     storage::change_batch position; ///< without items
-    std::int64_t until_ms = 0;
+    std::int64_t since_ms = 0;
   };
   std::optional<log_wait> awaiting_;      ///< the log is not applied as far as the saved text index yet
   std::optional<search::catalog> loaded_; ///< from the saved text index, until it becomes `engine_`
   bool confirming_ = false;               ///< `engine_` was loaded, and the read view is being put
   bool stepping_ = false;                 ///< a step of `task_` waits for suspended searches
   save_schedule text_saves_;
+  /// The file knows the collections up to this entry; none: there is no file.
+  std::optional<index_t> saved_collections_;
 
   // Last: when they are suspended, they refer to the other members.
   long_task task_;

@@ -5,6 +5,7 @@
 // a rebuild, but indexes only the values that the file does not have. That is right for a file of any age.
 
 #include "actors/search/indexer_driver.hpp"
+#include "search/documents/block_file.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -12,8 +13,10 @@ namespace troupe {
 
 namespace {
 
-/// Without a leader the log is not applied. Stale searches are then answered from the snapshot, like reads.
-constexpr std::int64_t log_patience_ms = 3'000;
+/// Without a leader the log is not applied. Going on from the snapshot loses what the file has beyond it, so
+/// that is done early only for a search that waits: stale searches are answered like stale reads.
+constexpr std::int64_t log_patience_ms = 300'000;
+constexpr std::int64_t log_patience_of_search_ms = 3'000;
 /// In the file, beside the index: key, mod revision and checksum.
 constexpr std::uint64_t saved_document_bytes = 32;
 
@@ -45,14 +48,20 @@ void indexer_driver::start_from_saved_text() {
   if (origin->cluster != options_.cluster())
     return refuse_saved_text(path + ": it is of another cluster, or from before a restore or recovery (" +
                              origin->cluster.to_string() + ")");
+  saved_collections_ = origin->applied;
   await_log(origin->applied);
 }
 
 void indexer_driver::refuse_saved_text(const std::string& why) {
   spdlog::warn("indexer: the text index is built anew: {}", why);
   loaded_.reset();
-  remove_file(options_.text_file);
+  remove_saved_text();
   open_view();
+}
+
+void indexer_driver::remove_saved_text() {
+  remove_file(options_.text_file);
+  saved_collections_.reset();
 }
 
 void indexer_driver::await_log(index_t saved) {
@@ -67,7 +76,7 @@ void indexer_driver::await_log(index_t saved) {
               return refuse_saved_text(options_.text_file + ": it is ahead of the log: of index " +
                                        std::to_string(saved.value) + ", and the log ends at " +
                                        std::to_string(end.value));
-            awaiting_ = {std::move(position), time() + log_patience_ms};
+            awaiting_ = {std::move(position), time()};
             reached >= saved ? load_text() : await_log(saved);
           },
           [this, generation = generation_](const caf::error&) {
@@ -117,15 +126,38 @@ bool indexer_driver::can_save_text() const {
   return saves_text() && ready_ && engine_->settled() && !task_.running();
 }
 
+std::uint64_t indexer_driver::unsaved_text_bytes() const {
+  // The words of a collection that is kept out of the indexes have to leave the file, however few they are.
+  const auto& table = engine_->table();
+  const bool may_have_excluded =
+      saved_collections_ && *saved_collections_ < table.version() &&
+      std::ranges::any_of(table.rows(), [](auto& row) { return !row->settings.index; });
+  return may_have_excluded ? UINT64_MAX : engine_->unsaved_text_bytes();
+}
+
+/// A full disk makes the log release its reserve, which is not for derived data.
+void indexer_driver::yield_disk_space() {
+  if (!saves_text() || !ready_ || (!saved_collections_ && !task_.running())) return;
+  const auto free = options_.files->space(search::folder_of(options_.text_file));
+  if (!free || *free >= options_.log_room_bytes) return; // the log reports a disk that does not answer
+  spdlog::warn("indexer: the disk is nearly full, so the saved text index is given up");
+  task_.cancel();
+  remove_saved_text();
+  text_saves_.ended(now_ms_, now_ms_, false);
+}
+
 void indexer_driver::save_text() {
   task_.start([this](const search::pace& pacing) {
     const auto began_ms = time();
     const search::saved_text_origin origin{options_.cluster(), applied_};
     const auto size = engine_->size();
+    const auto collections = engine_->table().version();
     auto saved = search::make_room_for_saved_text(*options_.files, options_.text_file,
-                                                  size.text_bytes + size.documents * saved_document_bytes);
+                                                  size.text_bytes + size.documents * saved_document_bytes,
+                                                  options_.log_room_bytes + options_.snapshot_bytes());
     if (saved) saved = engine_->save_text(*options_.files, options_.text_file, origin, pacing);
     text_saves_.ended(began_ms, time(), saved.has_value());
+    if (saved) saved_collections_ = collections;
     if (!saved) return spdlog::warn("indexer: the text index was not saved: {}", saved.error().detail);
     spdlog::info("indexer: the text index was saved index={} documents={} ms={}", origin.applied.value,
                  size.documents, time() - began_ms);
@@ -133,9 +165,11 @@ void indexer_driver::save_text() {
 }
 
 void indexer_driver::tend_saved_text() {
-  if (awaiting_ && now_ms_ >= awaiting_->until_ms) load_text();
+  const auto patience_ms = pending_searches_.size() != 0 ? log_patience_of_search_ms : log_patience_ms;
+  if (awaiting_ && now_ms_ >= awaiting_->since_ms + patience_ms) load_text();
+  yield_disk_space();
   if (!can_save_text()) return;
-  if (!text_saves_.is_due(now_ms_, engine_->unsaved_text_bytes(), engine_->size().text_bytes)) return;
+  if (!text_saves_.is_due(now_ms_, unsaved_text_bytes(), engine_->size().text_bytes)) return;
   save_text();
   wake();
 }
@@ -147,8 +181,7 @@ void indexer_driver::stop() {
   };
   if (!ready_) return task_.cancel();
   finish_task();
-  if (can_save_text() &&
-      save_schedule::is_due_at_stop(engine_->unsaved_text_bytes(), engine_->size().text_bytes))
+  if (can_save_text() && save_schedule::is_due_at_stop(unsaved_text_bytes(), engine_->size().text_bytes))
     save_text();
   finish_task();
 }

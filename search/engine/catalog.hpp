@@ -34,7 +34,7 @@ public:
   // catalog.cpp: following the key space.
   /// Call it before putting values that were read together with this table.
   void use(const collection_table& collections);
-  index_t table_version() const { return table_.version(); }
+  const collection_table& table() const { return table_; }
   /// Whether the engines are those of the table. Until then call next_scan() and merge_some().
   bool settled() const { return settled_; }
   /// None: no values are needed now.

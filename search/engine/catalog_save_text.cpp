@@ -38,10 +38,11 @@ result<saved_text_origin> read_saved_text_origin(file_system& disk, const std::s
   return origin;
 }
 
-result<void> make_room_for_saved_text(file_system& disk, const std::string& path, std::uint64_t bytes) {
+result<void> make_room_for_saved_text(file_system& disk, const std::string& path, std::uint64_t bytes,
+                                      std::uint64_t others_bytes) {
   const auto free = disk.space(folder_of(path));
   if (!free) return free.error();
-  const auto kept_free = std::max(bytes, free_bytes_least);
+  const auto kept_free = others_bytes + free_bytes_least;
   const auto needed = bytes + kept_free;
   if (*free >= needed) return {};
   if (auto former = disk.open(path, open_mode::read)) {

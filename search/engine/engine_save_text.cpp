@@ -133,8 +133,11 @@ bool engine::impl::confirm(doc_id d) {
 
 void engine::impl::erase_text(doc_id d) {
   if (d < unconfirmed.size()) unconfirmed[d] = {};
+  // By its size, so that much deleted text does not stay in the file.
+  constexpr std::uint64_t word_bytes = 8;
+  if (const auto slot = slots().slot_of(d))
+    text_changes += text_change_bytes + slots().length(*slot) * word_bytes;
   text->erase(d);
-  text_changes += text_change_bytes;
 }
 
 std::uint64_t engine::drop_unconfirmed(const pace& pacing) {

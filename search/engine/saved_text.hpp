@@ -20,9 +20,10 @@ struct saved_text_origin {
 /// Reads only the beginning. errc::not_found, errc::corrupt; errc::foreign: another kind or version.
 result<saved_text_origin> read_saved_text_origin(file_system& disk, const std::string& path);
 
-/// Whether a new file of about so many bytes leaves the log and the snapshots enough space: as much again,
-/// and at least 256 MiB. Removes the former file if that is the only way, or if they lack the space already.
-/// errc::disk_full if there is no room.
-result<void> make_room_for_saved_text(file_system& disk, const std::string& path, std::uint64_t bytes);
+/// Whether a new file of about so many bytes leaves `others_bytes` free, and 256 MiB more. Removes the former
+/// file if that is the only way, or if the others lack that space already. errc::disk_full if there is no
+/// room.
+result<void> make_room_for_saved_text(file_system& disk, const std::string& path, std::uint64_t bytes,
+                                      std::uint64_t others_bytes);
 
 } // namespace troupe::search

@@ -48,11 +48,12 @@ protected:
     apply_log();
   }
   /// A stale search.
-  std::vector<std::string> find(const std::string& query) {
+  std::vector<std::string> find(const std::string& query, std::int64_t waiting_ms = 0) {
     search_batch b{index_t{}, {}};
     b.searches.push_back({sink.as<answer_sink_actor>(), 1, words(query), {now, 60'000}});
     raft.tell(actor, std::move(b));
     s.run();
+    if (waiting_ms != 0) pass(waiting_ms);
     return keys_of(std::get<search_result>(sink.take<answer_batch>().at(0).answers.at(0).body));
   }
   void save_two_values() {
@@ -99,8 +100,9 @@ TEST_F(indexer_saved_text, the_start_waits_for_the_log_and_indexes_only_later_wr
 TEST_F(indexer_saved_text, without_a_leader_the_snapshot_is_searched) {
   save_two_values();
   start();
-  pass(5'000);
-  EXPECT_EQ(find("shoes"), keys{});
+  pass(60'000);
+  EXPECT_FALSE(status.ready) << "as long as nobody asks, the file is kept whole";
+  EXPECT_EQ(find("shoes", 1'000), keys{});
   apply_log();
   EXPECT_EQ(find("shoes"), (keys{"a", "b"}));
 }
@@ -149,6 +151,47 @@ TEST_F(indexer_saved_text, it_is_saved_when_enough_is_written_and_a_failure_does
   wait(100);
   stop();
   EXPECT_EQ(disk.operations(), operations);
+}
+
+TEST_F(indexer_saved_text, the_words_of_a_collection_that_is_no_longer_indexed_leave_the_file) {
+  const auto set_collection = [&](bool index) {
+    collection_settings settings{.prefix = "private/"};
+    settings.index = index;
+    command c;
+    c.body = collection_change{"private", settings};
+    write(c);
+  };
+  start();
+  command level;
+  level.body = raise_feature_level{feature_level_newest};
+  write(level);
+  set_collection(true);
+  write(putting_text("private/a", "secret"));
+  stop();
+  ASSERT_NE(disk.content(path).find("secret"), std::string::npos);
+  start();
+  apply_log();
+  set_collection(false);
+  pass(1'000);
+  pass(4'000);
+  EXPECT_EQ(disk.content(path).find("secret"), std::string::npos);
+  const auto operations = disk.operations();
+  pass(100'000);
+  pass(100'000);
+  EXPECT_EQ(disk.operations(), operations);
+}
+
+TEST_F(indexer_saved_text, the_file_gives_way_on_a_full_disk) {
+  options.log_room_bytes = 1 << 20;
+  save_two_values();
+  start();
+  apply_log();
+  disk.set_capacity(options.log_room_bytes);
+  pass(1'000);
+  expect_logged("the disk is nearly full");
+  write(putting_text("c", "green shoes"));
+  stop();
+  EXPECT_EQ(disk.files(), keys{});
 }
 
 TEST_F(indexer_saved_text, it_rests_between_writes_while_nobody_searches) {

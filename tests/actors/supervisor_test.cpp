@@ -161,6 +161,23 @@ TEST_F(supervisor_test, a_fatal_failure_says_code_and_reason) {
   EXPECT_EQ(seen->ended[0], std::make_pair(exit_code::storage, std::string("the disk")));
 }
 
+TEST_F(supervisor_test, a_child_with_last_work_gets_time_for_it_only_at_a_clean_stop) {
+  auto slow = child("a", 0, true);
+  slow.clean_end_ms = 1'000;
+  start({slow});
+  caf::anon_send(actor, stop_node{});
+  s.run();
+  s.advance(std::chrono::milliseconds(1'000));
+  EXPECT_EQ(events(), strings{"+a"});
+  s.advance(std::chrono::milliseconds(100));
+  EXPECT_EQ(events(), strings{"-a"});
+
+  start({slow});
+  caf::anon_send(actor, fatal_failure{exit_code::storage, "the disk"});
+  s.run();
+  EXPECT_EQ(events(), (strings{"+a", "-a"}));
+}
+
 TEST_F(supervisor_test, a_failure_during_a_clean_stop_is_not_clean) {
   start({child("a", 0, true)});
   caf::anon_send(actor, stop_node{});

@@ -193,6 +193,16 @@ TEST_F(saved_text, only_what_has_changed_is_indexed_again) {
   expect_answers_of_a_rebuild();
 }
 
+TEST_F(saved_text, a_deleted_value_counts_by_its_size) {
+  std::string text;
+  for (int n = 0; n < 1'000; ++n)
+    text += "secret ";
+  put("a", text);
+  save();
+  live->erase("a");
+  EXPECT_GE(live->unsaved_text_bytes(), text.size());
+}
+
 TEST_F(saved_text, a_key_space_that_is_older_than_the_file_has_its_own_answers) {
   write_some(500);
   const auto older = values;
@@ -356,11 +366,12 @@ TEST_F(saved_text, a_save_that_fails_or_loses_power_leaves_a_whole_file) {
 }
 
 TEST_F(saved_text, the_file_leaves_room_for_the_log) {
-  constexpr std::uint64_t kept_free = 256 << 20;
+  constexpr std::uint64_t kept_free = (256 << 20) + 7'000;
   const auto room = [&](std::uint64_t free) {
     disk.set_content(path, std::string(500, 'x'));
     disk.set_capacity(free + 500);
-    return std::pair{make_room_for_saved_text(disk, path, 1'000).has_value(), disk.exists(path).value()};
+    return std::pair{make_room_for_saved_text(disk, path, 1'000, 7'000).has_value(),
+                     disk.exists(path).value()};
   };
   EXPECT_EQ(room(kept_free + 1'000), std::pair(true, true));
   EXPECT_EQ(room(kept_free + 500), std::pair(true, false));

@@ -25,6 +25,7 @@
 #include <boost/serialization/nvp.hpp>
 #include <boost/serialization/serialization.hpp>
 
+#include <array>
 #include <bit>
 #include <cstring>
 #include <optional>
@@ -40,7 +41,8 @@ namespace troupe {
 
 static_assert(std::endian::native == std::endian::little, "the archives copy integers as they are");
 
-/// Appends values to `Out`: a string, or a byte_counter.
+/// Appends values to `Out`: a string, or a byte_counter. The small members of a value are gathered first,
+/// because appending one to a string costs ten times as much as storing it.
 template <class Out>
 class basic_output_archive {
 public:
@@ -55,11 +57,18 @@ public:
   const void* register_type(const T* = nullptr) {
     return nullptr;
   }
-  void save_binary(const void* data, std::size_t size) { out_.append(static_cast<const char*>(data), size); }
+  void save_binary(const void* data, std::size_t size) {
+    flush();
+    out_.append(static_cast<const char*>(data), size);
+  }
 
   template <class T>
   basic_output_archive& operator<<(const T& value) {
-    write(value);
+    if (nested_) {
+      write(value);
+    } else {
+      write_whole(value);
+    }
     return *this;
   }
   template <class T>
@@ -69,20 +78,40 @@ public:
 
 private:
   template <class T>
+  [[gnu::noinline]] void write_whole(const T& value) {
+    nested_ = true;
+    write(value);
+    nested_ = false;
+    flush();
+  }
+  void flush() {
+    if (gathered_bytes_ != 0) out_.append(gathered_.data(), std::exchange(gathered_bytes_, 0));
+  }
+  [[gnu::always_inline]] void gather(const void* data, std::size_t size) {
+    if (size > gathered_.size() - gathered_bytes_) return save_binary(data, size);
+    std::memcpy(gathered_.data() + gathered_bytes_, data, size);
+    gathered_bytes_ += size;
+  }
+
+  template <class T>
   void write(const T& value) {
     if constexpr (std::is_same_v<T, bool>) {
       write(static_cast<std::uint8_t>(value));
     } else if constexpr (std::is_enum_v<T>) {
       write(static_cast<std::underlying_type_t<T>>(value));
     } else if constexpr (std::is_arithmetic_v<T>) {
-      save_binary(&value, sizeof value);
+      gather(&value, sizeof value);
     } else {
       boost::serialization::serialize_adl(*this, const_cast<T&>(value), level_);
     }
   }
   void write_bytes(std::string_view bytes) {
     write_count(bytes.size());
-    save_binary(bytes.data(), bytes.size());
+    if constexpr (std::is_same_v<Out, std::string>) {
+      if (!bytes.empty()) gather(bytes.data(), bytes.size());
+    } else {
+      save_binary(bytes.data(), bytes.size());
+    }
   }
   void write_count(std::size_t count) {
     if (count > UINT32_MAX) throw std::length_error("archive: more than 2^32 elements");
@@ -118,6 +147,9 @@ private:
 
   Out& out_;
   const feature_level level_;
+  bool nested_ = false; ///< a value is being written
+  std::size_t gathered_bytes_ = 0;
+  std::array<char, 256> gathered_;
 };
 using output_archive = basic_output_archive<std::string>;
 
@@ -167,16 +199,17 @@ public:
   }
 
 private:
-  std::string_view next_bytes(std::size_t size) {
-    if (size > in_.size()) throw archive_error("truncated");
-    auto bytes = in_.substr(0, size);
+  [[noreturn, gnu::noinline]] static void throw_truncated() { throw archive_error("truncated"); }
+  [[gnu::always_inline]] std::string_view next_bytes(std::size_t size) {
+    if (size > in_.size()) throw_truncated();
+    const std::string_view bytes{in_.data(), size};
     in_.remove_prefix(size);
     return bytes;
   }
   template <class T>
-  T number() {
+  [[gnu::always_inline]] T number() {
     T value;
-    load_binary(&value, sizeof value);
+    std::memcpy(&value, next_bytes(sizeof value).data(), sizeof value);
     return value;
   }
   /// Every element takes at least one byte, so a count above the remaining bytes is refused before anything

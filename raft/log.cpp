@@ -134,14 +134,13 @@ void log::reset(const snapshot_meta& meta) {
 
 std::vector<entry> log::slice(index_t lo, index_t hi, std::size_t bytes_max) const {
   TROUPE_ASSERT(tail_first() <= lo && lo <= hi && hi <= last_, "entries that are not in memory");
-  std::size_t bytes = at(lo).cost();
-  auto end = lo + 1;
-  while (end <= hi && bytes + at(end).cost() <= bytes_max) {
-    bytes += at(end).cost();
-    ++end;
-  }
-  auto begin = tail_.begin() + static_cast<std::ptrdiff_t>(lo - tail_first());
-  return {begin, begin + static_cast<std::ptrdiff_t>(end - lo)};
+  const auto begin = tail_.begin() + static_cast<std::ptrdiff_t>(lo - tail_first());
+  const auto last = begin + static_cast<std::ptrdiff_t>(hi - lo + 1);
+  std::size_t bytes = begin->cost();
+  auto end = std::next(begin);
+  for (; end != last && bytes + end->cost() <= bytes_max; ++end)
+    bytes += end->cost();
+  return {begin, end};
 }
 
 void log::evict(index_t durable) {

@@ -15,8 +15,8 @@ const access_role& admin_role() {
 }
 
 const access_rights& all_rights() {
-  auto& role = admin_role();
-  static const access_rights rights{{}, {}, key_ranges{role.read}, key_ranges{role.write}, role.cluster};
+  static const access_rights rights{
+      {}, {}, key_ranges{admin_role().read}, key_ranges{admin_role().write}, admin_role().cluster};
   return rights;
 }
 

@@ -94,6 +94,7 @@ raft_options options_of_raft(node_parts& p) {
   o.history.keep_ms = c.storage.history_keep_time.count();
   o.history.keep_revisions = c.storage.history_keep_revisions;
   o.history.keep_bytes = c.storage.history_keep_bytes;
+  o.history.keep_newest_deletions = c.etcd.has_value();
   o.memory_quota_bytes = c.limits.memory_quota_bytes;
   o.cluster = p.cluster;
   o.initial_token = p.initial_token;

@@ -18,6 +18,9 @@ struct history_limits {
   std::int64_t keep_ms = 5 * 60 * 1000;
   std::uint64_t keep_revisions = 1'000'000;
   std::uint64_t keep_bytes = std::uint64_t{800} << 20;
+  /// etcd's clients may watch from the revision that they have just read, and compacting it drops its
+  /// deletions.
+  bool keep_newest_deletions = false;
 };
 
 /// Remembers which revision was current at what time, and after how many bytes of history: at most

@@ -95,9 +95,8 @@ void memory_space::compact_by_age() {
   // A snapshot holds history too: without history the next snapshot needs less of the full disk.
   if (ctx_.log.disk_full) return compact(facts.revision);
   if (policy_.compacts_history(facts.logical_bytes, facts.memory_alarm)) return; // watch_memory() does
-  // etcd's clients may watch from the revision that they have just read, and compacting it drops its
-  // deletions.
-  const auto newest = facts.newest_may_delete && facts.revision ? facts.revision - 1 : facts.revision;
+  const bool keeps = ctx_.options.history.keep_newest_deletions && facts.newest_may_delete;
+  const auto newest = keeps && facts.revision ? facts.revision - 1 : facts.revision;
   // Not compact(): the memory alarm must not wait until this entry is applied.
   if (auto due = history_.due(ctx_.now_ms, newest, facts.compacted)) propose_compaction(*due);
 }

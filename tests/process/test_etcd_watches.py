@@ -142,6 +142,14 @@ def test_an_idle_cluster_keeps_the_deletions_of_its_newest_revision(make_cluster
             assert revisions(stream.events(1))[0] == newest
 
 
+def test_without_a_port_for_etcd_a_deleted_value_leaves_an_idle_cluster(make_cluster):
+    node = make_cluster(size=1, settings={"storage": {"history_keep_time": "1s"}}).start().nodes[0]
+    written = node.request("PUT", "/v1/kv/secret", b"value").json()["revision"]
+    node.request("DELETE", "/v1/kv/secret")
+    older = f"/v1/kv/secret?revision={written}"
+    wait_until(lambda: node.request("GET", older).status == 410, TIMEOUT, "a compaction")
+
+
 def test_a_quiet_watch_outlives_compactions(client):
     with client.watch(key=b"outlive", prev_kv=True) as stream:
         client.Put(key=b"outlive", value=b"old")

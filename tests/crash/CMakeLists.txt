@@ -17,5 +17,6 @@ target_link_libraries(silentnames PRIVATE troupe_warnings ${CMAKE_DL_LIBS})
 set_target_properties(silentnames PROPERTIES CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib)
 # Preloaded by tests/process and tests/nemesis: the threads of a large machine.
 add_library(manycores SHARED many_cores.cpp)
+target_include_directories(manycores PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(manycores PRIVATE troupe_warnings)
 set_target_properties(manycores PROPERTIES CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib)

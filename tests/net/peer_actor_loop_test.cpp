@@ -139,7 +139,8 @@ TEST_F(actor_loop_test, frames_of_any_size_arrive_whole_and_in_order) {
   self->request(dialer, 20s, dial_request{"127.0.0.1", port})
       .receive([&](const caf::strong_actor_ptr& found) { remote = caf::actor_cast<node_port_actor>(found); },
                [](const caf::error& e) { ADD_FAILURE() << to_string(e); });
-  std::vector<std::string> texts{"", "a", std::string(12'000'000, 'b')};
+  std::vector<std::string> texts{"", "a", "b"};
+  texts.back().resize(12'000'000, 'b');
   for (std::size_t size = 16'000; size < 16'500; ++size)
     texts.emplace_back(size, static_cast<char>(size));
   texts.insert(texts.end(), 300, "short");

@@ -24,8 +24,6 @@ public:
     self_->send(caller, std::move(answers));
   }
 
-  void finish_turn() const { driver->finish_turn(self_->mailbox().empty()); }
-
   raft_driver* driver = nullptr; ///< receives the responses
   search_parts search;
   watch_hub_actor watches;
@@ -61,25 +59,25 @@ private:
   void deliver(facts_request&& m) {
     self_->request(peers_.storage, caf::infinite, m).then([this](const storage_facts& now) {
       driver->memory.facts_received(now);
-      finish_turn();
+      driver->finish_turn();
     });
   }
   void deliver(leases_request&& m) {
     self_->request(peers_.storage, caf::infinite, m).then([this](const all_leases& known) {
       driver->expiry.leases_known(known.leases);
-      finish_turn();
+      driver->finish_turn();
     });
   }
   void deliver(log_started&& m) {
     self_->request(peer_identity, caf::infinite, m).then([this](log_started) {
       driver->start.first_entry_recorded();
-      finish_turn();
+      driver->finish_turn();
     });
   }
   void deliver(level_in_force&& m) {
     self_->request(peer_identity, caf::infinite, m).then([this](const level_in_force& now) {
       driver->upgrade.recorded(now.level);
-      finish_turn();
+      driver->finish_turn();
     });
   }
 
@@ -102,87 +100,90 @@ raft_actor::behavior_type raft_behavior(raft_pointer self, raft_options options,
   return {
       [=](request_batch& batch, const answer_sink_actor& caller) {
         d->accept_requests(batch, caller);
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](peer_input& in) {
         d->received(in);
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](const persisted_notice& p) {
         d->persisted(p);
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](applied_notice& notice) {
         d->applied(notice);
-        out->finish_turn();
+        d->finish_turn();
       },
-      [=](process_ready) { d->process_ready(); },
+      [=](process_ready) {
+        d->process_ready();
+        d->stop.advance();
+      },
       [=](const tick& t) {
         d->time_passed(t.steady_ms);
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](const search_parts& parts) {
         out->search = parts;
         d->search.set_available(static_cast<bool>(parts.indexer), static_cast<bool>(parts.embedder));
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](const watch_hub_ready& hub) { out->watches = hub.hub; },
       [=](const prepare_stop& p) {
         out->supervisor = p.supervisor;
         d->stop.begin();
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](const search_report& r) { d->search.reported(r.status); },
       [=](const cluster_formed& f) {
         out->peer_identity = caf::actor_cast<peer_identity_actor>(self->current_sender());
         d->start.formed(f);
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](cluster_forming& f) { d->ctx.forming = std::move(f); },
       [=](const peer_state& p) {
         d->peer_changed(p);
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](const joiner_state& j) {
         d->ctx.peers.joiner_changed(j);
         d->members.advance();
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](const log_reset_done& r) {
         d->snapshots.log_was_reset(r);
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](const log_health& now) {
         d->disk.log_changed(now);
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](entries_loaded& l) {
         if (l.found)
           d->ctx.core->loaded(l.request, std::move(l.entries));
         else
           d->ctx.core->load_failed(l.request);
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](const snapshot_report& r) {
         d->snapshots.reported(r);
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](snapshot_piece& p) {
         // There is no snapshot: do not answer the core, which repeats the request.
         if (p.ok) d->ctx.core->snapshot_chunk(p.request, p.meta, p.total_size, std::move(p.bytes), p.done);
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](const chunk_stored& c) {
         if (c.ok)
           d->ctx.core->chunk_stored(c.meta, c.end);
         else
           d->ctx.core->snapshot_rejected(c.meta);
-        out->finish_turn();
+        d->finish_turn();
       },
       [=](const snapshot_received& r) {
         d->snapshots.received(r);
         d->memory.state_replaced();
-        out->finish_turn();
+        d->finish_turn();
       },
   };
 }

@@ -211,10 +211,10 @@ void raft_driver::maintain() {
   stall.maintain();
 }
 
-void raft_driver::finish_turn(bool last) {
+void raft_driver::finish_turn() {
   if (gate.advance()) submit_accepted();
   ctx.answers.flush(&ctx.out);
-  last && !ctx.ready_scheduled ? process_ready() : ctx.schedule_ready();
+  ctx.schedule_ready();
 }
 
 cluster_status raft_driver::status() const {

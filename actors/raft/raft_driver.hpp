@@ -41,9 +41,8 @@ public:
   void time_passed(std::int64_t now_ms);
   /// Carries out the output of the core (raft_output.cpp).
   void process_ready();
-  /// Call after each event: sends the answers, and schedules process_ready(). After the `last` event that has
-  /// arrived there is nothing to wait for, and it is called at once.
-  void finish_turn(bool last);
+  /// Call after each event: sends the answers, and schedules process_ready().
+  void finish_turn();
 
   cluster_status status() const;
 
@@ -72,7 +71,6 @@ private:
   void submit_waiting();
   void maintain();
   // raft_output.cpp
-  void process_output();
   void carry_out(raft::output& out);
   void leadership_changed();
   void report_members();

@@ -37,11 +37,7 @@ void report_lost_logs(raft_context& ctx, const std::vector<raft::lost_log>& foun
 
 void raft_driver::process_ready() {
   ctx.ready_scheduled = false;
-  if (ctx.core) process_output();
-  stop.advance();
-}
-
-void raft_driver::process_output() {
+  if (!ctx.core) return;
   if (ctx.leads())
     commits_.leading({ctx.core->term(), ctx.core->last_index(), ctx.core->commit()},
                      std::chrono::steady_clock::now);

@@ -20,9 +20,9 @@ const char* const introduction = R"(A write, message by message
 
 A client of a cluster of three nodes puts one value. Its request has reached the leader, where "client" is
 the HTTP server or the client endpoint. These are the messages between the actors, in one possible order: the
-actors of a node run for as long as they have messages, then those of another node. Left out are ticks and
-heartbeats. The followers learn that the entry is committed with the next entries, or else with the next tick,
-and then apply it as the leader does.
+actors of a node run for as long as they have messages, then those of another node. Left out are ticks,
+heartbeats, and messages of an actor to itself after the first of their kind. The followers learn that the
+entry is committed with the next entries, or else with the next tick, and then apply it as the leader does.
 
 A test writes this page and fails when the messages have changed (tests/actors/write_path_test.cpp):
 TROUPE_REWRITE=1 build/release/tests/actors_node_test --gtest_filter='write_path*'
@@ -87,6 +87,8 @@ const std::vector<explanation>& explanations() {
   static const std::vector<explanation> all{
       message<request_batch>([](auto& b) { return number_of("requests", b.requests.size()); },
                              "The client sends all requests that it parsed in one turn, here one."),
+      message<process_ready>(nothing, "raft carries out what its consensus core has decided, once for all "
+                                      "messages before this one."),
       message<raft::persist_batch>(
           [](auto& b) { return number_of("entries", b.entries.size()); },
           "One fdatasync makes it durable, together with all batches that have arrived."),
@@ -172,6 +174,7 @@ private:
   }
   void describe(const std::string& from, const std::string& to, const content& c) {
     auto type = type_name(*c.type(0).second);
+    if (from == to && !to_itself_.insert(type).second) return;
     if (std::exchange(described_, at_) != at_) text_ += "\n" + label(*at_) + "\n";
     text_ += "  " + labelled(from) + " -> " + labelled(to) + ": " + type;
     for (auto& e : explanations()) {
@@ -188,6 +191,7 @@ private:
   const test_node* leader_ = nullptr;
   const test_node* at_ = nullptr;        ///< the node whose actors run
   const test_node* described_ = nullptr; ///< the node under the last heading
+  std::set<std::string> to_itself_;      ///< types of messages that an actor has sent to itself
   std::set<std::string> explained_;
   std::string text_;
 };

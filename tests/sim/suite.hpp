@@ -14,7 +14,7 @@
 namespace troupe::simulation {
 
 /// The number of histories that `ctest` runs, over all scenarios, in one process.
-inline constexpr std::uint64_t budget_seeds = 234;
+inline constexpr std::uint64_t budget_seeds = 448;
 
 /// A history in which a violation was found.
 struct broken_history {

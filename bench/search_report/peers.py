@@ -30,8 +30,15 @@ class Searcher:
         answer: Json = self._connection.post(self._path, body)
         return answer
 
+    def _is_at_rest(self) -> bool:
+        """troupe saves its text index three seconds after the last write, which is no cost of a search."""
+        before = processor.seconds(self._pid)
+        time.sleep(4.5)
+        return bool(processor.seconds(self._pid) - before < 0.1)
+
     def cpu_ms(self, bodies: Sequence[Json], seconds: float) -> float:
         """CPU time of the whole server for one search. Asks all of them in turn, for at least so long."""
+        wait_until(self._is_at_rest, 300, "the server is at rest")
         self.ask(bodies[0])
         count, before, end = 0, processor.seconds(self._pid), time.monotonic() + seconds
         while count == 0 or time.monotonic() < end:

@@ -202,9 +202,9 @@ void listener::poll() {
     for (const auto& event : std::span{events}.first(static_cast<std::size_t>(std::max(count, 0)))) {
       // A handler may close any connection. The copy keeps its own alive.
       const auto id = std::bit_cast<connection_id>(std::uint64_t{event.data.u64});
-      if (find(id)) std::shared_ptr {
-          table_[id.slot].open
-          } -> socket_.on_events(event.events);
+      if (!find(id)) continue;
+      const std::shared_ptr kept{table_[id.slot].open};
+      kept->socket_.on_events(event.events);
     }
     if (!closed_) poll();
   });

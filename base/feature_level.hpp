@@ -17,7 +17,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 11;
+inline constexpr feature_level feature_level_newest = 12;
 
 /// The level that brought each feature. Features that came together share a number.
 namespace levels {
@@ -48,6 +48,7 @@ inline constexpr feature_level node_reports = 11;
 inline constexpr feature_level collections = 11;
 inline constexpr feature_level certificate_users = 11;
 inline constexpr feature_level evictable_tokens = 11;
+inline constexpr feature_level memory_reports = 12; ///< resident memory by part, and its limit
 
 } // namespace levels
 

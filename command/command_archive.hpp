@@ -283,11 +283,22 @@ void serialize(Archive& ar, refusal& v, unsigned) {
   ar& v.detail;
 }
 template <class Archive>
-void serialize(Archive& ar, node_usage& v, unsigned) {
+void serialize(Archive& ar, memory_usage& v, unsigned) {
+  ar& v.limit_bytes;
+  ar& v.data_bytes;
+  ar& v.text_index_bytes;
+  ar& v.vector_index_bytes;
+  ar& v.request_bytes;
+  ar& v.full;
+  ar& v.index_missing;
+}
+template <class Archive>
+void serialize(Archive& ar, node_usage& v, unsigned level) {
   ar& v.disk_free_bytes;
   ar& v.disk_size_bytes;
   ar& v.log_bytes;
   ar& v.resident_bytes;
+  if (level >= levels::memory_reports) ar& v.memory;
 }
 template <class Archive>
 void serialize(Archive& ar, member_progress& v, unsigned) {

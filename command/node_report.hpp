@@ -1,7 +1,7 @@
 #pragma once
 
-// What each node tells the others once a second, so that any of them can describe the whole cluster. No
-// decision depends on it. Part of feature level 11.
+// What each node tells the others once a second, so that any of them can describe the whole cluster. Only
+// the memory limit depends on it. Part of feature level 11.
 
 #include "base/ids.hpp"
 
@@ -11,12 +11,27 @@
 
 namespace troupe {
 
+/// What takes a node's resident memory; the rest is the program, bookkeeping and buffers. Part of feature
+/// level 12.
+struct memory_usage {
+  std::uint64_t limit_bytes = 0; ///< 0: none, or not known
+  std::uint64_t data_bytes = 0;  ///< the logical bytes
+  std::uint64_t text_index_bytes = 0;
+  std::uint64_t vector_index_bytes = 0;
+  std::uint64_t request_bytes = 0; ///< bodies and unread answers
+  bool full = false;               ///< so close to the limit that the state must not grow
+  bool index_missing = false;      ///< the search indexes do not fit
+
+  friend bool operator==(const memory_usage&, const memory_usage&) = default;
+};
+
 /// 0: not known.
 struct node_usage {
   std::uint64_t disk_free_bytes = 0; ///< of the file system of the data directory
   std::uint64_t disk_size_bytes = 0;
   std::uint64_t log_bytes = 0;
   std::uint64_t resident_bytes = 0; ///< of the process
+  memory_usage memory = {};
 
   friend bool operator==(const node_usage&, const node_usage&) = default;
 };

@@ -30,6 +30,9 @@ struct limit_settings {
   /// Logical bytes of keys, values and vectors, all versions; above it, writes that may grow the state are
   /// refused. 0: a part of the memory (config/memory.hpp).
   std::uint64_t memory_quota_bytes = 0;
+  /// Resident bytes of the process, which it stays below by refusing such writes. 0: its share of the memory,
+  /// and no limit if that is not known.
+  std::uint64_t memory_limit_bytes = 0;
 
   friend bool operator==(const limit_settings&, const limit_settings&) = default;
 };

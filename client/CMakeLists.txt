@@ -24,4 +24,4 @@ troupe_library(command_line SOURCES command_line.cpp LINKS troupe::config CLI11:
 troupe_program(troupe
   SOURCES ${cli_sources}
   LINKS troupe::client troupe::command_line troupe::config troupe::files troupe::import troupe::json troupe::secrets troupe::storage)
-target_compile_definitions(troupe PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")
+target_compile_definitions(troupe PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")

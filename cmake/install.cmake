@@ -56,6 +56,7 @@ install(DIRECTORY client/python/troupe DESTINATION lib/python3/dist-packages
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME troupe)
+set(CPACK_PACKAGE_VERSION ${TROUPE_PACKAGE_VERSION})
 set(CPACK_PACKAGE_CONTACT "troupe maintainers <maintainers@troupe.example>")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_SET_DESTDIR ON) # needed for files in /etc

@@ -17,7 +17,7 @@ install(TARGETS troupe_client_package EXPORT troupeTargets
   INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 install(EXPORT troupeTargets NAMESPACE troupe:: DESTINATION ${package_dir} COMPONENT client-dev)
 # A program written against a release keeps working with every later one.
-write_basic_package_version_file(troupeConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
+write_basic_package_version_file(troupeConfigVersion.cmake VERSION ${TROUPE_VERSION} COMPATIBILITY AnyNewerVersion)
 install(FILES troupeConfig.cmake ${PROJECT_SOURCE_DIR}/cmake/FindCAF.cmake ${CMAKE_CURRENT_BINARY_DIR}/troupeConfigVersion.cmake
   DESTINATION ${package_dir} COMPONENT client-dev)
 

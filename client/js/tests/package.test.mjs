@@ -39,7 +39,8 @@ describe("the package, in an empty project", LIMIT, () => {
       ["troupe"],
     );
     const { version } = JSON.parse(readFileSync(join(project, "node_modules/troupe/package.json")));
-    assert.ok(readFileSync(join(CHECKOUT, "client/python/pyproject.toml"), "utf8").includes(`version = "${version}"`));
+    const python = readFileSync(join(CHECKOUT, "client/python/pyproject.toml"), "utf8");
+    assert.ok(python.includes(`version = "${version.replace("-dev", ".dev0")}"`));
   });
 
   it("runs the first example of the README", async () => {

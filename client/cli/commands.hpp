@@ -133,6 +133,8 @@ result<node_id> node_of(const cli_options& o);
 /// The cluster status as the leader reports it, or that of the connected node when the leader cannot be
 /// reached.
 result<cluster_status> status_of_leader(const cli_options& o);
+/// What the first 16 endpoints say within two seconds, in their order.
+std::vector<result<cluster_status>> status_of_each(const cli_options& o);
 
 /// Prints the result of a read. A terminal gets control characters as escapes, a file or pipe gets every byte
 /// as it is. Returns exit_code::no_reader when a pipe has no reader any more, and exit_code::invalid, with a

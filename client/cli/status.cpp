@@ -8,6 +8,7 @@
 #include <future>
 #include <ranges>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -27,35 +28,58 @@ result<cluster_status> ask_only(const std::string& endpoint, const cli_options& 
   return client{{endpoint}, options}.status();
 }
 
-/// Queries the other endpoints when the first node knows no leader, because it waits to join or has lost the
-/// others. In parallel: status is often used when something is wrong, and nodes that do not answer would
-/// delay the rest.
-result<cluster_status> ask_the_others(const cli_options& o, cluster_status first) {
-  std::vector<std::future<result<cluster_status>>> asked;
-  for (auto& endpoint : o.endpoints | std::views::take(asked_max))
-    asked.push_back(std::async(std::launch::async, [&] { return ask_only(endpoint, o); }));
-  result<cluster_status> best = std::move(first);
-  for (auto& one : asked)
-    if (auto status = one.get();
-        status && status->leader && (!best->leader || status->leader == status->self))
-      best = std::move(status);
+bool is_from_leader(const cluster_status& status) {
+  return status.leader && status.leader == status.self;
+}
+
+/// Of the endpoint that knows most: the leader, or else a node that can say where it is.
+cluster_status best_of_endpoints(const cli_options& o, cluster_status best) {
+  const auto knowledge = [](const cluster_status& s) {
+    return std::tuple{is_from_leader(s), s.leader && !s.members.empty(), static_cast<bool>(s.leader)};
+  };
+  for (auto& status : status_of_each(o))
+    if (status && knowledge(*status) > knowledge(best)) best = *std::move(status);
   return best;
+}
+
+/// Empty if the status does not say. It names no client ports, which a client with a token needs.
+std::string address_of_leader(const cli_options& o, const cluster_status& status) {
+  const auto leader = std::ranges::find(status.members, status.leader, &member_status::id);
+  const bool usable = o.client.token.empty() && status.leader && leader != status.members.end() &&
+                      parse_address(leader->peer_address);
+  return usable ? leader->peer_address : std::string{};
 }
 
 } // namespace
 
+std::vector<result<cluster_status>> status_of_each(const cli_options& o) {
+  // In parallel: status is often used when something is wrong, and nodes that do not answer would delay the
+  // rest.
+  std::vector<std::future<result<cluster_status>>> asked;
+  for (auto& endpoint : o.endpoints | std::views::take(asked_max))
+    asked.push_back(std::async(std::launch::async, [&] { return ask_only(endpoint, o); }));
+  std::vector<result<cluster_status>> answers;
+  for (auto& one : asked)
+    answers.push_back(one.get());
+  return answers;
+}
+
 result<cluster_status> status_of_leader(const cli_options& o) {
   auto status = client{o.endpoints, o.client}.status();
-  if (status && !status->leader && o.endpoints.size() > 1) status = ask_the_others(o, *std::move(status));
-  if (!status || !status->leader || status->leader == status->self) return status;
+  if (!status) return status;
   // The leader knows more, in particular the durable index of each member.
-  if (!o.client.token.empty())
-    return ask_the_others(o, *std::move(status)); // its client port is not in the status
-  const auto leader = std::find_if(status->members.begin(), status->members.end(),
-                                   [&](auto& m) { return m.id == status->leader; });
-  if (leader == status->members.end() || !parse_address(leader->peer_address)) return status;
-  auto better = ask_only(leader->peer_address, o);
-  return better ? std::move(better) : std::move(status);
+  std::string tried;
+  const auto follow = [&] {
+    const auto address = address_of_leader(o, *status);
+    if (is_from_leader(*status) || address.empty() || std::exchange(tried, address) == address) return;
+    if (auto better = ask_only(address, o)) status = std::move(better);
+  };
+  follow();
+  // The node may know no leader, or not its address, or one that cannot be reached from here.
+  if (is_from_leader(*status) || o.endpoints.size() < 2) return status;
+  status = best_of_endpoints(o, *std::move(status));
+  follow();
+  return status;
 }
 
 } // namespace troupe::client

@@ -12,9 +12,6 @@ namespace troupe::client {
 
 namespace {
 
-/// An array of lines of `troupe scan --json` with the deepest value.
-constexpr std::size_t bulk_file_depth_max = net::json_depth_any + 2;
-
 struct bulk_item {
   std::string_view text;
   net::text_position start;
@@ -74,14 +71,13 @@ std::vector<bulk_item> items_in_array(std::string_view text) {
 
 bool is_whole_object(const bulk_item& line) {
   return line.text.find('{') != std::string_view::npos &&
-         net::check_json(line.text, bulk_file_depth_max).has_value();
+         net::check_json(line.text, net::json_depth_any + 1).has_value();
 }
 
 /// `why` knows only the item, so a mistake in its JSON is looked for again.
 failure placed_in_file(const bulk_item& item, const failure& why) {
-  if (why.detail.starts_with("not valid JSON at")) {
-    // In a body an item is two levels deep.
-    for (const auto depth : {bulk_file_depth_max, net::json_options{}.json_depth_max - 2})
+  if (why.detail.find(", column ") != std::string::npos) {
+    for (const auto depth : {net::json_depth_any, net::json_options{}.json_depth_max})
       if (const auto read = net::read_json(item.text, depth, item.start); !read)
         return {failure_kind::invalid, read.error().detail};
   }
@@ -104,7 +100,7 @@ result<transaction> transaction_of(const std::vector<bulk_item>& items) {
 } // namespace
 
 result<transaction> read_bulk_file(std::string_view text) {
-  const auto root = net::read_json(text, bulk_file_depth_max);
+  const auto root = net::read_json(text, net::json_depth_any);
   if (root && is_bulk_body(*root)) return bulk_from_json(text);
   if (root && root->tag == net::json_node::kind::array) return transaction_of(items_in_array(text));
   const auto lines = items_in_lines(text);

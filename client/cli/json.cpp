@@ -17,9 +17,6 @@ namespace troupe::client {
 
 namespace {
 
-/// A line of `troupe scan --json` with the deepest value.
-constexpr std::size_t line_depth_max = net::json_depth_any + 1;
-
 /// The defaults of nodes. Only they know the dimension of their vectors.
 constexpr net::json_options json_defaults{.vector_dimension = net::json_options::any_dimension};
 constexpr std::size_t json_depth_max = json_defaults.json_depth_max;
@@ -99,7 +96,7 @@ std::optional<scan_line> read_scan_line(const net::json_node& line) {
 
 /// Parses JSON text as the member "value" of a line.
 std::optional<net::json_node> read_value(std::string_view text) {
-  auto line = net::read_json("{\"value\":" + std::string{text} + "}", line_depth_max);
+  auto line = net::read_json("{\"value\":" + std::string{text} + "}", net::json_depth_any);
   if (!line || line->children.size() != 1) return std::nullopt;
   return std::move(line->children.front());
 }
@@ -153,7 +150,7 @@ result<transaction> transaction_from_json(std::string_view body) {
 }
 
 result<std::vector<operation>> operations_from_line(std::string_view line) {
-  const auto parsed = net::read_json(line, line_depth_max);
+  const auto parsed = net::read_json(line, net::json_depth_any);
   if (!parsed) return failure{failure_kind::invalid, parsed.error().detail};
   if (parsed->names.size() == 1 && parsed->names.front() == "delete")
     if (auto key = net::read_json_bytes(parsed->children.front()))

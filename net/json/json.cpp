@@ -175,16 +175,20 @@ std::optional<std::string> only_base64(std::string_view value) {
 /// Builds the tree of a text that check_json() has accepted.
 class tree_reader {
 public:
-  explicit tree_reader(std::string_view text) : cursor_(text) {}
+  /// `may_be_too_deep`: the text as a whole is nested deeper than depth_max, so its values have to be
+  /// checked.
+  tree_reader(std::string_view text, std::size_t depth_max, bool may_be_too_deep)
+      : cursor_(text), depth_max_(depth_max), may_be_too_deep_(may_be_too_deep) {}
 
-  /// Reads the next value. False when it breaks a rule of request bodies. Recursive, as deep as check_json()
-  /// allows.
-  bool read(json_node& node) {
+  /// Reads the next value. False when it breaks a rule of request bodies. Recursive, at most depth_max deep.
+  /// `depth`: the arrays and objects around it.
+  bool read(json_node& node, std::size_t depth = 0) {
     if (!count()) return false;
     const char first = cursor_.next();
+    if (depth == depth_max_ && (first == '{' || first == '[')) return too_deep("the body");
     switch (first) {
-    case '{': return read_object(node);
-    case '[': return read_array(node);
+    case '{': return read_object(node, depth + 1);
+    case '[': return read_array(node, depth + 1);
     case '"':
       node.tag = json_node::kind::string;
       node.text = unescaped(cursor_.string());
@@ -199,21 +203,24 @@ public:
     return true;
   }
 
-  const std::string& failure() const { return failure_; }
+  const error& failure() const { return failure_; }
   /// Of the first byte that was not read.
   std::size_t offset() const { return cursor_.offset(); }
 
 private:
-  bool fail(std::string why) {
-    failure_ = std::move(why);
+  bool fail(std::string why, errc code = errc::invalid_argument) {
+    failure_ = {code, std::move(why)};
     return false;
+  }
+  bool too_deep(const std::string& what) {
+    return fail(what + " has more than " + std::to_string(depth_max_) + " levels", errc::too_large);
   }
   bool count() {
     return ++nodes_ <= json_nodes_max ||
-           fail("the body has more than " + std::to_string(json_nodes_max) + " elements");
+           fail("the body has more than " + std::to_string(json_nodes_max) + " elements", errc::too_large);
   }
 
-  bool read_object(json_node& node) {
+  bool read_object(json_node& node, std::size_t depth) {
     node.tag = json_node::kind::object;
     cursor_.skip();
     for (; cursor_.next() != '}'; cursor_.skip_comma()) {
@@ -224,18 +231,18 @@ private:
       auto& member = node.children.emplace_back();
       if (!(name == "value"                ? read_value(member)
             : name == "vector" && is_array ? read_vector(member)
-                                           : read(member)))
+                                           : read(member, depth)))
         return false;
     }
     cursor_.skip();
     return true;
   }
 
-  bool read_array(json_node& node) {
+  bool read_array(json_node& node, std::size_t depth) {
     node.tag = json_node::kind::array;
     cursor_.skip();
     for (; cursor_.next() != ']'; cursor_.skip_comma())
-      if (!read(node.children.emplace_back())) return false;
+      if (!read(node.children.emplace_back(), depth)) return false;
     cursor_.skip();
     return true;
   }
@@ -244,6 +251,7 @@ private:
     if (!count()) return false;
     node.tag = json_node::kind::value;
     const auto text = cursor_.value();
+    if (may_be_too_deep_ && !check_json(text, depth_max_)) return too_deep("a value");
     if (text.starts_with('"')) {
       node.type = media_type::text;
       node.text = unescaped(text.substr(1, text.size() - 2));
@@ -269,10 +277,10 @@ private:
         return fail("\"vector\" holds something that is no number");
       float number = 0;
       if (!absl::SimpleAtof({text.data(), text.size()}, &number) || !std::isfinite(number))
-        return fail("\"vector\" holds a number that is too large");
+        return fail("\"vector\" holds a number that is too large", errc::too_large);
       if (node.numbers.size() == limits::vector_dimension_max)
-        return fail("\"vector\" holds more than " + std::to_string(limits::vector_dimension_max) +
-                    " numbers");
+        return fail("\"vector\" holds more than " + std::to_string(limits::vector_dimension_max) + " numbers",
+                    errc::too_large);
       node.numbers.push_back(number);
     }
     cursor_.skip();
@@ -280,8 +288,10 @@ private:
   }
 
   json_cursor cursor_;
+  std::size_t depth_max_;
+  bool may_be_too_deep_;
   std::size_t nodes_ = 0;
-  std::string failure_;
+  error failure_;
 };
 
 } // namespace
@@ -305,19 +315,25 @@ result<void> check_json(std::string_view text, std::size_t depth_max, text_posit
   const auto used = parser.write_some(false, text.data(), text.size(), ec);
   if (!ec && used == text.size()) return {};
   // The parser has limits of its own, such as that on exponents.
-  const auto mistake = find_json_mistake(text, depth_max).value_or(json_mistake{used, ec.message()});
-  return error{errc::invalid_argument,
-               "not valid JSON at " + describe_position(text, mistake.offset, start) + ": " + mistake.cause};
+  const auto mistake = find_json_mistake(text, depth_max).value_or(json_mistake{used, ec.message(), true});
+  const auto why = describe_position(text, mistake.offset, start) + ": " + mistake.cause;
+  if (mistake.is_limit) return error{errc::too_large, "the JSON exceeds a limit at " + why};
+  return error{errc::invalid_argument, "not valid JSON at " + why};
 }
 
 result<json_node> read_json(std::string_view text, std::size_t depth_max, text_position start) {
   text = without_byte_order_mark(text);
-  if (auto valid = check_json(text, depth_max, start); !valid) return valid.error();
-  tree_reader reader{text};
+  const auto shallow = check_json(text, depth_max, start);
+  if (!shallow) {
+    // Body and value may each be depth_max deep. Beyond both, the first error names the limit that holds.
+    const auto deep = check_json(text, 2 * depth_max, start);
+    if (!deep) return deep.error().code == errc::too_large ? shallow.error() : deep.error();
+  }
+  tree_reader reader{text, depth_max, !shallow};
   json_node root;
   if (reader.read(root)) return root;
-  return error{errc::invalid_argument,
-               reader.failure() + " (before " + describe_position(text, reader.offset(), start) + ")"};
+  return error{reader.failure().code,
+               reader.failure().detail + " (before " + describe_position(text, reader.offset(), start) + ")"};
 }
 
 std::string compact_json(std::string_view text) {

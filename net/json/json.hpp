@@ -7,6 +7,7 @@
 // body of a PUT. The tree keeps repeated names of an object, for its reader to refuse.
 
 #include "base/result.hpp"
+#include "command/limits.hpp"
 #include "command/transaction.hpp"
 
 #include <cstddef>
@@ -39,9 +40,10 @@ constexpr std::string_view without_zero_fraction(std::string_view number) {
   return number.ends_with(".0") ? number.substr(0, number.size() - 2) : number;
 }
 
-/// Checks that `text` is one valid JSON document in UTF-8, nested at most depth_max deep. If not,
-/// errc::invalid_argument names line, column and cause. `start`: where the text begins in its file. A byte
-/// order mark is refused, so that what passes can be part of another document.
+/// Checks that `text` is one valid JSON document in UTF-8, nested at most depth_max deep. If not, the error
+/// names line, column and cause: errc::too_large for a limit, errc::invalid_argument for the syntax. `start`:
+/// where the text begins in its file. A byte order mark is refused, so that what passes can be part of
+/// another document.
 result<void> check_json(std::string_view text, std::size_t depth_max, text_position start = {});
 
 /// Part of a request body.
@@ -65,13 +67,14 @@ struct json_node {
   std::vector<float> numbers;      ///< of a vector: 1 to limits::vector_dimension_max, finite
 };
 
-/// The most nodes of one request body, without those inside of values.
-inline constexpr std::size_t json_nodes_max = 600'000;
+/// The most nodes of one request body, without those inside of values. The longest form of an operation, a
+/// range with every member, has 12; the rest is for what surrounds the operations.
+inline constexpr std::size_t json_nodes_max = 12 * limits::operations_max + 4;
 
 /// Parses a request body. A member "value" becomes one node: text for a string, bytes for an object with only
 /// the member "base64", JSON for anything else, without the blanks before and after it. A member "vector"
-/// that is an array becomes floats and must contain only numbers. A byte order mark is skipped. Errors as in
-/// check_json().
+/// that is an array becomes floats and must contain only numbers. A byte order mark is skipped. `depth_max`
+/// holds for the body without its values, and for each value by itself. Errors as in check_json().
 result<json_node> read_json(std::string_view text, std::size_t depth_max, text_position start = {});
 /// The same document without blanks between its tokens, and with the fewest escapes. Precondition:
 /// check_json() accepts it.

@@ -140,7 +140,8 @@ private:
 
   found_mistake open(char c) {
     if (open_.size() == depth_max_)
-      return here("more than " + std::to_string(depth_max_) + " arrays and objects are nested");
+      return json_mistake{at_, "more than " + std::to_string(depth_max_) + " arrays and objects are nested",
+                          true};
     open_.push_back(at_);
     return pass(c == '{' ? expected::name : expected::value);
   }

@@ -12,6 +12,7 @@ namespace troupe::net {
 struct json_mistake {
   std::size_t offset = 0; ///< of the byte to show
   std::string cause;      ///< ASCII without control characters
+  bool is_limit = false;  ///< the syntax is right so far
 };
 
 /// The first violation of RFC 8259, or nesting beyond depth_max. None if there is neither. Linear time.

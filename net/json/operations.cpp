@@ -163,10 +163,14 @@ result<void> read_merge_patch(json_node& node, const std::string& where, const j
   else
     patch = value->text;
   // Anything but an object would replace the whole value, where the caller may have meant a member "base64".
-  if (value->type == media_type::bytes &&
-      !(check_json(patch, options.json_depth_max) && ascii::trimmed(patch).starts_with('{')))
-    return wrong(where, "the bytes in \"base64\" are no JSON object. To change only a member of that name, "
-                        "send the whole patch as base64");
+  if (value->type == media_type::bytes) {
+    const auto valid = check_json(patch, options.json_depth_max);
+    if (!valid && valid.error().code == errc::too_large)
+      return wrong(where, "in \"base64\" " + valid.error().detail);
+    if (!valid || !ascii::trimmed(patch).starts_with('{'))
+      return wrong(where, "the bytes in \"base64\" are no JSON object. To change only a member of that name, "
+                          "send the whole patch as base64");
+  }
   // The node that is asked lowers the limit to its own.
   into.emplace_back(merge_patch_operation{*std::move(key), blob{patch}, limits::command_bytes_max});
   return {};
@@ -328,8 +332,10 @@ result<void> read_put(json_node& node, const std::string& where, const json_opti
       return wrong(where, "\"media_type\" is text/plain, application/json or application/octet-stream");
     if (type != media_type::bytes && type != named)
       return wrong(where, "\"media_type\" is not that of the value; give other bytes as {\"base64\":...}");
-    if (!validate_value(named, value->text, options.json_depth_max))
-      return wrong(where, "the bytes in \"base64\" are not valid " + name);
+    if (const auto valid = validate_value(named, value->text, options.json_depth_max); !valid)
+      return wrong(where, valid.error().code == errc::too_large
+                              ? "in \"base64\" " + valid.error().detail
+                              : "the bytes in \"base64\" are not valid " + name);
     type = named;
   }
   auto end = end_in_body(ttl, lease, where);

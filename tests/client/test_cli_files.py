@@ -52,7 +52,7 @@ MISTAKES = {
     "open first line": ("bulk", f"{GOOD[:-1]}\n{GOOD}\n", "at line 1, "),
     "no key": ("bulk", f'{GOOD}\n\n{{"value":1}}\n', "line 3: "),
     "no key in an array": ("bulk", f'[\n{GOOD},\n\n{{"value":1}}\n]', "line 4: "),
-    "too deep": ("bulk", f'{GOOD}\n{{"key":"b","value":{"[" * 200}{"]" * 200}}}', "at line 2, "),
+    "too deep": ("bulk", f'{GOOD}\n{{"key":"b","value":{"[" * 200}{"]" * 200}}}', "128 levels (before line 2, "),
     "txn": ("txn", f'\n{{"success": [\n{{"put": {GOOD}}},\n{{"put": {BAD}}}]}}', "line 4, column 29: a trailing comma"),
 }
 

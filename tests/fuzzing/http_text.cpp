@@ -31,7 +31,7 @@ void run_json(std::string_view text) {
   auto tree = net::read_json(text, 128);
   if (checked) require(!net::find_json_mistake(text, net::json_depth_any), "valid JSON has no mistake");
   if (tree)
-    require_success(net::check_json(net::without_byte_order_mark(text), 128),
+    require_success(net::check_json(net::without_byte_order_mark(text), 2 * 128),
                     "only valid JSON becomes a tree");
 }
 

@@ -42,7 +42,24 @@ TEST(http_json, bounds_depth_and_size) {
     many += "0,";
   const auto read = read_json(many + "0]", 128);
   ASSERT_FALSE(read);
-  EXPECT_TRUE(read.error().detail.starts_with("the body has more than 600000 elements"));
+  EXPECT_EQ(read.error().code, errc::too_large);
+  EXPECT_TRUE(read.error().detail.starts_with("the body has more than 1200004 elements"));
+}
+
+TEST(http_json, bounds_the_depth_of_a_body_and_of_its_values_apart) {
+  const auto nested = [](std::size_t levels, const std::string& inside) {
+    return std::string(levels, '[') + inside + std::string(levels, ']');
+  };
+  for (std::size_t body = 1; body < 12; ++body)
+    for (std::size_t value = 0; value < 12; ++value) {
+      const auto read = read_json(nested(body - 1, "{\"value\":" + nested(value, "1") + "}"), 4);
+      ASSERT_EQ(read.has_value(), body <= 4 && value <= 4) << body << " " << value;
+      if (read) continue;
+      EXPECT_EQ(read.error().code, errc::too_large);
+      EXPECT_NE(read.error().detail.find("more than 4 "), std::string::npos) << read.error().detail;
+    }
+  EXPECT_EQ(read_json("[{\"value\":[[[[1,]]]]}]", 4).error().code, errc::invalid_argument);
+  EXPECT_EQ(check_json("1e99999999999", 4).error().code, errc::too_large);
 }
 
 TEST(http_json, accepts_exactly_the_documents_of_rfc_8259) {

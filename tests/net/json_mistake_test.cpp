@@ -54,12 +54,16 @@ TEST(json_mistakes, have_a_column_and_a_cause) {
             {R"("C:\users")", 4, "this backslash begins no escape"},
             {"\"a\nb\"", 3, "a line break in a string"},
             {"\"a\tb\"", 3, R"(a control character in a string; write \u0009)"},
-            {"[\x1b]", 2, "the character U+001B"},
-            {"[[[[[]]]]]", 5, "more than 4 arrays and objects are nested"}};
+            {"[\x1b]", 2, "the character U+001B"}};
   for (const auto& c : cases) {
     const auto expected = "not valid JSON at line 1, column " + std::to_string(c.column) + ": " + c.cause;
     EXPECT_EQ(refusal_of(c.text).substr(0, expected.size()), expected);
   }
+}
+
+TEST(json_mistakes, do_not_include_limits) {
+  EXPECT_EQ(check_json("[[[[[]]]]]", 4).error().detail,
+            "the JSON exceeds a limit at line 1, column 5: more than 4 arrays and objects are nested");
 }
 
 TEST(json_mistakes, are_placed_in_their_file) {

@@ -196,3 +196,20 @@ def test_patches_that_are_refused(cluster):
     assert "larger" in cli.refused("patch", "grows", stdin=json.dumps({"b": half}).encode(), code=INVALID)
     assert b"patched" in cli.ok("patch", "grows", '{"a":null,"c":1}')
     assert cli.ok("get", "grows") == b'{"c":1}'
+
+
+def test_bodies_within_the_stated_limits_are_read(make_cluster):
+    node = make_cluster(size=1).start().nodes[0]
+
+    def post(target, body):
+        return node.request("POST", target, body, {"Content-Type": "application/json"}, timeout=120)
+
+    # The last put is wrong, which shows that all were read, and spares the node applying them.
+    put = '{"put":{"key":{"base64":"aw=="},"value":"v","media_type":"text/plain","ttl":"1h","previous":false}},'
+    answer = post("/v1/txn", '{"success":[' + put * 99_999 + '{"put":{"key":"last"}}]}').json()
+    assert answer["detail"].startswith("success[99999].put"), answer
+    for levels, status in ((128, 200), (129, 400)):
+        value = "[" * levels + "]" * levels
+        answer = post("/v1/bulk", '{"items":[{"key":"deep","value":%s}]}' % value)
+        assert answer.status == status, answer
+    assert answer.json()["type"].endswith("bad-body") and "a value has more than 128 levels" in answer.json()["detail"]

@@ -124,6 +124,9 @@ std::string read_message(std::string_view body, std::size_t& offset, const Messa
   boost::json::error_code failure;
   offset += parser.write_some(body.data() + offset, body.size() - offset, failure);
   if (failure == boost::json::error::incomplete) throw bad_json{"unexpected EOF"};
+  if (failure == boost::json::error::too_deep || failure == boost::json::error::exponent_overflow)
+    throw bad_json{"the JSON exceeds a limit at " + describe_position(body, offset) + ": " +
+                   failure.message()};
   if (failure)
     throw bad_json{"not valid JSON at " + describe_position(body, offset) + ": " + failure.message()};
   const auto value = parser.release();

@@ -121,6 +121,8 @@ public:
   const node_id& leader() const { return leader_; }
   /// The target of the present leadership transfer; empty: there is none.
   node_id transferee() const;
+  /// The last chunk of a snapshot has gone to the driver, which has not reported the outcome yet.
+  bool installs_snapshot() const { return receiver_.installing(); }
   index_t commit() const { return commit_; }
   /// The newest membership, committed or not. Valid until the next event.
   const membership& members() const { return log_.members(); }

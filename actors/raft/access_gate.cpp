@@ -36,6 +36,13 @@ bool works_without_leader(const request& r) {
   return std::holds_alternative<status_request>(r.body);
 }
 
+/// Without a leader there is no newer table to wait for, and no snapshot here is newer than the table, unless
+/// one is being installed. So the backup shows what a stale read would.
+bool is_stale_backup(const raft_context& ctx, const request& r) {
+  const auto* backup = std::get_if<backup_request>(&r.body);
+  return backup && backup->covers && ctx.core && !ctx.has_leader() && !ctx.core->installs_snapshot();
+}
+
 bool needs_no_permission(const request& r) {
   const auto* asked = std::get_if<access_request>(&r.body);
   return asked && asked->own;
@@ -87,6 +94,12 @@ std::optional<refusal> access_gate::find_certified(credentials& from) const {
 }
 
 bool access_gate::admit(request& r, const answer_sink_actor& caller) {
+  if (!joins_ && is_stale_backup(ctx_, r)) {
+    auto why = check(r);
+    if (!why) return true;
+    ctx_.answers.refuse(caller, r.id, *std::move(why));
+    return false;
+  }
   // After a start the table may be one from before access control, which ignores the credentials.
   if (may_be_ignored(r.from) && !ctx_.facts.access.on_since() &&
       ((joins_ && !std::holds_alternative<status_request>(r.body)) ||

@@ -20,6 +20,19 @@ void leader_loss::maintain() {
   report();
 }
 
+void leader_loss::time_passed() {
+  if (!ctx_.has_leader()) return;
+  last_leader_ = ctx_.core->leader();
+  last_led_ms_ = ctx_.now_ms;
+}
+
+void leader_loss::add_last_contact(cluster_status& status) const {
+  if (status.leader || !last_leader_) return;
+  for (auto& m : status.members)
+    if (m.id != status.self && (m.id == last_leader_ || status.self == last_leader_))
+      m.last_contact_ms = ctx_.now_ms - last_led_ms_;
+}
+
 void leader_loss::report() const {
   std::size_t voters = 0;
   std::size_t connected = 0;

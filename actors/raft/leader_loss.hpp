@@ -17,6 +17,11 @@ public:
 
   /// Call about once a second.
   void maintain();
+  /// Call at each tick.
+  void time_passed();
+  /// While there is no leader, says when this node last had one: as the last contact with that leader, or
+  /// with all others if it led itself. So an operator can tell how old its state may be.
+  void add_last_contact(cluster_status& status) const;
 
 private:
   void report() const;
@@ -28,6 +33,8 @@ private:
     bool reported = false;
   };
   std::optional<loss> loss_; ///< none: there is a leader
+  node_id last_leader_;      ///< empty: none since the start
+  std::int64_t last_led_ms_ = 0;
 };
 
 } // namespace troupe

@@ -171,6 +171,7 @@ void raft_driver::time_passed(std::int64_t now_ms) {
   if (ctx.core) {
     ctx.core->tick(now_ms);
     expiry.time_passed();
+    without_leader.time_passed();
   }
   if (now_ms >= next_sweep_ms_) {
     next_sweep_ms_ = now_ms + sweep_period_ms;
@@ -218,7 +219,9 @@ void raft_driver::finish_turn() {
 }
 
 cluster_status raft_driver::status() const {
-  return make_status(ctx, memory, disk, stall, snapshots, search);
+  auto now = make_status(ctx, memory, disk, stall, snapshots, search);
+  without_leader.add_last_contact(now);
+  return now;
 }
 
 } // namespace troupe

@@ -9,22 +9,18 @@
 
 namespace troupe::client {
 
-/// A file that is removed when this object is destroyed, or when a signal ends the process. One at a time.
-class temporary_file {
-public:
-  explicit temporary_file(std::string path);
-  ~temporary_file();
-  temporary_file(const temporary_file&) = delete;
-  temporary_file& operator=(const temporary_file&) = delete;
+/// Copies a snapshot from the cluster at `o.endpoints`, and tries the next of them if a node fails. It
+/// contains every write that was acknowledged before the call; with `o.stale`, what its node has applied,
+/// and a warning says how old that may be. The file gets its name when it is complete, verified and synced,
+/// and replaces one of this name; on every other way out, signals included, nothing is left.
+result<storage::snapshot_info> copy_snapshot(const cli_options& o, const std::string& path);
 
-private:
-  std::string path_;
+/// As copy_snapshot(), into a file in TMPDIR that has no name and that only this user can read.
+struct unnamed_snapshot {
+  storage::snapshot_info info; ///< its path is that of the descriptor
+  int descriptor = -1;         ///< the caller owns it
 };
-
-/// Copies a snapshot that contains every write that was acknowledged before the call. The file gets its name
-/// when it is complete, verified and synced, and replaces one of this name; on every other way out, signals
-/// included, nothing is left. `from`: the cluster, which any of its nodes may answer for.
-result<storage::snapshot_info> copy_snapshot(const cli_options& o, client& from, const std::string& path);
+result<unnamed_snapshot> copy_snapshot_unnamed(const cli_options& o);
 
 /// What is wrong with a file, as a failure that changed nothing.
 failure file_failure(const error& e);

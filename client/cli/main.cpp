@@ -2,16 +2,12 @@
 
 #include "base/process.hpp"
 #include "client/cli/access.hpp"
+#include "client/cli/offline.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/usage.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <csignal>
-#include <cstdio>
-#include <cstring>
 #include <exception>
 #include <string_view>
 
@@ -66,24 +62,6 @@ void add_global(CLI::App& app, raw_options& raw) {
       ->default_str("text");
 }
 
-/// `restore` makes a data folder if it is told where; otherwise it writes into a running cluster.
-bool makes_folder(int argc, char* const* argv) {
-  return std::any_of(argv, argv + argc, [](std::string_view argument) {
-    return argument.starts_with("--new-dir") || argument.starts_with("--snapshot");
-  });
-}
-
-/// Runs `troupe recover`, or `restore` with --new-dir, with troupe-recover, a program beside this one,
-/// because the client does not contain the code that reads data folders.
-int run_recover(char* const* argv) {
-  const auto folder = troupe::program_folder();
-  const auto program = folder ? *folder / "troupe-recover" : "troupe-recover";
-  if (folder) ::execv(program.c_str(), argv + 1);
-  const auto why = folder ? std::strerror(errno) : folder.error().detail;
-  std::fprintf(stderr, "troupe: cannot run %s: %s\n", program.c_str(), why.c_str());
-  return static_cast<int>(exit_code::invalid);
-}
-
 /// Cuts off what follows --exec of a watch, because its options are not ours.
 std::vector<std::string> take_command(int& argc, char** argv) {
   const auto end = argv + argc;
@@ -96,12 +74,11 @@ std::vector<std::string> take_command(int& argc, char** argv) {
 }
 
 void add_recover_command(CLI::App& app, cli_actions& actions) {
-  // Only for the list of commands: main() has already run them, unless an option precedes the command.
-  const auto elsewhere = [](const cli_options& given) {
-    return say(given, {failure_kind::invalid, "recover comes first on the line"});
-  };
+  // Only for the list of commands: run_offline() has already run it, unless "--" precedes it.
   actions[add_command(app, "recover", "rebuild from the folders that are left of a lost cluster")] =
-      elsewhere;
+      [](const cli_options& given) {
+        return say(given, {failure_kind::invalid, "recover comes first on the line"});
+      };
 }
 
 void add_help_command(CLI::App& app, cli_options& o, cli_actions& actions) {
@@ -141,18 +118,7 @@ int main(int argc, char** argv) {
   // Nobody knows how far a write has come.
   std::set_terminate([] { troupe::end_by_exception("troupe", static_cast<int>(exit_code::unknown)); });
   troupe::let_signals_end_process_1();
-  const auto is_recover = [&](int at) {
-    return argc > at && (std::string_view{argv[at]} == "recover" ||
-                         (std::string_view{argv[at]} == "restore" && makes_folder(argc, argv)));
-  };
-  if (is_recover(1)) return run_recover(argv);
-  if (is_recover(2) && std::string_view{argv[1]} == "help") {
-    std::string option = "--help";
-    char* const arguments[]{argv[0], argv[2], option.data(), nullptr};
-    return run_recover(arguments);
-  }
-  // Ignore SIGPIPE: when the reader ends early, the write fails.
-  std::signal(SIGPIPE, SIG_IGN);
+  troupe::occupy_standard_descriptors();
   cli_options o;
   raw_options raw;
   CLI::App app{"Reads and writes a troupe, a replicated key-value store.", "troupe"};
@@ -160,6 +126,9 @@ int main(int argc, char** argv) {
   app.set_version_flag("--version", TROUPE_VERSION);
   app.require_subcommand(1);
   add_global(app, raw);
+  if (const auto failed = run_offline(app, argc, argv)) return static_cast<int>(*failed);
+  // Ignore SIGPIPE: when the reader ends early, the write fails.
+  std::signal(SIGPIPE, SIG_IGN);
   const auto actions = add_commands(app, o, raw);
   const auto command = take_command(argc, argv);
   try {

@@ -3,6 +3,7 @@
 #include "base/assert.hpp"
 #include "client/bounded_calls.hpp"
 #include "client/cli/backup.hpp"
+#include "client/cli/backup_stream.hpp"
 #include "client/cli/loader.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
@@ -11,8 +12,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <filesystem>
-#include <optional>
 #include <set>
 #include <utility>
 
@@ -188,26 +187,23 @@ exit_code load_state(const cli_options& o, storage::state_machine& state) {
 } // namespace
 
 exit_code run_restore(const cli_options& o) {
+  const auto path = backup_to_read(o.file);
+  if (!path) return say(o, path.error());
   // The whole file is read and checked before the first write.
-  auto state = load_backup(o, o.file);
-  return state ? load_state(o, *state) : say(o, file_failure(state.error()));
+  auto state = load_backup(o, *path);
+  if (state) return load_state(o, *state);
+  return say(o, {failure_kind::invalid,
+                 without_path(state.error().detail, *path, o.file == "-" ? "standard input" : o.file)});
 }
 
 exit_code run_import_cluster(const cli_options& o) {
-  std::error_code ec;
-  const auto folder = std::filesystem::temp_directory_path(ec);
-  if (ec)
-    return say(o, {failure_kind::invalid, "no folder for temporary files: " + ec.message() + "; set TMPDIR"});
-  const auto path = (folder / ("troupe-import-" + std::to_string(::getpid()))).string();
-  // The token of this cluster is not for the other one.
-  auto options = o.client;
-  options.token = o.source_token;
-  client from{o.source, options};
-  auto copied = copy_snapshot(o, from, path);
+  auto from = o;
+  from.endpoints = o.source;
+  from.client.token = o.source_token; // that of this cluster is not for the other one
+  const auto copied = copy_snapshot_unnamed(from);
   if (!copied) return say(o, copied.error());
-  std::optional<temporary_file> copy{path};
-  auto state = load_backup(o, path);
-  copy.reset();
+  auto state = load_backup(o, copied->info.path);
+  ::close(copied->descriptor);
   return state ? load_state(o, *state) : say(o, file_failure(state.error()));
 }
 
@@ -216,7 +212,9 @@ void add_restore_command(CLI::App& app, cli_options& o, cli_actions& actions) {
                               "load a backup into the running cluster, which has to be empty;\n"
                               "or, with --snapshot and --new-dir, make a data folder out of it\n"
                               "(troupe restore --new-dir --help shows how)");
-  restore->add_option("FILE", o.file, "made by troupe backup")->required()->check(not_empty);
+  restore->add_option("FILE", o.file, "made by troupe backup; - is standard input")
+      ->required()
+      ->check(not_empty);
   restore->add_option("--prefix", o.prefix, "only keys that begin so")->check(not_empty);
   restore->add_flag("--replace", o.replace, "overwrite keys that exist");
   actions[restore] = run_restore;

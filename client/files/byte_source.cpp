@@ -65,6 +65,11 @@ result<byte_source> byte_source::open_argument(const std::string& path, const st
   if (path.empty() && !standard_input_is_piped())
     return error{errc::not_found, missing + " is missing, and nothing is piped into standard input; "
                                             "to read standard input whatever it is, write -"};
+  // The first reader takes more than it uses, so the second would get a part of its input, or nothing.
+  static bool standard_input_taken = false;
+  if ((path.empty() || path == "-" || path == "/dev/stdin") && std::exchange(standard_input_taken, true))
+    return error{errc::invalid_argument,
+                 "standard input: two arguments read it; name a file for one of them"};
   if (path.empty() || path == "-") return byte_source{stdin, "standard input"};
   return open(path);
 }
@@ -110,7 +115,17 @@ error byte_source::too_large(std::size_t bytes_max) const {
 }
 
 result<void> byte_source::make_rewindable() {
-  if (can_rewind()) return {};
+  return can_rewind() ? result<void>{} : copy_to_unnamed_file();
+}
+
+result<int> byte_source::copy_to_descriptor() {
+  if (auto copied = copy_to_unnamed_file(); !copied) return copied.error();
+  const int descriptor = ::dup(::fileno(file_.get()));
+  if (descriptor < 0) return system_error();
+  return descriptor;
+}
+
+result<void> byte_source::copy_to_unnamed_file() {
   const char* variable = std::getenv("TMPDIR");
   const std::string directory = variable && *variable != '\0' ? variable : "/tmp";
   const auto no_copy = [&] {

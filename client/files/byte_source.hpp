@@ -22,7 +22,7 @@ public:
   static result<byte_source> open(const std::string& path);
   /// For an argument of a command. "-" is standard input, whatever it is. Empty: standard input if it is a
   /// pipe, a socket or a file. Anything else then means that the argument `missing` was forgotten: a
-  /// terminal, /dev/null, or a closed descriptor.
+  /// terminal, /dev/null, or a closed descriptor. Only one argument of a process may name standard input.
   static result<byte_source> open_argument(const std::string& path, const std::string& missing);
   static byte_source of_bytes(std::string bytes, std::string name);
 
@@ -43,6 +43,8 @@ public:
   bool can_rewind() const { return size_.has_value(); }
   /// Unless can_rewind(), copies all that is left to a file without a name in TMPDIR, and reads that.
   result<void> make_rewindable();
+  /// Copies all that is left to such a file. The caller owns the descriptor, which stays open across exec.
+  result<int> copy_to_descriptor();
   /// Precondition: can_rewind().
   result<void> rewind();
 
@@ -52,6 +54,7 @@ private:
   };
   byte_source(std::FILE* f, std::string name);
   error system_error() const;
+  result<void> copy_to_unnamed_file();
 
   std::unique_ptr<std::FILE, closer> file_; ///< read through its descriptor; null for a string
   std::string bytes_;

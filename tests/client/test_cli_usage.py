@@ -36,6 +36,16 @@ def test_help_is_a_command(nobody):
     assert "not expected: b c;" in nobody.refused("get", "a", "b", "c", code=INVALID)
 
 
+@pytest.mark.parametrize("option", ["--endpoints=127.0.0.1:1", "--endpoints 127.0.0.1:1", "--timeout 1s", "--token-file recover", "--ca ca.pem", "--output json"])
+@pytest.mark.parametrize("command", ["recover --data-dir none", "restore --snapshot none --new-dir none"])
+def test_commands_without_a_cluster_name_the_options_that_they_cannot_use(nobody, option, command):
+    name = option.replace("=", " ").split()[0]
+    for line in (f"{option} {command}", f"{command} {option}"):
+        assert f"leave out {name}" in nobody.refused(*line.split(), code=INVALID)
+    for line in (f"{option} {command} --help", f"{option} help {command}"):
+        assert b"--ignore-running" in nobody.ok(*line.split())
+
+
 @contextlib.contextmanager
 def no_input(kind):
     """A standard input that nobody has piped anything into, as an argument for subprocess."""

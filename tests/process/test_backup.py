@@ -1,14 +1,19 @@
 """`troupe backup`, `restore` and `import` with real clusters: nothing is lost, and nothing half done is left."""
 
 import json
+import os
+import pty
 import random
+import re
 import signal
 import subprocess
 import threading
 import time
 
+import pytest
+from support.access import new_user, start_with_access_control
 from support.certificates import certificates, tls
-from support.cli import INVALID, NO, OK, UNAVAILABLE, Cli, peers
+from support.cli import DENIED, INVALID, NO, NO_READER, OK, UNAVAILABLE, Cli, peers
 from support.cluster import Cluster, program
 from support.deadline import wait_until
 from test_search_vectors import CLIENT, keys, post
@@ -137,6 +142,106 @@ def test_a_backup_goes_on_when_its_node_is_lost(make_cluster, tmp_path):
     assert [path.name for path in folder.iterdir()] == ["backup.snap"]
     with Cluster(tmp_path / "to", size=1) as other:
         assert b"400 items" in Cli(peers(other.start())).ok("restore", str(folder / "backup.snap"))
+
+
+@pytest.fixture
+def shell(make_cluster, tmp_path):
+    """Runs a line of bash in an empty directory, with `troupe` for a cluster that has the key k."""
+    cli = Cli(peers(make_cluster(size=1).start()))
+    cli.ok("put", "k", stdin=b"v" * 200_000)
+    directory, temporary = tmp_path / "shell", tmp_path / "temporary"
+    directory.mkdir()
+    temporary.mkdir()
+    environment = {**cli.environment, "PATH": f"{os.path.dirname(program('troupe'))}:{os.environ['PATH']}", "TMPDIR": str(temporary)}
+
+    def run(line, code=OK, **streams):
+        streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **streams}
+        done = subprocess.run(["bash", "-o", "pipefail", "-c", line], cwd=directory, env=environment, text=True, timeout=60, check=False, **streams)
+        assert done.returncode == code, (line, done.stderr)
+        assert not list(temporary.iterdir()) and not (directory / "-").exists(), line
+        return done.stderr
+
+    return run
+
+
+def test_a_backup_goes_through_standard_streams_and_pipes(shell):
+    shell("troupe backup file")
+    assert "snapshot at log index" in shell("troupe backup - > copy && cmp file copy")
+    assert "index" in json.loads(shell("troupe --output json backup - | cmp file"))
+    shell("troupe backup /dev/stdout > copy && cmp file copy")
+    shell("troupe backup /dev/fd/7 7> copy && cmp file copy")
+    shell("mkfifo pipe; troupe backup pipe & timeout 20 cmp file pipe && wait $!")
+    for restore in ("troupe restore - < file", "gzip < file | gunzip | troupe restore -", "cat file | troupe restore /dev/stdin", "troupe restore <(cat file)"):
+        shell(f"troupe del k && {restore} && troupe get k")
+    offline = "--node n1 --peer 127.0.0.1:7000 --http 127.0.0.1:8000 --ignore-running"
+    shell(f"cat file | troupe restore --snapshot - --new-dir one {offline} | grep '1 keys'")
+    shell(f"troupe restore --snapshot=<(cat file) --new-dir two {offline} | grep '1 keys'")
+
+
+def test_a_stream_that_cannot_carry_a_whole_backup_is_an_error(shell):
+    assert "No space left" in shell("troupe backup - > /dev/full", INVALID)
+    assert "not open for writing" in shell("troupe backup - >&-", INVALID)
+    shell("troupe backup - | head -c 1 > /dev/null", NO_READER)
+    shell("troupe backup - > both 2>&1", INVALID)
+    shell("troupe backup file && troupe del k")
+    assert "standard input" in shell("head -c 100000 file | troupe restore -", INVALID)
+    assert "two arguments read it" in shell("printf 'token\\nvalue' | troupe --token-file - put k", INVALID)
+    shell("troupe get k", NO)
+    ours, terminal = pty.openpty()
+    try:
+        assert "is a terminal" in shell("troupe backup -", INVALID, stdout=terminal)
+        assert "is a terminal" in shell("troupe restore -", INVALID, stdin=terminal)
+    finally:
+        os.close(ours)
+        os.close(terminal)
+
+
+def test_a_backup_tries_the_next_endpoint_when_a_snapshot_is_damaged(make_cluster, tmp_path):
+    cluster = make_cluster().start()
+    cli = Cli(peers(cluster))
+    cli.ok("put", "k", stdin=b"v" * 100_000)
+    cluster.wait_feature_level(11)
+    cluster.wait_settled()
+    cli.ok("snapshot")
+    with open(max((cluster.nodes[0].data_dir / "snapshots").glob("*.snap")), "r+b") as snapshot:
+        snapshot.seek(50_000)
+        snapshot.write(b"x")
+    code, copy, said = cli("backup", "-")
+    assert code == OK, said
+    cli.ok("restore", "-", "--replace", stdin=copy)
+    assert cli.ok("get", "k") == b"v" * 100_000
+
+
+@pytest.mark.parametrize("survivor", ["leader", "follower"])
+def test_without_a_quorum_only_a_stale_backup_works(make_cluster, tmp_path, survivor):
+    cluster = start_with_access_control(make_cluster())
+    allowed, other = (new_user(cluster, cluster=[permission])["token"] for permission in ("snapshots", "monitor"))
+    cluster.write("k", b"v")
+    cluster.wait_settled()
+    node = getattr(cluster, survivor)()
+    for lost in set(cluster.nodes) - {node}:
+        lost.kill()
+    wait_until(lambda: not node.status().get("leader"), 20, "the node knows no leader")
+    cli, file = Cli([f"127.0.0.1:{node.peer_port}"]), tmp_path / "backup.snap"
+    said = cli.refused("--timeout", "1s", "backup", str(file), code=UNAVAILABLE)
+    assert "majority" in said and "--stale" in said and "version" not in said and not file.exists()
+
+    code, _, said = Cli(peers(cluster))("backup", "--stale", str(file))
+    age = re.search(rf"up to revision {node.status()['revision']},.* {node.id} has known no leader for about (\d+) s", said)
+    assert code == OK and age and int(age[1]) >= 1, said
+    cli.environment["TROUPE_TOKEN"] = allowed
+    assert cli("backup", "--stale", "-")[:2] == (OK, file.read_bytes())
+    cli.environment["TROUPE_TOKEN"] = other
+    cli.refused("backup", "--stale", "-", code=DENIED)
+    into = Cli(peers(make_cluster(size=1).start()))
+    assert into("restore", str(file))[0] == OK and into.ok("get", "k") == b"v"
+
+    node.kill()
+    node.start()
+    wait_until(node.status, 20, "the node answers")
+    cli.environment["TROUPE_TOKEN"] = allowed
+    code, copy, said = cli("backup", "--stale", "-")
+    assert (code, copy) == (OK, file.read_bytes()) and "of any age" in said, said
 
 
 def test_import_of_a_large_file(make_cluster, tmp_path):

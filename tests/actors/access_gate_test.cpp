@@ -70,6 +70,18 @@ TEST_F(access_gate_test, a_certificate_names_a_user_from_its_feature_level_on) {
   EXPECT_EQ(n2.refusal_of(4), refusal_kind::unauthenticated);
 }
 
+TEST_F(access_gate_test, without_a_leader_a_backup_follows_the_table_of_the_node) {
+  learn_of(token);
+  group.isolate("n2");
+  group.pass(100);
+  ASSERT_FALSE(n2.ctx.has_leader());
+  EXPECT_TRUE(admit({1, 5'000, backup_request{1, index_t{1}, 0}, with_token}));
+  EXPECT_FALSE(admit({2, 5'000, backup_request{1, {}, 0}, with_token})) << "it asks what is current";
+  learn_of({{9}});
+  EXPECT_FALSE(admit({3, 5'000, backup_request{1, index_t{1}, 0}, with_token}));
+  EXPECT_EQ(n2.refusal_of(3), refusal_kind::unauthenticated);
+}
+
 TEST_F(access_gate_test, an_old_table_lets_nobody_change_the_cluster) {
   EXPECT_FALSE(admit({1, 5'000, member_request{}}));
   learn_of(token);

@@ -6,9 +6,12 @@ import subprocess
 
 from support.deadline import wait_until
 
+from .debian import ENVIRONMENT as PLAIN_ENVIRONMENT
+from .debian import bootstrap, remove
+
 # Beside a minimal system: what a server of Debian has.
-INCLUDED = "systemd,systemd-sysv,dbus,ca-certificates,curl,logrotate,python3-minimal"
-ENVIRONMENT = ["env", "--ignore-environment", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", "HOME=/root", "DEBIAN_FRONTEND=noninteractive"]
+INCLUDED = ("systemd", "systemd-sysv", "dbus", "ca-certificates", "curl", "logrotate", "python3-minimal")
+ENVIRONMENT = [*PLAIN_ENVIRONMENT, "DEBIAN_FRONTEND=noninteractive"]
 
 
 class CommandFailed(AssertionError):
@@ -28,13 +31,8 @@ def debian(folder):
     """Copies a fresh system to the folder. debootstrap makes it once, in the folder `debian` beside."""
     made = folder.parent / "debian"
     if not made.exists():
-        mirror = call(["apt-get", "indextargets", "--format", "$(REPO_URI)", "Created-By: Packages", "Codename: bookworm"], "apt-get indextargets").split()[0]
-        unfinished = made.with_name("unfinished")
-        shutil.rmtree(unfinished, ignore_errors=True)
-        call(["debootstrap", "--variant=minbase", f"--include={INCLUDED}", "bookworm", unfinished, mirror], "debootstrap", timeout=1800)
-        unfinished.rename(made)
-    if folder.exists():
-        shutil.rmtree(folder)
+        bootstrap(made, INCLUDED)
+    remove(folder)
     call(["cp", "--archive", "--reflink=auto", made, folder], "copying the system")
     (folder / "etc/hosts").write_text("127.0.0.1 localhost\n")  # Debian's installer writes it, debootstrap does not
     shutil.copy("/etc/resolv.conf", folder / "etc/resolv.conf")

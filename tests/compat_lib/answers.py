@@ -5,7 +5,8 @@ A request has `line` ("GET /v1/kv/a") and may have:
   headers  further headers
   body     text, or {"base64": ...}
   form     how the body of the answer is read: "value" (byte for byte), "metrics" (their names and types),
-           "events" (a stream, up to its first message); by default as JSON
+           "events" (a stream, up to its first message), "lines" (etcd's watch, up to its first event);
+           by default as JSON
   varies   members and headers of the answer of which only the type is compared; "*" for all
   ranked   true: the order and the scores of the hits are not compared
 """
@@ -18,7 +19,7 @@ from support.cluster import http_connection
 
 UNRECORDED_HEADERS = {"connection", "content-length", "date", "transfer-encoding"}
 ALWAYS_VARIES = {"detail", "title", "took_ms", "cursor"}  # message texts, times and opaque strings
-TIMES_LEFT = {"ttl_ms", "troupe-ttl-ms"}
+TIMES_LEFT = {"ttl_ms", "troupe-ttl-ms", "remaining_ms"}
 SLACK_MS = 600_000  # for the time that a node has run; the recorded TTLs are days
 USERS_DATA = "value"  # not one member may be added to it
 
@@ -45,9 +46,17 @@ def _first_message(stream):
     return None
 
 
+def _first_event(stream):
+    """How nodes group later events into messages is their choice."""
+    results = (json.loads(line)["result"] for line in stream)
+    return {"created": next(results), "event": next(one["events"][0] for one in results if "events" in one)}
+
+
 def _body(response, form):
     if form == "events" and response.status == 200:
         return _first_message(response)
+    if form == "lines" and response.status == 200:
+        return _first_event(response)
     data = response.read()
     if form == "metrics" and response.status == 200:
         return dict(line.split()[2:] for line in data.decode().splitlines() if line.startswith("# TYPE "))

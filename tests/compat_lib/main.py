@@ -11,32 +11,41 @@ import tempfile
 import time
 
 from support.deadline import wait_until
-from support.other_commit import build_commit, run, short_name
+from support.other_commit import build_commit, releases, run, short_name
 from support.programs import CHECKOUT, build_folder
 
 from .record import record
 from .suites import LIMIT_SECONDS, SUITES, Run
 
-LAST_RELEASE = "e5aef94"  # 0.2.0
 TARGETS = ("trouped", "troupe", "troupe-recover", "troupe_client_package")
 FOLDER = CHECKOUT / "build" / "compat"  # always the same, because the compiler cache knows paths
+
+
+def release_named(name):
+    """The version, as CHANGELOG.md has it: 0.3.0 prints another one."""
+    for version, commit in releases().items():
+        if name == version or name.startswith(commit):
+            return version
+    raise argparse.ArgumentTypeError(f"{name} is none of the releases in CHANGELOG.md: {', '.join(releases())}")
 
 
 def parse(arguments):
     parser = argparse.ArgumentParser(
         prog="tests/compat",
-        description="Builds an earlier commit. Runs its command line, Python client and example programs, with their "
-                    "tests, against the server of this checkout; and its examples and tests against the clients of "
-                    "this checkout. Needs the history of git. Exit codes: 0 fine, 1 something broke, 2 cannot run.",
+        description="Builds each release since 0.2.0. Runs its command line, Python and JavaScript clients, example "
+                    "programs and tests of etcd's protocol against the server of this checkout; and its examples and "
+                    "tests against the clients of this checkout. Needs the history of git. "
+                    "Exit codes: 0 fine, 1 something broke, 2 cannot run.",
         epilog="TROUPE_BUILD_DIR: test this build, and not build/release. TROUPE_COMMITS_DIR: build earlier commits "
                "there, and not in build/commits.")
-    parser.add_argument("--from", dest="earlier", metavar="COMMIT", default=LAST_RELEASE,
-                        help="the earlier commit (default: %(default)s)")
+    parser.add_argument("--from", dest="earlier", metavar="COMMIT",
+                        help="only this earlier commit (default: the releases in CHANGELOG.md)")
     parser.add_argument("--only", action="append", choices=[suite.name for suite in SUITES], metavar="SUITE",
                         help="run this suite alone; may be repeated: %(choices)s")
     parser.add_argument("--jobs", type=int, default=2, help="suites that run at the same time (default: %(default)s)")
-    parser.add_argument("--record", metavar="COMMIT",
-                        help="test nothing; record data and answers of this release for tests/process/test_releases.py")
+    parser.add_argument("--record", metavar="RELEASE", type=release_named,
+                        help="test nothing; record data and answers of this release, by its version or commit, for "
+                             "tests/process/test_releases.py")
     options = parser.parse_args(arguments)
     if options.jobs < 1:
         parser.error("--jobs must be at least 1")
@@ -59,14 +68,14 @@ def build_this():
     return build_folder()
 
 
-def run_suites(suites, jobs, earlier, new):
+def run_suites(suites, jobs, folder, earlier, new):
     """Prints the outcome of each suite when it ends; returns name -> outcome."""
     waiting, running, outcomes = list(suites), [], {}
     try:
         while waiting or running:
             while waiting and len(running) < jobs:
                 suite = waiting.pop(0)
-                running.append(Run(suite, FOLDER / suite.name, earlier, new))
+                running.append(Run(suite, folder / suite.name, earlier, new))
             ended = wait_until(lambda: next(filter(Run.over, running), None), 2 * LIMIT_SECONDS, "a suite ends")
             running.remove(ended)
             ended.stop()
@@ -80,25 +89,44 @@ def run_suites(suites, jobs, earlier, new):
     return outcomes
 
 
+def try_commit(commit, chosen, jobs, new):
+    """Runs those of the chosen suites that the commit has; returns their outcomes."""
+    earlier = build_earlier(commit)
+    source = earlier.parents[1]
+    suites = [suite for suite in chosen if suite.files(source)]
+    if lacking := [suite.name for suite in chosen if suite not in suites]:
+        print(f"{commit} has no tests for {', '.join(lacking)}", flush=True)
+    if any(suite.with_npm for suite in suites):
+        run([source / "deploy" / "install-dependencies", "--tests"], source)
+    started = time.monotonic()
+    outcomes = run_suites(suites, jobs, FOLDER / source.name, earlier, new)
+    print(f"the suites of {commit} took {time.monotonic() - started:.0f} s\n", flush=True)
+    return {f"{name} of {commit}": outcome for name, outcome in outcomes.items()}
+
+
 def main(arguments):
     options = parse(arguments)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # the suites end first
-    suites = [suite for suite in SUITES if not options.only or suite.name in options.only]
+    chosen = [suite for suite in SUITES if not options.only or suite.name in options.only]
+    outcomes = {}
     try:
         if options.record:
             with tempfile.TemporaryDirectory(prefix="troupe-record-") as folder:
-                print(f"recorded in {record(build_earlier(options.record), pathlib.Path(folder))}")
+                build = build_earlier(releases()[options.record])
+                print(f"recorded in {record(options.record, build, pathlib.Path(folder))}")
             return 0
-        earlier, new = build_earlier(options.earlier), build_this()
-        started = time.monotonic()
-        outcomes = run_suites(suites, options.jobs, earlier, new)
+        commits = [short_name(commit) for commit in ([options.earlier] if options.earlier else releases().values())]
+        new = build_this()
+        for commit in commits:
+            outcomes |= try_commit(commit, chosen, options.jobs, new)
+        if not outcomes:
+            raise ValueError("no suite has run")
     except (ValueError, RuntimeError, OSError, subprocess.CalledProcessError) as error:
         print(f"tests/compat: cannot run: {error}", file=sys.stderr)
         return 2
-    print(f"\nthe suites of {options.earlier} took {time.monotonic() - started:.0f} s")
-    for suite in suites:
-        if outcomes[suite.name].failed:
-            print(f"FAILED {suite.name}: {suite.says}")
+    for name, outcome in outcomes.items():
+        if outcome.failed:
+            print(f"FAILED {name}")
     passed, failed, skipped = (sum(getattr(outcome, count) for outcome in outcomes.values())
                                for count in ("passed", "failed", "skipped"))
     print(f"{passed} passed, {failed} failed, {skipped} skipped")

@@ -2,6 +2,8 @@
 
   data.tar.xz    a data directory, a backup, and setup.json with the settings of the node and the tokens of its users
   OPENING.jsonl  for each of OPENINGS, requests and what the release answered, in their order
+
+These are of basic_data.py. From 0.3.0 on, the directory `indexed` has the same files for indexed_data.py.
 """
 
 import contextlib
@@ -45,7 +47,10 @@ def start_empty(cluster):
 
 @contextlib.contextmanager
 def opened(release, opening, folder, build=None):
-    """A function that sends a request to a node of `build` that has the data of the release."""
+    """A function that sends a request to a node of `build` that has the data of the release.
+
+    The node's log is cluster/n1.log in `folder`.
+    """
     with tarfile.open(release / "data.tar.xz") as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)
         archive.extractall(folder)

@@ -2,6 +2,7 @@
 
 import contextlib
 import dataclasses
+import json
 import os
 import pathlib
 import shlex
@@ -12,12 +13,16 @@ import sys
 import time
 from xml.etree import ElementTree
 
+from support.other_commit import run
 from support.programs import CHECKOUT
 
 LIMIT_SECONDS = 1800  # of one suite
 GRACE_SECONDS = 1
 # What the earlier tests read of their checkout.
 COPIED = ("client/python", "deploy", "docs", "examples", "tests/client", "tests/crash", "tests/process")
+JAVASCRIPT = ("client/js", "examples/shop", "tests/browser", "LICENSE")
+NODE_TEST = ('node client/js/build.mjs && exec node --test --test-reporter=spec --test-reporter-destination=stdout '
+             '--test-reporter=junit --test-reporter-destination=results.xml "$@"')
 # A command line reads snapshots itself, and refuses those of a feature level that it does not know.
 RESTORING = """#!/bin/sh
 for word; do
@@ -31,10 +36,16 @@ exec {earlier} "$@"
 class Suite:
     name: str
     says: str
-    new_clients: bool  # the command line and both libraries are those of this checkout
+    new_clients: bool  # the command line and the libraries are those of this checkout
     folder: str
     patterns: tuple
     new_restore: bool = False  # RESTORING is the command line
+    with_npm: tuple = ()  # further parts of the earlier checkout, with their packages from npm
+
+    def files(self, source):
+        """Its test files in a checkout; none if they came later."""
+        return sorted(str(file.relative_to(source)) for pattern in self.patterns
+                      for file in (source / self.folder).glob(pattern))
 
 
 SUITES = (
@@ -51,6 +62,12 @@ SUITES = (
           "tests/process", ("test_python_*.py",)),
     Suite("python-unit", "its Python unit tests with the new Python client", True, "client/python/tests",
           ("test_*.py",)),
+    Suite("javascript", "its JavaScript client with the new server", False, "client/js/tests", ("*.test.mjs",),
+          with_npm=JAVASCRIPT),
+    Suite("javascript-new-library", "its JavaScript tests with the new JavaScript client and the new server", True,
+          "client/js/tests", ("*.test.mjs",), with_npm=JAVASCRIPT),
+    Suite("etcd", "its tests of etcd's protocol with the new server", False, "tests/process", ("test_etcd_*.py",),
+          with_npm=("tests/etcd3", "tests/data/etcd")),
 )
 
 # Earlier tests that expect a wrong result: (suite, test) -> the correction, which CHANGELOG.md lists.
@@ -74,26 +91,28 @@ class Run:
     def __init__(self, suite, folder, earlier_build, new_build):
         self.suite, self.folder = suite, folder
         self._copy(earlier_build, new_build)
-        files = sorted(str(file.relative_to(folder)) for pattern in suite.patterns
-                       for file in (folder / suite.folder).glob(pattern))
-        if not files:
-            raise ValueError(f"the earlier commit has no {' or '.join(suite.patterns)} in {suite.folder}")
         self.corrected = [test for name, test in CORRECTED if name == suite.name]
         self.variables = {"TROUPE_BUILD_DIR": str(folder / "build"), "PYTHONPATH": str(folder / "client/python")}
-        self.pytest = [sys.executable, "-B", "-m", "pytest"]
-        options = ["-q", "--tb=short", "-rfEs", "-p", "no:cacheprovider", "--junitxml=results.xml", "--basetemp=tmp",
-                   *(f"--deselect={suite.folder}/{test}" for test in self.corrected)]
+        if suite.with_npm == JAVASCRIPT:
+            self.runner, command = ["node", "--test"], ["sh", "-c", NODE_TEST, "sh"]
+        else:
+            self.runner = [sys.executable, "-B", "-m", "pytest"]
+            command = [*self.runner, "-q", "--tb=short", "-rfEs", "-p", "no:cacheprovider", "--junitxml=results.xml",
+                       "--basetemp=tmp", *(f"--deselect={suite.folder}/{test}" for test in self.corrected)]
         self.started = time.monotonic()
         with open(folder / "log", "wb") as log:
-            self.process = subprocess.Popen([*self.pytest, *options, *files], cwd=folder, stdin=subprocess.DEVNULL,
+            self.process = subprocess.Popen([*command, *suite.files(folder)], cwd=folder, stdin=subprocess.DEVNULL,
                                             stdout=log, stderr=log, env={**os.environ, **self.variables},
                                             start_new_session=True)
 
     def _copy(self, earlier_build, new_build):
         if self.folder.exists():
             shutil.rmtree(self.folder)
+        source = earlier_build.parents[1]
         for part in COPIED:
-            shutil.copytree(earlier_build.parents[1] / part, self.folder / part)
+            shutil.copytree(source / part, self.folder / part, ignore=shutil.ignore_patterns("node_modules"))
+        if self.suite.with_npm:
+            run(["cp", "--archive", "--parents", *self.suite.with_npm, self.folder], source)
         (self.folder / "pytest.ini").touch()  # so that no settings of the surrounding checkout apply
         clients = new_build if self.suite.new_clients else earlier_build
         (self.folder / "build/bin").mkdir(parents=True)
@@ -106,17 +125,29 @@ class Run:
             script.unlink()
             script.write_text(RESTORING.format(new=new, earlier=earlier))
             script.chmod(0o755)
-        if self.suite.new_clients:
+        if self.suite.new_clients and self.suite.with_npm == JAVASCRIPT:
+            self._use_new_javascript()
+        elif self.suite.new_clients:
             python = self.folder / "client/python"
             shutil.rmtree(python / "troupe")
             shutil.copytree(CHECKOUT / "client/python", python, dirs_exist_ok=True,
                             ignore=shutil.ignore_patterns("tests", "__pycache__"))
 
+    def _use_new_javascript(self):
+        """The README stays, since a test runs its example, and so does the version, which a test compares."""
+        client = self.folder / "client/js"
+        version = json.loads((client / "package.json").read_text())["version"]
+        shutil.rmtree(client / "src")
+        shutil.copytree(CHECKOUT / "client/js", client, dirs_exist_ok=True,
+                        ignore=shutil.ignore_patterns("tests", "README.md", "dist", "node_modules"))
+        package = json.loads((client / "package.json").read_text())
+        (client / "package.json").write_text(json.dumps({**package, "version": version}))
+
     def over(self):
         return self.process.poll() is not None or time.monotonic() - self.started > LIMIT_SECONDS
 
     def stop(self):
-        """Ends pytest and the nodes that it has started."""
+        """Ends the tests and the nodes that they have started."""
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self.process.pid, signal.SIGTERM)  # ninja passes it on to its compilers
             time.sleep(GRACE_SECONDS)
@@ -136,8 +167,8 @@ class Run:
                  f"{failed} failed, {skipped} skipped in {time.monotonic() - self.started:.0f} s"]
         lines += [f"  left out: {test}: {CORRECTED[self.suite.name, test]}" for test in self.corrected]
         if failed:
-            again = [f"{name}={value}" for name, value in self.variables.items()] + self.pytest
+            again = [f"{name}={value}" for name, value in self.variables.items()] + self.runner
             lines += [(self.folder / "log").read_text(errors="replace")[-12000:],
-                      f"pytest ended with code {self.process.returncode}; all of its output: {self.folder / 'log'}",
+                      f"the tests ended with code {self.process.returncode}; all output: {self.folder / 'log'}",
                       f"to repeat a test: cd {shlex.quote(str(self.folder))} && {shlex.join(again)} TEST"]
         return Outcome(passed, failed, skipped, "\n".join(lines))

@@ -1,12 +1,15 @@
 """The data of earlier releases opens whole, and their requests get the same answers.
 
-`tests/compat --record COMMIT` has made the recordings in tests/compat_lib/releases.
+`tests/compat --record RELEASE` has made the recordings in tests/compat_lib/releases.
 """
 
 import copy
+import re
 import sys
+import tarfile
 
 import pytest
+from support.other_commit import releases
 from support.programs import CHECKOUT
 
 sys.path.insert(0, str(CHECKOUT / "tests"))
@@ -15,14 +18,42 @@ from compat_lib.answers import differences  # noqa: E402
 from compat_lib.recording import CORRECTIONS, OPENINGS, RELEASES, exchanges, opened, replay  # noqa: E402
 
 FIRST = RELEASES / "0.2.0"
+RECORDINGS = sorted(archive.parent for archive in RELEASES.rglob("data.tar.xz"))
+INDEXED = [recording for recording in RECORDINGS if recording.name == "indexed"]
+
+
+def name_of(recording):
+    return str(recording.relative_to(RELEASES))
+
+
+def test_every_release_is_recorded():
+    assert {"0.2.0", "0.3.0"} <= set(releases())
+    assert set(map(name_of, RECORDINGS)) == {*releases(), *(f"{one}/indexed" for one in releases() if one != "0.2.0")}
 
 
 @pytest.mark.parametrize("opening", OPENINGS)
-@pytest.mark.parametrize("release", sorted(RELEASES.iterdir()), ids=lambda release: release.name)
+@pytest.mark.parametrize("release", RECORDINGS, ids=name_of)
 def test_the_answers_are_those_of_the_release(release, opening, tmp_path):
     with opened(release, opening, tmp_path) as ask:
         found = replay(exchanges(release, opening), ask)
     assert not found, f"differences from {release / opening}.jsonl:\n" + "\n".join(found)
+
+
+@pytest.mark.parametrize("release", INDEXED, ids=name_of)
+def test_the_saved_indexes_of_the_release_are_read(release, tmp_path):
+    with tarfile.open(release / "data.tar.xz") as archive:
+        for name, magic, content in (("text.index", b"troupeTX", b"Reading lamp"),
+                                     ("vectors.index", b"troupeVK", b"other/snapshot"),
+                                     ("vectors.index.collections", b"troupeVC", b"shop/snapshot/2")):
+            saved = archive.extractfile(f"data/{name}").read()
+            assert saved.startswith(magic) and content in saved, name
+    with opened(release, "data-directory", tmp_path) as ask:
+        assert ask({"line": "GET /v1/search?q=shoes"})["body"]["hits"]
+        log = (tmp_path / "cluster/n1.log").read_text()
+    assert re.search(r"the vectors' graph of revision [1-9]\d* was read", log), log
+    # The words in the file depend on the machine's ICU and libstemmer.
+    if not re.search(r"the text index is built anew: .*the (Unicode|stemmer) library was", log):
+        assert re.search(r"the saved text index had ([1-9]\d*) of \1 values", log) and "built anew" not in log, log
 
 
 @pytest.mark.parametrize("line", CORRECTIONS)

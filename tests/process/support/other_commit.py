@@ -9,12 +9,19 @@ import fcntl
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import subprocess
 import tempfile
 
 CHECKOUT = pathlib.Path(__file__).resolve().parents[3]
+
+
+def releases():
+    """version -> commit, from CHANGELOG.md, the newest first. Without 0.1.0, whose nodes cannot run beside later ones."""
+    found = re.findall(r"(?m)^## (\d+\.\d+\.\d+) .*\n\nCommit (\w+)", (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8"))
+    return {version: commit for version, commit in found if version != "0.1.0"}
 
 
 def short_name(commit):

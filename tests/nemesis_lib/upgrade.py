@@ -1,6 +1,7 @@
 """tests/upgrade: replaces nodes of an earlier commit by nodes of this one under load, and checks the history of the clients."""
 
 import argparse
+import contextlib
 import os
 import pathlib
 import random
@@ -9,9 +10,10 @@ import subprocess
 import tempfile
 import time
 
-from support.other_commit import build_commit, short_name
+from support.other_commit import build_commit, releases, short_name
 from support.programs import CHECKOUT, build_missing, program
 
+from . import js_client
 from .main import PROGRAMS, Run, run_and_judge
 from .network import CannotIsolate, Network
 
@@ -22,15 +24,15 @@ def parse(arguments):
     parser = argparse.ArgumentParser(prog="tests/upgrade", description="Replaces the nodes of an earlier commit by those of this checkout while clients work, goes back, and "
                                      "forward again; then once more with all nodes stopped. Needs root and the history of git. "
                                      "Exit codes: 0 fine, 1 anomaly, 2 cannot run here.")
-    parser.add_argument("--from", dest="earlier", metavar="COMMIT", help="the earlier commit (default: the oldest from which a running cluster can be upgraded, "
-                        "and with all nodes stopped the last one without feature levels)")
+    parser.add_argument("--from", dest="earlier", metavar="COMMIT", help="the earlier commit (default: each release since 0.2.0, the oldest commit from which a running cluster can be "
+                        "upgraded, and with all nodes stopped the last one without feature levels)")
     parser.add_argument("--from-build", metavar="FOLDER", help="a build folder with the earlier bin/trouped, in place of --from")
     parser.add_argument("--pause-s", type=float, default=3.0, help="how long clients work after each step")
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))
     options = parser.parse_args(arguments)
     # Options that nemesis_lib.main.Run reads.
     options.nodes, options.clients, options.pause_ms, options.stale_reads, options.minutes, options.faults = 3, 6, 5.0, False, 0, []
-    options.access = options.ignore_lost = options.etcd_clients = False
+    options.access = options.ignore_lost = False
     if options.earlier and options.from_build:
         parser.error("--from and --from-build exclude each other")
     return options
@@ -54,25 +56,44 @@ def upgrades(options):
         earlier = trouped_of(options.earlier) if options.earlier else program("trouped", build=pathlib.Path(options.from_build).resolve())
         return [(WhileItWorks, earlier), (WithAStop, earlier)]
     first = commit_that_added(LEVELS_CAME_WITH)
-    return [(WhileItWorks, trouped_of(first)), (WithAStop, trouped_of(f"{first}^"))]
+    return [*((WhileItWorks, trouped_of(commit)) for commit in (*releases().values(), first)), (WithAStop, trouped_of(f"{first}^"))]
+
+
+def accepts(trouped, lines):
+    """Whether a server knows these lines, which follow the table of a node in its cluster file."""
+    with tempfile.TemporaryDirectory() as folder:
+        config = pathlib.Path(folder, "cluster.toml")
+        config.write_text(f'[cluster]\nname = "c"\n[[node]]\nid = "n"\npeer = "127.0.0.1:7000"\nhttp = "127.0.0.1:8000"\ndata_dir = "{folder}/n"\n{lines}\n')
+        return subprocess.run([trouped, "--config", config, "--node", "n", "--check-config"], capture_output=True, timeout=60, check=False).returncode == 0
 
 
 class Upgrade(Run):
     """Runs clients while steps() replaces nodes."""
 
     def __init__(self, options, folder, network, earlier):
+        options.etcd_clients = accepts(earlier, 'etcd = "127.0.0.1:2379"')
         super().__init__(options, folder, network)
+        if accepts(earlier, js_client.SETTINGS):
+            with open(self.cluster.config_path, "a", encoding="utf-8") as config:
+                config.write(js_client.SETTINGS)
         self.earlier = earlier
         self.this = program("trouped")
         for node in self.cluster.nodes:
             node.program = earlier
 
+    def _break_things(self):
+        with js_client.working(self.cluster) if (self.cluster.level() or 0) >= js_client.LEVEL else contextlib.nullcontext():
+            self.steps()
+
     def say(self, what):
         print(f"{time.strftime('%H:%M:%S')} {what}", flush=True)
 
-    def replace(self, node, by):
-        code = node.terminate()
-        assert code == 0, f"{node.id} ended with code {code}; its log:\n{node.process.log()}"
+    def replace(self, node, by, killed):
+        if killed:
+            node.kill()
+        else:
+            code = node.terminate()
+            assert code == 0, f"{node.id} ended with code {code}; its log:\n{node.process.log()}"
         node.program = by
         node.start()
         self.cluster.wait_caught_up(60)
@@ -85,16 +106,18 @@ class Upgrade(Run):
         self.world.large_values.check_and_delete()
 
     def replace_all(self, by, what):
-        leader = self.cluster.leader()
+        """One node is killed, since a version finds other files after a crash than after a clean stop."""
+        leader, killed = self.cluster.leader(), self.random.choice(self.cluster.nodes)
         for node in sorted(self.cluster.nodes, key=lambda node: node is leader):
-            self.replace(node, by)
-            self.say(f"{node.id} runs {what}")
+            self.replace(node, by, node is killed)
+            self.say(f"{node.id} {'was killed and ' if node is killed else ''}runs {what}")
 
 
 class WhileItWorks(Upgrade):
     """Replaces one node after the other, then back, then forward again. After the feature level has risen the earlier version refuses the folder."""
 
-    def _break_things(self):
+    def steps(self):
+        self.work()
         before = self.cluster.level()
         assert before is not None, "the nodes do not agree on a feature level"
         self.cluster.command("upgrade", "--hold")
@@ -124,7 +147,7 @@ class WhileItWorks(Upgrade):
 class WithAStop(Upgrade):
     """Stops all nodes, replaces them and starts them."""
 
-    def _break_things(self):
+    def steps(self):
         time.sleep(self.options.pause_s)
         for node in self.cluster.nodes:
             node.terminate()
@@ -162,12 +185,13 @@ def main(arguments):
     build_missing(*PROGRAMS, "bin/troupe")
     try:
         steps = upgrades(options)
-    except (ValueError, FileNotFoundError) as error:
+        js_client.build()
+    except (ValueError, RuntimeError, FileNotFoundError) as error:
         print(f"tests/upgrade: {error}")
         return 2
     fine = True
     for kind, earlier in steps:
-        print(f"\n== {kind.__doc__}", flush=True)
+        print(f"\n== From {earlier}\n{kind.__doc__}", flush=True)
         options.caf_clients = kind is WhileItWorks
         tag = f"{random.SystemRandom().randrange(1 << 20):05x}"
         try:

@@ -22,12 +22,11 @@ def version():
     return run(program("trouped"), "--version", check=True).stdout.strip()
 
 
-def test_the_programs_name_the_newest_release_or_a_later_development_version(version):
+def test_the_programs_name_a_version_after_the_releases(version):
     for name in ("troupe", "troupe-recover"):
         assert run(program(name), "--version", check=True).stdout.strip() == version
-    if version != RELEASES[0]:
-        assert re.fullmatch(r"\d+\.\d+\.\d+-dev", version)
-        assert run("dpkg", "--compare-versions", version.replace("-", "~"), "gt", RELEASES[0]).returncode == 0
+    assert re.fullmatch(r"\d+\.\d+\.\d+(-dev)?", version)
+    assert run("dpkg", "--compare-versions", version.replace("-", "~"), "gt", RELEASES[0]).returncode == 0
 
 
 def test_the_clients_for_python_and_javascript(version):

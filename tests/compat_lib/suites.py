@@ -70,10 +70,11 @@ SUITES = (
           with_npm=("tests/etcd3", "tests/data/etcd")),
 )
 
-# Earlier tests that expect a wrong result: (suite, test) -> the correction, which CHANGELOG.md lists.
+# Earlier tests that expect a wrong result: (suite, test) -> words of the correction's entry in CHANGELOG.md.
+# Commits that have the entry run the test.
 CORRECTED = {
     ("backup", "test_backup.py::test_keys_that_end_do_so_after_a_restore_or_an_import"):
-        "a restore says what became of the keys of another cluster's leases",
+        "attach keys to leases only in the cluster that they come from",
 }
 
 
@@ -91,7 +92,9 @@ class Run:
     def __init__(self, suite, folder, earlier_build, new_build):
         self.suite, self.folder = suite, folder
         self._copy(earlier_build, new_build)
-        self.corrected = [test for name, test in CORRECTED if name == suite.name]
+        changelog = (earlier_build.parents[1] / "CHANGELOG.md").read_text(encoding="utf-8")
+        self.corrected = [test for (name, test), words in CORRECTED.items()
+                          if name == suite.name and words not in changelog]
         self.variables = {"TROUPE_BUILD_DIR": str(folder / "build"), "PYTHONPATH": str(folder / "client/python")}
         if suite.with_npm == JAVASCRIPT:
             self.runner, command = ["node", "--test"], ["sh", "-c", NODE_TEST, "sh"]

@@ -16,6 +16,7 @@ sys.path.insert(0, str(CHECKOUT / "tests"))
 
 from compat_lib.answers import differences  # noqa: E402
 from compat_lib.recording import CORRECTIONS, OPENINGS, RELEASES, exchanges, opened, replay  # noqa: E402
+from compat_lib.suites import CORRECTED  # noqa: E402
 
 FIRST = RELEASES / "0.2.0"
 RECORDINGS = sorted(archive.parent for archive in RELEASES.rglob("data.tar.xz"))
@@ -56,9 +57,9 @@ def test_the_saved_indexes_of_the_release_are_read(release, tmp_path):
         assert re.search(r"the saved text index had ([1-9]\d*) of \1 values", log) and "built anew" not in log, log
 
 
-@pytest.mark.parametrize("line", CORRECTIONS)
-def test_the_changelog_lists_the_correction(line):
-    assert CORRECTIONS[line][0] in (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8")
+@pytest.mark.parametrize("words", sorted({*(words for words, _ in CORRECTIONS.values()), *CORRECTED.values()}))
+def test_the_changelog_lists_the_correction(words):
+    assert words in (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8")
 
 
 def test_control_changed_data_is_found(tmp_path):

@@ -145,6 +145,14 @@ groups:
             space or delete keys; the node recovers by itself. Do not delete files in its data folder.
           runbook: docs/operations.md#the-disk-fills-up
 
+      - alert: TroupeDamagedFiles
+        expr: increase(troupe_damaged_files_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} ({{ $labels.job }}) found a damaged {{ $labels.kind }} file"
+          description: The node replaces the file from its memory, and its log names it. Check the disk.
+          runbook: docs/recovery.md#damaged-files
+
       # Syncs are counted when they end, so TroupeSlowSyncs does not see this.
       - alert: TroupeDiskHangs
         expr: troupe_log_stalled_seconds > 10

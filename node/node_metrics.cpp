@@ -126,6 +126,12 @@ struct node_metrics::metrics {
                          .Register(r);
     for (const auto cause : warning_cause_names)
       warned.push_back(&by_cause.Add({{"cause", std::string{cause}}}));
+    auto& by_kind = prometheus::BuildCounter()
+                        .Name("troupe_damaged_files_total")
+                        .Help("Snapshots and log segments that this node found damaged while it ran")
+                        .Register(r);
+    damaged_snapshots = &by_kind.Add({{"kind", "snapshot"}});
+    damaged_segments = &by_kind.Add({{"kind", "log"}});
     gauge(r, "troupe_sessions_max", "Sessions that can be open").Set(limits::sessions_max);
     gauge(r, "troupe_idempotency_keys_max", "Idempotency keys that can be remembered")
         .Set(limits::idempotency_keys_max);
@@ -172,6 +178,8 @@ struct node_metrics::metrics {
   member_gauges lags;
   member_gauges silences;
   std::vector<prometheus::Counter*> warned; ///< by warning_cause
+  prometheus::Counter* damaged_snapshots = nullptr;
+  prometheus::Counter* damaged_segments = nullptr;
 
   /// Only a leader knows its followers.
   void show_followers(const cluster_status& s) {
@@ -236,6 +244,8 @@ void node_metrics::show(const raft_report& report) {
   net::raise_to(g.leader_changes, static_cast<double>(report.leader_changes));
   for (std::size_t cause = 0; cause < g.warned.size(); ++cause)
     net::raise_to(*g.warned[cause], static_cast<double>(report.warned[cause]));
+  net::raise_to(*g.damaged_snapshots, static_cast<double>(report.damaged.snapshots));
+  net::raise_to(*g.damaged_segments, static_cast<double>(report.damaged.log_segments));
   g.syncs.show(report.log.syncs);
   g.commits.show(report.commit_times);
   g.show_followers(s);

@@ -136,6 +136,7 @@ raft::recovered core_start(storage::recovered_log& found, const snapshot_meta& s
   out.snapshot = snapshot;
   out.terms = found.term_runs;
   out.last_index = std::max(found.last, snapshot.index);
+  out.commit = found.commit;
   out.leader_time_ms = state_time_ms;
   if (!found.tail.empty())
     out.leader_time_ms = std::max(out.leader_time_ms, found.tail.back().leader_time_ms);
@@ -164,6 +165,21 @@ result<std::shared_ptr<storage::state_machine>> load_state(file_system& files, c
   auto loaded = storage::load_snapshot(files, newest->path, known);
   if (!loaded) return loaded.error();
   return std::make_shared<storage::state_machine>(std::move(*loaded));
+}
+
+storage::wal_options options_of_log(const opened_data& data, const open_data_options& options,
+                                    const snapshot_meta& snapshot) {
+  storage::wal_options out;
+  out.folder = data.folder.wal_folder();
+  out.segment_bytes = options.segment_bytes;
+  out.reserve_path = data.folder.path() + "/reserve";
+  out.reserve_bytes = options.reserve_bytes;
+  out.recovered_tail_bytes_max = options.tail_bytes;
+  out.create = !data.record.log_started;
+  out.watermark_path = data.folder.watermark_path();
+  out.storage = data.identity.storage;
+  if (options.also_lost_log) out.salvage = snapshot;
+  return out;
 }
 
 } // namespace
@@ -197,13 +213,8 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
   if (!recoveries) return start_failure(recoveries.error());
   out.recoveries = std::move(*recoveries);
 
-  storage::wal_options wal_options;
-  wal_options.folder = out.folder.wal_folder();
-  wal_options.segment_bytes = options.segment_bytes;
-  wal_options.reserve_path = out.folder.path() + "/reserve";
-  wal_options.reserve_bytes = options.reserve_bytes;
-  wal_options.recovered_tail_bytes_max = options.tail_bytes;
-  wal_options.create = !out.record.log_started;
+  const auto snapshot = out.newest_snapshot ? out.newest_snapshot->meta : snapshot_meta{};
+  const auto wal_options = options_of_log(out, options, snapshot);
   storage::recovered_log found;
   auto log = storage::wal::open(files, wal_options, found);
   if (!log && out.record.log_started) {
@@ -213,11 +224,15 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
                      " is empty, but this node has had a log: without it the node has forgotten its "
                      "votes. Restore the folder, or replace the node as docs/recovery.md says");
   }
+  if (!log && log.error().code == errc::corrupt && !options.also_lost_log)
+    return cannot_start{exit_code::storage, log.error().detail +
+                                                ". Replace this node; if no majority is left without it, see "
+                                                "`troupe recover` in docs/recovery.md"};
   if (!log) return start_failure(log.error());
   out.log = std::move(*log);
   out.notes += found.notes;
+  out.missing = found.missing;
 
-  snapshot_meta snapshot = out.newest_snapshot ? out.newest_snapshot->meta : snapshot_meta{};
   if (auto agreed = reconcile(*out.log, found, snapshot); !agreed) return start_failure(agreed.error());
   out.last_term = found.tail.empty() ? snapshot.term : found.tail.back().term;
   // A node that joined starts with an empty log and may already have voted.

@@ -31,8 +31,9 @@ struct open_data_options {
   std::size_t tail_bytes = 64u << 20;
   std::uint64_t reserve_bytes = 0; ///< disk space that the log reserves (storage/log/wal.hpp)
   feature_level known_level = feature_level_newest; ///< a folder used at a higher level is refused
-  bool also_lost_log =
-      false; ///< also open a folder that lost the end of its log: no other node may have more
+  /// Also open a folder that lost the end of its log, because no other node may have more. A damaged end is
+  /// cut off, so this is only for a copy of the files.
+  bool also_lost_log = false;
 };
 
 struct opened_data {
@@ -48,6 +49,7 @@ struct opened_data {
                                        ///< nothing
   std::vector<std::string> recoveries; ///< audit lines of `troupe recover` or `troupe restore`; empty: the
                                        ///< folder was not rebuilt
+  std::string missing = {};            ///< with also_lost_log: where the log is damaged and what it has lost
 };
 
 /// Name of the marker file in a folder that `troupe recover` has not finished (node/recover.hpp).

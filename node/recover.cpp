@@ -52,12 +52,6 @@ result<void> write_whole(file_system& files, const std::string& folder, const st
   return files.sync_folder(folder);
 }
 
-std::string parent_of(const std::string& path) {
-  auto slash = path.find_last_of('/');
-  if (slash == std::string::npos) return ".";
-  return slash == 0 ? "/" : path.substr(0, slash);
-}
-
 std::string names_of(const membership& members) {
   std::string out;
   for (auto& m : members.members)
@@ -163,7 +157,8 @@ std::string audit_line(const surveyed_folder& from, const recovery_plan& plan) {
   return "recovered from=" + from.path + " old_cluster=" + from.members().cluster.to_string() +
          " old_storage=" + from.storage.to_string() + " old_members=" + names_of(from.members()) +
          " lost_members=" + (lost.empty() ? "none" : lost) + " last_index=" + number(from.last.value) +
-         " last_term=" + number(from.last_term.value) + " writes_may_be_lost=yes";
+         " last_term=" + number(from.last_term.value) + (from.missing.empty() ? "" : " log_damaged=yes") +
+         " writes_may_be_lost=yes";
 }
 
 /// The first revision and log index of the new cluster. Both use the same number, so that a client that has
@@ -241,7 +236,7 @@ result<recovered_folder> build(file_system& files, const initial_state& from, co
            " begins_at_term=" + number(begin.term.value) + "\n";
   if (auto written = write_whole(files, order.output, recoveries_path(order.output), lines); !written)
     return written.error();
-  if (auto synced = files.sync_folder(parent_of(order.output)); !synced) return synced.error();
+  if (auto synced = files.sync_folder(storage::folder_above(order.output)); !synced) return synced.error();
 
   folder_record record{{alone, true}, true};
   storage::node_identity identity{order.storage, self.id, encode(record), state.level()};
@@ -278,13 +273,15 @@ result<surveyed_folder> survey(file_system& files, const std::string& folder) {
   if (!opened->recovered)
     return error{errc::foreign, folder + ": this node has never been in a cluster that formed"};
   auto* accepted = opened->record.bootstrap.accepted->find(out.node);
-  out.lost_log = accepted && !accepted->storage;
+  out.missing = opened->missing;
+  out.lost_log = (accepted && !accepted->storage) || !out.missing.empty();
   auto& found = *opened->recovered;
   out.state = found.state;
   out.snapshot = found.snapshot;
   out.first = opened->log->first();
   out.last = found.last_index;
   out.last_term = opened->last_term;
+  out.commit = std::max(found.commit, found.snapshot.index);
   if (found.snapshot.index.value != 0) out.memberships.push_back(found.snapshot.members);
   for (auto& m : found.memberships)
     out.memberships.push_back(m.members);

@@ -35,19 +35,21 @@ struct surveyed_folder {
   index_t first; ///< first index of the log
   index_t last;
   term_t last_term;
+  index_t commit; ///< known to be committed
   /// The memberships in the log, newest last; the first is that of the snapshot or the oldest known. Older
   /// ones are kept because a newer one may not be committed.
   std::vector<membership> memberships;
   bool lost_log = false; ///< the log lost acknowledged entries: no node starts with it, but no other folder
                          ///< may have more
   std::string notes;     ///< what a node would truncate or repair at its start; empty: the log is clean
+  std::string missing;   ///< where the end of the log is damaged, and what it has lost; empty: nothing
 
   const membership& members() const { return memberships.back(); }
 };
 
-/// Locks and reads one folder. errc::locked: a process is using it. errc::corrupt: damaged in a part that had
-/// been synced, so a node would not start with it either. errc::foreign, errc::not_found: not the folder of a
-/// node that has been in a cluster.
+/// Locks and reads one folder. errc::locked: a process is using it. errc::corrupt: damaged before the newest
+/// segment of the log, so that no consistent state is left. errc::foreign, errc::not_found: not the folder of
+/// a node that has been in a cluster.
 result<surveyed_folder> survey(file_system& files, const std::string& folder);
 
 /// Which folder to recover from, and what is missing.

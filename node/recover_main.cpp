@@ -72,18 +72,23 @@ void show(const surveyed_folder& f) {
               static_cast<unsigned long long>(f.snapshot.index.value));
   std::printf(
       "  committed up to %llu for certain; what is behind it may be or not, the log alone does not say\n",
-      static_cast<unsigned long long>(f.snapshot.index.value));
+      static_cast<unsigned long long>(f.commit.value));
   std::string members;
   for (auto& m : f.members().members)
     members += (members.empty() ? "" : ", ") + m.id.name + (m.voter ? "" : " (learner)");
   std::printf("  members   %s\n", members.c_str());
-  std::printf("  state     %s\n", f.notes.empty() ? "clean" : f.notes.c_str());
+  if (!f.missing.empty()) std::printf("  DAMAGED   %s\n", f.missing.c_str());
+  if (f.missing.empty() || !f.notes.empty())
+    std::printf("  state     %s\n", f.notes.empty() ? "clean" : f.notes.c_str());
 }
 
 void show(const recovery_plan& plan, const surveyed_folder& best) {
   std::printf("\n%zu of %zu voters are here; a majority is %zu.\n", plan.voters_found, plan.voters,
               plan.voters / 2 + 1);
   std::printf("The most complete log is that of %s in %s.\n", best.node.name.c_str(), best.path.c_str());
+  if (!best.missing.empty())
+    std::printf("WRITES ARE MISSING: its end is damaged, and a new cluster gets the entries up to %llu.\n",
+                static_cast<unsigned long long>(best.last.value));
   std::printf(
       "WRITES MAY BE LOST: what was acknowledged by the lost nodes alone is in none of these logs, and\n"
       "nobody can tell what that was. Writes whose answer was an error or never came may appear.\n");

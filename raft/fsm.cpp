@@ -25,7 +25,8 @@ fsm::fsm(const settings& limits, node_id self, const recovered& from_disk, std::
     : limits_(limits), self_(std::move(self)), storage_(from_disk.storage), random_(seed),
       state_(from_disk.state), log_(from_disk, limits.tail_bytes_max), durability_(from_disk.last_index),
       apply_(from_disk.snapshot.index, limits.unapplied_bytes_max), read_index_requests_(random_.next()),
-      commit_(from_disk.snapshot.index), log_time_(from_disk.leader_time_ms, limits.log_time_step_ms) {
+      commit_(std::max(from_disk.snapshot.index, from_disk.commit)),
+      log_time_(from_disk.leader_time_ms, limits.log_time_step_ms) {
   TROUPE_ASSERT(limits_.heartbeat_ticks > 0 && limits_.heartbeat_ticks < limits_.election_ticks_min &&
                     limits_.election_ticks_min < limits_.election_ticks_max,
                 "heartbeat_ticks < election_ticks_min < election_ticks_max");
@@ -35,6 +36,7 @@ fsm::fsm(const settings& limits, node_id self, const recovered& from_disk, std::
                 "a limit of zero stops everything");
   TROUPE_ASSERT(state_.term >= log_.last_term() && state_.term >= log_.snapshot().term,
                 "the hard state is older than the log");
+  TROUPE_ASSERT(commit_ <= log_.last_index(), "committed what is not in the log");
   for (auto& e : from_disk.tail)
     log_time_.received(e.leader_time_ms);
   TROUPE_ASSERT(limits_.tick_us > 0 && limits_.lease_promise_us <= lease_promise_max_us,

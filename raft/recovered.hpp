@@ -34,6 +34,9 @@ struct recovered {
   /// Whether an earlier process of this node may have given a lease promise (raft/lease.hpp). False only for
   /// the process in which the cluster was formed.
   bool may_have_promised = true;
+  /// The entries of this log up to here are known to be committed; at most last_index. The core returns them
+  /// to be applied without waiting for a leader.
+  index_t commit = {};
 };
 
 } // namespace troupe::raft

@@ -18,11 +18,23 @@ struct entries_loaded {
   std::vector<entry> entries;
 };
 
+/// Verifies the next part of the log, in an endless round.
+struct verify_log_part {
+  std::size_t bytes = 0;
+};
+struct log_damaged {
+  std::uint64_t segment = 0; ///< its sequence number
+};
+
 using log_reader_actor = caf::typed_actor<
     // from raft; answered by entries_loaded
-    caf::reacts_to<raft::load_request>>;
+    caf::reacts_to<raft::load_request>,
+    // from raft; answered by log_damaged if it is
+    caf::reacts_to<verify_log_part>>;
 
 } // namespace troupe
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::raft::load_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::entries_loaded)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::verify_log_part)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_damaged)

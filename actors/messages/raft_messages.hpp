@@ -101,12 +101,12 @@ using raft_actor = caf::typed_actor<
     // from the WAL writer
     caf::reacts_to<persisted_notice>, caf::reacts_to<log_reset_done>, caf::reacts_to<log_health>,
     // from the log reader
-    caf::reacts_to<entries_loaded>,
+    caf::reacts_to<entries_loaded>, caf::reacts_to<log_damaged>,
     // from the storage actor
     caf::reacts_to<applied_notice>,
     // from the snapshotter
     caf::reacts_to<snapshot_report>, caf::reacts_to<snapshot_piece>, caf::reacts_to<chunk_stored>,
-    caf::reacts_to<snapshot_received>,
+    caf::reacts_to<snapshot_received>, caf::reacts_to<snapshot_damaged>,
     // from itself
     caf::reacts_to<process_ready>,
     // from the ticker

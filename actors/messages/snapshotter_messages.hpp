@@ -70,6 +70,15 @@ struct close_silent {
   std::int64_t now_ms = 0; ///< of the last tick
 };
 
+/// Verifies the next part of the newest snapshot, in an endless round.
+struct verify_snapshot_part {
+  std::size_t bytes = 0;
+};
+
+/// A read of the newest snapshot found it damaged. Nothing is sent from it any more, and the next trigger
+/// writes a snapshot even if nothing was applied since.
+struct snapshot_damaged {};
+
 using snapshotter_actor = caf::typed_actor<
     // from raft; answered by snapshot_report
     caf::reacts_to<snapshot_trigger>,
@@ -80,7 +89,7 @@ using snapshotter_actor = caf::typed_actor<
     // from raft; answered to the caller
     caf::reacts_to<backup_read>,
     // from raft
-    caf::reacts_to<close_silent>>;
+    caf::reacts_to<close_silent>, caf::reacts_to<verify_snapshot_part>>;
 
 } // namespace troupe
 
@@ -92,4 +101,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::raft::incoming_chunk)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::chunk_stored)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::backup_read)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::close_silent)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::verify_snapshot_part)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::snapshot_damaged)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::snapshot_received)

@@ -35,6 +35,16 @@ struct log_reset_done {
   snapshot_meta meta;
 };
 
+/// This entry is committed, and durable on this node: the watermark may say so.
+struct log_committed {
+  raft::log_position entry;
+};
+
+/// This segment is damaged, so nothing more is to be appended to it.
+struct seal_segment {
+  std::uint64_t sequence = 0;
+};
+
 /// There was no space for a snapshot: the log releases its reserve.
 struct release_log_reserve {};
 
@@ -58,10 +68,10 @@ using wal_writer_actor = caf::typed_actor<
     // from raft; answered by log_reset_done
     caf::reacts_to<log_reset>,
     // from raft
-    caf::reacts_to<release_log_reserve>,
+    caf::reacts_to<release_log_reserve>, caf::reacts_to<log_committed>, caf::reacts_to<seal_segment>,
     // to itself: write and sync the staged records
     caf::reacts_to<struct flush_log>,
-    // from the ticker: try again to allocate disk space after the disk was full
+    // from the ticker: try again to allocate disk space after the disk was full, and write the watermark
     caf::reacts_to<tick>>;
 
 struct flush_log {};
@@ -75,4 +85,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_reset)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_reset_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_health)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::release_log_reserve)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::log_committed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::seal_segment)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::flush_log)

@@ -3,6 +3,7 @@
 #include "actors/raft/refusals.hpp"
 #include "command/codec.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -48,11 +49,23 @@ struct charged_transaction {
 
 } // namespace
 
+/// A single voter commits its whole log with its first entry, unless there is no space for that.
+index_t client_reads::replay_end() const {
+  return ctx_.log.disk_full && !ctx_.log.room ? ctx_.replay.committed : ctx_.replay.expected;
+}
+
+template <class Routed>
+void client_reads::keep_stale(std::vector<Routed>& list, Routed routed, std::size_t waiting_max) {
+  if (list.size() >= waiting_max && replays())
+    return ctx_.answers.refuse(routed.sink, routed.id, overloaded());
+  list.push_back(std::move(routed));
+}
+
 void client_reads::accept(const request& r, const read_request& q, const answer_sink_actor& caller) {
   routed_query routed{caller, r.id, q.body, ctx_.due_in(r.timeout_ms), r.from.caller};
   routed.wait_for_revision = q.wait_for_revision;
   if (q.mode == consistency::stale) {
-    stale_.queries.push_back(std::move(routed));
+    keep_stale(stale_.queries, std::move(routed), ctx_.options.reads_max);
   } else if (queries_ >= ctx_.options.reads_max) {
     ctx_.answers.refuse(caller, r.id, overloaded());
   } else {
@@ -84,7 +97,7 @@ void client_reads::accept(const request& r, const search_request& s, const answe
   routed_search routed{caller, r.id, s, ctx_.due_in(r.timeout_ms), r.from.caller};
   // Later pages show results that were found with the first one, so there is nothing to confirm.
   if (s.freshness == consistency::stale || !s.cursor.empty()) {
-    stale_.searches.push_back(std::move(routed));
+    keep_stale(stale_.searches, std::move(routed), ctx_.options.searches_max);
   } else if (searches_ >= ctx_.options.searches_max) {
     ctx_.answers.refuse(caller, r.id, overloaded());
   } else {
@@ -113,7 +126,7 @@ void client_reads::accept(const request& r, const watch_request& w, const answer
     // Cut off from the others this node would say for ever that nothing happens. Another one may know more.
     ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));
   } else if (w.from) {
-    stale_.watches.push_back(std::move(routed));
+    keep_stale(stale_.watches, std::move(routed), ctx_.options.reads_max);
   } else if (queries_ >= ctx_.options.reads_max) {
     ctx_.answers.refuse(caller, r.id, overloaded());
   } else {
@@ -122,8 +135,12 @@ void client_reads::accept(const request& r, const watch_request& w, const answer
   }
 }
 
+void client_reads::submit_stale() {
+  if (!stale_.empty() && !replays()) pass_on(index_t{}, std::exchange(stale_, {}));
+}
+
 void client_reads::submit() {
-  pass_on(index_t{}, std::exchange(stale_, {}));
+  submit_stale();
   if (accepted_.empty() || !ctx_.has_leader()) return;
   waiting_.emplace(++last_id_, std::exchange(accepted_, {}));
   ctx_.core->read({last_id_});
@@ -133,8 +150,9 @@ void client_reads::submit() {
 void client_reads::pass_on(index_t index, batch ready) {
   if (!ready.queries.empty())
     ctx_.out.send(query_batch{index, std::move(ready.queries), ctx_.core ? ctx_.core->log_time_ms() : 0});
+  // The indexes replay the log later than the key space.
   if (!ready.searches.empty())
-    ctx_.out.send(search_batch{index, std::move(ready.searches), ctx_.facts.access});
+    ctx_.out.send(search_batch{std::max(index, replay_end()), std::move(ready.searches), ctx_.facts.access});
   if (!ready.watches.empty()) {
     hub_may_wait_ = true;
     ctx_.out.send(watch_batch{index, std::move(ready.watches), ctx_.facts.access});
@@ -189,6 +207,16 @@ void client_reads::wait_again(std::uint64_t id) {
 }
 
 void client_reads::refuse_overdue() {
+  const auto refuse_stale = [this](auto& q) {
+    if (!q.due.passed(ctx_.now_ms)) return false;
+    ctx_.answers.refuse(q.sink, q.id,
+                        {refusal_kind::not_ready, 1'000,
+                         ctx_.options.self.name + " is still replaying its log; ask another node"});
+    return true;
+  };
+  std::erase_if(stale_.queries, refuse_stale);
+  std::erase_if(stale_.searches, refuse_stale);
+  std::erase_if(stale_.watches, refuse_stale);
   refuse_overdue(accepted_);
   for (auto& [id, who] : waiting_)
     if (auto* reads = std::get_if<batch>(&who)) refuse_overdue(*reads);

@@ -37,6 +37,9 @@ public:
   /// Passes stale reads and searches on. All linearizable ones accepted since the last call share one
   /// ReadIndex request; without a leader they keep waiting.
   void submit();
+  /// Passes on what needs no read index. After a start that waits until the log is replayed, within the same
+  /// limits as linearizable reads, so that no client sees the state go back.
+  void submit_stale();
 
   /// Calls `done` once: with the commit index if a majority confirmed after this call that the leader leads,
   /// else with nothing. Precondition: a leader is known.
@@ -66,13 +69,17 @@ private:
   };
   using waiting = std::variant<batch, leadership_check>;
 
+  index_t replay_end() const;
+  bool replays() const { return ctx_.facts.applied < replay_end(); }
+  template <class Routed>
+  void keep_stale(std::vector<Routed>& list, Routed routed, std::size_t waiting_max);
   void pass_on(index_t index, batch ready);
   void index_known(const raft::read_ready& ready);
   void wait_again(std::uint64_t id);
   void refuse_overdue(batch& from);
 
   raft_context& ctx_;
-  batch stale_;                              ///< accepted since the last submit()
+  batch stale_;                              ///< accepted since the last submit(), or during the replay
   batch accepted_;                           ///< linearizable ones without a ReadIndex request
   std::map<std::uint64_t, waiting> waiting_; ///< by the id of the ReadIndex request
   std::uint64_t last_id_ = 0;

@@ -20,6 +20,10 @@ void core_start::begin(raft::recovered found) {
   ctx_.core.emplace(ctx_.options.core, ctx_.options.self, found, ctx_.options.seed);
   found = {}; // the entries that were read from the log, up to tail_bytes_max
   ctx_.core->set_level(ctx_.level);
+  ctx_.replay.committed = ctx_.core->commit();
+  // Only a single voter is a candidate at once.
+  const bool alone = ctx_.core->role() == raft::role_kind::candidate;
+  ctx_.replay.expected = alone ? ctx_.core->last_index() : ctx_.core->commit();
   // An empty batch tells the WAL writer which actor to report its health to, before there is anything to
   // write.
   ctx_.out.send(raft::persist_batch{});

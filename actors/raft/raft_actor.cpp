@@ -31,17 +31,23 @@ public:
   supervisor_actor supervisor;
 
 private:
-  template <one_of<raft::persist_batch, log_compaction, log_reset, release_log_reserve> T>
+  template <
+      one_of<raft::persist_batch, log_compaction, log_reset, release_log_reserve, log_committed, seal_segment>
+          T>
   void deliver(T&& m) {
     self_->send(peers_.wal, std::move(m));
   }
-  void deliver(raft::load_request&& m) { self_->send(peers_.log, std::move(m)); }
+  template <one_of<raft::load_request, verify_log_part> T>
+  void deliver(T&& m) {
+    self_->send(peers_.log, std::forward<T>(m));
+  }
   template <one_of<apply_batch, query_batch> T>
   void deliver(T&& m) {
     self_->send(peers_.storage, std::move(m));
   }
-  template <
-      one_of<snapshot_trigger, raft::snapshot_request, raft::incoming_chunk, backup_read, close_silent> T>
+  template <one_of<snapshot_trigger, raft::snapshot_request, raft::incoming_chunk, backup_read, close_silent,
+                   verify_snapshot_part>
+                T>
   void deliver(T&& m) {
     self_->send(peers_.snapshotter, std::move(m));
   }
@@ -130,6 +136,7 @@ raft_actor::behavior_type raft_behavior(raft_pointer self, raft_options options,
       [=](const watch_hub_ready& hub) { out->watches = hub.hub; },
       [=](const prepare_stop& p) {
         out->supervisor = p.supervisor;
+        d->committed.stopping();
         d->stop.begin();
         d->finish_turn();
       },
@@ -168,6 +175,8 @@ raft_actor::behavior_type raft_behavior(raft_pointer self, raft_options options,
         d->snapshots.reported(r);
         d->finish_turn();
       },
+      [=](snapshot_damaged) { d->snapshots.replace_newest(); },
+      [=](const log_damaged& found) { d->snapshots.replace_log(found); },
       [=](snapshot_piece& p) {
         // There is no snapshot: do not answer the core, which repeats the request.
         if (p.ok) d->ctx.core->snapshot_chunk(p.request, p.meta, p.total_size, std::move(p.bytes), p.done);

@@ -20,6 +20,12 @@
 
 namespace troupe {
 
+/// How often this process has found its files damaged.
+struct damage_counts {
+  std::uint64_t snapshots = 0;
+  std::uint64_t log_segments = 0;
+};
+
 /// What the Raft actor reports of this node about once a second. Valid during the call.
 struct raft_report {
   const cluster_status& status;
@@ -29,6 +35,7 @@ struct raft_report {
   const duration_histogram& commit_times; ///< from proposal to commit, while this node led (commit_timer.hpp)
   std::uint64_t leader_changes;           ///< terms with a leader that this process has seen, after the first
   const warning_counts& warned;           ///< values that search will not find, written through this process
+  damage_counts damaged = {};
 };
 
 struct raft_options {

@@ -26,8 +26,9 @@ struct embedded_write {
 
 /// A message to another actor of this node. Its type alone determines the receiver (raft_actor.cpp).
 using node_message =
-    std::variant<raft::persist_batch, log_compaction, log_reset, release_log_reserve, raft::load_request,
-                 apply_batch, query_batch, facts_request, leases_request, watch_batch, snapshot_trigger,
+    std::variant<raft::persist_batch, log_compaction, log_reset, release_log_reserve, log_committed,
+                 seal_segment, raft::load_request, verify_log_part, verify_snapshot_part, apply_batch,
+                 query_batch, facts_request, leases_request, watch_batch, snapshot_trigger,
                  raft::snapshot_request, raft::incoming_chunk, backup_read, close_silent, search_batch,
                  embedded_write, leadership, log_started, level_in_force, members_known, log_lost,
                  ready_to_stop, process_ready>;
@@ -85,6 +86,11 @@ struct raft_context {
   /// The last index of the log when the present leader was first seen. A new leader that has applied it knows
   /// everything that its predecessors committed.
   index_t leader_since;
+  /// How far the log that this node started with is applied without the help of other nodes.
+  struct {
+    index_t committed; ///< known from the disk
+    index_t expected;  ///< also what a single voter is about to commit
+  } replay;
   /// The peer identity actor has said that the cluster has formed, and can be sent messages.
   bool formed = false;
   bool ready_scheduled = false;

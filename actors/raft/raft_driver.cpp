@@ -171,6 +171,7 @@ void raft_driver::time_passed(std::int64_t now_ms) {
   if (ctx.core) {
     ctx.core->tick(now_ms);
     expiry.time_passed();
+    committed.time_passed();
     without_leader.time_passed();
   }
   if (now_ms >= next_sweep_ms_) {
@@ -191,8 +192,8 @@ void raft_driver::time_passed(std::int64_t now_ms) {
     next_maintenance_ms_ = now_ms + maintenance_period_ms;
     const auto now = status();
     ctx.own_report = make_node_report(ctx, now);
-    ctx.options.report(
-        {now, ctx.facts, ctx.log, stall.waiting_ms(), commits_.times(), leader_changes_, writes.warned()});
+    ctx.options.report({now, ctx.facts, ctx.log, stall.waiting_ms(), commits_.times(), leader_changes_,
+                        writes.warned(), snapshots.damaged()});
     if (ctx.core) maintain();
   }
 }

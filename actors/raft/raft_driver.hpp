@@ -7,6 +7,7 @@
 #include "actors/raft/clean_stop.hpp"
 #include "actors/raft/client_reads.hpp"
 #include "actors/raft/client_writes.hpp"
+#include "actors/raft/commit_notices.hpp"
 #include "actors/raft/commit_timer.hpp"
 #include "actors/raft/core_start.hpp"
 #include "actors/raft/disk_space.hpp"
@@ -56,6 +57,7 @@ public:
   first_administrator first_admin{ctx, reads};
   leader_transfers transfers{ctx};
   clean_stop stop{ctx};
+  commit_notices committed{ctx};
   member_changes members{ctx, reads};
   snapshot_schedule snapshots;
   disk_space disk{ctx, snapshots};

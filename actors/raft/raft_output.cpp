@@ -49,6 +49,7 @@ void raft_driver::process_ready() {
   for (auto out = ready(); !out.empty(); out = ready())
     carry_out(out);
   report_members();
+  reads.submit_stale();
   if (gate.advance()) {
     submit_accepted();
     ctx.schedule_ready();
@@ -65,6 +66,7 @@ void raft_driver::carry_out(raft::output& out) {
   report_lost_logs(ctx, out.lost_logs);
   if (!out.apply.empty()) {
     snapshots.log_grew(out.apply);
+    committed.applying(out.apply.back());
     ctx.out.send(apply_batch{std::move(out.apply)});
   }
   reads.process(out);

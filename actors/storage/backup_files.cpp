@@ -33,6 +33,15 @@ backup_files::read(file_system& files, const std::optional<storage::snapshot_inf
   return answered{std::move(part)};
 }
 
+index_t backup_files::snapshot_of(std::uint64_t transfer) const {
+  const auto found = open_.find(transfer);
+  return found == open_.end() ? index_t{} : found->second.source.info().meta.index;
+}
+
+void backup_files::close(index_t snapshot) {
+  std::erase_if(open_, [&](auto& file) { return file.second.source.info().meta.index == snapshot; });
+}
+
 void backup_files::close_silent(std::int64_t now_ms) {
   erase_values_if(open_, [now_ms](auto& file) { return file.second.silent.passed(now_ms); });
 }

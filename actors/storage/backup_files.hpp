@@ -22,10 +22,14 @@ public:
 
   /// The requested part. Offset 0 opens `newest`, which the caller knows to cover what the request wants, or
   /// begins again. Refuses further files when open_max are open, and parts of a file that is not open. An
-  /// error means that this node's disk cannot be read.
+  /// error means that the file is damaged or cannot be read.
   result<std::variant<backup_part, refusal>> read(file_system& files,
                                                   const std::optional<storage::snapshot_info>& newest,
                                                   const backup_request& what, deadline silent);
+  /// The index of the snapshot that this transfer reads; 0 if it has no open file.
+  index_t snapshot_of(std::uint64_t transfer) const;
+  /// Its readers have to begin again.
+  void close(index_t snapshot);
   /// Closes the files whose deadline `silent` has passed.
   void close_silent(std::int64_t now_ms);
   /// A removed file takes disk space while it is open.

@@ -4,6 +4,9 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
+#include <utility>
+
 namespace troupe {
 
 namespace {
@@ -47,6 +50,41 @@ void remove_old(snapshotter_pointer self, const storage::snapshot_info& newest,
   if (!removed) spdlog::warn("snapshot: old files stay: {}", removed.error().detail);
 }
 
+bool is_damage(const error& e) {
+  return e.code == errc::corrupt || e.code == errc::not_found;
+}
+
+/// The state in memory is intact, so damage costs only a new snapshot. Any other error stops the node.
+void read_failed(snapshotter_pointer self, index_t snapshot, const error& e) {
+  auto& s = self->state;
+  if (!is_damage(e)) return fail_stop(self, e);
+  spdlog::error("snapshot: DAMAGED, and will be replaced; check the disk: {}", e.detail);
+  s.sources.erase(snapshot);
+  s.backups.close(snapshot);
+  if (!s.newest || s.newest->meta.index != snapshot) return;
+  s.damaged = std::exchange(s.newest, std::nullopt);
+  s.verified.reset();
+  self->send(raft_of(self), snapshot_damaged{});
+}
+
+/// Otherwise it would count among the snapshots that are kept, in place of an intact one.
+void remove_damaged(snapshotter_pointer self) {
+  auto& s = self->state;
+  if (auto gone = s.files->remove(s.damaged->path); !gone && gone.error().code != errc::not_found)
+    spdlog::warn("snapshot: the damaged file stays: {}", gone.error().detail);
+}
+
+void set_newest(snapshotter_pointer self, const storage::snapshot_info& info) {
+  auto& s = self->state;
+  // A snapshot from the leader may have been installed while this one was written.
+  if (const auto& known = s.damaged ? s.damaged : s.newest; known && info.meta.index < known->meta.index)
+    return;
+  if (s.damaged && s.damaged->path != info.path) remove_damaged(self);
+  s.damaged.reset();
+  s.verified.reset();
+  s.newest = info;
+}
+
 void finish(snapshotter_pointer self) {
   auto& s = self->state;
   auto info = s.current->writer->finish();
@@ -54,8 +92,7 @@ void finish(snapshotter_pointer self) {
   self->send(s.storage, close_read_view{s.current->read_view});
   auto keep_only_newest = s.current->keep_only_newest;
   s.current.reset();
-  // A snapshot from the leader may have been installed while this one was written.
-  if (!s.newest || s.newest->meta.index < info->meta.index) s.newest = *info;
+  set_newest(self, *info);
   remove_old(self, *info, keep_only_newest);
   spdlog::info("snapshot: written index={} term={} bytes={}", info->meta.index.value, info->meta.term.value,
                info->bytes);
@@ -85,6 +122,7 @@ void begin(snapshotter_pointer self, bool keep_only_newest) {
   s.current.emplace();
   s.current->keep_only_newest = keep_only_newest;
   if (keep_only_newest && s.newest) remove_old(self, *s.newest, true);
+  if (keep_only_newest && s.damaged) remove_damaged(self);
   self->request(s.storage, storage_timeout, open_read_view_request{})
       .then(
           [=](const read_view_opened& opened) {
@@ -114,7 +152,7 @@ storage::snapshot_source* source_for(snapshotter_pointer self, index_t wanted) {
   if (auto open = s.sources.find(s.newest->meta.index); open != s.sources.end()) return &open->second;
   auto source = storage::snapshot_source::open(*s.files, s.newest->path);
   if (!source) {
-    fail_stop(self, source.error());
+    read_failed(self, s.newest->meta.index, source.error());
     return nullptr;
   }
   if (s.sources.size() >= storage::snapshots_kept) s.sources.erase(s.sources.begin());
@@ -128,7 +166,7 @@ void send_piece(snapshotter_pointer self, const raft::snapshot_request& r) {
     bool continued = r.index == source->info().meta.index;
     auto offset = continued ? r.offset : 0;
     auto bytes = source->read(offset, r.bytes_max);
-    if (!bytes) return fail_stop(self, bytes.error());
+    if (!bytes) return read_failed(self, source->info().meta.index, bytes.error());
     piece.ok = true;
     piece.meta = source->info().meta;
     piece.total_size = source->info().bytes;
@@ -140,13 +178,46 @@ void send_piece(snapshotter_pointer self, const raft::snapshot_request& r) {
 
 void read_backup(snapshotter_pointer self, const backup_read& r) {
   auto& s = self->state;
+  const bool begins = r.request.offset == 0;
+  const auto snapshot = begins && s.newest ? s.newest->meta.index : s.backups.snapshot_of(r.request.transfer);
   auto part = s.backups.read(*s.files, s.newest, r.request, r.silent);
-  if (!part) return fail_stop(self, part.error());
+  if (!part) {
+    read_failed(self, snapshot, part.error());
+    if (!is_damage(part.error())) return;
+    part = refusal{refusal_kind::not_possible, 0,
+                   "this node's snapshot is damaged, and is being replaced; begin again"};
+  }
+  // An empty part makes the caller ask again.
+  if (begins && s.damaged) part = backup_part{r.request.covers, 0, {}};
   self->send(r.caller, answer_batch{{std::visit(
                            [&](auto& b) {
                              return answer{r.id, std::move(b)};
                            },
                            *part)}});
+}
+
+result<void> read_on(snapshotter_state& s, std::size_t bytes) {
+  if (!s.verified) {
+    auto source = storage::snapshot_source::open(*s.files, s.newest->path);
+    if (!source) return source.error();
+    s.verified = std::move(*source);
+    s.verified_bytes = 0;
+  }
+  const auto part = s.verified->read(s.verified_bytes, bytes);
+  if (!part) return part.error();
+  s.verified_bytes += part->size();
+  if (s.verified_bytes == s.verified->info().bytes) s.verified.reset();
+  return {};
+}
+
+void verify(snapshotter_pointer self, std::size_t bytes) {
+  auto& s = self->state;
+  if (!s.newest) return;
+  const auto done = read_on(s, bytes);
+  if (done) return;
+  if (is_damage(done.error()) || is_disk_in_doubt(done.error()))
+    return read_failed(self, s.newest->meta.index, done.error());
+  spdlog::warn("snapshot: not verified: {}", done.error().detail);
 }
 
 void reject(snapshotter_pointer self, const raft::incoming_chunk& chunk, const error& why) {
@@ -173,7 +244,7 @@ void install(snapshotter_pointer self, const raft::incoming_chunk& chunk) {
           [=, installed = *info](const storage_facts& facts) {
             // Set `newest` only now: a report of this snapshot must not reach Raft before the notice that it
             // was installed.
-            self->state.newest = installed;
+            set_newest(self, installed);
             remove_old(self, installed);
             spdlog::info("snapshot: installed index={} term={}", received.meta.index.value,
                          received.meta.term.value);
@@ -227,7 +298,14 @@ snapshotter_actor::behavior_type snapshotter_behavior(snapshotter_pointer self, 
         self->state.raft = self->current_sender();
         store(self, chunk);
       },
-      [=](const backup_read& r) { read_backup(self, r); },
+      [=](const backup_read& r) {
+        self->state.raft = self->current_sender();
+        read_backup(self, r);
+      },
+      [=](const verify_snapshot_part& part) {
+        self->state.raft = self->current_sender();
+        verify(self, part.bytes);
+      },
       [=](const close_silent& now) { self->state.backups.close_silent(now.now_ms); },
   };
 }

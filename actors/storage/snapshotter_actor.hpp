@@ -37,6 +37,11 @@ struct snapshotter_state {
 
   std::optional<writing> current;
   std::optional<storage::snapshot_info> newest;
+  /// The newest snapshot from when it is found damaged until it is replaced; `newest` is empty meanwhile.
+  std::optional<storage::snapshot_info> damaged;
+  /// `newest`, while it is being verified in the background.
+  std::optional<storage::snapshot_source> verified;
+  std::uint64_t verified_bytes = 0;
   /// Open files that are being sent, by snapshot index; at most storage::snapshots_kept.
   std::map<index_t, storage::snapshot_source> sources;
   backup_files backups;

@@ -2,6 +2,8 @@
 
 #include "actors/messages/raft_messages.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <chrono>
 #include <utility>
 
@@ -99,6 +101,26 @@ void reset(wal_writer_pointer self, const log_reset& r) {
   request_flush(self);
 }
 
+/// A full disk has its own report, and the next tick tries again.
+void write_watermark(wal_writer_pointer self) {
+  if (auto done = self->state.log->write_watermark(); !done && done.error().code != errc::disk_full)
+    fail_stop(self, done.error());
+}
+
+void sync_watermark(wal_writer_pointer self) {
+  const auto done = self->state.log->sync_watermark();
+  if (done) return;
+  if (done.error().code != errc::disk_full) return fail_stop(self, done.error());
+  spdlog::warn("log: the next start cannot check the end of the log: {}", done.error().detail);
+}
+
+void seal(wal_writer_pointer self, const seal_segment& damaged) {
+  const auto done = self->state.log->seal(damaged.sequence);
+  // Without space for another segment this one stays, and its damage is found again.
+  if (!done && done.error().code != errc::disk_full) return fail_stop(self, done.error());
+  request_flush(self);
+}
+
 void on_tick(wal_writer_pointer self) {
   auto& s = self->state;
   if (auto done = s.disk->tick(); !done) return fail_stop(self, done.error());
@@ -106,6 +128,7 @@ void on_tick(wal_writer_pointer self) {
   // Retry even if no batch waits: append() may have allocated the next segment itself, so that there was
   // nothing to prepare, and only retry() notices that the disk is no longer full.
   if (!s.stopped && (s.disk->is_full() || s.commits->has_waiting())) retry(self);
+  if (!s.stopped) write_watermark(self);
   if (!s.stopped) s.disk->report_sizes();
 }
 
@@ -124,6 +147,10 @@ wal_writer_actor::behavior_type wal_writer_behavior(wal_writer_pointer self,
   auto unless_stopped = [self](auto handle) {
     if (!self->state.stopped) handle();
   };
+  self->set_exit_handler([=](caf::exit_msg& exit) {
+    if (exit.reason == caf::exit_reason::user_shutdown) unless_stopped([&] { sync_watermark(self); });
+    caf::scheduled_actor::default_exit_handler(self, exit);
+  });
   return {
       [=](raft::persist_batch& batch) { unless_stopped([&] { persist(self, batch); }); },
       [=](const log_compaction& c) { unless_stopped([&] { compact(self, c); }); },
@@ -133,6 +160,11 @@ wal_writer_actor::behavior_type wal_writer_behavior(wal_writer_pointer self,
           if (auto done = self->state.disk->make_space_for_snapshot(); !done) fail_stop(self, done.error());
         });
       },
+      [=](const log_committed& c) {
+        self->state.log->committed(c.entry.index, c.entry.term);
+        unless_stopped([&] { write_watermark(self); });
+      },
+      [=](const seal_segment& damaged) { unless_stopped([&] { seal(self, damaged); }); },
       [=](flush_log) { unless_stopped([&] { flush(self); }); },
       [=](const tick&) { unless_stopped([&] { on_tick(self); }); },
   };

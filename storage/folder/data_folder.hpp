@@ -18,6 +18,7 @@ public:
 
   const std::string& path() const { return path_; }
   std::string wal_folder() const { return path_ + "/wal"; }
+  std::string watermark_path() const { return path_ + "/watermark"; }
   std::string snapshot_folder() const { return path_ + "/snapshots"; }
 
 private:

@@ -69,6 +69,40 @@ result<bool> log_reader::read_place(const map_place& place, index_t next, index_
   return false;
 }
 
+result<std::optional<damaged_segment>> log_reader::verify_next(std::size_t bytes) {
+  std::optional<damaged_segment> found;
+  const auto span = map_->span_from(verified_);
+  if (!span) return found;
+  const auto checked = verify(*span, bytes);
+  if (checked) return found;
+  const auto& why = checked.error();
+  if (why.code != errc::corrupt && why.code != errc::not_found) return why;
+  verified_ = span->end;
+  // Compaction may have removed the segment meanwhile.
+  if (map_->span_from(span->from)->segment.sequence == span->segment.sequence)
+    found = damaged_segment{span->segment.sequence, why.detail};
+  return found;
+}
+
+/// Opens the file anew: an open one would hide its removal, and a window its damage.
+result<void> log_reader::verify(const segment_span& span, std::size_t bytes) {
+  auto content = fs_.open(span.segment.path, open_mode::read);
+  if (!content) return content.error();
+  const auto size = (*content)->size();
+  if (!size) return size.error();
+  segment_source from{std::move(*content), span.segment.path, span.segment.base, record_bytes_max_};
+  if (*size < span.segment.bytes)
+    return error{errc::corrupt, from.place(span.segment.base + *size) + ": the file was cut short"};
+  for (verified_ = span.from; verified_ < span.end && verified_ - span.from < bytes;) {
+    const auto check = from.at(verified_, span.end);
+    if (!check) return check.error();
+    if (check->status != frame_status::good)
+      return error{errc::corrupt, from.place(verified_) + ": a synced record is damaged"};
+    verified_ = check->found.end();
+  }
+  return {};
+}
+
 result<segment_source*> log_reader::source(const segment_info& segment) {
   if (open_ && open_sequence_ == segment.sequence) return &*open_;
   open_.reset();

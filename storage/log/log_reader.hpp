@@ -9,9 +9,15 @@
 
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace troupe::storage {
+
+struct damaged_segment {
+  std::uint64_t sequence = 0;
+  std::string why; ///< with file and offset
+};
 
 /// Each reader belongs to one thread; any number of readers may run while the wal is written. Sees synced
 /// entries only. Keeps one segment file open, so a removed segment may use disk space until the reader opens
@@ -27,7 +33,12 @@ public:
   /// file and offset, if the disk returns other bytes than were written.
   result<std::vector<entry>> read(index_t lo, index_t hi, std::size_t bytes_max);
 
+  /// Checks the synced records after those of the last call, about `bytes` of them and at most to the end of
+  /// their segment. After the end of the log it begins again, and after damage with the next segment.
+  result<std::optional<damaged_segment>> verify_next(std::size_t bytes);
+
 private:
+  result<void> verify(const segment_span& span, std::size_t bytes);
   result<bool> read_place(const map_place& place, index_t next, index_t hi, std::size_t bytes_max,
                           std::size_t& bytes, std::vector<entry>& out);
   result<segment_source*> source(const segment_info& segment);
@@ -37,6 +48,7 @@ private:
   std::size_t record_bytes_max_;
   std::uint64_t open_sequence_ = 0;
   std::optional<segment_source> open_;
+  byte_position verified_ = 0; ///< where verify_next() goes on
 };
 
 } // namespace troupe::storage

@@ -35,4 +35,10 @@ std::optional<segment_info> parse_segment_name(std::string_view name) {
   return info;
 }
 
+std::string folder_above(const std::string& path) {
+  auto slash = path.find_last_of('/');
+  if (slash == std::string::npos) return ".";
+  return slash == 0 ? "/" : path.substr(0, slash);
+}
+
 } // namespace troupe::storage

@@ -30,6 +30,8 @@ struct segment_info {
 std::string segment_name(std::uint64_t sequence, index_t first);
 /// Parses a name made by segment_name; sets only sequence and first. Nothing for any other name.
 std::optional<segment_info> parse_segment_name(std::string_view name);
+/// The directory that contains this file or directory.
+std::string folder_above(const std::string& path);
 /// Suffix of the temporary names of files that are not part of the log yet; open() removes them.
 constexpr std::string_view unfinished_segment_suffix = ".tmp";
 

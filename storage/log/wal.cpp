@@ -41,7 +41,9 @@ wal::wal(file_system& fs, wal_options options)
     : fs_(fs), options_(std::move(options)), map_(std::make_shared<wal_map>()),
       reserve_(fs, {options_.folder, options_.segment_bytes, options_.reserve_path, options_.reserve_bytes},
                map_),
-      writer_(fs, options_.folder, reserve_) {}
+      writer_(fs, options_.folder, reserve_), watermark_file_(fs, options_.watermark_path) {
+  watermark_.storage = options_.storage;
+}
 
 wal::~wal() = default;
 
@@ -55,6 +57,13 @@ result<std::unique_ptr<wal>> wal::open(file_system& fs, wal_options options, rec
   if (!files) return files.error();
   std::unique_ptr<wal> log{new wal{fs, std::move(options)}};
   if (auto started = log->start(std::move(*files)); !started) return started.error();
+  log->committed(out.commit,
+                 out.commit == out.snapshot.index ? out.snapshot.term : log->state_.term_at(out.commit));
+  // This creates the file while there is space, and replaces a watermark that does not fit the log.
+  if (auto marked = log->sync_watermark(); !marked) {
+    if (marked.error().code != errc::disk_full) return marked.error();
+    out.notes += marked.error().detail + "\n";
+  }
   if (out.tail.empty() && out.first <= out.last) {
     // A truncation has removed all entries that recovery had kept.
     log_reader reader{fs, log->map(), log->options_.record_bytes_max};
@@ -236,6 +245,8 @@ result<void> wal::sync() {
       return error{errc::io_error, synced.error().detail};
     map_->apply(unpublished_, first(), last(), writer_.synced_position());
     unpublished_.clear();
+    watermark_.synced = writer_.synced_position();
+    watermark_.progress = log_progress::of(state_);
     if (first() > last()) marks_.end_run(); // the map of an empty log has no run to continue
     return remove_old_segments();
   });
@@ -245,11 +256,42 @@ result<void> wal::sync() {
 result<void> wal::remove_old_segments() {
   auto removed_segments = map_->remove_old_segments();
   for (auto& segment : removed_segments)
-    if (auto removed = fs_.remove(segment.path); !removed) return final_error(removed.error());
+    if (auto removed = fs_.remove(segment.path); !removed && removed.error().code != errc::not_found)
+      return final_error(removed.error());
   if (removed_segments.empty()) return {};
   if (auto synced = fs_.sync_folder(options_.folder); !synced)
     return error{errc::io_error, synced.error().detail};
   return {};
+}
+
+void wal::committed(index_t index, term_t term) {
+  if (index <= watermark_.commit) return;
+  watermark_.commit = index;
+  watermark_.commit_term = term;
+}
+
+result<void> wal::write_watermark() {
+  if (watermark_ == written_) return {};
+  return guarded([&] {
+    auto done = watermark_file_.write(watermark_);
+    if (done) written_ = watermark_;
+    return done;
+  });
+}
+
+result<void> wal::sync_watermark() {
+  return guarded([&] {
+    auto done = watermark_file_.write_durably(watermark_);
+    if (done) written_ = watermark_;
+    return done;
+  });
+}
+
+result<void> wal::seal(std::uint64_t sequence) {
+  return guarded([&]() -> result<void> {
+    if (writer_.segment().sequence != sequence) return {};
+    return next_segment(0, segment_writer::purpose::entries);
+  });
 }
 
 bool wal::needs_next() const {

@@ -13,9 +13,11 @@
 #include "storage/log/space_reserve.hpp"
 #include "storage/log/wal_map.hpp"
 #include "storage/log/wal_state.hpp"
+#include "storage/log/watermark.hpp"
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -39,6 +41,13 @@ struct wal_options {
   std::uint64_t reserve_bytes = 0;
   /// If false, an empty folder is errc::corrupt. For a node that is known to have had a log.
   bool create = true;
+  /// The file of the watermark (storage/log/watermark.hpp); empty: there is none. A watermark with another
+  /// storage id is that of an earlier log.
+  std::string watermark_path;
+  storage_id storage;
+  /// If set, a log whose newest segment is damaged or missing ends before the damage. The value is the newest
+  /// intact snapshot; index 0: none. This destroys records, so it is only for a copy of the files.
+  std::optional<snapshot_meta> salvage;
 };
 
 /// The state of the log when it was opened.
@@ -49,6 +58,7 @@ struct recovered_log {
   index_t members_index;  ///< the index of its entry, or of the snapshot that contained it
   index_t first{1};       ///< first kept entry
   index_t last;           ///< last entry; first == last + 1 when there is none
+  index_t commit;         ///< known to be committed, from the watermark or the snapshot; at most `last`
   /// Every run of entries with the same term in first..last, ascending.
   std::vector<term_run> term_runs;
   /// The memberships of all entries after the snapshot, ascending. They may still be truncated.
@@ -57,7 +67,8 @@ struct recovered_log {
   std::vector<entry> tail;
   /// An unfinished write was found after the last valid record and removed.
   bool torn_tail = false;
-  std::string notes; ///< what was cut off or removed, for the operator's log
+  std::string notes;   ///< what was cut off or removed, for the operator's log
+  std::string missing; ///< with wal_options::salvage: where the log is damaged, and what it has lost
 };
 
 struct recovered_files;
@@ -108,6 +119,16 @@ public:
   /// continue in the next segment.
   result<void> sync();
 
+  /// This entry is committed, and was synced. The next watermark says so.
+  void committed(index_t index, term_t term);
+  /// Writes the watermark, without a sync, if it has changed. errc::disk_full: the earlier one stays.
+  result<void> write_watermark();
+  /// For a stop: makes the watermark durable. Errors likewise.
+  result<void> sync_watermark();
+  /// Stages the end of this segment if it is the newest one, so that compaction can remove it. disk_full:
+  /// nothing was staged.
+  result<void> seal(std::uint64_t sequence);
+
   /// Whether prepare_next() should be called now, while no append waits.
   bool needs_next() const;
   /// Prepares the file of the next segment in bounded steps (first its allocation, then about 1 MiB of zeros
@@ -154,6 +175,9 @@ private:
   mark_maker marks_;
   space_reserve reserve_;
   segment_writer writer_;
+  watermark_file watermark_file_;
+  watermark watermark_; ///< as of the last sync
+  watermark written_;   ///< as in the file
   bool poisoned_ = false;
 };
 

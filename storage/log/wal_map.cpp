@@ -70,6 +70,15 @@ const segment_info& wal_map::segment_of(byte_position position) const {
   return *std::prev(next);
 }
 
+std::optional<segment_span> wal_map::span_from(byte_position position) const {
+  const std::lock_guard guard{mutex_};
+  if (segments_.empty()) return std::nullopt;
+  if (position < segments_.front().base || position >= synced_) position = segments_.front().base;
+  const auto next = std::upper_bound(segments_.begin(), segments_.end(), position,
+                                     [](byte_position p, const segment_info& s) { return p < s.base; });
+  return segment_span{*std::prev(next), position, next == segments_.end() ? synced_ : next->base};
+}
+
 index_t wal_map::first() const {
   std::lock_guard guard{mutex_};
   return first_;

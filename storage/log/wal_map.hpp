@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <deque>
 #include <mutex>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -61,6 +62,13 @@ struct map_place {
   std::uint64_t truncations = 0;
 };
 
+/// Synced records of one segment.
+struct segment_span {
+  segment_info segment;
+  byte_position from = 0;
+  byte_position end = 0;
+};
+
 /// Thread-safe. Bounded: one mark per mark_maker::mark_bytes of log and one element per segment.
 class wal_map {
 public:
@@ -73,6 +81,9 @@ public:
 
   /// errc::compacted below first(), errc::not_yet above last().
   result<map_place> find(index_t index) const;
+  /// The records from `position` to the end of their segment. If the log has none there, those of its oldest
+  /// segment; nothing if there is no segment.
+  std::optional<segment_span> span_from(byte_position position) const;
   index_t first() const;
   index_t last() const;
   /// Sum of the sizes of the segment files.

@@ -15,12 +15,6 @@ namespace {
 
 constexpr std::size_t repair_step_bytes = 1u << 20;
 
-std::string folder_above(const std::string& folder) {
-  auto slash = folder.find_last_of('/');
-  if (slash == std::string::npos) return ".";
-  return slash == 0 ? "/" : folder.substr(0, slash);
-}
-
 /// The files of the folder, by kind.
 struct file_list {
   std::vector<segment_info> chain; ///< the newest segments, with consecutive sequence numbers
@@ -70,16 +64,21 @@ public:
   replay(file_system& fs, const wal_options& options) : fs_(fs), options_(options) {}
 
   result<void> segment(const segment_info& info, bool is_newest);
+  result<void> check_end(const std::optional<watermark>& mark, recovered_log& out) const;
+  result<void> continue_from(const snapshot_meta& snapshot);
   result<void> check_complete() const;
+  index_t commit(const std::optional<watermark>& mark) const;
   result<void> repair(recovered_log& out);
   recovered_files finish(recovered_log& out);
 
 private:
-  result<void> head(const segment_info& info, std::uint64_t file_bytes);
+  result<void> head(const segment_info& info, std::uint64_t file_bytes, bool is_newest);
   result<void> records(bool is_newest);
   result<void> tail();
   result<void> apply(const frame& f);
   result<void> apply_entries(const frame& f);
+  result<void> apply_snapshot(const snapshot_pointer& pointer);
+  result<void> damaged_end(const error& why);
   result<void> rewrite(byte_position from, byte_position to);
   error damage(byte_position at, const std::string& what) const {
     return error{errc::corrupt, source_->place(at) + ": " + what};
@@ -102,6 +101,7 @@ private:
   byte_position synced_ = 0;      ///< largest synced field of a valid record
   byte_position nonzero_end_ = 0; ///< end of the torn tail; end_ when there is none
   bool sealed_ = false;
+  std::string salvaged_; ///< the damage at which the log ends, with wal_options::salvage
 };
 
 result<void> replay::segment(const segment_info& info, bool is_newest) {
@@ -117,7 +117,7 @@ result<void> replay::segment(const segment_info& info, bool is_newest) {
     end_ = claimed_position(raw);
   }
   source_.emplace(std::move(*content), info.path, end_, options_.record_bytes_max);
-  if (auto read = head(info, *bytes); !read) return read;
+  if (auto read = head(info, *bytes, is_newest); !read) return read;
   started_ = true;
   sealed_ = false;
   marks_.end_run();
@@ -127,7 +127,7 @@ result<void> replay::segment(const segment_info& info, bool is_newest) {
 
 /// A segment gets its final name when its head is durable and the file has its full size. Anything else is
 /// damage.
-result<void> replay::head(const segment_info& info, std::uint64_t file_bytes) {
+result<void> replay::head(const segment_info& info, std::uint64_t file_bytes, bool is_newest) {
   if (file_bytes > UINT64_MAX - end_) return damage(end_, "the head of the segment is damaged");
   auto check = source_->at(end_, end_ + file_bytes);
   if (!check) return check.error();
@@ -141,7 +141,10 @@ result<void> replay::head(const segment_info& info, std::uint64_t file_bytes) {
     return damage(end_, "the head is of another segment");
   if (read->segment_bytes < check->found.bytes() || !is_consistent(*read))
     return damage(end_, "the head contradicts itself");
-  if (file_bytes < read->segment_bytes) return damage(end_ + file_bytes, "the file was cut short");
+  if (file_bytes < read->segment_bytes) {
+    const auto cut = damage(end_ + file_bytes, "the file was cut short");
+    if (!is_newest || !damaged_end(cut)) return cut;
+  }
   segment_ = info;
   segment_.base = end_;
   segment_.bytes = read->segment_bytes;
@@ -183,12 +186,21 @@ result<void> replay::tail() {
   if (!witness) return witness.error();
   if (*witness) {
     TROUPE_MARK(synced_record_is_damaged);
-    return damage(end_, "bad record, but the record at offset " +
-                            std::to_string((*witness)->position - segment_.base) + " says it was synced");
+    const auto bad =
+        damage(end_, "bad record, but the record at offset " +
+                         std::to_string((*witness)->position - segment_.base) + " says it was synced");
+    if (!damaged_end(bad)) return bad;
   }
   auto nonzero = source_->nonzero_end(end_, segment_end());
   if (!nonzero) return nonzero.error();
   nonzero_end_ = *nonzero;
+  return {};
+}
+
+/// Fails unless the log is being salvaged.
+result<void> replay::damaged_end(const error& why) {
+  if (!options_.salvage) return why;
+  salvaged_ = why.detail;
   return {};
 }
 
@@ -216,17 +228,21 @@ result<void> replay::apply(const frame& f) {
   case record_type::snapshot: {
     auto pointer = decode<snapshot_pointer>(f.body, "snapshot pointer");
     if (!pointer) return pointer.error();
-    if (auto changed = state_.set_snapshot(*pointer); !changed) return changed;
-    if (!pointer->reset) return {};
-    newest_.clear();
-    newest_bytes_ = 0;
-    changes_.push_back({map_change::kind::truncate, index_t{}, 0, {}});
-    marks_.end_run();
-    return {};
+    return apply_snapshot(*pointer);
   }
   case record_type::segment_end: sealed_ = true; return {};
   }
   return error{errc::corrupt, "a record of no known type"};
+}
+
+result<void> replay::apply_snapshot(const snapshot_pointer& pointer) {
+  if (auto changed = state_.set_snapshot(pointer); !changed) return changed;
+  if (!pointer.reset) return {};
+  newest_.clear();
+  newest_bytes_ = 0;
+  changes_.push_back({map_change::kind::truncate, index_t{}, 0, {}});
+  marks_.end_run();
+  return {};
 }
 
 result<void> replay::apply_entries(const frame& f) {
@@ -246,6 +262,43 @@ result<void> replay::apply_entries(const frame& f) {
   return {};
 }
 
+/// A log that ends before its watermark has lost records that were synced.
+result<void> replay::check_end(const std::optional<watermark>& mark, recovered_log& out) const {
+  const bool lost = mark && mark->is_beyond(end_, state_);
+  if (!lost && salvaged_.empty()) return {};
+  auto what = salvaged_;
+  if (what.empty())
+    what = (started_ ? source_->place(end_) : options_.folder) +
+           (sealed_ ? ": the next segment is missing" : ": the end of the log is damaged");
+  // When salvaging, the snapshot has its entries whether or not the log still has them.
+  const auto kept = std::max(state_.last(), options_.salvage ? options_.salvage->index : index_t{});
+  if (!lost)
+    what += "; whatever followed entry " + std::to_string(kept.value) + " is missing";
+  else if (kept < mark->progress.last)
+    what += "; entries " + std::to_string(kept.value + 1) + " to " +
+            std::to_string(mark->progress.last.value) + " were synced and are missing";
+  else
+    what += "; records of term " + std::to_string(mark->progress.term.value) + " were synced and are missing";
+  if (!options_.salvage) return error{errc::corrupt, what};
+  out.missing = what;
+  return {};
+}
+
+/// The lost end may have held the pointer to this snapshot, after which older segments were removed.
+result<void> replay::continue_from(const snapshot_meta& snapshot) {
+  const auto removed = state_.missing_to();
+  if (removed < state_.first_kept() || snapshot.index < std::max(removed, state_.snapshot().index)) return {};
+  const bool in_log = snapshot.index == removed || state_.term_at(snapshot.index) == snapshot.term;
+  return apply_snapshot({snapshot, in_log ? removed + 1 : snapshot.index + 1, !in_log});
+}
+
+/// Index and term identify an entry and all before it (paper §5.3), whatever has happened to the log since
+/// the watermark was written.
+index_t replay::commit(const std::optional<watermark>& mark) const {
+  const bool in_log = mark && mark->commit_term && state_.term_at(mark->commit) == mark->commit_term;
+  return std::max(state_.snapshot().index, in_log ? mark->commit : index_t{});
+}
+
 /// Entries may be missing only if a snapshot covers them.
 result<void> replay::check_complete() const {
   if (!started_ || state_.missing_to() < state_.first_kept()) return {};
@@ -260,7 +313,7 @@ result<void> replay::check_complete() const {
 /// written.
 result<void> replay::repair(recovered_log& out) {
   if (!started_) return {};
-  if (nonzero_end_ > end_) {
+  if (nonzero_end_ > end_ && out.missing.empty()) {
     TROUPE_MARK(torn_tail);
     out.torn_tail = true;
     out.notes += source_->place(end_) + ": unfinished write of " + std::to_string(nonzero_end_ - end_) +
@@ -325,6 +378,25 @@ result<void> remove_leftovers(file_system& fs, const std::string& folder, const 
   return fs.sync_folder(folder);
 }
 
+/// A damaged watermark is no reason to doubt the log.
+result<std::optional<watermark>> read_watermark(file_system& fs, const wal_options& options,
+                                                std::string& notes) {
+  auto mark = watermark_file{fs, options.watermark_path}.read();
+  if (!mark && mark.error().code != errc::corrupt) return mark;
+  if (!mark) notes += mark.error().detail + ", so the end of the log was not checked\n";
+  if (mark && *mark && (*mark)->storage == options.storage) return mark;
+  return std::optional<watermark>{};
+}
+
+/// Salvages a log whose newest segment cannot be read at all.
+result<recovered_files> recover_without(const segment_info& newest, const error& why, file_system& fs,
+                                        const wal_options& options, recovered_log& out) {
+  if (auto removed = fs.remove(newest.path); !removed) return removed.error();
+  auto rest = recover(fs, options, out);
+  out.missing = why.detail + (out.missing.empty() ? "; all its entries are missing" : "; " + out.missing);
+  return rest;
+}
+
 } // namespace
 
 result<recovered_files> recover(file_system& fs, const wal_options& options, recovered_log& out) {
@@ -336,12 +408,23 @@ result<recovered_files> recover(file_system& fs, const wal_options& options, rec
     return error{errc::corrupt, options.folder + ": offset 0: the log is missing"};
 
   replay log{fs, options};
-  for (std::size_t i = 0; i < files->chain.size(); ++i)
-    if (auto read = log.segment(files->chain[i], i + 1 == files->chain.size()); !read) return read.error();
+  for (std::size_t i = 0; i < files->chain.size(); ++i) {
+    const bool is_newest = i + 1 == files->chain.size();
+    auto read = log.segment(files->chain[i], is_newest);
+    if (read) continue;
+    if (!options.salvage || !is_newest || i == 0 || read.error().code != errc::corrupt) return read.error();
+    return recover_without(files->chain[i], read.error(), fs, options, out);
+  }
+  const auto mark = read_watermark(fs, options, out.notes);
+  if (!mark) return mark.error();
+  if (auto whole = log.check_end(*mark, out); !whole) return whole.error();
+  if (options.salvage)
+    if (auto continued = log.continue_from(*options.salvage); !continued) return continued.error();
   if (auto complete = log.check_complete(); !complete) return complete.error();
   if (auto repaired = log.repair(out); !repaired) return repaired.error();
   if (auto removed = remove_leftovers(fs, options.folder, *files, out.notes); !removed)
     return removed.error();
+  out.commit = log.commit(*mark);
   return log.finish(out);
 }
 

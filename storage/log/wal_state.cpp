@@ -111,6 +111,13 @@ void wal_state::drop_terms_below_first() {
   if (!term_runs_.empty()) term_runs_.front().first = std::max(term_runs_.front().first, first_kept_);
 }
 
+term_t wal_state::term_at(index_t index) const {
+  term_t term;
+  for (const auto& run : term_runs_)
+    if (run.first <= index && index <= last_) term = run.term;
+  return term;
+}
+
 std::vector<membership_at> wal_state::later_memberships() const {
   auto out = memberships_;
   std::erase_if(out, [&](auto& m) { return m.index <= snapshot_.index; });

@@ -35,6 +35,8 @@ public:
   /// read.
   index_t missing_to() const { return missing_to_; }
   const std::vector<term_run>& term_runs() const { return term_runs_; }
+  /// 0 if the entry is not in the log.
+  term_t term_at(index_t index) const;
   const membership& members() const { return memberships_.back().members; }
   /// The memberships of entries above the snapshot.
   std::vector<membership_at> later_memberships() const;

@@ -114,20 +114,26 @@ result<std::vector<std::string>> remove_old_snapshots(file_system& fs, const std
 /// received.
 result<void> remove_unfinished_snapshots(file_system& fs, const std::string& folder);
 
-/// Reads the bytes of a snapshot file to send them to a follower. An open file stays readable after its
-/// removal, so a transfer continues when the snapshot is replaced.
+/// Reads the bytes of a snapshot file to send them to a follower, and returns none whose frame it has not
+/// checked. Keeps one frame in memory. An open file stays readable after its removal, so a transfer continues
+/// when the snapshot is replaced.
 class snapshot_source {
 public:
   static result<snapshot_source> open(file_system& fs, const std::string& path);
   const snapshot_info& info() const { return info_; }
-  /// Up to bytes_max bytes from `offset`; empty at the end.
+  /// Up to bytes_max bytes from `offset`; empty at the end. errc::corrupt if they are damaged.
   result<std::string> read(std::uint64_t offset, std::size_t bytes_max);
 
 private:
   snapshot_source(std::unique_ptr<file> f, snapshot_info info)
       : file_(std::move(f)), info_(std::move(info)) {}
+  result<void> load_frame_at(std::uint64_t offset);
+
   std::unique_ptr<file> file_;
   snapshot_info info_;
+  std::vector<std::uint64_t> starts_{0}; ///< offsets of the frames that were read, and of the next one
+  std::string frame_;                    ///< the frame that was read last
+  std::uint64_t frame_start_ = 0;
 };
 
 /// Receives the bytes of a snapshot_source. If destroyed before finish(), it removes the temporary file.

@@ -2,7 +2,10 @@
 
 #include "base/assert.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
+#include "storage/snapshots/snapshot_frame.hpp"
 #include "storage/snapshots/snapshot_unfinished.hpp"
+
+#include <algorithm>
 
 namespace troupe::storage {
 
@@ -17,12 +20,32 @@ result<snapshot_source> snapshot_source::open(file_system& fs, const std::string
 }
 
 result<std::string> snapshot_source::read(std::uint64_t offset, std::size_t bytes_max) {
-  if (offset >= info_.bytes) return std::string{};
-  std::string bytes(static_cast<std::size_t>(std::min<std::uint64_t>(bytes_max, info_.bytes - offset)), '\0');
-  auto count = file_->read(offset, bytes.data(), bytes.size());
-  if (!count) return count.error();
-  bytes.resize(*count);
+  std::string bytes;
+  while (offset < info_.bytes && bytes.size() < bytes_max) {
+    if (auto loaded = load_frame_at(offset); !loaded) return loaded.error();
+    const auto part = std::string_view{frame_}.substr(offset - frame_start_, bytes_max - bytes.size());
+    bytes += part;
+    offset += part.size();
+  }
   return bytes;
+}
+
+/// Only the frames before it tell where a frame begins, so unknown ones are read on the way.
+result<void> snapshot_source::load_frame_at(std::uint64_t offset) {
+  while (offset < frame_start_ || offset - frame_start_ >= frame_.size()) {
+    const auto start = std::prev(std::upper_bound(starts_.begin(), starts_.end(), offset));
+    const auto number = static_cast<std::uint32_t>(start - starts_.begin());
+    auto frame = read_snapshot_frame(*file_, info_.path, *start, info_.bytes, number);
+    if (!frame) return frame.error();
+    const auto end = *start + frame->bytes.size();
+    if ((frame->type == snapshot_frame::foot) != (end == info_.bytes))
+      return error{errc::corrupt,
+                   info_.path + ": does not end with its foot, at offset " + std::to_string(end)};
+    frame_ = std::move(frame->bytes);
+    frame_start_ = *start;
+    if (end > starts_.back()) starts_.push_back(end);
+  }
+  return {};
 }
 
 struct snapshot_sink::impl {

@@ -56,6 +56,43 @@ TEST_F(raft_reads_test, a_follower_asks_the_leader) {
   ASSERT_EQ(n1.out.drain<query_batch>().size(), 1u);
 }
 
+TEST_F(raft_reads_test, stale_reads_searches_and_watches_wait_until_the_log_is_replayed) {
+  group.elect("n1");
+  n1.ctx.replay = {index_t{7}, index_t{7}};
+  n1.ctx.facts.applied = index_t{6};
+  accept(1, consistency::stale);
+  accept(2, consistency::stale, 0);
+  search_request search;
+  search.freshness = consistency::stale;
+  reads.accept({3, 5'000, search}, search, {});
+  watch_request watch;
+  watch.from = revision_t{1};
+  reads.accept({4, 5'000, watch}, watch, {});
+  n1.out.messages.clear();
+  reads.submit();
+  EXPECT_TRUE(n1.out.messages.empty());
+  ++n1.ctx.now_ms;
+  reads.refuse_overdue();
+  EXPECT_EQ(n1.refusal_of(2), refusal_kind::not_ready);
+
+  n1.ctx.facts.applied = index_t{7};
+  reads.submit_stale();
+  EXPECT_EQ(ids_of(n1.out.drain<query_batch>().at(0)), ids{1});
+  EXPECT_EQ(n1.out.drain<search_batch>().at(0).index, index_t{7});
+  EXPECT_EQ(n1.out.drain<watch_batch>().size(), 1u);
+}
+
+TEST_F(raft_reads_test, a_single_voter_that_cannot_write_answers_from_what_it_knows_to_be_committed) {
+  n1.ctx.replay = {index_t{5}, index_t{7}};
+  n1.ctx.facts.applied = index_t{5};
+  accept(1, consistency::stale);
+  reads.submit();
+  EXPECT_TRUE(n1.out.drain<query_batch>().empty());
+  n1.ctx.log.disk_full = true;
+  reads.submit();
+  EXPECT_EQ(n1.out.drain<query_batch>().size(), 1u);
+}
+
 TEST_F(raft_reads_test, a_stale_read_asks_nobody) {
   accept(1, consistency::stale);
   accept(2, consistency::stale);

@@ -45,6 +45,8 @@ const std::vector<std::string>& coverage::required() {
       "entries read from disk for a follower",
       "node started again",
       "node stopped in good order",
+      "commit index known after a stop",
+      "commit index known after a crash",
       "torn tail cut at recovery",
       "power cut inside a write",
       "node stopped because of its disk",

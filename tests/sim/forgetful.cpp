@@ -39,6 +39,7 @@ void cluster::put_back(node& n, node& l, const test::disk_copy& copy) {
   n.kill(crash_mode::drop_unsynced);
   test::put_back(n.disk, copy);
   around_.check.forget(n.name());
+  n.applied_at_stop_ = {};
   around_.check.trust_only_present_leader();
   if (!n.start())
     return around_.check.violated(n.name() + " does not start from the copy: " + n.refused()->why);

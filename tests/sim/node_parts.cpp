@@ -142,17 +142,23 @@ raft_workers node::watched(const raft_workers& real) {
       receiving_in_ = {};
     } else if (as<log_compaction>(m)) {
       around_.reached("log compacted behind a snapshot");
+    } else if (as<seal_segment>(m)) {
+      around_.reached("bit rot found while running");
     }
   };
   out.wal = stage.tap(real.wal, to_wal, answers);
   out.storage = stage.tap(real.storage, [this](const caf::type_erased_tuple& m) {
     if (auto* batch = as<apply_batch>(m)) {
       around_.check.applying(name(), batch->entries);
+      handed_ = batch->entries.back().index;
       if (auto wrong = around_.keys.committed(batch->entries, around_.time.now()))
         around_.check.violated(*wrong);
     }
     if (auto* reads = as<query_batch>(m); reads && reads->index)
       around_.reached(leads() ? "linearizable read at the leader" : "linearizable read at a follower");
+    if (auto* reads = as<query_batch>(m);
+        reads && !reads->index && machine() && machine()->applied() < commit_at_start_)
+      around_.check.violated("a stale read: " + name() + " answers before it has replayed its log");
   });
   out.log = stage.tap(real.log, [this](const caf::type_erased_tuple& m) {
     if (auto* load = as<raft::load_request>(m))

@@ -37,6 +37,10 @@ void observer::restarted(const std::string& node, const raft::recovered* found) 
   if (!found) return;
   for (auto& m : found->memberships)
     n.memberships.insert(m.index);
+  if (found->commit <= found->snapshot.index) return;
+  const auto term = n.durable.term_at(found->commit);
+  if (found->commit > applied_anywhere() || committed_[found->commit.value - 1 - before_].term != term)
+    violated("recovery: " + node + " takes " + place(found->commit, term) + " for committed");
 }
 
 void observer::resetting(const std::string& node, const log_reset& reset) {

@@ -2,6 +2,7 @@
 
 #include "actors/raft/raft_driver.hpp"
 #include "actors/search/indexer_driver.hpp"
+#include "actors/storage/wal_writer_actor.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -80,6 +81,7 @@ bool node::start() {
   receiving_in_ = {};
   disk_full_ = false;
   around_.check.restarted(name(), data->recovered ? &*data->recovered : nullptr);
+  check_known_commit(data->recovered ? &*data->recovered : nullptr);
   syncs_seen_ = disk.operations(file_op::sync);
   pause(false);
   parts_ = std::make_shared<parts>();
@@ -96,6 +98,24 @@ bool node::start() {
   return true;
 }
 
+void node::check_known_commit(const raft::recovered* found) {
+  commit_at_start_ = found ? std::max(found->commit, found->snapshot.index) : index_t{};
+  handed_ = {};
+  const auto stopped_at = std::exchange(applied_at_stop_, {});
+  if (commit_at_start_ < stopped_at)
+    around_.check.violated("a clean stop: " + name() + " had applied index " +
+                           std::to_string(stopped_at.value) + ", and starts with " +
+                           std::to_string(commit_at_start_.value));
+  if (found && found->commit > found->snapshot.index)
+    around_.reached(stopped_at ? "commit index known after a stop" : "commit index known after a crash");
+}
+
+/// The WAL writer makes the watermark durable when it ends.
+void node::watch_stop() {
+  if (parts_->wal && !state_of<wal_writer_state>(parts_->wal) && !disk_damaged && !disk.is_off())
+    applied_at_stop_ = handed_;
+}
+
 void node::link_changed(unsigned peer, bool up, std::uint64_t connection, std::uint64_t generation) {
   auto address = address_of(plan_.names[peer]);
   auto link = parts_->links.find(address);
@@ -110,6 +130,7 @@ void node::link_changed(unsigned peer, bool up, std::uint64_t connection, std::u
 
 void node::replace_disk() {
   ++folders_;
+  applied_at_stop_ = {};
   joins_ = true;
   removal_asked = false;
   around_.check.forget(name());
@@ -119,6 +140,7 @@ void node::copy_disk(node& original) {
   for (auto& path : disk.files())
     if (!disk.remove(path)) around_.check.violated("the disk of " + name() + " cannot be emptied");
   ++folders_;
+  applied_at_stop_ = {};
   id_ = original.id();
   joins_ = false;
   for (auto& path : original.disk.files())
@@ -206,6 +228,7 @@ void node::turn_ended(stage::player& p) {
   if (!running_) return;
   if (p.what == part::raft) watch_raft();
   if (p.what == part::storage) watch_state();
+  if (p.what == part::wal_writer) watch_stop();
   auto syncs = disk.operations(file_op::sync);
   std::int64_t takes = syncs != syncs_seen_ ? around_.random.between(0, plan_.sync_ms_max) : 0;
   syncs_seen_ = syncs;

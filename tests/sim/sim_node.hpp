@@ -162,6 +162,8 @@ private:
   void turn_ended(stage::player& p);
   void watch_raft();
   void watch_state();
+  void watch_stop();
+  void check_known_commit(const raft::recovered* found);
   void tick();
   void schedule_tick();
   std::int64_t local_ms() const;
@@ -189,6 +191,9 @@ private:
   unsigned parts_killed_ = 0;
   std::uint64_t syncs_seen_ = 0;
   index_t applied_seen_;
+  index_t commit_at_start_;      ///< what it knew from its disk
+  index_t handed_;               ///< the last entry that was sent to be applied
+  index_t applied_at_stop_;      ///< 0 unless the last process stopped with a working disk
   term_t receiving_in_;          ///< the term of the leader whose snapshot is arriving; 0: none is
   bool receiving_again_ = false; ///< another leader had begun to send a snapshot
   term_t led_term_;

@@ -198,6 +198,30 @@ TEST_F(snapshot_files, are_transferred_in_pieces) {
   EXPECT_EQ(digest_of(*load_snapshot(disk, received->path)), digest_of(d.m));
 }
 
+TEST_F(snapshot_files, no_damaged_byte_is_sent) {
+  const auto info = write(d.m);
+  const auto intact = disk.content(info.path);
+  const auto expect_damage = [&](const std::string& content) {
+    disk.set_content(info.path, content);
+    auto source = snapshot_source::open(disk, info.path);
+    auto piece = source ? result<std::string>{std::string{}} : result<std::string>{source.error()};
+    for (std::size_t sent = 0; piece; piece = source->read(sent, 1'000)) {
+      ASSERT_EQ(*piece, intact.substr(sent, piece->size()));
+      sent += piece->size();
+      ASSERT_LT(sent, content.size());
+    }
+    EXPECT_EQ(piece.error().code, errc::corrupt);
+  };
+  for (std::size_t at = 0; at < intact.size(); at += 1 + intact.size() / 200) {
+    auto flipped = intact;
+    flipped[at] ^= 4;
+    expect_damage(flipped);
+  }
+  const std::size_t foot_bytes = 36;
+  expect_damage(intact.substr(0, intact.size() - foot_bytes));
+  expect_damage(intact + "x");
+}
+
 TEST_F(snapshot_files, a_received_one_is_kept_only_if_it_is_the_one_announced) {
   auto info = write(d.m);
   auto bytes = disk.content(info.path);

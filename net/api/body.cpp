@@ -38,7 +38,7 @@ parsed<json_node> read_body(route_request& request, std::initializer_list<std::s
                    "this body needs the header Content-Type: application/json");
   const auto converted = json_from_latin1(*http.content_type, http.body);
   auto root = read_json(converted ? *converted : http.body, request.options.json_depth_max);
-  if (!root) return problem(problems::of_json(root.error()), root.error().detail);
+  if (!root) return problem(problems::malformed_json, root.error().detail);
   return std::move(*root);
 }
 

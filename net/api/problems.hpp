@@ -3,7 +3,6 @@
 // The problems that routes report, besides those of the server (net/http/problem.hpp). docs/http.md lists
 // all.
 
-#include "base/result.hpp"
 #include "net/http/problem.hpp"
 
 namespace troupe::net::problems {
@@ -62,10 +61,5 @@ inline constexpr problem_kind index_behind{504, "index-behind",
                                            "The index is not as fresh as the search asks"};
 inline constexpr problem_kind outcome_unknown{504, "outcome-unknown",
                                               "The write may or may not have been applied"};
-
-/// For an error of net/json/json.hpp: JSON that exceeds a limit is not malformed.
-inline const problem_kind& of_json(const error& why) {
-  return why.code == errc::too_large ? bad_body : malformed_json;
-}
 
 } // namespace troupe::net::problems

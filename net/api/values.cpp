@@ -63,7 +63,7 @@ parsed<typed_value> value_in_body(const std::optional<std::string>& content_type
 
 parsed<void> check_value(media_type type, std::string_view body, std::size_t depth_max) {
   if (auto valid = validate_value(type, body, depth_max); !valid)
-    return problem(type == media_type::text ? problems::not_utf8 : problems::of_json(valid.error()),
+    return problem(type == media_type::text ? problems::not_utf8 : problems::malformed_json,
                    valid.error().detail);
   return {};
 }

@@ -43,12 +43,14 @@ inline constexpr feature_level rich_transactions = 10; ///< range reads, nesting
 inline constexpr feature_level range_count = 10;
 inline constexpr feature_level merge_patch = 10;
 inline constexpr feature_level result_pages = 11; ///< distinct, chosen fields, several searches at once
-inline constexpr feature_level directories = 11; ///< listings by a delimiter, and the versions of a key
+inline constexpr feature_level directories = 11;  ///< listings by a delimiter, and the versions of a key
 inline constexpr feature_level node_reports = 11;
 inline constexpr feature_level collections = 11;
 inline constexpr feature_level certificate_users = 11;
 inline constexpr feature_level evictable_tokens = 11;
 inline constexpr feature_level memory_reports = 12; ///< resident memory by part, and its limit
+inline constexpr feature_level slow_disk_reports = 12;
+inline constexpr feature_level unique_lease_ids = 12; ///< among clusters
 
 } // namespace levels
 

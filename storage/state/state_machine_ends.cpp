@@ -8,13 +8,28 @@
 
 namespace troupe::storage {
 
+namespace {
+
+/// Each cluster counts from a place of its own, which its random id determines. Clients that outlive a
+/// cluster then find their leases gone in the next one, and etcd's locks, whose keys are lease ids, are not
+/// shared.
+lease_id lease_id_of_entry(cluster_id cluster, index_t entry) {
+  constexpr std::uint64_t first = std::uint64_t{1} << 48; // above those that people and lower levels choose
+  // JavaScript holds numbers below 2^53, and the caller may have to pass all other leases.
+  constexpr std::uint64_t count = (std::uint64_t{1} << 53) - first - limits::leases_max;
+  return lease_id{first + ((cluster.high ^ cluster.low) % count + entry.value % count) % count};
+}
+
+} // namespace
+
 command_result state_parts::apply(const grant_lease& grant, user_id owner) {
   auto& ends = keys->ends();
   if (ends.leases().size() >= limits::leases_max) return answer(outcome::leases_full);
   auto id = grant.id;
   if (!id) {
     // The index of an entry is unique, unless a client has chosen the same number.
-    id = lease_id{index.value};
+    const bool by_cluster = level >= levels::unique_lease_ids && members.cluster;
+    id = by_cluster ? lease_id_of_entry(members.cluster, index) : lease_id{index.value};
     while (ends.find(id))
       ++id;
   } else if (ends.find(id)) {

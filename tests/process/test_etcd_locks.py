@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import contextlib
+import shutil
 
 import grpc
 import pytest
@@ -108,6 +109,21 @@ def test_the_service_and_etcdctl_exclude_each_other(clients):
         assert other.messages == []
         one.Unlock(key=held.key)
         assert other.next().startswith("both/")
+
+
+def test_a_wiped_cluster_gives_out_other_leases_and_so_other_locks(tmp_path):
+    with Cluster(tmp_path, size=1, etcd=True) as single:
+        (node,) = single.nodes
+        with GrpcClient(single.start().nodes[0].etcd_address) as before:
+            old = lease(before)
+            old_key = before.Lock(name=b"L", lease=old).key
+        node.kill()
+        shutil.rmtree(node.data_dir)
+        with GrpcClient(single.start().nodes[0].etcd_address) as after:
+            new = lease(after)
+            assert after.Lock(name=b"L", lease=new).key != old_key
+            assert after.LeaseTimeToLive(ID=old).TTL == -1
+            assert new < 2**53
 
 
 def test_an_election(cluster, clients, pool):

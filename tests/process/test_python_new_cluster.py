@@ -7,7 +7,7 @@ import pytest
 from blocking import BlockingAsyncClient
 from support.deadline import wait_until
 
-from troupe import Compacted, Conflict, DatabaseClient, Get, OtherCluster, Put
+from troupe import Compacted, Conflict, DatabaseClient, Get, OtherCluster, Put, leasing
 
 
 @pytest.fixture
@@ -83,10 +83,12 @@ def test_the_leases_of_the_new_cluster_are_left_alone(cluster, db, other):
     assert dict(other.scan()) == {place.key: "new holder"}
 
 
-def test_the_number_of_a_lease_object_belongs_to_its_cluster(cluster, db, other):
+def test_the_number_of_a_lease_object_belongs_to_its_cluster(cluster, db, other, monkeypatch):
     reused = db.grant_lease(600)
     with db.lease(600) as old:
         wipe(cluster)
+        grant = leasing.grant  # clusters below feature level 12 choose the same id again
+        monkeypatch.setattr(leasing, "grant", lambda ttl, id: grant(ttl, id or reused))
         with db.lease(600) as new:
             assert new.id == reused
             db.set("own", 1, lease=new.id)

@@ -1,11 +1,13 @@
 // Keys that end and leases (command/key_end.hpp), where they meet other features of the state machine.
 
+#include "base/entry_archive.hpp"
 #include "command/limits.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>
 
 #include <limits>
+#include <set>
 
 namespace troupe::storage::testing::state_ends_tests {
 namespace {
@@ -53,6 +55,30 @@ TEST_F(ends, a_key_is_there_until_the_entry_that_removes_it) {
   EXPECT_EQ(d.m.revision(), before + 1);
   EXPECT_TRUE(d.get("k", before));
   EXPECT_FALSE(d.m.next_end_ms());
+}
+
+/// The id that a new cluster chooses for its first lease.
+lease_id first_lease(cluster_id cluster, feature_level level) {
+  driver d;
+  membership members;
+  members.cluster = cluster;
+  d.m.apply(d.next(entry_kind::membership, blob{encode(members)}));
+  d.apply({{}, {}, raise_feature_level{level}});
+  return std::get<lease_result>(d.apply(granting(0)).results.at(0)).id;
+}
+
+TEST(lease_ids, differ_between_clusters_and_fit_javascript) {
+  std::set<lease_id> ids;
+  for (const std::uint64_t bits : {std::uint64_t{1}, std::uint64_t{2}, std::uint64_t{1} << 53, UINT64_MAX}) {
+    const auto id = first_lease({0, bits}, levels::unique_lease_ids);
+    EXPECT_TRUE(ids.insert(id).second);
+    EXPECT_GE(id.value, std::uint64_t{1} << 48);
+    EXPECT_LT(id.value, std::uint64_t{1} << 53);
+  }
+}
+
+TEST(lease_ids, are_log_indexes_below_their_level) {
+  EXPECT_EQ(first_lease({7, 9}, levels::unique_lease_ids - 1), lease_id{3});
 }
 
 TEST_F(ends, no_entry_removes_a_key_before_its_own_time) {

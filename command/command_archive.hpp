@@ -299,6 +299,7 @@ void serialize(Archive& ar, node_usage& v, unsigned level) {
   ar& v.log_bytes;
   ar& v.resident_bytes;
   if (level >= levels::memory_reports) ar& v.memory;
+  if (level >= levels::slow_disk_reports) ar& v.disk_slow;
 }
 template <class Archive>
 void serialize(Archive& ar, member_progress& v, unsigned) {

@@ -1,7 +1,7 @@
 #pragma once
 
-// What each node tells the others once a second, so that any of them can describe the whole cluster. Only
-// the memory limit depends on it. Part of feature level 11.
+// What each node tells the others once a second, so that any of them can describe the whole cluster. Besides,
+// the memory limit depends on it, and whom a leader with a slow disk hands over to. Part of feature level 11.
 
 #include "base/ids.hpp"
 
@@ -32,6 +32,7 @@ struct node_usage {
   std::uint64_t log_bytes = 0;
   std::uint64_t resident_bytes = 0; ///< of the process
   memory_usage memory = {};
+  bool disk_slow = false; ///< entries keep waiting a second or more for it. Part of feature level 12
 
   friend bool operator==(const node_usage&, const node_usage&) = default;
 };

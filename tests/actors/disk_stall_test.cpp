@@ -23,6 +23,13 @@ protected:
     }
   }
 
+  void sync_for(int seconds) {
+    group.hang_disk("n1");
+    propose();
+    wait(seconds);
+    group.mend_disk("n1");
+  }
+
   raft_group group{"n1", "n2", "n3"};
   group_node& n1 = group.at("n1");
   disk_stall stall{n1.ctx};
@@ -52,6 +59,29 @@ TEST_F(disk_stall_test, a_leader_stays_when_the_others_store_nothing_either) {
   EXPECT_TRUE(n1.ctx.leads());
 }
 
+TEST_F(disk_stall_test, a_leader_whose_syncs_keep_taking_seconds_hands_over) {
+  sync_for(3);
+  EXPECT_FALSE(stall.is_slow()) << "one long sync happens";
+  sync_for(3);
+  EXPECT_TRUE(stall.is_slow());
+  sync_for(3);
+  EXPECT_FALSE(n1.ctx.leads());
+  EXPECT_TRUE(n1.ctx.has_leader());
+  wait(60);
+  EXPECT_FALSE(stall.is_slow());
+}
+
+TEST_F(disk_stall_test, a_slow_leader_does_not_hand_over_to_another_slow_disk) {
+  node_report slow;
+  slow.usage.disk_slow = true;
+  for (auto* name : {"n2", "n3"})
+    n1.ctx.peers.reported(node_id{name}, slow, 0);
+  for (int syncs = 0; syncs < 5; ++syncs)
+    sync_for(3);
+  EXPECT_TRUE(stall.is_slow());
+  EXPECT_TRUE(n1.ctx.leads());
+}
+
 TEST_F(disk_stall_test, a_disk_that_stores_something_does_not_hang) {
   for (int second = 0; second < 20; ++second) {
     group.hang_disk("n1");
@@ -61,6 +91,7 @@ TEST_F(disk_stall_test, a_disk_that_stores_something_does_not_hang) {
     propose();
   }
   EXPECT_FALSE(stall.hangs());
+  EXPECT_FALSE(stall.is_slow());
   EXPECT_TRUE(n1.ctx.leads());
   wait(20);
   EXPECT_EQ(stall.waiting_ms(), 0) << "nothing waits";

@@ -33,6 +33,8 @@ std::size_t nodes_on_this_machine(const node_config& node) {
 void fit_to_memory(node_config& node) {
   auto& quota = node.limits.memory_quota_bytes;
   if (quota == 0) quota = default_quota_bytes(node.memory, nodes_on_this_machine(node));
+  auto& limit = node.limits.memory_limit_bytes;
+  if (limit == 0) limit = default_limit_bytes(node.memory, nodes_on_this_machine(node));
   auto& history = node.storage.history_keep_bytes;
   if (history == 0) history = default_history_bytes(quota);
 }
@@ -52,8 +54,12 @@ std::vector<std::string> notices_about(const node_config& node) {
   if (node.memory.bytes != 0 && quota > node.memory.bytes / 2)
     notices.push_back("limits.memory_quota_bytes (" + format_size(quota) + ") leaves little of the " +
                       format_size(node.memory.bytes) +
-                      " of memory for indexes and requests: the system may end the node before it refuses "
-                      "writes");
+                      " of memory for indexes and requests: writes may be refused before it is reached");
+  const auto limit = node.limits.memory_limit_bytes;
+  if (node.memory.bytes != 0 && limit > std::max(node.memory.bytes, default_limit_bytes(node.memory, 1)))
+    notices.push_back("limits.memory_limit_bytes (" + format_size(limit) + ") is above the " +
+                      format_size(node.memory.bytes) +
+                      " of memory: the system may end the node before it refuses writes");
   const auto count = node.members.size();
   if (count % 2 == 0)
     notices.push_back(std::to_string(count) + " nodes survive the loss of no more nodes than " +

@@ -10,7 +10,9 @@ namespace {
 
 /// For a machine whose memory is not known.
 constexpr std::uint64_t quota_of_unknown = 1024 * MiB;
+constexpr std::uint64_t limit_of_unknown = 1024 * GiB * 64;
 constexpr std::uint64_t quota_min = 16 * MiB;
+constexpr std::uint64_t limit_min = 64 * MiB;
 
 } // namespace
 
@@ -18,6 +20,11 @@ std::uint64_t default_quota_bytes(const available_memory& memory, std::size_t no
   if (memory.bytes == 0) return quota_of_unknown;
   auto quarter = memory.bytes / 4 / std::max<std::size_t>(nodes, 1);
   return std::max(quarter / MiB * MiB, quota_min);
+}
+
+std::uint64_t default_limit_bytes(const available_memory& memory, std::size_t nodes) {
+  if (memory.bytes == 0) return limit_of_unknown;
+  return std::max(memory.bytes / std::max<std::size_t>(nodes, 1) / MiB * MiB, limit_min);
 }
 
 std::uint64_t default_history_bytes(std::uint64_t quota_bytes) {

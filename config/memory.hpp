@@ -11,6 +11,8 @@ namespace troupe::config {
 /// 100 bytes) for each. The rest is for requests in progress, and for a follower that loads a new state while
 /// it still has the old one.
 std::uint64_t default_quota_bytes(const available_memory& memory, std::size_t nodes);
+/// The default of limits.memory_limit_bytes: the share of one node.
+std::uint64_t default_limit_bytes(const available_memory& memory, std::size_t nodes);
 /// The default of storage.history_keep_bytes.
 std::uint64_t default_history_bytes(std::uint64_t quota_bytes);
 

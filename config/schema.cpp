@@ -124,6 +124,7 @@ constexpr std::array table{
     limits<&l::range_bytes>("range_bytes", 4 * KiB, 64 * MiB),
     by(limits<&l::memory_quota_bytes>("memory_quota_bytes", 64 * KiB, 16 * 1024 * GiB),
        "a quarter of the memory"),
+    by(limits<&l::memory_limit_bytes>("memory_limit_bytes", 64 * MiB, 64 * 1024 * GiB), "the memory"),
 
     search<&f::text>("text", 0, 1),
     search<&f::vectors>("vectors", 0, 1),

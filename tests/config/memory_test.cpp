@@ -33,6 +33,19 @@ TEST(memory, is_shared_by_the_nodes_of_one_machine) {
   EXPECT_EQ(with_memory(12 * GiB, three_nodes).limits.memory_quota_bytes, GiB);
 }
 
+TEST(memory, the_limit_is_the_share_of_a_node_unless_the_file_names_one) {
+  EXPECT_EQ(with_memory(256 * MiB, "", true).limits.memory_limit_bytes, 256 * MiB);
+  EXPECT_EQ(with_memory(12 * GiB, three_nodes).limits.memory_limit_bytes, 4 * GiB);
+  EXPECT_EQ(with_memory(4 * GiB, "[limits]\nmemory_limit_bytes = \"1GiB\"\n").limits.memory_limit_bytes, GiB);
+  EXPECT_EQ(with_memory(0).limits.memory_limit_bytes, GiB * 1024 * 64) << "as good as none";
+}
+
+TEST(memory, a_limit_that_cannot_protect_the_node_is_worth_a_notice) {
+  const auto node = with_memory(4 * GiB, "[limits]\nmemory_limit_bytes = \"8GiB\"\n");
+  ASSERT_EQ(node.notices.size(), 1u);
+  EXPECT_THAT(node.notices[0], HasSubstr("memory_limit_bytes (8GiB) is above the 4GiB"));
+}
+
 TEST(memory, what_the_file_says_counts) {
   const auto node = with_memory(4 * GiB, "[limits]\nmemory_quota_bytes = \"1GiB\"\n");
   EXPECT_EQ(node.limits.memory_quota_bytes, GiB);

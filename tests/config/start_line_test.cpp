@@ -32,6 +32,7 @@ TEST(start_line, nothing_at_all_is_a_single_node_on_port_8000) {
   EXPECT_TRUE(node.others().empty());
   settings expected;
   expected.limits.memory_quota_bytes = node.limits.memory_quota_bytes;
+  expected.limits.memory_limit_bytes = node.limits.memory_limit_bytes;
   expected.storage.history_keep_bytes = node.storage.history_keep_bytes;
   EXPECT_EQ(static_cast<const settings&>(node), expected);
   EXPECT_EQ(node.source, "");

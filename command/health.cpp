@@ -1,5 +1,7 @@
 #include "command/health.hpp"
 
+#include "command/memory_text.hpp"
+
 #include <algorithm>
 
 namespace troupe {
@@ -56,8 +58,28 @@ void describe_member(const member_status& m, const member_health& h, std::vector
   }
 }
 
+void describe_memory_of_members(const cluster_status& status, std::vector<std::string>& problems) {
+  bool any_full = false;
+  for (const auto& m : status.members) {
+    if (!m.usage) continue;
+    any_full = any_full || m.usage->memory.full;
+    if (m.usage->memory.full)
+      problems.push_back(m.id.name + " is at its memory limit with " + describe_memory(*m.usage) +
+                         ", only deletes are taken");
+    if (m.usage->memory.index_missing)
+      problems.push_back(m.id.name + " does not search, its indexes do not fit its memory limit");
+  }
+  if (!status.memory_alarm || any_full) return;
+  // Otherwise a node was full before a restart, and its indexes are not back yet.
+  const bool by_quota = status.memory_bytes >= status.memory_quota / 10 * 9;
+  problems.emplace_back(by_quota ? "the memory quota is used up, only deletes are taken"
+                                 : "the memory is used up, only deletes are taken");
+}
+
 void describe_node(const cluster_status& status, health& out) {
-  if (status.memory_alarm) out.problems.push_back("the memory quota is used up, only deletes are taken");
+  describe_memory_of_members(status, out.problems);
+  for (const auto& m : status.members)
+    if (m.usage && m.usage->disk_slow) out.problems.push_back("the disk of " + m.id.name + " is slow");
   // The disk of a leader is reported with the members.
   if (status.disk_full && status.role != node_role::leader)
     out.problems.push_back("the disk of " + status.self.name + " is full");

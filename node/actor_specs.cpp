@@ -10,7 +10,6 @@
 #include "net/peers/actor_loop.hpp"
 #include "net/secrets/secrets.hpp"
 #include "node/client_port.hpp"
-#include "node/process_stats.hpp"
 #include "raft/lease.hpp"
 #include "raft/membership.hpp"
 
@@ -98,9 +97,10 @@ raft_options options_of_raft(node_parts& p) {
   o.memory_quota_bytes = c.limits.memory_quota_bytes;
   o.cluster = p.cluster;
   o.initial_token = p.initial_token;
-  o.resident_bytes = read_resident_bytes;
-  o.report = [metrics = p.metrics, gateway = p.gateway](const raft_report& now) {
+  o.memory = p.memory;
+  o.report = [metrics = p.metrics, memory = p.memory_gauges, gateway = p.gateway](const raft_report& now) {
     metrics->show(now);
+    memory->show(now.usage);
     gateway->set_members(now.status.members, now.facts.access.on_since() != index_t{});
   };
   return o;
@@ -184,7 +184,7 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
   out.push_back({"snapshotter", [p](const supervisor_actor& supervisor) {
                    p->workers.snapshotter = p->system->spawn<caf::detached>(
                        snapshotter_behavior, &real_file_system(), p->data.folder.snapshot_folder(),
-                       p->data.newest_snapshot, p->workers.storage, supervisor);
+                       p->data.newest_snapshot, p->workers.storage, supervisor, p->memory);
                    return caf::actor_cast<caf::actor>(p->workers.snapshotter);
                  }});
   out.push_back(
@@ -287,6 +287,7 @@ void add_search(std::vector<child_spec>& out, const shared_parts& p) {
     auto o = p->search.indexer;
     o.cluster = [known = p->cluster] { return known->get(); };
     o.log_end = log_end;
+    o.memory = p->memory;
     // Only 32 bits: the seed is visible in cursors, and shorter ones are easier to handle.
     o.seed = p->random() & 0xffff'ffff;
     o.report = [m = p->searches](const search_status& s, const search::engine::sizes& z) { m->show(s, z); };
@@ -305,6 +306,7 @@ void add_watch_hub(std::vector<child_spec>& out, const shared_parts& p) {
   hub.restarts_max = watch_restarts_max;
   hub.start = [p](const supervisor_actor&) {
     watch_hub_options o;
+    o.memory = p->memory;
     if (p->search.indexer.text) o.filters = *p->search.indexer.text;
     p->watches = p->system->spawn<caf::detached>(watch_hub_behavior, o, p->workers.storage);
     caf::anon_send(p->raft, watch_hub_ready{p->watches});

@@ -14,6 +14,7 @@
 #include "net/gateway/gateway.hpp"
 #include "net/peers/middleman.hpp"
 #include "node/admin_token.hpp"
+#include "node/memory_metrics.hpp"
 #include "node/node_metrics.hpp"
 #include "node/open_data.hpp"
 #include "node/search_metrics.hpp"
@@ -52,6 +53,8 @@ struct node_parts {
   std::optional<admin_token> new_admin;     ///< for --admin-token-file
   std::function<add_token()> initial_token; ///< for --initial-admin-token-file
   std::shared_ptr<known_cluster> cluster;
+  std::shared_ptr<node_memory> memory;
+  std::shared_ptr<memory_metrics> memory_gauges;
 
   raft_workers workers = {};
   raft_actor raft = {};

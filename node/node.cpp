@@ -9,6 +9,7 @@
 #include "node/etcd_port.hpp"
 #include "node/initial_token.hpp"
 #include "node/log_output.hpp"
+#include "node/process_memory.hpp"
 #include "node/process_metrics.hpp"
 
 #include <caf/all.hpp>
@@ -50,9 +51,10 @@ void log_start(const config::node_config& config) {
   for (auto& variable : config.variables)
     variables += (variables.empty() ? "; " : ", ") + variable;
   const auto etcd = config.etcd ? " etcd=" + config.etcd->to_string() : "";
-  spdlog::info("trouped {}: node={} http={} peer={}{} data={} memory_quota={}{}", TROUPE_VERSION,
-               config.id.name, config.http.to_string(), config.peer.to_string(), etcd, config.data_dir,
-               config::format_size(config.limits.memory_quota_bytes), variables);
+  spdlog::info("trouped {}: node={} http={} peer={}{} data={} memory_quota={} memory_limit={}{}",
+               TROUPE_VERSION, config.id.name, config.http.to_string(), config.peer.to_string(), etcd,
+               config.data_dir, config::format_size(config.limits.memory_quota_bytes),
+               config::format_size(config.limits.memory_limit_bytes), variables);
   for (auto& notice : config.notices)
     spdlog::warn("config: {}", notice);
 }
@@ -153,11 +155,15 @@ std::uint64_t connections_allowed(std::uint64_t wanted, std::uint64_t reserved_d
 
 net::frontend_options options_of_frontend(const config::node_config& config,
                                           std::shared_ptr<const known_cluster> cluster,
+                                          const std::shared_ptr<node_memory>& memory,
                                           prometheus::Registry& registry) {
   net::frontend_options o{config.limits, config.log.slow_request};
   o.limits.connections =
       connections_allowed(config.limits.connections, descriptors_to_reserve(config.embedding));
   o.cluster = [cluster = std::move(cluster)] { return cluster->get(); };
+  o.memory_room = [memory] { return memory->request_room(); };
+  o.can_process = [memory](std::size_t bytes) { return memory->fits_requests(bytes); };
+  o.report_memory = [memory](std::size_t used) { memory->request_bytes = used; };
   o.update_metrics = [process = std::make_shared<process_metrics>(registry)] { process->update(); };
   return o;
 }
@@ -327,12 +333,15 @@ exit_code run_node(const config::node_config& config, const char* program) {
 
   auto registry = std::make_shared<prometheus::Registry>();
   const auto cluster = std::make_shared<known_cluster>();
+  const auto memory = make_process_memory(config.limits.memory_limit_bytes);
   const auto credentials = read_certificates(config);
   if (!credentials) return report({exit_code::refused, credentials.error().detail});
   auto tls = tls_of_ports(*credentials, *registry);
   auto gateway_options = options_of_gateway(config);
   gateway_options.tls = tls.http;
-  auto loop = std::make_shared<net::event_loop>(options_of_frontend(config, cluster, *registry), registry);
+  gateway_options.api.memory_room = [memory] { return memory->transient_room(); };
+  auto loop =
+      std::make_shared<net::event_loop>(options_of_frontend(config, cluster, memory, *registry), registry);
   const auto gateway = loop->serve<net::http_gateway>(std::move(gateway_options));
   if (!gateway) return cannot_listen(gateway.error());
   if (auto etcd = serve_etcd(*loop, **gateway, config, tls.etcd); !etcd) return cannot_listen(etcd.error());
@@ -365,7 +374,9 @@ exit_code run_node(const config::node_config& config, const char* program) {
                                               .client_middleman = tls.client,
                                               .new_admin = *new_admin,
                                               .initial_token = *initial_token,
-                                              .cluster = cluster});
+                                              .cluster = cluster,
+                                              .memory = memory,
+                                              .memory_gauges = std::make_shared<memory_metrics>(*registry)});
   run_actors(std::move(parts), program, *log, tls.certificates);
 }
 

@@ -50,11 +50,6 @@ result<process_stats> read_proc_self_stat() {
 
 } // namespace
 
-std::uint64_t read_resident_bytes() {
-  const auto now = read_proc_self_stat();
-  return now ? now->resident_bytes : 0;
-}
-
 result<process_stats> read_process_stats() {
   auto out = read_proc_self_stat();
   if (!out) return out;

@@ -28,7 +28,5 @@ result<process_stats> parse_process_stats(std::string_view text, std::uint64_t t
 /// Reads the numbers of this process from /proc, which takes about a millisecond with thousands of open
 /// files. Errors are those of reading and parsing.
 result<process_stats> read_process_stats();
-/// The same for one number, in microseconds. 0: it cannot be read, which process_metrics logs.
-std::uint64_t read_resident_bytes();
 
 } // namespace troupe

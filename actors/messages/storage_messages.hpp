@@ -180,6 +180,14 @@ struct state_install {
   std::shared_ptr<storage::state_machine> state;
 };
 
+/// Gives up the state before a snapshot is loaded, for lack of memory. The sender frees it, and must send
+/// state_install: until then reads are refused, and all other messages wait.
+struct state_release {
+  index_t for_index;                            ///< of the snapshot
+  std::shared_ptr<storage::state_machine> into; ///< empty
+};
+struct state_released {};
+
 using storage_actor = caf::typed_actor<
     // from raft; answered by applied_notice to the Raft actor
     caf::reacts_to<apply_batch>,
@@ -210,7 +218,7 @@ using storage_actor = caf::typed_actor<
     // from the snapshotter and the indexer, when they no longer need the read view
     caf::reacts_to<close_read_view>,
     // from the snapshotter, after a snapshot from the leader was received and verified
-    caf::replies_to<state_install>::with<storage_facts>,
+    caf::replies_to<state_install>::with<storage_facts>, caf::replies_to<state_release>::with<state_released>,
     // from the ticker: deadlines of waiting reads, leases of read views, and a part of the compaction
     caf::reacts_to<tick>>;
 
@@ -242,3 +250,5 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::storage::change_batch)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::pending_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::pending_values)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::state_install)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::state_release)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::state_released)

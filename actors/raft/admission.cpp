@@ -8,10 +8,8 @@ namespace troupe {
 
 namespace {
 
-/// True also for bytes that are no command: nothing is known of them.
-bool could_grow(const blob& command) {
-  auto decoded = decode_command(command.view());
-  return !decoded || may_grow(*decoded);
+bool lacks_memory_for(const raft_context& ctx, const blob& command) {
+  return (ctx.memory_is_full() || ctx.memory.is_too_large(command.size())) && could_grow(command);
 }
 
 /// Entries of the leader wait for disk space here, so this node neither applies new writes nor learns what
@@ -36,6 +34,11 @@ bool needs_newest_state(const request& r) {
 
 } // namespace
 
+bool could_grow(const blob& command) {
+  auto decoded = decode_command(command.view());
+  return !decoded || may_grow(*decoded);
+}
+
 std::optional<refusal> refuse_at_once(const raft_context& ctx, const disk_stall& stall, const request& r) {
   if (std::holds_alternative<status_request>(r.body)) return refuse_until_ready(ctx, r);
   auto& self = ctx.options.self.name;
@@ -48,8 +51,8 @@ std::optional<refusal> refuse_at_once(const raft_context& ctx, const disk_stall&
   // Other requests time out here. A watcher would be told again and again that nothing has happened.
   if (std::holds_alternative<watch_request>(r.body) && stall.hangs())
     return refusal{refusal_kind::not_ready, 1'000, "the disk of " + self + " hangs; ask another node"};
-  auto* write = ctx.facts.memory_alarm ? std::get_if<write_request>(&r.body) : nullptr;
-  if (write && could_grow(write->command)) return refused_for(resource_limit::memory);
+  auto* write = std::get_if<write_request>(&r.body);
+  if (write && lacks_memory_for(ctx, write->command)) return refused_for(ctx, resource_limit::memory);
   return std::nullopt;
 }
 
@@ -60,10 +63,8 @@ std::optional<refusal> refuse_watches(const raft_context& ctx, const disk_stall&
 }
 
 resource_limit limit_for(const raft_context& ctx, const blob& command) {
-  if (!ctx.log.disk_full && !ctx.facts.memory_alarm) return resource_limit::none;
-  bool grows = could_grow(command);
-  if (ctx.log.disk_full && (grows || !ctx.log.room)) return resource_limit::disk;
-  return grows && ctx.facts.memory_alarm ? resource_limit::memory : resource_limit::none;
+  if (ctx.log.disk_full && (!ctx.log.room || could_grow(command))) return resource_limit::disk;
+  return lacks_memory_for(ctx, command) ? resource_limit::memory : resource_limit::none;
 }
 
 } // namespace troupe

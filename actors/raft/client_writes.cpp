@@ -33,6 +33,12 @@ refusal why_denied(const storage_facts& facts, const pending_write& w) {
                                                             : "the user lacked a permission for this"};
 }
 
+refusal held_too_long() {
+  auto why = overloaded();
+  why.detail = "earlier writes and their indexing may take all free memory; the request was not applied";
+  return why;
+}
+
 /// As pending_write::computed_bytes. Only the state knows how large the values are.
 std::size_t computed_bytes_of(std::string_view command) {
   if (level_needed(command) < levels::rich_transactions) return 0;
@@ -70,6 +76,7 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   p.of_member = r.from.caller == member_caller;
   p.due = ctx_.due_in(r.timeout_ms);
   p.no_leader = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
+  p.never_held = pending_.would_hold(p) && !could_grow(p.command);
   const auto number = pending_.add(std::move(p), ctx_.core ? ctx_.core->commit() : index_t{});
   if (!number) return ctx_.answers.refuse(caller, r.id, overloaded());
   accepted_.push_back(*number);
@@ -83,6 +90,10 @@ void client_writes::submit_accepted() {
 
 /// Repeatedly, because those that are refused leave their room at once.
 void client_writes::submit_held() {
+  if (ctx_.memory_is_full())
+    for (const auto number : pending_.held())
+      refuse_if_resolved(number, resource_limit::memory);
+  pending_.set_room(ctx_.memory.room(ctx_.core ? ctx_.core->members().members.size() : 1));
   for (auto released = pending_.release_held(); !released.empty(); released = pending_.release_held())
     submit(released);
 }
@@ -129,7 +140,7 @@ void client_writes::propose(const std::vector<std::uint64_t>& numbers) {
 void client_writes::refuse_if_resolved(std::uint64_t number, resource_limit reached) {
   if (pending_.find(number)->unresolved_attempts != 0) return;
   auto w = pending_.remove(number);
-  ctx_.answers.refuse(w->caller, w->id, refused_for(reached));
+  ctx_.answers.refuse(w->caller, w->id, refused_for(ctx_, reached));
 }
 
 void client_writes::forward(const std::vector<std::uint64_t>& numbers, const connected_peer& leader) {
@@ -202,7 +213,7 @@ void client_writes::add_warnings(const write_warnings& found, command_result& re
 void client_writes::refuse_overdue() {
   for (auto& [w, not_applied] : pending_.remove_overdue(ctx_.now_ms)) {
     if (w.state == pending_write::phase::held)
-      ctx_.answers.refuse(w.caller, w.id, overloaded());
+      ctx_.answers.refuse(w.caller, w.id, held_too_long());
     else
       ctx_.answers.refuse(w.caller, w.id, not_applied ? no_leader_known(ctx_) : outcome_unknown());
   }

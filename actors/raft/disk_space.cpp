@@ -44,10 +44,14 @@ bool disk_space::is_full(const node_id& member) const {
   return full_peers_.contains(member);
 }
 
-void disk_space::maintain() {
+void disk_space::tell_peers() {
   if (states_health())
     for (auto& [id, peer] : ctx_.peers.connected())
       state_health(peer);
+}
+
+void disk_space::maintain() {
+  tell_peers();
   free_space();
 }
 

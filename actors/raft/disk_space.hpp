@@ -20,6 +20,8 @@ public:
   void peer_reported(const node_id& peer, bool disk_full);
   void peer_connected(const connected_peer& peer);
   void peer_lost(const node_id& peer) { full_peers_.erase(peer); }
+  /// Sends peer_health to all. maintain() does so too.
+  void tell_peers();
   /// Call about once a second.
   void maintain();
 

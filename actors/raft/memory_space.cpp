@@ -9,8 +9,14 @@ namespace troupe {
 memory_space::memory_space(raft_context& ctx)
     : ctx_(ctx), history_(ctx.options.history), policy_(ctx.options.memory_quota_bytes) {}
 
-void memory_space::peer_reported(const node_id& peer, std::uint64_t quota_bytes) {
-  if (std::exchange(quotas_[peer], quota_bytes) != quota_bytes && ctx_.core) agree_on_quota();
+void memory_space::peer_reported(const node_id& peer, const peer_health& health) {
+  const auto quota = health.memory_quota;
+  if (quota != 0 && std::exchange(quotas_[peer], quota) != quota) agree_on_quota();
+  if (health.report && ctx_.core->members().find(peer))
+    ctx_.memory.peer_reported(peer, health.report->usage);
+  else
+    ctx_.memory.peer_lost(peer);
+  if (ctx_.memory.any_full()) watch_memory();
 }
 
 /// All members hold the same state, so the voter with the least memory limits it. A voter that is away still
@@ -32,6 +38,7 @@ void memory_space::agree_on_quota() {
 }
 
 void memory_space::applied() {
+  ctx_.memory.state_changed(ctx_.facts);
   watch_memory();
   watch_history();
 }
@@ -40,12 +47,14 @@ void memory_space::facts_received(const storage_facts& now) {
   facts_requested_ = false;
   ctx_.facts.logical_bytes = now.logical_bytes;
   ctx_.facts.history_bytes = now.history_bytes;
+  ctx_.options.memory->data_bytes = now.logical_bytes;
   watch_memory();
 }
 
 /// The policy counts bytes that the former state has freed.
 void memory_space::state_replaced() {
   history_ = history_policy{ctx_.options.history};
+  ctx_.memory.state_replaced(ctx_.facts);
 }
 
 void memory_space::watch_memory() {
@@ -56,11 +65,14 @@ void memory_space::watch_memory() {
     spdlog::log(warned ? spdlog::level::warn : spdlog::level::info,
                 "memory: {} logical bytes, {} percent of the quota", facts.logical_bytes, percent);
   }
+  ctx_.quota_reached = policy_.alarms(facts.logical_bytes, facts.memory_alarm);
   if (!may_propose()) return;
-  bool alarm = policy_.alarms(facts.logical_bytes, facts.memory_alarm);
+  // After a restart there only seems to be room, until the indexes are back.
+  const bool alarm = ctx_.quota_reached || ctx_.memory.any_full() ||
+                     (facts.memory_alarm && ctx_.memory.indexes_are_building());
   if (alarm == facts.memory_alarm) {
     // Not only once a second: fast writes can fill what lies between the two thresholds in less.
-    if (policy_.compacts_history(facts.logical_bytes, alarm)) compact(facts.revision);
+    if (drops_history()) compact(facts.revision);
     return;
   }
   command c;
@@ -68,10 +80,19 @@ void memory_space::watch_memory() {
   auto index = ctx_.propose(c);
   if (!index) return;
   proposed_ = *index;
-  if (alarm)
+  if (ctx_.quota_reached)
     spdlog::error("memory: the quota of {} bytes is reached, refusing writes that grow", policy_.quota());
+  else if (alarm)
+    spdlog::error("memory: {} is close to its limit, refusing writes that grow",
+                  ctx_.memory.fullest().first.name);
   else
-    spdlog::info("memory: below the quota again, accepting all writes");
+    spdlog::info("memory: below the quota and the limits again, accepting all writes");
+}
+
+bool memory_space::drops_history() const {
+  const auto& facts = ctx_.facts;
+  return policy_.compacts_history(facts.logical_bytes, facts.memory_alarm) ||
+         ctx_.memory.history_is_in_the_way(facts.history_bytes);
 }
 
 /// Not only once a second either: values that are replaced over and over fill a gigabyte in a few seconds.
@@ -94,7 +115,7 @@ void memory_space::compact_by_age() {
   auto& facts = ctx_.facts;
   // A snapshot holds history too: without history the next snapshot needs less of the full disk.
   if (ctx_.log.disk_full) return compact(facts.revision);
-  if (policy_.compacts_history(facts.logical_bytes, facts.memory_alarm)) return; // watch_memory() does
+  if (drops_history()) return; // watch_memory() does
   const bool keeps = ctx_.options.history.keep_newest_deletions && facts.newest_may_delete;
   const auto newest = keeps && facts.revision ? facts.revision - 1 : facts.revision;
   // Not compact(): the memory alarm must not wait until this entry is applied.

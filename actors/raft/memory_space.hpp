@@ -1,7 +1,8 @@
 #pragma once
 
-// Keeps the replicated state within its memory quota: the leader compacts history, and raises and clears the
-// memory alarm. While the alarm is on, every node refuses writes that could grow the state (admission.hpp).
+// Keeps the replicated state within its memory quota and the nodes' memory limits: the leader compacts
+// history, and raises and clears the memory alarm. While the alarm is on, every node refuses writes that
+// could grow the state (admission.hpp).
 
 #include "actors/raft/history_policy.hpp"
 #include "actors/raft/memory_policy.hpp"
@@ -16,8 +17,8 @@ class memory_space {
 public:
   explicit memory_space(raft_context& ctx);
 
-  /// The memory quota of another node, in logical bytes.
-  void peer_reported(const node_id& peer, std::uint64_t quota_bytes);
+  /// Precondition: there is a core.
+  void peer_reported(const node_id& peer, const peer_health& health);
   /// Call when ctx.facts has changed with an applied batch.
   void applied();
   /// Answers facts_request.
@@ -34,6 +35,7 @@ public:
 private:
   void agree_on_quota();
   void watch_memory();
+  bool drops_history() const;
   void watch_history();
   void compact_by_age();
   /// As propose_compaction(); the next proposal of this class waits until the entry is applied.

@@ -26,13 +26,15 @@ std::optional<std::uint64_t> pending_writes::add(pending_write w, index_t commit
     return std::nullopt;
   auto number = next_number(committed);
   if (proposal_number::index_before(number) > committed) return std::nullopt;
-  bytes_ += w.command.size();
-  if (held_.empty() && has_room_for(w)) {
-    computed_bytes_ += w.computed_bytes;
-  } else {
+  if (would_hold(w)) {
+    if (!held_.empty() && held_bytes_ + w.command.size() > room_.held_bytes) return std::nullopt;
     w.state = pending_write::phase::held;
     held_.insert(number);
+    held_bytes_ += w.command.size();
+  } else {
+    computed_bytes_ += w.computed_bytes;
   }
+  bytes_ += w.command.size();
   writes_.emplace(number, std::move(w));
   last_number_ = number;
   renew_ = false;
@@ -40,7 +42,11 @@ std::optional<std::uint64_t> pending_writes::add(pending_write w, index_t commit
 }
 
 bool pending_writes::has_room_for(const pending_write& w) const {
-  return computed_bytes_ == 0 || computed_bytes_ + w.computed_bytes <= bytes_max_;
+  const auto fits = [](std::size_t taken, std::size_t more, std::size_t room) {
+    return room != 0 && (taken == 0 || more == 0 || taken + more <= room);
+  };
+  return fits(bytes_ - held_bytes_, w.command.size(), room_.bytes) &&
+         fits(computed_bytes_, w.computed_bytes, std::min(bytes_max_, room_.computed_bytes));
 }
 
 std::vector<std::uint64_t> pending_writes::release_held() {
@@ -48,6 +54,7 @@ std::vector<std::uint64_t> pending_writes::release_held() {
   for (auto next = held_.begin(); next != held_.end(); next = held_.erase(next)) {
     auto& w = writes_.at(*next);
     if (!has_room_for(w)) break;
+    held_bytes_ -= w.command.size();
     computed_bytes_ += w.computed_bytes;
     w.state = pending_write::phase::waiting;
     out.push_back(*next);
@@ -57,10 +64,12 @@ std::vector<std::uint64_t> pending_writes::release_held() {
 
 void pending_writes::forget(std::uint64_t number, const pending_write& w) {
   bytes_ -= w.command.size();
-  if (w.state == pending_write::phase::held)
+  if (w.state == pending_write::phase::held) {
     held_.erase(number);
-  else
+    held_bytes_ -= w.command.size();
+  } else {
     computed_bytes_ -= w.computed_bytes;
+  }
   if (w.unresolved_attempts != 0) last_unresolved_ = std::max(last_unresolved_, number);
 }
 

@@ -16,7 +16,7 @@ namespace troupe {
 
 struct pending_write {
   enum class phase {
-    held,     ///< until earlier writes leave room for its computed_bytes, or for those of one before it
+    held,     ///< until there is room for it, and for those before it
     waiting,  ///< for a leader to be known
     proposed, ///< in this node's log
     forwarded ///< sent to the leader
@@ -29,6 +29,7 @@ struct pending_write {
   std::size_t computed_bytes = 0;
   std::shared_ptr<const write_warnings> warnings; ///< for the answer; null: none
   bool of_member = false;                         ///< its caller is member_caller
+  bool never_held = false;                        ///< it cannot grow the state, and may make room
   phase state = phase::waiting;
   /// How often the write was put into a log or sent to a leader and not refused there. While it is not 0, the
   /// write may be applied, now or later. Proposing it again is harmless: every node applies a proposal id
@@ -38,9 +39,16 @@ struct pending_write {
   deadline due;
 };
 
+/// What the node's memory allows at the moment. One write may exceed each, unless `bytes` is 0.
+struct write_room {
+  std::size_t bytes = SIZE_MAX; ///< of the commands that are not held
+  std::size_t computed_bytes = SIZE_MAX;
+  std::size_t held_bytes = SIZE_MAX;
+};
+
 /// Bounded by count and bytes. The memory alarm stops only writes that are not proposed yet, so the computed
-/// bytes of the others have the same bound. They are mostly far too high an estimate: a write beyond it is
-/// not refused but held, and later ones behind it, to keep their order. One owner.
+/// bytes of the others have the same bound, and both have to fit the write_room. These are mostly far too
+/// high estimates: a write beyond them is not refused but held, and later ones behind it. One owner.
 class pending_writes {
 public:
   pending_writes(std::size_t count_max, std::size_t bytes_max)
@@ -56,6 +64,12 @@ public:
   /// Removes and returns the write; none if it was answered before.
   std::optional<pending_write> remove(std::uint64_t number);
 
+  void set_room(const write_room& now) { room_ = now; }
+  bool would_hold(const pending_write& w) const {
+    return !w.never_held && (!held_.empty() || !has_room_for(w));
+  }
+  /// The numbers of the held writes, in their order.
+  std::vector<std::uint64_t> held() const { return {held_.begin(), held_.end()}; }
   /// The held writes that have room now, in their order. They go on to wait for a leader.
   std::vector<std::uint64_t> release_held();
   /// The numbers of writes that wait for a leader, in the order in which they were accepted.
@@ -82,7 +96,9 @@ private:
 
   std::size_t count_max_;
   std::size_t bytes_max_;
+  write_room room_;
   std::size_t bytes_ = 0;
+  std::size_t held_bytes_ = 0;     ///< of these
   std::size_t computed_bytes_ = 0; ///< of the writes that are not held
   std::set<std::uint64_t> held_;
   std::uint64_t last_number_ = 0;

@@ -8,6 +8,7 @@
 #include "actors/steady_clock.hpp"
 #include "command/write_warnings.hpp"
 #include "messages/known_cluster.hpp"
+#include "messages/node_memory.hpp"
 #include "raft/recovered.hpp"
 #include "raft/settings.hpp"
 
@@ -35,6 +36,7 @@ struct raft_report {
   const duration_histogram& commit_times; ///< from proposal to commit, while this node led (commit_timer.hpp)
   std::uint64_t leader_changes;           ///< terms with a leader that this process has seen, after the first
   const warning_counts& warned;           ///< values that search will not find, written through this process
+  const node_usage& usage;
   damage_counts damaged = {};
 };
 
@@ -46,8 +48,7 @@ struct raft_options {
   std::int64_t tick_ms = 25;
   /// Read only with core.lease_promise_us, once for each output of the core.
   std::function<std::int64_t()> lease_clock_us = boot_now_us;
-  /// Of this process, for node_usage. Called once a second; must not block.
-  std::function<std::uint64_t()> resident_bytes = [] { return std::uint64_t{0}; };
+  std::shared_ptr<node_memory> memory = std::make_shared<node_memory>();
 
   std::size_t writes_max = 65'536; ///< accepted and not answered
   std::size_t writes_bytes_max = 256u << 20;

@@ -6,6 +6,7 @@
 #include "actors/answer_collector.hpp"
 #include "actors/messages/peer_identity_messages.hpp"
 #include "actors/raft/connected_peers.hpp"
+#include "actors/raft/memory_guard.hpp"
 #include "actors/raft/raft_actor.hpp"
 #include "base/deadline.hpp"
 #include "command/command.hpp"
@@ -52,6 +53,9 @@ struct raft_context {
   /// The link to the leader; null when none is known, it is not connected, or this node leads.
   const connected_peer* leader_link() const { return core ? peers.find(core->leader()) : nullptr; }
 
+  /// Whether writes that could grow the state are refused. The alarm follows a full node a moment later.
+  bool memory_is_full() const { return facts.memory_alarm || memory.any_full(); }
+
   /// For everything that a caller waits for.
   deadline due_in(std::int64_t ms) const { return {now_ms, ms}; }
 
@@ -80,6 +84,8 @@ struct raft_context {
   storage_facts facts;                   ///< as the storage actor last reported
   log_health log;                        ///< as the WAL writer last reported
   std::optional<node_report> own_report; ///< for the peers; made anew once a second
+  memory_guard memory{options.self, options.memory, facts};
+  bool quota_reached = false; ///< the logical bytes alone are a reason for the memory alarm
   /// The feature level by which this node writes and sends, as recorded in node.id. A level that was applied
   /// is recorded a little later. After a start, facts.level can be lower until the log is applied again.
   feature_level level;

@@ -87,7 +87,7 @@ struct peer_dispatch {
   void operator()(const lease_times_request& asked) const { to.leases.accept_forwarded(in.from, asked); }
   void operator()(lease_times_answer& times) const { to.leases.leader_answered(times); }
   void operator()(const peer_health& health) const {
-    if (health.memory_quota != 0) to.memory.peer_reported(in.from, health.memory_quota);
+    to.memory.peer_reported(in.from, health);
     to.disk.peer_reported(in.from, health.disk_full);
     if (health.report) to.ctx.peers.reported(in.from, *health.report, to.ctx.now_ms);
   }
@@ -131,6 +131,7 @@ void raft_driver::peer_changed(const peer_state& p) {
   }
   ctx.peers.disconnect(p.peer, !ctx.core || ctx.core->members().find(p.peer));
   disk.peer_lost(p.peer);
+  ctx.memory.peer_lost(p.peer);
   if (is_leader) {
     writes.leader_lost();
     expiry.leader_lost();
@@ -168,6 +169,7 @@ void raft_driver::applied(applied_notice& notice) {
 void raft_driver::time_passed(std::int64_t now_ms) {
   ctx.now_ms = now_ms;
   commits_.tick();
+  ctx.memory.time_passed();
   if (ctx.core) {
     ctx.core->tick(now_ms);
     expiry.time_passed();
@@ -190,11 +192,16 @@ void raft_driver::time_passed(std::int64_t now_ms) {
   }
   if (now_ms >= next_maintenance_ms_) {
     next_maintenance_ms_ = now_ms + maintenance_period_ms;
+    ctx.memory.measure();
     const auto now = status();
-    ctx.own_report = make_node_report(ctx, now);
+    ctx.own_report = make_node_report(ctx, stall, now);
     ctx.options.report({now, ctx.facts, ctx.log, stall.waiting_ms(), commits_.times(), leader_changes_,
-                        writes.warned(), snapshots.damaged()});
+                        writes.warned(), ctx.own_report->usage, snapshots.damaged()});
     if (ctx.core) maintain();
+  } else if (ctx.own_report && ctx.own_report->usage.memory.full != ctx.memory.full()) {
+    // The other nodes must learn of that at once.
+    ctx.memory.describe(ctx.own_report->usage);
+    disk.tell_peers();
   }
 }
 

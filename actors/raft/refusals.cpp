@@ -1,8 +1,20 @@
 #include "actors/raft/refusals.hpp"
 
+#include "command/memory_text.hpp"
+
 #include <utility>
 
 namespace troupe {
+
+namespace {
+
+std::string why_memory_lacks(const raft_context& ctx) {
+  if (ctx.quota_reached) return "the memory quota is reached";
+  const auto [node, usage] = ctx.memory.fullest();
+  return "the memory limit leaves no room: " + node.name + " uses " + describe_memory(usage);
+}
+
+} // namespace
 
 refusal outcome_unknown() {
   return {refusal_kind::outcome_unknown, 0, "no answer in time; the write may or may not be applied"};
@@ -28,13 +40,13 @@ refusal not_possible(std::string why) {
   return {refusal_kind::not_possible, 0, std::move(why)};
 }
 
-refusal refused_for(resource_limit reached) {
+refusal refused_for(const raft_context& ctx, resource_limit reached) {
   switch (reached) {
   case resource_limit::disk:
     return {refusal_kind::disk_full, 5'000, "the disk of the leader is full; the request was not applied"};
   case resource_limit::memory:
     return {refusal_kind::memory_full, 10'000,
-            "the memory quota is reached; the request was not applied. Deletes are taken, and make room"};
+            why_memory_lacks(ctx) + "; the request was not applied. Deletes are taken, and make room"};
   case resource_limit::none: break;
   }
   return overloaded();

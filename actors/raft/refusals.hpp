@@ -18,6 +18,6 @@ refusal read_not_confirmed(const raft_context& ctx);
 /// The state of the cluster does not allow it.
 refusal not_possible(std::string why);
 /// `resource_limit::none`: overloaded().
-refusal refused_for(resource_limit reached);
+refusal refused_for(const raft_context& ctx, resource_limit reached);
 
 } // namespace troupe

@@ -107,8 +107,10 @@ cluster_status make_status(const raft_context& ctx, const memory_space& memory, 
   return out;
 }
 
-node_report make_node_report(const raft_context& ctx, const cluster_status& status) {
-  node_report out{{ctx.log.space, ctx.log.capacity, ctx.log.bytes, ctx.options.resident_bytes()}, {}};
+node_report make_node_report(const raft_context& ctx, const disk_stall& stall, const cluster_status& status) {
+  node_report out{{ctx.log.space, ctx.log.capacity, ctx.log.bytes}, {}};
+  ctx.memory.describe(out.usage);
+  out.usage.disk_slow = stall.is_slow();
   if (status.role != node_role::leader) return out;
   out.as_leader = leader_view{status.commit, {}};
   for (const auto& m : status.members)

@@ -16,6 +16,6 @@ cluster_status make_status(const raft_context& ctx, const memory_space& memory, 
                            const search_services& search);
 
 /// What this node tells its peers, from its own status.
-node_report make_node_report(const raft_context& ctx, const cluster_status& status);
+node_report make_node_report(const raft_context& ctx, const disk_stall& stall, const cluster_status& status);
 
 } // namespace troupe

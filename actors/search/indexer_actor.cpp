@@ -17,10 +17,12 @@ constexpr std::int64_t report_period_ms = 900;
 search_status indexer_driver::status() const {
   search_status s;
   s.text_on = options_.text.has_value();
-  s.vectors_on = graph_settings(embedding_.model).has_value();
-  s.ready = ready_;
-  s.indexed_revision = progress().indexed;
-  s.vector_revision = progress().vectors;
+  s.vectors_on = options_.vectors && embedding_.model.provider != embedding_provider::none;
+  if (!memory_.is_short()) {
+    s.ready = ready_;
+    s.indexed_revision = progress().indexed;
+    s.vector_revision = progress().vectors;
+  }
   s.pending = unembedded_;
   s.failed = given_up_;
   s.model = embedding_.model.name;
@@ -35,7 +37,9 @@ search_status indexer_driver::status() const {
 void indexer_driver::report() {
   next_report_ms_ = now_ms_ + report_period_ms;
   auto s = status();
-  options_.report(s, engine_ ? engine_->size() : search::engine::sizes{});
+  const auto size = engine_ ? engine_->size() : search::engine::sizes{};
+  publish_size(size);
+  options_.report(s, size);
   self_->send(caf::actor_cast<raft_actor>(raft_), search_report{std::move(s)});
 }
 
@@ -48,11 +52,14 @@ void indexer_driver::save_if_due() {
   next_save_ms_ = now_ms_ + options_.save_period_ms;
   adopting_ = false;
   engine_->drop_unadopted();
+  const auto size = engine_->size();
+  auto saved = make_room_for(options_.vector_file,
+                             size.vector_bytes + size.vectors * embedding_.model.dimension * sizeof(float));
+  if (saved) saved = engine_->save_vectors(*options_.files, options_.vector_file);
+  has_vector_file_ = true; // an earlier one may have stayed
   // An error is not fatal: the graph can be rebuilt from the key space.
-  if (auto saved = engine_->save_vectors(*options_.files, options_.vector_file); !saved)
-    spdlog::warn("indexer: the vectors' graph was not saved: {}", saved.error().detail);
-  else
-    unsaved_ = 0;
+  if (!saved) return spdlog::warn("indexer: the vectors' graph was not saved: {}", saved.error().detail);
+  unsaved_ = 0;
 }
 
 void indexer_driver::on_tick(const tick& t) {
@@ -65,6 +72,7 @@ void indexer_driver::on_tick(const tick& t) {
   bool report_due = now_ms_ >= next_report_ms_;
   if ((report_due && !rests_until_ms_) || pending_searches_.size() != 0) ask_position();
   if (!report_due) return;
+  tend_memory();
   report();
   save_if_due();
   tend_saved_text();

@@ -9,6 +9,7 @@
 #include "actors/messages/storage_messages.hpp"
 #include "actors/search/search_runner.hpp"
 #include "base/file.hpp"
+#include "messages/node_memory.hpp"
 #include "search/engine/engine.hpp"
 
 #include <caf/all.hpp>
@@ -34,7 +35,7 @@ struct indexer_options {
   std::uint64_t save_after_changes = 1'000; ///< changed vectors before it is saved again
   std::int64_t save_period_ms = 5 * 60 * 1000;
   std::string text_file; ///< path of the saved text index; empty: it is not saved
-  /// The text index gives way if less space is free: the log's reserve and two segments.
+  /// The saved indexes give way if less space is free: the log's reserve and two segments.
   std::uint64_t log_room_bytes = 0;
   std::function<std::uint64_t()> snapshot_bytes = [] { return std::uint64_t{0}; }; ///< of the largest one
   std::function<cluster_id()> cluster = [] { return cluster_id{}; };
@@ -54,6 +55,7 @@ struct indexer_options {
   /// Called for each answered search, with the time it took without waiting; must not block.
   std::function<void(search_mode mode, double seconds)> observe = [](search_mode, double) {};
   search_turns turns = {};
+  std::shared_ptr<node_memory> memory = std::make_shared<node_memory>();
 };
 
 class indexer_driver;

@@ -20,7 +20,8 @@ indexer_driver::indexer_driver(indexer_pointer self, indexer_options options, st
 }
 
 std::optional<search::vector_settings> indexer_driver::graph_settings(const embedding_model& model) const {
-  if (!options_.vectors || model.provider == embedding_provider::none) return std::nullopt;
+  if (!options_.vectors || memory_.is_short() || model.provider == embedding_provider::none)
+    return std::nullopt;
   auto settings = options_.graph;
   settings.dimension = model.dimension;
   settings.distance = model.metric;
@@ -29,12 +30,12 @@ std::optional<search::vector_settings> indexer_driver::graph_settings(const embe
 }
 
 bool indexer_driver::keeps_documents(const embedding_model& model) const {
-  return options_.text || graph_settings(model);
+  return (options_.text && !memory_.is_short()) || graph_settings(model);
 }
 
 void indexer_driver::make_engine(const storage::embedding_state& embedding) {
   embedding_ = embedding;
-  auto made = search::catalog::make({options_.scope, options_.text, graph_settings(embedding.model)});
+  auto made = search::catalog::make({options_.scope, text_settings(), graph_settings(embedding.model)});
   if (!made) {
     // The configuration was checked before the node started.
     spdlog::critical("indexer: {}", made.error().detail);
@@ -52,6 +53,7 @@ void indexer_driver::start() {
   task_.cancel();
   awaiting_.reset();
   loaded_.reset();
+  publish_progress();
   start_from_saved_text();
 }
 
@@ -84,9 +86,10 @@ void indexer_driver::start_engine(const read_view_opened& view) {
   }
   engine_->use(view.collections);
   vector_revision_ = {};
-  if (options_.files && graph_settings(embedding_.model)) {
+  if (options_.files && graph_settings(embedding_.model) && file_fits(options_.vector_file)) {
     auto loaded = engine_->load_vectors(*options_.files, options_.vector_file);
     adopting_ = loaded || engine_->loaded_revision();
+    has_vector_file_ = loaded || loaded.error().code != errc::not_found;
     if (loaded)
       spdlog::info("indexer: the vectors' graph of revision {} was read", engine_->loaded_revision().value);
     else if (loaded.error().code != errc::not_found)
@@ -108,8 +111,10 @@ void indexer_driver::pull_items(const read_view_opened& view) {
             // Pages of a cursor are shown while the index is being built.
             runner_.when_idle([this, generation, view, arrived = std::move(items)]() mutable {
               if (generation != generation_) return;
-              for (auto& item : arrived.items)
-                put(item);
+              if (!put_all(arrived.items)) {
+                self_->send(storage_, close_read_view{view.number});
+                return give_up_indexes();
+              }
               arrived.done ? end_items(view) : pull_items(view);
             });
           },
@@ -160,7 +165,9 @@ void indexer_driver::use_changes(storage::change_batch& batch, bool keeps,
                  applied_.value);
     return start();
   }
-  follow(batch, scan);
+  if (!follow(batch, scan)) return give_up_indexes();
+  publish_progress();
+  if (options_.memory->is_tight()) publish_size(engine_->size()); // for the message of a refusal
   answer_ready();
   // An index without documents does not follow each write: ask_position() asks when it is needed.
   if (!keeps && engine_->settled()) return;
@@ -184,32 +191,28 @@ void indexer_driver::ask_position() {
   if (ready_ && !pulling_ && (refreshing_ || !keeps_documents(embedding_.model))) pull_changes();
 }
 
-void indexer_driver::follow(storage::change_batch& batch, const std::optional<search::scan_position>& scan) {
+bool indexer_driver::follow(storage::change_batch& batch, const std::optional<search::scan_position>& scan) {
   if (batch.access.version() > access_.version()) access_ = batch.access;
   if (batch.embedding.id != embedding_.id) use_model(batch.embedding);
   if (batch.collections.version() != engine_->table().version())
     task_.cancel(); // it saves the former engines
   engine_->use(batch.collections);
-  for (auto& item : batch.items)
-    put(item);
-  if (batch.scanned)
-    for (auto& item : batch.scanned->items)
-      put(item);
+  if (!put_all(batch.items) || (batch.scanned && !put_all(batch.scanned->items))) return false;
   if (scan) engine_->scanned(*scan, batch.scanned ? batch.scanned->next : std::nullopt);
   applied_ = batch.upto;
   revision_ = batch.revision;
   unembedded_ = batch.pending;
   given_up_ = batch.failed;
   vector_revision_ = std::min(vector_revision_, batch.vector_revision); // values may wait again
-  if (!batch.complete) return;
+  if (!batch.complete) return true;
   vector_revision_ = batch.vector_revision;
   drop_unadopted();
-  if (ready_) return;
-  ready_ = true;
+  if (std::exchange(ready_, true) || memory_.is_short()) return true;
   auto size = engine_->size();
   spdlog::info("indexer: ready revision={} documents={} terms={} vectors={}", revision_.value, size.documents,
                size.terms, size.vectors);
   report();
+  return true;
 }
 
 /// Drops the vectors of the loaded graph that no change has adopted, once the index has reached the revision
@@ -226,6 +229,14 @@ void indexer_driver::use_model(const storage::embedding_state& embedding) {
   next_report_ms_ = 0;
   if (auto done = engine_->reset_vectors(graph_settings(embedding.model)); !done)
     spdlog::error("indexer: no vectors of this model are kept: {}", done.error().detail);
+}
+
+bool indexer_driver::put_all(std::vector<storage::key_change>& changes) {
+  for (auto& change : changes) {
+    if (!memory_.may_index(change.cost())) return false;
+    put(change);
+  }
+  return true;
 }
 
 void indexer_driver::put(storage::key_change& change) {
@@ -288,6 +299,7 @@ void indexer_driver::merge() {
     const auto step = [this] {
       stepping_ = false;
       task_.step();
+      if (loaded_ && !memory_.may_grow()) give_up_indexes();
     };
     ready_ ? step() : runner_.when_idle(step); // saving changes nothing
   }

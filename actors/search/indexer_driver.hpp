@@ -1,10 +1,11 @@
 #pragma once
 
 // The work of the indexer actor. indexer_driver.cpp follows the key space, indexer_search.cpp answers
-// searches, indexer_saved_text.cpp saves and loads the text index, and indexer_actor.cpp has the table of
-// messages and the periodic work.
+// searches, indexer_saved_text.cpp saves and loads the text index, indexer_memory.cpp gives the indexes up
+// when they do not fit, and indexer_actor.cpp has the table of messages and the periodic work.
 
 #include "actors/answer_collector.hpp"
+#include "actors/search/index_memory.hpp"
 #include "actors/search/indexer_actor.hpp"
 #include "actors/search/kept_results.hpp"
 #include "actors/search/long_task.hpp"
@@ -57,9 +58,11 @@ private:
   void ask_position();
   /// Returns whether the next pull is left to a tick or a search.
   bool rest_after(const storage::change_batch& batch);
-  /// `scan`: what the request for this batch has asked for.
-  void follow(storage::change_batch& batch, const std::optional<search::scan_position>& scan);
+  /// `scan`: what the request for this batch has asked for. False: the memory has run out midway.
+  bool follow(storage::change_batch& batch, const std::optional<search::scan_position>& scan);
   void use_model(const storage::embedding_state& embedding);
+  /// Takes the values. False: the memory has run out midway.
+  bool put_all(std::vector<storage::key_change>& changes);
   /// Takes the value.
   void put(storage::key_change& change);
   void log_synonym_problems() const;
@@ -71,6 +74,19 @@ private:
   /// Whether the configuration and this model give the index anything to contain.
   bool keeps_documents(const embedding_model& model) const;
   std::optional<search::vector_settings> graph_settings(const embedding_model& model) const;
+
+  // The memory limit.
+  /// None: there is no text index.
+  std::optional<search::text_settings> text_settings() const;
+  index_memory::settings index_settings() const;
+  void publish_progress();
+  void publish_size(const search::engine::sizes& size) const;
+  bool file_fits(const std::string& path);
+  /// Starts over without indexes; `engine_` may be another one afterwards. Not from inside `task_`.
+  void give_up_indexes();
+  /// About once a second.
+  void tend_memory();
+  void refuse_for_memory(const routed_search& s);
 
   // The saved text index.
   bool saves_text() const;
@@ -85,6 +101,8 @@ private:
   /// For save_schedule.
   std::uint64_t unsaved_text_bytes() const;
   void remove_saved_text();
+  /// For a saved index of about so many bytes, beside the log and a snapshot.
+  result<void> make_room_for(const std::string& path, std::uint64_t bytes) const;
   void yield_disk_space();
   void save_text();
   /// For each tick.
@@ -138,6 +156,7 @@ private:
   embed_worker_actor worker_;
   caf::strong_actor_ptr raft_;
 
+  index_memory memory_{options_.memory};
   std::optional<search::catalog> engine_;
   std::uint64_t generation_ = 0; ///< counts starts; answers to requests of an earlier one are ignored
   bool started_ = false;         ///< false: the next tick calls start()
@@ -162,6 +181,7 @@ private:
   std::int64_t next_save_ms_ = 0;
   bool adopting_ = false;     ///< changes may still adopt vectors of the loaded graph
   std::uint64_t unsaved_ = 0; ///< vectors added or removed since the graph was saved
+  bool has_vector_file_ = false;
   std::int64_t own_tick_due_ms_ = 0;
   std::optional<std::int64_t> searched_ms_;    ///< when the last search came
   std::optional<std::int64_t> rests_until_ms_; ///< none: it does not rest

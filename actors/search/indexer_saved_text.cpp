@@ -23,7 +23,7 @@ constexpr std::uint64_t saved_document_bytes = 32;
 } // namespace
 
 bool indexer_driver::saves_text() const {
-  return options_.files && options_.text && !options_.text_file.empty();
+  return options_.files && options_.text && !options_.text_file.empty() && !memory_.is_short();
 }
 
 void indexer_driver::remove_file(const std::string& path) const {
@@ -33,7 +33,7 @@ void indexer_driver::remove_file(const std::string& path) const {
 
 void indexer_driver::start_from_saved_text() {
   const auto& path = options_.text_file;
-  if (!options_.files || path.empty()) return open_view();
+  if (!options_.files || path.empty() || memory_.is_short()) return open_view();
   remove_file(path + ".tmp");
   if (!options_.text) {
     remove_file(path);
@@ -91,6 +91,8 @@ void indexer_driver::load_text() {
     // Frees the former index. Pages of cursors use this empty one, and never one that is half read.
     make_engine(position.embedding);
     if (!engine_) return;
+    if (!file_fits(options_.text_file))
+      return refuse_saved_text(options_.text_file + ": it does not fit into the memory");
     loaded_.emplace(search::catalog::make({options_.scope, options_.text, std::nullopt}).value());
     loaded_->use(position.collections);
     const auto outcome = std::make_shared<result<std::vector<std::string>>>(error{});
@@ -135,11 +137,25 @@ std::uint64_t indexer_driver::unsaved_text_bytes() const {
   return may_have_excluded ? UINT64_MAX : engine_->unsaved_text_bytes();
 }
 
+result<void> indexer_driver::make_room_for(const std::string& path, std::uint64_t bytes) const {
+  return search::make_room_for_saved_text(*options_.files, path, bytes,
+                                          options_.log_room_bytes + options_.snapshot_bytes());
+}
+
 /// A full disk makes the log release its reserve, which is not for derived data.
 void indexer_driver::yield_disk_space() {
-  if (!saves_text() || !ready_ || (!saved_collections_ && !task_.running())) return;
-  const auto free = options_.files->space(search::folder_of(options_.text_file));
+  const bool has_text_file = saved_collections_ || task_.running();
+  if (!ready_ || (!has_text_file && !has_vector_file_)) return;
+  const auto free =
+      options_.files->space(search::folder_of(has_text_file ? options_.text_file : options_.vector_file));
   if (!free || *free >= options_.log_room_bytes) return; // the log reports a disk that does not answer
+  if (std::exchange(has_vector_file_, false)) {
+    spdlog::warn("indexer: the disk is nearly full, so the saved vector graph is given up");
+    remove_file(options_.vector_file);
+    remove_file(options_.vector_file + ".collections");
+    unsaved_ = std::max(unsaved_, options_.save_after_changes);
+  }
+  if (!has_text_file) return;
   spdlog::warn("indexer: the disk is nearly full, so the saved text index is given up");
   task_.cancel();
   remove_saved_text();
@@ -152,9 +168,7 @@ void indexer_driver::save_text() {
     const search::saved_text_origin origin{options_.cluster(), applied_};
     const auto size = engine_->size();
     const auto collections = engine_->table().version();
-    auto saved = search::make_room_for_saved_text(*options_.files, options_.text_file,
-                                                  size.text_bytes + size.documents * saved_document_bytes,
-                                                  options_.log_room_bytes + options_.snapshot_bytes());
+    auto saved = make_room_for(options_.text_file, size.text_bytes + size.documents * saved_document_bytes);
     if (saved) saved = engine_->save_text(*options_.files, options_.text_file, origin, pacing);
     text_saves_.ended(began_ms, time(), saved.has_value());
     if (saved) saved_collections_ = collections;

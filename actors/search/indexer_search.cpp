@@ -110,6 +110,7 @@ void indexer_driver::run(routed_search s) {
   // The client has given up; searching would only delay other searches.
   if (s.due.passed(time())) return answer(s, not_yet(progress()));
   if (s.listing) return list_collections(s);
+  if (memory_.is_short()) return refuse_for_memory(s);
   if (waits_for_rebuild(s)) return pending_searches_.add(applied_, std::move(s));
   for (std::size_t i = 0; i < search_count(s.request); ++i) {
     auto& request = search_at(s.request, i);
@@ -228,6 +229,7 @@ void indexer_driver::run_in_turns(const std::shared_ptr<running_search>& s, std:
 void indexer_driver::search_and_answer(running_search& s) {
   const auto* rights = rights_for(s.asked);
   if (!rights) return;
+  if (memory_.is_short()) return refuse_for_memory(s.asked);
   if (!ready_ && s.asked.request.cursor.empty()) return answer(s.asked, not_yet(progress()));
   // The collections may have changed while the search has waited for its vector or its turn.
   if (s.asked.request.cursor.empty() && waits_for_rebuild(s.asked))
@@ -299,8 +301,8 @@ search_result indexer_driver::first_page(const search_request& r, const storage:
   out.corrections = std::move(found.corrections);
   out.warnings = std::move(found.warnings);
   auto number = kept_results_.add(
-      {r, std::move(found.hits), found.total, revision_, vector_revision_, rights.user, rights.read},
-      now_ms_);
+      {r, std::move(found.hits), found.total, revision_, vector_revision_, rights.user, rights.read}, now_ms_,
+      options_.memory->cache_room(kept_results::bytes_max));
   show_page(out, number, r.offset, r.limit);
   return out;
 }

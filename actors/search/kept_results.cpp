@@ -24,13 +24,13 @@ void kept_results::use(entry& e, std::int64_t now_ms) {
   e.expiry = {now_ms, keep_ms};
 }
 
-std::uint64_t kept_results::add(entry e, std::int64_t now_ms) {
+std::uint64_t kept_results::add(entry e, std::int64_t now_ms, std::size_t room) {
   use(e, now_ms);
   e.bytes = cost(e);
   bytes_ += e.bytes;
   entries_.emplace(++last_, std::move(e));
   // The newest entry stays, however large: the client is about to get a cursor to it.
-  while (entries_.size() > 1 && (entries_.size() > entries_max || bytes_ > bytes_max))
+  while (entries_.size() > 1 && (entries_.size() > entries_max || bytes_ > room))
     drop_oldest();
   return last_;
 }

@@ -40,8 +40,8 @@ public:
   /// `incarnation` tells the cursors of this process from those of other processes and earlier ones.
   explicit kept_results(std::uint64_t incarnation) : incarnation_(incarnation) {}
 
-  /// Returns the number of the entry.
-  std::uint64_t add(entry e, std::int64_t now_ms);
+  /// Returns the number of the entry. `room`: for all entries.
+  std::uint64_t add(entry e, std::int64_t now_ms, std::size_t room = bytes_max);
   entry* find(std::uint64_t number, std::int64_t now_ms);
   void expire(std::int64_t now_ms);
 

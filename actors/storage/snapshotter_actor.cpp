@@ -1,6 +1,7 @@
 #include "actors/storage/snapshotter_actor.hpp"
 
 #include "actors/messages/raft_messages.hpp"
+#include "actors/storage/snapshot_room.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -230,18 +231,13 @@ void reject(snapshotter_pointer self, const raft::incoming_chunk& chunk, const e
   self->send(raft_of(self), chunk_stored{chunk.meta, chunk.offset, false});
 }
 
-void install(snapshotter_pointer self, const raft::incoming_chunk& chunk) {
-  auto& s = self->state;
-  auto info = s.sink->finish();
-  s.sink.reset();
-  if (!info) return reject(self, chunk, info.error());
-  auto loaded = storage::load_snapshot(*s.files, info->path);
-  if (!loaded) return reject(self, chunk, loaded.error());
-  auto state = std::make_shared<storage::state_machine>(std::move(*loaded));
-  snapshot_received received{chunk.meta, state->leader_time_ms(), {}};
-  self->request(s.storage, storage_timeout, state_install{state})
+void hand_to_storage(snapshotter_pointer self, const storage::snapshot_info& installed,
+                     storage::state_machine loaded) {
+  auto state = std::make_shared<storage::state_machine>(std::move(loaded));
+  snapshot_received received{installed.meta, state->leader_time_ms(), {}};
+  self->request(self->state.storage, storage_timeout, state_install{state})
       .then(
-          [=, installed = *info](const storage_facts& facts) {
+          [=](const storage_facts& facts) {
             // Set `newest` only now: a report of this snapshot must not reach Raft before the notice that it
             // was installed.
             set_newest(self, installed);
@@ -255,6 +251,37 @@ void install(snapshotter_pointer self, const raft::incoming_chunk& chunk) {
           [=](caf::error& e) {
             fail_stop(self, error{errc::io_error, "storage did not install: " + self->system().render(e)});
           });
+}
+
+void install_in_place(snapshotter_pointer self, const storage::snapshot_info& info) {
+  spdlog::info("snapshot: two states do not fit into the memory, so the present one goes first");
+  self->state.memory->snapshot_needs_room = true;
+  auto former = std::make_shared<storage::state_machine>();
+  self->request(self->state.storage, storage_timeout, state_release{info.meta.index, former})
+      .then(
+          [=](state_released) {
+            auto& s = self->state;
+            *former = storage::state_machine{};
+            wait_for_room(*s.memory, info.bytes);
+            auto loaded = storage::load_snapshot(*s.files, info.path);
+            if (!loaded) return fail_stop(self, loaded.error()); // there is no state to go on with
+            s.memory->snapshot_needs_room = false;
+            hand_to_storage(self, info, std::move(*loaded));
+          },
+          [=](caf::error& e) {
+            fail_stop(self, error{errc::io_error, "storage did not answer: " + self->system().render(e)});
+          });
+}
+
+void install(snapshotter_pointer self, const raft::incoming_chunk& chunk) {
+  auto& s = self->state;
+  auto info = s.sink->finish();
+  s.sink.reset();
+  if (!info) return reject(self, chunk, info.error());
+  if (!has_room_for_snapshot(*s.memory, info->bytes)) return install_in_place(self, *info);
+  auto loaded = storage::load_snapshot(*s.files, info->path);
+  if (!loaded) return reject(self, chunk, loaded.error());
+  hand_to_storage(self, *info, std::move(*loaded));
 }
 
 void store(snapshotter_pointer self, const raft::incoming_chunk& chunk) {
@@ -278,8 +305,10 @@ void store(snapshotter_pointer self, const raft::incoming_chunk& chunk) {
 snapshotter_actor::behavior_type snapshotter_behavior(snapshotter_pointer self, file_system* files,
                                                       std::string folder,
                                                       std::optional<storage::snapshot_info> newest,
-                                                      storage_actor storage, supervisor_actor supervisor) {
+                                                      storage_actor storage, supervisor_actor supervisor,
+                                                      std::shared_ptr<node_memory> memory) {
   auto& s = self->state;
+  s.memory = std::move(memory);
   s.files = files;
   s.folder = std::move(folder);
   s.newest = std::move(newest);

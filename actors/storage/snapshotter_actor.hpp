@@ -8,6 +8,7 @@
 #include "actors/messages/supervisor_messages.hpp"
 #include "actors/storage/backup_files.hpp"
 #include "base/file.hpp"
+#include "messages/node_memory.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
 
 #include <caf/all.hpp>
@@ -33,6 +34,7 @@ struct snapshotter_state {
   std::string folder;
   storage_actor storage;
   supervisor_actor supervisor;
+  std::shared_ptr<node_memory> memory;
   caf::strong_actor_ptr raft; ///< receives the reports
 
   std::optional<writing> current;
@@ -53,6 +55,7 @@ using snapshotter_pointer = snapshotter_actor::stateful_pointer<snapshotter_stat
 snapshotter_actor::behavior_type snapshotter_behavior(snapshotter_pointer self, file_system* files,
                                                       std::string folder,
                                                       std::optional<storage::snapshot_info> newest,
-                                                      storage_actor storage, supervisor_actor supervisor);
+                                                      storage_actor storage, supervisor_actor supervisor,
+                                                      std::shared_ptr<node_memory> memory);
 
 } // namespace troupe

@@ -228,6 +228,47 @@ read_view_items pull_items(storage_pointer self, const read_view_items_pull& p) 
   return items;
 }
 
+storage_facts install_state(storage_pointer self, const state_install& install) {
+  auto& s = self->state;
+  TROUPE_ASSERT(install.state->applied() > s.machine->applied(), "a snapshot never takes state back");
+  // The sender frees the former state: that takes a second for ten million keys.
+  std::swap(*s.machine, *install.state);
+  for (auto& q : s.counts.abandon())
+    answer_read(self, std::move(q));
+  answer_ready_reads(self);
+  s.answers.flush(static_cast<storage_actor::base*>(self));
+  answer_followers(self);
+  s.events.applied(*s.machine);
+  go_on_preparing(self);
+  return facts_of(*s.machine);
+}
+
+state_released release_state(storage_pointer self, const state_release& release) {
+  auto& s = self->state;
+  TROUPE_ASSERT(release.for_index > s.machine->applied(), "a snapshot never takes state back");
+  const auto refuse = [self](const routed_query& q) {
+    self->state.answers.refuse(
+        q.sink, q.id, {refusal_kind::not_ready, 1'000, "this node is loading a snapshot; ask another node"});
+  };
+  // Both keep the state alive.
+  s.read_views.clear();
+  std::ranges::for_each(s.counts.abandon(), refuse);
+  s.answers.flush(static_cast<storage_actor::base*>(self));
+  std::swap(*s.machine, *release.into);
+  caf::behavior without_state{[self, refuse](const query_batch& batch) {
+                                std::ranges::for_each(batch.queries, refuse);
+                                self->state.answers.flush(static_cast<storage_actor::base*>(self));
+                              },
+                              [self](const state_install& install) {
+                                self->set_default_handler(caf::print_and_drop);
+                                self->unbecome();
+                                return install_state(self, install);
+                              }};
+  self->set_default_handler(caf::skip);
+  self->do_become(std::move(without_state), false);
+  return {};
+}
+
 void on_tick(storage_pointer self, const tick& t) {
   auto& s = self->state;
   s.now_ms = t.steady_ms;
@@ -314,20 +355,8 @@ storage_actor::behavior_type storage_behavior(storage_pointer self,
       [=](count_step) { advance_counts(self); },
       [=](const pending_request& what) { return ask_pending(self, what); },
       [=](const close_read_view& p) { self->state.read_views.erase(p.number); },
-      [=](const state_install& install) {
-        auto& s = self->state;
-        TROUPE_ASSERT(install.state->applied() > s.machine->applied(), "a snapshot never takes state back");
-        // The sender frees the former state: that takes a second for ten million keys.
-        std::swap(*s.machine, *install.state);
-        for (auto& q : s.counts.abandon())
-          answer_read(self, std::move(q));
-        answer_ready_reads(self);
-        s.answers.flush(static_cast<storage_actor::base*>(self));
-        answer_followers(self);
-        s.events.applied(*s.machine);
-        go_on_preparing(self);
-        return facts_of(*s.machine);
-      },
+      [=](const state_install& install) { return install_state(self, install); },
+      [=](const state_release& release) { return release_state(self, release); },
       [=](const tick& t) { on_tick(self, t); },
   };
 }

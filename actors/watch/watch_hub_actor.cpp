@@ -139,6 +139,7 @@ void accept(watch_hub_pointer self, watch_batch& batch) {
 void time_passed(watch_hub_pointer self, std::int64_t now_ms) {
   auto& s = self->state;
   s.ticker = caf::actor_cast<caf::actor_addr>(self->current_sender());
+  s.table->limit_recent(s.options.memory->cache_room(s.options.limits.recent_bytes_max));
   s.table->time_passed(now_ms);
   erase_values_if(s.starting, [&](auto& entry) {
     auto& w = entry.second;

@@ -7,6 +7,7 @@
 #include "actors/answer_collector.hpp"
 #include "actors/messages/storage_messages.hpp"
 #include "actors/watch/watch_table.hpp"
+#include "messages/node_memory.hpp"
 
 #include <caf/all.hpp>
 
@@ -19,6 +20,7 @@ struct watch_hub_options {
   watch_limits limits;
   search::text_settings filters;        ///< how filters read texts; as those of the search
   std::size_t pull_bytes = 1024 * 1024; ///< of events in one portion
+  std::shared_ptr<node_memory> memory = std::make_shared<node_memory>();
 };
 
 struct watch_hub_state {

@@ -209,7 +209,12 @@ void watch_table::keep_recent(const storage::event_batch& batch) {
     recent_bytes_ += bytes;
     recent_.emplace_back(events, bytes);
   }
-  while (recent_bytes_ > limits_.recent_bytes_max && recent_.size() > 1) {
+  limit_recent(limits_.recent_bytes_max);
+}
+
+void watch_table::limit_recent(std::size_t bytes_max) {
+  limits_.recent_bytes_max = bytes_max;
+  while (recent_bytes_ > bytes_max && recent_.size() > 1) {
     recent_bytes_ -= recent_.front().second;
     recent_after_ = recent_.front().first.revision;
     recent_.pop_front();

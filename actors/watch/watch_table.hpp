@@ -105,6 +105,8 @@ public:
   /// Forgets the watches for which `ends` returns true. It has to answer them itself.
   void remove_if(const std::function<bool(const watch_selection&, const waiting_watch&)>& ends);
 
+  /// Changes watch_limits::recent_bytes_max.
+  void limit_recent(std::size_t bytes_max);
   /// Answers the watches whose time is over, without events.
   void time_passed(std::int64_t now_ms);
 

@@ -1,6 +1,7 @@
 #include "client/cli/table.hpp"
 
 #include "command/health.hpp"
+#include "command/memory_text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -115,6 +116,9 @@ std::string status_table(const cluster_status& s) {
          std::to_string(s.snapshot.value) + ", " + size_of(s.log_bytes) + "\n";
   out += "memory    " + size_of(s.memory_bytes) + " of " + size_of(s.memory_quota) +
          (s.memory_alarm ? ", FULL: only deletes are taken" : "") + "\n";
+  for (const auto& m : s.members)
+    if (m.usage && m.usage->memory.limit_bytes != 0)
+      out += "          " + m.id.name + ": resident " + describe_memory(*m.usage) + "\n";
   if (s.disk_full) out += "disk      FULL: only deletes are taken\n";
   if (well.index_lag > 0) out += "search    " + std::to_string(well.index_lag) + " revisions behind here\n";
   if (!s.search.model.empty()) out += "model     " + s.search.model + embedding_progress(s) + "\n";

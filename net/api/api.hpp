@@ -42,6 +42,8 @@ struct api_options : json_options {
   /// The document behind GET /v1/metrics/recent, with the samples after this one. None: the route answers
   /// 404.
   std::function<std::string(std::int64_t after_ms)> recent_metrics = {};
+  /// The bytes that parsing one body may take.
+  std::function<std::size_t()> memory_room = [] { return SIZE_MAX; };
 };
 
 using password_request = std::variant<login_request, password_change>;

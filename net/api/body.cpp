@@ -37,7 +37,11 @@ parsed<json_node> read_body(route_request& request, std::initializer_list<std::s
     return problem(problems::unsupported_media_type,
                    "this body needs the header Content-Type: application/json");
   const auto converted = json_from_latin1(*http.content_type, http.body);
-  auto root = read_json(converted ? *converted : http.body, request.options.json_depth_max);
+  auto root = read_json(converted ? *converted : http.body, request.options.json_depth_max, {},
+                        request.options.memory_room());
+  if (!root && root.error().code == errc::unavailable)
+    return unavailable(problems::memory_full,
+                       root.error().detail + "; nothing was applied. Send smaller ones", 10'000);
   if (!root) return problem(problems::malformed_json, root.error().detail);
   return std::move(*root);
 }

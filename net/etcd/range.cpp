@@ -99,11 +99,12 @@ private:
     }
     memory.used += items_.size() - before;
     // Leaves room for the next page, and stays below the 2 GiB of a protobuf message.
-    const auto bytes_max = std::min<std::size_t>(memory.max / 4 * 3, std::size_t{1} << 30);
+    const auto bytes_max = std::min<std::size_t>(memory.limit() / 4 * 3, std::size_t{1} << 30);
     if (items_.size() > bytes_max)
       throw bad_request{{rpc_code::resource_exhausted,
                          "the range has more than " + std::to_string(bytes_max) +
-                             " bytes; read it with a limit, or raise [limits] requests_in_flight_bytes"}};
+                             " bytes; read it with a limit, or raise [limits] requests_in_flight_bytes" +
+                             (memory.limit() < memory.max ? " and memory_limit_bytes" : "")}};
   }
 
   std::string take_items() {

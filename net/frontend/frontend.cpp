@@ -31,6 +31,11 @@ frontend::frontend(loop_services& loop, boost::asio::io_context& context, fronte
              static_cast<std::uint32_t>(limits().range_bytes)},
       registry_(std::move(registry)) {
   budget_->memory.max = limits().requests_in_flight_bytes;
+  // A full node still serves the largest value, and pages beside it.
+  budget_->memory.room = [room = options_.memory_room, least = limits().value_bytes + limits().range_bytes] {
+    return std::max<std::size_t>(room(), least);
+  };
+  budget_->memory.can_process = options_.can_process;
   budget_->in_flight_max = limits().requests_in_flight;
   budget_->connections_max = limits().connections;
 }
@@ -77,6 +82,7 @@ void frontend::answered(answer& one) {
 }
 
 void frontend::keep_sweeping() {
+  options_.report_memory(budget_->memory.used);
   if (sweep_timer_) return;
   warn_if_any(slow_.time_passed(loop_.now())); // its period may have ended meanwhile
   sweep();
@@ -89,7 +95,10 @@ void frontend::sweep() {
     watches_.time_passed(now);
     passwords_.time_passed(now);
     warn_if_any(slow_.time_passed(now));
-    if (requests_.empty() && watches_.empty() && passwords_.empty() && !slow_.owes_line())
+    const auto bytes = budget_->memory.used;
+    options_.report_memory(bytes);
+    if (requests_.empty() && watches_.empty() && passwords_.empty() && !slow_.owes_line() &&
+        bytes <= memory_budget::small_answer)
       return sweep_timer_.reset();
     sweep();
   });

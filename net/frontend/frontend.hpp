@@ -29,6 +29,12 @@ struct frontend_options {
   std::function<cluster_id()> cluster = [] { return cluster_id{}; };
   /// Called before the metrics are read; must not block.
   std::function<void()> update_metrics = [] {};
+  /// The bytes that the node can spare for requests and answers. Called several times for each request.
+  std::function<std::size_t()> memory_room = [] { return SIZE_MAX; };
+  /// As memory_budget::can_process.
+  std::function<bool(std::size_t)> can_process = {};
+  /// Is told the bytes that they take, with each batch of requests and some time after the last.
+  std::function<void(std::size_t)> report_memory = [](std::size_t) {};
 };
 
 class frontend {

@@ -64,7 +64,7 @@ void grpc_stream::on_data(std::string_view bytes) {
   auto& memory = link_.context.memory;
   if (charge_ + bytes.size() <= small_request_bytes)
     memory.used += bytes.size();
-  else if (!memory.reserve(bytes.size()))
+  else if (!memory.reserve(bytes.size(), charge_))
     return finish({rpc_code::unavailable, "the requests and answers of this node fill its memory for them"});
   charge_ += bytes.size();
   request_bytes_ += bytes.size();

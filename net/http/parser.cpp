@@ -125,7 +125,7 @@ void request_parser::on_body_init_impl(const boost::optional<std::uint64_t>& len
 }
 
 void request_parser::append_body(string_view bytes, error_code& ec) {
-  if (!budget_.reserve(bytes.size()))
+  if (!budget_.reserve(bytes.size(), charge_))
     return refuse(ec, problems::overloaded, "too many large requests at once; nothing was applied");
   charge_ += bytes.size();
   request_.body.append(bytes.data(), bytes.size());

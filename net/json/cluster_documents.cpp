@@ -1,6 +1,7 @@
 // The state of the cluster, and changes of it, as JSON.
 
 #include "command/health.hpp"
+#include "command/memory_text.hpp"
 #include "net/json/documents.hpp"
 #include "net/json/text.hpp"
 
@@ -17,6 +18,20 @@ void append_text_or_null(std::string& out, std::string_view name, std::string_vi
   if (!text.empty()) return append_text(out, name, text);
   out += name;
   out += "null";
+}
+
+/// Nodes below feature level 12 report none.
+void append_memory(std::string& out, const node_usage& usage) {
+  const auto& m = usage.memory;
+  if (m.limit_bytes == 0) return;
+  append_field(out, ",\"memory\":{\"limit_bytes\":", m.limit_bytes);
+  append_field(out, ",\"data_bytes\":", m.data_bytes);
+  append_field(out, ",\"text_index_bytes\":", m.text_index_bytes);
+  append_field(out, ",\"vector_index_bytes\":", m.vector_index_bytes);
+  append_field(out, ",\"request_bytes\":", m.request_bytes);
+  append_field(out, ",\"other_bytes\":", other_memory_bytes(usage));
+  out += m.full ? ",\"full\":true" : ",\"full\":false";
+  out += m.index_missing ? ",\"index_missing\":true}" : ",\"index_missing\":false}";
 }
 
 void append_member(std::string& out, const member_status& member) {
@@ -41,6 +56,8 @@ void append_member(std::string& out, const member_status& member) {
     append_field(out, ",\"disk_size_bytes\":", member.usage->disk_size_bytes);
     append_field(out, ",\"log_bytes\":", member.usage->log_bytes);
     append_field(out, ",\"resident_bytes\":", member.usage->resident_bytes);
+    out += member.usage->disk_slow ? ",\"disk_slow\":true" : ",\"disk_slow\":false";
+    append_memory(out, *member.usage);
     out += '}';
   }
   out += '}';

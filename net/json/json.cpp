@@ -177,8 +177,9 @@ class tree_reader {
 public:
   /// `may_be_too_deep`: the text as a whole is nested deeper than depth_max, so its values have to be
   /// checked.
-  tree_reader(std::string_view text, std::size_t depth_max, bool may_be_too_deep)
-      : cursor_(text), depth_max_(depth_max), may_be_too_deep_(may_be_too_deep) {}
+  tree_reader(std::string_view text, std::size_t depth_max, bool may_be_too_deep, std::size_t memory_bytes)
+      : cursor_(text), depth_max_(depth_max), may_be_too_deep_(may_be_too_deep), memory_bytes_(memory_bytes) {
+  }
 
   /// Reads the next value. False when it breaks a rule of request bodies. Recursive, at most depth_max deep.
   /// `depth`: the arrays and objects around it.
@@ -216,7 +217,13 @@ private:
     return fail(what + " has more than " + std::to_string(depth_max_) + " levels", errc::too_large);
   }
   bool count() {
-    return ++nodes_ <= json_nodes_max ||
+    // With its name, the spare capacity of arrays, and its share of an operation.
+    constexpr std::size_t node_bytes = 3 * sizeof(json_node);
+    if (++nodes_ * node_bytes > memory_bytes_)
+      return fail("the memory limit leaves no room for a body of more than " + std::to_string(nodes_ - 1) +
+                      " elements",
+                  errc::unavailable);
+    return nodes_ <= json_nodes_max ||
            fail("the body has more than " + std::to_string(json_nodes_max) + " elements", errc::too_large);
   }
 
@@ -290,6 +297,7 @@ private:
   json_cursor cursor_;
   std::size_t depth_max_;
   bool may_be_too_deep_;
+  std::size_t memory_bytes_;
   std::size_t nodes_ = 0;
   error failure_;
 };
@@ -321,7 +329,8 @@ result<void> check_json(std::string_view text, std::size_t depth_max, text_posit
   return error{errc::invalid_argument, "not valid JSON at " + why};
 }
 
-result<json_node> read_json(std::string_view text, std::size_t depth_max, text_position start) {
+result<json_node> read_json(std::string_view text, std::size_t depth_max, text_position start,
+                            std::size_t memory_bytes) {
   text = without_byte_order_mark(text);
   const auto shallow = check_json(text, depth_max, start);
   if (!shallow) {
@@ -329,7 +338,7 @@ result<json_node> read_json(std::string_view text, std::size_t depth_max, text_p
     const auto deep = check_json(text, 2 * depth_max, start);
     if (!deep) return deep.error().code == errc::too_large ? shallow.error() : deep.error();
   }
-  tree_reader reader{text, depth_max, !shallow};
+  tree_reader reader{text, depth_max, !shallow, memory_bytes};
   json_node root;
   if (reader.read(root)) return root;
   return error{reader.failure().code,

@@ -194,6 +194,25 @@ TEST_F(indexer_saved_text, the_file_gives_way_on_a_full_disk) {
   EXPECT_EQ(disk.files(), keys{});
 }
 
+TEST_F(indexer_saved_text, the_saved_vector_graph_leaves_the_disk_to_the_log_too) {
+  options.text_file.clear();
+  options.vector_file = "data/vectors.index";
+  options.save_after_changes = 0;
+  options.log_room_bytes = 1 << 20;
+  disk.set_capacity(2 << 20);
+  start();
+  write({{}, {}, set_embedding{test_model()}});
+  pass(1'000);
+  expect_logged("the vectors' graph was not saved");
+  EXPECT_EQ(disk.files(), keys{});
+  disk.set_capacity(fault_file_system::unlimited);
+  pass(options.save_period_ms);
+  EXPECT_EQ(disk.files(), keys{options.vector_file});
+  disk.set_capacity(options.log_room_bytes);
+  pass(1'000);
+  EXPECT_EQ(disk.files(), keys{});
+}
+
 TEST_F(indexer_saved_text, it_rests_between_writes_while_nobody_searches) {
   options.rest_ms = 5'000;
   start();

@@ -6,6 +6,7 @@
 #include "base/fault_file.hpp"
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
+#include "tests/actors/fake_memory.hpp"
 
 namespace troupe::test::snapshotter_tests {
 namespace {
@@ -17,9 +18,9 @@ struct half_node {
   explicit half_node(stage& st) : s(st), raft(st), supervisor(st) {
     if (!disk.make_folder(folder) || !disk.sync_folder("/data") || !disk.sync_folder(folder)) std::abort();
     storage = s.spawn(storage_behavior, machine, storage_options{});
-    actor =
-        s.spawn(snapshotter_behavior, static_cast<file_system*>(&disk), folder,
-                std::optional<troupe::storage::snapshot_info>{}, storage, supervisor.as<supervisor_actor>());
+    actor = s.spawn(snapshotter_behavior, static_cast<file_system*>(&disk), folder,
+                    std::optional<troupe::storage::snapshot_info>{}, storage,
+                    supervisor.as<supervisor_actor>(), memory);
   }
 
   void put(std::uint64_t first, std::uint64_t count, std::size_t bytes = 100) {
@@ -57,6 +58,7 @@ struct half_node {
   probe supervisor;
   std::shared_ptr<troupe::storage::state_machine> machine =
       std::make_shared<troupe::storage::state_machine>();
+  std::shared_ptr<fake_memory> memory = std::make_shared<fake_memory>();
   storage_actor storage;
   snapshotter_actor actor;
 };
@@ -242,6 +244,40 @@ TEST_F(snapshotter_test, pieces_make_the_file_and_the_state) {
   auto found = storage::newest_good_snapshot(b.disk, folder);
   ASSERT_TRUE(found && found->newest_good);
   EXPECT_EQ(found->newest_good->meta, report.meta);
+}
+
+TEST_F(snapshotter_test, without_room_for_two_states_the_former_one_goes_first) {
+  a.put(1, 40);
+  a.snapshot();
+  b.put(1, 2);
+  bool loaded_without_a_state = false;
+  b.memory->live = [&] {
+    loaded_without_a_state = b.machine->keys() == 0 && b.memory->snapshot_needs_room;
+    return 99 * fake_memory::percent;
+  };
+  for (auto& c : transfer(a, 1'000))
+    b.receive(c);
+  EXPECT_TRUE(loaded_without_a_state);
+  EXPECT_FALSE(b.memory->snapshot_needs_room);
+  EXPECT_EQ(b.raft.count<snapshot_received>(), 1u);
+  EXPECT_EQ(digest_of(*b.machine), digest_of(*a.machine));
+}
+
+TEST_F(snapshotter_test, storage_without_a_state_refuses_reads_and_applies_later) {
+  a.put(1, 5);
+  b.put(1, 2);
+  b.raft.tell(b.storage, state_release{index_t{5}, std::make_shared<storage::state_machine>()});
+  probe caller{s};
+  query_batch q{index_t{}, {}};
+  q.queries.push_back({caller.as<answer_sink_actor>(), 1, get_query{"k1", {}}, {0, 1'000}});
+  b.raft.tell(b.storage, q);
+  b.put(3, 4);
+  EXPECT_EQ(refusal_in(caller.last<answer_batch>().answers.at(0)), refusal_kind::not_ready);
+  EXPECT_EQ(b.machine->keys(), 0u);
+  b.raft.tell(b.storage, state_install{a.machine});
+  s.run();
+  EXPECT_EQ(b.machine->applied(), index_t{6});
+  EXPECT_EQ(b.machine->keys(), 6u);
 }
 
 TEST_F(snapshotter_test, a_follower_that_asks_for_an_older_one_gets_the_newest_from_its_beginning) {

@@ -247,8 +247,9 @@ private:
     peers_.wal =
         spawn(wal_writer_behavior, std::make_shared<std::unique_ptr<storage::wal>>(std::move(data.log)),
               data.last_term, boss);
-    peers_.snapshotter = spawn(snapshotter_behavior, static_cast<file_system*>(&disk),
-                               data.folder.snapshot_folder(), data.newest_snapshot, peers_.storage, boss);
+    peers_.snapshotter =
+        spawn(snapshotter_behavior, static_cast<file_system*>(&disk), data.folder.snapshot_folder(),
+              data.newest_snapshot, peers_.storage, boss, options.memory);
     auto snapshot_bytes = data.newest_snapshot ? data.newest_snapshot->bytes : 0;
     raft = spawn(raft_behavior, options, peers_,
                  raft_start{std::move(data.recovered), facts, data.identity.level, snapshot_bytes});

@@ -74,14 +74,36 @@ def test_the_leadership_moves_under_write_load(make_cluster):
     check(cluster, writers)
 
 
+def leader_with_slow_sync(cluster, told):
+    node = cluster.nodes[0]
+    node.terminate()
+    node.start(environment=slow_sync(told)).wait_ready()
+    if cluster.leader() is not node:
+        assert cluster.nodes[1].request("POST", "/v1/cluster/transfer", json.dumps({"to": node.id}), {"Content-Type": "application/json"}).status == 200
+    return node
+
+
+def test_a_leader_whose_disk_is_slow_is_degraded_and_hands_over(make_cluster, tmp_path):
+    told = tmp_path / "slow"
+    cluster = make_cluster().start()
+    slow, other = leader_with_slow_sync(cluster, told), cluster.nodes[1]
+    told.write_text("3000", encoding="ascii")
+
+    def after_a_write():
+        other.request("PUT", "/v1/kv/k", b"v")
+        return other.status()
+
+    wait_until(lambda: after_a_write()["leader"] not in (None, slow.id), 30, "another node leads")
+    wait_until(lambda: "the disk of n1 is slow" in after_a_write()["health"]["problems"], 10, "the status says why")
+    assert cluster.leader().status()["health"]["status"] == "degraded"
+    told.unlink()
+    wait_until(lambda: after_a_write()["health"]["problems"] == [], 30, "the disk is trusted again")
+
+
 def test_a_leader_whose_disk_hangs_hands_over(make_cluster, tmp_path):
     told = tmp_path / "slow"
     cluster = make_cluster().start()
-    hanging = cluster.nodes[0]
-    hanging.terminate()
-    hanging.start(environment=slow_sync(told)).wait_ready()
-    if cluster.leader() is not hanging:
-        assert cluster.nodes[1].request("POST", "/v1/cluster/transfer", json.dumps({"to": hanging.id}), {"Content-Type": "application/json"}).status == 200
+    hanging = leader_with_slow_sync(cluster, told)
     told.write_text("60000", encoding="ascii")
     seconds = cluster.write("during", b"x", timeout=40)
     print(f"written {seconds:.2f} s after the disk of the leader began to hang")

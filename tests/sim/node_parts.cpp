@@ -87,7 +87,8 @@ void node::add_cores(std::vector<child_spec>& out, const std::shared_ptr<opened_
   out.push_back({"snapshotter", [=, this](const supervisor_actor& boss) {
                    p->workers.snapshotter =
                        spawn(part::snapshotter, snapshotter_behavior, static_cast<file_system*>(&disk),
-                             folder_->snapshot_folder(), data->newest_snapshot, p->storage, boss);
+                             folder_->snapshot_folder(), data->newest_snapshot, p->storage, boss,
+                             std::make_shared<node_memory>());
                    return caf::actor_cast<caf::actor>(p->workers.snapshotter);
                  }});
   out.push_back({"raft", [=, this](const supervisor_actor&) {

@@ -1,0 +1,76 @@
+#pragma once
+
+// Keys come before indexes: decides when the indexer gives its indexes up for lack of memory, and when it
+// builds them again.
+
+#include "base/ids.hpp"
+#include "messages/node_memory.hpp"
+
+#include <memory>
+#include <optional>
+#include <utility>
+
+namespace troupe {
+
+class index_memory {
+public:
+  /// What decides the size of the indexes, besides the values.
+  struct settings {
+    index_t collections;
+    model_id model;
+
+    friend bool operator==(const settings&, const settings&) = default;
+  };
+
+  explicit index_memory(std::shared_ptr<node_memory> memory) : memory_(std::move(memory)) {}
+
+  /// Call before indexing so many bytes. Measures now and then; false: the indexes have to go.
+  bool may_index(std::uint64_t bytes) {
+    constexpr std::uint64_t bytes_between_measurements = 64 << 10;
+    unmeasured_ += bytes;
+    if (unmeasured_ < bytes_between_measurements) return true;
+    unmeasured_ = 0;
+    return may_grow(bytes);
+  }
+  /// Always measures.
+  bool may_grow(std::uint64_t bytes = 0) { return !memory_->snapshot_needs_room && memory_->fits(bytes); }
+
+  /// The indexes are given up. `were_new`: they were being built from nothing, so they do not fit at all.
+  /// Otherwise a second attempt may succeed: old indexes keep deleted words, and a changed collection has
+  /// two.
+  void given_up(bool were_new, settings now) {
+    shortage_ = {were_new && !memory_->snapshot_needs_room, memory_->data_bytes, now};
+  }
+  bool is_short() const { return shortage_.has_value(); }
+  /// Ask about once a second. True: the shortage is over, and the indexes are to be built again. An attempt
+  /// stops writes for a while, so one that failed is repeated only when something has changed.
+  bool try_again(settings now) {
+    if (!shortage_ || memory_->snapshot_needs_room) return false;
+    if (shortage_->lasts && now == shortage_->with && memory_->data_bytes >= shortage_->data_bytes / 10 * 9)
+      return false;
+    shortage_.reset();
+    return true;
+  }
+
+  /// Tells the node. `indexed`: the log index that the indexes have reached; none: they keep no documents.
+  void publish(bool ready, std::optional<index_t> indexed) {
+    memory_->indexed = indexed ? indexed->value : UINT64_MAX;
+    if (shortage_)
+      memory_->indexes = shortage_->lasts ? index_state::missing : index_state::building;
+    else
+      memory_->indexes = ready ? index_state::ready : index_state::building;
+  }
+
+private:
+  struct shortage {
+    bool lasts = false;
+    std::uint64_t data_bytes = 0;
+    settings with;
+  };
+
+  std::shared_ptr<node_memory> memory_;
+  std::uint64_t unmeasured_ = 0;
+  std::optional<shortage> shortage_;
+};
+
+} // namespace troupe

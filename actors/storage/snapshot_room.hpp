@@ -1,0 +1,32 @@
+#pragma once
+
+// A follower loads the leader's snapshot beside its own state, and serves stale reads meanwhile. If two
+// states do not fit its memory limit, its own state and the search indexes go first.
+
+#include "messages/node_memory.hpp"
+
+#include <chrono>
+#include <thread>
+
+namespace troupe {
+
+/// May block.
+inline bool has_room_for_snapshot(node_memory& memory, std::uint64_t file_bytes) {
+  constexpr unsigned state_bytes_per_file_byte = 4; // with the smallest keys and values
+  return memory.fits(file_bytes * state_bytes_per_file_byte);
+}
+
+/// Blocks until the snapshot fits, or the indexer has given up all that it has. It learns of
+/// node_memory::snapshot_needs_room with its next tick.
+inline void wait_for_room(node_memory& memory, std::uint64_t file_bytes) {
+  constexpr std::chrono::milliseconds step{50};
+  constexpr std::chrono::seconds patience{30};
+  for (auto steps = patience / step; steps > 0; --steps) {
+    const bool indexes_are_gone =
+        memory.indexed == UINT64_MAX && memory.text_index_bytes == 0 && memory.vector_index_bytes == 0;
+    if (has_room_for_snapshot(memory, file_bytes) || indexes_are_gone) return;
+    std::this_thread::sleep_for(step);
+  }
+}
+
+} // namespace troupe

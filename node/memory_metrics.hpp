@@ -1,0 +1,27 @@
+#pragma once
+
+// Resident memory by part, and its limit, at /metrics.
+
+#include "command/node_report.hpp"
+
+#include <prometheus/family.h>
+#include <prometheus/gauge.h>
+#include <prometheus/registry.h>
+
+namespace troupe {
+
+/// One thread at a time; /metrics may be read meanwhile.
+class memory_metrics {
+public:
+  explicit memory_metrics(prometheus::Registry& registry);
+
+  void show(const node_usage& usage);
+
+private:
+  prometheus::Family<prometheus::Gauge>& parts_;
+  prometheus::Gauge& limit_;
+  prometheus::Gauge& full_;
+  prometheus::Gauge& index_missing_;
+};
+
+} // namespace troupe

@@ -1,7 +1,7 @@
 import { number, size } from "../lib/format";
 import { link, linkToNode } from "../lib/route";
 import * as actions from "../node/actions";
-import type { Member, Status } from "../node/documents";
+import type { Member, Status, Usage } from "../node/documents";
 import { may, useSession } from "../node/session";
 import { Copyable, CopyAsCode } from "../ui/copy";
 import { Badge, Empty, Notice, Skeleton, type Tone } from "../ui/feedback";
@@ -30,6 +30,27 @@ function Meter({ used, of, text }: { used: number; of: number; text: string }) {
   );
 }
 
+const MIB = 2 ** 20;
+
+function Resident({ usage: { resident_bytes: used, memory } }: { usage: Usage }) {
+  if (!memory) return <>{size(used)}</>;
+  const parts = Object.entries({
+    data: memory.data_bytes,
+    "text index": memory.text_index_bytes,
+    "vector index": memory.vector_index_bytes,
+    requests: memory.request_bytes,
+    other: memory.other_bytes,
+  }).filter(([, bytes]) => bytes >= MIB);
+  return (
+    <>
+      <Meter used={used} of={memory.limit_bytes} text={`${size(used)} of ${size(memory.limit_bytes)}`} />
+      {parts.map(([name, bytes]) => (
+        <small key={name}>{`${name} ${size(bytes)}`}</small>
+      ))}
+    </>
+  );
+}
+
 function cellsOf(status: Status, { id, http_address, role, version, usage }: Member) {
   const own = id === status.node_id;
   const judged = healthOf(status).members.find((one) => one.id === id);
@@ -46,7 +67,7 @@ function cellsOf(status: Status, { id, http_address, role, version, usage }: Mem
     judged?.state === "unknown" ? "–" : `${number(judged?.lag ?? 0)} entries`,
     disk ? <Meter used={disk - usage.disk_free_bytes} of={disk} text={`${size(usage.disk_free_bytes)} free`} /> : "–",
     usage ? size(usage.log_bytes) : "–",
-    usage?.resident_bytes ? size(usage.resident_bytes) : "–",
+    usage?.resident_bytes ? <Resident usage={usage} /> : "–",
     version ?? "–",
   ];
 }

@@ -56,6 +56,14 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
     advice: "Raise [limits] memory_quota_bytes on all nodes, or delete keys:",
     command: "troupe del --prefix PREFIX",
   };
+  const flagged = (flag: "full" | "index_missing") =>
+    status.members.filter(({ usage }) => usage?.memory?.[flag]).map(({ id }) => id);
+  const [atLimit, unindexed] = [flagged("full"), flagged("index_missing")];
+  const makeRoom = { ...shrink, advice: "Give the node more memory ([limits] memory_limit_bytes), or delete keys:" };
+  if (atLimit.length > 0) {
+    const sentence = `${verb(atLimit, "is", "are")} at the memory limit, so only deletes are accepted.`;
+    return { sentence, ...makeRoom };
+  }
   if (alarm) return { sentence: "The memory quota is used up, so only deletes are accepted.", ...shrink };
   if (lost[0] !== undefined) {
     return {
@@ -81,6 +89,10 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
       advice: "Add space, or delete keys. No restart is needed.",
       command: shrink.command,
     };
+  }
+  if (unindexed.length > 0) {
+    const sentence = `${verb(unindexed, "does", "do")} not search, because the indexes do not fit into the memory.`;
+    return { sentence, ...makeRoom };
   }
   if (behind.length > 0) {
     return {

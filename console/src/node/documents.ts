@@ -95,12 +95,31 @@ export interface Collection extends CollectionSettings {
   warnings?: string[];
 }
 
+export interface ResidentMemory {
+  limit_bytes: number;
+  data_bytes: number;
+  text_index_bytes: number;
+  vector_index_bytes: number;
+  request_bytes: number;
+  other_bytes: number;
+  full: boolean;
+  index_missing: boolean;
+}
+
+export interface Usage {
+  disk_free_bytes: number;
+  disk_size_bytes: number;
+  log_bytes: number;
+  resident_bytes: number;
+  memory?: ResidentMemory;
+}
+
 export interface Member {
   id: string;
   http_address: string;
   role: string;
   version: string | null;
-  usage?: { disk_free_bytes: number; disk_size_bytes: number; log_bytes: number; resident_bytes: number };
+  usage?: Usage;
 }
 
 export interface Health {

@@ -29,7 +29,7 @@ x-node: &node
     TROUPE_KEY: /certificates/client-key.pem
     TROUPE_CA: /certificates/ca.pem
   healthcheck:
-    test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/8000 && printf 'GET /readyz HTTP/1.0\\r\\n\\r\\n' >&3 && grep -q ' 200 ' <&3"]
+    test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/8000 && printf 'GET /readyz?for=kv HTTP/1.0\\r\\n\\r\\n' >&3 && grep -q ' 200 ' <&3"]
     interval: 2s
     timeout: 5s
     retries: 30

@@ -64,8 +64,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # A node whose indexes do not fit its memory still serves keys.
           readinessProbe:
-            httpGet: {scheme: HTTPS, port: https, path: /readyz}
+            httpGet: {scheme: HTTPS, port: https, path: "/readyz?for=kv"}
             periodSeconds: 2
             timeoutSeconds: 6
             failureThreshold: 2

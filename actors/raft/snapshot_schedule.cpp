@@ -25,13 +25,15 @@ void snapshot_schedule::accept(const request& r, const answer_sink_actor& caller
 void snapshot_schedule::accept(const request& r, const backup_request& backup,
                                const answer_sink_actor& caller) {
   if (!ctx_.core) return ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));
-  if (backup.offset > 0 || (newest().index >= backup.covers && !newest_is_damaged_)) {
+  // A stale backup waits for the replay of the log, like a stale read.
+  const auto covers = std::max(backup.covers, ctx_.replay.committed);
+  if (backup.offset > 0 || (newest().index >= covers && !newest_is_damaged_)) {
     backups_silent_ = ctx_.due_in(backup_silence_ms + 1'000);
     return ctx_.out.send(backup_read{caller, r.id, backup, ctx_.due_in(backup_silence_ms)});
   }
   if (failed_) return ctx_.answers.refuse(caller, r.id, failed_->why);
   // A node that lacks the entry applies it first.
-  if (!running_ && ctx_.facts.applied >= backup.covers) write();
+  if (!running_ && ctx_.facts.applied >= covers) write();
   ctx_.answers.add(caller, answer{r.id, backup_part{backup.covers, 0, {}}});
 }
 

@@ -11,10 +11,10 @@
 #include "storage/log/frame.hpp"
 #include "storage/log/wal_state.hpp"
 
-#include <compare>
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 
 namespace troupe::storage {
 
@@ -29,7 +29,10 @@ struct log_progress {
   static log_progress of(const wal_state& state) {
     return {state.hard().term, static_cast<bool>(state.hard().vote), state.last_term(), state.last()};
   }
-  friend auto operator<=>(const log_progress&, const log_progress&) = default;
+  friend bool operator==(const log_progress&, const log_progress&) = default;
+  friend bool operator<(const log_progress& a, const log_progress& b) {
+    return std::tie(a.term, a.voted, a.last_term, a.last) < std::tie(b.term, b.voted, b.last_term, b.last);
+  }
 };
 
 struct watermark {

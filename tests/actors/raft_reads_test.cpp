@@ -1,6 +1,7 @@
 // Reads and searches that wait for their read index, and checks that a node still leads.
 
 #include "actors/raft/client_reads.hpp"
+#include "actors/raft/snapshot_schedule.hpp"
 #include "tests/actors/raft_group.hpp"
 
 namespace troupe::test::raft_reads_tests {
@@ -80,6 +81,17 @@ TEST_F(raft_reads_test, stale_reads_searches_and_watches_wait_until_the_log_is_r
   EXPECT_EQ(ids_of(n1.out.drain<query_batch>().at(0)), ids{1});
   EXPECT_EQ(n1.out.drain<search_batch>().at(0).index, index_t{7});
   EXPECT_EQ(n1.out.drain<watch_batch>().size(), 1u);
+}
+
+TEST_F(raft_reads_test, a_stale_backup_waits_until_the_log_is_replayed) {
+  snapshot_schedule snapshots{n1.ctx, {}};
+  n1.ctx.replay = {index_t{7}, index_t{7}};
+  const backup_request backup{1, index_t{1}, 0};
+  for (const std::uint64_t applied : {6u, 7u}) {
+    n1.ctx.facts.applied = index_t{applied};
+    snapshots.accept({applied, 5'000, backup}, backup, {});
+    EXPECT_EQ(n1.out.drain<snapshot_trigger>().size(), applied - 6);
+  }
 }
 
 TEST_F(raft_reads_test, a_single_voter_that_cannot_write_answers_from_what_it_knows_to_be_committed) {

@@ -49,7 +49,8 @@ class Suite:
 
 
 SUITES = (
-    Suite("cli", "its command line with the new server", False, "tests/client", ("test_cli*.py",)),
+    Suite("cli", "its command line with the new server (the new one restores)", False, "tests/client",
+          ("test_cli*.py",), new_restore=True),
     Suite("scripts", "its tests of the command line with the new one", True, "tests/client", ("test_cli*.py",)),
     Suite("examples", "its example programs and C++ library with the new server", False, "tests/client",
           ("test_examples.py",)),
@@ -76,6 +77,10 @@ CORRECTED = {
     ("backup", "test_backup.py::test_keys_that_end_do_so_after_a_restore_or_an_import"):
         "attach keys to leases only in the cluster that they come from",
 }
+# Earlier tests that expect the former text of a message, which is no promise.
+REWORDED = {
+    ("scripts", "test_cli_files.py::test_a_mistake_is_named_with_its_place_in_the_file[too deep]"),
+}
 
 
 @dataclasses.dataclass
@@ -93,15 +98,16 @@ class Run:
         self.suite, self.folder = suite, folder
         self._copy(earlier_build, new_build)
         changelog = (earlier_build.parents[1] / "CHANGELOG.md").read_text(encoding="utf-8")
-        self.corrected = [test for (name, test), words in CORRECTED.items()
-                          if name == suite.name and words not in changelog]
+        self.left_out = {test: words for (name, test), words in CORRECTED.items()
+                         if name == suite.name and words not in changelog}
+        self.left_out |= {test: "the message has other words" for name, test in REWORDED if name == suite.name}
         self.variables = {"TROUPE_BUILD_DIR": str(folder / "build"), "PYTHONPATH": str(folder / "client/python")}
         if suite.with_npm == JAVASCRIPT:
             self.runner, command = ["node", "--test"], ["sh", "-c", NODE_TEST, "sh"]
         else:
             self.runner = [sys.executable, "-B", "-m", "pytest"]
             command = [*self.runner, "-q", "--tb=short", "-rfEs", "-p", "no:cacheprovider", "--junitxml=results.xml",
-                       "--basetemp=tmp", *(f"--deselect={suite.folder}/{test}" for test in self.corrected)]
+                       "--basetemp=tmp", *(f"--deselect={suite.folder}/{test}" for test in self.left_out)]
         self.started = time.monotonic()
         with open(folder / "log", "wb") as log:
             self.process = subprocess.Popen([*command, *suite.files(folder)], cwd=folder, stdin=subprocess.DEVNULL,
@@ -168,7 +174,7 @@ class Run:
             failed = max(failed, 1)
         lines = [f"{'FAILED' if failed else 'ok'} {self.suite.name}: {self.suite.says}: {passed} passed, "
                  f"{failed} failed, {skipped} skipped in {time.monotonic() - self.started:.0f} s"]
-        lines += [f"  left out: {test}: {CORRECTED[self.suite.name, test]}" for test in self.corrected]
+        lines += [f"  left out: {test}: {why}" for test, why in self.left_out.items()]
         if failed:
             again = [f"{name}={value}" for name, value in self.variables.items()] + self.runner
             lines += [(self.folder / "log").read_text(errors="replace")[-12000:],

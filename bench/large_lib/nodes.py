@@ -1,4 +1,4 @@
-"""What both parts measure: the load, memory and disk, and starts."""
+"""What the parts measure: the load, memory and disk, and starts."""
 
 # mypy: allow-untyped-calls
 
@@ -61,7 +61,7 @@ def data_bytes(node: Node, count: int) -> int:
     return int(node.metrics()["troupe_memory_logical_bytes"]) - count * VERSION_CHARGE
 
 
-def _peak_bytes(pid: int) -> int:
+def peak_bytes(pid: int) -> int:
     lines = Path(f"/proc/{pid}/status").read_text(encoding="ascii").splitlines()
     return next(int(line.split()[1]) * 1024 for line in lines if line.startswith("VmHWM:"))
 
@@ -79,7 +79,7 @@ def sizes(system: Troupe, count: int) -> Figures:
     return {
         "keys and values, MB": (data / 1e6,),
         "resident memory, MB (times that)": beside(max(map(resident_bytes, system.pids())), data),
-        "resident memory at its peak": beside(max(map(_peak_bytes, system.pids())), data),
+        "resident memory at its peak": beside(max(map(peak_bytes, system.pids())), data),
         "the text index, by its own count": beside(index, data),
     }
 

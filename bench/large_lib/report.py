@@ -5,6 +5,7 @@
 from figures import Row
 from sections import figure
 
+from . import shapes
 from .nodes import Figures
 
 MEMORY = "resident memory, MB (times that)"
@@ -18,6 +19,10 @@ def _cell(numbers: tuple[float, ...]) -> str:
 def table(records: dict[int, Figures], keys: dict[int, Figures]) -> str:
     columns = {f"{count:,} records, one node": figures for count, figures in records.items()}
     columns |= {f"{count:,} keys, three nodes": figures for count, figures in keys.items()}
+    return columns_table(columns)
+
+
+def columns_table(columns: dict[str, Figures]) -> str:
     lines = [f"| | {' | '.join(columns)} |", "|---|" + "--:|" * len(columns)]
     for title in dict.fromkeys(title for column in columns.values() for title in column):
         lines.append(f"| {title} | {' | '.join(_cell(column.get(title, ())) for column in columns.values())} |")
@@ -42,3 +47,9 @@ def rows(records: dict[int, Figures], keys: dict[int, Figures]) -> list[Row]:
     ):
         found.append(Row(title, keys[max(keys)][name][0], f"{min(keys):,} keys", keys[min(keys)][name][0]))
     return found
+
+
+def shape_rows(by_title: dict[str, Figures]) -> list[Row]:
+    found = [Row(f"{title}: memory, MB", one[shapes.RATIO][0], "logical", one[shapes.LOGICAL][0])
+             for title, one in by_title.items()]
+    return [*found, Row("most that is left after deleting, MB", max(one[shapes.LEFT][0] for one in by_title.values()))]

@@ -42,14 +42,26 @@ void configure_searches(engine& index, const collection_settings& settings) {
 
 } // namespace
 
-result<catalog> catalog::make(engine_settings settings) {
-  auto rest = engine::make(settings);
-  if (!rest) return rest.error();
-  return catalog{std::move(settings), *std::move(rest)};
+result<engine> catalog::make_engine(engine_settings settings, analyzers& words) {
+  if (!settings.text) return engine::make(std::move(settings));
+  auto found = words.find(settings.text->words.language);
+  if (found == words.end()) {
+    auto made = analyzer::make(settings.text->words);
+    if (!made) return made.error();
+    found = words.emplace(settings.text->words.language, std::make_shared<analyzer>(*std::move(made))).first;
+  }
+  return engine::make(std::move(settings), found->second);
 }
 
-catalog::catalog(engine_settings settings, engine rest)
-    : settings_(std::move(settings)), rest_{nullptr, std::move(rest)} {}
+result<catalog> catalog::make(engine_settings settings) {
+  analyzers words;
+  auto rest = make_engine(settings, words);
+  if (!rest) return rest.error();
+  return catalog{std::move(settings), *std::move(rest), std::move(words)};
+}
+
+catalog::catalog(engine_settings settings, engine rest, analyzers words)
+    : settings_(std::move(settings)), analyzers_(std::move(words)), rest_{nullptr, std::move(rest)} {}
 
 const catalog::part& catalog::owner_of(std::string_view key) const {
   return parts_.empty() || is_synonyms(key) ? rest_ : part_around(key);
@@ -86,7 +98,7 @@ engine* catalog::filled_with(std::string_view key) {
   return const_cast<engine*>(std::as_const(*this).filled_with(key));
 }
 
-catalog::part catalog::make_part(const collection_table::row& of) const {
+catalog::part catalog::make_part(const collection_table::row& of) {
   const auto& own = of->settings;
   if (!own.index) return {of, std::nullopt};
   auto settings = settings_;
@@ -94,7 +106,7 @@ catalog::part catalog::make_part(const collection_table::row& of) const {
   if (settings.text && !own.language.empty()) settings.text->words.language = own.language;
   settings.searched = searched_names(own);
   settings.embedded = own.embedded_fields;
-  auto made = engine::make(std::move(settings));
+  auto made = make_engine(std::move(settings), analyzers_);
   TROUPE_ASSERT(made.has_value(),
                 "the settings were checked, and libstemmer has the languages of collections");
   configure_searches(*made, own);
@@ -306,6 +318,8 @@ engine::sizes catalog::size() const {
     sum.vector_documents += s.vector_documents;
     sum.vectors += s.vectors;
   });
+  for (const auto& one : analyzers_)
+    sum.text_bytes += one.second->memory_bytes();
   return sum;
 }
 

@@ -54,6 +54,7 @@ public:
   std::size_t unlinked() const;
   /// Of the synonyms' key.
   std::span<const synonym_problem> synonym_problems() const { return rest_.index->synonym_problems(); }
+  /// With the analyzers.
   engine::sizes size() const;
   std::string digest() const;
 
@@ -106,13 +107,15 @@ private:
     std::optional<part> built; ///< none: a collection was removed, and its keys return to `rest_`
     std::vector<collection_table::row> inside = {}; ///< without `built`: the collections that keep theirs
   };
+  /// By language. Their caches are larger than most collections, so the engines share them.
+  using analyzers = std::map<std::string, std::shared_ptr<analyzer>, std::less<>>;
   /// A part, and those of its keys that a search concerns.
   struct selected {
     const part* in;
     key_ranges keys;
   };
 
-  catalog(engine_settings settings, engine rest);
+  catalog(engine_settings settings, engine rest, analyzers words);
 
   // catalog.cpp
   bool is_synonyms(std::string_view key) const {
@@ -134,7 +137,8 @@ private:
       if (entry.second.index) use(*entry.second.index);
     if (self.rebuild_ && self.rebuild_->built) use(*self.rebuild_->built->index);
   }
-  part make_part(const collection_table::row& of) const;
+  static result<engine> make_engine(engine_settings settings, analyzers& words);
+  part make_part(const collection_table::row& of);
   bool has_parts_within(const std::string& prefix) const;
   /// Whether a part has the keys of the collection, indexed as it says.
   bool is_built(const collection& wanted) const;
@@ -160,6 +164,7 @@ private:
   collection_status status_of(const collection& wanted, const key_ranges& readable) const;
 
   engine_settings settings_;
+  analyzers analyzers_;
   collection_table table_;
   part rest_;
   std::map<std::string, part, std::less<>> parts_; ///< by prefix

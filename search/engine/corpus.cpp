@@ -2,23 +2,33 @@
 
 namespace troupe::search {
 
+namespace {
+
+std::uint64_t content_of(const corpus_row& row) {
+  constexpr std::uint64_t document_bytes = 32;
+  if (!row.present()) return 0;
+  return document_bytes + (row.type() == media_type::bytes ? 0 : row.value().size());
+}
+
+} // namespace
+
 doc_id corpus::reserve(std::string_view key) {
   return *by_hash_.lazy_emplace(key, [&](const auto& insert) {
     auto d = static_cast<doc_id>(rows_.size());
     if (free_.empty()) {
-      rows_.emplace_back(key);
+      rows_.push_back(corpus_row{key});
     } else {
       d = free_.back();
       free_.pop_back();
       rows_[d] = corpus_row{key};
     }
+    key_bytes_ += rows_[d].heap_bytes();
     insert(d);
     by_key_.insert(by_key_.end(), d); // snapshots and imports bring keys in order
   });
 }
 
 void corpus::make_room(std::size_t documents) {
-  rows_.reserve(documents);
   by_hash_.reserve(documents);
 }
 
@@ -30,15 +40,37 @@ doc_id corpus::put(std::string_view key, blob value, media_type type, revision_t
 
 void corpus::put(doc_id d, blob value, media_type type, revision_t mod_revision) {
   present_ += rows_[d].present() ? 0 : 1;
+  content_bytes_ -= content_of(rows_[d]);
   rows_[d].set(std::move(value), type, mod_revision);
+  content_bytes_ += content_of(rows_[d]);
+  content_peak_ = std::max(content_peak_, content_bytes_);
 }
 
 void corpus::release(doc_id d) {
   present_ -= rows_[d].present() ? 1 : 0;
   by_hash_.erase(d);
   by_key_.erase(d);
+  key_bytes_ -= rows_[d].heap_bytes();
+  content_bytes_ -= content_of(rows_[d]);
   rows_[d] = {};
-  free_.push_back(d);
+  push_tightly(free_, d);
+}
+
+void corpus::shrink() {
+  std::size_t used = 0;
+  for (const auto d : by_key_)
+    used = std::max(used, d + std::size_t{1});
+  rows_.truncate(used);
+  std::erase_if(free_, [used](doc_id d) { return d >= used; });
+  free_.shrink_to_fit();
+  by_hash_.rehash(0);
+  content_peak_ = content_bytes_;
+}
+
+std::uint64_t corpus::memory_bytes() const {
+  constexpr std::size_t tree_entry_bytes = 6; // its nodes are half to completely full
+  return rows_.memory_bytes() + key_bytes_ + by_hash_.capacity() * (sizeof(doc_id) + 1) +
+         by_key_.size() * tree_entry_bytes + capacity_bytes(free_);
 }
 
 std::optional<doc_id> corpus::place_of(std::string_view key) const {

@@ -7,12 +7,14 @@
 #include "search/documents/doc_set.hpp"
 #include "search/documents/document.hpp"
 #include "search/documents/pace.hpp"
+#include "search/documents/paged_array.hpp"
 #include "search/documents/text_hash.hpp"
 #include "search/engine/corpus_row.hpp"
 
 #include <absl/container/btree_set.h>
 #include <absl/container/flat_hash_set.h>
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -57,6 +59,19 @@ public:
   }
   bool contains(doc_id d) const { return d < rows_.size() && rows_[d].present(); }
   std::size_t size() const { return present_; }
+  /// Larger than every number in use.
+  std::size_t limit() const { return rows_.size(); }
+
+  /// A measure of what there is to index: the bytes of texts and JSON values, and some for each document.
+  std::uint64_t content_bytes() const { return content_bytes_; }
+  /// The most since the last shrink().
+  std::uint64_t content_peak() const { return content_peak_; }
+  /// For a loaded index, of which the documents may never be put.
+  void raise_content_peak(std::uint64_t bytes) { content_peak_ = std::max(content_peak_, bytes); }
+  /// Frees what it can of the room of released numbers.
+  void shrink();
+  /// Without the values, which are shared.
+  std::uint64_t memory_bytes() const;
 
   doc_set with_keys(const key_ranges& keys, const pace& pacing = {}) const;
   /// The first `most` of them, in the order of the keys.
@@ -76,7 +91,7 @@ public:
 private:
   struct key_order {
     using is_transparent = void;
-    const std::vector<corpus_row>* rows;
+    const paged_array<corpus_row>* rows;
 
     std::string_view key(doc_id d) const { return (*rows)[d].key(); }
     bool operator()(doc_id a, doc_id b) const { return key(a) < key(b); }
@@ -93,12 +108,15 @@ private:
     bool operator()(doc_id a, std::string_view b) const { return key(a) == b; }
   };
 
-  std::vector<corpus_row> rows_;
+  paged_array<corpus_row> rows_;
   /// The same documents twice: a write looks for its key only, a search for a prefix needs their order.
   absl::flat_hash_set<doc_id, key_hash, key_equal> by_hash_{0, key_hash{{&rows_}}, key_equal{{&rows_}}};
   absl::btree_set<doc_id, key_order> by_key_{key_order{&rows_}};
   std::vector<doc_id> free_;
   std::size_t present_ = 0;
+  std::uint64_t key_bytes_ = 0; ///< what the rows have allocated
+  std::uint64_t content_bytes_ = 0;
+  std::uint64_t content_peak_ = 0;
 };
 
 } // namespace troupe::search

@@ -4,6 +4,7 @@
 
 #include "base/blob.hpp"
 #include "command/transaction.hpp"
+#include "search/documents/allocation.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -41,6 +42,7 @@ public:
     if (size_field() == on_heap) return {key_.heap.bytes, key_.heap.size};
     return {key_.bytes, size_field()};
   }
+  std::size_t heap_bytes() const { return size_field() == on_heap ? allocated_bytes(key_.heap.size) : 0; }
   bool present() const { return (packed_ & present_bit) != 0; }
   const blob& value() const { return value_; }
   media_type type() const { return static_cast<media_type>(packed_ & type_mask); }

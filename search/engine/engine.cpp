@@ -2,7 +2,6 @@
 
 #include "base/fingerprint.hpp"
 #include "command/limits.hpp"
-#include "search/engine/chosen_fields.hpp"
 #include "search/engine/engine_impl.hpp"
 
 #include <algorithm>
@@ -25,10 +24,10 @@ bool has_same_text(const corpus::entry& former, const blob& value, media_type ty
 
 } // namespace
 
-result<engine> engine::make(engine_settings settings) {
+result<engine> engine::make(engine_settings settings, std::shared_ptr<analyzer> words) {
   auto parts = std::make_unique<impl>();
   if (settings.text) {
-    auto text = text_index::make(*settings.text);
+    auto text = text_index::make(*settings.text, std::move(words));
     if (!text) return text.error();
     parts->text = std::move(*text);
   }
@@ -43,16 +42,17 @@ engine::engine(engine&&) noexcept = default;
 engine& engine::operator=(engine&&) noexcept = default;
 engine::~engine() = default;
 
-engine::impl::value_embedding& engine::impl::embedding_of(doc_id d) {
-  if (value_embeddings.size() <= d)
-    value_embeddings.resize(std::max<std::size_t>(d + std::size_t{1}, value_embeddings.size() * 2));
-  return value_embeddings[d];
+void engine::impl::set_embedding(doc_id d, value_embedding embedding) {
+  value_embeddings.grow_to(d + std::size_t{1});
+  passage_bytes -= allocated_bytes(capacity_bytes(value_embeddings[d].passages));
+  passage_bytes += allocated_bytes(capacity_bytes(embedding.passages));
+  value_embeddings[d] = std::move(embedding);
 }
 
 void engine::impl::drop_vectors(doc_id d) {
   if (vectors) vectors->erase(d);
   reserve.erase(d);
-  if (d < value_embeddings.size()) value_embeddings[d] = {};
+  if (d < value_embeddings.size()) set_embedding(d, {});
 }
 
 void engine::impl::set_synonyms(std::optional<synonyms> rules, revision_t revision) {
@@ -72,7 +72,7 @@ void engine::put(std::string_view key, blob value, media_type type, revision_t m
   i.docs.put(d, std::move(value), type, mod_revision);
   if (i.text && !i.confirm(d)) {
     const auto stored = i.docs.at(d);
-    if (!is_indexed) i.text->put(d, extract(i.document_of(d), i.settings.searched), stored.value, replaced);
+    if (!is_indexed) i.index_text(d, replaced);
     i.text_changes += impl::text_change_bytes + (type == media_type::bytes ? 0 : stored.value.size());
   }
   if (d >= i.value_embeddings.size()) return; // it has never had vectors
@@ -135,15 +135,15 @@ result<void> engine::put_embedding(std::string_view key, revision_t mod_revision
     return error{errc::invalid_argument, std::to_string(passages.size()) + " passages and " +
                                              std::to_string(vectors.size()) +
                                              " numbers do not belong together"};
-  auto& held = i.embedding_of(*d);
-  if (held.revision == mod_revision && i.vectors->holds(*d, vectors)) {
+  const bool is_held = *d < i.value_embeddings.size() && i.value_embeddings[*d].revision == mod_revision;
+  if (is_held && i.vectors->holds(*d, vectors)) {
     i.vectors->share(*d, vectors, stored);
     i.vectors->show(*d);
   } else if (auto done = i.vectors->put(*d, vectors, stored); !done) {
     return done;
   }
   i.reserve.erase(*d);
-  held = {mod_revision, std::move(passages)};
+  i.set_embedding(*d, {mod_revision, std::move(passages)});
   return {};
 }
 
@@ -151,7 +151,8 @@ result<void> engine::reset_vectors(std::optional<vector_settings> settings) {
   if (settings)
     if (auto done = check(*settings); !done) return done;
   drop_unadopted();
-  impl_->value_embeddings.clear();
+  impl_->value_embeddings = {};
+  impl_->passage_bytes = 0;
   impl_->vectors.reset();
   if (settings) impl_->vectors.emplace(*settings, impl_->by_key());
   impl_->settings.vectors = settings;
@@ -168,6 +169,8 @@ void engine::drop_unadopted() {
 
 bool engine::merge_some() {
   auto more_text = impl_->text && impl_->text->reclaim_some(reclaim_work);
+  // Reclaiming comes first: it frees memory, and waits while the index is saved.
+  if (!more_text) more_text = impl_->renew_some();
   auto more_vectors = impl_->vectors && impl_->vectors->link_some(link_work);
   return more_text || more_vectors;
 }
@@ -182,15 +185,18 @@ engine::sizes engine::size() const {
   s.documents = i.docs.size();
   if (i.text) {
     s.terms = i.text->terms();
-    s.text_bytes = i.text->memory_bytes();
+    s.text_bytes = i.text->memory_bytes() + i.views.memory_bytes() + capacity_bytes(i.unconfirmed);
   }
+  if (i.renewal) s.text_bytes += i.renewal->index.memory_bytes();
+  if (i.synonym_rules) s.text_bytes += i.synonym_rules->memory_bytes();
   if (i.synonym_rules) s.synonym_rules = i.synonym_rules->rules();
   if (i.synonym_rules) s.synonym_problems = i.synonym_rules->dropped_lines();
   if (i.vectors) {
     s.vector_documents = i.vectors->documents();
     s.vectors = i.vectors->vectors();
-    s.vector_bytes = i.vectors->memory_bytes();
+    s.vector_bytes = i.vectors->memory_bytes() + i.value_embeddings.memory_bytes() + i.passage_bytes;
   }
+  if (i.text || i.vectors) (i.text ? s.text_bytes : s.vector_bytes) += sizeof i + i.docs.memory_bytes();
   return s;
 }
 

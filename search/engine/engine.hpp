@@ -45,8 +45,8 @@ inline constexpr std::uint32_t fusion_depth = 1'000;
 /// interrupted (search/documents/pace.hpp), const member functions may be called.
 class engine {
 public:
-  /// errc::invalid_argument: settings of one of the indexes.
-  static result<engine> make(engine_settings settings);
+  /// errc::invalid_argument: settings of one of the indexes. `words` as for text_index::make().
+  static result<engine> make(engine_settings settings, std::shared_ptr<analyzer> words = {});
   engine(engine&&) noexcept;
   engine& operator=(engine&&) noexcept;
   ~engine();
@@ -135,13 +135,16 @@ public:
   struct sizes {
     std::uint64_t documents = 0;
     std::uint64_t terms = 0;
-    std::uint64_t text_bytes = 0; ///< memory of the text index
+    /// Memory of the text index, the synonyms and the keys. With `vector_bytes` all that is allocated, but
+    /// for the analyzer and for the values and vectors that are shared with the key space.
+    std::uint64_t text_bytes = 0;
     std::uint64_t synonym_rules = 0;
     std::uint64_t synonym_problems = 0;
     std::uint64_t vector_documents = 0;
     std::uint64_t vectors = 0;
-    std::uint64_t vector_bytes = 0;
+    std::uint64_t vector_bytes = 0; ///< also the keys if there is no text index
   };
+  /// Its time does not depend on the content.
   sizes size() const;
   /// Only `documents` and `vector_documents`, of these keys. Takes time for each of them.
   sizes size_of(const key_ranges& keys) const;

@@ -70,13 +70,20 @@ struct engine::impl {
   };
 
   // engine.cpp
-  value_embedding& embedding_of(doc_id d);
+  void set_embedding(doc_id d, value_embedding embedding);
   void drop_vectors(doc_id d);
 
   bool is_synonyms(std::string_view key) const {
     return !settings.scope.synonyms_key.empty() && key == settings.scope.synonyms_key;
   }
   void set_synonyms(std::optional<synonyms> rules, revision_t revision);
+
+  // engine_renewal.cpp
+  /// Puts a document into the text index, and into the one that is to replace it.
+  void index_text(doc_id d, const blob& replaced);
+  /// Returns whether there is more to do. Precondition: the text index is neither being saved nor loaded.
+  bool renew_some();
+  bool fill_renewal();
 
   // engine_save_text.cpp
   /// As docs.reserve().
@@ -192,10 +199,16 @@ struct engine::impl {
   corpus docs;
   std::optional<text_index> text;
   mutable readable_views views; ///< of `text`
+  struct renewed_text {
+    text_index index;
+    doc_id next = 0; ///< it has the documents before this one
+  };
+  std::unique_ptr<renewed_text> renewal; ///< is being filled to replace `text`
   std::optional<vector_index> vectors;
   std::optional<synonyms> synonym_rules;
   revision_t synonyms_revision;
-  std::vector<value_embedding> value_embeddings; ///< by document; grows only for those with vectors
+  paged_array<value_embedding> value_embeddings; ///< by document; grows only for those with vectors
+  std::uint64_t passage_bytes = 0;               ///< what they have allocated
   doc_set reserve;   ///< documents whose vectors were loaded and not adopted yet: hidden in `vectors`
   revision_t loaded; ///< newest mod_revision in the loaded file
 

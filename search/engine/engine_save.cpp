@@ -99,7 +99,7 @@ result<void> engine::read_vectors(block_reader& in, bool last) {
     i.vectors->hide(d);
     i.reserve.insert(d);
     i.loaded = std::max(i.loaded, documents[n].mod_revision);
-    i.embedding_of(d) = {documents[n].mod_revision, {}};
+    i.set_embedding(d, {documents[n].mod_revision, {}});
     if (i.docs.contains(d) && documents[n].mod_revision < i.docs.at(d).mod_revision) i.drop_vectors(d);
   }
   return {};

@@ -94,6 +94,9 @@ void engine::read_text(index_reader& in) {
   if (in.failed()) return;
   const auto most = std::min(in.number(), std::uint64_t{index.slots().end()});
   i.docs.make_room(most);
+  constexpr std::uint64_t least_bytes = 8; // of content, for each of these
+  i.docs.raise_content_peak(least_bytes *
+                            (index.slots().end() + index.words().limit() + index.fields().limit()));
   i.unconfirmed.reserve(most);
   std::string key;
   while (const auto slot = in.number(index.slots().end())) {
@@ -138,6 +141,7 @@ void engine::impl::erase_text(doc_id d) {
   if (const auto slot = slots().slot_of(d))
     text_changes += text_change_bytes + slots().length(*slot) * word_bytes;
   text->erase(d);
+  if (renewal) renewal->index.erase(d);
 }
 
 std::uint64_t engine::drop_unconfirmed(const pace& pacing) {

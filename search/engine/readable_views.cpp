@@ -19,4 +19,11 @@ std::shared_ptr<const index_view> readable_views::of(const key_ranges& keys, con
   return views_.front().view;
 }
 
+std::uint64_t readable_views::memory_bytes() const {
+  std::uint64_t bytes = 0;
+  for (const auto& one : views_)
+    bytes += sizeof one + one.view->memory_bytes();
+  return bytes;
+}
+
 } // namespace troupe::search

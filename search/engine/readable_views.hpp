@@ -22,6 +22,7 @@ public:
   /// calls must pass the same corpus and index, which have the same documents.
   std::shared_ptr<const index_view> of(const key_ranges& keys, const corpus& docs,
                                        const inverted_index& index);
+  std::uint64_t memory_bytes() const;
 
 private:
   struct kept {

@@ -3,7 +3,7 @@
 // A sorted sequence of 64-bit numbers, stored as variable-length differences. Every 64th is also kept whole,
 // so that reading can begin near any number.
 
-#include "search/text/varint.hpp"
+#include "search/documents/varint.hpp"
 
 #include <algorithm>
 #include <cstdint>

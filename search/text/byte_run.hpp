@@ -1,7 +1,9 @@
 #pragma once
 
-// A growing byte buffer in an object of 16 bytes. Up to 12 bytes are stored inline, so that the many terms
+// A growing byte buffer in an object of 16 bytes. Up to 12 bytes are stored inline, so that the many fields
 // that occur once or twice need no allocation.
+
+#include "search/documents/allocation.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -38,26 +40,7 @@ public:
     auto* to = wanted > sizeof storage_ ? pointer() : storage_;
     to += size_;
     size_ = wanted;
-    if (bytes.size() > 3) {
-      std::memcpy(to, bytes.data(), bytes.size());
-      return;
-    }
-    // Most postings are that short. memcpy() would wait for memory that is not in the cache; these stores do
-    // not.
-    to[0] = bytes.front();
-    to[bytes.size() / 2] = bytes[bytes.size() / 2];
-    to[bytes.size() - 1] = bytes.back();
-  }
-
-  /// Keeps the first bytes, and the room for more unless that is most of it.
-  void truncate(std::uint32_t size) {
-    if (!on_heap() || (size > sizeof storage_ && size >= heap_capacity() / 4)) {
-      size_ = size;
-      return;
-    }
-    byte_run smaller;
-    smaller.append({data(), size});
-    *this = std::move(smaller);
+    std::memcpy(to, bytes.data(), bytes.size());
   }
 
   void clear() {
@@ -79,9 +62,7 @@ private:
     return n;
   }
   void grow(std::uint32_t wanted) {
-    // malloc returns multiples of 16 bytes, of which it uses eight itself; ask for all that it would reserve
-    // anyway.
-    const std::uint32_t larger = (wanted + wanted / 2 + 15) / 16 * 16 + 8;
+    const auto larger = static_cast<std::uint32_t>(allocated_bytes(wanted + wanted / 4));
     auto* fresh = new std::uint8_t[larger];
     std::memcpy(fresh, data(), size_);
     if (on_heap()) delete[] pointer();

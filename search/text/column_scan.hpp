@@ -29,7 +29,7 @@ struct column_of {
   void add(slot_t stored, T value) {
     repeats = repeats || (!slots.empty() && slots.back() == stored);
     slots.push_back(stored);
-    values.push_back(value);
+    push_tightly(values, value);
   }
   std::uint64_t memory_bytes() const { return slots.memory_bytes() + values.capacity() * sizeof(T); }
 

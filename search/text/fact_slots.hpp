@@ -1,8 +1,10 @@
 #pragma once
 
 // The slots of a column's facts: a sequence of stored slot numbers. Where 64 facts belong to consecutive
-// slots, as they do when all documents have the field, only the first is stored.
+// slots, as they do when all documents have the field, only the first is stored. Where they belong to
+// near ones, as the elements of arrays do, each takes a byte.
 
+#include "search/documents/allocation.hpp"
 #include "search/text/slot_table.hpp"
 
 #include <cstdint>
@@ -17,21 +19,31 @@ public:
   slot_t operator[](std::size_t i) const {
     const auto& g = groups_[i / group_facts];
     const auto within = static_cast<slot_t>(i % group_facts);
-    return g.list == consecutive ? g.first + within : lists_[std::size_t{g.list} * group_facts + within];
+    if (g.list == consecutive) return g.first + within;
+    const auto at = std::size_t{g.list & ~is_far} * group_facts + within;
+    return g.first + ((g.list & is_far) != 0 ? far_[at] : near_[at]);
   }
   slot_t back() const { return (*this)[size_ - 1]; }
 
   void push_back(slot_t stored) {
     const auto within = static_cast<slot_t>(size_++ % group_facts);
-    if (within == 0) groups_.push_back({stored, consecutive});
+    if (within == 0) push_tightly(groups_, {stored, consecutive});
     auto& g = groups_.back();
+    const slot_t offset = stored - g.first;
     if (g.list == consecutive) {
-      if (stored == g.first + within) return;
-      g.list = static_cast<std::uint32_t>(lists_.size() / group_facts);
+      if (offset == within) return;
+      g.list = static_cast<std::uint32_t>(near_.size() / group_facts);
       for (slot_t i = 0; i < within; ++i)
-        lists_.push_back(g.first + i);
+        push_tightly(near_, static_cast<std::uint8_t>(i));
     }
-    lists_.push_back(stored);
+    if ((g.list & is_far) == 0) {
+      if (offset <= UINT8_MAX) return push_tightly(near_, static_cast<std::uint8_t>(offset));
+      g.list = static_cast<std::uint32_t>(far_.size() / group_facts) | is_far;
+      for (const auto earlier : std::span{near_}.last(within))
+        push_tightly(far_, slot_t{earlier});
+      near_.resize(near_.size() - within);
+    }
+    push_tightly(far_, offset);
   }
 
   template <class Fits>
@@ -42,19 +54,21 @@ public:
   }
 
   std::uint64_t memory_bytes() const {
-    return groups_.capacity() * sizeof(group) + lists_.capacity() * sizeof(slot_t);
+    return capacity_bytes(groups_) + capacity_bytes(near_) + capacity_bytes(far_);
   }
 
 private:
   static constexpr std::size_t group_facts = 64;
   static constexpr std::uint32_t consecutive = UINT32_MAX;
+  static constexpr std::uint32_t is_far = 1U << 31;
   struct group {
     slot_t first;
-    std::uint32_t list; ///< its place in lists_, counted in groups; or `consecutive`
+    std::uint32_t list; ///< its place in near_, or with `is_far` in far_, counted in groups; or `consecutive`
   };
 
   std::vector<group> groups_;
-  std::vector<slot_t> lists_;
+  std::vector<std::uint8_t> near_; ///< differences to the first slot of the group
+  std::vector<slot_t> far_;
   std::size_t size_ = 0;
 };
 

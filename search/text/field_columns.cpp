@@ -73,12 +73,6 @@ void match_numbers(const slot_table& table, const field_columns::column& c, cons
   });
 }
 
-template <class T>
-void copy_facts(column_of<T>& c, const slot_table& table, slot_t from, slot_t to) {
-  for (auto i = c.first_of(table, from); i < c.slots.size() && table.from_stored(c.slots[i]) == from; ++i)
-    c.add(table.to_stored(to), T{c.values[i]});
-}
-
 template <class T, class Dropped>
 void reclaim_facts(column_of<T>& c, const slot_table& table, Dropped dropped) {
   fact_slots kept;
@@ -100,42 +94,6 @@ void reclaim_facts(column_of<T>& c, const slot_table& table, Dropped dropped) {
 
 } // namespace
 
-void field_columns::add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact,
-                        const blob& value, const blob& replaced) {
-  if (f >= columns_.size()) columns_.resize(std::size_t{f} + 1);
-  auto& c = columns_[f];
-  const auto stored = slots.to_stored(s);
-  switch (fact.tag) {
-  case field_fact::type::number:
-    // Store -0 as 0 so that both count as one value. NaN compares with nothing and is left out.
-    if (fact.number != fact.number) break;
-    if (fact.number.beyond != 0)
-      c.large_numbers.add(stored, fact.number);
-    else
-      c.numbers.add(stored, fact.number == 0 ? 0.0 : fact.number.nearest);
-    break;
-  case field_fact::type::boolean: c.booleans.add(stored, fact.number != 0); break;
-  case field_fact::type::long_string: c.long_strings.add(stored, {}); break;
-  case field_fact::type::keyword:
-    c.keywords.add(stored, keywords_.acquire(std::string_view(fact.keyword).substr(0, keyword_bytes_max),
-                                             value, replaced));
-    break;
-  }
-}
-
-void field_columns::copy(const slot_table& slots, field_number f, slot_t from, slot_t to) {
-  if (f >= columns_.size()) return;
-  auto& c = columns_[f];
-  copy_facts(c.numbers, slots, from, to);
-  copy_facts(c.large_numbers, slots, from, to);
-  copy_facts(c.booleans, slots, from, to);
-  copy_facts(c.long_strings, slots, from, to);
-  const auto had = c.keywords.values.size();
-  copy_facts(c.keywords, slots, from, to);
-  for (auto i = had; i < c.keywords.values.size(); ++i)
-    keywords_.acquire(c.keywords.values[i]);
-}
-
 void field_columns::match_keywords(const slot_table& slots, const column& c, const query_node& node,
                                    slot_set& out) const {
   using op_t = query_node::comparison;
@@ -154,8 +112,15 @@ void field_columns::match_keywords(const slot_table& slots, const column& c, con
 
 void field_columns::matches(const slot_table& slots, field_number f, const query_node& node,
                             slot_set& out) const {
-  if (f >= columns_.size()) return;
-  auto& c = columns_[f];
+  if (f >= limit()) return;
+  if (node.tag == query_node::type::has_field && unpacked(f) == nullptr) {
+    // It may be asked for each of millions of fields inside an object.
+    slots.pacing().spend(20 + packed_[f].bytes());
+    return packed_[f].each([&](const packed_fact& fact) { out.insert(slots.from_stored(fact.stored)); });
+  }
+  const auto found = find(f);
+  if (!found) return;
+  const auto& c = *found;
   switch (node.tag) {
   case query_node::type::number:
     match_numbers(slots, c, node, out);
@@ -192,32 +157,37 @@ void field_columns::matches(const slot_table& slots, field_number f, const query
 }
 
 bool field_columns::has_any(const slot_table& slots, field_number f, const slot_set& among) const {
-  if (f >= columns_.size()) return false;
+  if (f >= limit()) return false;
+  const auto* found = unpacked(f);
+  if (found == nullptr) {
+    bool has = false;
+    packed_[f].each(
+        [&](const packed_fact& fact) { has = has || among.contains(slots.from_stored(fact.stored)); });
+    return has;
+  }
   const auto any = [&](const auto& column) {
     return column.slots.any_of([&](slot_t stored) { return among.contains(slots.from_stored(stored)); });
   };
-  const auto& c = columns_[f];
+  const auto& c = *found;
   return any(c.numbers) || any(c.large_numbers) || any(c.booleans) || any(c.keywords) || any(c.long_strings);
 }
 
 std::size_t field_columns::reclaim(const slot_table& slots, field_number f) {
-  auto& c = columns_[f];
-  const auto looked_at = c.numbers.slots.size() + c.large_numbers.slots.size() + c.booleans.slots.size() +
-                         c.keywords.slots.size() + c.long_strings.slots.size();
+  if (unpacked(f) == nullptr) {
+    bool are_live = true;
+    packed_[f].each(
+        [&](const packed_fact& fact) { are_live = are_live && slots.live(slots.from_stored(fact.stored)); });
+    if (are_live) return packed_[f].bytes() / 4;
+  }
+  auto c = take(f);
+  const auto looked_at = c.size();
   reclaim_facts(c.numbers, slots, [](double) {});
   reclaim_facts(c.large_numbers, slots, [](json_number) {});
   reclaim_facts(c.booleans, slots, [](std::uint8_t) {});
   reclaim_facts(c.long_strings, slots, [](no_value) {});
   reclaim_facts(c.keywords, slots, [&](term_id id) { keywords_.release(id); });
-  return looked_at;
-}
-
-std::uint64_t field_columns::memory_bytes() const {
-  std::uint64_t bytes = keywords_.memory_bytes() + columns_.capacity() * sizeof(column);
-  for (auto& c : columns_)
-    bytes += c.numbers.memory_bytes() + c.large_numbers.memory_bytes() + c.keywords.memory_bytes() +
-             c.booleans.memory_bytes() + c.long_strings.memory_bytes();
-  return bytes;
+  store(f, std::move(c));
+  return looked_at + 10;
 }
 
 } // namespace troupe::search

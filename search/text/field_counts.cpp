@@ -160,7 +160,7 @@ slot_groups::slot_groups(const inverted_index& index, std::string_view field, co
     });
     count_ += values.size();
   };
-  if (const auto* c = index.columns().find(index.fields().find(field))) {
+  if (const auto c = index.columns().find(index.fields().find(field))) {
     group(c->numbers);
     group(c->large_numbers);
     group(c->booleans);
@@ -175,7 +175,7 @@ slot_groups::slot_groups(const inverted_index& index, std::string_view field, co
 facet_counts count_facet(const inverted_index& index, std::string_view field, const slot_set& among,
                          std::size_t limit, const slot_groups* groups) {
   facet_counts out;
-  const auto* c = index.columns().find(index.fields().find(field));
+  const auto c = index.columns().find(index.fields().find(field));
   if (c == nullptr) return out;
   const auto& table = index.slots();
   const auto count = [&](const auto& column, auto use) { count_values(column, table, among, groups, use); };

@@ -59,7 +59,7 @@ bool narrow_by_strings(const inverted_index& index, const field_column& c, bool 
 } // namespace
 
 void narrow_by_field(const inverted_index& index, const sort_key& key, slot_choice& choice) {
-  const auto* c = index.columns().find(index.fields().find(key.field));
+  const auto c = index.columns().find(index.fields().find(key.field));
   if (c == nullptr || narrow_by_numbers(index.slots(), *c, key.descending, choice)) return;
   if (!narrow_by_booleans(index.slots(), *c, key.descending, choice))
     narrow_by_strings(index, *c, key.descending, choice);
@@ -67,7 +67,7 @@ void narrow_by_field(const inverted_index& index, const sort_key& key, slot_choi
 
 sort_value sort_value_of(const inverted_index& index, const sort_key& key, slot_t s) {
   sort_value first;
-  const auto* c = index.columns().find(index.fields().find(key.field));
+  const auto c = index.columns().find(index.fields().find(key.field));
   if (c == nullptr) return first;
   const auto& table = index.slots();
   const auto offer = [&](sort_value value) {

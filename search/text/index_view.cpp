@@ -101,4 +101,13 @@ double index_view::average_words(field_number f) const {
   return found == some_->field_totals.end() ? 0 : found->second.average();
 }
 
+std::uint64_t index_view::memory_bytes() const {
+  if (!some_) return sizeof *this;
+  const auto bytes_of = []<class Map>(const Map& map) {
+    return map.capacity() * (sizeof(typename Map::value_type) + 1);
+  };
+  return sizeof *this + some_->slots.words() * sizeof(std::uint64_t) + some_->docs.memory_bytes() +
+         bytes_of(some_->field_totals) + bytes_of(some_->counted_terms);
+}
+
 } // namespace troupe::search

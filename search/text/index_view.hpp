@@ -40,6 +40,8 @@ public:
   term_number find_term(std::string_view term) const;
   double average_words(field_number f) const;
 
+  std::uint64_t memory_bytes() const;
+
 private:
   /// Terms whose number of documents is remembered; then all are forgotten.
   static constexpr std::size_t counted_terms_max = 4'096;

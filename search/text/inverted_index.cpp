@@ -8,9 +8,6 @@ namespace troupe::search {
 
 namespace {
 
-/// Scratch buffers larger than this many elements are freed after the document that needed them.
-constexpr std::size_t scratch_kept = 64 * 1024;
-
 void append_ascending(std::vector<std::uint8_t>& out, const std::vector<std::uint32_t>& numbers) {
   append_varint(out, numbers.size());
   std::uint32_t before = 0;
@@ -25,76 +22,56 @@ void sort_unique(std::vector<std::uint32_t>& numbers) {
   numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
 }
 
-template <class T>
-void reset(std::vector<T>& scratch) {
-  scratch.clear();
-  if (scratch.capacity() > scratch_kept) scratch.shrink_to_fit();
-}
-
 auto order_of(const field_fact& f) {
   return std::tie(f.field, f.tag, f.number, f.keyword);
 }
 
 } // namespace
 
-/// Separates what is found now from what was found before.
-void inverted_index::begin_turn() {
-  if (++turn_ != 0) return;
-  for (auto& info : infos_)
-    info.seen = 0;
-  for (auto& info : terms_)
-    info.counted = 0;
-  std::fill(field_seen_.begin(), field_seen_.end(), 0);
-  turn_ = 1;
-}
-
-field_number inverted_index::begin_part(std::string_view field) {
+field_number inverted_index::begin_part(std::string_view field, std::size_t words) {
+  // Saves most of the steps in which they would grow.
+  for (auto* groups : {&group_of_word_, &group_of_term_})
+    groups->reserve(groups->size() + std::min<std::size_t>(words, 1'024));
+  // The elements of an array follow each other.
   const auto f = fields_.acquire(field);
-  if (f >= field_seen_.size()) {
-    field_seen_.resize(std::size_t{f} + 1);
-    field_place_.resize(std::size_t{f} + 1);
-  }
-  if (std::exchange(field_seen_[f], turn_) == turn_) {
+  if (!part_fields_.empty() && part_fields_.back().field == f)
     fields_.release(f);
-  } else {
-    field_place_[f] = static_cast<std::uint32_t>(part_fields_.size());
+  else
     part_fields_.push_back({f, 0});
-  }
   return f;
 }
 
+void inverted_index::end_part(std::size_t words, std::span<const term_number> first_terms) {
+  ++parts_;
+  length_ += static_cast<std::uint32_t>(words);
+  part_fields_.back().words += static_cast<std::uint32_t>(words);
+  if (words == 0 || words > short_texts::words_max || wholes_.size() == short_texts::texts_max) return;
+  std::uint64_t hash = 0;
+  for (const auto t : first_terms.first(words))
+    hash = short_texts::add_term(hash, hash_of(t));
+  wholes_.push_back(static_cast<std::uint32_t>(hash));
+}
+
 void inverted_index::count_field(field_number f, std::uint32_t words) {
-  if (f >= field_totals_.size()) field_totals_.resize(std::size_t{f} + 1);
+  field_totals_.grow_to(std::size_t{f} + 1);
   field_totals_[f].add(words);
 }
 
 void inverted_index::set_term(term_id word, std::string_view term) {
-  const auto as_word = words_.text(word) == term ? word : words_.intern(term);
-  if (as_word >= infos_.size()) grow(infos_, as_word + std::size_t{1});
-  auto& number = infos_[as_word].as_term;
-  if (number == no_term) {
-    if (free_terms_.empty()) {
-      number = static_cast<term_number>(terms_.size());
-      grow(terms_, terms_.size() + 1);
-    } else {
-      number = free_terms_.back();
-      free_terms_.pop_back();
-    }
-    terms_[number].hash = short_texts::hash_of_term(words_.text(as_word));
-  }
-  infos_[word].term = number;
+  const auto t = words_.text(word) == term ? word : intern(term);
+  entries_[word].term = t;
 }
 
 void inverted_index::add_occurrence(term_id word, field_number f, std::uint32_t position) {
-  auto& w = infos_[word];
-  if (std::exchange(w.seen, turn_) != turn_) found_words_.push_back(word);
-  auto& t = terms_[w.term];
-  if (std::exchange(t.counted, turn_) != turn_) {
-    t.group = static_cast<std::uint32_t>(groups_.size());
-    groups_.push_back({w.term, 0});
+  const auto [of_word, is_new] = group_of_word_.try_emplace(word);
+  if (is_new) {
+    found_words_.push_back(word);
+    const auto t = entries_[word].term;
+    of_word->second = group_of_term_.try_emplace(t, static_cast<std::uint32_t>(groups_.size())).first->second;
+    if (of_word->second == groups_.size()) groups_.push_back({t, 0});
   }
-  ++groups_[t.group].count;
-  found_.push_back({position, parts_, f, t.group});
+  ++groups_[of_word->second].count;
+  found_.push_back({position, parts_, f, of_word->second});
 }
 
 void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts, const blob& value,
@@ -109,7 +86,9 @@ void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts, cons
                sorted.end());
   std::vector<field_number> columns;
   std::vector<field_number> column_of;
+  std::size_t keyword_bytes = 0;
   for (std::size_t i = 0; i < sorted.size(); ++i) {
+    keyword_bytes += sorted[i]->keyword.size();
     if (i == 0 || sorted[i]->field != sorted[i - 1]->field)
       columns.push_back(fields_.acquire(sorted[i]->field));
     column_of.push_back(columns.back());
@@ -120,22 +99,39 @@ void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts, cons
   sort_unique(wholes_);
   for (auto hash : wholes_)
     whole_texts_.add(slots_, hash, s);
+  const auto shared = keyword_table::is_worth_sharing(value, keyword_bytes) ? value : blob{};
   for (std::size_t i = 0; i < sorted.size(); ++i)
-    columns_.add(slots_, s, column_of[i], *sorted[i], value, replaced);
-  reset(found_);
-  reset(groups_);
-  reset(order_);
-  reset(found_words_);
-  reset(part_fields_);
-  reset(wholes_);
-  reset(record_);
+    columns_.add(slots_, s, column_of[i], *sorted[i], shared, replaced);
+  reset_scratch();
+}
+
+void inverted_index::reset_scratch() {
+  const auto kept = scratch_kept();
+  const auto reset = [kept]<class Scratch>(Scratch& scratch) {
+    if (scratch.capacity() > kept)
+      scratch = Scratch{};
+    else
+      scratch.clear();
+  };
+  std::apply([&](auto&... each) { (reset(each), ...); },
+             std::tie(found_, groups_, order_, found_words_, part_fields_, wholes_, record_, places_,
+                      group_of_word_, group_of_term_));
   parts_ = 0;
   length_ = 0;
-  begin_turn();
 }
 
 void inverted_index::write_record(const std::vector<field_number>& columns) {
   std::sort(part_fields_.begin(), part_fields_.end(), [](auto& a, auto& b) { return a.field < b.field; });
+  std::size_t different = 0;
+  for (const auto part : part_fields_) {
+    if (different > 0 && part_fields_[different - 1].field == part.field) {
+      part_fields_[different - 1].words += part.words;
+      fields_.release(part.field);
+    } else {
+      part_fields_[different++] = part;
+    }
+  }
+  part_fields_.resize(different);
   append_varint(record_, part_fields_.size());
   field_number before = 0;
   for (auto& part : part_fields_) {
@@ -149,7 +145,7 @@ void inverted_index::write_record(const std::vector<field_number>& columns) {
   append_ascending(record_, facts);
   std::sort(found_words_.begin(), found_words_.end());
   for (auto w : found_words_)
-    ++infos_[w].documents;
+    ++entries_[w].documents;
   append_ascending(record_, found_words_);
 }
 
@@ -178,7 +174,7 @@ void inverted_index::append_terms(slot_t s) {
 
 void inverted_index::append(term_number t, slot_t s, std::uint32_t count,
                             std::span<const std::uint8_t> places) {
-  auto& list = terms_[t].postings;
+  auto& list = entries_[t].postings;
   if (list.live() == 0) ++live_terms_;
   list_bytes_ += list.append(slots_, s, count, places);
 }
@@ -193,29 +189,37 @@ void inverted_index::erase(doc_id d) {
   if (auto s = slots_.slot_of(d)) delete_slot(*s);
 }
 
+std::vector<term_number> inverted_index::terms_of(slot_t s) const {
+  std::vector<term_number> terms;
+  terms.reserve(slots_.length(s));
+  each_term(s, [&](term_number t) { terms.push_back(t); });
+  sort_unique(terms);
+  return terms;
+}
+
 void inverted_index::delete_slot(slot_t s) {
-  begin_turn();
   const auto* at = read_fields(slots_.record(s), [&](field_number f, std::uint32_t words) {
     field_totals_[f].remove(words);
     fields_.release(f);
   });
   at = each_ascending(at, [&](field_number f) { fields_.release(f); });
-  each_ascending(at, [&](term_id w) {
-    --infos_[w].documents;
-    auto& term = terms_[infos_[w].term];
-    if (std::exchange(term.counted, turn_) == turn_) return;
-    term.postings.count_deleted();
-    if (term.postings.live() == 0) --live_terms_;
-  });
+  each_ascending(at, [&](term_id w) { --entries_[w].documents; });
+  for (const auto t : terms_of(s)) {
+    auto& list = entries_[t].postings;
+    list.count_deleted();
+    if (list.live() == 0) --live_terms_;
+  }
   slots_.mark_deleted(s);
   ++deleted_slots_;
-  begin_turn();
+  deleted_words_ += slots_.length(s);
 }
 
 std::uint64_t inverted_index::memory_bytes() const {
-  return slots_.memory_bytes() + words_.memory_bytes() + infos_.capacity() * sizeof(word_info) +
-         terms_.capacity() * sizeof(term_info) + list_bytes_ + fields_.memory_bytes() +
-         columns_.memory_bytes() + whole_texts_.memory_bytes() + unions_.memory_bytes();
+  const auto scratch = capacity_bytes(found_) + capacity_bytes(groups_) + capacity_bytes(order_) +
+                       capacity_bytes(found_words_) + capacity_bytes(part_fields_) + record_.capacity();
+  return slots_.memory_bytes() + words_.memory_bytes() + entries_.memory_bytes() + list_bytes_ +
+         fields_.memory_bytes() + field_totals_.memory_bytes() + columns_.memory_bytes() +
+         whole_texts_.memory_bytes() + unions_.memory_bytes() + scratch;
 }
 
 } // namespace troupe::search

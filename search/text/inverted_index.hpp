@@ -19,6 +19,8 @@
 #include "search/text/term_dictionary.hpp"
 #include "search/text/term_unions.hpp"
 
+#include <absl/container/flat_hash_map.h>
+
 #include <span>
 
 namespace troupe::search {
@@ -30,16 +32,16 @@ struct occurrence {
                               ///< of "report.pdf"
 };
 
-/// The number of a term (a stem). Terms have posting lists; the words of the dictionary have a term.
-using term_number = std::uint32_t;
+/// The number of a term (a stem) in the dictionary. Terms have posting lists; words have a term.
+using term_number = term_id;
 inline constexpr term_number no_term = UINT32_MAX;
 
 class inverted_index {
 public:
   /// The words of one field, of many documents together.
-  struct field_total {
+  struct [[gnu::packed]] field_total {
     std::uint64_t words = 0;
-    std::uint64_t documents = 0;
+    std::uint32_t documents = 0;
 
     void add(std::uint32_t of_document) {
       words += of_document;
@@ -60,25 +62,20 @@ public:
   /// replaces it. `term_of` returns the term of a word; it is called once for each word of the dictionary.
   template <class Tokens, class TermOf>
   void add_part(std::string_view field, const Tokens& tokens, TermOf term_of) {
-    const auto f = begin_part(field);
-    std::uint64_t hash = 0;
+    const auto f = begin_part(field, std::size(tokens));
+    std::array<term_number, short_texts::words_max> first_terms{};
     std::size_t words = 0;
     std::uint32_t last = 0;
     for (auto& t : tokens) {
-      const auto w = words_.intern(t.word);
-      if (w >= infos_.size()) grow(infos_, w + std::size_t{1});
-      if (infos_[w].term == no_term) set_term(w, term_of(t.word));
+      const auto w = intern(t.word);
+      if (entries_[w].term == no_term) set_term(w, term_of(t.word));
       add_occurrence(w, f, t.position);
       if (words > 0 && t.position == last) continue; // a part of a word
       last = t.position;
+      if (words < first_terms.size()) first_terms[words] = entries_[w].term;
       ++words;
-      hash = short_texts::add_term(hash, terms_[infos_[w].term].hash);
     }
-    ++parts_;
-    length_ += static_cast<std::uint32_t>(words);
-    words_in(f) += static_cast<std::uint32_t>(words);
-    if (words > 0 && words <= short_texts::words_max && wholes_.size() < short_texts::texts_max)
-      wholes_.push_back(static_cast<std::uint32_t>(hash));
+    end_part(words, first_terms);
   }
   /// The words are terms.
   template <class Tokens>
@@ -94,27 +91,28 @@ public:
   bool reclaim_some(std::size_t work);
 
   /// How many documents contain a word, in this form.
-  std::uint32_t documents_with(term_id word) const { return infos_[word].documents; }
+  std::uint32_t documents_with(term_id word) const { return entries_[word].documents; }
   /// Whether this document does. Reads all its words.
   bool has_word(slot_t s, term_id word) const;
   /// Calls use(term) for each different word of a live document.
   template <class Use>
   void each_term(slot_t s, Use use) const {
-    each_word(s, [&](term_id w) { use(infos_[w].term); });
+    each_word(s, [&](term_id w) { use(entries_[w].term); });
   }
   /// Larger than the number of each term. Never falls.
-  term_number term_limit() const { return static_cast<term_number>(terms_.size()); }
+  term_number term_limit() const { return static_cast<term_number>(entries_.size()); }
   term_unions& unions() const { return unions_; }
   const slot_table& slots() const { return slots_; }
   /// Words and terms.
   const term_dictionary& words() const { return words_; }
   /// The term of a word that a document contains; no_term: no document does.
-  term_number term_of(term_id word) const { return infos_[word].documents > 0 ? infos_[word].term : no_term; }
+  term_number term_of(term_id word) const {
+    return entries_[word].documents > 0 ? entries_[word].term : no_term;
+  }
   /// The number of a term with postings; otherwise no_term.
   term_number find_term(std::string_view term) const {
-    const auto w = words_.find(term);
-    const auto t = w == term_dictionary::none ? no_term : infos_[w].as_term;
-    return t == no_term || postings(t).live() == 0 ? no_term : t;
+    const auto t = words_.find(term);
+    return t == term_dictionary::none || postings(t).live() == 0 ? no_term : t;
   }
   const field_names& fields() const { return fields_; }
   const field_columns& columns() const { return columns_; }
@@ -129,10 +127,12 @@ public:
   }
   const short_texts& whole_texts() const { return whole_texts_; }
   /// See short_texts::hash_of_term().
-  std::uint32_t hash_of(term_number t) const { return terms_[t].hash; }
-  const posting_list& postings(term_number t) const { return terms_[t].postings; }
+  std::uint32_t hash_of(term_number t) const { return short_texts::hash_of_term(words_.text(t)); }
+  const posting_list& postings(term_number t) const { return entries_[t].postings; }
   std::uint64_t live_terms() const { return live_terms_; }
   std::uint64_t memory_bytes() const;
+  /// How many elements a buffer for one document may keep for the next: few compared to the index.
+  std::size_t scratch_kept() const { return std::min<std::uint64_t>(slots_.total_length() / 256, 16 * 1024); }
 
   // saved_index.cpp
   /// Calls write_documents(end) last, which has to list the documents in slots in front of `end`. Meanwhile
@@ -151,24 +151,11 @@ public:
 
 private:
   /// What is known of an entry of the dictionary, which may be a word of documents, a term, or both.
-  struct word_info {
-    term_number term = no_term;    ///< of the word; no_term: not asked yet
-    term_number as_term = no_term; ///< its own number if it is a term
-    std::uint32_t documents = 0;   ///< that contain the word
-    std::uint32_t seen = 0;        ///< turn_ in which the word was last found
+  struct entry {
+    posting_list postings;       ///< of the term
+    term_number term = no_term;  ///< of the word; no_term: not asked yet
+    std::uint32_t documents = 0; ///< that contain the word
   };
-  struct term_info {
-    posting_list postings;
-    std::uint32_t counted = 0; ///< turn_ in which the term was last found
-    std::uint32_t group = 0;   ///< its number among the terms of the document being added
-    std::uint32_t hash = 0;    ///< short_texts::hash_of_term()
-  };
-  /// As resize(), but with less room for more: these vectors are a good part of a small index.
-  template <class T>
-  static void grow(std::vector<T>& v, std::size_t size) {
-    if (size > v.capacity()) v.reserve(size + size / 8 + 64);
-    v.resize(size);
-  }
   struct found_term {
     std::uint32_t position;
     std::uint32_t part;
@@ -194,9 +181,16 @@ private:
     field_number field;
     std::uint32_t words;
   };
-  /// Where to count the words of this field.
-  std::uint32_t& words_in(field_number f) { return part_fields_[field_place_[f]].words; }
-  field_number begin_part(std::string_view field);
+  field_number begin_part(std::string_view field, std::size_t words);
+  /// `first_terms`: of the first words, as far as there are any.
+  void end_part(std::size_t words, std::span<const term_number> first_terms);
+  term_id intern(std::string_view word) {
+    const auto w = words_.intern(word);
+    entries_.grow_to(w + std::size_t{1});
+    return w;
+  }
+  /// Those of a live document, each once.
+  std::vector<term_number> terms_of(slot_t s) const;
   /// Returns where the fields end.
   template <class Use>
   static const std::uint8_t* read_fields(const std::uint8_t* at, Use use) {
@@ -224,7 +218,7 @@ private:
   void count_field(field_number f, std::uint32_t words);
   void set_term(term_id word, std::string_view term);
   void add_occurrence(term_id word, field_number f, std::uint32_t position);
-  void begin_turn();
+  void reset_scratch();
   void append_terms(slot_t s);
   void append(term_number t, slot_t s, std::uint32_t count, std::span<const std::uint8_t> places);
   void write_record(const std::vector<field_number>& columns);
@@ -237,35 +231,32 @@ private:
   void reclaim_columns(std::size_t& work);
   void remove_unused_words();
   void finish_pass();
+  void write_terms(index_writer& out, std::size_t words, slot_t end) const;
   void read_terms(index_reader& in, const std::vector<bool>& words);
   std::optional<std::uint64_t> recount_slot(slot_t s, std::vector<slot_t>& found_in);
 
   slot_table slots_;
   term_dictionary words_;
-  std::vector<word_info> infos_; ///< by term_id of the dictionary
-  std::vector<term_info> terms_; ///< by term_number
-  std::vector<term_number> free_terms_;
+  paged_array<entry> entries_; ///< by term_id
   field_names fields_;
   field_columns columns_;
   short_texts whole_texts_;
   mutable term_unions unions_;
-  std::vector<field_total> field_totals_; ///< by field number
+  paged_array<field_total> field_totals_; ///< by field number
   std::uint64_t list_bytes_ = 0;
   std::uint64_t live_terms_ = 0;
   std::uint64_t deleted_slots_ = 0; ///< slots deleted since the last pass began
+  std::uint64_t deleted_words_ = 0; ///< their lengths
   pass pass_;
   mutable bool being_saved_ = false;
-
-  std::uint32_t turn_ = 1; ///< changes before and after each document that is added or erased
 
   // The document being added.
   std::vector<found_term> found_;
   std::vector<term_group> groups_;
-  std::vector<term_id> found_words_;      ///< each once
-  std::vector<part_field> part_fields_;   ///< each field once
-  std::vector<std::uint32_t> field_seen_; ///< by field: the last turn_ with this field
-  std::vector<std::uint32_t>
-      field_place_; ///< by field: its place in part_fields_, if it was seen in this turn
+  std::vector<term_id> found_words_;                          ///< each once
+  std::vector<part_field> part_fields_;                       ///< a field may repeat until write_record()
+  absl::flat_hash_map<term_id, std::uint32_t> group_of_word_; ///< places in groups_
+  absl::flat_hash_map<term_number, std::uint32_t> group_of_term_;
   std::uint32_t parts_ = 0;
   std::uint32_t length_ = 0;          ///< words, without the parts of words
   std::vector<std::uint32_t> wholes_; ///< hashes of short texts

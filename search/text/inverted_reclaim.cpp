@@ -11,6 +11,10 @@ namespace {
 /// deleted_flat.
 constexpr std::uint64_t deleted_share = 8;
 constexpr std::uint64_t deleted_flat = 256;
+/// It also begins when their words exceed one in deleted_words_share plus deleted_words_flat: a few large
+/// values may be most of an index, and thousands of small indexes most of a node's memory.
+constexpr std::uint64_t deleted_words_share = 4;
+constexpr std::uint64_t deleted_words_flat = 1'024;
 /// Documents are moved when there are more than slots_high_halves / 2 slots per document (plus slots_flat),
 /// and then until there are fewer than slots_low_halves / 2.
 constexpr std::uint64_t slots_high_halves = 4;
@@ -19,8 +23,6 @@ constexpr std::uint64_t slots_flat = 4 * slot_table::page_slots;
 /// A small index may have two more slots per document, up to so many: with random overwrites a sixth as many
 /// documents then have to move.
 constexpr std::uint64_t spare_slots_max = 128 * slot_table::page_slots;
-/// Terms without postings are removed from the dictionary when they are more than one in so many.
-constexpr std::size_t empty_share = 8;
 /// Checking so many lists that need no reclaiming counts as one posting of work.
 constexpr std::size_t lists_per_work = 4;
 
@@ -50,8 +52,12 @@ bool inverted_index::reclaim_some(std::size_t work) {
 }
 
 bool inverted_index::begin_pass() {
-  if (deleted_slots_ <= slots_.documents() / deleted_share + deleted_flat) return false;
-  deleted_slots_ = 0;
+  // A pass also takes time for documents without words.
+  const auto size = slots_.total_length() + slots_.documents() + fields_.limit();
+  if (deleted_slots_ <= slots_.documents() / deleted_share + deleted_flat &&
+      deleted_words_ <= size / deleted_words_share + deleted_words_flat)
+    return false;
+  deleted_slots_ = deleted_words_ = 0;
   pass_ = {};
   pass_.at = pass::step::moving;
   const auto documents = slots_.documents();
@@ -84,7 +90,7 @@ std::size_t inverted_index::move_document(slot_t from) {
   record_.clear();
   const auto* begin = slots_.record(from);
   std::vector<term_id> words;
-  std::vector<term_number> terms;
+  const auto terms = terms_of(from);
   std::vector<field_number> columns;
   std::vector<std::pair<field_number, std::uint32_t>> fields;
   const auto* at = read_fields(begin, [&](field_number f, std::uint32_t words_in_it) {
@@ -95,11 +101,7 @@ std::size_t inverted_index::move_document(slot_t from) {
     fields_.acquire(f);
     columns.push_back(f);
   });
-  at = each_ascending(at, [&](term_id w) {
-    words.push_back(w);
-    const auto t = infos_[w].term;
-    if (std::exchange(terms_[t].counted, turn_) != turn_) terms.push_back(t);
-  });
+  at = each_ascending(at, [&](term_id w) { words.push_back(w); });
   record_.assign(begin, at);
   // Copy the postings first: they cannot be read any more once the old slot is deleted.
   std::vector<std::uint8_t> places;
@@ -119,7 +121,7 @@ std::size_t inverted_index::move_document(slot_t from) {
   const auto length = slots_.length(from);
   delete_slot(from);
   for (auto w : words)
-    ++infos_[w].documents;
+    ++entries_[w].documents;
   for (auto [f, count] : fields)
     count_field(f, count);
   const auto to = slots_.add(d, length, record_);
@@ -134,9 +136,9 @@ std::size_t inverted_index::move_document(slot_t from) {
 
 void inverted_index::reclaim_lists(std::size_t& work) {
   std::size_t looked_at = 0;
-  while (pass_.next_term < terms_.size()) {
+  while (pass_.next_term < entries_.size()) {
     if (work == 0) return;
-    auto& list = terms_[pass_.next_term].postings;
+    auto& list = entries_[pass_.next_term].postings;
     if (pass_.next_block == 0 && !list.wants_reclaim(slots_, pass_.cutoff)) {
       ++pass_.next_term;
       if (++looked_at % lists_per_work == 0) --work;
@@ -163,24 +165,21 @@ void inverted_index::reclaim_columns(std::size_t& work) {
 
 /// Removes the words that no document contains, and the terms without postings, when there are many of them.
 void inverted_index::remove_unused_words() {
-  const auto has_postings = [&](term_number t) { return t != no_term && !terms_[t].postings.empty(); };
-  std::vector<term_id> gone;
-  words_.each_with_prefix("", [&](term_id w) {
-    if (infos_[w].documents == 0 && !has_postings(infos_[w].as_term)) gone.push_back(w);
-  });
-  if (gone.size() <= words_.size() / empty_share) return;
+  const auto has_postings = [&](term_number t) { return t != no_term && !postings(t).empty(); };
+  const auto gone =
+      words_.removable([&](term_id w) { return entries_[w].documents == 0 && !has_postings(w); });
+  if (gone.empty()) return;
   // An entry may stay as a term although no document contains the word; the term of the word may go.
-  for (auto& info : infos_)
-    if (info.documents == 0 && !has_postings(info.term)) info.term = no_term;
-  for (auto w : gone) {
-    if (infos_[w].as_term != no_term) free_terms_.push_back(infos_[w].as_term);
-    infos_[w] = {};
-  }
+  for (term_id w = 0; w < entries_.size(); ++w)
+    if (auto& e = entries_[w]; e.documents == 0 && !has_postings(e.term)) e.term = no_term;
+  for (const auto w : gone)
+    entries_[w].term = no_term;
   words_.remove(gone);
 }
 
 void inverted_index::finish_pass() {
   remove_unused_words();
+  fields_.remove_unused();
   columns_.shrink();
   words_.sort_new_terms();
   whole_texts_.reclaim(slots_);

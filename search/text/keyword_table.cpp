@@ -1,29 +1,31 @@
 #include "search/text/keyword_table.hpp"
 
-#include "search/documents/document.hpp"
-
 #include <utility>
 
 namespace troupe::search {
 
 namespace {
 
-/// A keyword keeps a value in memory that is at most so many times as large.
-constexpr std::size_t shared_value_ratio = 32;
-static_assert(keyword_bytes_max * shared_value_ratio <= UINT16_MAX);
+/// Each keyword is searched for in its value.
+constexpr std::size_t shared_value_bytes_max = 8 * 1024;
+static_assert(shared_value_bytes_max <= UINT16_MAX);
+constexpr std::size_t blob_head_bytes = 8;
 
 } // namespace
 
 void keyword_table::place(keyword& k, blob bytes, std::size_t begin, std::size_t size) {
-  copied_bytes_ -= k.is_shared() ? 0 : k.size;
+  const auto own_bytes = [&] {
+    return k.is_shared() || k.size == 0 ? 0 : allocated_bytes(blob_head_bytes + k.size);
+  };
+  copied_bytes_ -= own_bytes();
   k.bytes = std::move(bytes);
   k.begin = static_cast<std::uint16_t>(begin);
   k.size = static_cast<std::uint16_t>(size);
-  copied_bytes_ += k.is_shared() ? 0 : k.size;
+  copied_bytes_ += own_bytes();
 }
 
 bool keyword_table::refer_to(keyword& k, std::string_view text, const blob& value) {
-  if (value.size() > text.size() * shared_value_ratio) return false;
+  if (text.empty() || value.size() > shared_value_bytes_max) return false;
   const auto known = offset_within(value.view(), text);
   const auto begin = known ? *known : value.view().find(text); // not found if JSON has escaped some of it
   if (begin == std::string_view::npos) return false;
@@ -42,7 +44,7 @@ term_id keyword_table::acquire(const hashed& wanted, const blob& value, const bl
   const auto id = *by_text_.lazy_emplace(wanted, [&](const auto& insert) {
     if (free_.empty()) {
       insert(static_cast<term_id>(keywords_.size()));
-      keywords_.emplace_back();
+      keywords_.push_back({});
     } else {
       insert(free_.back());
       free_.pop_back();
@@ -62,7 +64,7 @@ void keyword_table::release(term_id id) {
   if (--k.facts > 0) return;
   by_text_.erase(id);
   place(k, {}, 0, 0);
-  free_.push_back(id);
+  push_tightly(free_, id);
 }
 
 void keyword_table::shrink() {
@@ -75,12 +77,11 @@ term_id keyword_table::find(std::string_view text) const {
 }
 
 void keyword_table::reserve(std::size_t keywords) {
-  keywords_.reserve(keywords);
   by_text_.reserve(keywords);
 }
 
 std::uint64_t keyword_table::memory_bytes() const {
-  return keywords_.capacity() * sizeof(keyword) + by_text_.capacity() * (sizeof(term_id) + 1) +
+  return keywords_.memory_bytes() + by_text_.capacity() * (sizeof(term_id) + 1) +
          free_.capacity() * sizeof(term_id) + copied_bytes_;
 }
 

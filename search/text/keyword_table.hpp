@@ -4,7 +4,8 @@
 //
 // Most bytes of keywords belong to strings that only one document has: names, addresses, descriptions. Such a
 // keyword is not copied; it refers to its place in the stored value. That keeps a replaced value in memory
-// until its facts are reclaimed, so only values of at most 32 times the keyword's size are shared.
+// until its facts are reclaimed, so only small values that are not much larger than their keywords are
+// shared.
 
 #include "base/blob.hpp"
 #include "search/documents/text_hash.hpp"
@@ -32,6 +33,12 @@ public:
   // by_text_ points to the keywords.
   keyword_table(const keyword_table&) = delete;
   keyword_table& operator=(const keyword_table&) = delete;
+
+  /// Whether acquire() should be given a value that has so many bytes of keywords in all.
+  static bool is_worth_sharing(const blob& value, std::size_t keyword_bytes) {
+    constexpr std::size_t shared_value_ratio = 32;
+    return value.size() <= keyword_bytes * shared_value_ratio;
+  }
 
   /// Counts one more fact with a text of at most keyword_bytes_max bytes, and returns the text's number.
   /// `value`: that of the fact's document; it need not contain the text. `replaced`: the value that the
@@ -76,14 +83,14 @@ private:
   };
   struct text_hash {
     using is_transparent = void;
-    const std::vector<keyword>* keywords;
+    const paged_array<keyword>* keywords;
 
     std::size_t operator()(term_id id) const { return hash_of_text((*keywords)[id].text()); }
     std::size_t operator()(const hashed& one) const { return one.hash; }
   };
   struct text_equal {
     using is_transparent = void;
-    const std::vector<keyword>* keywords;
+    const paged_array<keyword>* keywords;
 
     bool operator()(term_id a, term_id b) const { return a == b; }
     bool operator()(term_id a, const hashed& b) const { return (*keywords)[a].text() == b.text; }
@@ -92,7 +99,7 @@ private:
   bool refer_to(keyword& k, std::string_view text, const blob& value);
   void place(keyword& k, blob bytes, std::size_t begin, std::size_t size);
 
-  std::vector<keyword> keywords_; ///< by number
+  paged_array<keyword> keywords_; ///< by number
   absl::flat_hash_set<term_id, text_hash, text_equal> by_text_{0, text_hash{&keywords_},
                                                                text_equal{&keywords_}};
   std::vector<term_id> free_;

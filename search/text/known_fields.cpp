@@ -30,7 +30,7 @@ bool known_fields::contains_path(const std::string& name) const {
 }
 
 bool known_fields::has_long_strings(std::string_view name) const {
-  const auto* column = index_.columns().find(index_.fields().find(name));
+  const auto column = index_.columns().find(index_.fields().find(name));
   return column != nullptr && column->long_strings.slots.any_of([&](slot_t stored) {
     const auto s = index_.slots().from_stored(stored);
     return visible_ != nullptr ? visible_->contains(s) : index_.slots().live(s);
@@ -44,9 +44,9 @@ std::string known_fields::nearest(std::string_view name) const {
   std::string_view best;
   unsigned least = nested + 1;
   index_.fields().each([&](std::string_view other, field_number f) {
-    auto distance = ascii::equal_ignoring_case(other, name) ? 0 : distances.to(other);
-    if (distance > edits_max) distance = is_nested_with(other, name) ? nested : least;
-    if (distance >= least || other.empty() || !is_visible(f)) return;
+    unsigned distance = ascii::equal_ignoring_case(other, name) ? 0 : distances.to(other);
+    if (distance > edits_max) distance = is_nested_with(other, name) ? nested : nested + 1;
+    if (std::pair{distance, other} >= std::pair{least, best} || other.empty() || !is_visible(f)) return;
     least = distance;
     best = other;
   });

@@ -8,8 +8,8 @@
 // varint(difference of the part numbers * 8 + field code), then varint(field) if that code is 7. The first
 // occurrence is relative to part 0, field 0, position 0.
 
+#include "search/documents/varint.hpp"
 #include "search/text/slot_table.hpp"
-#include "search/text/varint.hpp"
 
 #include <algorithm>
 #include <array>
@@ -133,7 +133,7 @@ public:
   /// Appends the postings of live slots to `out`.
   void read_live(const slot_table& slots, decoded_postings& out) const;
 
-  std::size_t heap_bytes() const { return bytes_size_; }
+  std::size_t heap_bytes() const { return allocated_bytes(bytes_size_); }
 
   // saved_postings.cpp
   void write(index_writer& out) const;

@@ -1,6 +1,9 @@
 #include "search/text/posting_list.hpp"
 
+#include "search/documents/allocation.hpp"
+
 #include <algorithm>
+#include <new>
 #include <utility>
 
 namespace troupe::search {
@@ -34,38 +37,96 @@ struct tail_reader {
 
 } // namespace
 
+void posting_list::reallocate(std::size_t capacity) {
+  const auto bytes = allocated_bytes(sizeof(heap_head) + capacity);
+  auto* fresh = new (::operator new(bytes)) heap_head{};
+  const auto old = tail();
+  std::ranges::copy(old, reinterpret_cast<std::uint8_t*>(fresh + 1));
+  fresh->live = live();
+  fresh->size = static_cast<std::uint32_t>(old.size());
+  fresh->capacity = static_cast<std::uint32_t>(bytes - sizeof(heap_head));
+  if (on_heap()) {
+    fresh->sealed = std::move(head().sealed);
+    fresh->last = head().last;
+    free_head();
+  }
+  const void* address = fresh;
+  std::memcpy(small_.bytes.data(), &address, sizeof address);
+  small_.size = small_list::elsewhere;
+}
+
+void posting_list::free_head() {
+  std::destroy_at(&head());
+  ::operator delete(&head());
+}
+
+std::uint8_t* posting_list::resize_tail(std::size_t size) {
+  if (!on_heap() && size <= small_.bytes.size()) {
+    small_.size = size & 15;
+    return small_.bytes.data();
+  }
+  if (!on_heap() || size > head().capacity) reallocate(size + size / 8);
+  head().size = static_cast<std::uint32_t>(size);
+  return reinterpret_cast<std::uint8_t*>(&head() + 1);
+}
+
+void posting_list::shrink() {
+  if (!on_heap()) return;
+  const auto bytes = tail();
+  if (sealed() == nullptr && bytes.size() <= small_.bytes.size()) {
+    posting_list small;
+    std::ranges::copy(bytes, small.resize_tail(bytes.size()));
+    small.small_.tail_count = small_.tail_count;
+    small.set_live(live());
+    *this = std::move(small);
+  } else if (head().capacity > 2 * bytes.size() + sizeof(heap_head)) {
+    reallocate(bytes.size());
+  }
+}
+
+slot_t posting_list::last() const {
+  if (small_.tail_count == 0) return 0;
+  if (on_heap()) return head().last;
+  tail_reader in{tail().data()};
+  for (std::uint32_t i = 0; i < small_.tail_count; ++i)
+    in.next();
+  return in.stored;
+}
+
 std::size_t posting_list::append(const slot_table& slots, slot_t s, std::uint32_t count,
                                  std::span<const std::uint8_t> places) {
   const auto stored = slots.to_stored(s);
-  std::uint8_t head[2 * varint_bytes_max];
-  auto* end = write_tail_head(head, tail_count_ == 0 ? stored : stored - last_, count);
-  const bool seals = tail_count_ + 1 == block_postings;
-  const auto had = seals ? heap_bytes() : tail_.heap_bytes();
-  tail_.append({head, end});
-  tail_.append(places);
-  last_ = stored;
-  ++total_;
-  ++live_;
-  ++tail_count_;
+  std::uint8_t front[2 * varint_bytes_max];
+  auto* end = write_tail_head(front, stored - last(), count);
+  const auto old_size = tail().size();
+  const auto size = old_size + static_cast<std::size_t>(end - front) + places.size();
+  const bool seals = small_.tail_count + 1U == block_postings;
+  const bool allocates = seals || !on_heap() || size > head().capacity;
+  const auto had = allocates ? heap_bytes() : 0; // it would mostly wait for memory that is not in the cache
+  std::ranges::copy(places, std::copy(front, end, resize_tail(size) + old_size));
+  if (on_heap()) head().last = stored;
+  set_live(live() + 1);
+  ++small_.tail_count;
   if (seals) seal(slots);
-  return (seals ? heap_bytes() : tail_.heap_bytes()) - had;
+  return allocates ? heap_bytes() - had : 0;
 }
 
 std::uint32_t posting_list::read_tail(const slot_table& slots, slot_t* at, std::uint32_t* counts,
                                       const std::uint8_t** places) const {
-  tail_reader in{tail_.data()};
-  for (std::uint32_t i = 0; i < tail_count_; ++i) {
+  tail_reader in{tail().data()};
+  const std::uint32_t count = small_.tail_count;
+  for (std::uint32_t i = 0; i < count; ++i) {
     in.next();
     at[i] = slots.from_stored(in.stored);
     counts[i] = in.count;
     places[i] = in.places;
   }
-  return tail_count_;
+  return count;
 }
 
 std::optional<posting_places> posting_list::find_in_tail(const slot_table& slots, slot_t s) const {
-  tail_reader in{tail_.data()};
-  for (std::uint32_t i = 0; i < tail_count_; ++i) {
+  tail_reader in{tail().data()};
+  for (std::uint32_t i = 0; i < small_.tail_count; ++i) {
     in.next();
     const auto at = slots.from_stored(in.stored);
     if (at == s) return posting_places{in.count, in.places};
@@ -96,7 +157,7 @@ void posting_list::read_live_tail(const slot_table& slots, decoded_postings& out
   const auto n = read_tail(slots, at.data(), counts.data(), places.data());
   out.slots.reserve(n);
   out.counts.reserve(n);
-  out.places.reserve(tail_.size());
+  out.places.reserve(tail().size());
   for (std::uint32_t i = 0; i < n; ++i)
     if (slots.live(at[i])) out.add(at[i], counts[i], places[i], skip_places(places[i], counts[i]));
 }
@@ -104,30 +165,34 @@ void posting_list::read_live_tail(const slot_table& slots, decoded_postings& out
 void posting_list::seal(const slot_table& slots) {
   decoded_postings live;
   read_live_tail(slots, live);
-  total_ -= tail_count_ - static_cast<std::uint32_t>(live.size());
-  tail_.clear();
-  tail_count_ = 0;
+  resize_tail(0);
+  small_.tail_count = 0;
   if (live.size() > 0) add_block(posting_block(live, slots));
+  shrink();
 }
 
 void posting_list::add_block(posting_block b) {
-  if (!sealed_) sealed_ = std::make_unique<sealed_blocks>();
-  sealed_->heap_bytes += b.heap_bytes();
-  sealed_->blocks.push_back(std::move(b));
+  if (!on_heap()) reallocate(tail().size());
+  auto& all = head().sealed;
+  if (!all) all = std::make_unique<sealed_blocks>();
+  all->heap_bytes += b.heap_bytes();
+  all->postings += b.size();
+  make_room(all->blocks, all->blocks.size() + 1);
+  all->blocks.push_back(std::move(b));
 }
 
 std::size_t posting_list::heap_bytes() const {
-  auto bytes = tail_.heap_bytes();
-  if (sealed_)
-    bytes += sizeof(sealed_blocks) + sealed_->blocks.capacity() * sizeof(posting_block) + sealed_->heap_bytes;
+  if (!on_heap()) return 0;
+  auto bytes = sizeof(heap_head) + head().capacity;
+  if (const auto* all = sealed()) bytes += sizeof *all + capacity_bytes(all->blocks) + all->heap_bytes;
   return bytes;
 }
 
 bool posting_list::wants_reclaim(const slot_table& slots, slot_t cutoff) const {
   if (dead() == 0) return false;
-  if (dead() > total_ / dead_share) return true;
+  if (dead() > total() / dead_share) return true;
   if (blocks() > 0) return block(0).first(slots) < cutoff;
-  const auto* at = tail_.data();
+  const auto* at = tail().data();
   return slots.from_stored(static_cast<slot_t>(read_varint(at) >> 1)) < cutoff;
 }
 
@@ -137,17 +202,17 @@ bool posting_list::reclaim_some(const slot_table& slots, slot_t cutoff, std::siz
     work -= std::min<std::size_t>(work, block_postings);
   }
   if (at < blocks()) return false;
-  if (sealed_) {
-    std::erase_if(sealed_->blocks, [](const posting_block& b) { return b.size() == 0; });
-    if (sealed_->blocks.empty()) sealed_.reset();
+  if (sealed()) {
+    std::erase_if(sealed()->blocks, [](const posting_block& b) { return b.size() == 0; });
+    if (sealed()->blocks.empty()) head().sealed.reset();
   }
   reclaim_tail(slots);
-  work -= std::min<std::size_t>(work, tail_count_ + 1);
+  work -= std::min<std::size_t>(work, small_.tail_count + 1);
   return true;
 }
 
 void posting_list::reclaim_block(const slot_table& slots, slot_t cutoff, std::size_t i) {
-  auto& blocks = sealed_->blocks;
+  auto& blocks = sealed()->blocks;
   auto& b = blocks[i];
   if (b.size() == 0) return;
   decoded_postings live;
@@ -170,33 +235,35 @@ void posting_list::reclaim_block(const slot_table& slots, slot_t cutoff, std::si
     auto& earlier = blocks[before - 1];
     had += earlier.size();
     earlier.read_live(slots, live);
-    sealed_->heap_bytes -= earlier.heap_bytes();
+    sealed()->heap_bytes -= earlier.heap_bytes();
     earlier = posting_block();
   }
   b.read_live(slots, live);
-  sealed_->heap_bytes -= b.heap_bytes();
+  sealed()->heap_bytes -= b.heap_bytes();
   b = live.size() == 0 ? posting_block() : posting_block(live, slots);
-  sealed_->heap_bytes += b.heap_bytes();
-  total_ -= had - static_cast<std::uint32_t>(live.size());
+  sealed()->heap_bytes += b.heap_bytes();
+  sealed()->postings -= had - static_cast<std::uint32_t>(live.size());
 }
 
 void posting_list::reclaim_tail(const slot_table& slots) {
   // In place: the sum of several steps never takes more bytes than they did.
-  auto* const begin = tail_.data();
+  auto* const begin = resize_tail(tail().size());
   auto* out = begin;
   tail_reader in{begin};
-  std::uint32_t kept = 0;
-  for (std::uint32_t i = 0; i < tail_count_; ++i) {
+  std::uint8_t kept = 0;
+  slot_t before = 0;
+  for (std::uint32_t i = 0; i < small_.tail_count; ++i) {
     in.next();
     if (!slots.live(slots.from_stored(in.stored))) continue;
-    out = write_tail_head(out, kept++ == 0 ? in.stored : in.stored - last_, in.count);
-    last_ = in.stored;
+    out = write_tail_head(out, in.stored - std::exchange(before, in.stored), in.count);
+    ++kept;
     for (const auto* from = in.places; from != in.end;)
       *out++ = *from++;
   }
-  total_ -= tail_count_ - kept;
-  tail_count_ = kept;
-  tail_.truncate(static_cast<std::uint32_t>(out - begin));
+  if (on_heap()) head().last = before;
+  small_.tail_count = kept;
+  resize_tail(static_cast<std::size_t>(out - begin));
+  shrink();
 }
 
 } // namespace troupe::search

@@ -18,17 +18,16 @@ struct keyword_code {
   static constexpr std::uint32_t first = 3;
 };
 
-/// `column` returns the column, which may have moved after a pause.
-template <class Column, class WriteValue>
-void write_facts(index_writer& out, const slot_table& table, slot_t end, Column column,
+template <class T, class WriteValue>
+void write_facts(index_writer& out, const slot_table& table, slot_t end, const column_of<T>& column,
                  WriteValue write_value) {
-  const auto count = column().first_of(table, end);
+  const auto count = column.first_of(table, end);
   out.number(count);
   slot_t before = 0;
   for (std::size_t i = 0; i < count; ++i) {
-    const auto s = table.from_stored(column().slots[i]);
+    const auto s = table.from_stored(column.slots[i]);
     out.number(s - std::exchange(before, s));
-    write_value(s, column().values[i]);
+    write_value(s, column.values[i]);
     out.may_pause();
   }
 }
@@ -64,13 +63,14 @@ void field_columns::write(index_writer& out, const slot_table& slots, slot_t end
     out.text(text);
     codes[id] = next_code++;
   };
-  const auto count = columns_.size();
+  const auto count = limit();
+  const column without_facts;
   out.number(keywords_.limit());
   out.number(count);
-  for (std::size_t f = 0; f < count; ++f) {
+  for (field_number f = 0; f < count; ++f) {
+    const auto found = find(f);
     const auto write_column = [&](auto member, auto write_value) {
-      write_facts(
-          out, slots, end, [&]() -> const auto& { return columns_[f].*member; }, write_value);
+      write_facts(out, slots, end, (found ? *found : without_facts).*member, write_value);
     };
     write_column(&column::numbers, [&](slot_t, double v) { out.value(v); });
     write_column(&column::large_numbers, [&](slot_t, json_number v) {
@@ -85,7 +85,8 @@ void field_columns::write(index_writer& out, const slot_table& slots, slot_t end
 }
 
 /// `by_code`: the keywords so far. The empty one stands in for those that are not known.
-term_id field_columns::read_keyword(index_reader& in, field_number f, std::vector<term_id>& by_code) {
+term_id field_columns::read_keyword(index_reader& in, field_number f, std::size_t fact,
+                                    std::vector<term_id>& by_code) {
   const auto code = in.number(by_code.size() - 1);
   if (code == keyword_code::spelt) {
     const auto text = in.text();
@@ -94,9 +95,9 @@ term_id field_columns::read_keyword(index_reader& in, field_number f, std::vecto
     return by_code.emplace_back(keywords_.acquire(text.substr(0, keyword_bytes_max), {}));
   }
   if (code == keyword_code::in_value) {
-    const auto fact = static_cast<std::uint32_t>(columns_[f].keywords.values.size());
     const auto offset = static_cast<std::uint16_t>(in.number(UINT16_MAX));
-    in_values_.push_back({f, fact, offset, static_cast<std::uint16_t>(in.number(keyword_bytes_max))});
+    const auto size = static_cast<std::uint16_t>(in.number(keyword_bytes_max));
+    push_tightly(in_values_, {f, static_cast<std::uint32_t>(fact), offset, size});
   }
   keywords_.acquire(by_code[code]);
   return by_code[code];
@@ -105,7 +106,7 @@ term_id field_columns::read_keyword(index_reader& in, field_number f, std::vecto
 void field_columns::read(index_reader& in, const slot_table& slots, slot_t end) {
   const auto keywords = in.number();
   keywords_.reserve(std::min(keywords, in.count_max(3)) + 1);
-  columns_.resize(in.count(5));
+  packed_.grow_to(in.count(5));
   std::vector<term_id> by_code(keyword_code::first, keywords_.acquire(std::string_view{}, {}));
   const auto read_number = [&](double least, double most) {
     const auto v = in.value<double>();
@@ -113,17 +114,19 @@ void field_columns::read(index_reader& in, const slot_table& slots, slot_t end) 
     return v;
   };
   constexpr auto largest = std::numeric_limits<double>::max();
-  for (field_number f = 0; f < columns_.size(); ++f) {
-    auto& c = columns_[f];
+  for (field_number f = 0; f < limit(); ++f) {
+    column c;
     read_facts(in, slots, end, c.numbers, [&] { return read_number(-largest, largest); });
     read_facts(in, slots, end, c.large_numbers, [&] {
       json_number v{read_number(-0x1p63, 0x1p64)};
       v.beyond = in.value<std::int16_t>();
       return v;
     });
-    read_facts(in, slots, end, c.keywords, [&] { return read_keyword(in, f, by_code); });
+    read_facts(in, slots, end, c.keywords,
+               [&] { return read_keyword(in, f, c.keywords.values.size(), by_code); });
     read_facts(in, slots, end, c.booleans, [&] { return static_cast<std::uint8_t>(in.number(1)); });
     read_facts(in, slots, end, c.long_strings, [] { return no_value{}; });
+    store(f, std::move(c));
   }
   keywords_.release(by_code.front());
 }
@@ -137,7 +140,7 @@ void field_columns::read_keywords_in_values(const slot_table& slots, const value
   for (std::size_t first = 0; first < in_values_.size(); first += group) {
     const auto some = std::span{in_values_}.subspan(first, std::min(group, in_values_.size() - first));
     for (std::size_t i = 0; i < some.size(); ++i) {
-      const auto s = slots.from_stored(columns_[some[i].field].keywords.slots[some[i].fact]);
+      const auto s = slots.from_stored(slot_of(some[i]));
       values[i] = slots.live(s) ? &value_of(slots.doc(s)) : nullptr;
       __builtin_prefetch(values[i]);
     }
@@ -152,8 +155,7 @@ void field_columns::read_keywords_in_values(const slot_table& slots, const value
       if (values[i] != nullptr) texts[i] = keywords_.prefetch(texts[i].text);
     for (std::size_t i = 0; i < some.size(); ++i) {
       if (values[i] == nullptr) continue;
-      auto& id = columns_[some[i].field].keywords.values[some[i].fact];
-      keywords_.release(std::exchange(id, keywords_.acquire(texts[i], *values[i])));
+      keywords_.release(replace(some[i], keywords_.acquire(texts[i], *values[i])));
     }
     pacing.spend(150 * group);
   }

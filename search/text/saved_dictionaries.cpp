@@ -10,7 +10,7 @@ void term_dictionary::write(index_writer& out) const {
   // Copies, because strings that are added during a pause change these lists.
   const std::vector<term_id> lists[] = {free_, sorted_, unsorted_};
   out.number(limit());
-  out.number(bytes_.size());
+  out.number(strings_.text_bytes());
   for (const auto& list : lists) {
     out.number(list.size());
     for (const auto id : list) {
@@ -22,28 +22,26 @@ void term_dictionary::write(index_writer& out) const {
 }
 
 std::vector<bool> term_dictionary::read(index_reader& in) {
-  begins_.resize(in.count(sizeof(term_id)));
-  lengths_.resize(limit());
-  bytes_.resize(in.count(1));
+  begins_.grow_to(in.count(sizeof(term_id)));
+  const auto text_bytes = in.count(1);
   std::vector<bool> listed(limit());
-  std::size_t filled = 0;
   for (auto* list : {&free_, &sorted_, &unsorted_}) {
     list->resize(in.count(sizeof(term_id)));
-    std::optional<std::string_view> before;
+    auto before = none;
     for (auto& id : *list) {
       id = in.value<term_id>();
       if (in.failed() || !in.require(id < limit() && !listed[id], "a string has an impossible number"))
         return {};
       listed[id] = true;
       if (list == &free_) continue;
-      const auto length = in.number(std::min<std::size_t>(UINT16_MAX, bytes_.size() - filled));
-      const std::string_view string{bytes_.data() + filled, length};
-      in.bytes(bytes_.data() + filled, length);
-      begins_[id] = static_cast<std::uint32_t>(filled);
-      lengths_[id] = static_cast<std::uint16_t>(length);
-      filled += length;
-      in.require(list == &unsorted_ || !before || *before < string, "strings are out of order");
-      before = string;
+      const auto string = in.text();
+      if (!in.require(string.size() <=
+                          std::min(string_pages::string_bytes_max, text_bytes - strings_.text_bytes()),
+                      "a string is too long"))
+        return {};
+      begins_[id] = strings_.add(string);
+      in.require(list == &unsorted_ || before == none || text(before) < string, "strings are out of order");
+      before = id;
     }
   }
   used_ = sorted_.size() + unsorted_.size();
@@ -54,32 +52,32 @@ std::vector<bool> term_dictionary::read(index_reader& in) {
   return listed;
 }
 
+void term_dictionary::read_by_number(index_reader& in, std::size_t count) {
+  for (; count > 0 && !in.failed(); --count) {
+    const auto id = static_cast<term_id>(limit());
+    const auto string = in.text();
+    if (!in.require(string.size() <= string_pages::string_bytes_max, "a string is too long")) return;
+    if (string.empty()) {
+      begins_.push_back(0);
+      push_tightly(free_, id);
+    } else {
+      place(id, string);
+    }
+  }
+  in.require(fill_table(in.pacing()), "a dictionary has a string twice");
+}
+
 void field_names::write(index_writer& out) const {
-  out.number(users_.size());
-  for (const auto& one : users_)
-    out.text(one.name);
+  out.number(limit());
+  for (field_number n = 0; n < limit(); ++n)
+    out.text(references_[n] > 0 ? names_.text(n) : "");
 }
 
 void field_names::read(index_reader& in) {
-  users_.resize(std::max(in.count(1), 1U));
+  const auto count = std::max(in.count(1), 1U);
   in.require(in.text().empty(), "the first field has a name");
-  for (field_number n = 1; n < users_.size() && !in.failed(); ++n) {
-    const auto& name = users_[n].name = in.text();
-    if (name.empty()) continue;
-    in.require(numbers_.emplace(name, n).second, "two fields have one name");
-    bytes_ += name.size() + per_name;
-  }
-}
-
-void field_names::release_unused() {
-  for (field_number n = 1; n < users_.size(); ++n) {
-    if (!is_named(n)) {
-      free_.push_back(n);
-      continue;
-    }
-    acquire(n);
-    release(n);
-  }
+  names_.read_by_number(in, count - 1);
+  references_.grow_to(limit());
 }
 
 } // namespace troupe::search

@@ -39,26 +39,36 @@ void inverted_index::write(index_writer& out, const value_finder& value_of,
                            const std::function<void(slot_t)>& write_documents) const {
   const flag_in_scope saving{being_saved_};
   const auto end = slots_.end();
-  const auto terms = term_limit();
   out.value(slots_.to_stored(0));
   out.number(end);
   fields_.write(out);
   whole_texts_.write(out, slots_); // before the first pause, so all its slots are in front of `end`
   const auto words = words_.limit();
   words_.write(out);
-  out.number(terms);
-  for (std::size_t w = 0; w < words; ++w) {
-    for (const auto t : {infos_[w].term, infos_[w].as_term})
-      out.number(t < terms ? t + 1 : 0);
-    out.may_pause();
-  }
-  for (term_number t = 0; t < terms; ++t) {
-    terms_[t].postings.write(out, slots_, end);
-    out.may_pause();
-  }
+  write_terms(out, words, end);
   columns_.write(out, slots_, end, value_of);
   slots_.write(out, end);
   write_documents(end);
+}
+
+void inverted_index::write_terms(index_writer& out, std::size_t words, slot_t end) const {
+  // The file numbers the entries that have postings.
+  std::vector<std::uint32_t> numbers(words); // plus 1; 0: no term
+  std::uint32_t terms = 0;
+  for (term_id w = 0; w < words; ++w) {
+    if (!postings(w).empty()) numbers[w] = ++terms;
+    out.may_pause(5);
+  }
+  out.number(terms);
+  for (term_id w = 0; w < words; ++w) {
+    out.number(entries_[w].term < words ? numbers[entries_[w].term] : 0);
+    out.number(numbers[w]);
+    out.may_pause();
+  }
+  for (term_number t = 0; t < words; ++t) {
+    if (numbers[t] != 0) postings(t).write(out, slots_, end);
+    out.may_pause();
+  }
 }
 
 void inverted_index::read(index_reader& in) {
@@ -75,27 +85,25 @@ void inverted_index::read(index_reader& in) {
 }
 
 void inverted_index::read_terms(index_reader& in, const std::vector<bool>& words) {
-  terms_.resize(in.count(3));
-  infos_.resize(words.size());
-  std::vector<bool> named(terms_.size());
-  for (term_id w = 0; w < infos_.size() && !in.failed(); ++w) {
+  std::vector<term_id> names(in.count(3), no_term); // by the file's number of a term
+  entries_.grow_to(words.size());
+  for (term_id w = 0; w < entries_.size() && !in.failed(); ++w) {
     in.pacing().spend(100);
     // 0 becomes no_term.
-    const auto term = static_cast<term_number>(in.number(terms_.size()) - 1);
-    const auto as_term = static_cast<term_number>(in.number(terms_.size()) - 1);
+    const auto term = static_cast<term_number>(in.number(names.size()) - 1);
+    const auto as_term = static_cast<term_number>(in.number(names.size()) - 1);
     if (!words[w]) continue; // a free number, or that of a word which came during the save
-    infos_[w] = {term, as_term};
-    if (as_term == no_term || !in.require(!named[as_term], "a term has two names")) continue;
-    named[as_term] = true;
-    terms_[as_term].hash = short_texts::hash_of_term(words_.text(w));
+    entries_[w].term = term;
+    if (as_term != no_term) in.require(std::exchange(names[as_term], w) == no_term, "a term has two names");
   }
-  for (auto& info : infos_)
-    if (info.term != no_term && !named[info.term]) info.term = no_term;
-  for (term_number t = 0; t < terms_.size() && !in.failed(); ++t) {
-    auto& list = terms_[t].postings;
+  for (term_id w = 0; w < entries_.size(); ++w)
+    if (auto& term = entries_[w].term; term != no_term) term = names[term];
+  for (std::size_t t = 0; t < names.size() && !in.failed(); ++t) {
+    posting_list list;
     list.read(in);
+    if (list.empty() || !in.require(names[t] != no_term, "a term has no name")) continue;
     list_bytes_ += list.heap_bytes();
-    if (!named[t] && in.require(list.empty(), "a term has no name")) free_terms_.push_back(t);
+    entries_[names[t]].postings = std::move(list);
   }
 }
 
@@ -118,9 +126,9 @@ std::optional<std::uint64_t> inverted_index::recount_slot(slot_t s, std::vector<
     return true;
   };
   const auto word = [&](term_id w) {
-    if (w >= infos_.size() || infos_[w].term == no_term) return false;
-    ++infos_[w].documents;
-    if (std::exchange(found_in[infos_[w].term], s) != s) sum += scattered(infos_[w].term);
+    if (w >= entries_.size() || entries_[w].term == no_term) return false;
+    ++entries_[w].documents;
+    if (std::exchange(found_in[entries_[w].term], s) != s) sum += scattered(entries_[w].term);
     return true;
   };
   const bool possible = all_ascending(record, text_field) && all_ascending(record, column) &&
@@ -131,8 +139,8 @@ std::optional<std::uint64_t> inverted_index::recount_slot(slot_t s, std::vector<
 void inverted_index::recount(index_reader& in) {
   // Records and posting lists both say which slot has which term. Each pair is added once and taken off once.
   std::uint64_t balance = 0;
-  std::vector<slot_t> found_in(terms_.size(), slot_table::slots_max);
-  field_totals_.resize(fields_.limit());
+  std::vector<slot_t> found_in(entries_.size(), slot_table::slots_max);
+  field_totals_.grow_to(fields_.limit());
   for (slot_t s = 0; s < slots_.end(); ++s) {
     if (!slots_.live(s)) continue;
     const auto terms = recount_slot(s, found_in);
@@ -140,8 +148,8 @@ void inverted_index::recount(index_reader& in) {
     balance += scattered(s) * *terms;
     in.pacing().spend(100 + slots_.length(s) * std::size_t{10});
   }
-  for (term_number t = 0; t < terms_.size(); ++t) {
-    auto& list = terms_[t].postings;
+  for (term_number t = 0; t < entries_.size(); ++t) {
+    auto& list = entries_[t].postings;
     const auto live = list.recount(slots_);
     if (!in.require(live.has_value(), "a term has impossible postings")) return;
     balance -= *live * scattered(t);
@@ -149,7 +157,6 @@ void inverted_index::recount(index_reader& in) {
     in.pacing().spend(20 + list.live() * std::size_t{10});
   }
   in.require(balance == 0, "the postings are not those of the documents");
-  fields_.release_unused();
   deleted_slots_ = slots_.end() - slots_.documents();
 }
 

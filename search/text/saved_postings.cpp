@@ -66,11 +66,12 @@ void posting_list::write(index_writer& out, const slot_table& slots, slot_t end)
     if (block(i).size() > 0) block(i).write(out);
 
   const auto write_tail = [&](const posting_list& of) {
-    out.number(of.tail_count_);
-    out.number(of.tail_.size());
-    out.bytes(of.tail_.data(), of.tail_.size());
+    out.number(of.small_.tail_count);
+    out.number(of.tail().size());
+    out.bytes(of.tail().data(), of.tail().size());
   };
-  if (whole == blocks() && (tail_count_ == 0 || slots.from_stored(last_) < end)) return write_tail(*this);
+  if (whole == blocks() && (small_.tail_count == 0 || slots.from_stored(last()) < end))
+    return write_tail(*this);
   decoded_postings live;
   whole < blocks() ? block(whole).read_live(slots, live) : read_live_tail(slots, live);
   posting_list older;
@@ -85,20 +86,15 @@ void posting_list::write(index_writer& out, const slot_table& slots, slot_t end)
 
 void posting_list::read(index_reader& in) {
   constexpr std::size_t least_block_bytes = 30;
-  if (const auto count = in.count(least_block_bytes); count > 0) {
-    sealed_ = std::make_unique<sealed_blocks>();
-    sealed_->blocks.resize(count);
-    for (auto& b : sealed_->blocks) {
-      if (in.failed()) return;
-      b.read(in);
-      sealed_->heap_bytes += b.heap_bytes();
-      total_ += b.size();
-    }
+  for (auto count = in.count(least_block_bytes); count > 0; --count) {
+    if (in.failed()) return;
+    posting_block b;
+    b.read(in);
+    add_block(std::move(b));
   }
-  tail_count_ = static_cast<std::uint32_t>(in.number(block_postings - 1));
-  total_ += tail_count_;
-  const auto tail = in.text();
-  tail_.append({reinterpret_cast<const std::uint8_t*>(tail.data()), tail.size()});
+  small_.tail_count = static_cast<std::uint8_t>(in.number(block_postings - 1));
+  const auto bytes = in.text();
+  std::ranges::copy(bytes, resize_tail(bytes.size()));
 }
 
 std::optional<std::uint64_t> posting_list::recount(const slot_table& slots) {
@@ -121,15 +117,17 @@ std::optional<std::uint64_t> posting_list::recount(const slot_table& slots) {
         at[b.size() - 1] != b.last(slots) || !b.has_all_places())
       return std::nullopt;
   }
-  checked_varints tail{{tail_.data(), tail_.size()}};
-  for (std::uint32_t i = 0; i < tail_count_; ++i) {
-    const auto head = tail.next();
-    last_ += static_cast<slot_t>(head >> 1);
-    if (!count(slots.from_stored(last_)) || !pass_places(tail, (head & 1) != 0 ? tail.next() + 2 : 1))
+  checked_varints rest{tail()};
+  slot_t stored = 0;
+  for (std::uint32_t i = 0; i < small_.tail_count; ++i) {
+    const auto front = rest.next();
+    stored += static_cast<slot_t>(front >> 1);
+    if (!count(slots.from_stored(stored)) || !pass_places(rest, (front & 1) != 0 ? rest.next() + 2 : 1))
       return std::nullopt;
   }
-  live_ = live;
-  return tail.is_at_end() ? std::optional{sum} : std::nullopt;
+  if (on_heap()) head().last = stored;
+  set_live(live);
+  return rest.is_at_end() ? std::optional{sum} : std::nullopt;
 }
 
 } // namespace troupe::search

@@ -6,7 +6,7 @@
 namespace troupe::search {
 
 std::span<const std::uint8_t> slot_table::whole_record(slot_t s) const {
-  const auto& p = *pages_[s / page_slots];
+  const auto& p = pages_[s / page_slots];
   const auto next = (s + 1) % page_slots;
   return {record(s), p.records.data() + (next == 0 || s + 1 == end_ ? p.records.size() : p.record_at[next])};
 }
@@ -22,32 +22,11 @@ void slot_table::write(index_writer& out, slot_t end) const {
 }
 
 void slot_table::read(index_reader& in, slot_t end) {
-  std::vector<std::uint8_t> records;
   while (end_ < end && !in.failed()) {
-    auto& p = *pages_.emplace_back(std::make_unique<page>());
-    records.clear();
-    for (slot_t at = 0; at < page_slots && end_ < end && !in.failed(); ++at, ++end_) {
-      p.lengths[at] = static_cast<std::uint32_t>(in.number(UINT32_MAX));
-      p.record_at[at] = static_cast<std::uint32_t>(records.size());
-      const auto bytes = in.count(1);
-      records.resize(records.size() + bytes);
-      in.bytes(records.data() + p.record_at[at], bytes);
-    }
-    p.records = records;
-    record_bytes_ += p.records.capacity();
+    const auto words = static_cast<std::uint32_t>(in.number(UINT32_MAX));
+    const auto bytes = in.text();
+    append(0, words, {reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size()});
   }
-}
-
-bool slot_table::restore(slot_t s, doc_id d) {
-  if (s >= end_ || live(s)) return false;
-  auto& p = *pages_[s / page_slots];
-  p.docs[s % page_slots] = d;
-  p.live[s % page_slots / 64] |= std::uint64_t{1} << s % 64;
-  if (d >= stored_of_.size()) stored_of_.resize(std::size_t{d} + 1);
-  stored_of_[d] = to_stored(s);
-  ++documents_;
-  total_length_ += length(s);
-  return true;
 }
 
 void short_texts::write(index_writer& out, const slot_table& slots) const {

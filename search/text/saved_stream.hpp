@@ -4,7 +4,7 @@
 
 #include "search/documents/block_file.hpp"
 #include "search/documents/pace.hpp"
-#include "search/text/varint.hpp"
+#include "search/documents/varint.hpp"
 
 #include <span>
 #include <string>

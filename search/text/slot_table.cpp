@@ -6,35 +6,45 @@
 
 namespace troupe::search {
 
+void slot_table::page::add(doc_id d, std::uint32_t length, std::span<const std::uint8_t> record) {
+  for (auto* numbers : {&docs, &lengths, &record_at})
+    make_room(*numbers, numbers->size() + 1, page_slots);
+  docs.push_back(d);
+  lengths.push_back(length);
+  record_at.push_back(static_cast<std::uint32_t>(records.size()));
+  make_room(records, records.size() + record.size());
+  records.insert(records.end(), record.begin(), record.end());
+  if (docs.size() == page_slots) records.shrink_to_fit();
+}
+
+void slot_table::append(doc_id d, std::uint32_t length, std::span<const std::uint8_t> record) {
+  if (end_++ % page_slots == 0) pages_.emplace_back();
+  page_bytes_ -= pages_.back().heap_bytes();
+  pages_.back().add(d, length, record);
+  page_bytes_ += pages_.back().heap_bytes();
+}
+
 slot_t slot_table::add(doc_id d, std::uint32_t length, std::span<const std::uint8_t> record) {
   TROUPE_ASSERT(end_ < slots_max, "slots are reclaimed long before their numbers run out");
-  if (end_ % page_slots == 0) {
-    if (!pages_.empty()) {
-      auto& full = pages_.back()->records;
-      record_bytes_ -= full.capacity();
-      full.shrink_to_fit();
-      record_bytes_ += full.capacity();
-    }
-    pages_.push_back(std::make_unique<page>());
-  }
-  auto& p = *pages_.back();
-  const auto at = end_ % page_slots;
-  p.docs[at] = d;
-  p.lengths[at] = length;
-  p.record_at[at] = static_cast<std::uint32_t>(p.records.size());
-  record_bytes_ -= p.records.capacity();
-  p.records.insert(p.records.end(), record.begin(), record.end());
-  record_bytes_ += p.records.capacity();
-  p.live[at / 64] |= std::uint64_t{1} << at % 64;
-  if (d >= stored_of_.size()) stored_of_.resize(std::size_t{d} + 1);
-  stored_of_[d] = to_stored(end_);
+  append(d, length, record);
+  restore(end_ - 1, d);
+  return end_ - 1;
+}
+
+bool slot_table::restore(slot_t s, doc_id d) {
+  if (s >= end_ || live(s)) return false;
+  auto& p = pages_[s / page_slots];
+  p.docs[s % page_slots] = d;
+  p.live[s % page_slots / 64] |= std::uint64_t{1} << s % 64;
+  stored_of_.grow_to(std::size_t{d} + 1);
+  stored_of_[d] = to_stored(s);
   ++documents_;
-  total_length_ += length;
-  return end_++;
+  total_length_ += length(s);
+  return true;
 }
 
 void slot_table::mark_deleted(slot_t s) {
-  auto& p = *pages_[s / page_slots];
+  auto& p = pages_[s / page_slots];
   p.live[s % page_slots / 64] &= ~(std::uint64_t{1} << s % 64);
   --documents_;
   total_length_ -= p.lengths[s % page_slots];
@@ -57,7 +67,7 @@ slot_t slot_table::first_live() const {
 void slot_table::drop_front(slot_t s) {
   const auto count = s / page_slots;
   for (slot_t i = 0; i < count; ++i)
-    record_bytes_ -= pages_[i]->records.capacity();
+    page_bytes_ -= pages_[i].heap_bytes();
   pages_.erase(pages_.begin(), pages_.begin() + count);
   base_ += count * page_slots;
   end_ -= count * page_slots;
@@ -65,8 +75,7 @@ void slot_table::drop_front(slot_t s) {
 }
 
 std::uint64_t slot_table::memory_bytes() const {
-  return pages_.size() * sizeof(page) + pages_.capacity() * sizeof(pages_[0]) +
-         stored_of_.capacity() * sizeof(slot_t) + record_bytes_;
+  return capacity_bytes(pages_) + page_bytes_ + stored_of_.memory_bytes();
 }
 
 } // namespace troupe::search

@@ -12,6 +12,7 @@
 #include "search/documents/doc_set.hpp"
 #include "search/documents/document.hpp"
 #include "search/documents/pace.hpp"
+#include "search/documents/paged_array.hpp"
 
 #include <array>
 #include <memory>
@@ -41,19 +42,19 @@ public:
 
   std::optional<slot_t> slot_of(doc_id d) const;
   bool live(slot_t s) const {
-    auto& p = *pages_[s / page_slots];
+    auto& p = pages_[s / page_slots];
     return (p.live[s % page_slots / 64] >> s % 64 & 1) != 0;
   }
-  doc_id doc(slot_t s) const { return pages_[s / page_slots]->docs[s % page_slots]; }
-  std::uint32_t length(slot_t s) const { return pages_[s / page_slots]->lengths[s % page_slots]; }
+  doc_id doc(slot_t s) const { return pages_[s / page_slots].docs[s % page_slots]; }
+  std::uint32_t length(slot_t s) const { return pages_[s / page_slots].lengths[s % page_slots]; }
   /// The record given to add(); its encoding tells where it ends. Valid until the next add().
   const std::uint8_t* record(slot_t s) const {
-    auto& p = *pages_[s / page_slots];
+    auto& p = pages_[s / page_slots];
     return p.records.data() + p.record_at[s % page_slots];
   }
   /// The live bits of 64 slots: bit i of word w belongs to slot 64 * w + i.
   std::uint64_t live_word(std::size_t w) const {
-    return pages_[w / (page_slots / 64)]->live[w % (page_slots / 64)];
+    return pages_[w / (page_slots / 64)].live[w % (page_slots / 64)];
   }
 
   slot_t end() const { return end_; }
@@ -83,21 +84,28 @@ public:
 
 private:
   struct page {
-    std::array<doc_id, page_slots> docs;
-    std::array<std::uint32_t, page_slots> lengths;
-    std::array<std::uint32_t, page_slots> record_at;
+    // They grow up to page_slots: most collections fill only a part of one page.
+    std::vector<doc_id> docs;
+    std::vector<std::uint32_t> lengths;
+    std::vector<std::uint32_t> record_at;
     std::array<std::uint64_t, page_slots / 64> live{};
     std::vector<std::uint8_t> records;
+
+    /// Appends a slot that is not live.
+    void add(doc_id d, std::uint32_t length, std::span<const std::uint8_t> record);
+    std::size_t heap_bytes() const { return 3 * capacity_bytes(docs) + records.capacity(); }
   };
 
+  void append(doc_id d, std::uint32_t length, std::span<const std::uint8_t> record);
+
   pace pacing_;
-  std::vector<std::unique_ptr<page>> pages_;
-  std::vector<slot_t> stored_of_; ///< by doc_id; valid only if that slot is live and holds the document
+  std::vector<page> pages_;
+  paged_array<slot_t> stored_of_; ///< by doc_id; valid only if that slot is live and holds the document
   slot_t base_ = 0;               ///< stored number of slot 0; a multiple of page_slots
   slot_t end_ = 0;
   std::uint64_t documents_ = 0;
   std::uint64_t total_length_ = 0;
-  std::uint64_t record_bytes_ = 0;
+  std::uint64_t page_bytes_ = 0; ///< what the pages have allocated
   std::uint64_t renumberings_ = 0;
 };
 

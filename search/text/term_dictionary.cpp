@@ -1,6 +1,5 @@
 #include "search/text/term_dictionary.hpp"
 
-#include "base/assert.hpp"
 #include "search/documents/pace.hpp"
 #include "search/documents/text_hash.hpp"
 
@@ -15,16 +14,14 @@ namespace troupe::search {
 namespace {
 
 constexpr std::size_t first_cells = 16;
+/// The cache of recent terms has one for so many strings: a node may have thousands of small dictionaries.
+constexpr std::size_t recent_terms_share = 16;
+constexpr std::size_t recent_terms_least = 8;
+constexpr std::size_t recent_terms_max = 4096;
 /// At most unsorted_flat plus one in unsorted_share of the strings may be unsorted: a prefix search examines
 /// each of them.
 constexpr std::size_t unsorted_flat = 256;
 constexpr std::size_t unsorted_share = 16;
-
-// The hash only determines the position in the table, never an order that is visible outside, so absl's
-// random seed per process does no harm. It prevents attacks with colliding strings.
-std::uint32_t hash_of(std::string_view term) {
-  return static_cast<std::uint32_t>(hash_of_text(term) >> 16);
-}
 
 template <class T>
 std::uint64_t read_number(const char* at) {
@@ -46,18 +43,21 @@ std::pair<std::uint64_t, std::uint64_t> numbers_of(std::string_view term) {
 
 } // namespace
 
-term_dictionary::term_dictionary() : recent_(first_cells), table_(first_cells) {}
+term_dictionary::term_dictionary() {
+  fill_table({});
+}
 
-std::size_t term_dictionary::find_cell(std::string_view term, std::uint32_t hash) const {
-  const auto mask = table_.size() - 1;
-  for (auto i = hash & mask;; i = (i + 1) & mask) {
-    auto& c = table_[i];
-    if (c.id == none || (c.hash == hash && text(c.id) == term)) return i;
+// The hash only determines the position in the table, never an order that is visible outside, so absl's
+// random seed per process does no harm. It prevents attacks with colliding strings.
+std::size_t term_dictionary::find_cell(std::string_view term, std::uint64_t hash) const {
+  for (auto i = first_cell(hash);; i = i + 1 == table_.size() ? 0 : i + 1) {
+    const auto cell = table_[i];
+    if (cell == 0 || (cell == cell_of(id_in(cell), hash) && text(id_in(cell)) == term)) return i;
   }
 }
 
 term_id term_dictionary::find(std::string_view term) const {
-  return table_[find_cell(term, hash_of(term))].id;
+  return id_in(table_[find_cell(term, hash_of_text(term))]);
 }
 
 term_id term_dictionary::intern(std::string_view term) {
@@ -73,70 +73,50 @@ term_id term_dictionary::intern(std::string_view term) {
 }
 
 term_id term_dictionary::add_or_find(std::string_view term) {
-  const auto hash = hash_of(term);
-  auto at = find_cell(term, hash);
-  if (table_[at].id != none) return table_[at].id;
-  TROUPE_ASSERT(term.size() <= UINT16_MAX && bytes_.size() + term.size() <= UINT32_MAX,
-                "a dictionary holds at most 4 GiB of strings of at most 64 KiB");
-  term_id id;
-  if (free_.empty()) {
-    id = static_cast<term_id>(begins_.size());
-    begins_.emplace_back();
-    lengths_.emplace_back();
-  } else {
+  const auto hash = hash_of_text(term);
+  auto& cell = table_[find_cell(term, hash)];
+  if (cell != 0) return id_in(cell);
+  auto id = static_cast<term_id>(limit());
+  if (!free_.empty()) {
     id = free_.back();
     free_.pop_back();
   }
-  begins_[id] = static_cast<std::uint32_t>(bytes_.size());
-  lengths_[id] = static_cast<std::uint16_t>(term.size());
-  bytes_.insert(bytes_.end(), term.begin(), term.end());
-  table_[at] = {hash, id};
-  unsorted_.push_back(id);
-  if (++used_ * 4 > table_.size() * 3) rehash(table_.size() * 2);
-  if (unsorted_.size() > unsorted_flat + sorted_.size() / unsorted_share) sort_new_terms();
+  cell = cell_of(id, hash);
+  place(id, term);
+  if (used_ * 6 > table_.size() * 5) fill_table({});
   return id;
 }
 
-void term_dictionary::rehash(std::size_t cells) {
-  auto old = std::exchange(table_, std::vector<cell>(cells));
-  if (const auto cached = std::min(cells, recent_terms_max); cached != recent_.size())
-    recent_ = std::vector<recent_term>(cached);
-  const auto mask = cells - 1;
-  for (auto& c : old) {
-    if (c.id == none) continue;
-    auto i = c.hash & mask;
-    while (table_[i].id != none)
-      i = (i + 1) & mask;
-    table_[i] = c;
-  }
+void term_dictionary::place(term_id id, std::string_view term) {
+  begins_.grow_to(id + std::size_t{1});
+  begins_[id] = strings_.add(term);
+  ++used_;
+  push_tightly(unsorted_, id);
+  if (unsorted_.size() > unsorted_flat + sorted_.size() / unsorted_share) sort_new_terms();
 }
 
 bool term_dictionary::fill_table(const pace& pacing) {
-  rehash(std::max(first_cells, std::bit_ceil(used_ * 4 / 3 + 1)));
-  const auto mask = table_.size() - 1;
+  const auto cells = first_cells + used_ * 9 / 5;
+  table_ = std::vector<std::uint32_t>{}; // first, so that there are never two
+  table_.resize(cells);
+  // Free numbers are used first, so no number reaches this before the table is full.
+  id_mask_ = static_cast<std::uint32_t>(std::bit_ceil(std::max(limit(), cells) + 1) - 1);
+  recent_ = std::vector<recent_term>(
+      std::clamp(std::bit_floor(used_ / recent_terms_share), recent_terms_least, recent_terms_max));
   // In groups, so that the cache misses overlap.
-  std::array<std::uint32_t, 32> hashes;
-  std::size_t begin = 0; // read() has stored the sorted strings one after the other
-  for (std::size_t first = 0; first < sorted_.size(); first += hashes.size()) {
-    const auto count = std::min(hashes.size(), sorted_.size() - first);
-    for (std::size_t n = 0; n < count; ++n) {
-      const auto length = lengths_[sorted_[first + n]];
-      hashes[n] = hash_of({bytes_.data() + begin, length});
-      begin += length;
-      __builtin_prefetch(&table_[hashes[n] & mask]);
+  std::array<std::pair<term_id, std::uint64_t>, 32> group;
+  for (term_id next = 0; next < limit();) {
+    std::size_t count = 0;
+    for (; next < limit() && count < group.size(); ++next) {
+      if (!has(next)) continue;
+      group[count] = {next, hash_of_text(text(next))};
+      __builtin_prefetch(&table_[first_cell(group[count++].second)]);
     }
-    for (std::size_t n = 0; n < count; ++n) {
-      auto i = hashes[n] & mask;
-      while (table_[i].id != none)
-        i = (i + 1) & mask;
-      table_[i] = {hashes[n], sorted_[first + n]};
-    }
+    for (const auto& [id, hash] : std::span{group}.first(count))
+      if (std::exchange(table_[find_cell(text(id), hash)], cell_of(id, hash)) != 0) return false;
     pacing.spend(50 * count);
   }
-  return std::ranges::all_of(unsorted_, [&](term_id id) {
-    const auto hash = hash_of(text(id));
-    return std::exchange(table_[find_cell(text(id), hash)], {hash, id}).id == none;
-  });
+  return true;
 }
 
 void term_dictionary::sort_new_terms() {
@@ -146,6 +126,7 @@ void term_dictionary::sort_new_terms() {
   // instead of comparing it with every old one.
   auto old = sorted_.size();
   auto to = old + unsorted_.size();
+  make_room(sorted_, to);
   sorted_.resize(to);
   for (auto waiting = unsorted_.size(); waiting > 0; --waiting) {
     const auto id = unsorted_[waiting - 1];
@@ -173,46 +154,26 @@ std::pair<std::size_t, std::size_t> term_dictionary::sorted_range(std::string_vi
 
 void term_dictionary::remove(std::span<const term_id> ids) {
   if (ids.empty()) return;
-  std::ranges::fill(recent_, recent_term{});
-  std::vector<bool> gone(limit());
-  for (auto id : ids)
-    gone[id] = true;
-  std::erase_if(sorted_, [&](term_id id) { return gone[id]; });
-  std::erase_if(unsorted_, [&](term_id id) { return gone[id]; });
-  for (auto& c : table_)
-    if (c.id != none && gone[c.id]) c.id = none;
-  used_ -= ids.size();
-  auto cells = table_.size();
-  while (cells > first_cells && used_ * 4 <= cells)
-    cells /= 2;
-  rehash(cells);
-  std::vector<char> kept;
-  auto keep = [&](term_id id) {
-    auto t = text(id);
-    const auto begin = static_cast<std::uint32_t>(kept.size());
-    kept.insert(kept.end(), t.begin(), t.end());
-    begins_[id] = begin;
-  };
-  std::size_t bytes = 0;
-  for (auto& list : {&sorted_, &unsorted_})
-    for (auto id : *list)
-      bytes += lengths_[id];
-  kept.reserve(bytes);
-  for (auto& list : {&sorted_, &unsorted_})
-    for (auto id : *list)
-      keep(id);
-  bytes_ = std::move(kept);
-  for (auto id : ids) {
+  table_ = std::vector<std::uint32_t>{}; // makes room for the copy of the strings
+  for (const auto id : ids)
     begins_[id] = 0;
-    lengths_[id] = 0;
-    free_.push_back(id);
+  make_room(free_, free_.size() + ids.size());
+  free_.insert(free_.end(), ids.rbegin(), ids.rend());
+  used_ -= ids.size();
+  string_pages kept;
+  for (auto* list : {&sorted_, &unsorted_}) {
+    std::erase_if(*list, [&](term_id id) { return !has(id); });
+    if (list->size() < list->capacity() / 2) list->shrink_to_fit();
+    for (const auto id : *list)
+      begins_[id] = kept.add(text(id));
   }
+  strings_ = std::move(kept);
+  fill_table({});
 }
 
 std::uint64_t term_dictionary::memory_bytes() const {
-  return recent_.capacity() * sizeof(recent_term) + table_.capacity() * sizeof(cell) + bytes_.capacity() +
-         begins_.capacity() * (sizeof begins_[0] + sizeof lengths_[0]) +
-         (free_.capacity() + sorted_.capacity() + unsorted_.capacity()) * sizeof(term_id);
+  return capacity_bytes(recent_) + capacity_bytes(table_) + strings_.memory_bytes() + begins_.memory_bytes() +
+         capacity_bytes(free_) + capacity_bytes(sorted_) + capacity_bytes(unsorted_);
 }
 
 } // namespace troupe::search

@@ -1,7 +1,11 @@
 #pragma once
 
-// Maps strings to dense numbers: an open-addressing hash table over one buffer with all strings, and the
-// numbers sorted by string for prefix searches. Numbers are reused after remove().
+// Maps strings to dense numbers: an open-addressing hash table of the numbers, and the numbers sorted by
+// string for prefix searches. A string takes about 15 bytes beside its own. Numbers are reused after
+// remove().
+
+#include "search/documents/paged_array.hpp"
+#include "search/text/string_pages.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -24,12 +28,14 @@ public:
 
   term_dictionary();
 
-  /// Returns the number of a string of at most 64 KiB, inserting it if it is new.
+  /// Returns the number of a string of at most 4 KiB, inserting it if it is new.
   term_id intern(std::string_view term);
   /// Returns `none` when the string is not in the dictionary.
   term_id find(std::string_view term) const;
   /// Valid until the next intern() or remove().
-  std::string_view text(term_id id) const { return {bytes_.data() + begins_[id], lengths_[id]}; }
+  std::string_view text(term_id id) const { return strings_.at(begins_[id]); }
+  /// Whether a string has this number.
+  bool has(term_id id) const { return id < limit() && begins_[id] != 0; }
   /// One more than the largest number ever assigned.
   std::size_t limit() const { return begins_.size(); }
   std::size_t size() const { return used_; }
@@ -85,6 +91,15 @@ public:
       use(id);
   }
 
+  /// The strings for which is_unused(id) holds; none if they are too few to be worth a remove().
+  template <class IsUnused>
+  std::vector<term_id> removable(IsUnused is_unused) const {
+    std::vector<term_id> found;
+    for (term_id id = 0; id < limit(); ++id)
+      if (has(id) && is_unused(id)) push_tightly(found, id);
+    if (found.size() <= size() / removed_share) found.clear();
+    return found;
+  }
   /// Removes strings, given as distinct numbers; their numbers are reused. Takes time proportional to the
   /// whole dictionary.
   void remove(std::span<const term_id> ids);
@@ -99,12 +114,11 @@ public:
   /// saved_dictionaries.cpp. read() fills an empty dictionary, and returns which numbers are in use.
   void write(index_writer& out) const;
   std::vector<bool> read(index_reader& in);
+  /// Appends so many numbers: for each a string, which is empty for a free one.
+  void read_by_number(index_reader& in, std::size_t count);
 
 private:
-  struct cell {
-    std::uint32_t hash = 0;
-    term_id id = none;
-  };
+  static constexpr std::size_t removed_share = 8;
 
   /// A short string that was interned not long ago. Texts repeat their words, and this saves two cache
   /// misses.
@@ -114,21 +128,26 @@ private:
     std::uint32_t size = 0; ///< 0: none
     term_id id = none;
   };
-  /// A small dictionary has fewer: a node may have thousands of them.
-  static constexpr std::size_t recent_terms_max = 4096;
 
   term_id add_or_find(std::string_view term);
-  std::size_t find_cell(std::string_view term, std::uint32_t hash) const;
-  void rehash(std::size_t cells);
-  /// Enters all strings into an empty table. Returns whether they differ, given that the sorted ones do.
+  /// Leaves the table to the caller.
+  void place(term_id id, std::string_view term);
+  std::size_t first_cell(std::uint64_t hash) const { return (hash >> 32) * table_.size() >> 32; }
+  std::size_t find_cell(std::string_view term, std::uint64_t hash) const;
+  std::uint32_t cell_of(term_id id, std::uint64_t hash) const {
+    return (static_cast<std::uint32_t>(hash) & ~id_mask_) | (id + 1);
+  }
+  term_id id_in(std::uint32_t cell) const { return (cell & id_mask_) - 1; }
+  /// Makes the table anew, with room for half as many more strings. Returns whether they all differ.
   bool fill_table(const pace& pacing);
   std::pair<std::size_t, std::size_t> sorted_range(std::string_view front) const;
 
   std::vector<recent_term> recent_; ///< by a hash of the string; size is a power of two
-  std::vector<cell> table_;         ///< size is a power of two; at most three quarters full, linear probing
-  std::vector<char> bytes_;
-  std::vector<std::uint32_t> begins_;
-  std::vector<std::uint16_t> lengths_;
+  /// Linear probing. A cell is 0, or has a number plus 1 in the bits of id_mask_ and bits of the hash above.
+  std::vector<std::uint32_t> table_;
+  std::uint32_t id_mask_ = 0;
+  string_pages strings_;
+  paged_array<std::uint32_t> begins_; ///< positions in strings_; 0: the number is free
   std::vector<term_id> free_;
   std::vector<term_id> sorted_;   ///< by string
   std::vector<term_id> unsorted_; ///< added since sort_new_terms(); few compared to sorted_

@@ -67,24 +67,32 @@ similar_words begun_near(const index_view& view, std::string_view typed, std::ui
 } // namespace
 
 struct text_index::impl {
-  impl(const text_settings& s, analyzer a) : settings(s), words(std::move(a)), index(s.pacing) {}
+  impl(const text_settings& s, std::shared_ptr<analyzer> a)
+      : settings(s), words(std::move(a)), index(s.pacing) {}
   const index_view& or_all(const index_view* view) const { return view ? *view : all; }
 
   text_settings settings;
-  analyzer words;
+  std::shared_ptr<analyzer> words;
   inverted_index index;
   const index_view all{index};
   std::vector<token> tokens; ///< scratch
 };
 
-result<text_index> text_index::make(const text_settings& settings) {
+result<text_index> text_index::make(const text_settings& settings, std::shared_ptr<analyzer> words) {
   if (!std::isfinite(settings.k1) || settings.k1 < 0)
     return error{errc::invalid_argument, "k1 has to be a number of at least 0"};
   if (!(settings.b >= 0 && settings.b <= 1))
     return error{errc::invalid_argument, "b has to be a number from 0 to 1"};
-  auto words = analyzer::make(settings.words);
-  if (!words) return words.error();
-  return text_index(std::make_unique<impl>(settings, std::move(*words)));
+  if (!words) {
+    auto own = analyzer::make(settings.words);
+    if (!own) return own.error();
+    words = std::make_shared<analyzer>(*std::move(own));
+  }
+  return text_index(std::make_unique<impl>(settings, std::move(words)));
+}
+
+text_index text_index::empty_like() const {
+  return text_index(std::make_unique<impl>(impl_->settings, impl_->words));
 }
 
 text_index::text_index(std::unique_ptr<impl> parts) : impl_(std::move(parts)) {}
@@ -94,11 +102,12 @@ text_index::~text_index() = default;
 
 void text_index::put(doc_id d, const extracted& content, const blob& value, const blob& replaced) {
   for (auto& part : content.texts) {
-    impl_->words.split(part.text, impl_->tokens);
+    impl_->words->split(part.text, impl_->tokens);
     impl_->index.add_part(part.field, impl_->tokens,
-                          [&](std::string_view word) { return impl_->words.stem(word); });
+                          [&](std::string_view word) { return impl_->words->stem(word); });
   }
   impl_->index.commit(d, content.facts, value, replaced);
+  if (impl_->tokens.capacity() > impl_->index.scratch_kept()) impl_->tokens = std::vector<token>{};
 }
 
 void text_index::erase(doc_id d) {
@@ -201,10 +210,10 @@ std::uint64_t text_index::terms() const {
   return impl_->index.live_terms();
 }
 std::uint64_t text_index::memory_bytes() const {
-  return impl_->index.memory_bytes();
+  return sizeof(impl) + impl_->index.memory_bytes() + capacity_bytes(impl_->tokens);
 }
 analyzer& text_index::words() const {
-  return impl_->words;
+  return *impl_->words;
 }
 
 } // namespace troupe::search

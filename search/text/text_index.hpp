@@ -65,8 +65,11 @@ struct similar_words {
 /// Not thread-safe, const member functions included.
 class text_index {
 public:
-  /// errc::invalid_argument: an unknown language.
-  static result<text_index> make(const text_settings& settings);
+  /// errc::invalid_argument: an unknown language. `words`: an analyzer with these settings that other indexes
+  /// of this thread use too; null: the index gets its own.
+  static result<text_index> make(const text_settings& settings, std::shared_ptr<analyzer> words = {});
+  /// An index with the same settings and analyzer, and no documents.
+  text_index empty_like() const;
   text_index(text_index&&) noexcept;
   text_index& operator=(text_index&&) noexcept;
   ~text_index();
@@ -114,7 +117,7 @@ public:
   std::uint64_t documents() const;
   std::uint64_t terms() const;
   /// Approximate memory in use by postings, dictionary and columns, including space that is not reclaimed
-  /// yet.
+  /// yet. Without the analyzer.
   std::uint64_t memory_bytes() const;
 
   /// The analyzer of the documents; queries must use it too.

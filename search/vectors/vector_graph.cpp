@@ -188,7 +188,7 @@ bool vector_graph::search(const vector_probe& query, std::size_t ef, const id_fi
 }
 
 std::uint64_t vector_graph::memory_bytes() const {
-  return impl_->vectors.memory_bytes() + impl_->ground.memory_bytes() +
+  return sizeof(impl) + impl_->vectors.memory_bytes() + impl_->ground.memory_bytes() +
          impl_->upper.capacity() * sizeof(std::uint32_t) + impl_->seen.memory_bytes();
 }
 

@@ -243,8 +243,10 @@ std::uint64_t vector_index::vectors() const {
 
 std::uint64_t vector_index::memory_bytes() const {
   auto& i = *impl_;
-  return i.places.memory_bytes() + i.docs.capacity() * sizeof(impl::doc_state) + i.shown.memory_bytes() +
-         i.waiting_bytes + i.queue.size() * sizeof(impl::waiting_doc);
+  constexpr std::size_t empty_queue_bytes = 576; // a deque begins with one block
+  return sizeof i + empty_queue_bytes + i.places.memory_bytes() +
+         i.docs.capacity() * sizeof(impl::doc_state) + i.shown.memory_bytes() + i.waiting_bytes +
+         i.queue.size() * sizeof(impl::waiting_doc);
 }
 
 const vector_settings& vector_index::settings() const {

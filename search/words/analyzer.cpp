@@ -56,6 +56,8 @@ public:
     return {place, size};
   }
 
+  std::size_t memory_bytes() const { return chunks_.size() * chunk_bytes; }
+
 private:
   static constexpr std::size_t chunk_bytes = 4 * 1024;
   static constexpr std::size_t chunks_kept = 256; // 1 MiB stays allocated between calls
@@ -291,6 +293,10 @@ std::string analyzer::fold(std::string_view word) {
 std::string analyzer::stem(std::string_view folded) {
   folded = cut_utf8(folded, term_bytes_max);
   return std::string{folded.empty() ? folded : impl_->stem(folded)};
+}
+
+std::size_t analyzer::memory_bytes() const {
+  return sizeof(impl) + impl_->cache.memory_bytes() + impl_->arena.memory_bytes();
 }
 
 } // namespace troupe::search

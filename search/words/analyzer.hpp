@@ -35,7 +35,7 @@ struct token {
   bool may_have_parts = false; ///< see search/words/word_parts.hpp
 };
 
-/// Not thread-safe (libstemmer keeps state); one per index. Deterministic.
+/// Not thread-safe (libstemmer keeps state); the indexes of one thread may share it. Deterministic.
 class analyzer {
 public:
   /// errc::invalid_argument for a language libstemmer does not know, errc::unavailable when ICU has no data.
@@ -59,6 +59,9 @@ public:
   /// The stem of a folded word, also of a stop word; the word itself without stemming. At most term_bytes_max
   /// bytes.
   std::string stem(std::string_view folded);
+
+  /// Mostly its caches.
+  std::size_t memory_bytes() const;
 
 private:
   struct impl;

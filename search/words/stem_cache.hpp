@@ -10,7 +10,7 @@
 namespace troupe::search {
 
 /// Direct-mapped: each word has one slot, which holds the last word stored there. It begins small, because
-/// each collection has one, and grows with its misses. Never changes a result.
+/// each language has one, and grows with its misses. Never changes a result.
 class stem_cache {
 public:
   static constexpr std::size_t word_bytes_max = 16;
@@ -42,6 +42,8 @@ public:
     }
     return at(word);
   }
+
+  std::size_t memory_bytes() const { return slots_.capacity() * sizeof(slot); }
 
 private:
   static constexpr unsigned slot_bits_max = 14;

@@ -1,6 +1,8 @@
 #include "search/words/synonyms.hpp"
 
 #include "base/utf8.hpp"
+#include "search/documents/allocation.hpp"
+#include "search/documents/varint.hpp"
 #include "search/words/query_leaf.hpp"
 
 #include <algorithm>
@@ -62,6 +64,22 @@ std::string too_many() {
 } // namespace
 
 synonyms::synonyms(std::string_view text, analyzer& words) {
+  read_lines(text, words);
+  std::ranges::stable_sort(typed_, {}, [this](std::uint32_t begin) { return terms_at(begin); });
+  packed_.shrink_to_fit();
+  rules_.shrink_to_fit();
+  typed_.shrink_to_fit();
+  for (const auto& problem : problems_)
+    problem_bytes_ += allocated_bytes(problem.detail.size() + 1);
+}
+
+std::size_t synonyms::memory_bytes() const {
+  return capacity_bytes(packed_) + capacity_bytes(rules_) + capacity_bytes(typed_) +
+         capacity_bytes(problems_) + problem_bytes_;
+}
+
+void synonyms::read_lines(std::string_view text, analyzer& words) {
+  synonym_counts counts;
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   // Old programs for the Mac end lines with a carriage return alone.
   const char line_end = text.find('\n') == std::string_view::npos ? '\r' : '\n';
@@ -76,7 +94,7 @@ synonyms::synonyms(std::string_view text, analyzer& words) {
       dropped_lines_ += 1 + static_cast<std::size_t>(std::ranges::count(rest, line_end));
       return;
     }
-    if (auto wrong = read_line(text.substr(at, end - at), words); !wrong.empty())
+    if (auto wrong = read_line(text.substr(at, end - at), words, counts); !wrong.empty())
       problems_.push_back({number, std::move(wrong)});
     dropped_lines_ = problems_.size();
     at = end + 1;
@@ -104,7 +122,7 @@ std::string synonyms::read_list(std::string_view list, analyzer& words, group& o
   return out.empty() ? "a word is missing beside a comma or =>" : "";
 }
 
-std::string synonyms::read_line(std::string_view line, analyzer& words) {
+std::string synonyms::read_line(std::string_view line, analyzer& words, synonym_counts& counts) {
   const auto first = line.find_first_not_of(" \t\r,;");
   if (first == std::string_view::npos || line[first] == '#') return {};
   if (!is_utf8(line) || line.find('\0') != std::string_view::npos)
@@ -134,16 +152,69 @@ std::string synonyms::read_line(std::string_view line, analyzer& words) {
   std::erase_if(typed, [&](const entry& e) { return count_others(meant, e.terms) == 0; });
   if (typed.empty()) return "it names no synonym: write \"one, other\" or \"typed => meant\"";
   for (const auto& each : typed) {
-    auto sum = count_others(meant, each.terms);
-    if (const auto known = rules_of_.find(each.terms); known != rules_of_.end())
-      for (const auto g : known->second)
-        sum += count_others(groups_[g], each.terms);
-    if (sum > synonyms_of_word_max) return too_many();
+    const auto known = counts.find(each.terms);
+    if (count_others(meant, each.terms) + (known == counts.end() ? 0 : known->second) > synonyms_of_word_max)
+      return too_many();
   }
   for (const auto& each : typed)
-    rules_of_[each.terms].push_back(groups_.size());
-  groups_.push_back(std::move(meant));
+    counts[each.terms] += count_others(meant, each.terms);
+  rules_.push_back(static_cast<std::uint32_t>(packed_.size()));
+  append_varint(packed_, meant.size());
+  for (const auto& each : meant)
+    if (const auto begin = pack(each); !one_way) typed_.push_back(begin);
+  if (one_way)
+    for (const auto& each : typed)
+      typed_.push_back(pack(each));
   return {};
+}
+
+std::uint32_t synonyms::pack(const entry& e) {
+  const auto begin = static_cast<std::uint32_t>(packed_.size());
+  const bool is_phrase = e.node.tag == type::phrase;
+  append_varint(packed_, e.terms.size() * 2 + (is_phrase ? 1 : 0));
+  packed_.insert(packed_.end(), e.terms.begin(), e.terms.end());
+  if (is_phrase) append_varint(packed_, e.node.terms.size());
+  for (std::size_t i = 0; i < e.node.terms.size(); ++i) {
+    append_varint(packed_, e.node.terms[i].size()); // folding may have put spaces into a term
+    append_varint(packed_, e.node.positions[i]);
+  }
+  return begin;
+}
+
+synonyms::entry synonyms::unpack(const std::uint8_t*& at) {
+  const auto head = read_varint(at);
+  entry e{{}, std::string(reinterpret_cast<const char*>(at), head / 2)};
+  at += e.terms.size();
+  if (head % 2 == 0) {
+    e.node.tag = type::word;
+    e.node.text = e.terms;
+    return e;
+  }
+  e.node.tag = type::phrase;
+  std::size_t begin = 0;
+  for (auto count = read_varint(at); count > 0; --count) {
+    begin += e.node.terms.emplace_back(e.terms.substr(begin, read_varint(at))).size() + 1;
+    e.node.positions.push_back(static_cast<std::uint32_t>(read_varint(at)));
+  }
+  return e;
+}
+
+std::string_view synonyms::terms_at(std::uint32_t begin) const {
+  const auto* at = &packed_[begin];
+  const auto size = read_varint(at) / 2;
+  return {reinterpret_cast<const char*>(at), size};
+}
+
+synonyms::group synonyms::meant_by(std::string_view terms) const {
+  group meant;
+  auto next =
+      std::ranges::lower_bound(typed_, terms, {}, [this](std::uint32_t begin) { return terms_at(begin); });
+  for (; next != typed_.end() && terms_at(*next) == terms; ++next) {
+    const auto* at = &packed_[*std::prev(std::ranges::upper_bound(rules_, *next))];
+    for (auto count = read_varint(at); count > 0; --count)
+      if (auto each = unpack(at); each.terms != terms) meant.push_back(std::move(each));
+  }
+  return meant;
 }
 
 void synonyms::add_to(std::vector<query_node>& words) const {
@@ -171,15 +242,11 @@ void synonyms::add_to_run(std::span<query_node> words, std::size_t& left) const 
     for (auto last = first; last < end; ++last) {
       if (!may_have_synonyms(words[last]) || words[last].field != words[first].field) break;
       terms += (last == first ? "" : " ") + terms_of(typed_in(words[last]));
-      const auto found = rules_of_.find(terms);
-      if (found == rules_of_.end()) continue;
-      for (const auto g : found->second)
-        for (const auto& each : groups_[g]) {
-          if (each.terms == terms) continue;
-          if (left < last - first + 1) return; // all of these words need it
-          for (auto& word : words.subspan(first, last - first + 1))
-            add(word, each.node, left);
-        }
+      for (const auto& each : meant_by(terms)) {
+        if (left < last - first + 1) return; // all of these words need it
+        for (auto& word : words.subspan(first, last - first + 1))
+          add(word, each.node, left);
+      }
     }
   }
 }

@@ -6,8 +6,8 @@
 #include "search/words/analyzer.hpp"
 #include "search/words/query_tree.hpp"
 
-#include <functional>
-#include <map>
+#include <absl/container/flat_hash_map.h>
+
 #include <span>
 #include <string>
 #include <string_view>
@@ -41,10 +41,11 @@ public:
   /// Does the same in a query of the query language, except for what is excluded or in quotation marks.
   void add_to(query_node& query) const;
 
-  std::size_t rules() const { return groups_.size(); }
+  std::size_t rules() const { return rules_.size(); }
   const std::vector<synonym_problem>& problems() const { return problems_; }
   /// More than there are problems if the text is beyond its limits.
   std::size_t dropped_lines() const { return dropped_lines_; }
+  std::size_t memory_bytes() const;
 
 private:
   /// A word or phrase.
@@ -56,14 +57,29 @@ private:
   /// Returns what is wrong with the list; empty: nothing.
   static std::string read_list(std::string_view list, analyzer& words, group& out);
 
+  /// While the text is read: how many synonyms these terms have so far.
+  using synonym_counts = absl::flat_hash_map<std::string, std::size_t>;
+  void read_lines(std::string_view text, analyzer& words);
   /// Returns what is wrong with the line; empty: nothing.
-  std::string read_line(std::string_view line, analyzer& words);
+  std::string read_line(std::string_view line, analyzer& words, synonym_counts& counts);
+  /// Appends it to `packed_`, and returns where it begins.
+  std::uint32_t pack(const entry& e);
+  /// Moves `at` behind the entry.
+  static entry unpack(const std::uint8_t*& at);
+  std::string_view terms_at(std::uint32_t begin) const;
+  /// What the rules add to these terms, in their order.
+  group meant_by(std::string_view terms) const;
   void add_to_tree(query_node& query, std::size_t& left) const;
   void add_to_run(std::span<query_node> words, std::size_t& left) const;
 
-  std::vector<group> groups_; ///< what each rule adds
-  /// Places in `groups_`, by the terms that have to be typed.
-  std::map<std::string, std::vector<std::size_t>, std::less<>> rules_of_;
+  /// For each rule the number of entries that it adds, these entries, and after a "=>" those that have to be
+  /// typed. An entry is varint(bytes * 2 + is a phrase) and its terms. A phrase goes on with the number of
+  /// its terms, and the size and the position of each.
+  std::vector<std::uint8_t> packed_;
+  std::vector<std::uint32_t> rules_; ///< where each begins
+  std::vector<std::uint32_t>
+      typed_; ///< where the entries begin that have to be typed; by terms, then ascending
+  std::size_t problem_bytes_ = 0;
   std::vector<synonym_problem> problems_;
   std::size_t dropped_lines_ = 0;
 };

@@ -27,7 +27,7 @@ TEST(fact_slots, are_what_was_appended) {
   std::vector<slot_t> expected;
   slot_t next = UINT32_MAX - 500; // stored numbers wrap around
   for (int i = 0; i < 5'000; ++i) {
-    next += random.one_in(100) ? static_cast<slot_t>(random.below(4)) : 1;
+    next += random.one_in(100) ? static_cast<slot_t>(random.below(random.one_in(2) ? 4 : 400)) : 1;
     slots.push_back(next);
     expected.push_back(next);
     ASSERT_EQ(slots.back(), next);
@@ -42,6 +42,59 @@ TEST(fact_slots, take_less_than_a_byte_if_they_are_consecutive) {
   for (slot_t s = 7; s < 10'000; ++s)
     slots.push_back(s);
   EXPECT_LT(slots.memory_bytes(), slots.size() / 2);
+}
+
+TEST(paged_array, keeps_its_elements_and_little_room) {
+  dice random(seed_of(4));
+  paged_array<std::uint64_t> array;
+  std::vector<std::uint64_t> expected;
+  for (int round = 0; round < 40; ++round) {
+    expected.resize(random.below(round % 2 == 0 ? 4 * array.page_size : 4) *
+                    (round % 2 == 0 ? 1 : array.page_size));
+    array.truncate(expected.size());
+    array.grow_to(expected.size());
+    for (auto n = random.below(200); n > 0; --n)
+      array.push_back(expected.emplace_back(random.next()));
+    ASSERT_EQ(array.size(), expected.size());
+    for (std::size_t i = 0; i < expected.size(); ++i)
+      ASSERT_EQ(array[i], expected[i]);
+    EXPECT_LE(array.memory_bytes(), expected.size() * 13 + 64);
+  }
+}
+
+TEST(field_columns, have_the_same_facts_packed_and_unpacked) {
+  slot_table slots;
+  field_columns columns;
+  json_number large{0x1p60};
+  large.beyond = -3;
+  using type = field_fact::type;
+  const auto expect_facts = [&] {
+    const auto c = columns.find(1);
+    ASSERT_EQ(c->size(), 5 * slots.documents());
+    for (auto s = slots.first_live(); s < slots.end(); ++s) {
+      EXPECT_EQ(c->numbers.of_slot(slots, s)[0], s / -3.0);
+      EXPECT_EQ(c->large_numbers.of_slot(slots, s)[0], large);
+      EXPECT_EQ(columns.keyword(c->keywords.of_slot(slots, s)[0]), std::to_string(s));
+      EXPECT_EQ(c->booleans.of_slot(slots, s)[0], s % 2);
+      EXPECT_EQ(c->long_strings.of_slot(slots, s).size(), 1U);
+    }
+  };
+  constexpr doc_id documents = 30;
+  for (doc_id d = 0; d < documents; ++d) {
+    const auto s = slots.add(d, 0, {});
+    for (const auto& fact :
+         {field_fact{"", type::number, s / -3.0, ""}, field_fact{"", type::number, large, ""},
+          field_fact{"", type::keyword, 0, std::to_string(s)}, field_fact{"", type::boolean, s % 2, ""},
+          field_fact{"", type::long_string, 0, ""}})
+      columns.add(slots, s, 1, fact, {}, {});
+    expect_facts();
+  }
+  for (slot_t s = 0; s < documents; ++s) {
+    expect_facts();
+    slots.mark_deleted(s);
+    columns.reclaim(slots, 1);
+  }
+  EXPECT_EQ(columns.find(1), nullptr);
 }
 
 TEST(ascending_numbers, are_read_from_any_number_on) {
@@ -86,12 +139,22 @@ TEST(keyword_table, copies_a_keyword_of_two_documents) {
   EXPECT_EQ(table.text(id), "harbour lights");
 }
 
-TEST(keyword_table, keeps_no_large_value_in_memory) {
-  keyword_table table;
-  const blob large{"harbour" + std::string(1'000, ' ')};
-  const auto id = table.acquire("harbour", large);
-  EXPECT_FALSE(lies_in(table.text(id), large));
-  EXPECT_EQ(table.text(id), "harbour");
+TEST(keyword_table, keeps_no_value_in_memory_that_is_much_larger_than_its_keywords) {
+  const auto is_shared = [](std::size_t other_keywords, std::size_t value_bytes) {
+    const blob value{"harbour" + std::string(value_bytes, ' ')};
+    std::vector<field_fact> facts{{"a", field_fact::type::keyword, 0, "harbour"}};
+    for (std::size_t n = 0; n < other_keywords; ++n)
+      facts.push_back({"b", field_fact::type::keyword, 0, "keyword " + std::to_string(n)});
+    inverted_index index;
+    index.commit(0, facts, value);
+    const auto text =
+        index.columns().keyword(index.columns().find(index.fields().find("a"))->keywords.values[0]);
+    EXPECT_EQ(text, "harbour");
+    return lies_in(text, value);
+  };
+  EXPECT_FALSE(is_shared(0, 1'000));
+  EXPECT_TRUE(is_shared(10, 1'000));
+  EXPECT_FALSE(is_shared(100, 10'000));
 }
 
 TEST(keyword_table, is_a_counted_set) {

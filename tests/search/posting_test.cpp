@@ -29,10 +29,6 @@ TEST(byte_run, stores_bytes_inline_and_on_the_heap) {
       run = std::move(moved);
       ASSERT_TRUE(std::equal(expected.begin(), expected.end(), run.data(), run.data() + run.size()));
       EXPECT_EQ(run.heap_bytes() == 0, expected.size() <= 12);
-      if (random.one_in(10)) {
-        expected.resize(random.below(expected.size() + 1));
-        run.truncate(static_cast<std::uint32_t>(expected.size()));
-      }
       if (random.one_in(20)) {
         run.clear();
         expected.clear();

@@ -175,6 +175,49 @@ TEST_F(saved_text, answers_are_those_of_a_rebuild_whatever_is_written_before_dur
   expect_answers_of_a_rebuild();
 }
 
+TEST_F(saved_text, answers_stay_those_of_a_rebuild_while_an_index_that_has_shrunk_is_renewed) {
+  write_some(5'000, 5'000);
+  const auto full_bytes = live->size().text_bytes;
+  std::erase_if(values, [&](const auto& one) {
+    if (below(11) == 0) return false;
+    live->erase(one.first);
+    return true;
+  });
+  // While both indexes exist, the memory grows with each step.
+  int renewing_steps = 0;
+  for (auto before = live->size().text_bytes; live->merge_some(); before = live->size().text_bytes) {
+    if (live->size().text_bytes <= before + 10'000) continue;
+    ++renewing_steps;
+    write_some(10, 5'000);
+    for (int n = 0; n < 5; ++n) {
+      const auto key = std::next(values.begin(), static_cast<std::ptrdiff_t>(below(values.size())))->first;
+      put(key, record(), media_type::json);
+      if (n % 2 == 0) continue;
+      values.erase(key);
+      live->erase(key);
+    }
+    expect_answers_of_a_rebuild(8);
+    pauses merging{20'000, [&] { live->merge_some(); }};
+    save({&merging});
+  }
+  EXPECT_GT(renewing_steps, 0);
+  EXPECT_LT(live->size().text_bytes, full_bytes / 3);
+  expect_answers_of_a_rebuild();
+  restart();
+  expect_answers_of_a_rebuild();
+}
+
+TEST_F(saved_text, a_file_whose_values_are_gone_leaves_no_memory_in_use) {
+  const auto empty_bytes = live->size().text_bytes;
+  write_some(500);
+  save();
+  values.clear();
+  restart();
+  while (live->merge_some()) {
+  }
+  EXPECT_LT(live->size().text_bytes, empty_bytes + 16'384); // the analyzer has been used
+}
+
 TEST_F(saved_text, only_what_has_changed_is_indexed_again) {
   for (const auto* key : {"kept", "changed", "deleted", "same revision", "other type"})
     put(key, R"({"a":"red shoes"})");

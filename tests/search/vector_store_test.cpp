@@ -4,6 +4,7 @@
 #include "base/fault_file.hpp"
 #include "command/limits.hpp"
 #include "engine_support.hpp"
+#include "search/documents/allocation.hpp"
 #include "search/vectors/vector_store.hpp"
 
 #include <gtest/gtest.h>
@@ -166,7 +167,7 @@ TEST(vector_memory, is_under_half_of_the_floats_also_after_a_restart_and_counts_
     const auto bytes = e->size().vector_bytes;
     EXPECT_LT(bytes, float_bytes / 2);
     e->erase("7");
-    EXPECT_EQ(e->size().vector_bytes, bytes + dimension * sizeof(float));
+    EXPECT_EQ(e->size().vector_bytes, bytes + dimension * sizeof(float) - allocated_bytes(sizeof(passage)));
   }
 }
 

@@ -1,0 +1,37 @@
+#pragma once
+
+// What allocations take, and vectors that leave little of them unused.
+
+#include <algorithm>
+#include <bit>
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+namespace troupe::search {
+
+/// What jemalloc reserves for so many bytes: multiples of 16, and from 128 on four sizes for each doubling.
+inline std::size_t allocated_bytes(std::size_t bytes) {
+  const auto step = std::max<std::size_t>(16, std::bit_floor(bytes) / 4);
+  return (bytes + step - 1) & ~(step - 1);
+}
+
+template <class T>
+std::size_t capacity_bytes(const std::vector<T>& v) {
+  return v.capacity() * sizeof(T);
+}
+
+/// Makes room for `size` elements in all, and a quarter more up to `most`, where a vector would double.
+template <class T>
+void make_room(std::vector<T>& v, std::size_t size, std::size_t most = SIZE_MAX) {
+  if (size > v.capacity()) [[unlikely]]
+    v.reserve(std::min(most, allocated_bytes((size + size / 4) * sizeof(T)) / sizeof(T)));
+}
+
+template <class T>
+void push_tightly(std::vector<T>& v, T value) {
+  make_room(v, v.size() + 1);
+  v.push_back(value);
+}
+
+} // namespace troupe::search

@@ -79,6 +79,9 @@ caf::behavior open_cluster_warning_behavior(caf::event_based_actor* self, const 
 
 result<std::optional<admin_token>> prepare_admin_token(const std::string& file) {
   if (file.empty()) return std::nullopt;
+  if (file == "-")
+    return error{errc::invalid_argument,
+                 "--admin-token-file: the token cannot go to standard output; name a file"};
   if (::access(file.c_str(), F_OK) == 0) {
     spdlog::info("--admin-token-file: {} exists, so no token is made", file);
     return std::nullopt;

@@ -166,3 +166,9 @@ def test_an_open_cluster_gets_a_warning_from_the_other_flag_and_is_closed_by_thi
     node.start().wait_ready()
     assert ask(node, None, "GET /v1/kv/k").status == 401
     assert ask(node, TOKEN, "GET /v1/kv/k").body == b"1"
+
+
+def test_a_dash_is_no_file_for_a_new_token(make_cluster):
+    node = make_cluster(size=1).nodes[0]
+    node.extra = ["--admin-token-file", "-"]
+    assert node.start().process.wait(20) == 2 and "name a file" in node.process.log()

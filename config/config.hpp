@@ -233,8 +233,9 @@ struct node_config : settings {
   std::vector<std::string> notices; ///< warnings about valid settings, for the log
   /// What environment variables have decided: "HTTP port from TROUPE_PORT".
   std::vector<std::string> variables;
-  std::string initial_admin_token_file; ///< empty: not given; never together with admin_token_file
-  std::optional<address> etcd = {};     ///< listening address for etcd's clients (gRPC); absent: none
+  std::string initial_admin_token_file;   ///< empty: not given; never together with admin_token_file
+  std::optional<address> etcd = {};       ///< listening address for etcd's clients (gRPC); absent: none
+  std::optional<address> monitoring = {}; ///< listening address for probes and /metrics; absent: none
 
   /// The peer addresses of `members`, in the same order; nodes compare them when the cluster forms.
   std::vector<address> peer_addresses() const;

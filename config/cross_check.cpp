@@ -177,32 +177,29 @@ bool same_machine(const draft_node& a, const draft_node& b) {
   return a.peer && b.peer && a.peer->host == b.peer->host;
 }
 
+struct port_of_node {
+  std::string role;
+  std::optional<address> at;
+  source_location source;
+};
+
+std::vector<port_of_node> ports_of(const draft_node& node) {
+  return {{"peer", node.peer, node.peer_source},
+          {"HTTP", node.http, node.http_source},
+          {"client", node.client, node.client_source},
+          {"etcd", node.etcd, node.etcd_source},
+          {"monitoring", node.monitoring, node.monitoring_source}};
+}
+
 void check_pair(draft& all, const draft_node& a, const draft_node& b) {
   const bool one_machine = same_machine(a, b);
   if (a.id && b.id && *a.id == *b.id)
     all.problems.add(b.id_source, in_quotes(b.id->name) + " is the id of two nodes");
-  const auto hold = [&](const std::optional<address>& x, const std::optional<address>& y,
-                        const source_location& where, std::string_view role) {
-    if (x && y && collide(*x, *y, one_machine))
-      all.problems.add(where,
-                       y->to_string() + " is also the " + std::string(role) + " address of " + name_of(a));
-  };
-  hold(a.peer, b.peer, b.peer_source, "peer");
-  hold(a.http, b.peer, b.peer_source, "HTTP");
-  hold(a.peer, b.http, b.http_source, "peer");
-  hold(a.http, b.http, b.http_source, "HTTP");
-  hold(a.peer, b.client, b.client_source, "peer");
-  hold(a.http, b.client, b.client_source, "HTTP");
-  hold(a.client, b.client, b.client_source, "client");
-  hold(a.client, b.peer, b.peer_source, "client");
-  hold(a.client, b.http, b.http_source, "client");
-  hold(a.peer, b.etcd, b.etcd_source, "peer");
-  hold(a.http, b.etcd, b.etcd_source, "HTTP");
-  hold(a.client, b.etcd, b.etcd_source, "client");
-  hold(a.etcd, b.etcd, b.etcd_source, "etcd");
-  hold(a.etcd, b.peer, b.peer_source, "etcd");
-  hold(a.etcd, b.http, b.http_source, "etcd");
-  hold(a.etcd, b.client, b.client_source, "etcd");
+  for (const auto& later : ports_of(b))
+    for (const auto& first : ports_of(a))
+      if (first.at && later.at && collide(*first.at, *later.at, one_machine))
+        all.problems.add(later.source,
+                         later.at->to_string() + " is also the " + first.role + " address of " + name_of(a));
   if (!one_machine || !a.data_dir || !b.data_dir) return;
   const auto path = [](const std::string& dir) {
     return (std::filesystem::path(dir) / "").lexically_normal().string();
@@ -233,6 +230,14 @@ void check_etcd_port(draft& all, const draft_node& node) {
     if (node.etcd && *other && collide(**other, *node.etcd, true))
       all.problems.add(node.etcd_source,
                        node.etcd->to_string() + " is the node's peer, HTTP or client address too");
+}
+
+void check_monitoring_port(draft& all, const draft_node& node) {
+  for (const auto& other : ports_of(node))
+    if (node.monitoring && other.at && other.role != "monitoring" &&
+        collide(*other.at, *node.monitoring, true))
+      all.problems.add(node.monitoring_source,
+                       node.monitoring->to_string() + " is the node's " + other.role + " address too");
 }
 
 void check_certificate_users(draft& all) {
@@ -287,6 +292,7 @@ void cross_check(draft& all) {
     check_node(all, all.nodes[i]);
     check_client_port(all, all.nodes[i]);
     check_etcd_port(all, all.nodes[i]);
+    check_monitoring_port(all, all.nodes[i]);
     for (std::size_t j = 0; j < i; ++j)
       check_pair(all, all.nodes[j], all.nodes[i]);
   }

@@ -118,6 +118,7 @@ std::string describe(const node_config& config) {
          toml_text(config.data_dir) + "\n";
   if (config.client) out += "# C++ clients " + config.client->to_string() + "\n";
   if (config.etcd) out += "# etcd's clients " + config.etcd->to_string() + "\n";
+  if (config.monitoring) out += "# probes and metrics " + config.monitoring->to_string() + "\n";
   for (const auto& m : config.members)
     out += "# member " + (m.id ? m.id->name : std::string("(id not known yet)")) + ": peer " +
            m.peer.to_string() + ", HTTP " + m.http.to_string() +

@@ -49,6 +49,7 @@ struct draft_node {
   std::optional<address> http;
   std::optional<address> client;       ///< also absent for a node without a client port
   std::optional<address> etcd;         ///< likewise
+  std::optional<address> monitoring;   ///< likewise
   std::optional<std::string> data_dir; ///< also absent for a peer that was given by its address alone
   source_location source;              ///< of the node as a whole
   source_location id_source;
@@ -56,6 +57,7 @@ struct draft_node {
   source_location http_source;
   source_location client_source;
   source_location etcd_source;
+  source_location monitoring_source;
   source_location data_dir_source;
 };
 

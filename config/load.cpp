@@ -86,6 +86,7 @@ node_config build(const draft& all, std::size_t self, const available_memory& me
   out.http = *own.http;
   out.client = own.client;
   out.etcd = own.etcd;
+  out.monitoring = own.monitoring;
   out.data_dir = *own.data_dir;
   for (const auto& node : all.nodes)
     out.members.push_back({node.id, node.peer.value(), node.http.value(), node.etcd});

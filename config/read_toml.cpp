@@ -393,12 +393,14 @@ private:
         parse_into(text, parse_address, node.client_source = where, node.client);
       } else if (key == "etcd") {
         parse_into(text, parse_address, node.etcd_source = where, node.etcd);
+      } else if (key == "monitoring") {
+        parse_into(text, parse_address, node.monitoring_source = where, node.monitoring);
       } else {
         parse_into(text, parse_path, node.data_dir_source = where, node.data_dir);
       }
     });
     for (auto key : key_names("node"))
-      if (!table.contains(key) && key != "client" && key != "etcd")
+      if (!table.contains(key) && key != "client" && key != "etcd" && key != "monitoring")
         draft_.problems.add(node.source, "has no " + std::string(key));
     draft_.nodes.push_back(std::move(node));
   }

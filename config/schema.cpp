@@ -159,7 +159,8 @@ constexpr std::array<std::string_view, 12> sections{"cluster", "node", "raft",  
                                                     "limits",  "http", "search",     "embedding",
                                                     "log",     "tls",  "client_tls", "etcd"};
 constexpr std::array<std::string_view, 1> cluster_keys{"name"};
-constexpr std::array<std::string_view, 6> node_keys{"id", "peer", "http", "data_dir", "client", "etcd"};
+constexpr std::array<std::string_view, 7> node_keys{"id",     "peer", "http",      "data_dir",
+                                                    "client", "etcd", "monitoring"};
 constexpr std::array<std::string_view, 3> http_keys{"hosts", "cors_origins", "tls"};
 constexpr std::array<std::string_view, 3> http_tls_keys{"certificate", "key", "client_ca"};
 constexpr std::array<std::string_view, 3> tls_keys{"certificate", "key", "ca"};

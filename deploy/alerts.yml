@@ -135,6 +135,28 @@ groups:
           description: After that etcd's clients refuse the node, and it does not start again. Replace the files; no restart is needed.
           runbook: docs/security.md#certificates
 
+      # One series for each CA in the files of TLS ports and of the embedding endpoint.
+      - alert: TroupeCaExpires
+        expr: troupe_ca_expiry_timestamp_seconds - time() < 21 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "A CA in {{ $labels.setting }} of {{ $labels.instance }} ({{ $labels.job }}) expires in {{ $value | humanizeDuration }}"
+          description: >-
+            After that all certificates that rely on {{ $labels.subject }} are refused. Change the CA, or remove it from the
+            file if it is unused; no restart is needed.
+          runbook: docs/security.md#certificates
+
+      # +Inf while there is no such token.
+      - alert: TroupeAdminTokenExpires
+        expr: min by (job) (troupe_admin_token_expiry_timestamp_seconds) - time() < 21 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The last token of an administrator of {{ $labels.job }} expires in {{ $value | humanizeDuration }}"
+          description: >-
+            The user, whom the log names, has no password and cannot log in afterwards. Set a password, create a token, or
+            remove the user.
+          runbook: docs/security.md#roles-users-and-tokens
+
       - alert: TroupeDiskFull
         expr: troupe_disk_full == 1
         labels: { severity: critical }
@@ -313,7 +335,7 @@ groups:
 
       # The number is the newest feature level of this version.
       - alert: TroupeFeatureLevelHeld
-        expr: max by (job) (troupe_feature_level) < 11
+        expr: max by (job) (troupe_feature_level) < 12
         for: 3d
         labels: { severity: info }
         annotations:

@@ -2,16 +2,20 @@
 
 #include "base/utc_text.hpp"
 #include "net/frontend/registered.hpp"
+#include "node/refusal_log.hpp"
 
 #include <spdlog/spdlog.h>
 
+#include <ctime>
 #include <utility>
 
 namespace troupe {
 
 namespace {
 
-constexpr std::int64_t day = 86'400;
+std::string setting_of(net::tls_port port, const char* key) {
+  return std::string{net::table_of(port)} + "." + key;
+}
 
 prometheus::Gauge& expiry_gauge(prometheus::Registry& metrics, net::tls_port port) {
   if (port == net::tls_port::client)
@@ -43,6 +47,9 @@ result<certificate_list> read_certificates(const config::settings& config) {
       named.other_certificate = other->certificate;
       named.other_authority = other->ca;
     }
+    named.on_refusal = [log = std::make_shared<refusal_log>(net::table_of(port))](const std::string& why) {
+      log->add(why, refusal_log::clock::now());
+    };
     auto read = net::tls_credentials::read(std::move(named));
     if (!read) return read.error();
     all.push_back(std::move(*read));
@@ -52,9 +59,18 @@ result<certificate_list> read_certificates(const config::settings& config) {
 
 certificate_watch::certificate_watch(std::shared_ptr<net::tls_credentials> credentials,
                                      prometheus::Registry& metrics)
-    : credentials_(std::move(credentials)), end_(expiry_gauge(metrics, credentials_->port())) {
+    : credentials_(std::move(credentials)), end_(expiry_gauge(metrics, credentials_->port())),
+      chain_(metrics, setting_of(credentials_->port(), "certificate")),
+      trusted_(metrics, setting_of(credentials_->port(), net::ca_key_of(credentials_->port()))) {
   // Before anybody reads the metrics: an end at 0 would raise an alert.
   end_.Set(static_cast<double>(credentials_->expires()));
+  show_cas(std::time(nullptr));
+}
+
+void certificate_watch::show_cas(std::int64_t now) {
+  auto cas = credentials_->cas();
+  chain_.show(std::move(cas.chain), now);
+  trusted_.show(std::move(cas.trusted), now);
 }
 
 void certificate_watch::look(std::int64_t now) {
@@ -67,15 +83,27 @@ void certificate_watch::look(std::int64_t now) {
   if (std::exchange(expires_, expires) != expires) {
     spdlog::info("{}: the certificate is valid until {}", table, utc_text(expires));
     end_.Set(static_cast<double>(expires));
-    next_warning_ = now;
   }
-  if (expires - now > warning_time || now < next_warning_) return;
-  next_warning_ = now + day;
+  show_cas(now);
+  if (!warning_.is_due(expires, now)) return;
   if (now > expires)
     spdlog::error("{}: the certificate expired at {}: new connections fail", table, utc_text(expires));
   else
     spdlog::warn("{}: the certificate ends in {} days, at {}: renew it (docs/security.md, \"Certificates\")",
-                 table, (expires - now) / day, utc_text(expires));
+                 table, (expires - now) / expiry_warning::day, utc_text(expires));
+}
+
+embedding_ca_watch::embedding_ca_watch(std::string path, prometheus::Registry& metrics)
+    : path_(std::move(path)), trusted_(metrics, "embedding.ca_file") {
+  look(std::time(nullptr));
+}
+
+void embedding_ca_watch::look(std::int64_t now) {
+  auto read = net::read_ca_file(path_);
+  if (std::exchange(usable_, read.has_value()) && !read)
+    spdlog::error("embedding.ca_file: {}", read.error().detail);
+  if (read) read_ = std::move(*read);
+  trusted_.show(read_, now);
 }
 
 } // namespace troupe

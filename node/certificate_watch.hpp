@@ -1,20 +1,17 @@
 #pragma once
 
-// Keeps an eye on the files of [tls] and [http.tls] while the node runs, so that renewed ones count without a
-// restart.
+// Keeps an eye on the files with certificates while the node runs, so that renewed ones count without a
+// restart, and none expires unannounced.
 
 #include "config/config.hpp"
 #include "net/tls/credentials.hpp"
+#include "node/ca_expiry.hpp"
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
-
-namespace prometheus {
-class Gauge;
-class Registry;
-} // namespace prometheus
 
 namespace troupe {
 
@@ -29,21 +26,50 @@ class certificate_watch {
 public:
   /// How often to look.
   static constexpr std::int64_t period = 60;
-  /// So long before its end, and then once a day, the log warns that the certificate ends.
-  static constexpr std::int64_t warning_time = 21 * 86'400;
 
-  /// Shows the end of the certificate in the metrics.
+  /// Shows the end of the certificate, and of the CAs, in the metrics.
   certificate_watch(std::shared_ptr<net::tls_credentials> credentials, prometheus::Registry& metrics);
 
   /// Reads the files again, and logs what an operator has to know.
   void look(std::int64_t now);
 
 private:
+  void show_cas(std::int64_t now);
+
   const std::shared_ptr<net::tls_credentials> credentials_;
   prometheus::Gauge& end_;
-  std::int64_t expires_ = 0;      ///< as last logged
-  std::int64_t next_warning_ = 0; ///< of the end
-  std::string problem_;           ///< of the files, as last logged
+  std::int64_t expires_ = 0; ///< as last logged
+  expiry_warning warning_;
+  std::string problem_; ///< of the files, as last logged
+  ca_expiry chain_;
+  ca_expiry trusted_;
+};
+
+/// The same for `ca_file` of [embedding], which libcurl reads by itself.
+class embedding_ca_watch {
+public:
+  embedding_ca_watch(std::string path, prometheus::Registry& metrics);
+
+  void look(std::int64_t now);
+
+private:
+  const std::string path_;
+  std::vector<net::certificate_info> read_; ///< when the file was last usable
+  bool usable_ = true;
+  ca_expiry trusted_;
+};
+
+/// All of a node.
+struct certificate_watches {
+  std::vector<certificate_watch> ports;
+  std::optional<embedding_ca_watch> embedding;
+
+  bool empty() const { return ports.empty() && !embedding; }
+  void look(std::int64_t now) {
+    for (auto& port : ports)
+      port.look(now);
+    if (embedding) embedding->look(now);
+  }
 };
 
 } // namespace troupe

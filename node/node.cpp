@@ -2,6 +2,7 @@
 
 #include "config/units.hpp"
 #include "messages/type_ids.hpp"
+#include "net/gateway/monitoring_port.hpp"
 #include "net/peers/tcp.hpp"
 #include "node/actor_specs.hpp"
 #include "node/allocator.hpp"
@@ -50,9 +51,10 @@ void log_start(const config::node_config& config) {
   std::string variables;
   for (auto& variable : config.variables)
     variables += (variables.empty() ? "; " : ", ") + variable;
-  const auto etcd = config.etcd ? " etcd=" + config.etcd->to_string() : "";
+  const auto ports = (config.etcd ? " etcd=" + config.etcd->to_string() : "") +
+                     (config.monitoring ? " monitoring=" + config.monitoring->to_string() : "");
   spdlog::info("trouped {}: node={} http={} peer={}{} data={} memory_quota={} memory_limit={}{}",
-               TROUPE_VERSION, config.id.name, config.http.to_string(), config.peer.to_string(), etcd,
+               TROUPE_VERSION, config.id.name, config.http.to_string(), config.peer.to_string(), ports,
                config.data_dir, config::format_size(config.limits.memory_quota_bytes),
                config::format_size(config.limits.memory_limit_bytes), variables);
   for (auto& notice : config.notices)
@@ -100,6 +102,18 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
   return o;
 }
 
+/// `options`: those of the HTTP port.
+result<void> serve_monitoring(net::event_loop& loop, const config::node_config& config,
+                              net::http_gateway_options options) {
+  if (!config.monitoring) return {};
+  options.host = config.monitoring->host;
+  options.port = config.monitoring->port;
+  options.hosts.add_member(config.monitoring->to_string(), config.peer.to_string());
+  if (const auto served = loop.serve<net::monitoring_port>(std::move(options)); !served)
+    return served.error();
+  return {};
+}
+
 void configure(caf::actor_system_config& system, net::middleman_options middleman, const char* program) {
   // /dev/null: CAF would otherwise read an INI file from the working directory.
   std::string name{program};
@@ -128,11 +142,14 @@ int signals_as_descriptor() {
 }
 
 /// File descriptors reserved for C++ clients, peers, files and the actor system.
-std::uint64_t descriptors_to_reserve(const config::embedding_settings& embedding) {
+std::uint64_t descriptors_to_reserve(const config::node_config& config) {
+  const auto& embedding = config.embedding;
   // libcurl keeps a socket and a pair for wake-ups for each request to an embedding endpoint.
   const auto requests =
       embedding.provider == embedding_provider::http ? 2 * embedding.concurrent_requests + 1 : 0;
-  return 1'024 + 256 + 3 * requests;
+  const auto monitoring =
+      config.monitoring ? net::monitoring_port::connections_max + net::listener::surplus_max : 0;
+  return 1'024 + 256 + 3 * requests + monitoring;
 }
 
 /// Raises the soft limit of file descriptors, which is usually far below what the cluster file allows.
@@ -158,8 +175,7 @@ net::frontend_options options_of_frontend(const config::node_config& config,
                                           const std::shared_ptr<node_memory>& memory,
                                           prometheus::Registry& registry) {
   net::frontend_options o{config.limits, config.log.slow_request};
-  o.limits.connections =
-      connections_allowed(config.limits.connections, descriptors_to_reserve(config.embedding));
+  o.limits.connections = connections_allowed(config.limits.connections, descriptors_to_reserve(config));
   o.cluster = [cluster = std::move(cluster)] { return cluster->get(); };
   o.memory_room = [memory] { return memory->request_room(); };
   o.can_process = [memory](std::size_t bytes) { return memory->fits_requests(bytes); };
@@ -205,11 +221,10 @@ void watch(caf::actor_system& system, node_end& end) {
 /// Waits until the supervisor has ended, and looks at the certificates meanwhile. SIGHUP
 /// opens the log anew; the other signals make the supervisor stop the node.
 void wait_for_end(int signals, const node_end& end, const supervisor_actor& supervisor, log_output& log,
-                  std::vector<certificate_watch>& certificates) {
+                  certificate_watches& certificates) {
   pollfd fds[] = {{signals, POLLIN, 0}, {end.event, POLLIN, 0}};
   while (true) {
-    for (auto& certificate : certificates)
-      certificate.look(std::time(nullptr));
+    certificates.look(std::time(nullptr));
     if (::poll(fds, 2, certificates.empty() ? -1 : certificate_watch::period * 1'000) <= 0) continue;
     if (fds[1].revents & POLLIN) return;
     if (!(fds[0].revents & POLLIN)) continue;
@@ -228,13 +243,13 @@ struct port_tls {
   net::middleman_options client;
   std::shared_ptr<const net::tls_credentials> http;
   std::shared_ptr<const net::tls_credentials> etcd;
-  std::vector<certificate_watch> certificates;
+  certificate_watches certificates;
 };
 
 port_tls tls_of_ports(const certificate_list& credentials, prometheus::Registry& registry) {
   port_tls tls;
   for (auto& of_port : credentials) {
-    tls.certificates.emplace_back(of_port, registry);
+    tls.certificates.ports.emplace_back(of_port, registry);
     if (of_port->port() == net::tls_port::peer)
       tls.peer.tls = of_port;
     else if (of_port->port() == net::tls_port::client)
@@ -284,7 +299,7 @@ void log_recovery(const opened_data& opened) {
 
 /// Runs the actors until the node ends, and then ends the process.
 [[noreturn]] void run_actors(std::shared_ptr<node_parts> parts, const char* program, log_output& log,
-                             std::vector<certificate_watch>& certificates) {
+                             certificate_watches& certificates) {
   const auto& config = *parts->config;
   caf::actor_system_config client_config;
   if (config.client) configure(client_config, parts->client_middleman, program);
@@ -337,14 +352,18 @@ exit_code run_node(const config::node_config& config, const char* program) {
   const auto credentials = read_certificates(config);
   if (!credentials) return report({exit_code::refused, credentials.error().detail});
   auto tls = tls_of_ports(*credentials, *registry);
+  if (const auto& file = config.embedding.ca_file; !file.empty())
+    tls.certificates.embedding.emplace(file, *registry);
   auto gateway_options = options_of_gateway(config);
   gateway_options.tls = tls.http;
   gateway_options.api.memory_room = [memory] { return memory->transient_room(); };
   auto loop =
       std::make_shared<net::event_loop>(options_of_frontend(config, cluster, memory, *registry), registry);
-  const auto gateway = loop->serve<net::http_gateway>(std::move(gateway_options));
+  const auto gateway = loop->serve<net::http_gateway>(gateway_options);
   if (!gateway) return cannot_listen(gateway.error());
   if (auto etcd = serve_etcd(*loop, **gateway, config, tls.etcd); !etcd) return cannot_listen(etcd.error());
+  if (auto served = serve_monitoring(*loop, config, std::move(gateway_options)); !served)
+    return cannot_listen(served.error());
   for (auto& port : {config.peer, config.client.value_or(config.peer)})
     if (auto free = net::check_port_free(port.host, port.port); !free) return cannot_listen(free.error());
   auto search = prepare_search(config);

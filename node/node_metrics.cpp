@@ -3,11 +3,13 @@
 #include "command/health.hpp"
 #include "command/limits.hpp"
 #include "net/frontend/registered.hpp"
+#include "node/admin_expiry.hpp"
 
 #include <prometheus/histogram.h>
 
 #include <algorithm>
 #include <chrono>
+#include <ctime>
 #include <map>
 #include <string>
 #include <vector>
@@ -119,7 +121,8 @@ struct node_metrics::metrics {
         lags(r, "troupe_raft_follower_lag_entries",
              "At the leader: committed entries that the member has not stored"),
         silences(r, "troupe_raft_follower_last_contact_seconds",
-                 "At the leader: time since the last message of the member") {
+                 "At the leader: time since the last message of the member"),
+        admins(r) {
     auto& by_cause = prometheus::BuildCounter()
                          .Name("troupe_search_value_warnings_total")
                          .Help("Values written through this node that search will not find, or not all of")
@@ -177,6 +180,7 @@ struct node_metrics::metrics {
   shown_durations commits;
   member_gauges lags;
   member_gauges silences;
+  admin_expiry admins;
   std::vector<prometheus::Counter*> warned; ///< by warning_cause
   prometheus::Counter* damaged_snapshots = nullptr;
   prometheus::Counter* damaged_segments = nullptr;
@@ -249,6 +253,7 @@ void node_metrics::show(const raft_report& report) {
   g.syncs.show(report.log.syncs);
   g.commits.show(report.commit_times);
   g.show_followers(s);
+  g.admins.show(report, std::time(nullptr));
 }
 
 } // namespace troupe

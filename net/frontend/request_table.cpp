@@ -30,7 +30,7 @@ request_id request_table::send(slot& pending, request&& asked, const submit_opti
   ++open_;
   if (closed_) {
     refuse(pending, lost_answer(false, true));
-  } else if (open_ > budget_.in_flight_max) {
+  } else if (open_ > budget_.in_flight_max && !options.own_budget) {
     refuse(pending,
            {refusal_kind::overloaded, 1'000, "too many requests are open on this node; nothing was applied"});
   } else {

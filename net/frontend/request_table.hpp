@@ -18,6 +18,8 @@ struct submit_options {
   /// While answers that clients do not read fill the node's memory, a large answer to a read is replaced by
   /// a refusal, and that to a write, which has been applied, is `truncated`. True: this one never is.
   bool whole_answer = false;
+  /// The protocol bounds its open requests itself, so the limit of the node does not refuse this one.
+  bool own_budget = false;
 };
 
 /// The requests that the node has not answered, of all protocols. net/frontend/frontend.hpp explains submit()

@@ -38,9 +38,16 @@ result<std::unique_ptr<http_server>> http_server::listen(boost::asio::io_context
                                                          std::uint16_t port, server_limits limits,
                                                          std::shared_ptr<node_budget> budget,
                                                          std::shared_ptr<const tls_credentials> tls) {
+  return listen(context, handler, listener_options{"HTTP", host, port, std::move(tls)}, limits,
+                std::move(budget));
+}
+
+result<std::unique_ptr<http_server>> http_server::listen(boost::asio::io_context& context,
+                                                         http_handler& handler, listener_options options,
+                                                         server_limits limits,
+                                                         std::shared_ptr<node_budget> budget) {
   auto made = std::make_unique<impl>(impl{{limits, handler, budget, date_header_now()}});
   auto& shared = made->shared;
-  listener_options options{"HTTP", host, port, std::move(tls)};
   options.sweep_interval = sweep_interval_for(limits);
   options.make_connection = [&shared](accepted_socket&& accepted) {
     return std::make_shared<http_connection>(shared, std::move(accepted));

@@ -89,6 +89,10 @@ public:
                                                      server_limits limits,
                                                      std::shared_ptr<node_budget> budget,
                                                      std::shared_ptr<const tls_credentials> tls = nullptr);
+  /// The same for any port. The server sets the callbacks and the interval of `options`.
+  static result<std::unique_ptr<http_server>> listen(boost::asio::io_context& context, http_handler& handler,
+                                                     listener_options options, server_limits limits,
+                                                     std::shared_ptr<node_budget> budget);
   ~http_server();
 
   std::uint16_t port() const;

@@ -46,9 +46,13 @@ error unusable(const named_file& file) {
   return unusable(file, is_saved_as_utf16(file.path) ? "it is UTF-16; save it as ASCII or UTF-8" : reason);
 }
 
-std::int64_t unix_time(const ASN1_TIME* time) {
-  std::tm parts{};
-  return ::ASN1_TIME_to_tm(time, &parts) == 1 ? ::timegm(&parts) : 0;
+ca_certificates cas_of(SSL_CTX* settings) {
+  ca_certificates out{{}, certificates_in(::SSL_CTX_get_cert_store(settings))};
+  STACK_OF(X509)* chain = nullptr;
+  ::SSL_CTX_get0_chain_certs(settings, &chain);
+  for (int i = 0; i < sk_X509_num(chain); ++i)
+    out.chain.push_back(describe_certificate(sk_X509_value(chain, i)));
+  return out;
 }
 
 struct free_verification {
@@ -198,7 +202,7 @@ result<tls_credentials::content> tls_credentials::read_files(const tls_files& fi
   const std::string table = table_of(files.port);
   const bool mutual = files.port == tls_port::peer || files.port == tls_port::client;
   const named_file own{table + ".certificate", files.certificate};
-  const named_file authority{table + (mutual ? ".ca" : ".client_ca"), files.authority};
+  const named_file authority{table + "." + ca_key_of(files.port), files.authority};
   ::ERR_clear_error();
   content out{std::unique_ptr<SSL_CTX, free_ssl>{::SSL_CTX_new(::TLS_method())}};
   auto* settings = out.settings.get();
@@ -211,6 +215,8 @@ result<tls_credentials::content> tls_credentials::read_files(const tls_files& fi
     const bool required = mutual || !files.certificate_optional;
     ::SSL_CTX_set_verify(settings, SSL_VERIFY_PEER | (required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0),
                          nullptr);
+    if (files.on_refusal && !report_refusals(settings, files.on_refusal))
+      return error{errc::invalid_argument, "OpenSSL cannot be used"};
     // Browsers and Java choose among their certificates by these names.
     if (!mutual) ::SSL_CTX_set_client_CA_list(settings, ::SSL_load_client_CA_file(authority.path.c_str()));
   }
@@ -226,6 +232,7 @@ result<tls_credentials::content> tls_credentials::read_files(const tls_files& fi
   if (!expires) return expires.error();
   if (auto apart = check_clients_apart(files); !apart) return apart.error();
   out.expires = *expires;
+  out.cas = cas_of(settings);
   return out;
 }
 
@@ -249,6 +256,11 @@ ssl_pointer tls_credentials::new_connection(const char* alpn) const {
   ssl_pointer made{::SSL_new(now_.settings.get())};
   if (made && alpn && SSL_set_app_data(made.get(), alpn) != 1) made.reset();
   return made;
+}
+
+ca_certificates tls_credentials::cas() const {
+  const std::lock_guard guard{lock_};
+  return now_.cas;
 }
 
 std::int64_t tls_credentials::expires() const {

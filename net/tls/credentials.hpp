@@ -3,6 +3,8 @@
 // The certificate, key and authorities of a process, for the connections of one port.
 
 #include "base/result.hpp"
+#include "net/tls/certificates.hpp"
+#include "net/tls/refusals.hpp"
 
 #include <openssl/ssl.h>
 
@@ -10,6 +12,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 namespace troupe::net {
 
@@ -33,6 +36,7 @@ struct tls_files {
   std::string other_authority = {};
   /// For tls_port::http: a client may come without a certificate. One that it shows must be of the authority.
   bool certificate_optional = false;
+  refusal_handler on_refusal = {}; ///< none: nobody asks why a client was refused
 };
 
 /// The table of the cluster file that names the files, for messages.
@@ -44,6 +48,17 @@ constexpr const char* table_of(tls_port port) {
   default: return "http.tls";
   }
 }
+
+/// The key in that table for tls_files::authority.
+constexpr const char* ca_key_of(tls_port port) {
+  return port == tls_port::peer || port == tls_port::client ? "ca" : "client_ca";
+}
+
+/// The CAs in use, by their file.
+struct ca_certificates {
+  std::vector<certificate_info> chain;   ///< in tls_files::certificate, after the first
+  std::vector<certificate_info> trusted; ///< in tls_files::authority
+};
 
 struct free_ssl {
   void operator()(SSL* connection) const { ::SSL_free(connection); }
@@ -68,12 +83,14 @@ public:
 
   /// Unix time in seconds at which the certificate ends, or its authority if that is earlier.
   std::int64_t expires() const;
+  ca_certificates cas() const;
   tls_port port() const { return files_.port; }
 
 private:
   struct content {
     std::unique_ptr<SSL_CTX, free_ssl> settings;
     std::int64_t expires = 0;
+    ca_certificates cas = {};
   };
   static result<content> read_files(const tls_files& files);
   tls_credentials(tls_files files, content now) : files_(std::move(files)), now_(std::move(now)) {}

@@ -32,7 +32,10 @@ std::string connection::client_address() const {
 }
 
 void connection::handshake(std::function<void(error_code)> done) {
-  tls_ = std::make_unique<tls_session>(socket_, owner_.options_.tls->new_connection(owner_.options_.alpn));
+  auto ssl = owner_.options_.tls->new_connection(owner_.options_.alpn);
+  // Credentials with a CA resume no sessions, so this one is of no use at another port.
+  if (ssl && !owner_.options_.asks_for_certificate) ::SSL_set_verify(ssl.get(), SSL_VERIFY_NONE, nullptr);
+  tls_ = std::make_unique<tls_session>(socket_, std::move(ssl));
   tls_->handshake([this, done = std::move(done)](error_code ec, std::size_t) {
     if (ec && !closed_) {
       if (ec != boost::asio::error::eof) ++owner_.counters_.handshakes_failed;

@@ -46,6 +46,8 @@ struct listener_options {
   std::function<std::shared_ptr<connection>(accepted_socket&&)> make_connection = {};
   /// Called before the deadlines are checked, and for the first connection after a time without any.
   std::function<void()> on_sweep = [] {};
+  /// False: clients need no certificate, even if `tls` has a CA for them.
+  bool asks_for_certificate = true;
 };
 
 struct listener_counters {

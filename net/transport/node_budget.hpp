@@ -11,8 +11,8 @@ namespace troupe::net {
 /// Bytes that any number of connections send without a copy.
 using shared_bytes = std::shared_ptr<const std::string>;
 
-/// What clients may take of a node. All ports share one, so that a further protocol adds nothing to the
-/// limits. Owned by shared pointers; for the thread of the event loop.
+/// What clients may take of a node. All ports but that for monitoring share one, so that a further protocol
+/// adds nothing to the limits. Owned by shared pointers; for the thread of the event loop.
 struct node_budget : std::enable_shared_from_this<node_budget> {
   memory_budget memory{0, config::default_limits.requests_in_flight_bytes};
   std::size_t in_flight_max = config::default_limits.requests_in_flight; ///< requests without an answer

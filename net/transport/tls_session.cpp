@@ -49,6 +49,7 @@ const BIO_METHOD* tls_session::socket_method() {
     });
     ::BIO_meth_set_ctrl(made, [](BIO* bio, int what, long, void*) -> long {
       if (what == BIO_CTRL_EOF) return static_cast<tls_session*>(::BIO_get_data(bio))->client_ended_;
+      if (what == BIO_C_GET_FD) return static_cast<tls_session*>(::BIO_get_data(bio))->socket_.descriptor();
       return what == BIO_CTRL_FLUSH;
     });
     return made;

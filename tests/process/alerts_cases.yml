@@ -210,6 +210,42 @@ tests:
               description: After that etcd's clients refuse the node, and it does not start again. Replace the files; no restart is needed.
               runbook: docs/security.md#certificates
 
+  - name: one of two CAs of the clients expires in less than 21 days
+    interval: 15s
+    input_series:
+      - { series: 'troupe_ca_expiry_timestamp_seconds{job="troupe",instance="n1",setting="client_tls.ca",subject="CN=old"}', values: "864000x40" }
+      - { series: 'troupe_ca_expiry_timestamp_seconds{job="troupe",instance="n1",setting="client_tls.ca",subject="CN=new"}', values: "1900800x40" }
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: TroupeCaExpires
+        exp_alerts:
+          - exp_labels: { severity: warning, job: troupe, instance: n1, setting: client_tls.ca, subject: CN=old }
+            exp_annotations:
+              summary: A CA in client_tls.ca of n1 (troupe) expires in 10d 0h 0m 0s
+              description: >-
+                After that all certificates that rely on CN=old are refused. Change the CA, or remove it from the file if it
+                is unused; no restart is needed.
+              runbook: docs/security.md#certificates
+
+  - name: the last token of an administrator of one cluster expires in less than 21 days
+    interval: 15s
+    input_series:
+      - { series: 'troupe_admin_token_expiry_timestamp_seconds{job="troupe",instance="n1"}', values: "86400x40" }
+      - { series: 'troupe_admin_token_expiry_timestamp_seconds{job="troupe",instance="n2"}', values: "86400x40" }
+      - { series: 'troupe_admin_token_expiry_timestamp_seconds{job="later",instance="n1"}', values: "1900800x40" }
+      - { series: 'troupe_admin_token_expiry_timestamp_seconds{job="open",instance="n1"}', values: "Inf" }
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: TroupeAdminTokenExpires
+        exp_alerts:
+          - exp_labels: { severity: warning, job: troupe }
+            exp_annotations:
+              summary: The last token of an administrator of troupe expires in 1d 0h 0m 0s
+              description: >-
+                The user, whom the log names, has no password and cannot log in afterwards. Set a password, create a token, or
+                remove the user.
+              runbook: docs/security.md#roles-users-and-tokens
+
   - name: a tenth of the gRPC calls fail
     interval: 15s
     input_series:

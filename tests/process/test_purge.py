@@ -28,7 +28,8 @@ def steps():
 
 def follow(step, cluster, node):
     for line in step:
-        line = line.replace("n1", node.id).replace(f"/data/{node.id}", str(node.data_dir)).replace("10.0.0.1:7000", f"127.0.0.1:{node.peer_port}")
+        line = line.replace("n1", node.id).replace(f"/data/{node.id}", str(node.data_dir))
+        line = line.replace("10.0.0.1:7000", f"127.0.0.1:{node.peer_port}")
         name, *arguments = shlex.split(line)
         if name == "troupe":
             code, _, said = Cli(peers(cluster))(*arguments)
@@ -43,7 +44,8 @@ def follow(step, cluster, node):
 
 def files_with_traces(node):
     files = (path for path in node.data_dir.rglob("*") if path.is_file())
-    return {path.relative_to(node.data_dir).parts[0] for path in files if any(map(path.read_bytes().__contains__, TRACES))}
+    contents = ((path.relative_to(node.data_dir).parts[0], path.read_bytes()) for path in files)
+    return {name for name, content in contents if any(trace in content for trace in TRACES)}
 
 
 def restart(cluster):
@@ -65,7 +67,7 @@ def after_step_one(cluster):
               for number in range(500) for part in ("address", "orders")]
     post(first, "/v1/bulk", {"items": items})
     for node in cluster.nodes:
-        wait_until(lambda node=node: all((node.data_dir / name).exists() for name in GRAPHS), 60, "the graphs are saved")
+        wait_until(lambda node=node: all((node.data_dir / name).exists() for name in GRAPHS), 60, "saved graphs")
         assert node.request("POST", "/v1/snapshot").status == 200
     restart(cluster)
     for node in cluster.nodes:
@@ -88,7 +90,8 @@ def assert_purged(cluster):
 def test_replacing_each_node_purges_a_cluster(make_cluster):
     cluster = after_step_one(make_cluster(settings=SETTINGS))
     _, snapshot, replace = steps()
-    cluster.config_path.write_text(cluster.config_path.read_text().replace("[storage]", "[storage]\nsnapshot_keep_entries = 0"))
+    settings = cluster.config_path.read_text()
+    cluster.config_path.write_text(settings.replace("[storage]", "[storage]\nsnapshot_keep_entries = 0"))
     restart(cluster)
     for node in cluster.nodes:
         follow(snapshot, cluster, node)
@@ -105,6 +108,7 @@ def test_restoring_a_backup_purges_a_single_node(make_cluster, tmp_path):
     cli.ok("backup", backup)
     assert node.terminate(60) == 0
     shutil.rmtree(node.data_dir)
-    cli.ok("restore", "--snapshot", backup, "--new-dir", str(node.data_dir), "--node", node.id, "--peer", peers(cluster)[0], "--http", node.address)
+    cli.ok("restore", "--snapshot", backup, "--new-dir", str(node.data_dir), "--node", node.id,
+           "--peer", peers(cluster)[0], "--http", node.address)
     node.start()
     assert_purged(cluster)

@@ -1,0 +1,37 @@
+#pragma once
+
+// What operators are told about certificates.
+
+#include "base/result.hpp"
+
+#include <openssl/types.h>
+
+#include <compare>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace troupe::net {
+
+/// The texts are printable ASCII of at most 256 bytes, whatever the certificate has.
+struct certificate_info {
+  std::int64_t expires = 0; ///< Unix time in seconds
+  std::string subject;      ///< as in RFC 2253
+  std::string issuer;
+  std::string serial; ///< hexadecimal
+
+  friend auto operator<=>(const certificate_info&, const certificate_info&) = default;
+};
+
+certificate_info describe_certificate(const X509* certificate);
+
+/// 0 if the time is not valid.
+std::int64_t unix_time(const ASN1_TIME* time);
+
+/// All that the store trusts.
+std::vector<certificate_info> certificates_in(X509_STORE* store);
+
+/// Of a PEM file. errc::invalid_argument if it cannot be read, or has no certificate.
+result<std::vector<certificate_info>> read_ca_file(const std::string& path);
+
+} // namespace troupe::net

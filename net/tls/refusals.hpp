@@ -1,0 +1,20 @@
+#pragma once
+
+// Finds out why a server refuses a client's certificate, which OpenSSL tells only the client.
+
+#include <openssl/types.h>
+
+#include <functional>
+#include <string>
+
+namespace troupe::net {
+
+/// Gets a sentence in printable ASCII with the client's address and the reason. Called during the handshake,
+/// on the thread of its connection.
+using refusal_handler = std::function<void(const std::string& why)>;
+
+/// For connections with these settings that ask clients for a certificate. Call it after
+/// SSL_CTX_set_verify(). The settings keep the handler. False if memory is exhausted.
+bool report_refusals(SSL_CTX* settings, refusal_handler handler);
+
+} // namespace troupe::net

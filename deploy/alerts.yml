@@ -215,10 +215,29 @@ groups:
         expr: max by (job) (troupe_memory_alarm) == 1
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }} has reached its memory quota"
+          summary: "{{ $labels.job }} has reached its memory quota, or a node its memory limit"
           description: >-
             Writes that put get 507 (memory-full). Reads and deletes continue. The alarm ends by itself when deletes have
-            brought the data below 90 % of the quota.
+            made room.
+          runbook: docs/operations.md#memory-fills-up
+
+      - alert: TroupeMemoryNearLimit
+        expr: sum by (job, instance) (troupe_memory_resident_bytes) / max by (job, instance) (troupe_memory_limit_bytes > 0) > 0.65
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} ({{ $labels.job }}) uses {{ $value | humanizePercentage }} of its memory limit"
+          description: >-
+            From 76 % on, writes that put are refused. `troupe status` says what takes the memory. Delete keys, keep a
+            prefix out of the index, or add memory.
+          runbook: docs/operations.md#memory-fills-up
+
+      - alert: TroupeIndexMissing
+        expr: troupe_search_index_missing == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The search indexes of {{ $labels.instance }} ({{ $labels.job }}) do not fit its memory limit"
+          description: The node serves keys, and answers searches with 503. Delete keys, index less, or add memory.
           runbook: docs/operations.md#memory-fills-up
 
       - alert: TroupeErrors

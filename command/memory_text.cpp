@@ -21,7 +21,7 @@ std::string describe_memory(const node_usage& usage) {
                                     {"text index ", m.text_index_bytes},
                                     {"vector index ", m.vector_index_bytes},
                                     {"requests ", m.request_bytes}})
-    if (bytes >> 20 != 0) text += name + in_mebibytes(bytes) + ", ";
+    if (bytes >> 20 != 0) text.append(name).append(in_mebibytes(bytes)).append(", ");
   return text + "other " + in_mebibytes(other_memory_bytes(usage)) + ")";
 }
 

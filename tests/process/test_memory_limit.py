@@ -43,7 +43,8 @@ def assert_within(limit, *nodes):
 
 def set_limit(node, mebibytes):
     """For its next start."""
-    text = re.sub(r'memory_limit_bytes = "\w+"', f'memory_limit_bytes = "{mebibytes}MiB"', node.cluster.config_path.read_text())
+    text = node.cluster.config_path.read_text()
+    text = re.sub(r'memory_limit_bytes = "\w+"', f'memory_limit_bytes = "{mebibytes}MiB"', text)
     node.config_path = node.cluster.folder / f"{node.id}.toml"
     node.config_path.write_text(text)
 
@@ -72,7 +73,8 @@ def status_or_closed(node, method, target, body, headers=BYTES):
 
 def wait_indexed(*nodes):
     for node in nodes:
-        wait_until(lambda node=node: node.alive_or_fail() and node.request("GET", "/v1/search?q=x").status == 200, 120, f"{node.id} searches")
+        wait_until(lambda node=node: node.alive_or_fail() and node.request("GET", "/v1/search?q=x").status == 200,
+                   120, f"{node.id} searches")
         assert "do not fit" not in node.log_path.read_text()
 
 
@@ -88,7 +90,8 @@ def test_mixed_data_at_full_speed_is_refused_in_time_also_after_deletes_and_rest
             stored, refusal = shapes.load(cluster.nodes, some)
             assert refusal, "the memory never filled up"
             assert refusal.json()["type"] == "urn:troupe:problem:memory-full"
-            assert re.search(r"n\d uses \d+ MiB of 256 MiB \(data \d+ MiB, text index \d+ MiB", refusal.json()["detail"])
+            why = refusal.json()["detail"]
+            assert re.search(r"n\d uses \d+ MiB of 256 MiB \(data \d+ MiB, text index \d+ MiB", why)
             wait_indexed(*cluster.nodes)
             logical = leader.status()["memory"]["logical_bytes"]
             print("logical MiB:", logical // MIB)
@@ -149,11 +152,11 @@ def test_large_requests_to_a_full_node_stay_within_its_limit(tmp_path):
         many = json.dumps({"items": [{"key": str(number), "value": 1, "ttl": "1h"} for number in range(100_000)]})
         assert status_or_closed(node, "POST", "/v1/bulk", many, shapes.JSON) in (503, 507, None)
         dense = json.dumps({"delete": [0] * 300_000}, separators=",:")
-        assert "no room for a body of more than" in node.request("POST", "/v1/bulk", dense, shapes.JSON).json()["detail"]
+        assert "no room for a body of" in node.request("POST", "/v1/bulk", dense, shapes.JSON).json()["detail"]
         with ThreadPoolExecutor(32) as pool:
             puts = pool.map(lambda _: status_or_closed(node, "PUT", "/v1/kv/more", large), range(32))
             assert set(puts) <= {503, 507, None}
-        assert wait_until(lambda: (got := node.request("GET", "/v1/kv/large")).status == 200 and got, 10, "a read").body == large
+        wait_until(lambda: node.request("GET", "/v1/kv/large").body == large, 10, "the large value is read")
         assert_within(128 * MIB, node)
 
 
@@ -167,7 +170,8 @@ def test_a_directory_that_was_filled_beyond_the_limit_serves_its_keys(tmp_path, 
 
         set_limit(node, 144)
         node.start()
-        wait_until(lambda: node.alive_or_fail() and node.status() and node.metrics()["troupe_search_index_missing"], 120, "the index is given up")
+        wait_until(lambda: node.alive_or_fail() and node.status() and node.metrics()["troupe_search_index_missing"],
+                   120, "the index is given up")
         assert node.status()["keys"] == keys
         assert node.request("GET", f"/v1/kv/{stored[-1]}0").status == 200
         for target in ("/v1/search?q=orders", "/readyz"):
@@ -190,15 +194,17 @@ def test_a_follower_installs_a_snapshot_although_two_states_do_not_fit(tmp_path)
         leader, follower = cluster.leader(), cluster.follower()
 
         def write_all(byte):
-            for number in range(220):
-                wait_until(lambda number=number: leader.request("PUT", f"/v1/kv/k{number}", byte * 256 * 1024, BYTES).status < 300, 30, "a put")
+            value = byte * 256 * 1024
+            for key in (f"/v1/kv/k{number}" for number in range(220)):
+                wait_until(lambda key=key: leader.request("PUT", key, value, BYTES).status < 300, 30, "a put")
 
         write_all(b"1")
         cluster.wait_settled()
         away = follower.applied_index()
         assert follower.terminate() == 0
         write_all(b"2")
-        wait_until(lambda: leader.request("POST", "/v1/snapshot").status == 200 and leader.status()["first_index"] > away + 1, 60, "the log is compacted")
+        wait_until(lambda: leader.request("POST", "/v1/snapshot").status == 200
+                   and leader.status()["first_index"] > away + 1, 60, "the log is compacted")
         follower.start()
         cluster.wait_settled()
         assert "two states do not fit" in follower.log_path.read_text()

@@ -212,4 +212,5 @@ def test_bodies_within_the_stated_limits_are_read(make_cluster):
         value = "[" * levels + "]" * levels
         answer = post("/v1/bulk", '{"items":[{"key":"deep","value":%s}]}' % value)
         assert answer.status == status, answer
-    assert answer.json()["type"].endswith("malformed-json") and "a value has more than 128 levels" in answer.json()["detail"]
+    assert answer.json()["type"].endswith("malformed-json")
+    assert "a value has more than 128 levels" in answer.json()["detail"]

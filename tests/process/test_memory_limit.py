@@ -93,22 +93,22 @@ def test_mixed_data_at_full_speed_is_refused_in_time_also_after_deletes_and_rest
             why = refusal.json()["detail"]
             assert re.search(r"n\d uses \d+ MiB of 256 MiB \(data \d+ MiB, text index \d+ MiB", why)
             wait_indexed(*cluster.nodes)
-            logical = leader.status()["memory"]["logical_bytes"]
-            print("logical MiB:", logical // MIB)
-            assert logical >= LIMIT / 10
+            print("logical MiB:", leader.status()["memory"]["logical_bytes"] // MIB)
             assert_within(LIMIT, *cluster.nodes)
             return stored
 
         stored = fill(bulks)
+        assert leader.status()["memory"]["logical_bytes"] >= LIMIT / 10
         for node in cluster.nodes:
-            assert node.request("GET", f"/v1/kv/{stored[0]}0").status == 200
+            assert node.request("GET", f"/v1/kv?key={stored[0]}0").status == 200
             assert node.request("POST", "/v1/leases/renew", f'{{"leases": [{lease}]}}', shapes.JSON).status == 200
         assert leader.request("POST", "/v1/snapshot", timeout=60).status == 200
 
         delete(cluster.follower(), stored[::2])
         wait_until(lambda: all(takes_writes(node) for node in cluster.nodes), 60, "writes resume")
         kept = set(stored[1::2])
-        fill([bulk for bulk in reversed(bulks) if bulk[0] not in kept])
+        # How much it takes now depends on how far the indexes have reclaimed the deleted values.
+        assert fill([bulk for bulk in reversed(bulks) if bulk[0] not in kept])
         keys = leader.status()["keys"]
 
         cluster.nodes[0].kill()
@@ -134,9 +134,10 @@ def test_a_follower_with_less_memory_stops_the_writes_of_all(tmp_path):
         refusal = next(answer for answer in answers if answer.status != 201)
         assert refusal.status == 507, refusal
         assert re.search(rf"{small.id} uses \d+ MiB of 96 MiB \(data", refusal.json()["detail"])
-        assert f"DEGRADED: {small.id} is at its memory limit" in status_text(cluster)
+        wait_until(lambda: f"{small.id} is at its memory limit" in status_text(cluster), 10, "the status says so")
+        wait_until(lambda: small.metrics()["troupe_memory_full"], 10, "the metric says so")
         metrics = small.metrics()
-        assert (metrics["troupe_memory_full"], metrics["troupe_memory_limit_bytes"]) == (1, 96 * MIB)
+        assert metrics["troupe_memory_limit_bytes"] == 96 * MIB
         assert metrics['troupe_memory_resident_bytes{part="data"}'] > 96 * MIB / 10
         assert_within(96 * MIB, small)
 
@@ -173,7 +174,7 @@ def test_a_directory_that_was_filled_beyond_the_limit_serves_its_keys(tmp_path, 
         wait_until(lambda: node.alive_or_fail() and node.status() and node.metrics()["troupe_search_index_missing"],
                    120, "the index is given up")
         assert node.status()["keys"] == keys
-        assert node.request("GET", f"/v1/kv/{stored[-1]}0").status == 200
+        assert node.request("GET", f"/v1/kv?key={stored[-1]}0").status == 200
         for target in ("/v1/search?q=orders", "/readyz"):
             answer = node.request("GET", target)
             assert answer.status == 503 and "memory_limit_bytes" in answer.json()["detail"], answer

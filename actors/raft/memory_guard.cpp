@@ -112,6 +112,7 @@ write_room memory_guard::room(std::size_t members) const {
     if (const auto theirs = other.usage.memory.limit_bytes; theirs != 0 && theirs < limit)
       bytes = std::min(bytes, writable_bytes(memory_headroom(theirs, other.usage.resident_bytes),
                                              written_ - other.written));
+  members = std::max<std::size_t>(members, 1); // a node that has just joined knows none
   return {bytes / members, headroom / members, limit / 16};
 }
 

@@ -189,6 +189,10 @@ TEST_F(memory_limit_test, a_write_whose_copies_would_pass_the_limit_is_refused_a
   EXPECT_FALSE(n1.ctx.facts.memory_alarm);
 }
 
+TEST_F(memory_limit_test, a_node_that_knows_no_members_yet_has_room) {
+  EXPECT_EQ(n1.ctx.memory.room(0).bytes, n1.ctx.memory.room(1).bytes);
+}
+
 TEST_F(memory_limit_test, a_full_member_raises_the_alarm_and_a_stranger_does_not) {
   report("n9", 80, 100, true);
   EXPECT_FALSE(n1.ctx.facts.memory_alarm);

@@ -79,7 +79,7 @@ def test_the_leases_of_the_new_cluster_are_left_alone(cluster, db, other):
         own = db.grant_lease(600, id=1000)
         assert db.renew_leases([number, own]) == [number]
         assert db.revoke_lease(number) == 0
-    assert [one.id for one in other.leases()] == [*numbers, own]
+    assert [one.id for one in other.leases()] == sorted([*numbers, own])
     assert dict(other.scan()) == {place.key: "new holder"}
 
 

@@ -59,6 +59,7 @@ export async function verdicts() {
   const verdict = ({ state = "ok", used = 1, alarm = false, failed = 0 }) =>
     verdictOf({
       memory: { logical_bytes: used, quota_bytes: 100, alarm },
+      members: [],
       search: { failed },
       health: { status: "degraded", tolerates: 0, problems: [], members: [{ id: "n 2", state }] },
     });

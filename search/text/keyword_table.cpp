@@ -7,7 +7,7 @@ namespace troupe::search {
 namespace {
 
 /// Each keyword is searched for in its value.
-constexpr std::size_t shared_value_bytes_max = 8 * 1024;
+constexpr std::size_t shared_value_bytes_max = std::size_t{8} * 1024;
 static_assert(shared_value_bytes_max <= UINT16_MAX);
 constexpr std::size_t blob_head_bytes = 8;
 

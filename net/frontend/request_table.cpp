@@ -28,9 +28,11 @@ request_id request_table::send(slot& pending, request&& asked, const submit_opti
   const request_id id = std::uint64_t{pending.generation} << 32 | pending.index;
   pending.open = true;
   ++open_;
+  pending.own_budget = options.own_budget;
+  if (pending.own_budget) ++of_other_budgets_;
   if (closed_) {
     refuse(pending, lost_answer(false, true));
-  } else if (open_ > budget_.in_flight_max && !options.own_budget) {
+  } else if (open_ - of_other_budgets_ > budget_.in_flight_max && !options.own_budget) {
     refuse(pending,
            {refusal_kind::overloaded, 1'000, "too many requests are open on this node; nothing was applied"});
   } else {
@@ -75,6 +77,7 @@ void request_table::fit_into_memory(answer_body& body) const {
 void request_table::finish(slot& pending, answer_body& body) {
   pending.open = false;
   --open_;
+  if (pending.own_budget) --of_other_budgets_;
   if (pending.reply) pending.reply(body);
   pending.reply.reset();
   free_.push_back(pending.index);

@@ -57,6 +57,7 @@ private:
     bool may_take_effect = false;
     bool is_watch = false;
     bool whole_answer = false;
+    bool own_budget = false;
     reply_handler reply; ///< none: the request is cancelled
   };
 
@@ -73,6 +74,7 @@ private:
   std::vector<std::unique_ptr<slot>> slots_;
   std::vector<std::uint32_t> free_;
   std::size_t open_ = 0;
+  std::size_t of_other_budgets_ = 0; ///< of those
   bool closed_ = false;
 };
 

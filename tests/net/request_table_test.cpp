@@ -62,6 +62,14 @@ TEST_F(request_table_test, cancelling_frees_the_slot_of_a_watch_only) {
   EXPECT_TRUE(table.is_open(submit(read_request{})));
 }
 
+TEST_F(request_table_test, a_probe_takes_no_slot_from_clients) {
+  budget.in_flight_max = 1;
+  const auto probe = submit(status_request{}, {.own_budget = true});
+  EXPECT_TRUE(table.is_open(submit(read_request{})));
+  answer(probe, cluster_status{});
+  EXPECT_FALSE(table.is_open(submit(read_request{})));
+}
+
 TEST_F(request_table_test, full_memory_truncates_results_unless_they_are_needed) {
   budget.memory.max = 0;
   key_value large;

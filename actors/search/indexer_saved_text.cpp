@@ -138,7 +138,7 @@ std::uint64_t indexer_driver::unsaved_text_bytes() const {
 }
 
 result<void> indexer_driver::make_room_for(const std::string& path, std::uint64_t bytes) const {
-  return search::make_room_for_saved_text(*options_.files, path, bytes,
+  return search::make_room_for_index_file(*options_.files, path, bytes,
                                           options_.log_room_bytes + options_.snapshot_bytes());
 }
 
@@ -152,7 +152,7 @@ void indexer_driver::yield_disk_space() {
   if (std::exchange(has_vector_file_, false)) {
     spdlog::warn("indexer: the disk is nearly full, so the saved vector graph is given up");
     remove_file(options_.vector_file);
-    remove_file(options_.vector_file + ".collections");
+    remove_file(search::catalog::collections_path(options_.vector_file));
     unsaved_ = std::max(unsaved_, options_.save_after_changes);
   }
   if (!has_text_file) return;

@@ -58,7 +58,8 @@ public:
   engine::sizes size() const;
   std::string digest() const;
 
-  // catalog_save.cpp: the vectors of collections are in a second file, `path` + ".collections".
+  // catalog_save.cpp: the vectors of collections are in a second file.
+  static std::string collections_path(const std::string& path);
   result<void> save_vectors(file_system& disk, const std::string& path) const;
   result<void> load_vectors(file_system& disk, const std::string& path);
   void drop_unadopted();

@@ -11,11 +11,11 @@ namespace {
 
 constexpr block_file_kind collection_vectors_file{"troupeVC", 1};
 
-std::string collections_path(const std::string& path) {
+} // namespace
+
+std::string catalog::collections_path(const std::string& path) {
   return path + ".collections";
 }
-
-} // namespace
 
 result<void> catalog::save_vectors(file_system& disk, const std::string& path) const {
   if (auto done = rest_.index->save_vectors(disk, path); !done || !table_.version()) return done;

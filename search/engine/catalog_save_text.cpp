@@ -38,7 +38,7 @@ result<saved_text_origin> read_saved_text_origin(file_system& disk, const std::s
   return origin;
 }
 
-result<void> make_room_for_saved_text(file_system& disk, const std::string& path, std::uint64_t bytes,
+result<void> make_room_for_index_file(file_system& disk, const std::string& path, std::uint64_t bytes,
                                       std::uint64_t others_bytes) {
   const auto free = disk.space(folder_of(path));
   if (!free) return free.error();

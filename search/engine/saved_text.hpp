@@ -23,7 +23,7 @@ result<saved_text_origin> read_saved_text_origin(file_system& disk, const std::s
 /// Whether a new file of about so many bytes leaves `others_bytes` free, and 256 MiB more. Removes the former
 /// file if that is the only way, or if the others lack that space already. errc::disk_full if there is no
 /// room.
-result<void> make_room_for_saved_text(file_system& disk, const std::string& path, std::uint64_t bytes,
+result<void> make_room_for_index_file(file_system& disk, const std::string& path, std::uint64_t bytes,
                                       std::uint64_t others_bytes);
 
 } // namespace troupe::search

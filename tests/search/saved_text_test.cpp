@@ -413,7 +413,7 @@ TEST_F(saved_text, the_file_leaves_room_for_the_log) {
   const auto room = [&](std::uint64_t free) {
     disk.set_content(path, std::string(500, 'x'));
     disk.set_capacity(free + 500);
-    return std::pair{make_room_for_saved_text(disk, path, 1'000, 7'000).has_value(),
+    return std::pair{make_room_for_index_file(disk, path, 1'000, 7'000).has_value(),
                      disk.exists(path).value()};
   };
   EXPECT_EQ(room(kept_free + 1'000), std::pair(true, true));

@@ -76,8 +76,10 @@ SUITES = (
 CORRECTED = {
     ("backup", "test_backup.py::test_keys_that_end_do_so_after_a_restore_or_an_import"):
         "attach keys to leases only in the cluster that they come from",
-    **{(suite, f"test_python_new_cluster.py::test_the_number_of_a_lease_object_belongs_to_its_cluster[{client}]"):
+    **{(suite, f"test_python_new_cluster.py::{test}[{client}]"):
        "differ between clusters from feature level 12 on"
+       for test in ("test_the_number_of_a_lease_object_belongs_to_its_cluster",
+                    "test_the_leases_of_the_new_cluster_are_left_alone")
        for suite in ("python", "python-new-library") for client in ("blocking", "asyncio")},
 }
 # Earlier tests that expect the former text of a message, which is no promise.

@@ -34,6 +34,8 @@ struct answer_estimator {
       add_item(directory.prefix.size());
     for (const auto& item : read.items)
       add_item(item.key.size() + item.value.size());
+    for (const auto& stored : read.vectors)
+      add_item(stored.vectors.size());
   }
   void operator()(const search_result& found) {
     for (const auto& hit : found.hits) {

@@ -181,6 +181,8 @@ bool lists_directories_or_versions(const request& r) {
 }
 
 feature_level level_needed(const request& r) {
+  if (const auto* read = std::get_if<read_request>(&r.body); read && asks_for_vectors(read->body))
+    return levels::kept_vectors;
   if (lists_directories_or_versions(r)) return levels::directories;
   if (std::holds_alternative<collections_request>(r.body)) return levels::collections;
   if (const auto* read = std::get_if<read_request>(&r.body); read && counted_range(read->body))

@@ -12,6 +12,7 @@
 #include "command/request.hpp"
 #include "command/search_archive.hpp"
 #include "command/transaction_archive.hpp"
+#include "command/vectors.hpp"
 #include "command/watch_archive.hpp"
 
 namespace troupe {
@@ -156,9 +157,10 @@ void serialize(Archive& ar, command_result& v, unsigned) {
 }
 
 template <class Archive>
-void serialize(Archive& ar, get_query& v, unsigned) {
+void serialize(Archive& ar, get_query& v, unsigned level) {
   ar& v.key;
   ar& v.at;
+  if (level >= levels::kept_vectors) ar& v.vectors;
 }
 template <class Archive>
 void serialize(Archive& ar, range_query& v, unsigned level) {
@@ -173,6 +175,7 @@ void serialize(Archive& ar, range_query& v, unsigned level) {
   if (level < levels::rich_transactions) return;
   ar& v.sort;
   ar& v.filter;
+  if (level >= levels::kept_vectors) ar& v.vectors;
 }
 template <class Archive>
 void serialize(Archive& ar, lease_query& v, unsigned level) {
@@ -215,6 +218,15 @@ void serialize(Archive& ar, key_deletion& v, unsigned) {
   ar& v.expired;
 }
 template <class Archive>
+void serialize(Archive& ar, item_vectors& v, unsigned) {
+  ar& v.vectors;
+  ar& v.superseded;
+  ar& v.from_client;
+  if constexpr (Archive::is_loading::value)
+    if (!v.vectors.empty() && !valid_vectors(v.vectors.view(), dimension_of(v.vectors.view())))
+      throw archive_error("vectors that cannot be read");
+}
+template <class Archive>
 void serialize(Archive& ar, query_result& v, unsigned level) {
   ar& v.code;
   ar& v.revision;
@@ -229,6 +241,7 @@ void serialize(Archive& ar, query_result& v, unsigned level) {
   ar& v.directories;
   ar& v.next_start;
   ar& v.deletions;
+  if (level >= levels::kept_vectors) ar& v.vectors;
 }
 
 template <class Archive>

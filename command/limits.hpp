@@ -127,6 +127,9 @@ inline constexpr std::size_t model_prefix_bytes_max = 1'024;
 inline constexpr std::uint32_t model_passage_bytes_max = 1024 * 1024;
 /// Passages, and so vectors, of one value. A longer text is embedded by its first passages (docs/search.md).
 inline constexpr std::uint32_t passages_max = 64;
+/// Bytes of former and new values that one transaction compares to see whether their vectors can stay.
+/// Further values are embedded again.
+inline constexpr std::size_t compared_text_bytes_max = std::size_t{64} * 1024 * 1024;
 /// Of put_embedding_operation::vectors: that many passages of the largest dimension.
 inline constexpr std::size_t vectors_bytes_max =
     4 + passages_max * (8 + 4 * std::size_t{vector_dimension_max});

@@ -2,6 +2,12 @@
 
 namespace troupe {
 
+bool asks_for_vectors(const query& q) {
+  if (const auto* get = std::get_if<get_query>(&q)) return get->vectors;
+  const auto* range = std::get_if<range_query>(&q);
+  return range && range->vectors;
+}
+
 std::string prefix_end(std::string_view prefix) {
   std::string end{prefix};
   while (!end.empty() && static_cast<unsigned char>(end.back()) == 0xff)

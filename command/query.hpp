@@ -12,6 +12,7 @@ namespace troupe {
 struct get_query {
   std::string key;
   std::optional<revision_t> at; ///< none: the newest
+  bool vectors = false;         ///< asks for query_result::vectors. Part of feature level 13
 
   friend bool operator==(const get_query&, const get_query&) = default;
 };
@@ -32,6 +33,7 @@ struct range_query {
   // Part of feature level 10. A page that is sorted by something else than the key cannot be continued.
   sort_target sort = sort_target::key;
   revision_filter filter = {}; ///< does not change the count
+  bool vectors = false;        ///< as in get_query; they count towards bytes_max
 
   /// Whether it may have to visit many more keys than it returns.
   bool scans() const { return sort != sort_target::key || filter != revision_filter{}; }
@@ -93,6 +95,8 @@ struct versions_query {
 using query =
     std::variant<get_query, range_query, lease_query, lease_keys_query, directory_query, versions_query>;
 
+bool asks_for_vectors(const query& q);
+
 /// The smallest key that is larger than every key with this prefix; empty when there is none (all 0xff).
 std::string prefix_end(std::string_view prefix);
 /// Narrows the range from `start` to `end` (empty: no upper bound) to the keys with this prefix. If there are
@@ -115,6 +119,16 @@ struct item_end {
   lease_id lease;
 
   friend bool operator==(const item_end&, const item_end&) = default;
+};
+
+/// The vectors of a value in an answer.
+struct item_vectors {
+  blob vectors; ///< for decode_vectors (command/vectors.hpp); empty: it has none
+  /// The key has been written since, and the history keeps no vectors: whether this value had one is unknown.
+  bool superseded = false;
+  bool from_client = false; ///< and not made by the cluster's model
+
+  friend bool operator==(const item_vectors&, const item_vectors&) = default;
 };
 
 struct key_directory {
@@ -147,11 +161,17 @@ struct query_result {
   /// empty.
   std::string next_start = {};
   std::vector<key_deletion> deletions = {}; ///< answers a versions_query, newest first
+  std::vector<item_vectors> vectors = {};   ///< if they were asked for: one for each item
 
   /// Null if the item at this place lasts.
   const item_end* end_of(std::size_t item) const {
     const auto found = std::ranges::lower_bound(ends, item, {}, &item_end::item);
     return found != ends.end() && found->item == item ? &*found : nullptr;
+  }
+
+  /// Null if vectors were not asked for.
+  const item_vectors* vectors_of(std::size_t item) const {
+    return item < vectors.size() ? &vectors[item] : nullptr;
   }
 
   friend bool operator==(const query_result&, const query_result&) = default;

@@ -362,7 +362,8 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
 } // namespace
 
 command_bounds bounds_of(const config::node_config& config) {
-  return {config.limits.key_bytes, config.limits.value_bytes, config.limits.command_bytes};
+  return {config.limits.key_bytes, config.limits.value_bytes, config.limits.command_bytes,
+          config.embedding.provider == embedding_provider::client};
 }
 
 std::vector<child_spec> actor_specs(const std::shared_ptr<node_parts>& parts) {

@@ -142,6 +142,7 @@ struct pending_request {
   std::size_t bytes_max = 0;
   revision_t after = {}; ///< only values after (after, key)
   std::string key = {};
+  std::vector<std::string> overwritten = {}; ///< asks for pending_values::former
 };
 struct pending_values {
   storage::embedding_state embedding;
@@ -150,6 +151,7 @@ struct pending_values {
   std::vector<key_value> values;
   feature_level level = feature_level_first; ///< the level in force
   collection_table collections = {};
+  std::vector<storage::key_change> former = {}; ///< the present state of each key of `overwritten`
 };
 
 /// Requests what happened after a revision, for watchers.

@@ -5,6 +5,7 @@
 #include "actors/search/embedder_actor.hpp"
 #include "base/excess.hpp"
 #include "command/codec.hpp"
+#include "command/vectors.hpp"
 
 #include <chrono>
 
@@ -114,30 +115,44 @@ void propose(embedder_pointer self, const shared_write& w, model_id model,
   self->send(caf::actor_cast<raft_actor>(s.raft), std::move(batch), w->sink);
 }
 
+/// The vectors of the value that a put replaces, if that has the same embedded text.
+std::optional<passage_vectors> reusable_vectors(const embedder_options& options, const pending_values& state,
+                                                const std::string& key, const std::string& text) {
+  const auto former = std::ranges::find(state.former, key, &storage::key_change::key);
+  if (former == state.former.end() || !former->embedding || former->embedding->vectors.empty() ||
+      text_to_embed(options.scope, state.collections, key, former->value.view(), former->type) != text)
+    return std::nullopt;
+  return decode_vectors(former->embedding->vectors.view(), state.embedding.model.dimension).value();
+}
+
 void embed(embedder_pointer self, const shared_write& w, const pending_values& state) {
   auto& s = self->state;
   const auto model = embedded_by(state.embedding.id, state.collections);
   std::vector<const put_operation*> puts;
   embed_texts texts;
+  std::map<const put_operation*, embedding_attempt> made;
   for_each_operation(std::get<transaction>(w->what.body), [&]<class Op>(const Op& op) {
     if constexpr (std::same_as<Op, put_operation>) {
-      if (auto text = text_to_embed(s.options.scope, state.collections, op.key, op.value.view(), op.type)) {
+      auto text = text_to_embed(s.options.scope, state.collections, op.key, op.value.view(), op.type);
+      if (!text) return;
+      if (auto reused = reusable_vectors(s.options, state, op.key, *text)) {
+        made.emplace(&op, embedding_attempt{attempt_result::embedded, *std::move(reused), {}});
+      } else {
         puts.push_back(&op);
         texts.texts.push_back(std::move(*text));
       }
     }
   });
-  if (puts.empty()) return propose(self, w, model, {});
-  if (puts.size() > s.options.sync_texts_max)
+  if (const auto count = puts.size() + made.size(); count > s.options.sync_texts_max)
     return refuse(self, w, refusal_kind::invalid,
-                  describe_excess("the write", puts.size(), s.options.sync_texts_max, "values to embed") +
+                  describe_excess("the write", count, s.options.sync_texts_max, "values to embed") +
                       "; split it");
+  if (puts.empty()) return propose(self, w, model, made);
   texts.deadline_ms = w->deadline_ms;
   texts.role = search::text_role::write;
   self->request(s.foreground, caf::infinite, std::move(texts))
       .then(
-          [=](embedded_texts& answer) {
-            std::map<const put_operation*, embedding_attempt> made;
+          [=](embedded_texts& answer) mutable {
             for (std::size_t i = 0; i < puts.size(); ++i) {
               auto& a = answer.attempts[i];
               if (a.result == attempt_result::failed)
@@ -157,7 +172,12 @@ void embed(embedder_pointer self, const shared_write& w, const pending_values& s
 
 void begin(embedder_pointer self, const shared_write& w) {
   auto& s = self->state;
-  self->request(s.storage, model_timeout, pending_request{})
+  pending_request asked;
+  for_each_operation(std::get<transaction>(w->what.body), [&]<class Op>(const Op& op) {
+    if constexpr (std::same_as<Op, put_operation>)
+      if (asked.overwritten.size() < s.options.sync_texts_max) asked.overwritten.push_back(op.key);
+  });
+  self->request(s.storage, model_timeout, std::move(asked))
       .then(
           [=](const pending_values& p) {
             if (p.embedding.model != self->state.options.model)

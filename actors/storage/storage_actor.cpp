@@ -90,9 +90,12 @@ bool has_changes(const storage_state& s, const changes_request& what) {
 }
 
 pending_values pending_now(const storage_state& s, const pending_request& what) {
-  return {s.machine->embedding(), s.machine->revision(),
-          s.machine->pending_after(what.after, what.key, what.bytes_max), s.machine->level(),
-          s.machine->collections()};
+  pending_values now{s.machine->embedding(), s.machine->revision(),
+                     s.machine->pending_after(what.after, what.key, what.bytes_max), s.machine->level(),
+                     s.machine->collections()};
+  for (const auto& key : what.overwritten)
+    now.former.push_back(s.machine->current(key));
+  return now;
 }
 bool has_pending(const storage_state& s, const pending_request& what) {
   return s.machine->pending_vectors() != 0 || s.machine->embedding().id != what.model;

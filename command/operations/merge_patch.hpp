@@ -12,9 +12,10 @@ struct merge_patch_result {
   friend bool operator==(const merge_patch_result&, const merge_patch_result&) = default;
 };
 
-/// Changes a JSON value by a JSON Merge Patch (RFC 7396); an absent key is created. The key keeps its expiry
-/// and media type, and what the patch does not name keeps its bytes. Of members with equal names the last
-/// counts. The whole transaction is refused if the value or the patch is no JSON, or the result is too large.
+/// Changes a JSON value by a JSON Merge Patch (RFC 7396); an absent key is created. The key keeps its expiry,
+/// media type and client's vector, and what the patch does not name keeps its bytes. Of members with equal
+/// names the last counts. The whole transaction is refused if the value or the patch is no JSON, or the
+/// result is too large.
 struct merge_patch_operation {
   /// Of the patch: members of all its objects outside of arrays, and how deeply these objects are nested.
   static constexpr std::size_t members_max = 100'000;

@@ -20,9 +20,11 @@ struct put_operation {
   key_end end = {};
   bool previous = false;   ///< asks for put_result::previous
   bool must_exist = false; ///< an absent key refuses the whole transaction
+  bool keep_vector = false; ///< the new value gets the vector that a client has stored for the former one
 
   using result_type = put_result;
   format_version format() const {
+    if (keep_vector) return command_format_version_keep_vector;
     if (previous || must_exist) return command_format_version_rich;
     return end == key_end{} ? command_format_version : command_format_version_end;
   }
@@ -32,7 +34,12 @@ struct put_operation {
     const bool reads = previous || must_exist || end.when == key_end::kind::lease;
     return {key_span::one(key), reads, write_kind::value, &end};
   }
-  result<void> validate(const command_bounds& bounds) const { return validate_value(key, value, bounds); }
+  result<void> validate(const command_bounds& bounds) const {
+    if (keep_vector && !bounds.takes_vectors)
+      return error{errc::invalid_argument,
+                   "no vector can be kept: this cluster takes no vectors from clients"};
+    return validate_value(key, value, bounds);
+  }
 
   friend bool operator==(const put_operation&, const put_operation&) = default;
 };
@@ -46,6 +53,7 @@ void serialize(Archive& ar, put_operation& v, unsigned level) {
   if (level < levels::rich_transactions) return;
   ar& v.previous;
   ar& v.must_exist;
+  if (level >= levels::kept_vectors) ar& v.keep_vector;
 }
 template <class Archive>
 void serialize(Archive& ar, put_result& v, unsigned level) {

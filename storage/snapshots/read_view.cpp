@@ -74,18 +74,17 @@ struct read_view::impl {
   std::size_t next_access_item = 0;
   history_position history;
   revision_t last_order;
-  std::string embedded_key; ///< its older versions may have the same embedding, which is written once
+  std::string last_key; ///< only its newest version is written with its embedding
   std::uint64_t records = 0;
   /// Progress of next_items.
   history_position items;
 
-  /// The stored embedding of a version that this view sees, or null. The table keeps one only for the newest
-  /// value of a key, so a result belongs to the value of this version. Embeddings of a model that was set
+  /// The stored embedding of a version that this view sees, or null. Embeddings of a model that was set
   /// after the view was opened are excluded by the model's id; likewise those of other fields.
   const stored_embedding* embedding_of(std::string_view key, const version& v) const {
     if (embedding->nodes_make_vectors() && !collections.embeds_like(embedding->collections(), key))
       return nullptr;
-    return embedding->state().id == model.id ? embedding->find(key, v.mod_revision) : nullptr;
+    return embedding->state().id == model.id ? embedding->find_for_view(key, v.mod_revision) : nullptr;
   }
 
   void write_part(std::string& out, std::size_t bytes_max);
@@ -283,9 +282,10 @@ void read_view::impl::write_versions(std::string& out, std::size_t bytes_max) {
       if (v.end()) archive << v.end().bits();
     }
     ++records;
-    if (auto* e = embedding_of(key, v); e && key != embedded_key) {
-      write(out, snapshot_record::stored_embedding, e->outcome, e->vectors);
-      embedded_key = key;
+    if (model.id && key != last_key) {
+      last_key = key;
+      if (auto* e = embedding_of(key, v))
+        write(out, snapshot_record::stored_embedding, e->outcome, e->vectors);
     }
     return out.size() < bytes_max;
   });

@@ -74,9 +74,9 @@ public:
   std::string next_chunk(std::size_t bytes_max = chunk_bytes);
 
   /// The same state for a search index: the keys in ascending order, with values and stored embeddings, about
-  /// `bytes_max` bytes. May be empty: the work per call is bounded. A value has no stored embedding here if
-  /// it is no longer the newest of its key, or if the model has changed since the view was opened.
-  /// Independent of next_chunk. Precondition: not items_done().
+  /// `bytes_max` bytes. May be empty: the work per call is bounded. A value may have no stored embedding here
+  /// if it is no longer the newest of its key, and has none if the model has changed since the view was
+  /// opened. Independent of next_chunk. Precondition: not items_done().
   std::vector<key_change> next_items(std::size_t bytes_max = chunk_bytes);
   bool items_done() const;
   /// The model of these stored embeddings: the model in force when the view was opened.

@@ -16,8 +16,10 @@ constexpr std::uint64_t embedding_charge = 64;
 struct embedding_slot {
   compact_key key;
   mutable stored_embedding what; ///< not part of the order
-  /// Touches have left the value as it was from this revision to what.mod_revision.
+  /// It belongs to the values from this revision to what.mod_revision.
   revision_t since = what.mod_revision;
+
+  bool belongs_to(revision_t value) const { return since <= value && value <= what.mod_revision; }
 };
 
 struct compare_embeddings {
@@ -69,6 +71,8 @@ std::uint64_t count_failed(const stored_embedding& e) {
 
 struct embedding_table::content {
   absl::btree_set<embedding_slot, compare_embeddings> stored;
+  absl::btree_multiset<embedding_slot, compare_embeddings>
+      retired; ///< for read views, oldest first; not in bytes()
   absl::btree_set<pending_slot, compare_pending> pending;
   std::uint64_t failed = 0; ///< of `stored`
 };
@@ -116,7 +120,7 @@ void embedding_table::embed_anew(const std::string& prefix, const key_space& key
   for (;;) {
     const auto found = keys.range(page, keys.revision());
     for (const auto& item : found.items) {
-      forget(item.key, item.mod_revision);
+      forget(item.key, item.mod_revision, keys);
       add_pending(item.key, item.mod_revision);
     }
     if (!found.more) return;
@@ -134,22 +138,26 @@ bool embedding_table::accepts(std::string_view key, model_id named) const {
          named.value <= std::max(state_.id.value, collections_.version().value);
 }
 
-bool embedding_table::free_some(std::size_t work) {
+bool embedding_table::free_some(std::size_t work, const key_space& keys) {
+  const auto free_all = [&work](auto& slots) {
+    for (auto place = slots.begin(); place != slots.end() && work > 0; --work)
+      place = slots.erase(place);
+    return slots.empty();
+  };
+  if (keys.read_views() == 0 && !free_all(content_->retired)) return true;
   while (!dropped_.empty()) {
     auto& stored = dropped_.back()->stored;
-    auto& pending = dropped_.back()->pending;
     for (auto place = stored.begin(); place != stored.end(); place = stored.erase(place)) {
       if (work-- == 0) return true;
       bytes_ -= charge(place->what);
     }
-    for (auto place = pending.begin(); place != pending.end(); place = pending.erase(place))
-      if (work-- == 0) return true;
+    if (!free_all(dropped_.back()->pending) || !free_all(dropped_.back()->retired)) return true;
     dropped_.pop_back();
   }
   return false;
 }
 
-void embedding_table::forget(std::string_view key, revision_t mod_revision) {
+void embedding_table::forget(std::string_view key, revision_t mod_revision, const key_space& keys) {
   if (nodes_make_vectors()) {
     auto waiting = content_->pending.find(pending_probe{mod_revision, key});
     if (waiting != content_->pending.end()) {
@@ -161,6 +169,14 @@ void embedding_table::forget(std::string_view key, revision_t mod_revision) {
   if (place == content_->stored.end()) return;
   bytes_ -= charge(place->what);
   content_->failed -= count_failed(place->what);
+  if (!nodes_make_vectors() && keys.read_views() > 0 && place->since <= keys.last_read_view()) {
+    // A client may replace the vector of one value any number of times: the last one is enough.
+    const auto [first, end] = content_->retired.equal_range(key_probe{key});
+    if (first != end && std::prev(end)->since == place->since)
+      std::prev(end)->what = place->what;
+    else
+      content_->retired.insert(end, embedding_slot{compact_key{key}, place->what, place->since});
+  }
   content_->stored.erase(place);
 }
 
@@ -212,10 +228,14 @@ void embedding_table::retry() {
 
 const stored_embedding* embedding_table::find(std::string_view key, revision_t mod_revision) const {
   auto place = content_->stored.find(key_probe{key});
-  if (place == content_->stored.end() || mod_revision < place->since ||
-      mod_revision > place->what.mod_revision)
-    return nullptr;
-  return &place->what;
+  return place != content_->stored.end() && place->belongs_to(mod_revision) ? &place->what : nullptr;
+}
+
+const stored_embedding* embedding_table::find_for_view(std::string_view key, revision_t mod_revision) const {
+  if (const auto* stored = find(key, mod_revision)) return stored;
+  for (auto [first, slot] = content_->retired.equal_range(key_probe{key}); slot != first;)
+    if ((--slot)->belongs_to(mod_revision)) return &slot->what;
+  return nullptr;
 }
 
 revision_t embedding_table::vector_revision(revision_t newest) const {

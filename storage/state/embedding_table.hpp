@@ -8,7 +8,8 @@
 // replaces failed and skipped, and everything else is ignored. Applying the same stored embeddings again in
 // the same order therefore changes nothing, and a read view may read the table while it changes
 // (storage/snapshots/read_view.hpp). retry() keeps this true by removing skipped embeddings with the failed
-// ones: which of the two a value had may differ when entries are applied again.
+// ones: which of the two a value had may differ when entries are applied again. Of a client's vectors the
+// last one stays, which also gives the same result each time.
 //
 // Not thread-safe. Never copied.
 
@@ -48,15 +49,15 @@ public:
   /// settings is refused.
   bool accepts(std::string_view key, model_id named) const;
 
-  /// Frees about `work` stored embeddings and waiting values of former models; returns whether there are
-  /// more.
-  bool free_some(std::size_t work);
+  /// Frees about `work` stored embeddings and waiting values of former models and of closed read views;
+  /// returns whether there are more.
+  bool free_some(std::size_t work, const key_space& keys);
 
   /// The value with this mod_revision is no longer the newest of its key. Call for every value that is
-  /// overwritten or deleted while keeps_vectors().
-  void forget(std::string_view key, revision_t mod_revision);
-  /// The newest value of the key is written again, unchanged, and keeps its stored embedding. False: it has
-  /// none; call forget() and add_pending() then.
+  /// overwritten or deleted while keeps_vectors(). A client's vectors stay while a read view may need them.
+  void forget(std::string_view key, revision_t mod_revision, const key_space& keys);
+  /// The key has a new value, which keeps the stored embedding of the former one. False: there is none; call
+  /// forget() and add_pending() then.
   bool carry_over(std::string_view key, revision_t mod_revision);
   /// A new value waits for the embedder, unless its collection has no vectors. Call for every value that is
   /// put while nodes_make_vectors().
@@ -72,6 +73,9 @@ public:
   /// mod_revision, and is found too: a snapshot needs it for the entry that carries it over. Valid until the
   /// next change.
   const stored_embedding* find(std::string_view key, revision_t mod_revision) const;
+  /// As find(), and also the vectors that a client had stored for a value of an open read view: nobody could
+  /// make them again for a backup.
+  const stored_embedding* find_for_view(std::string_view key, revision_t mod_revision) const;
   /// As state_machine::vector_revision; `newest` is the revision of the key space.
   revision_t vector_revision(revision_t newest) const;
   std::uint64_t pending() const;

@@ -360,6 +360,7 @@ const version* key_space::versions_of(std::string_view key) const {
 
 revision_t key_space::open_read_view() {
   read_view_floors_.push_back(compacted_);
+  last_read_view_ = revision();
   return compacted_;
 }
 

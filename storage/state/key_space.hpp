@@ -127,6 +127,8 @@ public:
   revision_t open_read_view();
   void close_read_view(revision_t floor);
   std::size_t read_views() const { return read_view_floors_.size(); }
+  /// The revision at which the last one was opened.
+  revision_t last_read_view() const { return last_read_view_; }
 
   /// Largest number of keys without a visible version that one call of walk() skips.
   static constexpr std::size_t walk_skips_max = 16 * 1024;
@@ -164,6 +166,7 @@ private:
   std::deque<version*> replacing_;
   std::optional<revision_t> watch_floor_;
   std::vector<revision_t> read_view_floors_; ///< one per open read view
+  revision_t last_read_view_;
   revision_t revision_;
   revision_t compacted_;
   revision_t last_deletion_;

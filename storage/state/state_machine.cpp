@@ -101,7 +101,7 @@ bool state_machine::compact_some(std::size_t work) {
   bool keys = parts_->keys->free_some(work);
   bool expired = parts_->idempotency.free_some(work);
   bool ended = parts_->sessions.free_some(work / limits::session_results_max + 1);
-  bool vectors = parts_->embedding->free_some(work);
+  bool vectors = parts_->embedding->free_some(work, *parts_->keys);
   return keys || expired || ended || vectors;
 }
 
@@ -174,6 +174,25 @@ void add_ends(const key_space& keys, std::int64_t now_ms, query_result& answer) 
   }
 }
 
+/// Shortens a page that the vectors make too large.
+void add_vectors(const state_parts& state, const query& q, query_result& answer) {
+  const auto* range = std::get_if<range_query>(&q);
+  std::size_t bytes = 0;
+  for (const auto& item : answer.items) {
+    const auto* stored = state.embedding->find(item.key, item.mod_revision);
+    bytes += item.key.size() + item.value.size() + (stored ? stored->vectors.size() : 0);
+    if (range && !answer.vectors.empty() && bytes > range->bytes_max) break;
+    const auto* newest = state.keys->find(item.key);
+    const bool is_newest = newest && newest->mod_revision == item.mod_revision;
+    auto& shown = answer.vectors.emplace_back();
+    if (stored) shown.vectors = stored->vectors;
+    shown.superseded = !stored && !is_newest && state.embedding->keeps_vectors();
+    shown.from_client = !shown.vectors.empty() && !state.embedding->nodes_make_vectors();
+  }
+  answer.more = answer.more || answer.vectors.size() < answer.items.size();
+  answer.items.resize(answer.vectors.size());
+}
+
 } // namespace
 
 query_result run_query(const key_space& keys, const query& q, revision_t oldest, revision_t newest,
@@ -226,6 +245,7 @@ query_result state_machine::run(const query& q, std::int64_t now_ms, user_id lea
   auto answer = run_query(keys, q, keys.compacted(), keys.revision(), leases_of);
   if (const auto* range = counted_range(q); range && answer.code == query_outcome::ok)
     answer.count = counted ? *counted : count_of(keys, *range, answer.revision);
+  if (asks_for_vectors(q)) add_vectors(*parts_, q, answer);
   // Each lookup would pass all newer versions of the key.
   if (!std::holds_alternative<versions_query>(q)) add_ends(keys, std::max(now_ms, parts_->time_ms), answer);
   const auto is_over = [](auto& end) { return !end.lease && end.left_ms == 0; };

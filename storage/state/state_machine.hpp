@@ -105,6 +105,8 @@ public:
   /// that is not `complete`. A `bytes_max` of 0 asks for the position alone: `upto` is applied(), and there
   /// are no items.
   change_batch changes_after(index_t after, std::size_t bytes_max) const;
+  /// The newest value of a key with its stored embedding.
+  key_change current(std::string_view key) const;
   /// About `bytes_max` bytes of values, and at least one if there is one.
   scanned_values scan(const prefix_scan& what, std::size_t bytes_max) const;
 

@@ -30,6 +30,10 @@ key_change state_parts::current(std::string_view key) const {
   return c;
 }
 
+key_change state_machine::current(std::string_view key) const {
+  return parts_->current(key);
+}
+
 change_batch state_machine::changes_after(index_t after, std::size_t bytes_max) const {
   change_batch batch;
   auto& feed = parts_->feed;

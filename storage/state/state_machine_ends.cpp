@@ -46,7 +46,8 @@ std::size_t state_parts::remove_ended(end_mark from, end_mark to, std::size_t ke
                                       std::size_t bytes_max) {
   return keys->erase_ended(from, to, keys_max, bytes_max,
                            [this](std::string_view key, const version& newest) {
-                             if (embedding->keeps_vectors()) embedding->forget(key, newest.mod_revision);
+                             if (embedding->keeps_vectors())
+                               embedding->forget(key, newest.mod_revision, *keys);
                              feed.add(index, keys->revision() + 1, key, keys->keys());
                            });
 }

@@ -1,6 +1,7 @@
 #include "storage/state/write_transaction.hpp"
 
 #include "command/vectors.hpp"
+#include "storage/state/embedded_text.hpp"
 #include "storage/state/state_machine_parts.hpp"
 
 #include <algorithm>
@@ -42,6 +43,35 @@ end_mark expiry_mark(const state_parts& state, std::string_view key, const key_e
   return {};
 }
 
+/// A client's new vector replaces one that the value has inherited. Snapshots do not tell which those are, so
+/// it replaces any.
+bool replaces_vectors(const state_parts& state, const put_embedding_operation& op) {
+  const auto& model = state.embedding->state().model;
+  return state.level >= levels::kept_vectors && model.provider == embedding_provider::client &&
+         op.outcome == embedding_outcome::embedded && valid_vectors(op.vectors.view(), model.dimension);
+}
+
+/// Whether a new value of the key inherits the vectors of the former one. Comparing uses up `bytes_left`
+/// whether or not there are vectors, since a node that began with a snapshot may have them earlier than
+/// others.
+bool inherits_vectors(const state_parts& state, std::string_view key, const blob& value, media_type type,
+                      bool asked, std::size_t& bytes_left) {
+  const auto& table = *state.embedding;
+  if (!table.keeps_vectors() || state.level < levels::kept_vectors) return false;
+  if (!table.nodes_make_vectors()) return asked;
+  const auto* before = state.keys->find(key);
+  if (!before || before->type() != type) return false;
+  const auto bytes = before->value.size() + value.size();
+  if (bytes > bytes_left) return false;
+  bytes_left -= bytes;
+  // A value whose embedding has failed gets another try.
+  const auto* stored = table.find(key, before->mod_revision);
+  if (!stored || stored->outcome != embedding_outcome::embedded) return false;
+  std::span<const std::string> fields;
+  if (const auto* in = table.collections().of_key(key)) fields = in->settings.embedded_fields;
+  return same_embedded_text(before->value.view(), value.view(), type, fields);
+}
+
 } // namespace
 
 write_transaction::write_transaction(state_parts& state, const transaction& t, const access_rights& rights,
@@ -53,9 +83,13 @@ bool write_transaction::put_alone(state_parts& state, put_operation& op) {
   auto& keys = *state.keys;
   const auto* before = state.embedding->keeps_vectors() ? keys.find(op.key) : nullptr;
   const auto replaced = before ? before->mod_revision : revision_t{};
+  auto comparable_bytes = limits::compared_text_bytes_max;
+  const bool inherits =
+      before && inherits_vectors(state, op.key, op.value, op.type, op.keep_vector, comparable_bytes);
   const bool created = keys.put(op.key, std::move(op.value), op.type, expiry_mark(state, op.key, op.end));
   keys.commit();
-  publish(state, {side_effect::kind::put, op.key, replaced, keys.revision()});
+  publish(state, {inherits ? side_effect::kind::rewrite : side_effect::kind::put, op.key, replaced,
+                  keys.revision()});
   return created;
 }
 
@@ -118,8 +152,10 @@ void write_transaction::record(side_effect::kind what, std::string_view key, rev
   journal_.push_back({what, key, replaced, writing()});
 }
 
-bool write_transaction::put(std::string_view key, blob value, media_type type, const key_end& expiry) {
-  record(side_effect::kind::put, key, before_write(key));
+bool write_transaction::put(std::string_view key, blob value, media_type type, const key_end& expiry,
+                            bool keep_vector) {
+  const bool inherits = inherits_vectors(state_, key, value, type, keep_vector, comparable_bytes_);
+  record(inherits ? side_effect::kind::rewrite : side_effect::kind::put, key, before_write(key));
   return keys_.put(key, std::move(value), type, expiry_mark(state_, key, expiry));
 }
 
@@ -177,9 +213,10 @@ void write_transaction::publish(state_parts& state, const side_effect& effect) {
   using kind = side_effect::kind;
   auto& table = *state.embedding;
   if (auto* op = effect.embedding) {
+    if (replaces_vectors(state, *op)) table.forget(effect.key, op->mod_revision, *state.keys);
     table.put_embedding(effect.key, op->mod_revision, op->outcome, std::move(op->vectors));
   } else if (effect.what != kind::rewrite || !table.carry_over(effect.key, effect.revision)) {
-    if (effect.replaced) table.forget(effect.key, effect.replaced);
+    if (effect.replaced) table.forget(effect.key, effect.replaced, *state.keys);
     const bool has_value = effect.what == kind::put || effect.what == kind::rewrite;
     if (has_value && table.nodes_make_vectors()) table.add_pending(effect.key, effect.revision);
   }

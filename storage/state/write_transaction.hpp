@@ -56,8 +56,9 @@ public:
   bool require(std::string_view key);
   /// Call before a write that sets an expiry. Refuses unless its lease exists and has room for the key.
   bool admit(std::string_view key, const key_end& expiry);
-  /// Returns whether the key was absent.
-  bool put(std::string_view key, blob value, media_type type, const key_end& expiry);
+  /// Returns whether the key was absent. `keep_vector`: a client's vector of the former value stays. One that
+  /// the nodes have made stays if the embedded text does.
+  bool put(std::string_view key, blob value, media_type type, const key_end& expiry, bool keep_vector);
   /// Writes `v`, the newest version of the key, once more. It keeps its embedding.
   void rewrite(std::string_view key, const version& v, const key_end& expiry);
   /// Returns whether the key existed.
@@ -78,6 +79,7 @@ public:
 private:
   /// What one write means for the change feed and the embeddings.
   struct side_effect {
+    /// A rewrite is a put that keeps the stored embedding.
     enum class kind { put, rewrite, erase, erase_own_write, embedding };
     kind what;
     std::string_view key;
@@ -114,6 +116,7 @@ private:
   std::size_t deletable_keys_ = limits::deleted_range_keys_max;
   std::size_t deletable_bytes_ = limits::deleted_range_bytes_max;
   std::size_t result_bytes_ = 0;
+  std::size_t comparable_bytes_ = limits::compared_text_bytes_max;
 };
 
 } // namespace troupe::storage

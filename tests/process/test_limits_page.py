@@ -43,6 +43,7 @@ ROWS = {
     "collections; settings of one; of all": "collections_max collection_bytes_max collections_bytes_max",
     "vector dimension": "vector_dimension_max",
     "passages of a value": "passages_max",
+    "former and new values that a transaction compares, to keep their vectors": "compared_text_bytes_max",
     "roles; users": "roles_max users_max user_roles_max access_name_bytes_max",
     "prefixes of a role": "role_prefixes_max role_prefix_bytes_max",
     "tokens": "tokens_max user_tokens_max",

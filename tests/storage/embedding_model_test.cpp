@@ -39,6 +39,7 @@ public:
   value_map values;
   embedding_state embedding;
   revision_t revision;
+  bool keeps_vectors = false;                     ///< the feature level has risen
   std::vector<revision_t> revisions{{}};          ///< by log index
   std::vector<std::set<std::string>> touched{{}}; ///< by log index
 
@@ -51,6 +52,8 @@ public:
         for (auto& [key, v] : values)
           v.embedding.reset();
       }
+    } else if (std::holds_alternative<raise_feature_level>(c.body)) {
+      keeps_vectors = true;
     } else if (std::holds_alternative<retry_embeddings>(c.body)) {
       for (auto& [key, v] : values)
         if (embedding.model.nodes_make_vectors() && !has_vectors(v)) v.embedding.reset();
@@ -85,7 +88,11 @@ private:
   operation_result run(const operation& op, bool& wrote) {
     if (auto* put = std::get_if<put_operation>(&op)) {
       bool created = !values.contains(put->key);
-      values[put->key] = {std::string(put->value.view()), revision + 1, {}};
+      auto& v = values[put->key];
+      const bool stays = embedding.model.nodes_make_vectors() ? has_vectors(v) && v.value == put->value.view()
+                                                              : put->keep_vector;
+      v = {std::string(put->value.view()), revision + 1, keeps_vectors && stays ? v.embedding : std::nullopt};
+      if (v.embedding) v.embedding->mod_revision = v.mod_revision;
       touched.back().insert(put->key);
       wrote = true;
       return put_result{created};
@@ -118,7 +125,8 @@ private:
     bool embedded = a.outcome == embedding_outcome::embedded;
     bool valid = !embedded || valid_vectors(a.vectors.view(), embedding.model.dimension);
     auto& kept = found->second.embedding;
-    if (embedded && valid && (!kept || kept->outcome != embedding_outcome::embedded))
+    const bool replaces = keeps_vectors && embedding.model.provider == embedding_provider::client;
+    if (embedded && valid && (replaces || !kept || kept->outcome != embedding_outcome::embedded))
       kept = stored_embedding{about, a.outcome, a.vectors};
     else if (!kept)
       kept = stored_embedding{about, valid ? a.outcome : embedding_outcome::failed, {}};
@@ -133,6 +141,7 @@ public:
   std::uint64_t below(std::uint64_t n) { return random_() % n; }
 
   command next(const model& m) {
+    if (m.revisions.size() == 1'500) return {{}, {}, raise_feature_level{levels::kept_vectors}};
     if (below(60) == 0)
       return setting(static_cast<embedding_provider>(1 + below(3)), "m@" + std::to_string(below(2)), 1);
     if (below(200) == 0) return setting(embedding_provider::none, "", 0);
@@ -151,7 +160,10 @@ private:
 
   operation one(const model& m) {
     auto what = below(12);
-    if (what < 3) return put_of(key(), std::to_string(below(1'000)));
+    if (what < 3)
+      return put_operation{.key = key(),
+                           .value = blob{std::to_string(below(3))},
+                           .keep_vector = m.keeps_vectors && below(2) == 0};
     if (what < 4) return delete_operation{key()};
     if (what < 6) return touch_operation{key(), {}};
     put_embedding_operation a{key(), {}, {}, embedding_outcome::embedded, {}};
@@ -270,6 +282,11 @@ void expect_same_after_replay(const snapshot_in_work& s, const std::vector<blob>
   auto loaded = restore(s.p.meta(), s.chunks);
   ASSERT_TRUE(loaded) << loaded.error().detail;
   driver d{std::move(*loaded)};
+  // A backup has no later entries.
+  if (s.at_view.embedding == expected.embedding && !expected.embedding.model.nodes_make_vectors()) {
+    for (const auto& [key, v] : s.at_view.values)
+      ASSERT_TRUE(!has_vectors(v) || d.embedding_of(key)) << key;
+  }
   follower saved{d.m.applied(), s.at_view.embedding.id, s.at_view.values, {}, false};
   for (auto i = d.m.applied().value; i < log.size(); ++i)
     ASSERT_EQ(d.m.apply(d.next(entry_kind::command, log[i])), results[i]) << "entry " << i + 1;

@@ -25,7 +25,7 @@ increment_result apply_operation(write_transaction& txn, increment_operation& op
     txn.refuse(number ? outcome::counter_overflow : outcome::not_a_number);
     return {};
   }
-  txn.put(op.key, blob{std::to_string(*sum)}, v ? v->type() : media_type::json, op.end);
+  txn.put(op.key, blob{std::to_string(*sum)}, v ? v->type() : media_type::json, op.end, true);
   return {*sum};
 }
 

@@ -1,0 +1,85 @@
+#include "storage/state/embedded_text.hpp"
+
+#include "storage/state/json_cursor.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+namespace troupe::storage {
+
+namespace {
+
+/// Collects the strings of a JSON value by field. A field is the path of member names, joined with dots.
+class embedded_strings {
+public:
+  /// For each field its strings, each after its length. Nothing for what is no JSON.
+  static std::optional<std::vector<std::string>> of(std::string_view json,
+                                                    std::span<const std::string> fields) {
+    embedded_strings reader{json, fields};
+    reader.read(depth_max);
+    if (!reader.in_.finish()) return std::nullopt;
+    return std::move(reader.found_);
+  }
+
+private:
+  /// What lies deeper is not embedded.
+  static constexpr std::size_t depth_max = 64;
+
+  embedded_strings(std::string_view json, std::span<const std::string> fields)
+      : in_(json), fields_(fields), found_(std::max<std::size_t>(fields.size(), 1)) {}
+
+  void read(std::size_t depth_left) {
+    in_.blanks();
+    if (depth_left > 0 && in_.take('{')) {
+      read_elements('}', depth_left - 1);
+    } else if (depth_left > 0 && in_.take('[')) {
+      read_elements(']', depth_left - 1);
+    } else if (const auto passed = in_.value(); !in_.failed() && passed.starts_with('"')) {
+      add(passed);
+    }
+    in_.blanks();
+  }
+
+  void read_elements(char closer, std::size_t depth_left) {
+    in_.blanks();
+    if (in_.take(closer)) return;
+    const auto outer = path_.size();
+    do {
+      in_.blanks();
+      if (closer == '}') {
+        const auto name = in_.name();
+        if (in_.failed()) return;
+        path_.append(".").append(unescaped(name));
+      }
+      read(depth_left);
+      path_.resize(outer);
+    } while (in_.take(','));
+    in_.expect(closer);
+  }
+
+  void add(std::string_view quoted) {
+    const auto field = std::string_view{path_}.substr(path_.empty() ? 0 : 1);
+    const auto place = static_cast<std::size_t>(std::ranges::find(fields_, field) - fields_.begin());
+    if (place == found_.size()) return;
+    if (const auto text = unescaped(quoted); !text.empty())
+      found_[place].append(std::to_string(text.size())).append(":").append(text);
+  }
+
+  json_cursor in_;
+  std::span<const std::string> fields_;
+  std::vector<std::string> found_;
+  std::string path_; ///< with a dot before each name
+};
+
+} // namespace
+
+bool same_embedded_text(std::string_view a, std::string_view b, media_type type,
+                        std::span<const std::string> fields) {
+  if (a == b) return true;
+  if (type != media_type::json) return false;
+  const auto strings = embedded_strings::of(a, fields);
+  return strings && strings == embedded_strings::of(b, fields);
+}
+
+} // namespace troupe::storage

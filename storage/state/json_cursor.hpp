@@ -1,0 +1,159 @@
+#pragma once
+
+// What counts as JSON in the state is an apply rule. So no library decides it, whose version could differ
+// between nodes.
+
+#include "base/json_number.hpp"
+#include "base/utf8.hpp"
+
+#include <charconv>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace troupe::storage {
+
+/// Passes over JSON (RFC 8259) and returns the bytes it passed. After a mistake it is at the end.
+class json_cursor {
+public:
+  explicit json_cursor(std::string_view text) : text_(text) {}
+
+  /// Whether all of the text was passed without a mistake.
+  bool finish() {
+    blanks();
+    return !failed_ && at_ == text_.size() && is_utf8(text_);
+  }
+  void fail() {
+    failed_ = true;
+    at_ = text_.size();
+  }
+  bool failed() const { return failed_; }
+  std::size_t place() const { return at_; }
+  std::string_view since(std::size_t begin) const { return text_.substr(begin, at_ - begin); }
+  bool sees(char c) const { return at_ < text_.size() && text_[at_] == c; }
+  bool take(char c) {
+    if (!sees(c)) return false;
+    ++at_;
+    return true;
+  }
+  void expect(char c) {
+    if (!take(c)) fail();
+  }
+  std::string_view blanks() { return run_of(" \t\r\n"); }
+
+  /// The name of a member, with its quotes. Goes on to the member's value.
+  std::string_view name() {
+    const auto quoted = string();
+    blanks();
+    expect(':');
+    blanks();
+    return quoted;
+  }
+
+  /// Without recursion, since a stored value may have any depth.
+  std::string_view value() {
+    const auto begin = at_;
+    std::string closers;
+    while (!failed_) {
+      if (!begin_value(closers) && !next_value(closers)) break;
+      blanks();
+      if (closers.back() == '}') name();
+    }
+    return since(begin);
+  }
+
+private:
+  /// Returns true inside an array or object that has elements, false after a whole value.
+  bool begin_value(std::string& closers) {
+    if (sees('{') || sees('[')) {
+      const char closer = text_[at_++] == '{' ? '}' : ']';
+      blanks();
+      if (take(closer)) return false;
+      closers += closer;
+      return true;
+    }
+    if (sees('"')) {
+      string();
+    } else if (const auto word = run_of("0123456789+-.Eeaflnrstu");
+               word != "true" && word != "false" && word != "null" && !is_json_number(word)) {
+      fail();
+    }
+    return false;
+  }
+
+  /// Closes what ends here. Returns whether another element follows.
+  bool next_value(std::string& closers) {
+    for (; !closers.empty(); closers.pop_back()) {
+      blanks();
+      if (take(',')) return true;
+      expect(closers.back());
+    }
+    return false;
+  }
+
+  std::string_view string() {
+    const auto begin = at_;
+    expect('"');
+    while (!failed_ && !take('"')) {
+      if (!take('\\')) {
+        step_if(at_ < text_.size() && static_cast<unsigned char>(text_[at_]) >= ' ');
+      } else if (!take('u')) {
+        step_if(sees_one_of("\"\\/bfnrt"));
+      } else {
+        for (int digit = 0; digit < 4; ++digit)
+          step_if(sees_one_of("0123456789abcdefABCDEF"));
+      }
+    }
+    return since(begin);
+  }
+
+  void step_if(bool valid) {
+    if (valid)
+      ++at_;
+    else
+      fail();
+  }
+  bool sees_one_of(std::string_view set) const {
+    return at_ < text_.size() && set.find(text_[at_]) != std::string_view::npos;
+  }
+  std::string_view run_of(std::string_view set) {
+    const auto begin = at_;
+    while (sees_one_of(set))
+      ++at_;
+    return since(begin);
+  }
+
+  std::string_view text_;
+  std::size_t at_ = 0;
+  bool failed_ = false;
+};
+
+/// The characters of a string that json_cursor has passed, so that "a" and "\u0061" are equal.
+inline std::string unescaped(std::string_view quoted) {
+  const auto unit_at = [&](std::size_t at) {
+    std::uint32_t unit = 0;
+    std::from_chars(quoted.data() + at, quoted.data() + at + 4, unit, 16);
+    return unit;
+  };
+  std::string text;
+  for (std::size_t at = 1; at + 1 < quoted.size(); ++at) {
+    if (quoted[at] != '\\') {
+      text += quoted[at];
+    } else if (quoted[++at] != 'u') {
+      const auto control = std::string_view{"bfnrt"}.find(quoted[at]);
+      text += control == std::string_view::npos ? quoted[at] : "\b\f\n\r\t"[control];
+    } else {
+      auto code = unit_at(at + 1);
+      at += 4;
+      if (code >> 10 == 0xd800 >> 10 && quoted.substr(at + 1).starts_with("\\u") &&
+          unit_at(at + 3) >> 10 == 0xdc00 >> 10) {
+        code = 0x10000 + ((code & 0x3ff) << 10) + (unit_at(at + 3) & 0x3ff);
+        at += 6;
+      }
+      append_utf8(code, text);
+    }
+  }
+  return text;
+}
+
+} // namespace troupe::storage

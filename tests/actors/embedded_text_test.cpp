@@ -1,0 +1,59 @@
+// The state decides without the search's code whether a vector can stay. Both must mean the same text.
+
+#include "search/engine/chosen_fields.hpp"
+#include "storage/state/embedded_text.hpp"
+#include "tests/seed.hpp"
+
+#include <gtest/gtest.h>
+
+#include <array>
+#include <random>
+
+namespace troupe::embedded_text_tests {
+namespace {
+
+/// Few names and strings, so that many pairs have the same text.
+std::string random_json(std::mt19937_64& random, int depth) {
+  constexpr std::array scalars{R"("x")", R"("\u0078")", R"("y")", R"("")", "1", "true", "null"};
+  constexpr std::array names{R"("a")", R"("\u0061")", R"("b")", R"("a.b")", R"("")"};
+  if (depth == 0 || random() % 3 == 0) return scalars.at(random() % scalars.size());
+  const bool is_object = random() % 3 != 0;
+  std::string text = is_object ? "{ " : "[";
+  for (auto left = random() % 3; left > 0; --left) {
+    if (is_object) text.append(names.at(random() % names.size())).append(" : ");
+    text.append(random_json(random, depth - 1)).append(left > 1 ? " , " : " ");
+  }
+  return text + (is_object ? "}" : "]");
+}
+
+std::string text_of(const std::string& value, std::span<const std::string> fields) {
+  return search::embeddable_text({"k", value, media_type::json, {}}, fields);
+}
+
+TEST(embedded_text, values_are_alike_exactly_if_the_model_gets_the_same_text) {
+  std::mt19937_64 random{test_seed()};
+  const std::vector<std::string> choices[]{{}, {"a"}, {"a.b"}, {".a"}};
+  int alike = 0;
+  for (int round = 0; round < 20'000; ++round) {
+    const auto a = random_json(random, 3);
+    const auto b = random_json(random, 3);
+    for (const auto& fields : choices) {
+      const bool same = text_of(a, fields) == text_of(b, fields);
+      ASSERT_EQ(storage::same_embedded_text(a, b, media_type::json, fields), same) << a << " and " << b;
+      alike += same && a != b && !text_of(a, fields).empty() ? 1 : 0;
+    }
+  }
+  EXPECT_GT(alike, 100);
+}
+
+TEST(embedded_text, both_end_at_the_same_depth) {
+  for (const auto depth : {search::json_depth_max, search::json_depth_max + 1}) {
+    const auto a = std::string(depth, '[') + R"("x")" + std::string(depth, ']');
+    const auto b = std::string(depth, '[') + R"("y")" + std::string(depth, ']');
+    EXPECT_EQ(storage::same_embedded_text(a, b, media_type::json, {}), text_of(a, {}) == text_of(b, {}))
+        << depth;
+  }
+}
+
+} // namespace
+} // namespace troupe::embedded_text_tests

@@ -34,6 +34,11 @@ bool asks_for_count(const call_body& body) {
   return read && counted_range(read->body);
 }
 
+bool reads_vectors(const call_body& body) {
+  const auto* read = std::get_if<read_request>(&body);
+  return read && asks_for_vectors(read->body);
+}
+
 bool asks_for_new_search(const call_body& body) {
   const auto* search = std::get_if<search_request>(&body);
   return search != nullptr && is_misread_below_level_10(*search);
@@ -94,10 +99,13 @@ bool call_tracker::must_wait(const open_call& c) const {
   const auto* leases = lease_query_in(c.body);
   return node_level_ == 0 &&
          ((leases && leases->with_time_left) || asks_for_count(c.body) || asks_for_new_search(c.body) ||
-          asks_for_result_page(c.body) || sorts_or_filters(c.body));
+          asks_for_result_page(c.body) || sorts_or_filters(c.body) || reads_vectors(c.body));
 }
 
 std::optional<call_result> call_tracker::result_for_old_node(const open_call& c) const {
+  if (node_level_ < levels::kept_vectors && reads_vectors(c.body))
+    return failure{failure_kind::conflict,
+                   "the version of the node is too old to return vectors; upgrade it"};
   if (node_level_ < levels::result_pages && asks_for_result_page(c.body))
     return failure{failure_kind::conflict,
                    "the version of the node is too old for the options of this search; upgrade it"};

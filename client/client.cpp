@@ -89,6 +89,10 @@ result<put_done> client::put(std::string key, std::string_view value, media_type
   return parts_->ask<put_done>(put_request{std::move(key), blob{value}, type, when, embed, end});
 }
 
+result<put_done> client::put_with(put_request what) {
+  return parts_->ask<put_done>(std::move(what));
+}
+
 result<get_done> client::get(std::string key, const read_options& options) {
   return parts_->ask<get_done>(get_request{std::move(key), options});
 }

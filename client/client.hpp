@@ -46,6 +46,8 @@ public:
   /// function returns. `end`: when the key ends by itself; without it the key lasts.
   result<put_done> put(std::string key, std::string_view value, media_type type = media_type::bytes,
                        const condition& when = {}, bool embed = false, key_end end = {});
+  /// As put(), with any options: put_with({.key = "a", .value = blob{"1"}, .keep_vector = true}).
+  result<put_done> put_with(put_request what);
   result<get_done> get(std::string key, const read_options& options = {});
   result<erase_done> erase(std::string key, const condition& when = {});
   /// Deletes all keys of a range, at one revision: erase_range({.prefix = "session/"}). failure_kind::invalid
@@ -62,7 +64,7 @@ public:
   /// is given.
   result<increment_done> increment(std::string key, std::int64_t by = 1, key_end end = key_end::kept());
   /// Changes a JSON value by a JSON Merge Patch (RFC 7396), atomically; an absent key is created. The key
-  /// keeps its expiry. failure_kind::conflict if the value is no JSON.
+  /// keeps its expiry and a client's vector. failure_kind::conflict if the value is no JSON.
   result<patch_done> patch(std::string key, std::string_view patch, const condition& when = {});
   /// Gives a key another end, and leaves its value.
   result<touch_done> touch(std::string key, key_end end = {});

@@ -77,12 +77,14 @@ failure too_many_leases(std::size_t count) {
 
 result<call> call_of(put_request r) {
   auto t = conditional(r.key, r.when);
-  t.success.emplace_back(put_operation{std::move(r.key), std::move(r.value), r.type, r.end, r.previous});
+  t.success.emplace_back(
+      put_operation{std::move(r.key), std::move(r.value), r.type, r.end, r.previous, false, r.keep_vector});
   return call{.body = std::move(t), .embed = r.embed};
 }
 
 result<call> call_of(get_request r) {
-  return call{.body = read_request{get_query{std::move(r.key), r.options.at}, r.options.mode}};
+  return call{.body =
+                  read_request{get_query{std::move(r.key), r.options.at, r.options.vectors}, r.options.mode}};
 }
 
 result<call> call_of(erase_request r) {
@@ -170,7 +172,8 @@ result<call> call_of(call_body r) {
 template <>
 result<put_done> done_of(call_result r) {
   auto* written = std::get_if<command_result>(&r);
-  const bool withheld = is_truncated(r);
+  const bool withheld = is_truncated(r) || (written && !written->results.empty() &&
+                                            std::holds_alternative<hidden_result>(written->results.front()));
   auto warnings = written ? std::move(written->warnings) : std::vector<std::string>{};
   return single<put_result>(std::move(r), [&](const put_result& one, revision_t at) {
     return put_done{at, one.created, withheld, std::move(warnings), one.previous};
@@ -184,6 +187,7 @@ result<get_done> done_of(call_result r) {
   get_done done{std::nullopt, read->revision};
   if (!read->items.empty()) done.found = std::move(read->items.front());
   if (!read->ends.empty()) done.end = read->ends.front();
+  if (!read->vectors.empty()) done.vectors = std::move(read->vectors.front());
   return done;
 }
 

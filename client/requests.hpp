@@ -25,6 +25,7 @@ struct condition {
 struct read_options {
   consistency mode = consistency::linearizable;
   std::optional<revision_t> at = {}; ///< nullopt: the newest
+  bool vectors = false;              ///< of get(): asks for get_done::vectors
 };
 
 struct put_request {
@@ -38,6 +39,7 @@ struct put_request {
   /// When the key ends by itself: key_end::after(30'000) ms, key_end::with(lease), or key_end::kept().
   key_end end = {};
   bool previous = false; ///< asks for put_done::previous, which needs read permission
+  bool keep_vector = false; ///< the vector that a client has stored for the former value stays
 };
 struct put_done {
   revision_t revision;
@@ -58,10 +60,11 @@ struct get_done {
   revision_t revision; ///< the revision that was read
   /// If the key ends by itself: what is left of its time, or its lease. Known for the newest revision only.
   std::optional<item_end> end = {};
+  std::optional<item_vectors> vectors = {}; ///< if they were asked for, and the key was found
 };
 
 /// Changes a JSON value by a JSON Merge Patch (RFC 7396), atomically; an absent key is created. The key keeps
-/// its expiry. failure_kind::conflict if the value is no JSON.
+/// its expiry and a client's vector. failure_kind::conflict if the value is no JSON.
 struct patch_request {
   std::string key;
   blob patch;

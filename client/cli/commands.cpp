@@ -2,6 +2,7 @@
 
 #include "client/cli/bulk_file.hpp"
 #include "client/cli/json.hpp"
+#include "client/cli/loader.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/text_input.hpp"
 #include "net/json/json.hpp"
@@ -130,8 +131,8 @@ exit_code run_put(const cli_options& o) {
     type = media_type::json;
   }
   client store{o.endpoints, o.client};
-  auto done = o.previous ? store.get_and_put({o.key, blob{*value}, type, condition_of(o), o.embed, end_of(o)})
-                         : store.put(o.key, *value, type, condition_of(o), o.embed, end_of(o));
+  auto done = store.put_with(
+      {o.key, blob{*value}, type, condition_of(o), o.embed, end_of(o), o.previous, o.keep_vector});
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
   if (o.json_output) return show_change(o, put_json(o.key, *done, end_of(o), o.previous));
@@ -144,7 +145,7 @@ exit_code run_put(const cli_options& o) {
 
 exit_code run_get(const cli_options& o) {
   client store{o.endpoints, o.client};
-  read_options how{mode_of(o), std::nullopt};
+  read_options how{mode_of(o), std::nullopt, o.vectors};
   if (o.revision) how.at = revision_t{*o.revision};
   auto read = store.get(o.key, how);
   if (!read) return say(o, read.error());
@@ -152,7 +153,7 @@ exit_code run_get(const cli_options& o) {
     report(o, "key-not-found", "\"" + o.key + "\" does not exist at " + at_revision(read->revision));
     return exit_code::no;
   }
-  if (o.json_output) return show(o, get_json(*read->found, read->end));
+  if (o.json_output || o.vectors) return show(o, get_json(*read->found, read->end, read->vectors));
   return show(o, as_output(*read->found));
 }
 
@@ -191,6 +192,7 @@ exit_code run_bulk(const cli_options& o) {
   auto done = store.transact(std::move(*write), o.embed);
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
+  report_refused_vectors(o, count_refused_vectors(done->results));
   if (o.json_output) return show_change(o, bulk_json(count, *done));
   return show_change(o, at_revision(done->revision) + ", " + std::to_string(count) + " items\n");
 }
@@ -204,6 +206,7 @@ exit_code run_txn(const cli_options& o) {
   auto done = store.transact(*write, o.embed);
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
+  report_refused_vectors(o, count_refused_vectors(done->results));
   return show_change(o, transaction_json(*write, *done), done->succeeded ? exit_code::ok : exit_code::no);
 }
 
@@ -215,6 +218,8 @@ exit_code run_scan(const cli_options& o) {
   first.end = prefix_end(o.prefix);
   first.keys_only = o.keys_only;
   first.reverse = o.reverse;
+  first.vectors = o.vectors;
+  std::uint64_t superseded = 0;
   if (o.revision) first.at = revision_t{*o.revision};
   for (std::optional<range_query> range = first; range && left > 0;) {
     range->limit = static_cast<std::uint32_t>(std::min<std::uint64_t>(page_items, left));
@@ -223,16 +228,21 @@ exit_code run_scan(const cli_options& o) {
     std::string out;
     for (std::size_t i = 0; i < page->items.size(); ++i) {
       const auto& item = page->items[i];
-      if (o.json_output)
-        out += scan_item_json(item, o.keys_only, page->end_of(i));
+      if (o.json_output || o.vectors)
+        out += scan_item_json(item, o.keys_only, page->end_of(i), page->vectors_of(i));
       else
         out += o.keys_only ? item.key + "\n" : as_scan_line(item);
     }
     if (const auto code = show(o, out); code != exit_code::ok) return code;
     left -= std::min<std::uint64_t>(left, page->items.size());
+    superseded += static_cast<std::uint64_t>(std::ranges::count_if(page->vectors, &item_vectors::superseded));
     range = next_page(std::move(*range), *page);
   }
-  return exit_code::ok;
+  if (superseded == 0) return exit_code::ok;
+  report(o, "vectors-superseded",
+         std::to_string(superseded) + " keys were written after the revision of this scan, so their lines "
+                                      "have no vector; `troupe backup` copies all while clients write");
+  return exit_code::no;
 }
 
 exit_code run_count(const cli_options& o) {
@@ -259,6 +269,7 @@ void add_key_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actio
   add_previous(*put, o);
   add_end(*put, o, "the key ends after this time; or keep: when it would have ended");
   add_embed(*put, o);
+  put->add_flag("--keep-vector", o.keep_vector, "the vector that a client has stored for the key stays");
   put->add_flag("--if-absent", o.if_absent, "only if the key does not exist")->excludes("--if-revision");
   actions[put] = run_put;
 
@@ -266,6 +277,7 @@ void add_key_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actio
   get->add_option("KEY", o.key)->required();
   add_read_options(*get, o);
   get->add_flag("--json", raw.json, "with revisions and media type, as JSON");
+  get->add_flag("--vectors", o.vectors, "as --json, with the vector");
   actions[get] = run_get;
 
   actions[add_patch(app, o)] = run_patch;
@@ -307,6 +319,7 @@ void add_scan_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_acti
   scan->add_flag("--reverse", o.reverse, "from the last key down");
   add_read_options(*scan, o);
   scan->add_flag("--json", raw.json, "a JSON document on each line");
+  scan->add_flag("--vectors", o.vectors, "as --json, with the vectors")->excludes("--keys-only");
   actions[scan] = run_scan;
 
   auto* count = add_command(app, "count", "print the number of keys");

@@ -47,6 +47,8 @@ struct cli_options {
   std::optional<std::uint64_t> revision;
   bool stale = false;
   bool embed = false;
+  bool keep_vector = false;
+  bool vectors = false;               ///< print them with the values
   std::string ttl;                    ///< of a key: milliseconds, or "keep"; empty: not given
   std::optional<std::uint64_t> lease; ///< of a key; the number of a lease to grant
   std::uint64_t lease_ttl_ms = 0;

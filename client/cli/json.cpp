@@ -2,6 +2,7 @@
 
 #include "command/codec.hpp"
 #include "command/limits.hpp"
+#include "command/vectors.hpp"
 #include "net/json/documents.hpp"
 #include "net/json/json.hpp"
 #include "net/json/search_call.hpp"
@@ -65,6 +66,8 @@ struct scan_line {
   const net::json_node* exact = nullptr;
   const net::json_node* ttl_ms = nullptr;
   const net::json_node* lease = nullptr;
+  const net::json_node* vector = nullptr;
+  const net::json_node* further_vectors = nullptr;
 };
 
 /// nullopt for a line that has other members, or lacks some: it was written by hand.
@@ -87,7 +90,12 @@ std::optional<scan_line> read_scan_line(const net::json_node& line) {
       found.ttl_ms = member;
     else if (name == "lease")
       found.lease = member;
-    else if (name != "create_revision" && name != "version")
+    else if (name == "vector")
+      found.vector = member;
+    else if (name == "further_vectors")
+      found.further_vectors = member;
+    else if (name != "create_revision" && name != "version" && name != "vector_source" &&
+             name != "vector_superseded")
       return std::nullopt;
   }
   if (!found.key || !found.value || !found.media_type || !found.mod_revision) return std::nullopt;
@@ -143,6 +151,25 @@ result<put_operation> put_again(const scan_line& line) {
   return bad("\"media_type\" is text/plain, application/json or application/octet-stream");
 }
 
+/// Precondition: the line has a vector.
+result<put_embedding_operation> embed_again(const scan_line& line, std::string key) {
+  const failure bad{failure_kind::invalid,
+                    "\"vector\" is an array of numbers or null, and \"further_vectors\" has up to " +
+                        std::to_string(limits::passages_max - 1) + " arrays of the same length"};
+  if (line.vector->tag != net::json_node::kind::vector) return bad;
+  passage_vectors all{{{}}, line.vector->numbers};
+  if (line.further_vectors) {
+    const auto& rows = *line.further_vectors;
+    if (rows.tag != net::json_node::kind::array || rows.children.size() >= limits::passages_max) return bad;
+    for (const auto& row : rows.children) {
+      if (row.numbers.size() != line.vector->numbers.size()) return bad;
+      all.passages.emplace_back();
+      all.vectors.insert(all.vectors.end(), row.numbers.begin(), row.numbers.end());
+    }
+  }
+  return put_embedding_operation{std::move(key), {}, {}, embedding_outcome::embedded, encode_vectors(all)};
+}
+
 } // namespace
 
 result<transaction> transaction_from_json(std::string_view body) {
@@ -158,7 +185,11 @@ result<std::vector<operation>> operations_from_line(std::string_view line) {
   if (const auto scanned = read_scan_line(*parsed)) {
     auto put = put_again(*scanned);
     if (!put) return put.error();
-    return std::vector<operation>{*std::move(put)};
+    if (!scanned->vector || scanned->vector->tag == net::json_node::kind::null)
+      return std::vector<operation>{*std::move(put)};
+    auto embedding = embed_again(*scanned, put->key);
+    if (!embedding) return embedding.error();
+    return std::vector<operation>{*std::move(put), *std::move(embedding)};
   }
   auto write = read_write(net::read_bulk, "{\"items\":[" + std::string{line} + "]}");
   if (write) return std::move(write->success);
@@ -268,11 +299,13 @@ std::string increment_json(const std::string& key, const increment_done& done) {
   return as_line(net::increment_document(key, r));
 }
 
-std::string get_json(const key_value& item, const std::optional<item_end>& end) {
-  return as_line(net::value_document(item, end ? &*end : nullptr));
+std::string get_json(const key_value& item, const std::optional<item_end>& end,
+                     const std::optional<item_vectors>& vectors) {
+  return as_line(net::value_document(item, end ? &*end : nullptr, vectors ? &*vectors : nullptr));
 }
 
-std::string scan_item_json(const key_value& item, bool keys_only, const item_end* end) {
+std::string scan_item_json(const key_value& item, bool keys_only, const item_end* end,
+                           const item_vectors* vectors) {
   if (keys_only) {
     std::string line = "{\"key\":";
     net::append_json_bytes(line, item.key);
@@ -282,15 +315,15 @@ std::string scan_item_json(const key_value& item, bool keys_only, const item_end
   }
   const auto text = item.value.view();
   if (item.type != media_type::json || !net::check_json(text, net::json_depth_any))
-    return as_line(net::value_document(item, end));
+    return as_line(net::value_document(item, end, vectors));
   const auto value = read_value(text);
   if (!value) {
     // An object like {"base64":"?"}. As base64 itself it can be read again.
     auto encoded = item;
     encoded.value = blob{"{\"base64\":\"" + net::to_base64(text) + "\"}"};
-    return as_line(net::value_document(encoded, end));
+    return as_line(net::value_document(encoded, end, vectors));
   }
-  auto line = net::value_document(item, end);
+  auto line = net::value_document(item, end, vectors);
   if (value->type != media_type::bytes && compact_json(*value) == text) return as_line(std::move(line));
   line.back() = ',';
   line += "\"exact\":";

@@ -18,7 +18,7 @@ result<transaction> transaction_from_json(std::string_view body);
 /// Parses the body of POST /v1/bulk.
 result<transaction> bulk_from_json(std::string_view text);
 /// Parses one JSON line: {"key":..,"value":..} puts, perhaps with a vector; {"delete":"key"} deletes; a line
-/// of scan_item_json() puts the same bytes with the same media type and expiry.
+/// of scan_item_json() puts the same bytes with the same media type, expiry and vectors.
 result<std::vector<operation>> operations_from_line(std::string_view line);
 /// Whether a line has nothing but blanks.
 bool is_blank(std::string_view line);
@@ -37,7 +37,8 @@ std::string put_json(const std::string& key, const put_done& done, const key_end
 std::string erase_json(const std::string& key, const erase_done& done);
 std::string erase_range_json(const erase_range_done& done);
 std::string increment_json(const std::string& key, const increment_done& done);
-std::string get_json(const key_value& item, const std::optional<item_end>& end = {});
+std::string get_json(const key_value& item, const std::optional<item_end>& end = {},
+                     const std::optional<item_vectors>& vectors = {});
 std::string touch_json(const std::string& key, const touch_done& done);
 std::string grant_json(std::int64_t ttl_ms, const lease_granted& done);
 std::string revoke_json(lease_id lease, const lease_revoked& done);
@@ -48,7 +49,8 @@ std::string revision_json(const watch_request& asked, const revision_events& eve
 std::string change_json(const watch_request& asked, revision_t revision, const key_event& change);
 /// The document of get_json(), or the key and its revision alone. JSON with blanks between its tokens, or
 /// with more escapes than necessary, is there a second time, as the string "exact".
-std::string scan_item_json(const key_value& item, bool keys_only, const item_end* end = nullptr);
+std::string scan_item_json(const key_value& item, bool keys_only, const item_end* end = nullptr,
+                           const item_vectors* vectors = nullptr);
 std::string count_json(std::uint64_t count, revision_t revision);
 std::string bulk_json(std::size_t count, const command_result& result);
 std::string transaction_json(const transaction& asked, const command_result& done);

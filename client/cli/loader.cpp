@@ -8,14 +8,19 @@
 
 namespace troupe::client {
 
-namespace {
-
-bool is_refused_vector(const operation_result& r) {
-  auto* stored = std::get_if<put_embedding_result>(&r);
-  return stored && !stored->accepted;
+std::uint64_t count_refused_vectors(const std::vector<operation_result>& results) {
+  std::uint64_t count = 0;
+  for (const auto& r : results) {
+    if (const auto* nested = std::get_if<transaction_result>(&r))
+      count += count_refused_vectors(nested->results);
+    if (const auto* stored = std::get_if<put_embedding_result>(&r); stored && !stored->accepted) ++count;
+  }
+  return count;
 }
 
-} // namespace
+void report_refused_vectors(const cli_options& o, std::uint64_t count) {
+  if (count > 0) report(o, "note", std::to_string(count) + " vectors do not fit the model of the cluster");
+}
 
 result<void> bulk_loader::add(std::vector<operation> item) {
   std::size_t bytes = 0;
@@ -42,7 +47,7 @@ result<void> bulk_loader::flush() {
   written_ += items;
   for (auto& warning : done->warnings)
     if (warnings_.size() < warnings_max) warnings_.push_back(std::move(warning));
-  refused_vectors_ += static_cast<std::uint64_t>(std::ranges::count_if(done->results, is_refused_vector));
+  refused_vectors_ += count_refused_vectors(done->results);
   return {};
 }
 
@@ -91,6 +96,7 @@ exit_code loading_stopped(const cli_options& o, const bulk_loader& loader, const
 }
 
 exit_code show_written(const cli_options& o, const bulk_loader& loader, const std::string& summary) {
+  report_refused_vectors(o, loader.refused_vectors());
   const auto items = std::to_string(loader.written());
   return show_change(o, o.json_output ? "{\"written\":" + items + summary + "}\n"
                                       : summary + items + " items written\n");

@@ -10,6 +10,10 @@
 
 namespace troupe::client {
 
+/// Vectors that a write brought and the cluster did not store.
+std::uint64_t count_refused_vectors(const std::vector<operation_result>& results);
+void report_refused_vectors(const cli_options& o, std::uint64_t count);
+
 class bulk_loader {
 public:
   /// A larger item is written alone.

@@ -178,9 +178,6 @@ exit_code load_state(const cli_options& o, storage::state_machine& state) {
     return loading_stopped(
         o, loader, done.error(),
         "With --replace the command writes all of them, also over what clients have written since");
-  if (loader.refused_vectors() > 0)
-    report(o, "note",
-           std::to_string(loader.refused_vectors()) + " vectors do not fit the model of the cluster");
   return show_written(o, loader);
 }
 

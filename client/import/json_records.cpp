@@ -7,9 +7,10 @@ namespace troupe::importer {
 
 namespace {
 
-constexpr std::array<std::string_view, 11> dump_members{
-    "key",    "value", "media_type",   "vector",          "ttl",    "lease",
-    "ttl_ms", "exact", "mod_revision", "create_revision", "version"};
+constexpr std::array<std::string_view, 14> dump_members{
+    "key",     "value",           "media_type",    "vector",           "ttl",
+    "lease",   "ttl_ms",          "exact",         "mod_revision",     "create_revision",
+    "version", "further_vectors", "vector_source", "vector_superseded"};
 
 bool is_foreign(const json_member& member) {
   return std::ranges::find(dump_members, member.name) == dump_members.end();

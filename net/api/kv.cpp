@@ -76,10 +76,12 @@ struct get_answer {
     const auto* end = result.end_of(0);
     if (end) append_end_header(headers, *end);
     constexpr auto caching = cache_control::no_cache;
-    if (given && given->if_none_match && given->if_none_match->includes(tag))
+    // A vector can change while the revision stays.
+    const auto* vectors = result.vectors_of(0);
+    if (!vectors && given && given->if_none_match && given->if_none_match->includes(tag))
       return {304, {}, std::move(headers), {}, caching};
     if (envelope) {
-      auto response = json_response(200, value_document(*found, end), std::move(headers));
+      auto response = json_response(200, value_document(*found, end, vectors), std::move(headers));
       response.caching = caching;
       return response;
     }
@@ -129,7 +131,7 @@ struct delete_answer {
 };
 
 parsed<http_call> get_key(route_request& request) {
-  if (auto valid = check_parameters(request.target, {"consistency", "revision"}); !valid)
+  if (auto valid = check_parameters(request.target, {"consistency", "revision", "vectors"}); !valid)
     return std::move(valid).response();
   auto key = read_key(request);
   if (!key) return std::move(key).response();
@@ -139,14 +141,16 @@ parsed<http_call> get_key(route_request& request) {
   if (!at) return std::move(at).response();
   auto given = read_conditions(request.http);
   if (!given) return std::move(given).response();
-  get_answer answer{*key, *std::move(given), wants_envelope(request.http.accept)};
-  read_request read{get_query{*std::move(key), *at}, *mode};
+  auto vectors = read_flag(request.target, "vectors");
+  if (!vectors) return std::move(vectors).response();
+  get_answer answer{*key, *std::move(given), *vectors || wants_envelope(request.http.accept)};
+  read_request read{get_query{*std::move(key), *at, *vectors}, *mode};
   return http_call{std::move(read), request.options.timeout_ms, std::move(answer)};
 }
 
 parsed<http_call> put_key(route_request& request) {
   const auto& http = request.http;
-  if (auto valid = check_parameters(request.target, {"embed", "ttl", "lease", "previous"}); !valid)
+  if (auto valid = check_parameters(request.target, {"embed", "ttl", "lease", "previous", "vector"}); !valid)
     return std::move(valid).response();
   auto key = read_key(request);
   if (!key) return std::move(key).response();
@@ -154,6 +158,10 @@ parsed<http_call> put_key(route_request& request) {
   if (!end) return end.response();
   auto previous = read_flag(request.target, "previous");
   if (!previous) return std::move(previous).response();
+  const auto vector = request.target.parameter("vector");
+  if (vector && *vector != "keep")
+    return problem(problems::bad_parameter,
+                   "vector is keep, or left out; /v1/bulk and /v1/txn take new vectors");
   if (auto valid = check_body_headers(http); !valid) return std::move(valid).response();
   auto given = read_conditions(http);
   if (!given) return std::move(given).response();
@@ -164,7 +172,9 @@ parsed<http_call> put_key(route_request& request) {
   if (!value) return std::move(value).response();
 
   auto write = make_conditional(
-      *key, put_operation{*key, std::move(value->bytes), value->type, *end, *previous}, given->get());
+      *key,
+      put_operation{*key, std::move(value->bytes), value->type, *end, *previous, false, vector.has_value()},
+      given->get());
   return write_call(request, std::move(write.what),
                     put_answer{*std::move(key), write.outcome, *previous, *end});
 }
@@ -207,7 +217,8 @@ parsed<http_call> delete_key(route_request& request) {
 }
 
 parsed<http_call> refuse_without_key(route_request& request) {
-  if (auto valid = check_parameters(request.target, {"key", "embed", "ttl", "lease", "previous"}); !valid)
+  if (auto valid = check_parameters(request.target, {"key", "embed", "ttl", "lease", "previous", "vector"});
+      !valid)
     return std::move(valid).response();
   return problem(problems::bad_key,
                  "the key is missing: it is a segment of the path, /v1/kv/{key}, or in the "
@@ -222,6 +233,7 @@ constexpr std::string_view get_key_openapi = R"json(
   "parameters": [
     {"$ref": "#/components/parameters/key"},
     {"$ref": "#/components/parameters/consistency"}, {"$ref": "#/components/parameters/revision"},
+    {"$ref": "#/components/parameters/vectors"},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"}
   ],
   "responses": {
@@ -259,7 +271,7 @@ constexpr std::string_view put_key_openapi = R"json(
     {"$ref": "#/components/parameters/key"},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"},
     {"$ref": "#/components/parameters/ttl"}, {"$ref": "#/components/parameters/lease"},
-    {"$ref": "#/components/parameters/previous"},
+    {"$ref": "#/components/parameters/previous"}, {"$ref": "#/components/parameters/keepVector"},
     {"$ref": "#/components/parameters/idempotencyKey"}, {"$ref": "#/components/parameters/embed"}
   ],
   "requestBody": {"$ref": "#/components/requestBodies/Value"},
@@ -293,7 +305,7 @@ constexpr std::string_view put_key_in_query_openapi = R"json(
     {"$ref": "#/components/parameters/keyInQuery"},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"},
     {"$ref": "#/components/parameters/ttl"}, {"$ref": "#/components/parameters/lease"},
-    {"$ref": "#/components/parameters/previous"},
+    {"$ref": "#/components/parameters/previous"}, {"$ref": "#/components/parameters/keepVector"},
     {"$ref": "#/components/parameters/idempotencyKey"}, {"$ref": "#/components/parameters/embed"}
   ],
   "requestBody": {"$ref": "#/components/requestBodies/Value"},
@@ -308,8 +320,8 @@ constexpr std::string_view patch_key_openapi = R"json(
 "patch": {
   "operationId": "patchKey", "tags": ["keys"], "summary": "Change a part of a JSON value",
   "description": "The body is a JSON Merge Patch (RFC 7396): its members replace those of the value, and
-    `null` removes one. An absent key is created. The key keeps its TTL, and what the patch does not name
-    keeps its bytes. A value that is no JSON is refused with 409.",
+    `null` removes one. An absent key is created. The key keeps its TTL and a client's vector, and what
+    the patch does not name keeps its bytes. A value that is no JSON is refused with 409.",
   "parameters": [
     {"name": "key", "in": "path", "required": true, "schema": {"type": "string", "minLength": 1},
      "description": "The key as it is: this page encodes it", "example": "user/5"},

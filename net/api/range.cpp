@@ -68,7 +68,7 @@ std::string page_with_items(const query_result& result, bool keys_only) {
   std::string body = "{\"items\":[";
   for (std::size_t i = 0; i < result.items.size(); ++i) {
     if (i != 0) body += ',';
-    append_envelope(body, result.items[i], keys_only, result.end_of(i));
+    append_envelope(body, result.items[i], keys_only, result.end_of(i), result.vectors_of(i));
   }
   body += ']';
   return body;
@@ -155,6 +155,7 @@ parsed<http_call> get_directories(const route_request& request, range_query page
   if (delimiter.empty()) return problem(problems::bad_parameter, "delimiter has at least one byte");
   if (page.at || page.reverse || page.count != count_mode::none)
     return problem(problems::bad_parameter, "delimiter does not go with revision, reverse or count");
+  if (page.vectors) return problem(problems::bad_parameter, "delimiter does not go with vectors");
   const auto check = range_check(page.start, page.end, false) ^ range_check(prefix, delimiter, true);
   if (const auto text = target.parameter("cursor")) {
     const auto cursor = text->starts_with(directory_cursor_mark)
@@ -178,8 +179,9 @@ parsed<http_call> get_directories(const route_request& request, range_query page
 parsed<http_call> get_range(route_request& request) {
   const auto& target = request.target;
   // A single "key" selects another route (net/api/api.cpp).
-  if (auto valid = check_parameters(target, {"key", "prefix", "start", "end", "limit", "cursor", "keys_only",
-                                             "reverse", "count", "delimiter", "consistency", "revision"});
+  if (auto valid =
+          check_parameters(target, {"key", "prefix", "start", "end", "limit", "cursor", "keys_only",
+                                    "reverse", "count", "delimiter", "consistency", "revision", "vectors"});
       !valid)
     return std::move(valid).response();
   auto range = read_range(target);
@@ -190,6 +192,11 @@ parsed<http_call> get_range(route_request& request) {
   if (!keys_only) return std::move(keys_only).response();
   auto count = read_count(target);
   if (!count) return std::move(count).response();
+  auto vectors = read_flag(target, "vectors");
+  if (!vectors) return std::move(vectors).response();
+  if (*vectors && *count == count_mode::only)
+    return problem(problems::bad_parameter,
+                   "a count alone has no vectors; give a limit for a page with its count");
   auto mode = read_mode(target);
   if (!mode) return std::move(mode).response();
   auto at = read_revision(target);
@@ -210,6 +217,7 @@ parsed<http_call> get_range(route_request& request) {
   query.reverse = range->reverse;
   query.at = *at;
   query.count = *count;
+  query.vectors = *vectors;
   if (has_delimiter) return get_directories(request, std::move(query), *mode);
   if (*count == count_mode::only)
     return http_call{read_request{std::move(query), *mode}, request.options.timeout_ms, count_answer{}};
@@ -258,6 +266,7 @@ constexpr std::string_view get_range_openapi = R"json(
     },
     {"$ref": "#/components/parameters/prefix"}, {"$ref": "#/components/parameters/start"},
     {"$ref": "#/components/parameters/end"}, {"$ref": "#/components/parameters/limit"},
+    {"$ref": "#/components/parameters/vectors"},
     {"$ref": "#/components/parameters/cursor"}, {"$ref": "#/components/parameters/keysOnly"},
     {"$ref": "#/components/parameters/reverse"}, {"$ref": "#/components/parameters/consistency"},
     {"$ref": "#/components/parameters/revision"},

@@ -18,15 +18,18 @@ const Result* first_result(const command_result& result) {
   return result.results.empty() ? nullptr : std::get_if<Result>(&result.results.front());
 }
 
-/// Appends {"key":..,"value":..,...}, without "value" when `keys_only`, and with its end unless that is null.
-void append_envelope(std::string& out, const key_value& item, bool keys_only, const item_end* end = nullptr);
+/// Appends {"key":..,"value":..,...}, without "value" when `keys_only`, and with its end and vectors unless
+/// they are null.
+void append_envelope(std::string& out, const key_value& item, bool keys_only, const item_end* end = nullptr,
+                     const item_vectors* vectors = nullptr);
 /// Appends an array of them.
 void append_envelopes(std::string& out, const std::vector<key_value>& items, bool keys_only);
 /// Append the member "previous" with a comma before it, unless nothing was there.
 void append_previous(std::string& out, const std::optional<key_value>& previous);
 void append_previous(std::string& out, const std::vector<key_value>& previous);
-/// One key with its value: {"key":..,"value":..,"media_type":..,...}. `end` may be null.
-std::string value_document(const key_value& item, const item_end* end = nullptr);
+/// One key with its value: {"key":..,"value":..,"media_type":..,...}. `end` and `vectors` may be null.
+std::string value_document(const key_value& item, const item_end* end = nullptr,
+                           const item_vectors* vectors = nullptr);
 /// `end` is what the write said about the end of the key. `previous`: it asked for the previous value.
 std::string put_document(std::string_view key, const command_result& result, const key_end& end = {},
                          bool previous = false);

@@ -236,9 +236,10 @@ private:
       cursor_.skip(); // the colon
       const bool is_array = cursor_.next() == '[';
       auto& member = node.children.emplace_back();
-      if (!(name == "value"                ? read_value(member)
-            : name == "vector" && is_array ? read_vector(member)
-                                           : read(member, depth)))
+      if (!(name == "value"                         ? read_value(member)
+            : name == "vector" && is_array          ? read_vector(member)
+            : name == "further_vectors" && is_array ? read_vectors(member)
+                                                    : read(member, depth)))
         return false;
     }
     cursor_.skip();
@@ -292,6 +293,17 @@ private:
     }
     cursor_.skip();
     return !node.numbers.empty() || fail("\"vector\" is empty");
+  }
+
+  bool read_vectors(json_node& node) {
+    node.tag = json_node::kind::array;
+    cursor_.skip();
+    for (; cursor_.next() != ']'; cursor_.skip_comma()) {
+      if (cursor_.next() != '[') return fail("\"further_vectors\" holds something that is no array");
+      if (!read_vector(node.children.emplace_back())) return false;
+    }
+    cursor_.skip();
+    return true;
   }
 
   json_cursor cursor_;

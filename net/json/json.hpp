@@ -55,7 +55,7 @@ struct json_node {
     string,
     array,
     object,
-    vector, ///< an array of numbers: the member "vector" of any object
+    vector, ///< an array of numbers: the member "vector" of any object, and each of "further_vectors"
     value   ///< the member "value" of any object, ready to be stored
   };
   kind tag = kind::null;

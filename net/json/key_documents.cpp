@@ -1,12 +1,35 @@
 // Keys, and what writes did to them, as JSON.
 
+#include "command/vectors.hpp"
 #include "net/json/documents.hpp"
 #include "net/json/ends.hpp"
 #include "net/json/text.hpp"
 
 namespace troupe::net {
 
-void append_envelope(std::string& out, const key_value& item, bool keys_only, const item_end* end) {
+namespace {
+
+void append_vectors(std::string& out, const item_vectors& stored) {
+  out += ",\"vector\":";
+  if (stored.vectors.empty()) {
+    out += stored.superseded ? "null,\"vector_superseded\":true" : "null";
+    return;
+  }
+  const auto dimension = dimension_of(stored.vectors.view());
+  const auto all = decode_vectors(stored.vectors.view(), dimension).value().vectors;
+  append_numbers(out, std::span{all}.first(dimension));
+  for (std::size_t at = dimension; at < all.size(); at += dimension) {
+    out += at == dimension ? ",\"further_vectors\":[" : ",";
+    append_numbers(out, std::span{all}.subspan(at, dimension));
+  }
+  if (all.size() > dimension) out += ']';
+  out += stored.from_client ? ",\"vector_source\":\"client\"" : ",\"vector_source\":\"model\"";
+}
+
+} // namespace
+
+void append_envelope(std::string& out, const key_value& item, bool keys_only, const item_end* end,
+                     const item_vectors* vectors) {
   out += "{\"key\":";
   append_json_bytes(out, item.key);
   if (!keys_only) {
@@ -22,6 +45,7 @@ void append_envelope(std::string& out, const key_value& item, bool keys_only, co
   out += ",\"version\":";
   append_number(out, item.version);
   if (end) append_end(out, *end);
+  if (vectors) append_vectors(out, *vectors);
   out += '}';
 }
 
@@ -46,9 +70,9 @@ void append_previous(std::string& out, const std::vector<key_value>& previous) {
   append_envelopes(out, previous, false);
 }
 
-std::string value_document(const key_value& item, const item_end* end) {
+std::string value_document(const key_value& item, const item_end* end, const item_vectors* vectors) {
   std::string document;
-  append_envelope(document, item, false, end);
+  append_envelope(document, item, false, end, vectors);
   return document;
 }
 
@@ -62,7 +86,8 @@ std::string put_document(std::string_view key, const command_result& result, con
   document += ",\"revision\":";
   append_number(document, result.revision.value);
   // A caller that may not read the key is not told.
-  if (!result.truncated) document += put && put->created ? ",\"created\":true" : ",\"created\":false";
+  if (!result.truncated && !first_result<hidden_result>(result))
+    document += put && put->created ? ",\"created\":true" : ",\"created\":false";
   if (put) append_previous(document, put->previous);
   if (previous && result.truncated) document += ",\"truncated\":true";
   append_end(document, end);

@@ -34,7 +34,7 @@ bool comparable(const std::vector<float>& v, bool by_direction) {
 result<put_embedding_operation> read_vector(json_node& node, std::string key, const std::string& where,
                                             const json_options& options) {
   const auto dimension = options.vector_dimension;
-  if (node.tag != kind::vector) return wrong(where, "\"vector\" must be an array of numbers");
+  if (node.tag != kind::vector) return wrong(where, "\"vector\" must be an array of numbers, or \"keep\"");
   if (dimension == 0)
     return wrong(where, "\"vector\" has no use: this cluster takes no vectors from clients");
   if (dimension != json_options::any_dimension && node.numbers.size() != dimension)
@@ -46,6 +46,10 @@ result<put_embedding_operation> read_vector(json_node& node, std::string key, co
   embedding.key = std::move(key);
   embedding.vectors = encode_vectors({{{0, 0}}, std::move(node.numbers)});
   return embedding;
+}
+
+bool says_keep(const json_node* vector) {
+  return vector && vector->tag == kind::string && vector->text == "keep";
 }
 
 /// Appends an operation that was read, or returns why it could not be.
@@ -151,7 +155,7 @@ result<void> read_put_in_txn(json_node& node, const std::string& where, const js
 
 result<void> read_merge_patch(json_node& node, const std::string& where, const json_options& options,
                               std::vector<operation>& into) {
-  auto found = members(node, std::array<std::string_view, 2>{"key", "value"}, where);
+  auto found = members(node, std::array<std::string_view, 3>{"key", "value", "vector"}, where);
   if (!found) return found.error();
   auto key = read_key((*found)[0], where);
   if (!key) return key.error();
@@ -172,8 +176,11 @@ result<void> read_merge_patch(json_node& node, const std::string& where, const j
                           "send the whole patch as base64");
   }
   // The node that is asked lowers the limit to its own.
-  into.emplace_back(merge_patch_operation{*std::move(key), blob{patch}, limits::command_bytes_max});
-  return {};
+  into.emplace_back(merge_patch_operation{*key, blob{patch}, limits::command_bytes_max});
+  auto* vector = (*found)[2];
+  if (!vector) return {};
+  if (says_keep(vector)) return wrong(where, "a patch keeps the vector by itself: leave \"vector\" out");
+  return append(read_vector(*vector, *std::move(key), where, options), into);
 }
 
 result<void> read_nested(json_node& node, const std::string& where, const json_options& options,
@@ -340,8 +347,9 @@ result<void> read_put(json_node& node, const std::string& where, const json_opti
   }
   auto end = end_in_body(ttl, lease, where);
   if (!end) return end.error();
-  into.emplace_back(put_operation{*key, blob{value->text}, type, *end});
-  if (!vector) return {};
+  into.emplace_back(put_operation{
+      .key = *key, .value = blob{value->text}, .type = type, .end = *end, .keep_vector = says_keep(vector)});
+  if (!vector || says_keep(vector)) return {};
   return append(read_vector(*vector, std::move(*key), where, options), into);
 }
 

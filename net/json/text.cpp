@@ -109,6 +109,15 @@ void append_number(std::string& out, double number) {
     out += "null";
 }
 
+void append_numbers(std::string& out, std::span<const float> numbers) {
+  out += '[';
+  for (const float number : numbers) {
+    if (out.back() != '[') out += ',';
+    append_digits(out, number);
+  }
+  out += ']';
+}
+
 std::string_view media_type_name(media_type type) {
   switch (type) {
   case media_type::text: return "text/plain";

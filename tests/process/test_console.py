@@ -105,6 +105,13 @@ def test_a_node_without_a_model_searches_by_words(play, make_cluster):
     play("withoutModel", on=make_cluster(size=1).start())
 
 
+def test_an_edit_keeps_the_vector_of_a_client(play, make_cluster):
+    own = make_cluster(size=1, settings={"embedding": {"provider": "client", "name": "mine", "dimension": 2}}).start()
+    own.wait_feature_level(13)
+    wait_until(lambda: own.nodes[0].status()["search"].get("model"), 30, "the cluster has its model")
+    play("editKeepsVector", on=own)
+
+
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_scenario(play, data, scenario):
     play(scenario)

@@ -20,6 +20,8 @@ export interface BulkOptions extends CallOptions {
 
 export interface BulkSetOptions extends BulkOptions, Expiry {
   embed?: boolean | undefined;
+  /** As in `set`, for the entries without a new vector. */
+  keepVector?: boolean | undefined;
 }
 
 export function isSource(items: unknown): items is Source<unknown> {

@@ -12,7 +12,7 @@ export type { LeaseStatus } from "./leases.js";
 export type { Lock, LockOptions } from "./lock.js";
 export type { CallOptions, Duration, Expiry, LeaseRef } from "./options.js";
 export type { Answer } from "./protocol.js";
-export type { Bounds, RangeToDelete, ReadOptions, ScanOptions } from "./ranges.js";
+export type { Bounds, ItemOptions, RangeToDelete, ReadOptions, ScanOptions } from "./ranges.js";
 export type {
   Explanation,
   FacetValue,

@@ -17,6 +17,8 @@ export interface Conditions extends CallOptions {
 export interface SetOptions extends Conditions, Expiry {
   /** Semantic search finds the value as soon as the call returns, and not a little later. */
   embed?: boolean | undefined;
+  /** The vector that a client has stored for the former value stays. */
+  keepVector?: boolean | undefined;
 }
 
 export const CONDITIONS = ["ifRevision", "ifAbsent"];
@@ -38,7 +40,8 @@ export function embedQuery(embed: boolean | undefined): Query {
 
 export function put(key: Key, value: unknown, options: SetOptions, query: Query = {}): Request {
   const { content, mediaType } = encode(value);
-  const target = keyTarget(key, { ...embedQuery(options.embed), ...expiryOf(options), ...query });
+  const vector = options.keepVector ? "keep" : undefined;
+  const target = keyTarget(key, { ...embedQuery(options.embed), ...expiryOf(options), vector, ...query });
   return {
     method: "PUT",
     target,

@@ -22,7 +22,12 @@ export interface Bounds {
   end?: Key | undefined;
 }
 
-export interface ScanOptions extends ReadOptions, Bounds {
+export interface ItemOptions extends ReadOptions {
+  /** Items come with their vectors. */
+  vectors?: boolean | undefined;
+}
+
+export interface ScanOptions extends ItemOptions, Bounds {
   limit?: number | undefined;
   reverse?: boolean | undefined;
   /** The values are undefined. */
@@ -36,14 +41,15 @@ export interface RangeToDelete extends Bounds {
 }
 
 export const READING = ["revision", "stale"];
-export const SCANNING = [...READING, "start", "end", "limit", "reverse", "keysOnly"];
+export const SCANNING = [...READING, "start", "end", "limit", "reverse", "keysOnly", "vectors"];
 /** Every user may read an empty range. */
 export const NEWEST_REVISION: Request = { method: "GET", target: "/v1/kv?start=0&end=0" };
 
-export function readingQuery({ revision, stale }: ReadOptions): Query {
+export function readingQuery({ revision, stale, vectors }: ItemOptions): Query {
   return {
     revision: revision === undefined ? undefined : wholeNumber("revision", revision),
     consistency: stale ? "stale" : undefined,
+    vectors: flag(vectors),
   };
 }
 

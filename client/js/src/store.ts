@@ -11,6 +11,7 @@ import {
   type Bounds,
   boundsOf,
   boundsToDelete,
+  type ItemOptions,
   NEWEST_REVISION,
   Pages,
   type RangeToDelete,
@@ -30,7 +31,7 @@ export interface RawItem extends Pick<Item, "mediaType" | "modRevision" | "ttl" 
 }
 
 type DeleteOptions = Omit<keys.Conditions, "ifAbsent">;
-const SETTING = [...keys.CONDITIONS, ...EXPIRY, "embed"];
+const SETTING = [...keys.CONDITIONS, ...EXPIRY, "embed", "keepVector"];
 
 export class Store {
   /** @internal */
@@ -45,12 +46,13 @@ export class Store {
 
   /** The value, or undefined if the key is absent. Sees every write that was answered before, unless `stale`. */
   async get<T = unknown>(key: Key, options: ReadOptions = {}): Promise<T | undefined> {
+    checkNames(options, ...READING);
     return (await this.getItem<T>(key, options))?.value;
   }
 
   /** The value with its revisions and expiry. */
-  async getItem<T = unknown>(key: Key, options: ReadOptions = {}): Promise<Item<T> | undefined> {
-    checkNames(options, ...READING);
+  async getItem<T = unknown>(key: Key, options: ItemOptions = {}): Promise<Item<T> | undefined> {
+    checkNames(options, ...READING, "vectors");
     return keys.itemIn<T>(await this.transport.call(keys.get(key, options), options));
   }
 
@@ -82,7 +84,7 @@ export class Store {
     return this.revisionOf(keys.put(key, value, options), options);
   }
 
-  /** Applies a JSON Merge Patch atomically: null removes a member. Keeps the expiry, and creates an absent key. */
+  /** Applies a JSON Merge Patch atomically: null removes a member. Keeps expiry and vector; creates an absent key. */
   async patch(key: Key, changes: object, options: keys.Conditions = {}): Promise<number> {
     checkNames(options, ...keys.CONDITIONS);
     return this.revisionOf(keys.patch(key, changes, options), options);
@@ -132,13 +134,13 @@ export class Store {
 
   /** Stores the members of an object, or pairs of key and value: all at one revision, unless `batch` is given. */
   async bulkSet(items: Source<Entry> | Record<string, unknown>, options: BulkSetOptions = {}): Promise<number> {
-    checkNames(options, ...EXPIRY, "embed", "batch");
+    checkNames(options, ...EXPIRY, "embed", "batch", "keepVector");
     if (typeof items !== "object") throw new InvalidRequest("items is an object, or has pairs of a key and a value");
-    const { ttl, lease } = options;
+    const { ttl, lease, keepVector } = options;
     const shown = (entry: unknown) => {
       if (!Array.isArray(entry)) throw new InvalidRequest("items is an object, or has pairs of a key and a value");
       const [key, value, vector] = entry as unknown as Entry;
-      return transactions.putInJson({ key, value, vector, ttl, lease });
+      return transactions.putInJson({ key, value, vector, keepVector, ttl, lease });
     };
     const target = targetOf("/v1/bulk", keys.embedQuery(options.embed));
     const entries: Source<unknown> = isSource(items) ? items : Object.entries(items);

@@ -40,9 +40,9 @@ interface Operations {
   /** Result: a `RangeResult`. */
   range: Bounds & { prefix?: Key; limit?: number; reverse?: boolean; keysOnly?: boolean; count?: boolean };
   /** Result: whether the key was created. */
-  put: Expiry & Previous & { key: Key; value: unknown; vector?: Vector | undefined };
+  put: Expiry & Previous & { key: Key; value: unknown; vector?: Vector | undefined; keepVector?: boolean | undefined };
   /** `value` is a JSON Merge Patch. Result: whether the key was created. */
-  patch: { key: Key; value: object };
+  patch: { key: Key; value: object; vector?: Vector | undefined };
   /** Result: the sum. */
   incr: Expiry & { key: Key; by?: Int64 };
   /** Result: whether the key exists. */
@@ -94,8 +94,8 @@ const TARGETS: Record<string, string> = { modRevision: "mod_revision", createRev
 const MEMBERS: Record<keyof Operations, string[]> = {
   get: ["key"],
   range: ["prefix", "start", "end", "limit", "reverse", "keysOnly", "count"],
-  put: ["key", "value", "vector", "previous", ...EXPIRY],
-  patch: ["key", "value"],
+  put: ["key", "value", "vector", "keepVector", "previous", ...EXPIRY],
+  patch: ["key", "value", "vector"],
   incr: ["key", "by", ...EXPIRY],
   touch: ["key", ...EXPIRY],
   delete: ["key", "previous"],
@@ -168,7 +168,7 @@ function boundsInJson(bounds: Record<string, Key>): object {
 }
 
 export function putInJson(put: Operations["put"]): object {
-  const vector = put.vector && Array.from(put.vector);
+  const vector = put.vector ? Array.from(put.vector) : put.keepVector ? "keep" : undefined;
   return { key: keyInJson(put.key), ...valueInJson(put.value), ...expiryOf(put), vector, previous: flag(put.previous) };
 }
 
@@ -187,7 +187,10 @@ function operationInJson(one: Operation): object {
   checkNames(first[1], ...MEMBERS[first[0] as keyof Operations]);
   if ("get" in one) return { get: { key: keyInJson(one.get.key) } };
   if ("put" in one) return { put: putInJson(one.put) };
-  if ("patch" in one) return { patch: { key: keyInJson(one.patch.key), value: base64Of(mergePatch(one.patch.value)) } };
+  if ("patch" in one) {
+    const { key, value, vector } = one.patch;
+    return { patch: { key: keyInJson(key), value: base64Of(mergePatch(value)), vector: vector && Array.from(vector) } };
+  }
   if ("incr" in one) return { incr: incrInJson(one.incr) };
   if ("touch" in one) return { touch: touchInJson(one.touch) };
   if ("delete" in one) return { delete: { key: keyInJson(one.delete.key), previous: flag(one.delete.previous) } };

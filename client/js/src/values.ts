@@ -29,6 +29,12 @@ export interface Item<T = unknown> {
   /** Milliseconds until the key expires, if it has a TTL. */
   ttl: number | undefined;
   lease: Int64 | undefined;
+  /** Only with the option `vectors`; null if the value has none. Of a long text, that of its first passage. */
+  vector?: number[] | null;
+  /** Those of the other passages. */
+  furtherVectors?: number[][];
+  /** The key has been written since, and the history keeps no vectors. */
+  vectorSuperseded?: boolean;
 }
 
 /** A key or bytes in a JSON body. */
@@ -46,6 +52,9 @@ export interface WireItem extends WireValue {
   version: number;
   ttl_ms?: number;
   lease?: Int64;
+  vector?: number[] | null;
+  further_vectors?: number[][];
+  vector_superseded?: boolean;
 }
 
 const encoder = new TextEncoder();
@@ -125,5 +134,11 @@ export function itemOf<T = unknown>(shown: WireItem): Item<T> {
     version: shown.version,
     ttl: shown.ttl_ms,
     lease: shown.lease,
+    ...(shown.vector !== undefined && {
+      // Large whole numbers are parsed as bigint.
+      vector: shown.vector && shown.vector.map(Number),
+      furtherVectors: (shown.further_vectors ?? []).map((one) => one.map(Number)),
+      vectorSuperseded: shown.vector_superseded ?? false,
+    }),
   };
 }

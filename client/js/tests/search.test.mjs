@@ -68,6 +68,21 @@ describe("search", LIMIT, () => {
     assert.deepEqual((await db.searchMany([{ q: "oak" }, { q: "plain" }])).map(keys), [["p/1"], ["p/3"]]);
   });
 
+  it("keeps and returns vectors", async () => {
+    const vectorOf = async (key) => (await db.getItem(key, { vectors: true })).vector;
+    await waitUntil(async () => (await db.status()).featureLevel >= 13, "the feature level rises");
+    const revision = await db.bulkSet([["v", { n: 0 }, [1e16, 0.5]]]);
+    await db.set("v", { n: 1 }, { keepVector: true });
+    await db.bulkSet({ v: { n: 2 } }, { keepVector: true });
+    await db.txn({ success: [{ put: { key: "v", value: { n: 3 }, keepVector: true } }] });
+    assert.deepEqual(await vectorOf("v"), [1e16, 0.5]);
+    await db.txn({ success: [{ patch: { key: "v", value: { n: 4 }, vector: [-1, 0] } }] });
+    assert.deepEqual((await db.scan("v", { vectors: true }).next()).value.vector, [-1, 0]);
+    assert.equal((await db.getItem("v", { revision, vectors: true })).vectorSuperseded, true);
+    assert.equal(await vectorOf("p/3"), null);
+    await db.delete("v");
+  });
+
   it("names the place of a mistake", async () => {
     await assert.rejects(
       db.search("a", { filter: "price<cheap" }),

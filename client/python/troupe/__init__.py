@@ -27,7 +27,7 @@ from .errors import (
 )
 from .leasing import LeaseStatus
 from .listings import Directory, Version
-from .protocol import Item
+from .protocol import Item, VectorItem
 from .search import Correction, FacetRange, FacetValue, Highlight, Hit, SearchResult, quoted
 from .transactions import Compare, Delete, DeleteRange, Get, Incr, Patch, Put, Range, RangeResult, Touch, Txn, TxnResult
 
@@ -76,6 +76,7 @@ __all__ = [
     "TxnResult",
     "Unauthenticated",
     "Unavailable",
+    "VectorItem",
     "Version",
     "quoted",
 ]

@@ -24,17 +24,18 @@ class AsyncListingMethods(AsyncClientBase):
         items: bool = False,
         revision: Optional[int] = None,
         stale: bool = False,
+        vectors: bool = False,
     ) -> AsyncIterator[Any]:
         """Iterates over the pairs of key and value whose keys begin with ``prefix``, in the order of the keys' bytes.
 
         ``start`` is the first possible key, and ``end`` the one after the last. At most ``limit`` pairs are returned,
         from the largest key down with ``reverse``, and only the keys with ``keys_only``. With ``items`` each is an
-        Item, as of ``get_item``. ``revision`` and ``stale`` are those of ``get``.
+        Item, as of ``get_item``, and with ``vectors`` a VectorItem. ``revision`` and ``stale`` are those of ``get``.
 
         All pairs are those of one revision. Pages are fetched on demand. Raises Compacted when the iteration takes so
         long that the revision is compacted away.
         """
-        return self._scan(protocol.Pages(prefix, start, end, limit, reverse, keys_only, revision, stale, items))
+        return self._scan(protocol.Pages(prefix, start, end, limit, reverse, keys_only, revision, stale, items, vectors))
 
     async def _scan(self, pages: protocol.Pages) -> AsyncIterator[Any]:
         while pages.next is not None:

@@ -77,6 +77,7 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
         if_revision: Optional[int] = None,
         if_absent: bool = False,
         embed: bool = False,
+        keep_vector: bool = False,
     ) -> int:
         """Stores a value and returns the revision at which it was written.
 
@@ -86,8 +87,10 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
 
         The key is deleted after ``ttl``, a number of seconds, a timedelta or a text such as "30s" or "7d", or together with a
         ``lease``. Without both it lasts, also if it had an end before; with ``ttl="keep"`` it keeps that.
+
+        A vector that a client has stored for the former value is dropped, unless ``keep_vector`` is set.
         """
-        answer = self._call_with(lease, protocol.put(key, value, if_revision, if_absent, embed, ttl, lease))
+        answer = self._call_with(lease, protocol.put(key, value, if_revision, if_absent, embed, ttl, lease, keep_vector))
         return protocol.written_revision(answer)
 
     def get(self, key: Key, default: Any = None, *, revision: Optional[int] = None, stale: bool = False) -> Any:
@@ -99,9 +102,14 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
         answer = self._transport.call(protocol.get(key, revision, stale))
         return default if protocol.is_absent(answer) else protocol.value_in(answer)
 
-    def get_item(self, key: Key, *, revision: Optional[int] = None, stale: bool = False) -> Optional[Item]:
-        """Returns the value of a key with its revisions, or None. ``mod_revision`` is for ``if_revision`` of a later write."""
-        return protocol.item_in(self._transport.call(protocol.get(key, revision, stale, with_revisions=True)))
+    def get_item(
+        self, key: Key, *, revision: Optional[int] = None, stale: bool = False, vectors: bool = False
+    ) -> Optional[Item]:
+        """Returns the value of a key with its revisions, or None. ``mod_revision`` is for ``if_revision`` of a later write.
+
+        With ``vectors`` it is a VectorItem.
+        """
+        return protocol.item_in(self._transport.call(protocol.get(key, revision, stale, with_revisions=True, vectors=vectors)))
 
     def touch(self, key: Key, *, ttl: Optional[Duration] = None, lease: Union[int, Lease, None] = None) -> bool:
         """Gives a key another end, as ``set`` would, and leaves its value. Returns whether the key exists."""
@@ -128,7 +136,7 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
         """Changes members of a JSON value, atomically, by a JSON Merge Patch (RFC 7396). Returns the revision.
 
         None removes a member, a dict is merged, and anything else replaces it. An absent key is created; otherwise the key keeps
-        its TTL or lease. The conditions are those of ``set``. Raises Conflict if the value is no JSON.
+        its TTL or lease, and a client's vector. The conditions are those of ``set``. Raises Conflict if the value is no JSON.
         """
         return protocol.written_revision(self._transport.call(protocol.patch(key, changes, if_revision, if_absent)))
 
@@ -142,9 +150,10 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
         if_revision: Optional[int] = None,
         if_absent: bool = False,
         embed: bool = False,
+        keep_vector: bool = False,
     ) -> Optional[Item]:
         """As ``set``, but returns what the key had before, or None. Needs read permission too, and may raise ResultLost."""
-        request = previous.ask(protocol.put(key, value, if_revision, if_absent, embed, ttl, lease))
+        request = previous.ask(protocol.put(key, value, if_revision, if_absent, embed, ttl, lease, keep_vector))
         return previous.of_put(previous.result_in(self._call_with(lease, request)))
 
     def get_and_delete(self, key: Key, *, if_revision: Optional[int] = None) -> Optional[Item]:
@@ -179,6 +188,7 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
         batch: Optional[int] = None,
         ttl: Optional[Duration] = None,
         lease: Union[int, Lease, None] = None,
+        keep_vector: bool = False,
     ) -> int:
         """Stores a dict, or pairs of key and value, at one revision, or none of them; returns the revision.
 
@@ -186,9 +196,9 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
         1 MiB, each at its own revision. If one fails, the exception's ``done`` is the number of items stored before.
 
         ``vectors`` maps some or all of the keys to their vectors, for a cluster that is configured to get vectors from clients.
-        ``ttl`` and ``lease`` are those of ``set``, for all items.
+        ``ttl`` and ``lease`` are those of ``set``, for all items; ``keep_vector`` is for those without a new vector.
         """
-        bulk = protocol.BulkSet(vectors, embed, batch, end_of(ttl, lease))
+        bulk = protocol.BulkSet(vectors, embed, batch, {**end_of(ttl, lease), **protocol.kept_vector(keep_vector)})
         return self._write_all(bulk, items.items() if isinstance(items, Mapping) else items, lease)
 
     def bulk_delete(self, keys: Iterable[Key], *, batch: Optional[int] = None) -> int:

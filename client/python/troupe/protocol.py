@@ -35,9 +35,18 @@ class Item:
     lease: Optional[int] = None  #: the key ends with this lease
 
 
+@dataclass(frozen=True)
+class VectorItem(Item):
+    """An Item that was read with ``vectors=True``."""
+
+    vector: Optional[List[float]] = None  #: of a long text, that of its first passage
+    further_vectors: Sequence[List[float]] = ()  #: those of the other passages
+    vector_superseded: bool = False  #: the key has been written since, and the history keeps no vectors
+
+
 def item_of(shown: Dict[str, Any]) -> Item:
     left = shown.get("ttl_ms")
-    return Item(
+    item = Item(
         key=values.key_from_json(field(shown, "key")),
         value=values.value_of_item(shown),
         mod_revision=int(field(shown, "mod_revision")),
@@ -46,18 +55,31 @@ def item_of(shown: Dict[str, Any]) -> Item:
         ttl=None if left is None else left / 1000,
         lease=shown.get("lease"),
     )
+    if "vector" not in shown:
+        return item
+    return VectorItem(
+        **vars(item),
+        vector=shown["vector"],
+        further_vectors=shown.get("further_vectors", ()),
+        vector_superseded=shown.get("vector_superseded", False),
+    )
 
 
 # Keys
 
 
 def put(
-    key: Key, value: Any, if_revision: Optional[int], if_absent: bool, embed: bool, ttl: Optional[Duration], lease: Any
+    key: Key, value: Any, if_revision: Optional[int], if_absent: bool, embed: bool, ttl: Optional[Duration], lease: Any,
+    keep_vector: bool = False,
 ) -> Request:
     media_type, body = values.encode(value)
     headers = {"Content-Type": media_type, **_conditions(if_revision, if_absent)}
-    query = {**({"embed": "sync"} if embed else {}), **end_of(ttl, lease)}
+    query = {**({"embed": "sync"} if embed else {}), **end_of(ttl, lease), **kept_vector(keep_vector)}
     return Request("PUT", _key_path(key) + _query(query), body, headers, write=True)
+
+
+def kept_vector(keep: bool) -> Dict[str, str]:
+    return {"vector": "keep"} if keep else {}
 
 
 def patch(key: Key, changes: Dict[str, Any], if_revision: Optional[int], if_absent: bool) -> Request:
@@ -93,9 +115,9 @@ def bounds_to_delete(prefix: Optional[Key], start: Optional[Key], end: Optional[
     return {name: key for name, key in bounds.items() if key is not None and (key or not everything)}
 
 
-def get(key: Key, revision: Optional[int], stale: bool, with_revisions: bool = False) -> Request:
+def get(key: Key, revision: Optional[int], stale: bool, with_revisions: bool = False, vectors: bool = False) -> Request:
     headers = {"Accept": JSON} if with_revisions else {}
-    return Request("GET", _key_path(key) + _query(_reading(revision, stale)), headers=headers)
+    return Request("GET", _key_path(key) + _query(_reading(revision, stale, vectors)), headers=headers)
 
 
 def is_absent(answer: Answer) -> bool:
@@ -238,11 +260,12 @@ class Pages:
         revision: Optional[int],
         stale: bool,
         items: bool,
+        vectors: bool = False,
     ):
-        self._parameters: Dict[str, Any] = {**_reading(revision, stale), **_bounds(prefix, start, end)}
+        self._parameters: Dict[str, Any] = {**_reading(revision, stale, vectors), **_bounds(prefix, start, end)}
         self._parameters.update({name: "true" for name, on in (("reverse", reverse), ("keys_only", keys_only)) if on})
         self._keys_only = keys_only
-        self._whole_items = items
+        self._whole_items = items or vectors
         self._left = limit
         self._may_limit = True
         self._cluster: Optional[str] = None  # a cursor means nothing to another one
@@ -358,8 +381,8 @@ def _conditions(if_revision: Optional[int], if_absent: bool) -> Dict[str, str]:
     return {"If-Match": f'"{whole_number("if_revision", if_revision)}"'}
 
 
-def _reading(revision: Optional[int], stale: bool) -> Dict[str, Any]:
-    out: Dict[str, Any] = {}
+def _reading(revision: Optional[int], stale: bool, vectors: bool = False) -> Dict[str, Any]:
+    out: Dict[str, Any] = {"vectors": "true"} if vectors else {}
     if revision is not None:
         out["revision"] = whole_number("revision", revision)
     if stale:

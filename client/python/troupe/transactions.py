@@ -11,7 +11,7 @@ from . import previous, values
 from .ends import Duration, end_of
 from .errors import InvalidRequest, ServerError
 from .http1 import Answer
-from .protocol import Item, bounds_to_delete, embed_query, field, item_of, json_in, merge_patch, post
+from .protocol import Item, bounds_to_delete, embed_query, field, item_of, json_in, kept_vector, merge_patch, post
 from .retries import Request
 from .search import floats
 from .values import Key, whole_number
@@ -44,6 +44,7 @@ class Put:
     ttl: Optional[Duration] = None  #: as in ``set``
     lease: Any = None
     previous: bool = False
+    keep_vector: bool = False  #: as in ``set``, if there is no new vector
 
 
 @dataclass(frozen=True)
@@ -100,6 +101,7 @@ class Patch:
 
     key: Key
     changes: Dict[str, Any]
+    vector: Optional[Sequence[float]] = None  #: replaces the one that the value has
 
 
 @dataclass(frozen=True)
@@ -208,12 +210,14 @@ def _compare(one: Compare) -> Dict[str, Any]:
     return {"key": values.key_in_json(one.key), "target": one.target, "op": one.op, "value": value}
 
 
+def _vector(one: Union[Put, Patch]) -> Dict[str, Any]:
+    return {} if one.vector is None else {"vector": floats(one.vector, f"the vector of {one.key!r}")}
+
+
 def _operation(one: Operation) -> Dict[str, Any]:
     if isinstance(one, Put):
-        item = {**values.bulk_item(one.key, one.value), **end_of(one.ttl, one.lease)}
-        if one.vector is not None:
-            item["vector"] = floats(one.vector, f"the vector of {one.key!r}")
-        return {"put": {**item, **_flags(one, "previous")}}
+        item = {**values.bulk_item(one.key, one.value), **end_of(one.ttl, one.lease), **kept_vector(one.keep_vector)}
+        return {"put": {**item, **_vector(one), **_flags(one, "previous")}}
     if isinstance(one, Delete):
         return {"delete": {"key": values.key_in_json(one.key), **_flags(one, "previous")}}
     if isinstance(one, DeleteRange):
@@ -228,7 +232,7 @@ def _operation(one: Operation) -> Dict[str, Any]:
         return {"touch": {"key": values.key_in_json(one.key), **end_of(one.ttl, one.lease)}}
     if isinstance(one, Patch):
         item = values.bulk_item(one.key, merge_patch(one.changes))
-        return {"patch": {"key": item["key"], "value": item["value"]}}
+        return {"patch": {"key": item["key"], "value": item["value"], **_vector(one)}}
     if isinstance(one, Range):
         return {"range": _range(one)}
     if isinstance(one, Txn):

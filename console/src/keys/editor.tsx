@@ -86,7 +86,7 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
     if (key === "") return "The key is missing.";
     if (expiry === "lease" && !/^[1-9]\d*$/.test(given)) return "A lease is a number.";
     const end = { keep: { ttl: "keep" }, never: {}, ttl: { ttl: given }, lease: { lease: given } }[expiry];
-    return { action: actions.putKey(key, mine, replaced?.revision ?? null, end), mine };
+    return { action: actions.putKey(key, mine, replaced, end), mine };
   };
   const save = () => {
     const planned = write();

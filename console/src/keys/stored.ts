@@ -4,7 +4,7 @@ import type { Bytes } from "../lib/bytes";
 import { fromArray } from "../lib/bytes";
 import { kindOf, type Value } from "../lib/value";
 import * as actions from "../node/actions";
-import { Failure, send } from "../node/send";
+import { ask, Failure, send } from "../node/send";
 
 export interface Stored extends Value {
   /** That wrote it. */
@@ -12,6 +12,13 @@ export interface Stored extends Value {
   /** On the clock of performance.now(). */
   expiresAt: number | null;
   lease: string | null;
+  /** Nobody could make it again, so an edit keeps it. Known for the newest value only. */
+  hasClientVector: boolean;
+}
+
+async function hasClientVector(key: Bytes, signal?: AbortSignal): Promise<boolean> {
+  const { items } = await ask<{ items: { vector_source?: string }[] }>(actions.getVector(key), { signal });
+  return items[0]?.vector_source === "client";
 }
 
 /** Null if the key is absent. The value comes without an envelope, which would drop the white space around JSON. */
@@ -25,6 +32,7 @@ export async function readKey(key: Bytes, signal?: AbortSignal, revision?: numbe
       revision: Number(/\d+/.exec(headers.get("ETag") ?? "")?.[0]),
       expiresAt: ttl === null ? null : performance.now() + Number(ttl),
       lease: headers.get("Troupe-Lease"),
+      hasClientVector: revision === undefined && (await hasClientVector(key, signal)),
     };
   } catch (error) {
     if (error instanceof Failure && error.problem === "key-not-found") return null;

@@ -121,7 +121,7 @@ export function VersionList({ name, current, writable, onRestored }: Props) {
               action={actions.putKey(
                 name,
                 restoring.old,
-                restoring.base?.revision ?? null,
+                restoring.base,
                 restoring.base ? { ttl: "keep" } : {},
               )}
               onDone={({ revision }: { revision: number }) => {

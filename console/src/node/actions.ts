@@ -76,6 +76,10 @@ export const getKey = (key: Bytes, revision?: number): Action => ({
   ...calls("get", "get", argumentsOf([keyCode(key)], { revision }), true),
 });
 
+/** A page with the key itself, without its value. */
+export const getVector = (key: Bytes): Action =>
+  get("/v1/kv", { prefix: key, limit: 1, keys_only: true, vectors: true, ...freshness() });
+
 export function versions(key: Bytes, before?: number, limit?: number): Action {
   const args = argumentsOf([keyCode(key)]);
   return {
@@ -93,22 +97,25 @@ function valueCode({ kind, bytes }: Value): Code {
   return new Code(quoting.pythonJson(text), quoting.survivesParsing(text) ? quoting.javascriptJson(text) : raw);
 }
 
-/** `revision`: that of the value which must still be there; null: the key must be absent. */
+/** `replaced`: the value which must still be there; null: the key must be absent. */
 export function putKey(
   key: Bytes,
   value: Value,
-  revision: number | null,
+  replaced: { revision: number; hasClientVector: boolean } | null,
   end: { ttl?: string; lease?: string },
 ): Action {
+  const revision = replaced?.revision ?? null;
+  const keep = replaced?.hasClientVector || undefined;
   const { ttl, lease } = end;
   const options = {
     ...(revision === null ? { if_absent: true } : { if_revision: revision }),
     ttl,
     lease: lease && new Code(lease, Number.isSafeInteger(Number(lease)) ? lease : `${lease}n`),
+    keep_vector: keep,
   };
   return {
     method: "PUT",
-    target: target("/v1/kv", { key, ttl: ttl && fromText(ttl), lease }),
+    target: target("/v1/kv", { key, ttl: ttl && fromText(ttl), lease, vector: keep && "keep" }),
     headers: {
       "Content-Type": MEDIA_TYPES[value.kind],
       ...(revision === null ? { "If-None-Match": "*" } : { "If-Match": `"${revision}"` }),

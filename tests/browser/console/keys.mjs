@@ -88,6 +88,17 @@ export async function createEditDelete(visit) {
   assert.equal(await visit.text("made/ü?#1"), '{"id":12345678901234567890,"price":1.50}');
 }
 
+export async function editKeepsVector(visit) {
+  await visit.request("POST", "/v1/bulk", { items: [{ key: "lamp", value: "old", vector: [1, 2] }] });
+  const page = await visit.open("n1", "keys?key=lamp");
+  await button(page, "Edit").click();
+  await field(page, "Value").fill("new");
+  await button(page, "Save").click();
+  await button(page, "Edit").waitFor();
+  const { value, vector } = JSON.parse((await visit.request("GET", "/v1/kv/lamp?vectors=true")).bytes);
+  assert.deepEqual([value, vector], ["new", [1, 2]]);
+}
+
 export async function leasesAndLineEnds(visit) {
   await visit.request("POST", "/v1/leases", { ttl: "1h", id: "9007199254740993" });
   await visit.put("leased", "one\r\ntwo\r\n", { query: "&lease=9007199254740993" });

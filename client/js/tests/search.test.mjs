@@ -70,7 +70,6 @@ describe("search", LIMIT, () => {
 
   it("keeps and returns vectors", async () => {
     const vectorOf = async (key) => (await db.getItem(key, { vectors: true })).vector;
-    await waitUntil(async () => (await db.status()).featureLevel >= 13, "the feature level rises");
     const revision = await db.bulkSet([["v", { n: 0 }, [1e16, 0.5]]]);
     await db.set("v", { n: 1 }, { keepVector: true });
     await db.bulkSet({ v: { n: 2 } }, { keepVector: true });

@@ -170,6 +170,8 @@ void embedding_table::forget(std::string_view key, revision_t mod_revision, cons
   bytes_ -= charge(place->what);
   content_->failed -= count_failed(place->what);
   if (!nodes_make_vectors() && keys.read_views() > 0 && place->since <= keys.last_read_view()) {
+    // The transaction that drops it may have carried it over first, to a revision that later views see.
+    place->what.mod_revision = std::min(place->what.mod_revision, keys.last_read_view());
     // A client may replace the vector of one value any number of times: the last one is enough.
     const auto [first, end] = content_->retired.equal_range(key_probe{key});
     if (first != end && std::prev(end)->since == place->since)

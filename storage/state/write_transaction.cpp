@@ -51,9 +51,8 @@ bool replaces_vectors(const state_parts& state, const put_embedding_operation& o
          op.outcome == embedding_outcome::embedded && valid_vectors(op.vectors.view(), model.dimension);
 }
 
-/// Whether a new value of the key inherits the vectors of the former one. Comparing uses up `bytes_left`
-/// whether or not there are vectors, since a node that began with a snapshot may have them earlier than
-/// others.
+/// Whether a new value of the key inherits the vectors of the former one, if that has any. An earlier
+/// operation of the transaction may still store them.
 bool inherits_vectors(const state_parts& state, std::string_view key, const blob& value, media_type type,
                       bool asked, std::size_t& bytes_left) {
   const auto& table = *state.embedding;
@@ -64,12 +63,15 @@ bool inherits_vectors(const state_parts& state, std::string_view key, const blob
   const auto bytes = before->value.size() + value.size();
   if (bytes > bytes_left) return false;
   bytes_left -= bytes;
-  // A value whose embedding has failed gets another try.
-  const auto* stored = table.find(key, before->mod_revision);
-  if (!stored || stored->outcome != embedding_outcome::embedded) return false;
   std::span<const std::string> fields;
   if (const auto* in = table.collections().of_key(key)) fields = in->settings.embedded_fields;
   return same_embedded_text(before->value.view(), value.view(), type, fields);
+}
+
+/// A value whose embedding has failed gets another try when it is put again.
+bool is_worth_inheriting(const embedding_table& table, std::string_view key, revision_t mod_revision) {
+  const auto* stored = table.find(key, mod_revision);
+  return stored && (stored->outcome == embedding_outcome::embedded || !table.nodes_make_vectors());
 }
 
 } // namespace
@@ -88,7 +90,7 @@ bool write_transaction::put_alone(state_parts& state, put_operation& op) {
       before && inherits_vectors(state, op.key, op.value, op.type, op.keep_vector, comparable_bytes);
   const bool created = keys.put(op.key, std::move(op.value), op.type, expiry_mark(state, op.key, op.end));
   keys.commit();
-  publish(state, {inherits ? side_effect::kind::rewrite : side_effect::kind::put, op.key, replaced,
+  publish(state, {inherits ? side_effect::kind::inheriting_put : side_effect::kind::put, op.key, replaced,
                   keys.revision()});
   return created;
 }
@@ -155,7 +157,7 @@ void write_transaction::record(side_effect::kind what, std::string_view key, rev
 bool write_transaction::put(std::string_view key, blob value, media_type type, const key_end& expiry,
                             bool keep_vector) {
   const bool inherits = inherits_vectors(state_, key, value, type, keep_vector, comparable_bytes_);
-  record(inherits ? side_effect::kind::rewrite : side_effect::kind::put, key, before_write(key));
+  record(inherits ? side_effect::kind::inheriting_put : side_effect::kind::put, key, before_write(key));
   return keys_.put(key, std::move(value), type, expiry_mark(state_, key, expiry));
 }
 
@@ -212,12 +214,15 @@ bool write_transaction::is_decided() const {
 void write_transaction::publish(state_parts& state, const side_effect& effect) {
   using kind = side_effect::kind;
   auto& table = *state.embedding;
+  const bool carries =
+      effect.what == kind::rewrite ||
+      (effect.what == kind::inheriting_put && is_worth_inheriting(table, effect.key, effect.replaced));
   if (auto* op = effect.embedding) {
     if (replaces_vectors(state, *op)) table.forget(effect.key, op->mod_revision, *state.keys);
     table.put_embedding(effect.key, op->mod_revision, op->outcome, std::move(op->vectors));
-  } else if (effect.what != kind::rewrite || !table.carry_over(effect.key, effect.revision)) {
+  } else if (!carries || !table.carry_over(effect.key, effect.revision)) {
     if (effect.replaced) table.forget(effect.key, effect.replaced, *state.keys);
-    const bool has_value = effect.what == kind::put || effect.what == kind::rewrite;
+    const bool has_value = effect.what != kind::erase && effect.what != kind::erase_own_write;
     if (has_value && table.nodes_make_vectors()) table.add_pending(effect.key, effect.revision);
   }
   // The feed already has the keys that this transaction wrote, and bounds the changes of one entry.

@@ -79,8 +79,8 @@ public:
 private:
   /// What one write means for the change feed and the embeddings.
   struct side_effect {
-    /// A rewrite is a put that keeps the stored embedding.
-    enum class kind { put, rewrite, erase, erase_own_write, embedding };
+    /// A rewrite leaves the value as it is, and its stored embedding. An inheriting put keeps its vectors.
+    enum class kind { put, inheriting_put, rewrite, erase, erase_own_write, embedding };
     kind what;
     std::string_view key;
     revision_t replaced; ///< mod_revision of the former value; 0: none, or the cluster keeps no vectors

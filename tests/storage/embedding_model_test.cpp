@@ -19,6 +19,12 @@ struct value_now {
   std::optional<stored_embedding> embedding;
 
   friend bool operator==(const value_now&, const value_now&) = default;
+  friend std::ostream& operator<<(std::ostream& out, const value_now& v) {
+    out << v.value << " at " << v.mod_revision.value;
+    if (!v.embedding) return out;
+    return out << " with " << std::hash<std::string_view>{}(v.embedding->vectors.view()) % 1'000 << " at "
+               << v.embedding->mod_revision.value;
+  }
 };
 using value_map = std::map<std::string, value_now>;
 
@@ -218,7 +224,10 @@ void pull(follower& f, const state_machine& m, const model& expected, generator&
   ASSERT_EQ(batch.embedding, expected.embedding);
   ASSERT_EQ(batch.failed, expected.failed());
   if (batch.complete) {
-    ASSERT_EQ(as_indexed(f.values), as_indexed(expected.values));
+    const auto indexed = as_indexed(f.values);
+    ASSERT_EQ(indexed.size(), expected.values.size());
+    for (const auto& [key, value] : as_indexed(expected.values))
+      ASSERT_EQ(indexed.at(key), value) << key;
   }
 }
 

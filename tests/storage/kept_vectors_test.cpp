@@ -153,6 +153,16 @@ TEST(kept_vectors, a_snapshot_has_the_vectors_of_values_that_are_replaced_while_
   EXPECT_EQ(vector_of(restored_later, "put"), blob{});
 }
 
+TEST(kept_vectors, a_vector_that_waits_for_one_snapshot_is_not_in_a_later_one) {
+  auto d = cluster_with(embedding_provider::client);
+  write(d, {json("k", "{}"), embedded_as("k", 0, 1)});
+  const auto earlier = open_read_view(d.m, 0);
+  write(d, {patch("{}"), json("k", "1")});
+  auto later = open_read_view(d.m, 0);
+  const driver restored{restore(later->meta(), chunks_of(*later)).value()};
+  EXPECT_EQ(vector_of(restored), blob{});
+}
+
 TEST(kept_vectors, a_read_of_the_past_tells_a_vector_that_is_gone_from_none) {
   auto d = cluster_with(embedding_provider::client);
   write(d, {json("k", "{}"), embedded_as("k", 0, 1), json("none", "{}"), json("put", "{}"),

@@ -225,7 +225,8 @@ struct node_config : settings {
   std::optional<address> client; ///< listening address for C++ clients with a token; absent: none
   std::string admin_token_file;  ///< empty: not given
   std::string data_dir;          ///< relative to the working directory of the process
-  bool join = false; ///< with an empty folder, wait to be added to a cluster instead of founding one
+  bool join = false;         ///< with an empty folder, wait to be added to a cluster instead of founding one
+  bool form_or_join = false; ///< likewise, but only after this node has met a cluster that exists
   /// All nodes including this one, sorted by peer address, so that every node of a cluster has the same list.
   std::vector<member> members;
   available_memory memory;

@@ -159,14 +159,23 @@ result<node_config> load_node(const start_arguments& flags, const environment& e
     all.problems.add({"--initial-admin-token-file"},
                      "cannot be given together with --admin-token-file: this flag reads the first "
                      "administrator's token from a file, and that one writes a new token to a file");
+  if (flags.join && flags.form_or_join)
+    all.problems.add({"--form-or-join"},
+                     "cannot be given together with --join, with which a node never forms a cluster");
   cross_check(all);
   if (!all.problems.empty()) return all.problems.to_error();
+  if (flags.form_or_join && all.nodes.size() == 1) {
+    all.problems.add({"--form-or-join"},
+                     "needs the addresses of the other nodes: in the file, or by --peers");
+    return all.problems.to_error();
+  }
   if (flags.join && all.nodes.size() == 1) {
     all.problems.add({"--join"}, "needs the address of a member of the cluster: in the file, or by --peers");
     return all.problems.to_error();
   }
   auto out = build(all, self.value(), memory);
   out.join = flags.join;
+  out.form_or_join = flags.form_or_join;
   out.admin_token_file = flags.admin_token_file.value_or("");
   out.initial_admin_token_file = flags.initial_admin_token_file.value_or("");
   return out;

@@ -36,6 +36,7 @@ struct start_arguments {
   bool join = false;                    ///< --join: with an empty folder, wait to be added to a cluster
   std::optional<std::string> admin_token_file = {};         ///< --admin-token-file FILE
   std::optional<std::string> initial_admin_token_file = {}; ///< --initial-admin-token-file FILE
+  bool form_or_join = false;                                ///< --form-or-join
 };
 
 /// Returns the value of an environment variable, or nothing if it is not set.

@@ -84,6 +84,7 @@ raft_options options_of_raft(node_parts& p) {
   o.tick_ms = c.raft.tick.count();
   o.expiry_delay_ms = o.core.log_time_step_ms;
   o.join = c.join;
+  o.form_or_join = c.form_or_join;
   o.build.version = TROUPE_VERSION;
   if (!p.data.recoveries.empty()) o.recovered = p.data.recoveries.back();
   o.snapshots.log_bytes = c.storage.snapshot_log_bytes;
@@ -122,6 +123,7 @@ peer_identity_options options_of_peer_identity(node_parts& p) {
   o.fresh_cluster = p.fresh_cluster;
   o.rebuilt = !p.data.recoveries.empty();
   o.join = c.join;
+  o.form_or_join = c.form_or_join;
   o.build.version = TROUPE_VERSION;
   return o;
 }

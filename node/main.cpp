@@ -77,6 +77,10 @@ int main(int argc, char** argv) {
   app.add_option("--log-level", flags.log_level, "trace, debug, info, warn or error");
   app.add_flag("--join", flags.join,
                "with an empty data folder: wait to be added to the cluster of the other nodes");
+  app.add_flag(
+      "--form-or-join", flags.form_or_join,
+      "with an empty data folder: form a cluster with the other nodes, or, if they have one, wait for "
+      "troupe member replace or add instead of exiting");
   app.add_option(
       "--admin-token-file", flags.admin_token_file,
       "unless this file exists: turn access control on, and write a token of the user admin into it");

@@ -82,9 +82,15 @@ std::string list_changed(const member& self, const std::vector<std::string>& acc
 
 std::string joining(const std::string& address, const hello& theirs) {
   return theirs.self.id.name + " at " + address +
-         " was started with --join, so it waits to be added to a cluster that exists, and forms none: start "
-         "it "
-         "without --join, or take it off the list";
+         " was started with --join or has met a cluster that exists, so it waits to be added, and forms "
+         "none: "
+         "start it again without --join, or take it off the list";
+}
+
+std::string not_formed(const std::string& address, const membership& theirs) {
+  return "the node at " + address + " accepted cluster " + theirs.cluster.to_string() +
+         " without this data folder, and does not know that it has formed: if this cluster never held data, "
+         "stop all nodes, remove all their data folders and start again";
 }
 
 std::string waiting(const member& node, const membership& known) {

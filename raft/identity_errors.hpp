@@ -24,8 +24,10 @@ std::string lists_differ(const member& self, const std::vector<std::string>& our
                          const hello& theirs);
 std::string list_changed(const member& self, const std::vector<std::string>& accepted,
                          const std::vector<std::string>& ours);
-/// This node is to form a cluster with a node that was started with --join.
+/// This node is to form a cluster with a node that waits to be added to one.
 std::string joining(const std::string& address, const hello& theirs);
+/// This node waits to be added, but the node at `address` has only accepted its cluster.
+std::string not_formed(const std::string& address, const membership& theirs);
 /// `node` waits to be added to the cluster of `known`.
 std::string waiting(const member& node, const membership& known);
 /// `node` waits to be added, but `holder` is connected, has the same id, and is a member or waits as well.

@@ -60,9 +60,14 @@ void send(peer_identity_pointer self, const std::string& address, raft::handshak
     self->send(link->second, link_send_handshake{.message = std::move(m), .ping = ping});
 }
 
+/// With --form-or-join: this node has given up forming a cluster, and waits to be added to one.
+bool has_met_a_cluster(const peer_identity_state& s) {
+  return !s.forming.waits.empty() && !s.record.bootstrap.accepted;
+}
+
 void say_hello(peer_identity_pointer self, const std::string& address, std::uint64_t ping = 0) {
   auto& s = self->state;
-  bool joining = s.options.join && !s.record.bootstrap.accepted;
+  bool joining = (s.options.join && !s.record.bootstrap.accepted) || has_met_a_cluster(s);
   auto listed_at = s.own_identity ? s.own_identity->listed_at() : raft::log_position{};
   send(self, address,
        raft::hello{s.options.self, s.options.addresses, s.record.bootstrap, joining, listed_at,
@@ -230,6 +235,24 @@ void report_forming(peer_identity_pointer self) {
   self->send(s.raft, std::move(now));
 }
 
+void report_waiting(peer_identity_pointer self, const std::string& sentence) {
+  auto& s = self->state;
+  if (sentence == s.forming.waits) return;
+  s.forming = {{}, {}, {}, sentence};
+  self->send(s.raft, s.forming);
+}
+
+/// Gives up the bootstrap, in which this folder has accepted nothing. That is not recorded: after a restart
+/// the node meets the cluster again, and no other one can form while a listed node has a folder of it.
+void wait_to_be_added(peer_identity_pointer self) {
+  auto& s = self->state;
+  s.bootstrap.reset();
+  spdlog::info("cluster: exists without this data folder, so this node forms none");
+  report_waiting(self, "it has met a cluster that does not know its data folder");
+  for (auto& [address, link] : s.connected)
+    say_hello(self, address);
+}
+
 /// Carries out the output of the bootstrap until there is none left.
 void carry_out_bootstrap(peer_identity_pointer self) {
   auto& s = self->state;
@@ -242,6 +265,8 @@ void carry_out_bootstrap(peer_identity_pointer self) {
     }
     for (auto& m : out.messages)
       send(self, m.to, std::move(m.body));
+    if (s.options.form_or_join && s.bootstrap->state() == raft::bootstrap_state::replaced_storage)
+      return wait_to_be_added(self);
     if (auto& problem = s.bootstrap->problem(); problem != s.last_problem) {
       s.last_problem = problem;
       if (!problem.empty()) spdlog::warn("cluster: {}", problem);
@@ -281,6 +306,13 @@ void on_refused_joiner(peer_identity_pointer self, const std::string& address,
   bool is_listed = std::binary_search(listed.begin(), listed.end(), address);
   if (refused.reason == raft::hello_verdict::old_version && is_listed)
     return stop_node(self, exit_code::refused, refused.sentence);
+  if (has_met_a_cluster(s)) {
+    // These answer a hello of the bootstrap, or come from a node that does not know that its cluster formed.
+    if (refused.reason == raft::hello_verdict::replaced_storage ||
+        refused.reason == raft::hello_verdict::not_a_member)
+      return;
+    report_waiting(self, refused.sentence);
+  }
   warn(self, refused.sentence);
   if (refused.reason != raft::hello_verdict::waiting || !refused.members) return;
   // This node has to connect to the leader to be added, and the leader may not be a listed node.
@@ -289,17 +321,32 @@ void on_refused_joiner(peer_identity_pointer self, const std::string& address,
   want_links(self);
 }
 
+/// Whether a node with --form-or-join has to join the cluster of this listed node. It may be no member, or a
+/// learner that was added while it was down. The folder of a voter has lost data: the bootstrap refuses it.
+bool is_cluster_to_join(const peer_identity_state& s, const std::string& address, const raft::hello& theirs) {
+  if (!s.options.form_or_join || s.record.bootstrap.accepted) return false;
+  if (!theirs.record.accepted || !theirs.record.formed) return false;
+  auto* known = raft::find_storage(*theirs.record.accepted, s.options.self);
+  return std::ranges::binary_search(s.options.addresses, address) && !(known && known->voter);
+}
+
 // Events
 
 void on_handshake(peer_identity_pointer self, const handshake_received& r) {
   auto& s = self->state;
   if (s.peers) return on_peer_handshake(self, r.address, r.message);
   if (join(self, r.message)) return;
+  auto* greeting = std::get_if<raft::hello>(&r.message);
   if (s.bootstrap) {
+    if (greeting && is_cluster_to_join(s, r.address, *greeting)) return wait_to_be_added(self);
     s.bootstrap->step(r.address, r.message);
     carry_out_bootstrap(self);
   } else if (auto* refused = std::get_if<raft::hello_refused>(&r.message)) {
     on_refused_joiner(self, r.address, *refused);
+  } else if (greeting && has_met_a_cluster(s) && greeting->record.accepted && !greeting->record.formed) {
+    auto sentence = raft::identity_error::not_formed(r.address, *greeting->record.accepted);
+    report_waiting(self, sentence);
+    warn(self, sentence);
   }
 }
 

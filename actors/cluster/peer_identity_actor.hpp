@@ -7,7 +7,8 @@
 //   raft::peer_table     decides which connected nodes take part, once the cluster has formed
 //   raft::own_identity   decides whether this node may go on, once the cluster has formed
 //
-// A node that was started with --join has none of them until it is added to a cluster.
+// A node that was started with --join has none of them until it is added to a cluster. With
+// --form-or-join a node gives up its bootstrap when it meets a cluster that exists, and then waits likewise.
 
 #include "actors/cluster/folder_record.hpp"
 #include "actors/cluster/log_pace.hpp"
@@ -40,8 +41,9 @@ struct peer_identity_options {
   std::map<std::string, node_id> ids; ///< of these nodes by address, as far as they are configured
   cluster_id fresh_cluster;           ///< random
   bool rebuilt = false;               ///< the folder was made from one of another cluster (node/recover.hpp)
-  bool join = false; ///< with an empty folder: wait to be added to a cluster instead of forming one
-  build_info build;  ///< of this node
+  bool join = false;         ///< with an empty folder: wait to be added to a cluster instead of forming one
+  bool form_or_join = false; ///< likewise, but only after this node has met a cluster that exists
+  build_info build;          ///< of this node
 };
 
 struct peer_identity_state {

@@ -35,6 +35,8 @@ struct cluster_forming {
   std::vector<member_status> nodes; ///< all of them; without a last contact: missing
   std::string missing;              ///< the names and addresses of those; empty: none
   std::string problem;              ///< what else prevents a cluster; one sentence, or empty
+  /// Not empty: this node has given up forming a cluster and waits to be added to one. Says what to do.
+  std::string waits = {};
 
   friend bool operator==(const cluster_forming&, const cluster_forming&) = default;
 };

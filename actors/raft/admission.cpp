@@ -42,8 +42,10 @@ bool could_grow(const blob& command) {
 std::optional<refusal> refuse_at_once(const raft_context& ctx, const disk_stall& stall, const request& r) {
   if (std::holds_alternative<status_request>(r.body)) return refuse_until_ready(ctx, r);
   auto& self = ctx.options.self.name;
-  if (!ctx.core && ctx.options.join)
-    return refusal{refusal_kind::not_ready, 1'000, self + " is not a member of a cluster yet; ask a member"};
+  if (auto& waits = ctx.forming.waits; !ctx.core && (ctx.options.join || !waits.empty()))
+    return refusal{refusal_kind::not_ready, 1'000,
+                   self + " is not a member of a cluster yet; ask a member" +
+                       (waits.empty() ? "" : "; " + waits)};
   if (auto why = refuse_until_ready(ctx, r)) return why;
   if (is_stuck_on_disk(ctx) && needs_newest_state(r))
     return refusal{refusal_kind::not_ready, 1'000,

@@ -67,6 +67,7 @@ struct raft_options {
 
   build_info build;                       ///< of this node
   bool join = false;                      ///< with an empty folder, this node waits to be added to a cluster
+  bool form_or_join = false;              ///< it may come to wait so (cluster_forming::waits)
   std::string recovered;                  ///< cluster_status::recovered
   std::shared_ptr<known_cluster> cluster; ///< is set when the cluster has formed; may be null
   /// Makes the token for the first administrator, valid from the call on. Empty: the node waits for none.

@@ -97,7 +97,8 @@ struct peer_dispatch {
 
 raft_driver::raft_driver(raft_options options, raft_outbox& out, raft_start found)
     : ctx(std::move(options), out, found), snapshots(ctx, found) {
-  if (!found.recovered && ctx.options.join) gate.joins();
+  // From the start, because a request may still wait for a leader when the node finds that it joins.
+  if (!found.recovered && (ctx.options.join || ctx.options.form_or_join)) gate.joins();
   if (found.recovered) start.begin(std::move(*found.recovered));
 }
 

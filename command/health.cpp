@@ -42,11 +42,22 @@ std::string describe_silence(const member_status& m) {
   return m.last_contact_ms < 0 ? " was never heard" : " is not heard for " + seconds_of(m.last_contact_ms);
 }
 
-void describe_member(const member_status& m, const member_health& h, std::vector<std::string>& problems) {
+/// Whether a node with an empty folder waits under the id of this member.
+bool has_successor(const cluster_status& status, const member_status& m) {
+  return std::ranges::find(status.waiting, m.id, &member_status::id) != status.waiting.end();
+}
+
+void describe_member(const cluster_status& status, const member_status& m, const member_health& h,
+                     std::vector<std::string>& problems) {
   switch (h.state) {
   case member_state::ok:
   case member_state::unknown: return;
-  case member_state::unreachable: problems.push_back(m.id.name + describe_silence(m)); return;
+  case member_state::unreachable:
+    problems.push_back(m.id.name +
+                       (has_successor(status, m)
+                            ? " waits with an empty data folder for troupe member replace " + m.id.name
+                            : describe_silence(m)));
+    return;
   case member_state::lost_log:
     problems.push_back("the disk of " + m.id.name + " lost acknowledged entries, replace " + m.id.name);
     return;
@@ -90,6 +101,24 @@ std::string joined(const std::vector<std::string>& parts) {
   for (auto& p : parts)
     out += (out.empty() ? "" : "; ") + p;
   return out;
+}
+
+std::string why_no_leader(const cluster_status& status, const health& so_far) {
+  if (!status.cluster && status.members.empty())
+    return status.self.name + " is not a member of a cluster yet; ask a member";
+  if (!status.cluster)
+    return "the cluster has not formed yet" + (so_far.problems.empty() ? "" : "; " + joined(so_far.problems));
+  std::string empty;
+  auto left = so_far.voters;
+  for (auto& m : status.members) {
+    if (!m.voter || !has_successor(status, m)) continue;
+    empty += (empty.empty() ? "" : ", ") + m.id.name;
+    --left;
+  }
+  auto why = "no leader is known to " + status.self.name;
+  if (empty.empty() || left > so_far.voters / 2) return why;
+  return why + "; with empty data folders on " + empty +
+         " no majority is left: bring the former folders back, or see troupe recover";
 }
 
 } // namespace
@@ -143,15 +172,13 @@ health assess(const cluster_status& status) {
       able += h.state != member_state::unreachable && h.state != member_state::lost_log &&
               !(h.state == member_state::disk_full && h.lag > 0);
     }
-    describe_member(m, h, out.problems);
+    describe_member(status, m, h, out.problems);
     out.members.push_back(std::move(h));
   }
   describe_node(status, out);
   auto well = std::to_string(out.voters_ok) + " of " + std::to_string(out.voters) + " voters";
   if (!status.leader) {
-    out.summary = status.cluster ? "UNAVAILABLE: no leader is known to " + status.self.name
-                                 : "UNAVAILABLE: the cluster has not formed yet";
-    if (!status.cluster && !out.problems.empty()) out.summary += "; " + joined(out.problems);
+    out.summary = "UNAVAILABLE: " + why_no_leader(status, out);
     return out;
   }
   if (status.role != node_role::leader) {

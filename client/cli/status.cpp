@@ -32,10 +32,11 @@ bool is_from_leader(const cluster_status& status) {
   return status.leader && status.leader == status.self;
 }
 
-/// Of the endpoint that knows most: the leader, or else a node that can say where it is.
+/// Of the endpoint that knows most: the leader, or else a node that can say where it is, or else a member.
 cluster_status best_of_endpoints(const cli_options& o, cluster_status best) {
   const auto knowledge = [](const cluster_status& s) {
-    return std::tuple{is_from_leader(s), s.leader && !s.members.empty(), static_cast<bool>(s.leader)};
+    return std::tuple{is_from_leader(s), s.leader && !s.members.empty(), static_cast<bool>(s.leader),
+                      static_cast<bool>(s.cluster)};
   };
   for (auto& status : status_of_each(o))
     if (status && knowledge(*status) > knowledge(best)) best = *std::move(status);

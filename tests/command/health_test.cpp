@@ -147,6 +147,24 @@ TEST_F(health_test, without_a_leader) {
   EXPECT_EQ(assess(s).summary, "UNAVAILABLE: the cluster has not formed yet");
 }
 
+TEST_F(health_test, a_node_that_waits_under_the_id_of_a_silent_member_is_named_with_the_command) {
+  s.waiting = {s.members[2]};
+  EXPECT_TRUE(assess(s).problems.empty()) << "the member is heard";
+  s.members[2].last_contact_ms = -1;
+  EXPECT_EQ(assess(s).problems,
+            std::vector<std::string>{"n3 waits with an empty data folder for troupe member replace n3"});
+}
+
+TEST_F(health_test, recovery_is_advised_only_if_the_other_folders_are_no_majority) {
+  s.leader = {};
+  s.role = node_role::follower;
+  s.waiting = {s.members[2]};
+  EXPECT_EQ(assess(s).summary, "UNAVAILABLE: no leader is known to n1");
+  s.waiting.push_back(s.members[1]);
+  EXPECT_EQ(assess(s).summary, "UNAVAILABLE: no leader is known to n1; with empty data folders on n2, n3 no "
+                               "majority is left: bring the former folders back, or see troupe recover");
+}
+
 TEST_F(health_test, while_the_cluster_forms_the_missing_nodes_are_named) {
   s.cluster = {};
   s.leader = {};

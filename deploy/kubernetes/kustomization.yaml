@@ -8,7 +8,7 @@ resources:
   - services.yaml
   - statefulset.yaml
   - disruption-budget.yaml
-# The ConfigMap's name has a hash of the file, so a change restarts the nodes, one at a time.
+# The ConfigMap's name has a hash of the file, so a Pod keeps its settings until it is made anew (restart-pods).
 configMapGenerator:
   - name: troupe
     files: [cluster.toml]
@@ -16,4 +16,4 @@ images:
   # No image is published: build deploy/Dockerfile, push it to your registry, and name it here.
   - name: troupe
     newName: registry.invalid/troupe
-    newTag: latest
+    newTag: 0.4.0-dev

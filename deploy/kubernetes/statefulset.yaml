@@ -7,6 +7,10 @@ spec:
   replicas: 3 # the nodes of cluster.toml; scaling alone adds no member
   serviceName: troupe-peers
   podManagementPolicy: Parallel # no node is ready before all three have met
+  # With Parallel, a rolling update deletes a healthy Pod while another is down. restart-pods takes its place.
+  updateStrategy:
+    type: OnDelete
+    rollingUpdate: null # removes the default from a StatefulSet that had the other strategy
   selector:
     matchLabels: {app.kubernetes.io/name: troupe}
   template:
@@ -35,6 +39,7 @@ spec:
           image: troupe
           args:
             - --config=/etc/troupe/config/cluster.toml
+            - --form-or-join # with a lost volume, wait for `troupe member replace`
             - --initial-admin-token-file=/etc/troupe/admin/token
           env:
             - name: TROUPE_NODE_ID

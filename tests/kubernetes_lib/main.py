@@ -3,7 +3,8 @@
   storage    23 checks of what Kubernetes needs of its store; troupe's leader is killed in one
   secure     the same with TLS and access control by certificate
   search     objects can be searched, and Secrets stay out of indexes and embedding endpoints
-  manifests  the API server validates deploy/kubernetes, and its Pods form a cluster in namespaces (needs root)
+  manifests  the API server validates deploy/kubernetes; its Pods form a cluster in namespaces, and are repaired and
+             updated (needs root)
 
 Exit codes: 0 all checks passed, 1 one failed, 2 cannot run here. TROUPE_BUILD_DIR selects another build.
 """
@@ -24,7 +25,7 @@ from support.cluster import Cluster
 from support.embedding_endpoint import Endpoint
 from support.programs import CHECKOUT, build_missing
 
-from . import access_checks, manifest_checks, programs, search_checks, storage_checks
+from . import access_checks, manifest_checks, programs, repair_checks, search_checks, storage_checks
 from .checking import Check
 from .control_plane import ControlPlane
 
@@ -74,10 +75,11 @@ def search(directory: Path, folder: Path) -> Tally:
 
 
 def manifests(directory: Path, folder: Path) -> Tally:
+    checks = manifest_checks.CHECKS + repair_checks.CHECKS
     with Cluster(folder / "troupe", size=1, etcd=True) as cluster:
         with ControlPlane(directory, folder / "kubernetes", start_plain(cluster)) as plane:
             with contextlib.closing(manifest_checks.Run(plane)) as run:
-                return carry_out(manifest_checks.CHECKS, run, len(manifest_checks.CHECKS))
+                return carry_out(checks, run, len(checks))
 
 
 RUNS = {run.__name__: run for run in (storage, secure, search, manifests)}

@@ -16,6 +16,7 @@ from support.programs import CHECKOUT
 
 from .checking import Checks, Failed, Json, expect, names, until
 from .control_plane import ControlPlane
+from .kubelet import Kubelet
 from .pods import DOMAIN, Pod
 
 MANIFESTS = CHECKOUT / "deploy" / "kubernetes"
@@ -30,6 +31,8 @@ class Run:
         self.server = plane.server("server")
         self.token = secrets.token_hex(32)
         self.pods: list[Pod] = []
+        self.kubelet: Kubelet | None = None  # from the repairs on
+        self.shells = 0
         self.network = Network(f"k{os.getpid()}", [*NAMES, "spare"])
 
     def close(self) -> None:
@@ -64,7 +67,7 @@ CHECKS = Checks()
 @CHECKS.add
 def the_api_server_accepts_the_manifests_without_a_warning(run: Run) -> None:
     run.server.start()
-    run.plane.start_controllers("statefulset", "serviceaccount", "disruption")
+    run.plane.start_controllers("statefulset", "serviceaccount", "disruption", "pvc-protection")
     run.plane.kubectl(f"apply {STRICTLY} --kustomize", MANIFESTS)
 
 

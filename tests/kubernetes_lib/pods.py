@@ -21,7 +21,7 @@ from .control_plane import ApiServer
 
 DOMAIN = "svc.cluster.local"
 # The mounts exist only in the Pod's namespace, and go with it.
-ENTER = """root=$1 user=$2 group=$3; shift 3
+ENTER = """root=$1 user=$2 group=$3; mount --bind "$4" "$5"; shift 5
 for path in /usr /dev; do mount --rbind $path "$root$path"; done
 mount -t proc proc "$root/proc"
 exec chroot --userspec="$user:$group" --groups="$group" "$root" env -i PATH=/image "$@"
@@ -35,8 +35,11 @@ class Pod:
         self.name, self.server, self.network = self.metadata["name"], server, network
         self.host = f"{self.spec['hostname']}.{self.spec['subdomain']}.{self.metadata['namespace']}.{DOMAIN}"
         self.place = self.name  # its namespace in the network, and so its address
-        self.root, self.log_path = folder / self.name, folder / f"{self.name}.log"
+        self.root = folder / f"{self.name}-{self.metadata['uid']}"
+        self.log_path = self.root.with_suffix(".log")
+        self.volume: Path | None = None  # of its claim; a later Pod with that claim gets the same one
         self.user, self.group = (self.spec["securityContext"][name] for name in ("runAsUser", "fsGroup"))
+        self.mount_point: Path | None = None
         self.process: Process | None = None
         self._make_root()
 
@@ -58,12 +61,16 @@ class Pod:
 
     def _fill(self, directory: Path, volume: Json) -> None:
         directory.mkdir(parents=True)
-        if "persistentVolumeClaim" in volume:
-            (directory / "lost+found").mkdir(mode=0o700)
-            os.chown(directory, 0, self.group)
-            directory.chmod(0o2770)
-            return
         objects = f"/api/v1/namespaces/{self.metadata['namespace']}"
+        if source := volume.get("persistentVolumeClaim"):
+            claim = self.server.ok("GET", f"{objects}/persistentvolumeclaims/{source['claimName']}")["metadata"]
+            expect("deletionTimestamp" not in claim, f"the claim of {self.name} is being deleted")
+            self.volume, self.mount_point = self.root.parent / f"volume-{claim['uid']}", directory
+            if not self.volume.exists():
+                (self.volume / "lost+found").mkdir(mode=0o700, parents=True)
+                os.chown(self.volume, 0, self.group)
+                self.volume.chmod(0o2770)
+            return
         if source := volume.get("configMap"):
             data = self.server.ok("GET", f"{objects}/configmaps/{source['name']}")["data"]
             files = {name: text.encode() for name, text in data.items()}
@@ -86,7 +93,8 @@ class Pod:
         """Runs them in the container."""
         variables = [f"{variable['name']}={self._value_of(variable)}" for variable in self.container["env"]]
         return [*self.network.entering(self.place), "unshare", "--mount", "--pid", "--fork", "--kill-child",
-                "sh", "-ec", ENTER, "sh", str(self.root), str(self.user), str(self.group), *variables, *arguments]
+                "sh", "-ec", ENTER, "sh", str(self.root), str(self.user), str(self.group),
+                str(self.volume), str(self.mount_point), *variables, *arguments]
 
     def _value_of(self, variable: Json) -> str:
         if "value" in variable:

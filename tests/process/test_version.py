@@ -38,6 +38,10 @@ def test_the_clients_for_python_and_javascript(version):
         assert described["version"] == version
 
 
+def test_the_image_of_the_kubernetes_manifests(version):
+    assert re.findall(r"newTag: (.*)", (CHECKOUT / "deploy/kubernetes/kustomization.yaml").read_text()) == [version]
+
+
 def test_the_debian_packages_and_pkg_config(version):
     spelt = version.replace("-", "~")
     assert f'set(CPACK_PACKAGE_VERSION "{spelt}")' in (build_folder() / "CPackConfig.cmake").read_text()

@@ -277,3 +277,43 @@ tests:
                 After that the node cannot connect to others, and does not start again. Replace the certificate or, if
                 that is what ends, its authority; no restart is needed.
               runbook: docs/security.md#certificates
+
+  - name: the parts of n1's memory grow from 60 to 70 % of its limit; n2 stays below, and n3 has no limit
+    interval: 15s
+    input_series:
+      - { series: 'troupe_memory_resident_bytes{job="troupe",instance="n1",part="data"}', values: "300x60" }
+      - { series: 'troupe_memory_resident_bytes{job="troupe",instance="n1",part="text_index"}', values: "300x19 400x40" }
+      - { series: 'troupe_memory_limit_bytes{job="troupe",instance="n1"}', values: "1000x60" }
+      - { series: 'troupe_memory_resident_bytes{job="troupe",instance="n2",part="data"}', values: "1280x60" }
+      - { series: 'troupe_memory_limit_bytes{job="troupe",instance="n2"}', values: "2000x60" }
+      - { series: 'troupe_memory_resident_bytes{job="troupe",instance="n3",part="data"}', values: "700x60" }
+      - { series: 'troupe_memory_limit_bytes{job="troupe",instance="n3"}', values: "0x60" }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: TroupeMemoryNearLimit }
+      - eval_time: 11m
+        alertname: TroupeMemoryNearLimit
+        exp_alerts:
+          - exp_labels: { severity: warning, job: troupe, instance: n1 }
+            exp_annotations:
+              summary: n1 (troupe) uses 70% of its memory limit
+              description: >-
+                From 76 % on, writes that put are refused. `troupe status` says what takes the memory. Delete keys, keep a
+                prefix out of the index, or add memory.
+              runbook: docs/operations.md#memory-fills-up
+
+  - name: n2 is without its indexes for five minutes
+    interval: 15s
+    input_series:
+      - { series: 'troupe_search_index_missing{job="troupe",instance="n1"}', values: "0x60" }
+      - { series: 'troupe_search_index_missing{job="troupe",instance="n2"}', values: "0x19 1x19 0x20" }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: TroupeIndexMissing }
+      - eval_time: 5m
+        alertname: TroupeIndexMissing
+        exp_alerts:
+          - exp_labels: { severity: critical, job: troupe, instance: n2 }
+            exp_annotations:
+              summary: The search indexes of n2 (troupe) do not fit its memory limit
+              description: The node serves keys, and answers searches with 503. Delete keys, index less, or add memory.
+              runbook: docs/operations.md#memory-fills-up
+      - { eval_time: 10m, alertname: TroupeIndexMissing }

@@ -199,15 +199,12 @@ void read_backup(snapshotter_pointer self, const backup_read& r) {
 
 result<void> read_on(snapshotter_state& s, std::size_t bytes) {
   if (!s.verified) {
-    auto source = storage::snapshot_source::open(*s.files, s.newest->path);
-    if (!source) return source.error();
-    s.verified = std::move(*source);
-    s.verified_bytes = 0;
+    auto opened = storage::snapshot_verifier::open(*s.files, s.newest->path);
+    if (!opened) return opened.error();
+    s.verified = std::move(*opened);
   }
-  const auto part = s.verified->read(s.verified_bytes, bytes);
-  if (!part) return part.error();
-  s.verified_bytes += part->size();
-  if (s.verified_bytes == s.verified->info().bytes) s.verified.reset();
+  if (auto ok = s.verified->verify_next(bytes); !ok) return ok;
+  if (s.verified->is_done()) s.verified.reset();
   return {};
 }
 

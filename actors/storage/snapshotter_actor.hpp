@@ -10,6 +10,7 @@
 #include "base/file.hpp"
 #include "messages/node_memory.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
+#include "storage/snapshots/snapshot_verifier.hpp"
 
 #include <caf/all.hpp>
 
@@ -42,8 +43,7 @@ struct snapshotter_state {
   /// The newest snapshot from when it is found damaged until it is replaced; `newest` is empty meanwhile.
   std::optional<storage::snapshot_info> damaged;
   /// `newest`, while it is being verified in the background.
-  std::optional<storage::snapshot_source> verified;
-  std::uint64_t verified_bytes = 0;
+  std::optional<storage::snapshot_verifier> verified;
   /// Open files that are being sent, by snapshot index; at most storage::snapshots_kept.
   std::map<index_t, storage::snapshot_source> sources;
   backup_files backups;

@@ -3,6 +3,9 @@
 #include "base/checksum.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
 
+#include <algorithm>
+#include <span>
+
 namespace troupe::storage {
 
 namespace {
@@ -26,14 +29,52 @@ void serialize(Archive& ar, frame_head& v, unsigned) {
 }
 
 constexpr std::size_t checksum_bytes = sizeof(std::uint32_t);
+constexpr std::size_t verified_at_once = 64 * 1024;
 
-result<void> read_exactly(file& f, const std::string& path, std::uint64_t offset, std::string& into) {
-  auto count = f.read(offset, into.data(), into.size());
-  if (!count) return count.error();
-  if (*count != into.size())
-    return error{errc::corrupt, path + ": ends inside the frame at offset " + std::to_string(offset)};
-  return {};
-}
+/// The steps of reading the frame at one offset.
+struct frame_in_file {
+  file& in;
+  const std::string& path;
+  std::uint64_t offset;
+
+  error corrupt(const char* why) const {
+    return {errc::corrupt, path + ": " + why + " at offset " + std::to_string(offset)};
+  }
+
+  /// `from`: counted from the beginning of the frame.
+  result<void> read(std::size_t from, std::span<char> into) const {
+    auto count = in.read(offset + from, into.data(), into.size());
+    if (!count) return count.error();
+    if (*count != into.size()) return corrupt("ends inside the frame");
+    return {};
+  }
+
+  /// `bytes` becomes the encoded head.
+  result<frame_head> read_head(std::uint64_t file_size, std::string& bytes) const {
+    if (file_size - offset < snapshot_frame_head_bytes) return corrupt("no frame");
+    bytes.resize(snapshot_frame_head_bytes);
+    if (auto ok = read(0, bytes); !ok) return ok.error();
+    auto head = decode<frame_head>(bytes, path);
+    if (!head) return head.error();
+    if (head->bytes > snapshot_chunk_bytes_max || head->bytes > file_size - offset - bytes.size())
+      return corrupt("a frame longer than there is");
+    return head;
+  }
+
+  /// `checksum`: of the bytes that were read.
+  result<snapshot_frame> check(const frame_head& head, std::uint32_t checksum, std::uint32_t number) const {
+    if (checksum != head.checksum) return corrupt("a wrong checksum");
+    if (head.version != snapshot_frame_version || head.group != 0)
+      return error{errc::foreign,
+                   path + ": written by a later version (a frame of another format or group at offset " +
+                       std::to_string(offset) + ")"};
+    if (head.number != number) return corrupt("a frame out of order");
+    if (head.type < static_cast<std::uint8_t>(snapshot_frame::head) ||
+        head.type > static_cast<std::uint8_t>(snapshot_frame::foot))
+      return corrupt("a frame of an unknown type");
+    return static_cast<snapshot_frame>(head.type);
+  }
+};
 
 } // namespace
 
@@ -53,32 +94,34 @@ std::string make_snapshot_frame(snapshot_frame type, std::uint32_t number, std::
 
 result<read_frame> read_snapshot_frame(file& f, const std::string& path, std::uint64_t offset,
                                        std::uint64_t size, std::uint32_t number) {
-  auto corrupt = [&](const char* why) {
-    return error{errc::corrupt, path + ": " + why + " at offset " + std::to_string(offset)};
-  };
-  if (size - offset < snapshot_frame_head_bytes) return corrupt("no frame");
-  read_frame frame;
-  frame.bytes.resize(snapshot_frame_head_bytes);
-  if (auto ok = read_exactly(f, path, offset, frame.bytes); !ok) return ok.error();
-  auto head = decode<frame_head>(frame.bytes, path);
+  const frame_in_file frame{f, path, offset};
+  std::string bytes;
+  const auto head = frame.read_head(size, bytes);
   if (!head) return head.error();
-  if (head->bytes > snapshot_chunk_bytes_max || head->bytes > size - offset - snapshot_frame_head_bytes)
-    return corrupt("a frame longer than there is");
-  std::string body(head->bytes, '\0');
-  if (auto ok = read_exactly(f, path, offset + snapshot_frame_head_bytes, body); !ok) return ok.error();
-  frame.bytes += body;
-  if (crc32c(std::string_view{frame.bytes}.substr(checksum_bytes)) != head->checksum)
-    return corrupt("a wrong checksum");
-  if (head->version != snapshot_frame_version || head->group != 0)
-    return error{errc::foreign,
-                 path + ": written by a later version (a frame of another format or group at offset " +
-                     std::to_string(offset) + ")"};
-  if (head->number != number) return corrupt("a frame out of order");
-  if (head->type < static_cast<std::uint8_t>(snapshot_frame::head) ||
-      head->type > static_cast<std::uint8_t>(snapshot_frame::foot))
-    return corrupt("a frame of an unknown type");
-  frame.type = static_cast<snapshot_frame>(head->type);
-  return frame;
+  bytes.resize(snapshot_frame_head_bytes + head->bytes);
+  if (auto ok = frame.read(snapshot_frame_head_bytes, std::span{bytes}.last(head->bytes)); !ok)
+    return ok.error();
+  const auto type = frame.check(*head, crc32c(std::string_view{bytes}.substr(checksum_bytes)), number);
+  if (!type) return type.error();
+  return read_frame{*type, std::move(bytes)};
+}
+
+result<verified_frame> verify_snapshot_frame(file& f, const std::string& path, std::uint64_t offset,
+                                             std::uint64_t size, std::uint32_t number) {
+  const frame_in_file frame{f, path, offset};
+  std::string piece;
+  const auto head = frame.read_head(size, piece);
+  if (!head) return head.error();
+  auto checksum = crc32c(std::string_view{piece}.substr(checksum_bytes));
+  const auto bytes = snapshot_frame_head_bytes + head->bytes;
+  for (auto from = piece.size(); from < bytes; from += piece.size()) {
+    piece.resize(std::min(verified_at_once, bytes - from));
+    if (auto ok = frame.read(from, piece); !ok) return ok.error();
+    checksum = crc32c(piece, checksum);
+  }
+  const auto type = frame.check(*head, checksum, number);
+  if (!type) return type.error();
+  return verified_frame{*type, offset + bytes};
 }
 
 } // namespace troupe::storage

@@ -56,4 +56,13 @@ struct read_frame {
 result<read_frame> read_snapshot_frame(file& f, const std::string& path, std::uint64_t offset,
                                        std::uint64_t size, std::uint32_t number);
 
+struct verified_frame {
+  snapshot_frame type = snapshot_frame::head;
+  std::uint64_t end = 0; ///< the offset of the next frame
+};
+
+/// The checks and errors of read_snapshot_frame(), with at most 64 KiB of the frame in memory.
+result<verified_frame> verify_snapshot_frame(file& f, const std::string& path, std::uint64_t offset,
+                                             std::uint64_t size, std::uint32_t number);
+
 } // namespace troupe::storage

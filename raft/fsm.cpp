@@ -276,6 +276,7 @@ output fsm::ready(std::int64_t clock_us) {
   next_.persist = durability_.next_batch();
   // While a snapshot is being installed, apply nothing: the snapshot replaces the state.
   if (!receiver_.installing()) apply_.fill(next_, log_, std::min(commit_, durability_.durable_index()));
+  if (const auto* role = std::get_if<leader_role>(&role_)) evict_replicated(*role);
   report_leadership();
   // Moving leaves the vectors empty. Everything else is reset here, which costs less than a new output.
   output out = std::move(next_);

@@ -222,6 +222,7 @@ private:
 
   // replication.cpp
   void replicate(leader_role& role);
+  void evict_replicated(const leader_role& role);
   void send_probe(const leader_role& role, const node_id& to, progress& pr);
   bool needs_commit(const progress& pr) const;
   void ask_for_proof(const leader_role& role, const node_id& to, progress& pr);

@@ -58,10 +58,11 @@ public:
   std::vector<entry> slice(index_t lo, index_t hi, std::size_t bytes_max) const;
   /// Removes the oldest entries from memory while it is over the limit, up to the last durable one.
   void evict(index_t durable);
+  /// Removes the entries before this one from memory. Precondition: they are durable.
+  void drop_tail_before(index_t index);
 
 private:
   const entry& at(index_t index) const { return tail_[index - tail_first()]; }
-  void drop_tail_before(index_t index);
 
   const std::size_t tail_bytes_max_;
   snapshot_meta snapshot_;

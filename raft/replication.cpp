@@ -44,6 +44,15 @@ void fsm::replicate(leader_role& role) {
   }
 }
 
+/// Frees the entries that every member has, and that were returned to be applied. Only a new member needs
+/// them again, and it needs the older ones from disk too.
+void fsm::evict_replicated(const leader_role& role) {
+  auto last = apply_.handed_index();
+  for (const auto& [id, pr] : role.others)
+    last = std::min(last, pr.match);
+  log_.drop_tail_before(last + 1);
+}
+
 /// Whether to send a message for the commit index alone. It costs as much as a hundred entries, and wakes
 /// every thread of the follower, so it waits for more entries to be committed, and for the next tick. It is
 /// sent at once when clients of the follower wait for the entry, and when the members have changed.

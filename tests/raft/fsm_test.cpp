@@ -176,6 +176,25 @@ TEST_F(core_of_three, a_restarted_node_loads_what_it_has_to_apply) {
   }
 }
 
+TEST_F(core_of_three, a_leader_keeps_in_memory_only_what_a_member_lacks) {
+  s.enter_all();
+  s.elect("n1");
+  s.isolate("n3");
+  s.propose("n1", {"a", "b"});
+  s.settle();
+  s.reconnect("n3");
+  s.tick("n1", s.limits.heartbeat_ticks);
+  s.settle();
+  EXPECT_EQ(s.log_terms("n3").size(), 4u);
+  EXPECT_EQ(s.take_transcript().find("n1 loads"), std::string::npos);
+
+  s.enter_empty("n4");
+  ASSERT_EQ(s.change("n1", add_learner{{node_id{"n4"}, {1, 4}, "n4", "n4", false}}), change_refusal::none);
+  s.settle();
+  EXPECT_EQ(s.log_terms("n4").size(), 5u);
+  EXPECT_NE(s.take_transcript().find("n1 loads 1..4"), std::string::npos);
+}
+
 TEST_F(core_of_three, more_reads_than_agreed_fail_at_once) {
   s.limits.pending_reads_max = 2;
   s.enter_all();

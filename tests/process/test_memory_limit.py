@@ -162,7 +162,9 @@ def test_large_requests_to_a_full_node_stay_within_its_limit(tmp_path):
 
 
 def test_a_directory_that_was_filled_beyond_the_limit_serves_its_keys(tmp_path, bulks):
-    with Cluster(tmp_path, size=1, settings=limited(4096)) as cluster:
+    # Deleted values count until their history ends, and without its index the node has room to keep that.
+    settings = {**limited(4096), "storage": {"history_keep_time": "1s"}}
+    with Cluster(tmp_path, size=1, settings=settings) as cluster:
         node = cluster.start().nodes[0]
         stored, _ = shapes.load([node], bulks[:160])
         wait_indexed(node)

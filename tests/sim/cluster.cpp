@@ -305,6 +305,10 @@ void cluster::ended(node& n, const node::ending& e) {
     repair(n);
   } else if (e.code == exit_code::refused && n.removal_asked && e.why.find("removed") != std::string::npos) {
     around_.reached("removed node stopped");
+    if (forgetful_ && forgetful_->who == &n) { // with an empty disk it may take entries again
+      forgetful_.reset();
+      around_.check.all_trusted();
+    }
     n.kill(crash_mode::process_only);
     n.replace_disk();
     return restart_later(n);

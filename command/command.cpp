@@ -53,9 +53,13 @@ struct format_of_body {
 struct body_may_grow {
   bool operator()(const transaction& t) const { return t.may_grow(); }
   bool operator()(const grant_lease&) const { return true; }
+  /// Other settings are small, and may make room: they can take values out of the index.
+  bool operator()(const collection_change& change) const {
+    return change.settings && !change.settings->synonyms.empty();
+  }
   bool operator()(const one_of<open_session, close_session, compact_history, set_embedding, set_memory_alarm,
                                raise_feature_level, hold_feature_level, revoke_lease, expire_keys,
-                               access_change, retry_embeddings, collection_change> auto&) const {
+                               access_change, retry_embeddings> auto&) const {
     return false;
   }
 };

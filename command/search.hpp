@@ -268,6 +268,9 @@ struct search_status {
   std::uint64_t pending = 0; ///< values without a vector so far, cluster-wide
   std::string model;         ///< name of the cluster's model; empty: none
   std::uint64_t failed = 0;  ///< values that the provider could not embed. Part of feature level 9
+  // Part of feature level 13.
+  std::uint32_t client_dimension = 0; ///< of the vectors that clients supply; 0: the cluster takes none
+  bool by_direction = false;          ///< the metric is the cosine
 
   friend bool operator==(const search_status&, const search_status&) = default;
 };

@@ -221,6 +221,10 @@ void serialize(Archive& ar, search_status& v, unsigned level) {
   ar& v.pending;
   ar& v.model;
   if (level >= levels::embedding_settings) ar& v.failed;
+  if (level >= levels::kept_vectors) {
+    ar& v.client_dimension;
+    ar& v.by_direction;
+  }
 }
 
 } // namespace troupe

@@ -26,6 +26,9 @@ search_status indexer_driver::status() const {
   s.pending = unembedded_;
   s.failed = given_up_;
   s.model = embedding_.model.name;
+  if (embedding_.model.provider == embedding_provider::client)
+    s.client_dimension = embedding_.model.dimension;
+  s.by_direction = embedding_.model.metric == vector_metric::cosine;
   if (engine_) {
     auto size = engine_->size();
     s.documents = size.documents;

@@ -5,6 +5,7 @@
 #include "client/cli/loader.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/text_input.hpp"
+#include "client/cli/vector_check.hpp"
 #include "net/json/json.hpp"
 #include "net/json/transaction.hpp"
 
@@ -187,6 +188,7 @@ exit_code run_bulk(const cli_options& o) {
   if (!text) return say(o, text.error());
   auto write = read_bulk_file(*text);
   if (!write) return say(o, write.error());
+  if (const auto fits = vector_check{o}.check(*write); !fits) return say(o, fits.error());
   const auto count = net::count_items(*write);
   client store{o.endpoints, o.client};
   auto done = store.transact(std::move(*write), o.embed);
@@ -202,6 +204,7 @@ exit_code run_txn(const cli_options& o) {
   if (!text) return say(o, text.error());
   auto write = transaction_from_json(*text);
   if (!write) return say(o, write.error());
+  if (const auto fits = vector_check{o}.check(*write); !fits) return say(o, fits.error());
   client store{o.endpoints, o.client};
   auto done = store.transact(*write, o.embed);
   if (!done) return say(o, done.error());

@@ -7,6 +7,7 @@
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
 #include "client/cli/text_input.hpp"
+#include "client/cli/vector_check.hpp"
 #include "client/import/summary.hpp"
 #include "config/limit_settings.hpp"
 
@@ -32,7 +33,8 @@ failure bad_input(const error& why) {
   return {failure_kind::invalid, why.detail};
 }
 
-result<importer::options> reading_options(const cli_options& o, const import_flags& flags) {
+result<importer::options> reading_options(const cli_options& o, const import_flags& flags,
+                                          vector_check& vectors) {
   auto reading = flags.reading;
   reading.prefix = o.prefix;
   reading.encoding = o.encoding;
@@ -53,9 +55,11 @@ result<importer::options> reading_options(const cli_options& o, const import_fla
   }
   for (auto& name : reading.columns)
     name = std::string{importer::trimmed(name)};
-  reading.parse_dump_line = [](std::string_view line) -> troupe::result<std::vector<operation>> {
+  reading.parse_dump_line = [&](std::string_view line) -> troupe::result<std::vector<operation>> {
     auto operations = operations_from_line(line);
     if (!operations) return importer::refusal(operations.error().detail);
+    if (!flags.dry_run) // which needs no cluster
+      if (const auto fits = vectors.check(*operations); !fits) return importer::refusal(fits.error().detail);
     return *std::move(operations);
   };
   return reading;
@@ -155,7 +159,8 @@ exit_code import_file(cli_options o, const import_flags& flags) {
     o.prefix = target->prefix;
     creates_collection = !target->exists;
   }
-  const auto reading = reading_options(o, flags);
+  vector_check vectors{o};
+  const auto reading = reading_options(o, flags, vectors);
   if (!reading) return say(o, reading.error());
   const auto opened = importer::open_source(o.file, *reading);
   if (!opened) return say(o, bad_input(opened.error()));

@@ -19,7 +19,10 @@ std::uint64_t count_refused_vectors(const std::vector<operation_result>& results
 }
 
 void report_refused_vectors(const cli_options& o, std::uint64_t count) {
-  if (count > 0) report(o, "note", std::to_string(count) + " vectors do not fit the model of the cluster");
+  if (count > 0)
+    report(o, "note",
+           std::to_string(count) +
+               " values were written without their vectors: the cluster makes its own, or has another model");
 }
 
 result<void> bulk_loader::add(std::vector<operation> item) {

@@ -28,7 +28,8 @@ result<bool> takes_vectors(const cli_options& o, client& to, const embedding_mod
   if (status->search.model == model.name) return true;
   report(o, "note",
          "the vectors of the backup are left out: they are of the model \"" + model.name +
-             "\", and the cluster has \"" + status->search.model + "\"");
+             "\", and the cluster has " +
+             (status->search.model.empty() ? "none" : '"' + status->search.model + '"'));
   return false;
 }
 

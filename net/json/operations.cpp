@@ -21,15 +21,6 @@ namespace {
 
 using kind = json_node::kind;
 
-/// Whether the vector index can compare `v` with other vectors. If not, the value would be stored and never
-/// found.
-bool comparable(const std::vector<float>& v, bool by_direction) {
-  constexpr float least = 1e-15f;
-  auto size = [](float x) { return std::abs(x); };
-  return std::ranges::all_of(v, [&](float x) { return size(x) <= limits::vector_float_max; }) &&
-         (!by_direction || std::ranges::any_of(v, [&](float x) { return size(x) >= least; }));
-}
-
 /// The vector that a client sends with a value becomes an embedding that the same transaction stores.
 result<put_embedding_operation> read_vector(json_node& node, std::string key, const std::string& where,
                                             const json_options& options) {
@@ -37,11 +28,9 @@ result<put_embedding_operation> read_vector(json_node& node, std::string key, co
   if (node.tag != kind::vector) return wrong(where, "\"vector\" must be an array of numbers, or \"keep\"");
   if (dimension == 0)
     return wrong(where, "\"vector\" has no use: this cluster takes no vectors from clients");
-  if (dimension != json_options::any_dimension && node.numbers.size() != dimension)
-    return wrong(where, "\"vector\" has " + std::to_string(node.numbers.size()) +
-                            " numbers, and the vectors of this cluster have " + std::to_string(dimension));
-  if (!comparable(node.numbers, options.vectors_by_direction))
-    return wrong(where, "\"vector\" has a number beyond 1e16, or only zeros where directions are compared");
+  const auto wanted = dimension == json_options::any_dimension ? node.numbers.size() : dimension;
+  if (auto fits = check_client_vector(node.numbers, wanted, options.vectors_by_direction); !fits)
+    return wrong(where, fits.error().detail);
   put_embedding_operation embedding;
   embedding.key = std::move(key);
   embedding.vectors = encode_vectors({{{0, 0}}, std::move(node.numbers)});

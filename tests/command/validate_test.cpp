@@ -153,6 +153,11 @@ TEST(may_grow, looks_at_both_branches_and_at_vectors) {
   EXPECT_FALSE(of({delete_range_operation{"a", "b"}}));
   EXPECT_FALSE(of({touch_operation{"k", key_end::after(1)}})) << "the keys of others would end";
   EXPECT_TRUE(may_grow({{}, {}, grant_lease{{}, 1}}));
+  EXPECT_TRUE(
+      may_grow({{}, {}, collection_change{"c", collection_settings{.prefix = "c/", .synonyms = {"a, b"}}}}));
+  EXPECT_FALSE(
+      may_grow({{}, {}, collection_change{"c", collection_settings{.prefix = "c/", .index = false}}}));
+  EXPECT_FALSE(may_grow({{}, {}, collection_change{"c", {}}}));
   EXPECT_FALSE(may_grow({{}, {}, revoke_lease{lease_id{1}}}));
   EXPECT_FALSE(may_grow({{}, {}, expire_keys{}}));
   EXPECT_FALSE(may_grow({{}, {}, open_session{}}));

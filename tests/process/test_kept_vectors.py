@@ -17,7 +17,7 @@ LEVEL = 13
 
 def prepared(cluster):
     cluster.wait_feature_level(LEVEL)
-    wait_until(lambda: all(node.status()["search"].get("model") for node in cluster.nodes), 30, "the cluster has its model")
+    wait_until(lambda: all(node.status()["search"].get("model") for node in cluster.nodes), 30, "it has its model")
     return cluster
 
 
@@ -80,7 +80,8 @@ def test_a_read_with_vectors_is_never_answered_from_a_cache(cluster, db):
     node = cluster.nodes[0]
     tag = node.request("GET", "/v1/kv/a?vectors=true").headers["etag"]
     shown = ask(node, None, "GET /v1/kv/a?vectors=true", status=200, headers={"If-None-Match": tag})
-    assert (shown["value"], shown["mod_revision"], shown["vector"], shown["vector_source"]) == ("text", revision, [1, 2, 3], "client")
+    assert (shown["value"], shown["mod_revision"]) == ("text", revision)
+    assert (shown["vector"], shown["vector_source"]) == ([1, 2, 3], "client")
     assert "vector" not in ask(node, None, "GET /v1/kv?prefix=a", status=200)["items"][0]
 
 
@@ -89,7 +90,7 @@ def test_a_read_with_vectors_is_never_answered_from_a_cache(cluster, db):
     ("GET /v1/kv?vectors=true&count=true", None, "a count alone has no vectors"),
     ("GET /v1/kv?vectors=true&delimiter=/", None, "delimiter does not go with vectors"),
     ("POST /v1/bulk", {"items": [{"key": "a", "value": 1, "vector": "kept"}]}, 'or "keep"'),
-    ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": "keep"}}]}, "keeps the vector by itself"),
+    ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": "keep"}}]}, "the vector by itself"),
     ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": [1]}}]}, "has 1 numbers"),
 ])
 def test_mistakes_are_named(cluster, line, body, cause):
@@ -152,4 +153,18 @@ def test_the_passages_of_a_long_text_move_to_a_cluster_that_takes_vectors(make_c
     copied = db.get_item("long", vectors=True)
     assert made.further_vectors and (copied.vector, copied.further_vectors) == (made.vector, made.further_vectors)
     for command in ("import", "bulk"):
-        assert "1 vectors do not fit the model" in Cli(peers(source))(command, stdin=dump)[2]
+        assert "1 values were written without their vectors" in Cli(peers(source))(command, stdin=dump)[2]
+
+
+def test_the_command_line_refuses_the_vectors_that_http_refuses(make_cluster):
+    cosine = {"embedding": {**CLIENT["embedding"], "metric": "cosine"}}
+    cluster = prepared(make_cluster(size=1, settings=cosine).start())
+    cli = Cli(peers(cluster))
+    cli.ok("bulk", stdin=json.dumps({"key": "a", "value": "old", "vector": [1, 2, 3]}).encode())
+    dumped = json.loads(cli.ok("scan", "--vectors"))
+    for vector, why in (([1, 2], "has 2 numbers, and the vectors of this cluster have 3"), ([0, 0, 0], "only zeros")):
+        item = {"key": "a", "value": "new", "vector": vector}
+        nested = {"failure": [{"txn": {"success": [{"put": item}]}}]}
+        for command, body in (("bulk", item), ("import", item), ("import", {**dumped, **item}), ("txn", nested)):
+            assert why in cli.refused(command, stdin=json.dumps(body).encode(), code=INVALID), (command, body)
+    assert json.loads(cli.ok("scan", "--vectors")) == dumped

@@ -161,6 +161,17 @@ def test_large_requests_to_a_full_node_stay_within_its_limit(tmp_path):
         assert_within(128 * MIB, node)
 
 
+def test_a_full_node_takes_no_synonyms_but_lets_a_prefix_leave_the_index(tmp_path):
+    with Cluster(tmp_path, size=1, settings=limited(128, memory_quota_bytes="1MiB")) as cluster:
+        node = cluster.start().nodes[0]
+        cluster.wait_feature_level(12)
+        answers = (node.request("PUT", f"/v1/kv/k{number}", bytes(256 * 1024), BYTES) for number in range(1000))
+        assert next(answer for answer in answers if answer.status != 201).status == 507
+        assert node.request("PUT", "/v1/collections/c", '{"synonyms": ["a, b"]}', shapes.JSON).status == 507
+        assert node.request("PUT", "/v1/collections/c", '{"index": false}', shapes.JSON).status in (200, 201)
+        assert node.request("DELETE", "/v1/collections/c").status == 200
+
+
 def test_a_directory_that_was_filled_beyond_the_limit_serves_its_keys(tmp_path, bulks):
     # Deleted values count until their history ends, and without its index the node has room to keep that.
     settings = {**limited(4096), "storage": {"history_keep_time": "1s"}}

@@ -35,7 +35,8 @@ class AsyncListingMethods(AsyncClientBase):
         All pairs are those of one revision. Pages are fetched on demand. Raises Compacted when the iteration takes so
         long that the revision is compacted away.
         """
-        return self._scan(protocol.Pages(prefix, start, end, limit, reverse, keys_only, revision, stale, items, vectors))
+        pages = protocol.Pages(prefix, start, end, limit, reverse, keys_only, revision, stale, items, vectors)
+        return self._scan(pages)
 
     async def _scan(self, pages: protocol.Pages) -> AsyncIterator[Any]:
         while pages.next is not None:

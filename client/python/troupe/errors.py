@@ -87,7 +87,7 @@ class Unavailable(TroupeError):
 
 
 class MemoryFull(Unavailable):
-    """The memory quota of the cluster is reached, and it accepts only deletes. The write was certainly not applied."""
+    """The memory quota or a memory limit is reached, and only deletes are accepted. The write was certainly not applied."""
 
 
 class IndexBehind(Unavailable):

@@ -50,6 +50,9 @@ class Description:
         schema = dict(self.resolve(schema))
         # Its parts are objects with different members, so each alone would refuse those of the others.
         for part in map(self.resolve, schema.pop("allOf", [])):
+            if "properties" not in part:  # a reference that is wrapped to give it a description
+                schema.update(part)
+                continue
             schema["type"] = part["type"]
             schema["properties"] = {**schema.get("properties", {}), **part["properties"]}
             schema["required"] = schema.get("required", []) + part.get("required", [])

@@ -330,9 +330,10 @@ TEST(command_codec, what_concerns_the_feature_level_is_version_4) {
 }
 
 TEST(command_codec, a_command_of_a_later_version_is_foreign_and_not_damaged) {
-  EXPECT_EQ(decode_command("\x0dwhatever").error().code, errc::foreign);
+  const auto later = static_cast<char>(feature_level_newest + 1) + std::string{"whatever"};
+  EXPECT_EQ(decode_command(later).error().code, errc::foreign);
   EXPECT_EQ(decode_command("\x06whatever").error().code, errc::corrupt);
-  EXPECT_GT(level_needed("\x0dwhatever"), feature_level_newest);
+  EXPECT_GT(level_needed(later), feature_level_newest);
   EXPECT_EQ(level_needed("\x04whatever"), feature_level_first);
   EXPECT_EQ(level_needed(""), feature_level_first);
   EXPECT_EQ(level_needed(encode_command({{}, {}, raise_feature_level{9}}).view()), 9u);

@@ -217,8 +217,13 @@ def test_a_follower_installs_a_snapshot_although_two_states_do_not_fit(tmp_path)
         away = follower.applied_index()
         assert follower.terminate() == 0
         write_all(b"2")
-        wait_until(lambda: leader.request("POST", "/v1/snapshot").status == 200
-                   and leader.status()["first_index"] > away + 1, 60, "the log is compacted")
+
+        def compacted():
+            leader.request("DELETE", "/v1/kv/absent")  # a new snapshot needs a new entry
+            assert leader.request("POST", "/v1/snapshot", timeout=30).status == 200
+            return leader.status()["first_index"] > away + 1
+
+        wait_until(compacted, 60, "the log is compacted")
         follower.start()
         cluster.wait_settled()
         assert "two states do not fit" in follower.log_path.read_text()

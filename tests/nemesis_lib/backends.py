@@ -11,7 +11,7 @@ from urllib.parse import quote, urlencode
 from support.programs import program
 
 from . import transactions
-from .nodes import HTTP_PORT, with_token
+from .nodes import HTTP_PORT, dies_with_us, with_token
 from .records import ABSENT
 
 NO_EFFECT = {503, 507}
@@ -171,8 +171,7 @@ class ClientProcess:
     def __init__(self, name, arguments, log_path, environment=None):
         self._name = name
         with open(log_path, "ab") as log:
-            # Not dies_with_us: a function between fork and exec is not safe while other threads start processes.
-            self._process = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log,
+            self._process = subprocess.Popen(dies_with_us(arguments), stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log,
                                              env={**os.environ, **(environment or {})})
         self._rest = b""
 

@@ -21,8 +21,9 @@ def build():
 def working(cluster):
     """The client works while the block runs. AssertionError afterwards if it has found something."""
     addresses = [f"{node.host}:{HTTP_PORT}" for node in cluster.nodes]
-    with subprocess.Popen(["node", pathlib.Path(__file__).with_suffix(".mjs"), *addresses], stdin=subprocess.PIPE,
-                          stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, preexec_fn=dies_with_us) as client:
+    command = dies_with_us(["node", pathlib.Path(__file__).with_suffix(".mjs"), *addresses])
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                          text=True) as client:
         try:
             yield
             rounds, errors = client.communicate(timeout=90)

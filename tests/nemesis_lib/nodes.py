@@ -1,6 +1,5 @@
 """Real nodes in network namespaces, with faults for their disks and clocks."""
 
-import ctypes
 import http.client
 import json
 import mmap
@@ -24,9 +23,10 @@ STORAGE = {
 LIMITS = {"request_timeout": "3s"}
 
 
-def dies_with_us():
-    """Runs in the child process: the kernel kills the node when this program ends, in whatever way."""
-    ctypes.CDLL(None).prctl(1, signal.SIGKILL, 0, 0, 0)
+def dies_with_us(arguments):
+    """The command, such that the kernel kills it when this program ends, in whatever way."""
+    # A preexec_fn would need fork(), whose child waits for ever if a thread of grpc has held a lock.
+    return ["setpriv", "--pdeathsig", "KILL", *arguments]
 
 
 def with_token(token, headers):
@@ -39,8 +39,8 @@ class NodeProcess(Process):
         self.arguments = arguments
         self.log_path = log_path
         with open(log_path, "ab") as log:
-            self.popen = subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                          env={**os.environ, **environment}, preexec_fn=dies_with_us)
+            self.popen = subprocess.Popen(dies_with_us(arguments), stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+                                          env={**os.environ, **environment})
 
 
 class Node:

@@ -90,7 +90,8 @@ def test_a_read_with_vectors_is_never_answered_from_a_cache(cluster, db):
     ("GET /v1/kv?vectors=true&count=true", None, "a count alone has no vectors"),
     ("GET /v1/kv?vectors=true&delimiter=/", None, "delimiter does not go with vectors"),
     ("POST /v1/bulk", {"items": [{"key": "a", "value": 1, "vector": "kept"}]}, 'or "keep"'),
-    ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": "keep"}}]}, "the vector by itself"),
+    ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": "keep"}}]},
+     "keeps the vector by itself"),
     ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": [1]}}]}, "has 1 numbers"),
 ])
 def test_mistakes_are_named(cluster, line, body, cause):

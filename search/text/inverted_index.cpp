@@ -17,7 +17,8 @@ void append_ascending(std::vector<std::uint8_t>& out, const std::vector<std::uin
   }
 }
 
-void sort_unique(std::vector<std::uint32_t>& numbers) {
+template <class Numbers>
+void sort_unique(Numbers& numbers) {
   std::sort(numbers.begin(), numbers.end());
   numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
 }
@@ -189,9 +190,8 @@ void inverted_index::erase(doc_id d) {
   if (auto s = slots_.slot_of(d)) delete_slot(*s);
 }
 
-std::vector<term_number> inverted_index::terms_of(slot_t s) const {
-  std::vector<term_number> terms;
-  terms.reserve(slots_.length(s));
+absl::InlinedVector<term_number, 128> inverted_index::terms_of(slot_t s) const {
+  absl::InlinedVector<term_number, 128> terms;
   each_term(s, [&](term_number t) { terms.push_back(t); });
   sort_unique(terms);
   return terms;

@@ -20,6 +20,7 @@
 #include "search/text/term_unions.hpp"
 
 #include <absl/container/flat_hash_map.h>
+#include <absl/container/inlined_vector.h>
 
 #include <span>
 
@@ -132,7 +133,10 @@ public:
   std::uint64_t live_terms() const { return live_terms_; }
   std::uint64_t memory_bytes() const;
   /// How many elements a buffer for one document may keep for the next: few compared to the index.
-  std::size_t scratch_kept() const { return std::min<std::uint64_t>(slots_.total_length() / 256, 16 * 1024); }
+  std::size_t scratch_kept() const {
+    // Lengths do not count the parts of words, of which an identifier has many.
+    return std::min<std::uint64_t>(std::max(slots_.total_length() / 256, list_bytes_ / 1024), 16 * 1024);
+  }
 
   // saved_index.cpp
   /// Calls write_documents(end) last, which has to list the documents in slots in front of `end`. Meanwhile
@@ -190,7 +194,7 @@ private:
     return w;
   }
   /// Those of a live document, each once.
-  std::vector<term_number> terms_of(slot_t s) const;
+  absl::InlinedVector<term_number, 128> terms_of(slot_t s) const;
   /// Returns where the fields end.
   template <class Use>
   static const std::uint8_t* read_fields(const std::uint8_t* at, Use use) {

@@ -84,24 +84,30 @@ failure placed_in_file(const bulk_item& item, const failure& why) {
   return {failure_kind::invalid, "line " + std::to_string(item.start.line) + ": " + why.detail};
 }
 
-result<transaction> transaction_of(const std::vector<bulk_item>& items) {
-  transaction write;
+result<bulk_file> transaction_of(const std::vector<bulk_item>& items) {
+  bulk_file file;
+  auto& write = file.write;
   std::vector<operation> deletes;
   for (const auto& item : items) {
-    auto operations = operations_from_line(item.text);
-    if (!operations) return placed_in_file(item, operations.error());
-    const bool deletes_key = std::holds_alternative<delete_operation>(operations->front());
-    std::ranges::move(*operations, std::back_inserter(deletes_key ? deletes : write.success));
+    auto line = operations_from_line(item.text);
+    if (!line) return placed_in_file(item, line.error());
+    file.superseded_vectors += line->vector_superseded ? 1 : 0;
+    const bool deletes_key = std::holds_alternative<delete_operation>(line->operations.front());
+    std::ranges::move(line->operations, std::back_inserter(deletes_key ? deletes : write.success));
   }
   std::ranges::move(deletes, std::back_inserter(write.success));
-  return write;
+  return file;
 }
 
 } // namespace
 
-result<transaction> read_bulk_file(std::string_view text) {
+result<bulk_file> read_bulk_file(std::string_view text) {
   const auto root = net::read_json(text, net::json_depth_any);
-  if (root && is_bulk_body(*root)) return bulk_from_json(text);
+  if (root && is_bulk_body(*root)) {
+    auto write = bulk_from_json(text);
+    if (!write) return write.error();
+    return bulk_file{*std::move(write)};
+  }
   if (root && root->tag == net::json_node::kind::array) return transaction_of(items_in_array(text));
   const auto lines = items_in_lines(text);
   if (root)

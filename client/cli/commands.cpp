@@ -186,12 +186,13 @@ exit_code run_incr(const cli_options& o) {
 exit_code run_bulk(const cli_options& o) {
   auto text = read_text(o.file, "FILE", o.encoding);
   if (!text) return say(o, text.error());
-  auto write = read_bulk_file(*text);
-  if (!write) return say(o, write.error());
-  if (const auto fits = vector_check{o}.check(*write); !fits) return say(o, fits.error());
-  const auto count = net::count_items(*write);
+  auto file = read_bulk_file(*text);
+  if (!file) return say(o, file.error());
   client store{o.endpoints, o.client};
-  auto done = store.transact(std::move(*write), o.embed);
+  if (const auto fits = vector_check{store}.check(file->write); !fits) return say(o, fits.error());
+  report_superseded_vectors(o, file->superseded_vectors);
+  const auto count = net::count_items(file->write);
+  auto done = store.transact(std::move(file->write), o.embed);
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
   report_refused_vectors(o, count_refused_vectors(done->results));
@@ -204,8 +205,8 @@ exit_code run_txn(const cli_options& o) {
   if (!text) return say(o, text.error());
   auto write = transaction_from_json(*text);
   if (!write) return say(o, write.error());
-  if (const auto fits = vector_check{o}.check(*write); !fits) return say(o, fits.error());
   client store{o.endpoints, o.client};
+  if (const auto fits = vector_check{store}.check(*write); !fits) return say(o, fits.error());
   auto done = store.transact(*write, o.embed);
   if (!done) return say(o, done.error());
   warn(o, done->warnings);

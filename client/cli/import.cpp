@@ -33,8 +33,24 @@ failure bad_input(const error& why) {
   return {failure_kind::invalid, why.detail};
 }
 
+struct dump_lines {
+  std::optional<vector_check> vectors; ///< none in a dry run, which needs no cluster
+  std::uint64_t superseded_vectors = 0;
+
+  troupe::result<std::vector<operation>> parse(std::string_view text) {
+    auto line = operations_from_line(text);
+    if (!line) return importer::refusal(line.error().detail);
+    superseded_vectors += line->vector_superseded ? 1 : 0;
+    transaction write;
+    write.success = std::move(line->operations);
+    if (vectors)
+      if (const auto fits = vectors->check(write); !fits) return importer::refusal(fits.error().detail);
+    return std::move(write.success);
+  }
+};
+
 result<importer::options> reading_options(const cli_options& o, const import_flags& flags,
-                                          vector_check& vectors) {
+                                          dump_lines& lines) {
   auto reading = flags.reading;
   reading.prefix = o.prefix;
   reading.encoding = o.encoding;
@@ -55,13 +71,7 @@ result<importer::options> reading_options(const cli_options& o, const import_fla
   }
   for (auto& name : reading.columns)
     name = std::string{importer::trimmed(name)};
-  reading.parse_dump_line = [&](std::string_view line) -> troupe::result<std::vector<operation>> {
-    auto operations = operations_from_line(line);
-    if (!operations) return importer::refusal(operations.error().detail);
-    if (!flags.dry_run) // which needs no cluster
-      if (const auto fits = vectors.check(*operations); !fits) return importer::refusal(fits.error().detail);
-    return *std::move(operations);
-  };
+  reading.parse_dump_line = [&lines](std::string_view line) { return lines.parse(line); };
   return reading;
 }
 
@@ -159,8 +169,10 @@ exit_code import_file(cli_options o, const import_flags& flags) {
     o.prefix = target->prefix;
     creates_collection = !target->exists;
   }
-  vector_check vectors{o};
-  const auto reading = reading_options(o, flags, vectors);
+  std::optional<client> cluster;
+  dump_lines lines;
+  if (!flags.dry_run) lines.vectors.emplace(cluster.emplace(o.endpoints, options_for_loading(o)));
+  const auto reading = reading_options(o, flags, lines);
   if (!reading) return say(o, reading.error());
   const auto opened = importer::open_source(o.file, *reading);
   if (!opened) return say(o, bad_input(opened.error()));
@@ -168,9 +180,10 @@ exit_code import_file(cli_options o, const import_flags& flags) {
   const auto checked = check_input(o, from);
   if (!checked) return say(o, checked.error());
   report_findings(o, from, checked->items);
-  if (flags.dry_run) return show_dry_run(o, from, *checked);
+  report_superseded_vectors(o, lines.superseded_vectors);
+  if (!cluster) return show_dry_run(o, from, *checked);
 
-  client to{o.endpoints, options_for_loading(o)};
+  auto& to = *cluster;
   for (const auto& item : checked->largest)
     if (const auto fits = check_limits(to, from, item); !fits) return say(o, fits.error());
   if (creates_collection)

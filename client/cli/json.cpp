@@ -68,6 +68,7 @@ struct scan_line {
   const net::json_node* lease = nullptr;
   const net::json_node* vector = nullptr;
   const net::json_node* further_vectors = nullptr;
+  bool vector_superseded = false;
 };
 
 /// nullopt for a line that has other members, or lacks some: it was written by hand.
@@ -94,8 +95,9 @@ std::optional<scan_line> read_scan_line(const net::json_node& line) {
       found.vector = member;
     else if (name == "further_vectors")
       found.further_vectors = member;
-    else if (name != "create_revision" && name != "version" && name != "vector_source" &&
-             name != "vector_superseded")
+    else if (name == "vector_superseded")
+      found.vector_superseded = member->truth;
+    else if (name != "create_revision" && name != "version" && name != "vector_source")
       return std::nullopt;
   }
   if (!found.key || !found.value || !found.media_type || !found.mod_revision) return std::nullopt;
@@ -176,23 +178,23 @@ result<transaction> transaction_from_json(std::string_view body) {
   return read_write(net::read_txn, body);
 }
 
-result<std::vector<operation>> operations_from_line(std::string_view line) {
+result<line_write> operations_from_line(std::string_view line) {
   const auto parsed = net::read_json(line, net::json_depth_any);
   if (!parsed) return failure{failure_kind::invalid, parsed.error().detail};
   if (parsed->names.size() == 1 && parsed->names.front() == "delete")
     if (auto key = net::read_json_bytes(parsed->children.front()))
-      return std::vector<operation>{delete_operation{*std::move(key)}};
+      return line_write{{delete_operation{*std::move(key)}}};
   if (const auto scanned = read_scan_line(*parsed)) {
     auto put = put_again(*scanned);
     if (!put) return put.error();
     if (!scanned->vector || scanned->vector->tag == net::json_node::kind::null)
-      return std::vector<operation>{*std::move(put)};
+      return line_write{{*std::move(put)}, scanned->vector_superseded};
     auto embedding = embed_again(*scanned, put->key);
     if (!embedding) return embedding.error();
-    return std::vector<operation>{*std::move(put), *std::move(embedding)};
+    return line_write{{*std::move(put), *std::move(embedding)}};
   }
   auto write = read_write(net::read_bulk, "{\"items\":[" + std::string{line} + "]}");
-  if (write) return std::move(write->success);
+  if (write) return line_write{std::move(write->success)};
   constexpr std::string_view place = "items[0]: ";
   const auto& detail = write.error().detail;
   return failure{failure_kind::invalid, detail.substr(detail.starts_with(place) ? place.size() : 0)};

@@ -25,6 +25,14 @@ void report_refused_vectors(const cli_options& o, std::uint64_t count) {
                " values were written without their vectors: the cluster makes its own, or has another model");
 }
 
+void report_superseded_vectors(const cli_options& o, std::uint64_t count) {
+  if (count > 0)
+    report(o, "warning",
+           std::to_string(count) +
+               " lines have \"vector_superseded\", so their values get no vector: the keys "
+               "changed during the scan. `troupe backup` copies all vectors");
+}
+
 result<void> bulk_loader::add(std::vector<operation> item) {
   std::size_t bytes = 0;
   for (auto& one : item)

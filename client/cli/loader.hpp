@@ -13,6 +13,8 @@ namespace troupe::client {
 /// Vectors that a write brought and the cluster did not store.
 std::uint64_t count_refused_vectors(const std::vector<operation_result>& results);
 void report_refused_vectors(const cli_options& o, std::uint64_t count);
+/// Lines of a dump that lack the vector which their value had.
+void report_superseded_vectors(const cli_options& o, std::uint64_t count);
 
 class bulk_loader {
 public:

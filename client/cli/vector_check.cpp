@@ -1,7 +1,7 @@
 #include "client/cli/vector_check.hpp"
 
+#include "command/key_ranges.hpp"
 #include "command/vectors.hpp"
-#include "net/json/text.hpp"
 
 #include <span>
 #include <string>
@@ -9,31 +9,23 @@
 namespace troupe::client {
 
 result<void> vector_check::check(const transaction& write) {
-  if (auto fits = check(write.success); !fits) return fits;
-  return check(write.failure);
-}
-
-result<void> vector_check::check(const std::vector<operation>& operations) {
-  for (const auto& one : operations) {
-    result<void> fits;
-    if (const auto* nested = std::get_if<transaction>(&one)) fits = check(*nested);
-    if (const auto* embedding = std::get_if<put_embedding_operation>(&one)) fits = check_one(*embedding);
-    if (!fits) return fits;
-  }
-  return {};
+  result<void> fits;
+  any_operation(write, [&]<class Operation>(const Operation& one) {
+    if constexpr (std::same_as<Operation, put_embedding_operation>) fits = check_one(one);
+    return !fits;
+  });
+  return fits;
 }
 
 result<void> vector_check::check_one(const put_embedding_operation& embedding) {
   if (!model_) {
     // A writer may lack the permission to read the status. Other failures meet the write, too.
-    const auto status = client{options_.endpoints, options_.client}.status();
+    const auto status = store_.status();
     model_ = status ? status->search : search_status{};
   }
   if (model_->client_dimension == 0) return {};
   const auto refused = [&](const error& why) {
-    std::string detail = "key ";
-    net::append_json_bytes(detail, embedding.key);
-    return failure{failure_kind::invalid, detail + ": " + why.detail};
+    return failure{failure_kind::invalid, "key " + quoted_key(embedding.key) + ": " + why.detail};
   };
   const auto dimension = dimension_of(embedding.vectors.view());
   const auto decoded = decode_vectors(embedding.vectors.view(), dimension);

@@ -6,22 +6,20 @@
 #include "client/cli/commands.hpp"
 
 #include <optional>
-#include <vector>
 
 namespace troupe::client {
 
 class vector_check {
 public:
   /// Asks the cluster at the first vector. All vectors pass if it does not tell the caller its model.
-  explicit vector_check(const cli_options& o) : options_(o) {}
+  explicit vector_check(client& store) : store_(store) {}
 
   result<void> check(const transaction& write);
-  result<void> check(const std::vector<operation>& operations);
 
 private:
   result<void> check_one(const put_embedding_operation& embedding);
 
-  const cli_options& options_;
+  client& store_;
   std::optional<search_status> model_;
 };
 

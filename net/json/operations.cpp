@@ -12,7 +12,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <utility>
 
 namespace troupe::net {
@@ -168,7 +167,9 @@ result<void> read_merge_patch(json_node& node, const std::string& where, const j
   into.emplace_back(merge_patch_operation{*key, blob{patch}, limits::command_bytes_max});
   auto* vector = (*found)[2];
   if (!vector) return {};
-  if (says_keep(vector)) return wrong(where, "a patch keeps the vector by itself: leave \"vector\" out");
+  if (vector->tag != kind::vector)
+    return wrong(where,
+                 "a patch keeps the vector by itself: leave \"vector\" out, or give an array of numbers");
   return append(read_vector(*vector, *std::move(key), where, options), into);
 }
 

@@ -92,6 +92,8 @@ def test_a_read_with_vectors_is_never_answered_from_a_cache(cluster, db):
     ("POST /v1/bulk", {"items": [{"key": "a", "value": 1, "vector": "kept"}]}, 'or "keep"'),
     ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": "keep"}}]},
      "keeps the vector by itself"),
+    ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": None}}]},
+     "keeps the vector by itself"),
     ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": [1]}}]}, "has 1 numbers"),
 ])
 def test_mistakes_are_named(cluster, line, body, cause):
@@ -112,6 +114,10 @@ def test_a_dump_carries_vectors_and_says_which_are_gone(cluster, db):
         db.delete_range(all=True)
         cli.ok(command, stdin=dump)
         assert [(item.key, item.value, item.vector) for item in db.scan(vectors=True)] == before
+        assert "superseded" not in cli(command, stdin=dump)[2]
+    for command in (["import", "--dry-run"], ["import"], ["bulk"]):
+        code, _, err = cli(*command, stdin=out)
+        assert code == 0 and '3 lines have "vector_superseded"' in err, command
 
 
 def test_a_writer_without_read_permission_learns_nothing(make_cluster):

@@ -1,6 +1,7 @@
 #include "client/cli/backup_stream.hpp"
 
 #include "client/files/byte_source.hpp"
+#include "client/files/signatures.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -54,6 +55,17 @@ int write_whole(int descriptor, std::string_view bytes) {
   return 0;
 }
 
+/// Passes the path on. Whoever opens the file next reports all other faults.
+result<std::string> unless_packed(const std::string& path, const std::string& name) {
+  std::string head;
+  auto from = files::byte_source::open(path);
+  if (!from || !from->can_rewind() || !from->read_some(head, files::head_bytes)) return path;
+  const auto format = files::binary_format_of(head);
+  if (!format || format->unpacker.empty()) return path;
+  return failure{failure_kind::invalid, name + ": is " + std::string{format->name} +
+                                            "; unpack it first, with " + std::string{format->unpacker}};
+}
+
 } // namespace
 
 int backup_stream::write_file(int file, std::uint64_t bytes) const {
@@ -86,7 +98,7 @@ result<std::optional<backup_stream>> open_backup_stream(const std::string& argum
 
 result<std::string> backup_to_read(const std::string& argument) {
   const bool is_standard_input = argument == "-" || argument == "/dev/stdin";
-  if (!is_standard_input && !is_pipe(argument)) return argument;
+  if (!is_standard_input && !is_pipe(argument)) return unless_packed(argument, argument);
   if (is_standard_input && ::isatty(STDIN_FILENO) != 0)
     return failure{failure_kind::invalid, "standard input is a terminal; redirect it, or name a file"};
   // A file behind standard input is copied too: this user may not be allowed to open it again.
@@ -94,7 +106,7 @@ result<std::string> backup_to_read(const std::string& argument) {
   if (!from) return failure{failure_kind::invalid, from.error().detail};
   const auto copy = from->copy_to_descriptor();
   if (!copy) return failure{failure_kind::invalid, copy.error().detail};
-  return path_of_descriptor(*copy);
+  return unless_packed(path_of_descriptor(*copy), from->name());
 }
 
 std::string path_of_descriptor(int descriptor) {

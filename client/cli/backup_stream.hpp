@@ -23,7 +23,8 @@ struct backup_stream {
 result<std::optional<backup_stream>> open_backup_stream(const std::string& argument);
 
 /// A path at which the backup can be read at any offset, also after exec. That is the argument, unless it is
-/// "-" or a pipe, which is copied to a file without a name in TMPDIR. Refuses a terminal.
+/// "-" or a pipe, which is copied to a file without a name in TMPDIR. Refuses a terminal, and a
+/// compressed file.
 result<std::string> backup_to_read(const std::string& argument);
 
 std::string path_of_descriptor(int descriptor);

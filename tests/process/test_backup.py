@@ -185,6 +185,10 @@ def test_a_stream_that_cannot_carry_a_whole_backup_is_an_error(shell):
     shell("troupe backup - > both 2>&1", INVALID)
     shell("troupe backup file && troupe del k")
     assert "standard input" in shell("head -c 100000 file | troupe restore -", INVALID)
+    offline = "--new-dir new --node n1 --peer 127.0.0.1:7000 --http 127.0.0.1:8000 --ignore-running"
+    for restore in ("- < file.gz", "file.gz", f"--snapshot file.gz {offline}"):
+        said = shell(f"gzip < file > file.gz; troupe restore {restore}", INVALID)
+        assert "is compressed with gzip; unpack it first, with gunzip" in said
     assert "two arguments read it" in shell("printf 'token\\nvalue' | troupe --token-file - put k", INVALID)
     shell("troupe get k", NO)
     ours, terminal = pty.openpty()

@@ -175,7 +175,8 @@ TEST_F(live_test, an_actor_watches_until_it_cancels) {
 /// test_live.py kills one node after the other meanwhile.
 TEST_F(live_test, a_watch_misses_nothing_while_nodes_die) {
   auto watch = store.watch({.prefix = folder});
-  ASSERT_EQ(watch.next(0ms).error().kind, failure_kind::timed_out);
+  // One call gets a second, in which there may be no leader.
+  ASSERT_TRUE(eventually([&] { return watch.next(0ms).error().kind == failure_kind::timed_out; }));
   std::atomic<bool> stop = false;
   std::thread writer{[&] {
     client other{list_in("TROUPE_TEST_ENDPOINTS"), {.timeout = 60s}};

@@ -65,7 +65,7 @@ void call_tracker::learn_cluster(const answer& to_status, std::int64_t now_ms) {
       (refused->kind == refusal_kind::forbidden || refused->kind == refusal_kind::unauthenticated))
     node_checked_ = true;
   if (!awaits_cluster()) return;
-  last_error_ = refused ? refused->detail : "the node belongs to no cluster yet";
+  last_error_ = refused ? refused->detail : "the node belongs to no cluster yet; troupe status says why";
   node_failed_ = true;
   pause(now_ms + ask_cluster_again_ms);
 }

@@ -82,9 +82,8 @@ std::string list_changed(const member& self, const std::vector<std::string>& acc
 
 std::string joining(const std::string& address, const hello& theirs) {
   return theirs.self.id.name + " at " + address +
-         " was started with --join or has met a cluster that exists, so it waits to be added, and forms "
-         "none: "
-         "start it again without --join, or take it off the list";
+         " was started with --join or has met a cluster that exists, so it waits to be added. If there is "
+         "no cluster and a new one is to form, restart that node (without --join), or take it off the list";
 }
 
 std::string not_formed(const std::string& address, const membership& theirs) {

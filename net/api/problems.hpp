@@ -53,7 +53,8 @@ inline constexpr problem_kind idempotency_full{503, "idempotency-full",
                                                "Too many idempotency keys are remembered"};
 inline constexpr problem_kind leases_full{503, "leases-full", "Too many leases exist"};
 inline constexpr problem_kind not_ready{503, "not-ready", "The node is not ready"};
-inline constexpr problem_kind memory_full{507, "memory-full", "The memory quota of the cluster is reached"};
+inline constexpr problem_kind memory_full{507, "memory-full",
+                                          "The memory quota or a memory limit is reached"};
 inline constexpr problem_kind timed_out{504, "timed-out", "The read got no answer in time"};
 inline constexpr problem_kind revision_not_reached{504, "revision-not-reached",
                                                    "This revision does not exist yet"};

@@ -87,7 +87,7 @@ class Unavailable(TroupeError):
 
 
 class MemoryFull(Unavailable):
-    """The memory quota or a memory limit is reached, and only deletes are accepted. The write was certainly not applied."""
+    """The memory quota or a memory limit is reached: only deletes are accepted. The write was not applied."""
 
 
 class IndexBehind(Unavailable):

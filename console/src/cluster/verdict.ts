@@ -23,6 +23,15 @@ const start = (names: string[], more = "") =>
   names.map((name) => `trouped --config cluster.toml --node ${shellWord(name)}${more}`).join("\n");
 
 function withoutQuorum(status: Status): Verdict {
+  if (!status.cluster_id && status.members.length === 0) {
+    return {
+      tone: "bad",
+      word: "no leader",
+      sentence: `${status.node_id} is not a member of a cluster yet.`,
+      advice: "A member of the cluster names the command that adds it:",
+      command: "troupe status",
+    };
+  }
   const absent = status.members.filter(({ id, usage }) => id !== status.node_id && !usage).map(({ id }) => id);
   const names = absent.length > 0 ? `${status.node_id} hears nothing of ${listed(absent)}` : "no leader is elected";
   return {

@@ -74,4 +74,6 @@ export async function verdicts() {
     assert.match(verdict(trouble).sentence, sentence);
     assert.match(verdict(trouble).command, command);
   }
+  const waiting = { node_id: "n3", members: [], health: { status: "unavailable" } };
+  assert.equal(verdictOf(waiting).sentence, "n3 is not a member of a cluster yet.");
 }

@@ -30,7 +30,7 @@ install(CODE "
   file(REMOVE_RECURSE \"${headers}\")
   set(SOURCE \"${PROJECT_SOURCE_DIR}\")
   set(TO \"${headers}\")
-  set(HEADERS client/client.hpp client/recipes.hpp client/store_actor.hpp client/watching.hpp)
+  set(HEADERS client/client.hpp client/recipes.hpp client/store_actor.hpp client/watching.hpp command/vectors.hpp)
   include(\"${CMAKE_CURRENT_SOURCE_DIR}/copy_headers.cmake\")"
   COMPONENT client-dev)
 install(DIRECTORY ${headers} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT client-dev)

@@ -3,13 +3,14 @@
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import subprocess
 
 import pytest
 from support.cli import peers
-from support.cluster import CHECKOUT, Process, program
+from support.cluster import CHECKOUT, Cluster, Process, program
 from support.deadline import wait_until
 
 # A program without actors, built with pkg-config.
@@ -52,13 +53,35 @@ def examples(installed):
     return folder
 
 
-def test_pkg_config_finds_the_blocking_client(installed, node, tmp_path):
+def built(text, installed, tmp_path):
     source = tmp_path / "blocking.cpp"
-    source.write_text(BLOCKING)
+    source.write_text(text)
     found = next(installed.glob("lib/**/pkgconfig"))
     flags = run("pkg-config", "--cflags", "--libs", "troupe", PKG_CONFIG_PATH=str(found)).split()
     run("c++", "-Wall", "-Werror", str(source), "-o", str(tmp_path / "blocking"), *flags)
-    run(str(tmp_path / "blocking"), *peers(node))
+    return str(tmp_path / "blocking")
+
+
+def test_pkg_config_finds_the_blocking_client(installed, node, tmp_path):
+    run(built(BLOCKING, installed, tmp_path), *peers(node))
+
+
+def test_the_manual_shows_how_to_write_and_read_a_vector(installed, tmp_path):
+    manual = (CHECKOUT / "docs" / "cpp.md").read_text()
+    include, statements = re.search(r"### Vectors.*?```cpp\n(.*?)\n(.*?)```", manual, re.DOTALL).groups()
+    binary = built(f"""#include <troupe/client/client.hpp>
+{include}
+using namespace troupe;
+int main(int, char** arguments) {{
+  client::client store{{{{arguments[1]}}}};
+  {statements}
+  return numbers == std::vector{{0.12F, -0.5F, 0.31F}} && read->found->value.view() == "A desk lamp" ? 0 : 1;
+}}""", installed, tmp_path)
+    settings = {"embedding": {"provider": "client", "name": "mine", "dimension": 3}}
+    with Cluster(tmp_path / "cluster", size=1, settings=settings) as cluster:
+        cluster.start().wait_feature_level(13)
+        wait_until(lambda: cluster.nodes[0].status()["search"].get("model"), 30, "the cluster has its model")
+        run(binary, *peers(cluster))
 
 
 def items(cli, prefix):

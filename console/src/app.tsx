@@ -5,7 +5,7 @@ import { useEffect, useErrorBoundary, useRef } from "preact/hooks";
 import { AccessPage } from "./access/page";
 import { SignIn } from "./access/sign_in";
 import { ClusterPage } from "./cluster/page";
-import { verdictOf } from "./cluster/verdict";
+import { verdictOf, waitsToBeAdded } from "./cluster/verdict";
 import { KeysPage } from "./keys/page";
 import { link, linkToNode, type Route, useRoute } from "./lib/route";
 import { useStore } from "./lib/store";
@@ -91,6 +91,15 @@ function Outage({ page }: { page: PageName }) {
   const status = useSession((now) => now.status);
   const quorumLost = useLasting(reach === "no-quorum", QUORUM_LOST_MS);
   if (quorumLost && page !== "cluster") {
+    if (status && waitsToBeAdded(status)) {
+      return (
+        <Notice tone="bad" title="This node is not a member of a cluster yet, and has no keys.">
+          <p>
+            <a href={link("cluster")}>See what to do</a>
+          </p>
+        </Notice>
+      );
+    }
     return (
       <Notice tone="bad" title="The cluster has lost its quorum, or this node is cut off.">
         <p>

@@ -42,12 +42,12 @@ function Resident({ usage: { resident_bytes: used, memory } }: { usage: Usage })
     other: memory.other_bytes,
   }).filter(([, bytes]) => bytes >= MIB);
   return (
-    <>
+    <div>
       <Meter used={used} of={memory.limit_bytes} text={`${size(used)} of ${size(memory.limit_bytes)}`} />
       {parts.map(([name, bytes]) => (
         <small key={name}>{`${name} ${size(bytes)}`}</small>
       ))}
-    </>
+    </div>
   );
 }
 
@@ -131,11 +131,15 @@ export function ClusterPage() {
           columns={["Node", "Role", "State", "Lag", "Disk", "Log", "Memory", "Version"]}
           rows={status.members.map((member) => ({ id: member.id, cells: cellsOf(status, member) }))}
         />
-        {status.waiting.map(({ id }) => (
-          <p key={id} class="muted">
-            {id} waits to be added, with <code>troupe member add</code>.
-          </p>
-        ))}
+        {status.waiting.map(({ id }) => {
+          const replaces = status.members.some((member) => member.id === id);
+          return (
+            <p key={id} class="muted">
+              {id} waits {replaces ? "to replace the member of its name" : "to be added"}, with{" "}
+              <code>troupe member {replaces ? "replace" : "add"}</code>.
+            </p>
+          );
+        })}
       </section>
       <LastHour node={status.node_id} />
     </>

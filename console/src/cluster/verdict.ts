@@ -22,13 +22,25 @@ const listed = (names: string[]) => new Intl.ListFormat("en-GB").format(names);
 const start = (names: string[], more = "") =>
   names.map((name) => `trouped --config cluster.toml --node ${shellWord(name)}${more}`).join("\n");
 
+export const waitsToBeAdded = (status: Status): boolean => !status.cluster_id && status.members.length === 0;
+
 function withoutQuorum(status: Status): Verdict {
-  if (!status.cluster_id && status.members.length === 0) {
+  if (waitsToBeAdded(status)) {
     return {
       tone: "bad",
       word: "no leader",
       sentence: `${status.node_id} is not a member of a cluster yet.`,
-      advice: "A member of the cluster names the command that adds it:",
+      advice: "Ask a member whether it waits to be added, or to replace a member:",
+      command: "troupe member list",
+    };
+  }
+  const emptied = status.members.map(({ id }) => id).filter((name) => status.waiting.some(({ id }) => id === name));
+  if (emptied.length > 0) {
+    return {
+      tone: "bad",
+      word: "no leader",
+      sentence: `The cluster has no quorum and refuses writes: the data directory is empty on ${listed(emptied)}.`,
+      advice: "Keep the other data directories. This says whether they suffice, or troupe recover is needed:",
       command: "troupe status",
     };
   }
@@ -79,6 +91,14 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
       sentence: `The disk of ${lost[0]} has lost acknowledged writes.`,
       advice: "Give the node an empty data directory, and replace the member:",
       command: `${start([lost[0]], " --join")}\ntroupe member replace ${shellWord(lost[0])}`,
+    };
+  }
+  const emptied = absent.find((name) => status.waiting.some(({ id }) => id === name));
+  if (emptied !== undefined) {
+    return {
+      sentence: `${emptied} waits with an empty data directory.`,
+      advice: "Replace the member:",
+      command: `troupe member replace ${shellWord(emptied)}`,
     };
   }
   if (absent.length > 0) {

@@ -179,7 +179,10 @@ export function Detail({ name, tab, onExistence }: Props) {
           onClose={finish}
         >
           <p class="key">{shown(name)}</p>
-          <p class="muted">You can restore it for as long as the history keeps it.</p>
+          <p class="muted">
+            You can restore it for as long as the history keeps it.
+            {deleting.hasClientVector && " Its vector cannot be restored."}
+          </p>
         </ActionDialog>
       )}
     </>

@@ -8,6 +8,7 @@ import * as actions from "../node/actions";
 import type { Version, Versions } from "../node/documents";
 import { useLoad, useTask } from "../node/hooks";
 import { ask } from "../node/send";
+import { useSession } from "../node/session";
 import { ActionDialog } from "../ui/action_dialog";
 import { Button } from "../ui/controls";
 import { CopyAsCode } from "../ui/copy";
@@ -30,6 +31,13 @@ function Difference({ version, older }: { version: Version; older: Version | und
   const created = version.kind === "put" && version.version === 1;
   if (value && (created || !older)) return <ValueView value={value} />;
   return <Diff before={valueAt(older)} after={value} />;
+}
+
+function VectorNote({ base }: { base: Stored | null }) {
+  const clusterHasVectors = useSession((now) => now.status?.search.vectors_on ?? true);
+  if (base ? !base.hasClientVector : !clusterHasVectors) return null;
+  const effect = base ? "the key keeps its present vector" : "one that a client had stored does not come back";
+  return <p class="muted">The history has no vectors, so {effect}.</p>;
 }
 
 interface Props {
@@ -136,6 +144,7 @@ export function VersionList({ name, current, writable, onRestored }: Props) {
                 This writes the old value as a new version
                 {restoring.base ? ", and keeps the present expiry" : ", without a TTL"}.
               </p>
+              <VectorNote base={restoring.base} />
               <Diff before={restoring.base} after={restoring.old} />
             </ActionDialog>
           )}

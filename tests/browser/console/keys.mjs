@@ -97,6 +97,23 @@ export async function editKeepsVector(visit) {
   await button(page, "Edit").waitFor();
   const { value, vector } = JSON.parse((await visit.request("GET", "/v1/kv/lamp?vectors=true")).bytes);
   assert.deepEqual([value, vector], ["new", [1, 2]]);
+
+  const restoreFirst = () =>
+    page
+      .getByRole("button", { name: /^Restore revision/ })
+      .last()
+      .click();
+  await link(page, "Versions").click();
+  await restoreFirst();
+  await sees(page, "so the key keeps its present vector");
+  await confirm(page, "Restore");
+  await page.goto(page.url().replace("&tab=versions", ""));
+  await button(page, "Delete").click();
+  await sees(page, "Its vector cannot be restored.");
+  await confirm(page, "Delete");
+  await link(page, "restore a version").click();
+  await restoreFirst();
+  await sees(page, "so one that a client had stored does not come back");
 }
 
 export async function leasesAndLineEnds(visit) {

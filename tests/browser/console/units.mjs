@@ -56,15 +56,17 @@ export async function differences() {
 
 export async function verdicts() {
   const { verdictOf } = await load("cluster/verdict");
-  const verdict = ({ state = "ok", used = 1, alarm = false, failed = 0 }) =>
+  const verdict = ({ state = "ok", used = 1, alarm = false, failed = 0, waiting = [] }) =>
     verdictOf({
       memory: { logical_bytes: used, quota_bytes: 100, alarm },
       members: [],
+      waiting,
       search: { failed },
       health: { status: "degraded", tolerates: 0, problems: [], members: [{ id: "n 2", state }] },
     });
   for (const [trouble, sentence, command] of [
     [{ state: "log lost" }, /disk of n 2 has lost/, /--join\ntroupe member replace 'n 2'$/],
+    [{ state: "unreachable", waiting: [{ id: "n 2" }] }, /^n 2 waits with an empty/, /^troupe member replace 'n 2'$/],
     [{ state: "disk full" }, /n 2 has a full disk/, /troupe del/],
     [{ state: "catching up" }, /n 2 is behind/, /troupe status/],
     [{ used: 85 }, /^85 % of the memory quota/, /troupe del/],
@@ -74,6 +76,9 @@ export async function verdicts() {
     assert.match(verdict(trouble).sentence, sentence);
     assert.match(verdict(trouble).command, command);
   }
-  const waiting = { node_id: "n3", members: [], health: { status: "unavailable" } };
-  assert.equal(verdictOf(waiting).sentence, "n3 is not a member of a cluster yet.");
+  const alone = { node_id: "n3", members: [], health: { status: "unavailable" } };
+  assert.equal(verdictOf(alone).sentence, "n3 is not a member of a cluster yet.");
+  const lost = [{ id: "n1" }, { id: "n2" }];
+  const survivor = { ...alone, cluster_id: "c", members: [...lost, { id: "n3" }], waiting: lost };
+  assert.match(verdictOf(survivor).sentence, /empty on n1 and n2\.$/);
 }

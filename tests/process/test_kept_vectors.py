@@ -75,6 +75,13 @@ def test_a_put_keeps_it_if_it_asks(cluster, db):
     assert [(item.key, item.vector) for item in db.scan(vectors=True)] == [("a", None), ("new", None)]
 
 
+@pytest.mark.parametrize("batch", [None, 1])
+def test_a_key_that_occurs_twice_in_a_bulk_gets_its_vector(db, batch):
+    db.bulk_set([("a", 1), ("a", 2)], vectors={"a": [0, 1, 1]}, batch=batch)
+    item = db.get_item("a", vectors=True)
+    assert (item.vector, item.vector_source) == ([0, 1, 1], "client")
+
+
 def test_a_read_with_vectors_is_never_answered_from_a_cache(cluster, db):
     revision = db.bulk_set({"a": "text"}, vectors={"a": [1, 2, 3]})
     node = cluster.nodes[0]

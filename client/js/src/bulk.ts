@@ -11,7 +11,7 @@ const BATCH_SIZE = 1 << 20;
 export type Source<T> = Iterable<T> | AsyncIterable<T>;
 export type Vector = ArrayLike<number>;
 /** With a vector, if the cluster takes vectors from clients. */
-export type Entry = readonly [key: Key, value: unknown, vector?: Vector];
+export type Entry = readonly [key: Key, value: unknown, vector?: Vector | null | undefined];
 
 export interface BulkOptions extends CallOptions {
   /** Write in order, in batches of at most so many items and about 1 MiB, each at its own revision. */

@@ -4,6 +4,30 @@ import type { CallOptions } from "./options.js";
 import { type Request, segment, withJson } from "./protocol.js";
 import type { Transport } from "./transport.js";
 
+/** What takes the resident memory of a node. */
+export interface ResidentMemory {
+  limitBytes: number;
+  dataBytes: number;
+  textIndexBytes: number;
+  vectorIndexBytes: number;
+  requestBytes: number;
+  otherBytes: number;
+  /** So close to the limit that writes which may grow the state throw `MemoryFull`. */
+  full: boolean;
+  /** The search indexes do not fit, so the node does not search. */
+  indexMissing: boolean;
+}
+
+/** As the member reported it in the last three seconds. */
+export interface Usage {
+  diskFreeBytes: number;
+  diskSizeBytes: number;
+  logBytes: number;
+  residentBytes: number;
+  diskSlow?: boolean;
+  memory?: ResidentMemory;
+}
+
 export interface Member {
   id: string;
   peerAddress: string;
@@ -17,6 +41,7 @@ export interface Member {
   lostLog?: boolean;
   version?: string;
   knownFeatureLevel?: number;
+  usage?: Usage;
 }
 
 export interface Health {
@@ -69,6 +94,8 @@ export interface ClusterStatus {
   waiting: Pick<Member, "id" | "peerAddress" | "httpAddress">[];
   search: SearchStatus;
   health: Health;
+  /** On a follower: with the members as the leader reported them in the last three seconds. */
+  leaderHealth?: Health;
 }
 
 export interface MemberOptions extends CallOptions {

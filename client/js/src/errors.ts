@@ -100,7 +100,7 @@ export class Unavailable extends TroupeError {
   override name = "Unavailable";
 }
 
-/** The memory quota is reached, and the cluster accepts only deletes. */
+/** The memory quota or a memory limit is reached, and the cluster accepts only deletes. */
 export class MemoryFull extends Unavailable {
   override name = "MemoryFull";
 }

@@ -2,7 +2,7 @@ export type { Access, Identity, Permission, Role, Token, TokenInfo, TokenOptions
 export type { DirectoryOptions, DirectoryPage, Version, Versions, VersionsOptions } from "./browse.js";
 export type { BulkOptions, BulkSetOptions, Entry, Vector } from "./bulk.js";
 export { Client, type RequestOptions } from "./client.js";
-export type { ClusterStatus, Health, Member, Members, SearchStatus } from "./cluster.js";
+export type { ClusterStatus, Health, Member, Members, ResidentMemory, SearchStatus, Usage } from "./cluster.js";
 export type { Collection, Collections, CollectionSettings } from "./collections.js";
 export * from "./errors.js";
 export { parseJson, stringifyJson } from "./json.js";

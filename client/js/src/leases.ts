@@ -42,7 +42,7 @@ export function revoke(lease: LeaseRef, cluster: string | undefined): Request {
   return { method: "DELETE", target: `/v1/leases/${leaseId(lease)}`, write: true, cluster };
 }
 
-/** A cluster that is created anew uses the same numbers again. */
+/** A cluster that is created anew may use the same numbers again. */
 export class Origins {
   private readonly clusters = new Map<string, string | undefined>();
 

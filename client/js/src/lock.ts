@@ -138,7 +138,11 @@ function asOutage(error: unknown, hadLease: boolean): Unavailable {
   // Whatever became of a write, the lock is not held. A cluster that has replaced the first one grants no leases until
   // it has raised its feature level.
   if (error instanceof OutcomeUnknown || (hadLease && error instanceof Conflict && error.problem === "not-possible"))
-    return new Unavailable(error.message, { status: error.status, type: error.type, cause: error });
+    return new Unavailable(`the cluster does not serve, so the lock is not held (${error.message})`, {
+      status: error.status,
+      type: error.type,
+      cause: error,
+    });
   throw error;
 }
 

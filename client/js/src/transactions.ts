@@ -40,7 +40,8 @@ interface Operations {
   /** Result: a `RangeResult`. */
   range: Bounds & { prefix?: Key; limit?: number; reverse?: boolean; keysOnly?: boolean; count?: boolean };
   /** Result: whether the key was created. */
-  put: Expiry & Previous & { key: Key; value: unknown; vector?: Vector | undefined; keepVector?: boolean | undefined };
+  put: Expiry &
+    Previous & { key: Key; value: unknown; vector?: Vector | null | undefined; keepVector?: boolean | undefined };
   /** `value` is a JSON Merge Patch. Result: whether the key was created. */
   patch: { key: Key; value: object; vector?: Vector | undefined };
   /** Result: the sum. */

@@ -35,6 +35,8 @@ export interface Item<T = unknown> {
   furtherVectors?: number[][];
   /** The key has been written since, and the history keeps no vectors. */
   vectorSuperseded?: boolean;
+  /** Who made the vector, if there is one. */
+  vectorSource?: "client" | "model";
 }
 
 /** A key or bytes in a JSON body. */
@@ -55,6 +57,7 @@ export interface WireItem extends WireValue {
   vector?: number[] | null;
   further_vectors?: number[][];
   vector_superseded?: boolean;
+  vector_source?: "client" | "model";
 }
 
 const encoder = new TextEncoder();
@@ -140,5 +143,6 @@ export function itemOf<T = unknown>(shown: WireItem): Item<T> {
       furtherVectors: (shown.further_vectors ?? []).map((one) => one.map(Number)),
       vectorSuperseded: shown.vector_superseded ?? false,
     }),
+    ...(shown.vector_source && { vectorSource: shown.vector_source }),
   };
 }

@@ -64,6 +64,10 @@ describe("the package, in an empty project", LIMIT, () => {
         await using lock = await db.lock("a");
         await db.txn({ compare: [lock.held], success: [{ incr: { key: "a", by: 1n } }] });
         await createSearchClient(db).search([{ indexName: "a" }]);
+        const item = await db.getItem("a", { vectors: true });
+        if (item) await db.bulkSet([[item.key, item.value, item.vector]]);
+        if (item) await db.txn({ success: [{ put: { key: "b", value: item.value, vector: item.vector } }] });
+        const used: number | undefined = (await db.cluster()).members[0]?.usage?.memory?.dataBytes;
         // @ts-expect-error: no key
         await db.get(1);
         return (await db.get<{ name: string }>("a"))?.name;

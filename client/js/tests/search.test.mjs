@@ -78,6 +78,7 @@ describe("search", LIMIT, () => {
     await db.txn({ success: [{ patch: { key: "v", value: { n: 4 }, vector: [-1, 0] } }] });
     assert.deepEqual((await db.scan("v", { vectors: true }).next()).value.vector, [-1, 0]);
     assert.equal((await db.getItem("v", { revision, vectors: true })).vectorSuperseded, true);
+    assert.equal((await db.getItem("v", { vectors: true })).vectorSource, "client");
     assert.equal(await vectorOf("p/3"), null);
     await db.delete("v");
   });

@@ -137,7 +137,8 @@ class Lock:
                     raise
                 except (Unavailable, OutcomeUnknown) as error:
                     # Whatever became of a write, the lock is not held.
-                    outage = error if isinstance(error, Unavailable) else Unavailable(str(error), error.status, error.type)
+                    not_held = f"the cluster does not serve, so the lock is not held ({error})"
+                    outage = error if isinstance(error, Unavailable) else Unavailable(not_held, error.status, error.type)
                     if not self._transport.memory.reached:
                         raise outage from None
                 except Conflict as error:

@@ -42,6 +42,7 @@ class VectorItem(Item):
     vector: Optional[List[float]] = None  #: of a long text, that of its first passage
     further_vectors: Sequence[List[float]] = ()  #: those of the other passages
     vector_superseded: bool = False  #: the key has been written since, and the history keeps no vectors
+    vector_source: Optional[str] = None  #: "client" or "model"; None without a vector
 
 
 def item_of(shown: Dict[str, Any]) -> Item:
@@ -62,6 +63,7 @@ def item_of(shown: Dict[str, Any]) -> Item:
         vector=shown["vector"],
         further_vectors=shown.get("further_vectors", ()),
         vector_superseded=shown.get("vector_superseded", False),
+        vector_source=shown.get("vector_source"),
     )
 
 
@@ -213,10 +215,11 @@ class BulkSet(Bulk):
         super().__init__(embed, batch)
         self._end = end
         self._vectors = {values.key_bytes(key): vector for key, vector in (vectors or {}).items()}
+        self._unused = dict.fromkeys(self._vectors)
 
     def finish(self) -> bool:
-        if self._vectors:
-            raise InvalidRequest(f"there is a vector of {next(iter(self._vectors))!r}, which is not among the items")
+        if self._unused:
+            raise InvalidRequest(f"there is a vector of {next(iter(self._unused))!r}, which is not among the items")
         return super().finish()
 
     def _encode(self, item: Any) -> bytes:
@@ -225,7 +228,9 @@ class BulkSet(Bulk):
         key, value = item
         shown = {**values.bulk_item(key, value), **self._end}
         if self._vectors:
-            vector = self._vectors.pop(values.key_bytes(key), None)
+            name = values.key_bytes(key)
+            self._unused.pop(name, None)
+            vector = self._vectors.get(name)
             if vector is not None:
                 shown["vector"] = floats(vector, f"the vector of {key!r}")
         return _encoded(shown)

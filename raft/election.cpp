@@ -44,8 +44,10 @@ void fsm::follow(const node_id& leader) {
 }
 
 void fsm::campaign() {
-  become_follower(state_.term, {});
   pre_candidate_role role;
+  if (auto* former = std::get_if<candidate_role>(&role_)) role.votes = std::move(former->granted);
+  if (auto* former = std::get_if<pre_candidate_role>(&role_)) role.votes = std::move(former->votes);
+  become_follower(state_.term, {});
   role.granted.insert(self_);
   bool alone = is_quorum(role.granted);
   role_ = std::move(role);
@@ -145,6 +147,8 @@ bool fsm::is_up_to_date(index_t last_index, term_t last_term) const {
 }
 
 void fsm::answer(const node_id& from, const pre_vote_request& m) {
+  // The answer would leave together with this node's vote, and undo that election. The sender asks again.
+  if (state_.vote && !durability_.state_is_durable()) return;
   auto why = event_reason::none;
   if (m.term <= state_.term)
     why = event_reason::old_term;
@@ -180,6 +184,13 @@ void fsm::step(pre_candidate_role& role, const node_id& from, pre_vote_response&
   if (!m.granted || m.term != state_.term + 1) return;
   role.granted.insert(from);
   if (is_quorum(role.granted)) become_candidate(false);
+}
+
+/// A pre-vote changes neither term nor vote, so this node may still win its last election.
+void fsm::step(pre_candidate_role& role, const node_id& from, vote_response& m) {
+  if (!m.granted || role.votes.empty()) return;
+  role.votes.insert(from);
+  if (is_quorum(role.votes)) become_leader();
 }
 
 void fsm::step(candidate_role& role, const node_id& from, vote_response& m) {

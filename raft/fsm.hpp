@@ -129,6 +129,7 @@ public:
   /// The entry with members().
   log_position members_at() const;
   index_t last_index() const { return log_.last_index(); }
+  index_t durable_index() const { return durability_.durable_index(); }
   /// Log time now, in milliseconds: what the next entry gets if this node leads.
   std::int64_t log_time_ms() const { return log_time_.now(); }
 
@@ -163,6 +164,7 @@ private:
   void answer(const node_id& from, const pre_vote_request& m);
   void answer(const node_id& from, const vote_request& m);
   void step(pre_candidate_role& role, const node_id& from, pre_vote_response& m);
+  void step(pre_candidate_role& role, const node_id& from, vote_response& m);
   void step(candidate_role& role, const node_id& from, vote_response& m);
 
   // follower.cpp

@@ -27,6 +27,8 @@ struct follower_role {
 /// Collects pre-votes for the next term.
 struct pre_candidate_role {
   std::set<node_id> granted;
+  /// If this node was a candidate in the present term: its votes. Those of slow disks may still come.
+  std::set<node_id> votes;
 };
 
 struct candidate_role {

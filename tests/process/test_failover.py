@@ -100,6 +100,18 @@ def test_a_leader_whose_disk_is_slow_is_degraded_and_hands_over(make_cluster, tm
     wait_until(lambda: after_a_write()["health"]["problems"] == [], 30, "the disk is trusted again")
 
 
+def test_a_leader_is_elected_although_syncs_outlast_the_election_timeout(make_cluster, tmp_path):
+    told = tmp_path / "slow"
+    cluster = make_cluster(environment=slow_sync(told)).start()
+    cluster.write("before", b"x")
+    leader = cluster.leader()
+    told.write_text("1000", encoding="ascii")
+    leader.kill()
+    other = next(node for node in cluster.nodes if node is not leader)
+    wait_until(lambda: other.request("PUT", "/v1/kv/k", b"v").status in (200, 201), 40, "a write succeeds")
+    told.unlink()
+
+
 def test_a_leader_whose_disk_hangs_hands_over(make_cluster, tmp_path):
     told = tmp_path / "slow"
     cluster = make_cluster().start()

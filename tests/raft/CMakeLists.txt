@@ -6,7 +6,8 @@ set_target_properties(raft_simulation PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJ
 add_test(NAME raft_simulation COMMAND raft_simulation --seeds 1000 --seed 1)
 set_tests_properties(raft_simulation PROPERTIES TIMEOUT 300)
 # The control: clocks that differ by more than the lease allows for, and the stale read that has to come of it.
-add_test(NAME raft_simulation_control COMMAND raft_simulation --seeds 1000 --seed 1 --slowest-clock 100)
+# About one history in 400 has one, and the run ends there.
+add_test(NAME raft_simulation_control COMMAND raft_simulation --seeds 10000 --seed 1 --slowest-clock 100)
 set_tests_properties(raft_simulation_control PROPERTIES TIMEOUT 300)
 
 troupe_test(raft_test SOURCES *_test.cpp SUPPORT raft_stage.cpp LINKS troupe::raft)

@@ -50,7 +50,7 @@ world::world(std::uint64_t seed, coverage& seen, unsigned slowest_clock)
     : dice_(seed), slowest_clock_(slowest_clock), seen_(seen), limits_(small_limits()) {
   choose_faults();
   use_leases(limits_);
-  if (one_in(2)) limits_.lease_promise_us = 0;
+  if (!is_control() && one_in(2)) limits_.lease_promise_us = 0;
   settings_differ_ = one_in(2);
   bool large = one_in(2);
   build_cluster(large ? 5 : 3, one_in(4));
@@ -100,7 +100,7 @@ void world::build_cluster(std::size_t size, bool with_learner) {
                       },
                       [this] { return now_; }, [this] { return settings_at_start(); }, slowest_clock_,
                       // In the control all clocks are slow, so that too long leases are not rare.
-                      slowest_clock_ < slowest_clock_allowed ? slowest_clock_ : 1200};
+                      is_control() ? slowest_clock_ : 1200};
   persist_batch bootstrap{0, first.state, {}, first.entries};
   for (auto& m : members_.members) {
     check_.persisting(m.id, bootstrap, image{}, false);
@@ -157,11 +157,11 @@ void world::strike() {
     for (auto& n : nodes_)
       if (one_in(2)) side.insert(n->id());
     auto* l = leading();
-    bool isolate_leader = l && one_in(2);
+    bool isolate_leader = l && (is_control() || one_in(2));
     if (isolate_leader) {
       side = {l->id()};
-      if (one_in(2)) l->stall_disk(60);
-      if (one_in(2)) {
+      if (!is_control() && one_in(2)) l->stall_disk(60);
+      if (is_control() || one_in(2)) {
         // No other faults while the others elect a new leader and the old one has not stepped down.
         l->slow_clock();
         no_faults_until_ = now_ + 50;

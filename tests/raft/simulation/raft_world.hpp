@@ -22,6 +22,8 @@ public:
   void run();
 
 private:
+  /// A control chooses the faults that lead to a stale read, which is rare otherwise.
+  bool is_control() const { return slowest_clock_ < slowest_clock_allowed; }
   /// Each fault or request happens with a chance of 1 in N a time unit; 0: never.
   struct misfortunes {
     unsigned crash = 0;

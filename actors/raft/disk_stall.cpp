@@ -9,6 +9,7 @@ namespace troupe {
 
 namespace {
 
+constexpr std::int64_t late_after_ms = 1'000;
 /// Changes of the lateness in a second. Without writes a disk can show little, so it is forgiven slowly.
 constexpr int late_second = 10;
 constexpr int prompt_second = -10;
@@ -31,9 +32,9 @@ node_id voter_with_faster_disk(const raft_context& ctx, const raft::status& log,
 } // namespace
 
 void disk_stall::maintain() {
-  const auto log = ctx_.core->get_status();
-  watch_delay(log);
-  watch_progress(log);
+  time_entries();
+  weigh_second();
+  watch_progress(ctx_.core->get_status());
 }
 
 void disk_stall::watch_progress(const raft::status& log) {
@@ -55,24 +56,34 @@ void disk_stall::watch_progress(const raft::status& log) {
   if (log.commit > log.durable_index) hand_over({}, "works");
 }
 
-void disk_stall::watch_delay(const raft::status& log) {
-  const auto due = std::min(std::exchange(last_, log.last_index), log.last_index);
-  const bool late = log.durable_index < due && !ctx_.log.disk_full;
-  const bool progressed = log.durable_index != durable_;
-  if (late)
-    lateness_ += late_second;
-  else
-    lateness_ += progressed && !was_late_ ? prompt_second : idle_second;
+void disk_stall::time_entries() {
+  const auto durable = ctx_.core->durable_index();
+  const auto last = ctx_.core->last_index();
+  if (timed_ && durable >= std::min(timed_->index, last)) {
+    stays_slow_ = slow_;
+    timed_.reset();
+  }
+  if (!timed_ && durable < last) timed_ = {last, ctx_.now_ms + late_after_ms};
+  if (!timed_ || ctx_.now_ms < timed_->late_at_ms || ctx_.log.disk_full) return;
+  timed_->late_at_ms = ctx_.now_ms + late_after_ms;
+  late_ = timed_->was_late = true;
+  // Not for a single long sync, which is left to watch_progress().
+  if (!stays_slow_) return;
+  const auto log = ctx_.core->get_status();
+  if (log.commit < timed_->index) return;
+  if (const auto faster = voter_with_faster_disk(ctx_, log, timed_->index)) hand_over(faster, "is faster");
+}
+
+void disk_stall::weigh_second() {
+  const bool prompt = !had_late_ && ctx_.core->durable_index() != durable_;
+  lateness_ += std::exchange(late_, false) ? late_second : prompt ? prompt_second : idle_second;
   lateness_ = std::clamp(lateness_, 0, lateness_max);
-  was_late_ = late;
+  had_late_ = timed_ && timed_->was_late;
   const bool slow = lateness_ >= (slow_ ? 1 : slow_lateness);
   if (std::exchange(slow_, slow) != slow)
     spdlog::log(slow ? spdlog::level::warn : spdlog::level::info, "raft: the disk is {}",
                 slow ? "slow: entries keep waiting for more than a second" : "fast enough again");
-  // Not for a single long sync, which is left to watch_progress().
-  stays_slow_ = slow && (stays_slow_ || progressed);
-  if (!late || !stays_slow_ || log.commit < due) return;
-  if (const auto faster = voter_with_faster_disk(ctx_, log, due)) hand_over(faster, "is faster");
+  stays_slow_ = stays_slow_ && slow;
 }
 
 /// `to`: empty for any voter.

@@ -3,6 +3,7 @@
 #include "actors/raft/raft_context.hpp"
 
 #include <cstdint>
+#include <optional>
 
 namespace troupe {
 
@@ -16,6 +17,8 @@ public:
 
   explicit disk_stall(raft_context& ctx) : ctx_(ctx) {}
 
+  /// Call many times a second: this measures for how long entries wait.
+  void time_entries();
   /// Call about once a second.
   void maintain();
 
@@ -26,7 +29,7 @@ public:
 
 private:
   void watch_progress(const raft::status& log);
-  void watch_delay(const raft::status& log);
+  void weigh_second();
   void hand_over(node_id to, const char* whose_disk);
 
   raft_context& ctx_;
@@ -35,9 +38,15 @@ private:
   bool waits_ = false;
   bool reported_ = false;
 
-  index_t last_;          ///< of the log, as of the last call of maintain()
-  bool was_late_ = false; ///< entries were late then
-  int lateness_ = 0;      ///< rises in each second in which entries are late, and falls in the others
+  struct timed_entry {
+    index_t index;
+    std::int64_t late_at_ms; ///< when it will have waited for another second
+    bool was_late = false;
+  };
+  std::optional<timed_entry> timed_; ///< one at a time
+  bool late_ = false;                ///< since the last maintain(), an entry was late
+  bool had_late_ = false;            ///< a late entry still waited at the last maintain()
+  int lateness_ = 0; ///< rises in each second in which entries are late, and falls in the others
   bool slow_ = false;
   bool stays_slow_ = false; ///< it has stored something since it became slow
 };

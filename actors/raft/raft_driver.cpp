@@ -190,6 +190,7 @@ void raft_driver::time_passed(std::int64_t now_ms) {
     snapshots.refuse_overdue();
     transfers.refuse_overdue();
     members.advance_and_refuse_overdue();
+    if (ctx.core) stall.time_entries();
   }
   if (now_ms >= next_maintenance_ms_) {
     next_maintenance_ms_ = now_ms + maintenance_period_ms;

@@ -3,6 +3,8 @@
 #include "actors/raft/disk_stall.hpp"
 #include "tests/actors/raft_group.hpp"
 
+#include <cmath>
+
 namespace troupe::test::disk_stall_tests {
 namespace {
 
@@ -15,15 +17,17 @@ protected:
     group.settle();
   }
   /// Time passes as on a node, where maintain() is called about once a second.
-  void wait(int seconds) {
-    for (; seconds > 0; --seconds) {
-      n1.ctx.now_ms += 1'000;
-      stall.maintain();
+  void wait(double seconds) {
+    for (const auto end = passed_ms + std::lround(seconds * 1'000); passed_ms < end;) {
+      passed_ms += 100;
+      n1.ctx.now_ms += 100;
+      stall.time_entries();
+      if (passed_ms % 1'000 == 0) stall.maintain();
       group.settle();
     }
   }
 
-  void sync_for(int seconds) {
+  void sync_for(double seconds) {
     group.hang_disk("n1");
     propose();
     wait(seconds);
@@ -33,6 +37,7 @@ protected:
   raft_group group{"n1", "n2", "n3"};
   group_node& n1 = group.at("n1");
   disk_stall stall{n1.ctx};
+  std::int64_t passed_ms = 0;
 };
 
 TEST_F(disk_stall_test, a_leader_hands_over_to_a_node_whose_disk_works) {
@@ -69,6 +74,15 @@ TEST_F(disk_stall_test, a_leader_whose_syncs_keep_taking_seconds_hands_over) {
   EXPECT_TRUE(n1.ctx.has_leader());
   wait(60);
   EXPECT_FALSE(stall.is_slow());
+}
+
+TEST_F(disk_stall_test, syncs_of_little_more_than_a_second_are_slow_also_with_pauses) {
+  for (int syncs = 0; syncs < 8 && n1.ctx.leads(); ++syncs) {
+    sync_for(1.3);
+    wait(0.9);
+  }
+  EXPECT_TRUE(stall.is_slow());
+  EXPECT_FALSE(n1.ctx.leads());
 }
 
 TEST_F(disk_stall_test, a_slow_leader_does_not_hand_over_to_another_slow_disk) {

@@ -15,9 +15,10 @@ public:
   /// Texts that are remembered. With more of them, the one that was logged first is forgotten.
   static constexpr std::size_t texts_max = 64;
 
-  /// Whether to log the text now. `now_ms`: the time of the last tick.
+  /// Whether to log the text now. `now_ms`: the time of the last tick; 0 before the first.
   bool is_due(const std::string& text, std::int64_t now_ms) {
     auto [known, is_new] = logged_ms_.try_emplace(text, now_ms);
+    if (known->second == 0) known->second = now_ms;
     if (!is_new && now_ms - known->second < period_ms) return false;
     known->second = now_ms;
     if (logged_ms_.size() > texts_max)

@@ -65,13 +65,20 @@ TEST_F(missing, link_to_another_version_is_one_warning_a_minute) {
   EXPECT_THAT(lines, HasSubstr("the node at 10.0.0.2:7000 was refused: the two nodes speak versions"));
 }
 
-TEST(log_pace, lets_each_text_through_once_a_minute) {
+TEST(log_pace, does_not_take_the_first_tick_for_a_long_time) {
   log_pace pace;
   EXPECT_TRUE(pace.is_due("a", 0));
+  EXPECT_FALSE(pace.is_due("a", 5'000'000));
+  EXPECT_TRUE(pace.is_due("a", 5'060'000));
+}
+
+TEST(log_pace, lets_each_text_through_once_a_minute) {
+  log_pace pace;
+  EXPECT_TRUE(pace.is_due("a", 1));
   EXPECT_TRUE(pace.is_due("b", 100)) << "two texts that take turns";
   EXPECT_FALSE(pace.is_due("a", 200));
   EXPECT_FALSE(pace.is_due("b", 59'000));
-  EXPECT_TRUE(pace.is_due("a", 60'000));
+  EXPECT_TRUE(pace.is_due("a", 60'001));
   for (std::size_t i = 0; i < log_pace::texts_max; ++i)
     EXPECT_TRUE(pace.is_due(std::to_string(i), 70'000));
   EXPECT_FALSE(pace.is_due(std::to_string(log_pace::texts_max - 1), 70'000));

@@ -182,6 +182,14 @@ storage::wal_options options_of_log(const opened_data& data, const open_data_opt
   return out;
 }
 
+/// Advice for a directory whose log cannot be read at all.
+std::string last_resort(const opened_data& data) {
+  if (!data.newest_snapshot) return {};
+  return ". If no other node and no backup has more, the writes up to log index " +
+         std::to_string(data.newest_snapshot->meta.index.value) +
+         " are left for `troupe restore --snapshot " + data.newest_snapshot->path + " --new-dir`";
+}
+
 } // namespace
 
 std::variant<opened_data, cannot_start> open_data(file_system& files, const open_data_options& options) {
@@ -222,9 +230,12 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
     if (empty && *empty)
       return refused(wal_options.folder +
                      " is empty, but this node has had a log: without it the node has forgotten its "
-                     "votes. Restore the folder, or replace the node as docs/recovery.md says");
+                     "votes. Restore the folder, or replace the node as docs/recovery.md says" +
+                     last_resort(out));
   }
-  if (!log && log.error().code == errc::corrupt && !options.also_lost_log)
+  if (!log && log.error().code == errc::corrupt && options.also_lost_log)
+    return cannot_start{exit_code::storage, log.error().detail + last_resort(out)};
+  if (!log && log.error().code == errc::corrupt)
     return cannot_start{exit_code::storage, log.error().detail +
                                                 ". Replace this node; if no majority is left without it, see "
                                                 "`troupe recover` in docs/recovery.md"};

@@ -3,9 +3,11 @@
 import random
 import re
 import shutil
+import subprocess
 
 import pytest
 from support.cli import Cli
+from support.cluster import program
 from support.deadline import wait_until
 from test_recover import recover
 
@@ -74,6 +76,30 @@ def test_a_log_that_loses_its_end_after_a_clean_stop(make_cluster, tmp_path, how
     (tmp_path / "new").rename(node.data_dir)
     assert len(content_of(node.start().wait_ready())) == 30
     assert "log_damaged=yes" in node.status()["recovered"]
+
+
+@pytest.mark.parametrize("how", ["removed", "zeroed"])
+def test_without_its_only_segment_a_node_is_restored_from_its_snapshot(make_cluster, tmp_path, how):
+    cluster = make_cluster(size=1, settings=SMALL).start()
+    node = cluster.nodes[0]
+    fill(cluster)
+    assert node.request("POST", "/v1/snapshot").status == 200
+    assert node.terminate() == 0
+    (segment,) = node.data_dir.glob("wal/*.wal")
+    if how == "removed":
+        segment.unlink()
+    else:
+        segment.write_bytes(bytes(segment.stat().st_size))
+
+    refused = recover("--data-dir", node.data_dir)
+    snapshot = newest(node, "snapshots/*.snap")
+    assert refused.returncode != 0 and f"troupe restore --snapshot {snapshot}" in refused.stderr, refused
+    subprocess.run([program("troupe"), "restore", "--snapshot", snapshot, "--new-dir", tmp_path / "new",
+                    "--node", node.id, "--peer", f"127.0.0.1:{node.peer_port}", "--http", f"127.0.0.1:{node.http_port}"],
+                   stdin=subprocess.DEVNULL, check=True, timeout=60)
+    shutil.rmtree(node.data_dir)
+    (tmp_path / "new").rename(node.data_dir)
+    assert len(content_of(node.start().wait_ready())) == 60
 
 
 def test_a_member_notices_its_lost_end_without_a_leader(make_cluster):

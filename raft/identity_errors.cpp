@@ -97,7 +97,8 @@ std::string waiting(const member& node, const membership& known) {
   auto* before = known.find(node.id);
   return text +
          (before && before->storage != node.storage
-              ? "a member of this id had another data folder; troupe member replace "
+              ? "a member of this id had another data folder; if the others are a majority, troupe member "
+                "replace "
               : "troupe member add ") +
          node.id.name;
 }

@@ -56,11 +56,13 @@ int write_whole(int descriptor, std::string_view bytes) {
 }
 
 /// Passes the path on. Whoever opens the file next reports all other faults.
-result<std::string> unless_packed(const std::string& path, const std::string& name) {
+result<std::string> unless_other_format(const std::string& path, const std::string& name) {
   std::string head;
   auto from = files::byte_source::open(path);
   if (!from || !from->can_rewind() || !from->read_some(head, files::head_bytes)) return path;
   const auto format = files::binary_format_of(head);
+  if (head.starts_with("{\""))
+    return failure{failure_kind::invalid, name + ": is JSON, not a backup; troupe import reads it"};
   if (!format || format->unpacker.empty()) return path;
   return failure{failure_kind::invalid, name + ": is " + std::string{format->name} +
                                             "; unpack it first, with " + std::string{format->unpacker}};
@@ -98,7 +100,7 @@ result<std::optional<backup_stream>> open_backup_stream(const std::string& argum
 
 result<std::string> backup_to_read(const std::string& argument) {
   const bool is_standard_input = argument == "-" || argument == "/dev/stdin";
-  if (!is_standard_input && !is_pipe(argument)) return unless_packed(argument, argument);
+  if (!is_standard_input && !is_pipe(argument)) return unless_other_format(argument, argument);
   if (is_standard_input && ::isatty(STDIN_FILENO) != 0)
     return failure{failure_kind::invalid, "standard input is a terminal; redirect it, or name a file"};
   // A file behind standard input is copied too: this user may not be allowed to open it again.
@@ -106,7 +108,7 @@ result<std::string> backup_to_read(const std::string& argument) {
   if (!from) return failure{failure_kind::invalid, from.error().detail};
   const auto copy = from->copy_to_descriptor();
   if (!copy) return failure{failure_kind::invalid, copy.error().detail};
-  return unless_packed(path_of_descriptor(*copy), from->name());
+  return unless_other_format(path_of_descriptor(*copy), from->name());
 }
 
 std::string path_of_descriptor(int descriptor) {

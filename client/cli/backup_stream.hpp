@@ -24,7 +24,7 @@ result<std::optional<backup_stream>> open_backup_stream(const std::string& argum
 
 /// A path at which the backup can be read at any offset, also after exec. That is the argument, unless it is
 /// "-" or a pipe, which is copied to a file without a name in TMPDIR. Refuses a terminal, and a
-/// compressed file.
+/// file that is compressed or JSON.
 result<std::string> backup_to_read(const std::string& argument);
 
 std::string path_of_descriptor(int descriptor);

@@ -48,11 +48,12 @@ struct signature {
   std::size_t offset = 0;
 };
 
-constexpr std::array<signature, 17> known_signatures{{
+constexpr std::array<signature, 18> known_signatures{{
     {"\xD0\xCF\x11\xE0", {"an Excel workbook or another Office document"}},
     {"\x1F\x8B", {"compressed with gzip", "gunzip"}},
     {"\x28\xB5\x2F\xFD", {"compressed with Zstandard", "unzstd"}},
     {"\xFD\x37zXZ", {"compressed with xz", "unxz"}},
+    {"\x04\x22\x4D\x18", {"compressed with LZ4", "unlz4"}},
     {"1AY&SY", {"compressed with bzip2", "bunzip2"}, 4},
     {"7z\xBC\xAF", {"a 7-Zip archive", "7z x"}},
     {"ustar", {"a tar archive", "tar xf"}, 257},

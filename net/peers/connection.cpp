@@ -73,7 +73,8 @@ std::string certificate_problem(SSL* connection) {
   if (ERR_GET_LIB(code) != ERR_LIB_SSL) return {};
   switch (ERR_GET_REASON(code)) {
   case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
-    return "it refuses the certificate here, which is not of an authority in its tls.ca";
+    return "it refuses the certificate here, which is not of an authority in its tls.ca (at a client port: "
+           "client_tls.ca)";
   case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED: return "it refuses the certificate here, which has expired";
   case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
     return "it refuses the certificate here, which may not be valid yet; compare the clocks";

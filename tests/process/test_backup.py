@@ -189,6 +189,7 @@ def test_a_stream_that_cannot_carry_a_whole_backup_is_an_error(shell):
     for restore in ("- < file.gz", "file.gz", f"--snapshot file.gz {offline}"):
         said = shell(f"gzip < file > file.gz; troupe restore {restore}", INVALID)
         assert "is compressed with gzip; unpack it first, with gunzip" in said
+    assert "troupe import reads it" in shell("echo '{\"key\":\"k\",\"value\":1}' | troupe restore -", INVALID)
     assert "two arguments read it" in shell("printf 'token\\nvalue' | troupe --token-file - put k", INVALID)
     shell("troupe get k", NO)
     ours, terminal = pty.openpty()

@@ -94,8 +94,8 @@ def test_without_its_only_segment_a_node_is_restored_from_its_snapshot(make_clus
     refused = recover("--data-dir", node.data_dir)
     snapshot = newest(node, "snapshots/*.snap")
     assert refused.returncode != 0 and f"troupe restore --snapshot {snapshot}" in refused.stderr, refused
-    subprocess.run([program("troupe"), "restore", "--snapshot", snapshot, "--new-dir", tmp_path / "new",
-                    "--node", node.id, "--peer", f"127.0.0.1:{node.peer_port}", "--http", f"127.0.0.1:{node.http_port}"],
+    member = ["--node", node.id, "--peer", f"127.0.0.1:{node.peer_port}", "--http", f"127.0.0.1:{node.http_port}"]
+    subprocess.run([program("troupe"), "restore", "--snapshot", snapshot, "--new-dir", tmp_path / "new", *member],
                    stdin=subprocess.DEVNULL, check=True, timeout=60)
     shutil.rmtree(node.data_dir)
     (tmp_path / "new").rename(node.data_dir)

@@ -60,7 +60,7 @@ void fsm::tick(std::int64_t clock_ms) {
   }
   read_index_requests_.tick(2 * limits_.heartbeat_ticks);
   // Votes and requests for votes leave only after the sync, however long it takes.
-  if (!durability_.state_is_durable()) return;
+  if (!leader_ && !durability_.state_is_durable()) return;
   // A node that installs a snapshot cannot lead, because its log is about to be replaced.
   if (++election_ticks_ >= election_timeout_ && may_elect() && may_campaign() && !receiver_.installing())
     campaign();

@@ -103,5 +103,15 @@ TEST(slow_disks, take_a_transferred_leadership_in_one_term) {
   EXPECT_EQ(cluster.s.brain(next).get_status().term, before.term + 1);
 }
 
+TEST(slow_disks, do_not_hide_that_the_leader_is_silent) {
+  stage s{{"n1", "n2", "n3"}};
+  s.enter_all();
+  s.step("n1", "n3", append_request{term_t{2}, index_t{1}, term_t{1}, index_t{1}, 0, true, {}});
+  ASSERT_FALSE(s.at("n3").writes.empty());
+  ASSERT_TRUE(s.brain("n3").leader());
+  s.tick("n3", 2 * timeout);
+  EXPECT_FALSE(s.brain("n3").leader());
+}
+
 } // namespace
 } // namespace troupe::raft::slow_disks_tests

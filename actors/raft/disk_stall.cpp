@@ -59,7 +59,8 @@ void disk_stall::watch_progress(const raft::status& log) {
 void disk_stall::time_entries() {
   const auto durable = ctx_.core->durable_index();
   const auto last = ctx_.core->last_index();
-  if (timed_ && durable >= std::min(timed_->index, last)) {
+  if (timed_) timed_->index = std::min(timed_->index, last); // the log may have been truncated
+  if (timed_ && durable >= timed_->index) {
     stays_slow_ = slow_;
     timed_.reset();
   }

@@ -2,6 +2,7 @@
 
 #include "client/files/byte_source.hpp"
 #include "client/files/signatures.hpp"
+#include "storage/snapshots/snapshot_file.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -60,9 +61,11 @@ result<std::string> unless_other_format(const std::string& path, const std::stri
   std::string head;
   auto from = files::byte_source::open(path);
   if (!from || !from->can_rewind() || !from->read_some(head, files::head_bytes)) return path;
-  const auto format = files::binary_format_of(head);
+  // A backup begins with a checksum, which may equal the signature of another format.
+  if (storage::snapshot_reader::open(real_file_system(), path)) return path;
   if (head.starts_with("{\""))
     return failure{failure_kind::invalid, name + ": is JSON, not a backup; troupe import reads it"};
+  const auto format = files::binary_format_of(head);
   if (!format || format->unpacker.empty()) return path;
   return failure{failure_kind::invalid, name + ": is " + std::string{format->name} +
                                             "; unpack it first, with " + std::string{format->unpacker}};

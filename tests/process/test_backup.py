@@ -1,5 +1,6 @@
 """`troupe backup`, `restore` and `import` with real clusters: nothing is lost, and nothing half done is left."""
 
+import itertools
 import json
 import os
 import pty
@@ -176,6 +177,28 @@ def test_a_backup_goes_through_standard_streams_and_pipes(shell):
     offline = "--node n1 --peer 127.0.0.1:7000 --http 127.0.0.1:8000 --ignore-running"
     shell(f"cat file | troupe restore --snapshot - --new-dir one {offline} | grep '1 keys'")
     shell(f"troupe restore --snapshot=<(cat file) --new-dir two {offline} | grep '1 keys'")
+
+
+def crc32c(data, before=0):
+    crc = before ^ 0xFFFFFFFF
+    for byte in data:
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ (0x82F63B78 if crc & 1 else 0)
+    return crc ^ 0xFFFFFFFF
+
+
+@pytest.mark.parametrize("signature", [b"\x1f\x8b", b'{"'], ids=["gzip", "JSON"])
+def test_a_checksum_is_not_taken_for_the_signature_of_another_format(shell, tmp_path, signature):
+    """A backup begins with the checksum of its first frame, which ends with an address and one more byte."""
+    shell("troupe backup file")
+    backup = (tmp_path / "shell" / "file").read_bytes()
+    frame = backup[4 : 16 + int.from_bytes(backup[4:8], "little")]
+    before = crc32c(frame[:-4])
+    ends = (bytes(letters) + frame[-1:] for letters in itertools.product(range(33, 127), repeat=3))
+    end = next(end for end in ends if crc32c(end, before).to_bytes(4, "little").startswith(signature))
+    (tmp_path / "shell" / "head").write_bytes(crc32c(end, before).to_bytes(4, "little") + frame[:-4] + end)
+    assert f"no frame at offset {4 + len(frame)}" in shell("troupe restore head", INVALID)
 
 
 def test_a_stream_that_cannot_carry_a_whole_backup_is_an_error(shell):

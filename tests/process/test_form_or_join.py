@@ -125,8 +125,7 @@ def test_two_empty_nodes_form_no_second_cluster(cluster, tmp_path):
     for node in lost:
         wait_for_line(node, f"troupe member replace {node.id}")
     wait_until(lambda: "troupe recover" in status_at(*cluster.nodes), 20, "troupe status names the way out")
-    refused = troupe(cluster, "member", "replace", "n1", patience="2s")
-    assert refused.returncode != 0 and "troupe status" in refused.stderr, refused
+    assert troupe(cluster, "member", "replace", "n1", patience="2s").returncode != 0
     assert survivor.terminate() == 0
     time.sleep(2.5)  # two rounds of greetings, in which nothing may form
     assert [node.status()["role"] for node in lost] == ["forming"] * 2

@@ -24,6 +24,8 @@ const start = (names: string[], more = "") =>
 
 export const waitsToBeAdded = (status: Status): boolean => !status.cluster_id && status.members.length === 0;
 
+const hasSuccessor = (status: Status, member: string) => status.waiting.some(({ id }) => id === member);
+
 function withoutQuorum(status: Status): Verdict {
   if (waitsToBeAdded(status)) {
     return {
@@ -34,7 +36,7 @@ function withoutQuorum(status: Status): Verdict {
       command: "troupe member list",
     };
   }
-  const emptied = status.members.map(({ id }) => id).filter((name) => status.waiting.some(({ id }) => id === name));
+  const emptied = status.members.map(({ id }) => id).filter((name) => hasSuccessor(status, name));
   if (emptied.length > 0) {
     return {
       tone: "bad",
@@ -93,7 +95,7 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
       command: `${start([lost[0]], " --join")}\ntroupe member replace ${shellWord(lost[0])}`,
     };
   }
-  const emptied = absent.find((name) => status.waiting.some(({ id }) => id === name));
+  const emptied = absent.find((name) => hasSuccessor(status, name));
   if (emptied !== undefined) {
     return {
       sentence: `${emptied} waits with an empty data directory.`,

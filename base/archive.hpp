@@ -5,7 +5,7 @@
 //
 // Boost's own binary archive is neither portable nor safe on untrusted bytes. These two classes model the
 // Boost archive concept, so a type still describes its members in a `serialize` function. The encoding of
-// each kind of value is fixed and described in docs/formats.md:
+// each kind of value is fixed and described in docs/internals/formats.md:
 //   bool, enums, integers   fixed width of the type, little-endian
 //                           (bool: one byte, 0 or 1; enums: their underlying type)
 //   string, blob            u32 length, bytes

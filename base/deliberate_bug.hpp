@@ -1,8 +1,8 @@
 #pragma once
 
-// Bugs that can be switched on to test the tests. docs/testing.md lists them and how soon each is found. They
-// exist only in a build configured with TROUPE_DELIBERATE_BUGS, which contains no server; in every other
-// build deliberately() is the constant false and the compiler removes the code.
+// Bugs that can be switched on to test the tests. docs/internals/testing.md lists them and how soon each is
+// found. They exist only in a build configured with TROUPE_DELIBERATE_BUGS, which contains no server; in
+// every other build deliberately() is the constant false and the compiler removes the code.
 
 #include <array>
 #include <string_view>

@@ -4,8 +4,9 @@
 //
 // A level names one set of apply rules and encodings. The level in force is part of the replicated state. An
 // entry of the log raises it once every member has reported that it supports the next level
-// (docs/install.md, "Upgrading"). What a level adds is neither written, sent nor applied below that level,
-// so nodes of two versions hold the same state. In `serialize` functions the level is the third argument:
+// (docs/operate/upgrade.md, "Upgrading"). What a level adds is neither written, sent nor applied below that
+// level, so nodes of two versions hold the same state. In `serialize` functions the level is the third
+// argument:
 //
 //   ar& v.old_member;
 //   if (level >= levels::expiry) ar& v.new_member;

@@ -1,4 +1,4 @@
-"""Keeps the latest figures of each benchmark in figures.json, and makes the tables and the chart of docs/benchmarks.md.
+"""Keeps the latest figures of each benchmark in figures.json, and makes the tables and the chart of docs/reference/benchmarks.md.
 
 The page has `<!-- figures GROUP... -->` and `<!-- end -->` around each table. Run this file to rewrite them all.
 """
@@ -22,7 +22,7 @@ import chart
 import sections
 
 CHECKOUT = Path(__file__).resolve().parents[1]
-DATA, PAGE, CHART = "bench/figures.json", "docs/benchmarks.md", "docs/benchmarks.svg"
+DATA, PAGE, CHART = "bench/figures.json", "docs/reference/benchmarks.md", "docs/reference/benchmarks.svg"
 BLOCK = re.compile(r"(<!-- (machine|figures [^>]+) -->\n).*?(<!-- end -->)", re.DOTALL)
 # Their values are paths of one machine. The page names the peers' versions instead.
 LOCAL_OPTIONS = ("--etcd", "--valkey", "--meilisearch", "--programs", "--onnx", "--folder")

@@ -25,8 +25,8 @@ struct client_options {
   bool prefer_leader = true;
   /// Try the addresses in the given order instead of starting with a random one.
   bool in_order = false;
-  /// Names the user (docs/security.md). Client ports need one. With a token the client learns of no other
-  /// nodes, so list them all. Without one, the client of a peer port may do everything.
+  /// Names the user (docs/operate/security.md). Client ports need one. With a token the client learns of no
+  /// other nodes, so list them all. Without one, the client of a peer port may do everything.
   std::string token = {};
 };
 

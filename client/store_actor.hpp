@@ -12,7 +12,7 @@
 //       .then([=](troupe::client::get_done& read) { use(read.found); },
 //             [=](caf::error& why) { report(self->system().render(why)); });
 //
-// docs/cpp.md says what else the actor system needs. Programs without actors use client/client.hpp.
+// docs/reference/cpp.md says what else the actor system needs. Programs without actors use client/client.hpp.
 
 #include "client/call.hpp"
 #include "client/failure.hpp"

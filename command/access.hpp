@@ -1,7 +1,8 @@
 #pragma once
 
 // Access control: who sends a request, and the commands that change users, roles and tokens. Part of feature
-// level 7. docs/security.md says what is protected; storage/state/permissions.hpp what each request needs.
+// level 7. docs/operate/security.md says what is protected; storage/state/permissions.hpp what each request
+// needs.
 
 #include "base/blob.hpp"
 #include "base/ids.hpp"
@@ -38,7 +39,7 @@ struct token_hash {
 std::string token_id_text(caller_id id);
 result<caller_id> parse_token_id(std::string_view text);
 
-/// Of argon2id with the costs that docs/formats.md names. Other costs need another feature level.
+/// Of argon2id with the costs that docs/internals/formats.md names. Other costs need another feature level.
 struct password_hash {
   std::array<std::uint8_t, 16> salt{};
   std::array<std::uint8_t, 32> hash{};

@@ -1,6 +1,7 @@
 #pragma once
 
-// The encoding of the values in command/access.hpp. docs/formats.md, "Access control", describes the bytes.
+// The encoding of the values in command/access.hpp. docs/internals/formats.md, "Access control", describes
+// the bytes.
 
 #include "base/archive.hpp"
 #include "base/feature_level.hpp"

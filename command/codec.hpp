@@ -1,6 +1,6 @@
 #pragma once
 
-// The binary encoding of the values in this folder. docs/formats.md describes the bytes.
+// The binary encoding of the values in this folder. docs/internals/formats.md describes the bytes.
 
 #include "base/result.hpp"
 #include "command/format_version.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
-// Collections: key prefixes with search indexes and settings of their own (docs/collections.md). Part of
-// feature level 11.
+// Collections: key prefixes with search indexes and settings of their own (docs/guides/collections.md). Part
+// of feature level 11.
 
 #include "base/result.hpp"
 #include "command/search.hpp"
@@ -21,7 +21,7 @@ struct collection_settings {
   bool embed = true;                             ///< false: its values have no vectors
   std::vector<std::string> embedded_fields = {}; ///< empty: all texts
   std::string language = {};                     ///< empty: that of each node's configuration
-  std::vector<std::string> synonyms = {};        ///< one rule each, as in docs/search.md
+  std::vector<std::string> synonyms = {};        ///< one rule each, as in docs/guides/search.md
   std::optional<sort_key> tie_break = {};        ///< orders hits that are otherwise equal
 
   bool embeds() const { return index && embed; }

@@ -1,7 +1,7 @@
 #pragma once
 
-// The encoding of the values in command/collection.hpp. docs/formats.md, "Feature level 11", describes the
-// bytes.
+// The encoding of the values in command/collection.hpp. docs/internals/formats.md, "Feature level 11",
+// describes the bytes.
 
 #include "base/archive.hpp"
 #include "base/feature_level.hpp"

@@ -53,7 +53,7 @@ struct compact_history {
 
 /// Turns the memory alarm on or off. It is replicated so that every node, also a new leader or a restarted
 /// node, has it from the log. Writes are refused because of it before they are proposed
-/// (docs/decisions/0008). Without effect when nothing changes.
+/// (docs/internals/decisions/0008). Without effect when nothing changes.
 struct set_memory_alarm {
   bool on = false;
   friend bool operator==(const set_memory_alarm&, const set_memory_alarm&) = default;

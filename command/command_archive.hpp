@@ -1,8 +1,8 @@
 #pragma once
 
 // The encoding of the values in this folder: their members in order, with the archives of base/archive.hpp.
-// Loading checks limits while it reads, before it allocates memory. docs/formats.md, "Commands", describes
-// the bytes. Operations have their encoding in their own headers.
+// Loading checks limits while it reads, before it allocates memory. docs/internals/formats.md, "Commands",
+// describes the bytes. Operations have their encoding in their own headers.
 
 #include "base/archive.hpp"
 #include "base/entry_archive.hpp"

@@ -3,7 +3,7 @@
 // Keys that end by themselves: after a time, or together with a lease. Part of feature level 6.
 //
 // A key is there until an entry of the log removes it (expire_keys), so reads, compares and searches look at
-// no clock. docs/consistency.md, "Key expiry", says what clients may rely on.
+// no clock. docs/reference/guarantees.md, "Key expiry", says what clients may rely on.
 
 #include "base/archive_error.hpp"
 #include "base/ids.hpp"

@@ -125,7 +125,8 @@ inline constexpr std::size_t model_name_bytes_max = 128;
 /// Of the text that is put before each query, or each passage, for the model.
 inline constexpr std::size_t model_prefix_bytes_max = 1'024;
 inline constexpr std::uint32_t model_passage_bytes_max = 1024 * 1024;
-/// Passages, and so vectors, of one value. A longer text is embedded by its first passages (docs/search.md).
+/// Passages, and so vectors, of one value. A longer text is embedded by its first passages
+/// (docs/guides/search.md).
 inline constexpr std::uint32_t passages_max = 64;
 /// Bytes of former and new values that one transaction compares to see whether their vectors can stay.
 /// Further values are embedded again.

@@ -1,7 +1,8 @@
 #pragma once
 
 // The settings of a node, as plain values with their defaults. config/schema.cpp has the names and ranges of
-// the cluster file, and docs/configuration.md explains every key. Times are in milliseconds, sizes in bytes.
+// the cluster file, and docs/reference/configuration.md explains every key. Times are in milliseconds, sizes
+// in bytes.
 
 #include "base/ids.hpp"
 #include "command/embedding.hpp"
@@ -29,7 +30,8 @@ struct raft_settings {
   milliseconds heartbeat{100};            ///< longest time without a message from the leader to a follower
   milliseconds election_timeout_min{400}; ///< a follower without a leader starts an election after a
   milliseconds election_timeout_max{800}; ///< random time between these two
-  bool read_lease = false; ///< a leader with a lease answers reads without a round (docs/consistency.md)
+  /// A leader with a lease answers reads without a round (docs/reference/guarantees.md).
+  bool read_lease = false;
   double read_lease_drift = 0.01;              ///< the largest relative difference in speed of two clocks
   std::uint64_t append_bytes = 1u << 20;       ///< of entries in one append message; one entry always fits
   std::uint64_t inflight_messages = 64;        ///< unanswered append messages to one follower

@@ -1,7 +1,7 @@
 #pragma once
 
 // The keys of the cluster file and the range of every number in it: one table for the parser, for describe()
-// and for the test of docs/configuration.md.
+// and for the test of docs/reference/configuration.md.
 
 #include "config/config.hpp"
 

@@ -1,4 +1,4 @@
-# Alerting rules for Prometheus. docs/operations.md, "Alerts and dashboard", says how to use this file.
+# Alerting rules for Prometheus. docs/operate/monitoring.md, "Alerts and dashboard", says how to use this file.
 #
 # A scrape job is one cluster, and its name begins with "troupe". Thresholds are suggestions: change them in your copy.
 groups:
@@ -13,7 +13,7 @@ groups:
           description: >-
             Clients use the other nodes. The cluster works as long as a majority of its voters does, and tolerates one
             failure less until this node is back. A node also counts as down if it refuses the scraper's host name (421).
-          runbook: docs/operations.md#starting-stopping-restarting
+          runbook: docs/operate/members.md#starting-stopping-restarting
 
       - alert: TroupeNoLeader
         expr: max by (job) (troupe_raft_has_leader) == 0 or sum by (job) (up{job=~"troupe.*"}) == 0
@@ -24,7 +24,7 @@ groups:
           description: >-
             Writes and linearizable reads fail with 503 on every node; stale reads work where a node answers. Start the
             missing nodes: a leader needs a majority of the voters.
-          runbook: docs/recovery.md#lost-quorum
+          runbook: docs/operate/recovery.md#lost-quorum
 
       - alert: TroupeNodeWithoutLeader
         expr: troupe_raft_has_leader == 0 and on (job) max by (job) (troupe_raft_has_leader) == 1
@@ -35,7 +35,7 @@ groups:
           description: >-
             Clients of this node get 503, except for stale reads. It cannot reach the other nodes, or waits to be added
             as a member.
-          runbook: docs/operations.md#monitoring
+          runbook: docs/operate/monitoring.md#monitoring
 
       - alert: TroupeFrequentLeaderChanges
         expr: round(max by (job) (increase(troupe_raft_leader_changes_total[15m]))) > 3
@@ -45,7 +45,7 @@ groups:
           description: >-
             Writes wait or fail for a moment at each change. Look for slow disks, lost packets, and machines without
             processor time or memory.
-          runbook: docs/operations.md#metrics
+          runbook: docs/operate/monitoring.md#metrics
 
       # A node that does not answer the scraper either is reported by TroupeNodeDown.
       - alert: TroupeMemberNotHeard
@@ -59,7 +59,7 @@ groups:
           description: >-
             All nodes answer Prometheus, so the network between the nodes may be interrupted, or the node waits to be
             replaced. The cluster tolerates one failure less until the leader hears it.
-          runbook: docs/operations.md#monitoring
+          runbook: docs/operate/monitoring.md#monitoring
 
       # Compared with the past, because nodes are not scraped at the same moment.
       - alert: TroupeNodeBehind
@@ -73,7 +73,7 @@ groups:
           description: >-
             Its stale reads are old, and its linearizable reads wait or fail. It may be loading a snapshot. Until it has
             caught up, do not count on it when another node fails.
-          runbook: docs/operations.md#snapshots-and-followers-that-were-away
+          runbook: docs/operate/members.md#snapshots-and-followers-that-were-away
 
       - alert: TroupeNodeRestarts
         expr: changes(process_start_time_seconds{job=~"troupe.*"}[1h]) > 2
@@ -83,7 +83,7 @@ groups:
           description: >-
             Requests in flight at a restart have no answer. The last lines of the node's log and its exit code say why it
             ended; without such lines it was killed, perhaps for lack of memory.
-          runbook: docs/operations.md#starting-stopping-restarting
+          runbook: docs/operate/members.md#starting-stopping-restarting
 
       # A snapshot takes about as much space as the data.
       - alert: TroupeDiskNearlyFull
@@ -95,7 +95,7 @@ groups:
           description: >-
             Clients notice nothing yet. When the next snapshot or log segment does not fit, the node counts as full, and
             writes may be refused. Add space or delete keys, and look for other files on the same disk.
-          runbook: docs/operations.md#the-disk-fills-up
+          runbook: docs/operate/troubleshooting.md#the-disk-fills-up
 
       # 21 days, as long before as the log warns. Without [tls] there is no such metric.
       - alert: TroupeCertificateEnds
@@ -106,7 +106,7 @@ groups:
           description: >-
             After that the node cannot connect to others, and does not start again. Replace the certificate or, if that is
             what ends, its authority; no restart is needed.
-          runbook: docs/security.md#certificates
+          runbook: docs/operate/security.md#certificates
 
       # Without [http.tls] there is no such metric.
       - alert: TroupeHttpsCertificateEnds
@@ -115,7 +115,7 @@ groups:
         annotations:
           summary: "The HTTPS certificate of {{ $labels.instance }} ({{ $labels.job }}) ends in {{ $value | humanizeDuration }}"
           description: After that clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-          runbook: docs/security.md#https
+          runbook: docs/operate/security.md#https
 
       # Without [client_tls] there is no such metric.
       - alert: TroupeClientPortCertificateEnds
@@ -124,7 +124,7 @@ groups:
         annotations:
           summary: "The certificate of the client port of {{ $labels.instance }} ({{ $labels.job }}) ends in {{ $value | humanizeDuration }}"
           description: After that C++ clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-          runbook: docs/security.md#certificates
+          runbook: docs/operate/security.md#certificates
 
       # Without [etcd.tls] there is no such metric.
       - alert: TroupeEtcdPortCertificateEnds
@@ -133,7 +133,7 @@ groups:
         annotations:
           summary: "The certificate of the etcd port of {{ $labels.instance }} ({{ $labels.job }}) ends in {{ $value | humanizeDuration }}"
           description: After that etcd's clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-          runbook: docs/security.md#certificates
+          runbook: docs/operate/security.md#certificates
 
       # One series for each CA in the files of TLS ports and of the embedding endpoint.
       - alert: TroupeCaExpires
@@ -144,7 +144,7 @@ groups:
           description: >-
             After that all certificates that rely on {{ $labels.subject }} are refused. Change the CA, or remove it from the
             file if it is unused; no restart is needed.
-          runbook: docs/security.md#certificates
+          runbook: docs/operate/security.md#certificates
 
       # +Inf while there is no such token.
       - alert: TroupeAdminTokenExpires
@@ -155,7 +155,7 @@ groups:
           description: >-
             The user, whom the log names, has no password and cannot log in afterwards. Set a password, create a token, or
             remove the user.
-          runbook: docs/security.md#roles-users-and-tokens
+          runbook: docs/operate/security.md#roles-users-and-tokens
 
       - alert: TroupeDiskFull
         expr: troupe_disk_full == 1
@@ -165,7 +165,7 @@ groups:
           description: >-
             If the leader is full and no other node has space, writes that may grow the data get 503 (disk-full). Add
             space or delete keys; the node recovers by itself. Do not delete files in its data folder.
-          runbook: docs/operations.md#the-disk-fills-up
+          runbook: docs/operate/troubleshooting.md#the-disk-fills-up
 
       - alert: TroupeDamagedFiles
         expr: increase(troupe_damaged_files_total[1h]) > 0
@@ -173,7 +173,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} ({{ $labels.job }}) found a damaged {{ $labels.kind }} file"
           description: The node replaces the file from its memory, and its log names it. Check the disk.
-          runbook: docs/recovery.md#damaged-files
+          runbook: docs/operate/recovery.md#damaged-files
 
       # Syncs are counted when they end, so TroupeSlowSyncs does not see this.
       - alert: TroupeDiskHangs
@@ -185,7 +185,7 @@ groups:
             Entries of the log wait for it, and the node answers neither writes nor linearizable reads. The cluster works
             while the disks of a majority do. Look at the disk, its controller or its network; stopping the node loses
             nothing.
-          runbook: docs/operations.md#metrics
+          runbook: docs/operate/monitoring.md#metrics
 
       - alert: TroupeSlowSyncs
         expr: >-
@@ -198,7 +198,7 @@ groups:
           description: >-
             Writes wait for the disks of a majority, so one slow disk costs little, and two of three slow down every
             write. The disk may be shared, worn out or throttled; good ones sync within 10 ms.
-          runbook: docs/operations.md#metrics
+          runbook: docs/operate/monitoring.md#metrics
 
       - alert: TroupeMemoryNearQuota
         expr: max by (job) (troupe_memory_logical_bytes) / min by (job) (troupe_memory_quota_bytes) > 0.8
@@ -209,7 +209,7 @@ groups:
           description: >-
             From 90 % on, reads at old revisions and older cursors get 410. At 100 % writes that put are refused. Delete
             keys, or raise the quota on every node.
-          runbook: docs/operations.md#memory-fills-up
+          runbook: docs/operate/troubleshooting.md#memory-fills-up
 
       - alert: TroupeMemoryQuotaReached
         expr: max by (job) (troupe_memory_alarm) == 1
@@ -219,7 +219,7 @@ groups:
           description: >-
             Writes that put get 507 (memory-full). Reads and deletes continue. The alarm ends by itself when deletes have
             made room.
-          runbook: docs/operations.md#memory-fills-up
+          runbook: docs/operate/troubleshooting.md#memory-fills-up
 
       - alert: TroupeMemoryNearLimit
         expr: sum by (job, instance) (troupe_memory_resident_bytes) / max by (job, instance) (troupe_memory_limit_bytes > 0) > 0.65
@@ -230,7 +230,7 @@ groups:
           description: >-
             From 76 % on, writes that put are refused. `troupe status` says what takes the memory. Delete keys, keep a
             prefix out of the index, or add memory.
-          runbook: docs/operations.md#memory-fills-up
+          runbook: docs/operate/troubleshooting.md#memory-fills-up
 
       - alert: TroupeIndexMissing
         expr: troupe_search_index_missing == 1
@@ -238,7 +238,7 @@ groups:
         annotations:
           summary: "The search indexes of {{ $labels.instance }} ({{ $labels.job }}) do not fit its memory limit"
           description: The node serves keys, and answers searches with 503. Delete keys, index less, or add memory.
-          runbook: docs/operations.md#memory-fills-up
+          runbook: docs/operate/troubleshooting.md#memory-fills-up
 
       - alert: TroupeErrors
         expr: >-
@@ -251,7 +251,7 @@ groups:
           description: >-
             Clients get answers with status 5xx. The "type" in their bodies names the reason: no leader, overload, a full
             disk or the memory quota. After 503 nothing was applied; after 504 a write may have been applied.
-          runbook: docs/operations.md#monitoring
+          runbook: docs/operate/monitoring.md#monitoring
 
       # Without an `etcd` address there is no such metric.
       - alert: TroupeEtcdErrors
@@ -263,7 +263,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the gRPC calls to {{ $labels.job }} fail"
           description: etcd's clients get UNAVAILABLE or DEADLINE_EXCEEDED. Their logs name the reason.
-          runbook: docs/operations.md#monitoring
+          runbook: docs/operate/monitoring.md#monitoring
 
       - alert: TroupeOverloaded
         expr: >-
@@ -274,8 +274,8 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.job }} refuses requests or connections"
           description: >-
             Clients get 503 (overloaded) before anything was applied, and may try again later. Too many requests or
-            connections are open at once: docs/limits.md lists the limits.
-          runbook: docs/operations.md#monitoring
+            connections are open at once: docs/reference/limits.md lists the limits.
+          runbook: docs/operate/monitoring.md#monitoring
 
       - alert: TroupeSlowRequests
         expr: >-
@@ -288,7 +288,7 @@ groups:
           description: >-
             Clients wait. Usually a disk syncs slowly, or a machine lacks processor time. Writes with ?embed=sync count as
             well, and wait for their vector. The nodes log slow requests.
-          runbook: docs/operations.md#slow-requests
+          runbook: docs/operate/monitoring.md#slow-requests
 
       - alert: TroupeIndexBehind
         expr: troupe_search_indexed_revision < troupe_revision offset 1m
@@ -299,7 +299,7 @@ groups:
           description: >-
             Searches on this node wait or fail, or miss new values if the client accepts old results. After a start the
             indexes are built first. Reads and writes are not affected.
-          runbook: docs/operations.md#search
+          runbook: docs/operate/sizing.md#search
 
       - alert: TroupeVectorsBehind
         expr: max by (job) (troupe_search_vector_revision) < max by (job) (troupe_revision offset 10m)
@@ -310,7 +310,7 @@ groups:
           description: >-
             Searches by meaning miss new values; searches by words find them. The embedding endpoint may be slow or down,
             the model may have changed, or the memory quota is reached.
-          runbook: docs/operations.md#search
+          runbook: docs/operate/sizing.md#search
 
       - alert: TroupeEmbeddingFails
         expr: max by (job) (troupe_embedding_failed) > 0
@@ -320,7 +320,7 @@ groups:
           description: >-
             Searches by meaning do not find these values; searches by words do. The leader's log says why.
             `troupe embeddings retry` tries them again.
-          runbook: docs/operations.md#search
+          runbook: docs/operate/sizing.md#search
 
       - alert: TroupeSessionsNearLimit
         expr: max by (job) (troupe_sessions / troupe_sessions_max) > 0.8
@@ -331,7 +331,7 @@ groups:
           description: >-
             At the limit each new session ends the one that was unused for longest. Its client must open another one, and
             cannot tell whether its last writes were applied. Let clients share connections, and close them.
-          runbook: docs/limits.md#data
+          runbook: docs/reference/limits.md#data
 
       - alert: TroupeIdempotencyKeysNearLimit
         expr: max by (job) (troupe_idempotency_keys / troupe_idempotency_keys_max) > 0.8
@@ -341,7 +341,7 @@ groups:
           description: >-
             At the limit, writes with a new Idempotency-Key get 503 (idempotency-full); writes without one are accepted.
             Each key is remembered for ten minutes.
-          runbook: docs/limits.md#data
+          runbook: docs/reference/limits.md#data
 
       - alert: TroupeVersionsDiffer
         expr: count by (job) (count by (job, version) (troupe_build_info)) > 1
@@ -350,7 +350,7 @@ groups:
         annotations:
           summary: "The nodes of {{ $labels.job }} have run different versions for a day"
           description: Clients notice nothing, but an upgrade is unfinished. `troupe upgrade` names the version of each node.
-          runbook: docs/install.md#upgrading
+          runbook: docs/operate/upgrade.md#upgrading
 
       # The number is the newest feature level of this version.
       - alert: TroupeFeatureLevelHeld
@@ -362,4 +362,4 @@ groups:
           description: >-
             Clients cannot use what a newer level adds. The level is held, or a member does not know the next one:
             `troupe upgrade` says which, and `troupe upgrade --release` lets the level rise.
-          runbook: docs/install.md#upgrading
+          runbook: docs/operate/upgrade.md#upgrading

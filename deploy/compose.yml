@@ -5,7 +5,7 @@
 #   docker compose --file deploy/compose.yml exec n1 troupe status
 # Nodes that are not on one machine's loopback need certificates. The service `certificates` makes them once, in a volume that
 # all nodes read. That volume also holds the authority's key, so for production make the certificates elsewhere
-# (docs/security.md, "The peer port").
+# (docs/operate/security.md, "The peer port").
 name: troupe
 
 x-image: &image

@@ -89,7 +89,8 @@ void certificate_watch::look(std::int64_t now) {
   if (now > expires)
     spdlog::error("{}: the certificate expired at {}: new connections fail", table, utc_text(expires));
   else
-    spdlog::warn("{}: the certificate ends in {} days, at {}: renew it (docs/security.md, \"Certificates\")",
+    spdlog::warn("{}: the certificate ends in {} days, at {}: renew it "
+                 "(docs/operate/security.md, \"Certificates\")",
                  table, (expires - now) / expiry_warning::day, utc_text(expires));
 }
 

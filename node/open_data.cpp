@@ -230,7 +230,7 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
     if (empty && *empty)
       return refused(wal_options.folder +
                      " is empty, but this node has had a log: without it the node has forgotten its "
-                     "votes. Restore the folder, or replace the node as docs/recovery.md says" +
+                     "votes. Restore the folder, or replace the node as docs/operate/recovery.md says" +
                      last_resort(out));
   }
   if (!log && log.error().code == errc::corrupt && options.also_lost_log)
@@ -238,7 +238,7 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
   if (!log && log.error().code == errc::corrupt)
     return cannot_start{exit_code::storage, log.error().detail +
                                                 ". Replace this node; if no majority is left without it, see "
-                                                "`troupe recover` in docs/recovery.md"};
+                                                "`troupe recover` in docs/operate/recovery.md"};
   if (!log) return start_failure(log.error());
   out.log = std::move(*log);
   out.notes += found.notes;

@@ -1,8 +1,8 @@
 #pragma once
 
 // Disaster recovery: builds a new data folder, with which one node starts a new cluster, from the remaining
-// folders of a cluster that has permanently lost its majority. docs/recovery.md, "Lost quorum", describes
-// the procedure, docs/decisions/0010 the reasons.
+// folders of a cluster that has permanently lost its majority. docs/operate/recovery.md, "Lost quorum",
+// describes the procedure, docs/internals/decisions/0010 the reasons.
 //
 // The remaining folders are only read, except for the file LOCK; they are locked meanwhile.
 

@@ -32,7 +32,7 @@ std::string replaced(const member& node, const membership& known, bool is_self) 
   text += node.storage.to_string();
   return text +
          ": a replaced folder has forgotten its votes and must not take part; bring the old folder back, "
-         "or start with --join and replace the node as docs/recovery.md says, or, if this cluster "
+         "or start with --join and replace the node as docs/operate/recovery.md says, or, if this cluster "
          "never held data, stop all nodes, remove all their data folders and start again";
 }
 
@@ -48,7 +48,7 @@ std::string folder_of_another_node(const member& self, const membership& known) 
 std::string foreign_folder(const std::string& data_folder, const cluster_id& cluster) {
   return data_folder + " belongs to cluster " + cluster.to_string() +
          ", but most nodes of the cluster file are in another one. Start this node with its own folder, or "
-         "replace it as docs/recovery.md says";
+         "replace it as docs/operate/recovery.md says";
 }
 
 std::string acceptance_lost(const member& self, const std::string& address) {
@@ -136,7 +136,7 @@ std::string copied(const member& node, const std::string& holder) {
   return name(node) + " runs with a copy of a data folder (storage " + node.storage.to_string() +
          ") with which the node at " + holder +
          " runs. Only that one takes part, since this one does not know what it has promised meanwhile. "
-         "Stop one of them, and see \"A copied data directory\" in docs/recovery.md";
+         "Stop one of them, and see \"A copied data directory\" in docs/operate/recovery.md";
 }
 
 std::string wrong_address(const std::string& address, const hello& theirs) {

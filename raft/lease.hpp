@@ -1,8 +1,8 @@
 #pragma once
 
 // The leader lease: how long a leader may answer linearizable reads without a round of messages (dissertation
-// §6.4.1), and how long followers promise to elect no other leader. docs/decisions/0009 says why this is safe
-// and what it assumes.
+// §6.4.1), and how long followers promise to elect no other leader. docs/internals/decisions/0009 says why
+// this is safe and what it assumes.
 
 #include <cstdint>
 #include <deque>

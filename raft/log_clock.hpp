@@ -13,8 +13,8 @@ namespace troupe::raft {
 /// since that entry arrived. So log time continues across changes of the leader, never runs faster than the
 /// leaders' clocks, and does not depend on any wall clock: ten minutes of log time are at least ten minutes.
 /// It stops only while no node runs, or while the leader's process is halted: an entry is stamped with the
-/// time of the last tick, and what it is to last must not be over with the next one. docs/decisions/0014 says
-/// why log time is not a date.
+/// time of the last tick, and what it is to last must not be over with the next one.
+/// docs/internals/decisions/0014 says why log time is not a date.
 class log_clock {
 public:
   /// `newest`: the largest time in the log or the snapshot. `step_max_ms`: log time goes on by at most so

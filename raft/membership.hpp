@@ -1,6 +1,7 @@
 #pragma once
 
-// Changes of the membership, one member at a time (dissertation §4.1). docs/decisions/0007 gives the reasons.
+// Changes of the membership, one member at a time (dissertation §4.1). docs/internals/decisions/0007 gives
+// the reasons.
 
 #include "base/entry.hpp"
 

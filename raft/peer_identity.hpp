@@ -1,7 +1,8 @@
 #pragma once
 
-// Decides from one hello whether its sender may take part in this node's cluster. docs/decisions/0007 says
-// why the rules are safe. raft/peer_table.hpp applies them to all connected nodes.
+// Decides from one hello whether its sender may take part in this node's cluster.
+// docs/internals/decisions/0007 says why the rules are safe. raft/peer_table.hpp applies them to all
+// connected nodes.
 
 #include "raft/handshake.hpp"
 

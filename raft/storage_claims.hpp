@@ -11,7 +11,7 @@
 // does not get it by starting first, or while the node restarts.
 //
 // One process cannot know what the other one promised while only the other one was connected.
-// docs/decisions/0007 says what follows from that.
+// docs/internals/decisions/0007 says what follows from that.
 //
 // Pure; one owner.
 

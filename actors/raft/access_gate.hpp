@@ -1,7 +1,8 @@
 #pragma once
 
 // The first check of every request: is its token valid, and may its user ask this? It keeps strangers out of
-// the log and the queues. Requests for keys are checked again where the keys are (docs/decisions/0021).
+// the log and the queues. Requests for keys are checked again where the keys are
+// (docs/internals/decisions/0021).
 //
 // The access table of this node may be behind the cluster's. So a request is refused, and one that changes
 // the cluster is let in, only by a table that is as new as a linearizable read.

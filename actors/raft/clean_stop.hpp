@@ -1,7 +1,7 @@
 #pragma once
 
 // What a node does before it stops on request: it transfers the leadership if it has it, and has log time
-// recorded, so that a restart does not give keys their TTL again (docs/decisions/0014-log-time.md).
+// recorded, so that a restart does not give keys their TTL again (docs/internals/decisions/0014-log-time.md).
 //
 // Followers wait for a new entry too. When all nodes stop at once, any of them may be the next leader.
 

@@ -1,4 +1,4 @@
-"""The table of all figures, and the few rows for docs/benchmarks.md. The arguments are by number of values."""
+"""The table of all figures, and the few rows for docs/reference/benchmarks.md. The arguments are by number of values."""
 
 # mypy: allow-untyped-calls
 

@@ -54,7 +54,7 @@ def misses(results, questions):
 
 
 def rows(results, questions):
-    """For docs/benchmarks.md: how often hybrid search, and FTS5 at its best, have a right answer first and among ten."""
+    """For docs/reference/benchmarks.md: how often hybrid search, and FTS5 at its best, have a right answer first and among ten."""
     ours, theirs = (_counts(_places(results[engine], questions)) for engine in (f"troupe, {HYBRID}", "FTS5, any word"))
     title = f"of {len(questions)} model-labelled questions, answered first; in ten"
     return [Row(title, f"{ours[0]}; {ours[2]}", "FTS5", f"{theirs[0]}; {theirs[2]}")]

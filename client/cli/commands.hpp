@@ -13,7 +13,7 @@
 
 namespace troupe::client {
 
-/// Exit codes, documented in docs/cli.md.
+/// Exit codes, documented in docs/reference/cli.md.
 enum class exit_code : int {
   ok = 0,
   no = 1,          ///< not found, a condition did not hold, or the cluster is not healthy

@@ -1,7 +1,7 @@
 #pragma once
 
-// JSON of the command line: the same as in the HTTP interface (docs/http.md), parsed and written by the
-// same code (net/json/), so that both always agree.
+// JSON of the command line: the same as in the HTTP interface (docs/reference/http.md), parsed and written by
+// the same code (net/json/), so that both always agree.
 
 #include "client/client.hpp"
 #include "net/json/search_call.hpp"

@@ -1,4 +1,4 @@
-// troupe, the command line client. docs/cli.md describes it.
+// troupe, the command line client. docs/reference/cli.md describes it.
 
 #include "base/process.hpp"
 #include "client/cli/access.hpp"

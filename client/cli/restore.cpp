@@ -43,7 +43,8 @@ result<void> warn_if_unprotected(const cli_options& o, client& to, const storage
     report(
         o, "warning",
         "these keys come from a cluster with users, and this cluster is open: everybody can read and change "
-        "them. Users, roles and tokens are not loaded; docs/security.md says how to turn access control on");
+        "them. Users, roles and tokens are not loaded; docs/operate/security.md says how to turn access "
+        "control on");
   return {};
 }
 

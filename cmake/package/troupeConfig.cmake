@@ -1,4 +1,4 @@
-# find_package(troupe) gives the target troupe::client. docs/cpp.md describes its headers.
+# find_package(troupe) gives the target troupe::client. docs/reference/cpp.md describes its headers.
 include(CMakeFindDependencyMacro)
 find_dependency(Threads)
 find_dependency(OpenSSL)

@@ -17,8 +17,8 @@ enum class embedding_outcome : std::uint8_t {
 struct put_embedding_result {
   /// False: the key has a newer value, the cluster has another model, or the vectors do not fit the model.
   /// True also if the value had an equivalent embedding already: the answer depends on the log alone, while
-  /// snapshots may contain embeddings that are newer than the snapshot (docs/architecture.md, "Derived data:
-  /// vectors").
+  /// snapshots may contain embeddings that are newer than the snapshot (docs/internals/architecture.md,
+  /// "Derived data: vectors").
   bool accepted = false;
 
   shown_values values() const { return {}; }

@@ -1,4 +1,4 @@
-# Three nodes of troupe in the namespace `troupe`. docs/kubernetes.md says how to make the image and the two Secrets.
+# Three nodes of troupe in the namespace `troupe`. docs/guides/kubernetes.md says how to make the image and the two Secrets.
 #   kubectl apply --kustomize deploy/kubernetes
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -1,4 +1,4 @@
-// /v1/roles, /v1/users, /v1/tokens, /v1/login and /v1/whoami: who may do what (docs/security.md).
+// /v1/roles, /v1/users, /v1/tokens, /v1/login and /v1/whoami: who may do what (docs/operate/security.md).
 
 #include "net/api/body.hpp"
 #include "net/api/ends.hpp"

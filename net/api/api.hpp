@@ -2,8 +2,8 @@
 
 // The HTTP interface as a translation: a request becomes a request to the node (command/request.hpp) or an
 // immediate response, and the node's answer becomes a response. Everything here is a function of its
-// arguments, without sockets, actors or state; only tokens need the wall clock and random bits. docs/http.md
-// describes the interface; errors are problem documents (RFC 9457).
+// arguments, without sockets, actors or state; only tokens need the wall clock and random bits.
+// docs/reference/http.md describes the interface; errors are problem documents (RFC 9457).
 
 #include "command/codec.hpp"
 #include "command/request.hpp"

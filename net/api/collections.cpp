@@ -1,4 +1,4 @@
-// /v1/collections: key prefixes with their own index and settings (docs/collections.md).
+// /v1/collections: key prefixes with their own index and settings (docs/guides/collections.md).
 
 #include "net/api/body.hpp"
 #include "net/api/parameters.hpp"

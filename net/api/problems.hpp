@@ -1,7 +1,7 @@
 #pragma once
 
-// The problems that routes report, besides those of the server (net/http/problem.hpp). docs/http.md lists
-// all.
+// The problems that routes report, besides those of the server (net/http/problem.hpp). docs/reference/http.md
+// lists all.
 
 #include "net/http/problem.hpp"
 

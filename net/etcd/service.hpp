@@ -1,7 +1,7 @@
 #pragma once
 
-// etcd's v3 protocol as a translation onto the front end (docs/etcd.md). net/grpc carries it as gRPC, and
-// net/etcd/json_mount.hpp as JSON. For the thread of the event loop.
+// etcd's v3 protocol as a translation onto the front end (docs/guides/etcd.md). net/grpc carries it as gRPC,
+// and net/etcd/json_mount.hpp as JSON. For the thread of the event loop.
 
 #include "base/ids.hpp"
 #include "command/write_warnings.hpp"

@@ -2,7 +2,7 @@
 
 // One thread for the scheduled actors of a node, the middleman's sockets and the ticks. With CAF's own
 // scheduler a frame crosses threads on its way in and again on its way out, and waking a thread costs more
-// than all else that is done with a small frame (docs/decisions/0031).
+// than all else that is done with a small frame (docs/internals/decisions/0031).
 
 #include "base/result.hpp"
 

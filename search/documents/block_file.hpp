@@ -1,8 +1,8 @@
 #pragma once
 
-// A file of blocks with checksums, for indexes that are saved beside the snapshots. docs/formats.md gives the
-// bytes. The content is derived data: a reader that cannot use the file builds the index again, so there is
-// one version at a time and no repair.
+// A file of blocks with checksums, for indexes that are saved beside the snapshots. docs/internals/formats.md
+// gives the bytes. The content is derived data: a reader that cannot use the file builds the index again, so
+// there is one version at a time and no repair.
 
 #include "base/file.hpp"
 #include "base/result.hpp"

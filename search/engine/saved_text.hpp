@@ -1,6 +1,7 @@
 #pragma once
 
-// The file with the text indexes of all engines of a node (docs/formats.md). catalog::save_text() writes it.
+// The file with the text indexes of all engines of a node (docs/internals/formats.md). catalog::save_text()
+// writes it.
 
 #include "base/file.hpp"
 #include "base/ids.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
 // The file of the built-in model: vocabulary and tensors, written by deploy/fetch-model. Its format is
-// described in docs/formats.md, "The built-in model".
+// described in docs/internals/formats.md, "The built-in model".
 
 #include "base/mapped_file.hpp"
 #include "base/result.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-// The encodings of a saved text index (docs/formats.md), on top of a file of checksummed blocks.
+// The encodings of a saved text index (docs/internals/formats.md), on top of a file of checksummed blocks.
 
 #include "search/documents/block_file.hpp"
 #include "search/documents/pace.hpp"

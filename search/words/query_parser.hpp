@@ -1,7 +1,7 @@
 #pragma once
 
-// Parses the query language (docs/search.md): words (all of them), OR, -word, "phrases", prefix*, fuzzy~1 and
-// ~2, parentheses, field:word, and filters on JSON fields (price<20, tags=blue, "in stock"=true).
+// Parses the query language (docs/guides/search.md): words (all of them), OR, -word, "phrases", prefix*,
+// fuzzy~1 and ~2, parentheses, field:word, and filters on JSON fields (price<20, tags=blue, "in stock"=true).
 
 #include "search/words/analyzer.hpp"
 #include "search/words/query_tree.hpp"

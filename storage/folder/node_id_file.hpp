@@ -1,7 +1,7 @@
 #pragma once
 
 // `node.id`: the identity of a data folder. A small file with a checksum, replaced as a whole
-// (docs/formats.md).
+// (docs/internals/formats.md).
 
 #include "base/feature_level.hpp"
 #include "base/file.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
-// The frame around every record of the log (docs/formats.md, "Frame"). Fixed little-endian layout, 28 bytes,
-// then the body:
+// The frame around every record of the log (docs/internals/formats.md, "Frame"). Fixed little-endian layout,
+// 28 bytes, then the body:
 //
 //   0   u32  CRC-32C of all bytes after this field, body included
 //   4   u32  bytes of the body

@@ -5,7 +5,7 @@
 //
 // One thread writes the log with this class; readers of old entries run on other threads
 // (storage/log/log_reader.hpp). storage/log/space_reserve.hpp decides what happens when the disk is full.
-// docs/formats.md describes the bytes of the files and the rules of recovery.
+// docs/internals/formats.md describes the bytes of the files and the rules of recovery.
 
 #include "base/entry.hpp"
 #include "base/file.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
-// The watermark: how far the log was synced and committed, in a file beside it (docs/formats.md). The log
-// alone cannot tell a lost end from an unfinished write, and does not say what is committed.
+// The watermark: how far the log was synced and committed, in a file beside it (docs/internals/formats.md).
+// The log alone cannot tell a lost end from an unfinished write, and does not say what is committed.
 //
 // A watermark is a lower bound. It is written only after the sync that it describes, so it needs no sync of
 // its own, and it stays true however the log goes on, also under a version that does not know the file.

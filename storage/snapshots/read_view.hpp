@@ -10,7 +10,7 @@
 // Stored embeddings are not captured: the view returns the embedding that a value has when it is read. That
 // embedding may come from a later entry than the view, but never from another model. This is harmless: for
 // one value and model a stored embedding only improves, and applying the entries after the view leads to the
-// same embeddings (docs/architecture.md, "Derived data: vectors").
+// same embeddings (docs/internals/architecture.md, "Derived data: vectors").
 
 #include "base/entry.hpp"
 #include "command/query.hpp"
@@ -67,10 +67,10 @@ public:
 
   /// All chunks were read.
   bool done() const;
-  /// The next part of the state (docs/formats.md, "Snapshot chunks"), for snapshot_loader. Ends after the
-  /// record that reaches `bytes_max`, so it can exceed the limit by one record: one version of a key, one
-  /// session, or the collections. May be empty: the work per call is bounded, even if many keys are newer
-  /// than the view. Precondition: not done().
+  /// The next part of the state (docs/internals/formats.md, "Snapshot chunks"), for snapshot_loader. Ends
+  /// after the record that reaches `bytes_max`, so it can exceed the limit by one record: one version of a
+  /// key, one session, or the collections. May be empty: the work per call is bounded, even if many keys are
+  /// newer than the view. Precondition: not done().
   std::string next_chunk(std::size_t bytes_max = chunk_bytes);
 
   /// The same state for a search index: the keys in ascending order, with values and stored embeddings, about

@@ -3,7 +3,7 @@
 // Snapshots on disk: one file each, `snapshot-<index>-<term>.snap` with both numbers as 20 decimal digits, so
 // that names sort by age. A file is written under the temporary name `<name>.tmp`, synced and renamed, and
 // the folder is synced: a file with a final name is complete unless the disk damaged it. Format:
-// docs/formats.md, "Snapshot files".
+// docs/internals/formats.md, "Snapshot files".
 //
 // Folders must exist. Each object has one owner and may be used on any single thread. Errors: those of
 // base/file.hpp; errc::corrupt, with file and offset, for damaged bytes; errc::foreign for files of a later

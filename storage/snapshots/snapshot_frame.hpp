@@ -1,7 +1,7 @@
 #pragma once
 
-// The frames of a snapshot file (docs/formats.md, "Snapshot files"): one head, any number of chunks, one
-// foot.
+// The frames of a snapshot file (docs/internals/formats.md, "Snapshot files"): one head, any number of
+// chunks, one foot.
 //
 //   0   u32  CRC-32C of all bytes after this field, body included
 //   4   u32  bytes of the body

@@ -1,8 +1,9 @@
 #pragma once
 
-// The records in the chunks of a snapshot (docs/formats.md, "Snapshot chunks"): a byte for the kind, then the
-// members of the record's struct in order, encoded by base/archive.hpp. A chunk is any number of whole
-// records. The concatenated chunks of one state are always the same bytes, however they were divided.
+// The records in the chunks of a snapshot (docs/internals/formats.md, "Snapshot chunks"): a byte for the
+// kind, then the members of the record's struct in order, encoded by base/archive.hpp. A chunk is any number
+// of whole records. The concatenated chunks of one state are always the same bytes, however they were
+// divided.
 
 #include "base/archive.hpp"
 #include "base/entry_archive.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
-// Which permission each request and command needs; docs/security.md has it as a table. A new kind does not
-// compile until permissions.cpp has its rule. That of an operation follows from its footprint.
+// Which permission each request and command needs; docs/operate/security.md has it as a table. A new kind
+// does not compile until permissions.cpp has its rule. That of an operation follows from its footprint.
 //
 // Each function returns nothing if the caller may, and otherwise a refusal of kind unauthenticated or
 // forbidden. It depends on the request and the table alone, so it tells nothing about stored keys.

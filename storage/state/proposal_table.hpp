@@ -4,7 +4,7 @@
 // repeat a proposal when it does not know whether the leader appended it to the log. This is a client session
 // (Raft dissertation §6.3) reduced to the needs of a node's gateways: the node answers a request when it
 // first applies the proposal, so no results are stored, only one bit per proposal
-// (docs/decisions/0002-proposing-again.md).
+// (docs/internals/decisions/0002-proposing-again.md).
 //
 // Part of the replicated state: depends only on the log. Feature level 2 changed the rule for forgetting
 // processes, so the functions that follow it take the level in force. Not thread-safe.

@@ -6,9 +6,9 @@
 // Revisions: a transaction that puts a key, or deletes an existing one, takes the next revision, which all
 // its operations share. Nothing else takes a revision (failed compares with an empty branch, deletes of
 // absent keys, gets, stored embeddings, the model, sessions, compaction, no-ops, membership);
-// command_result::revision is then the current one. docs/consistency.md describes the whole model.
+// command_result::revision is then the current one. docs/reference/guarantees.md describes the whole model.
 //
-// Not thread-safe. Memory: docs/limits.md, "Memory of a node".
+// Not thread-safe. Memory: docs/operate/sizing.md, "Memory of a node".
 
 #include "base/entry.hpp"
 #include "base/feature_level.hpp"

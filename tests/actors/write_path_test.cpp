@@ -1,5 +1,5 @@
-// Compares docs/a-write.txt with the messages that the actors of a cluster exchange during one write. With
-// the environment variable TROUPE_REWRITE=1 the test writes the file first.
+// Compares docs/internals/a-write.txt with the messages that the actors of a cluster exchange during one
+// write. With the environment variable TROUPE_REWRITE=1 the test writes the file first.
 
 #include "tests/actors/cluster_fixture.hpp"
 
@@ -205,7 +205,7 @@ TEST_F(write_path_test, is_the_one_of_the_documentation) {
   EXPECT_TRUE(is_applied(node.answer_to(id)));
 
   auto* source = std::getenv("TROUPE_SOURCE_DIR");
-  auto path = std::string(source ? source : ".") + "/docs/a-write.txt";
+  auto path = std::string(source ? source : ".") + "/docs/internals/a-write.txt";
   if (std::getenv("TROUPE_REWRITE")) std::ofstream(path) << text;
   std::ifstream in(path);
   std::string written{std::istreambuf_iterator<char>{in}, {}};

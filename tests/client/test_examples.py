@@ -67,7 +67,7 @@ def test_pkg_config_finds_the_blocking_client(installed, node, tmp_path):
 
 
 def test_the_manual_shows_how_to_write_and_read_a_vector(installed, tmp_path):
-    manual = (CHECKOUT / "docs" / "cpp.md").read_text()
+    manual = (CHECKOUT / "docs/reference/cpp.md").read_text()
     include, statements = re.search(r"### Vectors.*?```cpp\n(.*?)\n(.*?)```", manual, re.DOTALL).groups()
     binary = built(f"""#include <troupe/client/client.hpp>
 {include}

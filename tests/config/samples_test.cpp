@@ -1,5 +1,5 @@
-// The samples in deploy/ are valid, and docs/configuration.md describes exactly the keys that the parser
-// accepts.
+// The samples in deploy/ are valid, and docs/reference/configuration.md describes exactly the keys that the
+// parser accepts.
 
 #include "tests/config/config_support.hpp"
 
@@ -84,7 +84,7 @@ std::string row_of(const std::string& document, std::string_view section, std::s
 }
 
 TEST(documentation, explains_every_key) {
-  const auto document = checkout_file("docs/configuration.md");
+  const auto document = checkout_file("docs/reference/configuration.md");
   ASSERT_FALSE(document.empty());
   for (auto section : section_names())
     for (auto key : key_names(section))
@@ -92,7 +92,7 @@ TEST(documentation, explains_every_key) {
 }
 
 TEST(documentation, states_every_default_and_range) {
-  const auto document = checkout_file("docs/configuration.md");
+  const auto document = checkout_file("docs/reference/configuration.md");
   const settings defaults;
   for (const auto& row : scalar_settings()) {
     const auto shown = [&](std::uint64_t value) {
@@ -109,7 +109,7 @@ TEST(documentation, states_every_default_and_range) {
 }
 
 TEST(documentation, has_no_key_that_the_parser_does_not_know) {
-  std::istringstream document(checkout_file("docs/configuration.md"));
+  std::istringstream document(checkout_file("docs/reference/configuration.md"));
   std::string section;
   for (std::string line; std::getline(document, line);) {
     if (line.starts_with("## ")) section.clear();
@@ -125,14 +125,14 @@ TEST(documentation, has_no_key_that_the_parser_does_not_know) {
 }
 
 TEST(documentation, names_every_former_key) {
-  const auto document = checkout_file("docs/configuration.md");
+  const auto document = checkout_file("docs/reference/configuration.md");
   for (const auto& [section, former, key] : renamed_keys())
     EXPECT_THAT(document, HasSubstr("\n| `" + std::string(former) + "` | `" + std::string(key) + "` in `[" +
                                     std::string(section) + "]` |\n"));
 }
 
 TEST(documentation, names_every_variable_and_flag) {
-  const auto document = checkout_file("docs/configuration.md");
+  const auto document = checkout_file("docs/reference/configuration.md");
   for (auto name : {"--config",
                     "--node",
                     "--host",

@@ -1,9 +1,9 @@
 // One node of three; what the others say comes from the input, decoded as a link decodes it. A step: what
 // (u8), then what it takes.
 //
-// Peers are trusted (docs/decisions/0013): a message that no node of this cluster can have meant is dropped,
-// and one that contradicts what this node knows to be agreed stops it by an assertion. Those are listed here;
-// any other end of the program is a find.
+// Peers are trusted (docs/internals/decisions/0013): a message that no node of this cluster can have meant is
+// dropped, and one that contradicts what this node knows to be agreed stops it by an assertion. Those are
+// listed here; any other end of the program is a find.
 
 #include "base/assert.hpp"
 #include "base/entry_archive.hpp"

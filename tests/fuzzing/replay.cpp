@@ -1,5 +1,5 @@
 // fuzz_corpus: runs every target of this build over its inputs, without libFuzzer. The inputs are those
-// packed in corpus/, the seeds, and the empty one. docs/testing.md, "Fuzzing", describes the files.
+// packed in corpus/, the seeds, and the empty one. docs/internals/testing.md, "Fuzzing", describes the files.
 
 #include "base/checksum.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"

@@ -1,4 +1,4 @@
-"""Repairs and updates the running Pods of manifest_checks with the very commands of docs/kubernetes.md."""
+"""Repairs and updates the running Pods of manifest_checks with the very commands of docs/guides/kubernetes.md."""
 
 import contextlib
 import os
@@ -21,7 +21,7 @@ CHECKS = Checks()
 
 def documented(heading: str, block: int = 0) -> list[str]:
     """The lines of a block of commands under this heading."""
-    section = (CHECKOUT / "docs/kubernetes.md").read_text(encoding="utf-8").split(f"\n### {heading}\n")[1]
+    section = (CHECKOUT / "docs/guides/kubernetes.md").read_text(encoding="utf-8").split(f"\n### {heading}\n")[1]
     return section.split("```\n")[2 * block + 1].splitlines()
 
 

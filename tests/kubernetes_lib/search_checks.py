@@ -1,4 +1,4 @@
-"""What Kubernetes stores can be searched, and Secrets cannot, with the settings of docs/kubernetes.md."""
+"""What Kubernetes stores can be searched, and Secrets cannot, with the settings of docs/guides/kubernetes.md."""
 
 import base64
 import json
@@ -18,7 +18,7 @@ PASSWORD = "swordfish"
 
 
 def documented_settings() -> Json:
-    page = (CHECKOUT / "docs" / "kubernetes.md").read_text(encoding="utf-8")
+    page = (CHECKOUT / "docs/guides/kubernetes.md").read_text(encoding="utf-8")
     table = re.search(r"^\[search\]\n.*?(?=^```)", page, re.MULTILINE | re.DOTALL)[0]
     return tomllib.loads(table.replace("example.com", "check.example"))
 

@@ -136,7 +136,7 @@ class OnMachine:
         print(f"  after {time.monotonic() - started:.1f} s", flush=True)
 
     def several_machines(self):
-        """docs/install.md, "A cluster of several machines". Here the machines are addresses of the loopback device."""
+        """docs/operate/install.md, "A cluster of several machines". Here the machines are addresses of the loopback device."""
         self.machine.output(f"cp {CONFIG} /etc/default/troupe /root")
         self.machine.output("cd /root && /usr/share/troupe/make-certificates --out certificates n1=127.0.0.1 n2=127.0.0.2 n3=127.0.0.3 client && cd certificates && "
                             "install --owner=troupe --mode=400 ca.pem n?.pem n?-key.pem /etc/troupe")

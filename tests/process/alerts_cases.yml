@@ -28,7 +28,7 @@ tests:
               description: >-
                 Writes and linearizable reads fail with 503 on every node; stale reads work where a node answers. Start
                 the missing nodes: a leader needs a majority of the voters.
-              runbook: docs/recovery.md#lost-quorum
+              runbook: docs/operate/recovery.md#lost-quorum
       - { eval_time: 15m, alertname: TroupeNodeWithoutLeader }
 
   - name: n2 applies nothing, and n3 knows no leader
@@ -52,7 +52,7 @@ tests:
               description: >-
                 Clients of this node get 503, except for stale reads. It cannot reach the other nodes, or waits to be
                 added as a member.
-              runbook: docs/operations.md#monitoring
+              runbook: docs/operate/monitoring.md#monitoring
       - eval_time: 9m
         alertname: TroupeNodeBehind
         exp_alerts:
@@ -62,7 +62,7 @@ tests:
               description: >-
                 Its stale reads are old, and its linearizable reads wait or fail. It may be loading a snapshot. Until it
                 has caught up, do not count on it when another node fails.
-              runbook: docs/operations.md#snapshots-and-followers-that-were-away
+              runbook: docs/operate/members.md#snapshots-and-followers-that-were-away
 
   - name: n1 is nearly full, the disk of n2 cannot take another snapshot and syncs slowly, and a joining node knows no disk
     interval: 1m
@@ -96,12 +96,12 @@ tests:
               description: &nearly_full >-
                 Clients notice nothing yet. When the next snapshot or log segment does not fit, the node counts as full,
                 and writes may be refused. Add space or delete keys, and look for other files on the same disk.
-              runbook: docs/operations.md#the-disk-fills-up
+              runbook: docs/operate/troubleshooting.md#the-disk-fills-up
           - exp_labels: { severity: warning, job: troupe, instance: n2 }
             exp_annotations:
               summary: The disk of n2 (troupe) has only 1GiB left
               description: *nearly_full
-              runbook: docs/operations.md#the-disk-fills-up
+              runbook: docs/operate/troubleshooting.md#the-disk-fills-up
       - eval_time: 20m
         alertname: TroupeSlowSyncs
         exp_alerts:
@@ -111,7 +111,7 @@ tests:
               description: >-
                 Writes wait for the disks of a majority, so one slow disk costs little, and two of three slow down every
                 write. The disk may be shared, worn out or throttled; good ones sync within 10 ms.
-              runbook: docs/operations.md#metrics
+              runbook: docs/operate/monitoring.md#metrics
 
   - name: the disk of n1 hangs, and that of n2 is slow
     interval: 15s
@@ -130,7 +130,7 @@ tests:
                 Entries of the log wait for it, and the node answers neither writes nor linearizable reads. The cluster
                 works while the disks of a majority do. Look at the disk, its controller or its network; stopping the
                 node loses nothing.
-              runbook: docs/operations.md#metrics
+              runbook: docs/operate/monitoring.md#metrics
 
   - name: the leader moves to and fro, and does not hear n3, which answers Prometheus until it is gone
     interval: 1m
@@ -152,7 +152,7 @@ tests:
               description: >-
                 Writes wait or fail for a moment at each change. Look for slow disks, lost packets, and machines without
                 processor time or memory.
-              runbook: docs/operations.md#metrics
+              runbook: docs/operate/monitoring.md#metrics
       - eval_time: 10m
         alertname: TroupeMemberNotHeard
         exp_alerts:
@@ -162,7 +162,7 @@ tests:
               description: >-
                 All nodes answer Prometheus, so the network between the nodes may be interrupted, or the node waits to be
                 replaced. The cluster tolerates one failure less until the leader hears it.
-              runbook: docs/operations.md#monitoring
+              runbook: docs/operate/monitoring.md#monitoring
       - { eval_time: 30m, alertname: TroupeMemberNotHeard }
 
   - name: the HTTPS certificate of n1 ends in less than 21 days
@@ -178,7 +178,7 @@ tests:
             exp_annotations:
               summary: The HTTPS certificate of n1 (troupe) ends in 1d 0h 0m 0s
               description: After that clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-              runbook: docs/security.md#https
+              runbook: docs/operate/security.md#https
 
   - name: the certificate of the client port of n1 ends in less than 21 days
     interval: 15s
@@ -193,7 +193,7 @@ tests:
             exp_annotations:
               summary: The certificate of the client port of n1 (troupe) ends in 1d 0h 0m 0s
               description: After that C++ clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-              runbook: docs/security.md#certificates
+              runbook: docs/operate/security.md#certificates
 
   - name: the certificate of the etcd port of n1 ends in less than 21 days
     interval: 15s
@@ -208,7 +208,7 @@ tests:
             exp_annotations:
               summary: The certificate of the etcd port of n1 (troupe) ends in 1d 0h 0m 0s
               description: After that etcd's clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-              runbook: docs/security.md#certificates
+              runbook: docs/operate/security.md#certificates
 
   - name: one of two CAs of the clients expires in less than 21 days
     interval: 15s
@@ -225,7 +225,7 @@ tests:
               description: >-
                 After that all certificates that rely on CN=old are refused. Change the CA, or remove it from the file if it
                 is unused; no restart is needed.
-              runbook: docs/security.md#certificates
+              runbook: docs/operate/security.md#certificates
 
   - name: the last token of an administrator of one cluster expires in less than 21 days
     interval: 15s
@@ -244,7 +244,7 @@ tests:
               description: >-
                 The user, whom the log names, has no password and cannot log in afterwards. Set a password, create a token, or
                 remove the user.
-              runbook: docs/security.md#roles-users-and-tokens
+              runbook: docs/operate/security.md#roles-users-and-tokens
 
   - name: a tenth of the gRPC calls fail
     interval: 15s
@@ -259,7 +259,7 @@ tests:
             exp_annotations:
               summary: 10% of the gRPC calls to troupe fail
               description: etcd's clients get UNAVAILABLE or DEADLINE_EXCEEDED. Their logs name the reason.
-              runbook: docs/operations.md#monitoring
+              runbook: docs/operate/monitoring.md#monitoring
 
   - name: the certificate of n2 ends in less than 21 days
     interval: 15s
@@ -276,7 +276,7 @@ tests:
               description: >-
                 After that the node cannot connect to others, and does not start again. Replace the certificate or, if
                 that is what ends, its authority; no restart is needed.
-              runbook: docs/security.md#certificates
+              runbook: docs/operate/security.md#certificates
 
   - name: the parts of n1's memory grow from 60 to 70 % of its limit; n2 stays below, and n3 has no limit
     interval: 15s
@@ -299,7 +299,7 @@ tests:
               description: >-
                 From 76 % on, writes that put are refused. `troupe status` says what takes the memory. Delete keys, keep a
                 prefix out of the index, or add memory.
-              runbook: docs/operations.md#memory-fills-up
+              runbook: docs/operate/troubleshooting.md#memory-fills-up
 
   - name: n2 is without its indexes for five minutes
     interval: 15s
@@ -315,5 +315,5 @@ tests:
             exp_annotations:
               summary: The search indexes of n2 (troupe) do not fit its memory limit
               description: The node serves keys, and answers searches with 503. Delete keys, index less, or add memory.
-              runbook: docs/operations.md#memory-fills-up
+              runbook: docs/operate/troubleshooting.md#memory-fills-up
       - { eval_time: 10m, alertname: TroupeIndexMissing }

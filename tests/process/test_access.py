@@ -25,8 +25,8 @@ def cluster(tmp_path_factory):
 
 
 def documented():
-    """The table of docs/security.md: {"GET /v1/kv": {"read"}}."""
-    rows = re.findall(r"(?m)^\| (`[A-Z]+ /.*?) \| (.*?) \|", (CHECKOUT / "docs" / "security.md").read_text())
+    """The table of docs/operate/security.md: {"GET /v1/kv": {"read"}}."""
+    rows = re.findall(r"(?m)^\| (`[A-Z]+ /.*?) \| (.*?) \|", (CHECKOUT / "docs/operate/security.md").read_text())
     return {route: set(re.findall(r"\w+", needs)) for routes, needs in rows for route in re.findall(r"`(.*?)`", routes)}
 
 

@@ -1,4 +1,4 @@
-"""docs/benchmarks.md and its chart are made from bench/figures.json."""
+"""docs/reference/benchmarks.md and its chart are made from bench/figures.json."""
 
 import pathlib
 import shutil

@@ -53,7 +53,7 @@ def test_the_end_of_a_certificate_is_announced(single):
 
 
 def test_certificates_and_their_authority_are_replaced_while_the_cluster_works(tmp_path):
-    """The steps of docs/security.md, "Certificates". Only n1 is restarted, to make it connect anew after each of them."""
+    """The steps of docs/operate/security.md, "Certificates". Only n1 is restarted, to make it connect anew after each of them."""
     names = ["n1", "n2", "n3"]
     used = certificates(tmp_path / "used", *names)
     former = (used / "ca.pem").read_bytes()

@@ -69,8 +69,8 @@ def play(cluster):
 def data(cluster):
     """That of deploy/quickstart."""
     cli = Cli(peers(cluster))
-    cli.ok("bulk", str(CHECKOUT / "deploy" / "help-centre.json"))
-    assert cli("import", str(CHECKOUT / "deploy" / "products.csv"), "--prefix", "products/")[0] == 0
+    cli.ok("bulk", str(CHECKOUT / "examples" / "help-centre.json"))
+    assert cli("import", str(CHECKOUT / "examples" / "products.csv"), "--prefix", "products/")[0] == 0
     for node in cluster.nodes:
         wait_until(lambda: node.request("GET", "/v1/search?q=a&mode=semantic&vectors=wait", timeout=60).status == 200,
                    300, "the values have their vectors")

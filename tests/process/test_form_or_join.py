@@ -130,7 +130,7 @@ def test_two_empty_nodes_form_no_second_cluster(cluster, tmp_path):
     time.sleep(2.5)  # two rounds of greetings, in which nothing may form
     assert [node.status()["role"] for node in lost] == ["forming"] * 2
 
-    # The way out, as in docs/recovery.md.
+    # The way out, as in docs/operate/recovery.md.
     assert [node.terminate() for node in lost] == [0, 0]
     rebuilt = tmp_path / "rebuilt"
     must(subprocess.run([program("troupe"), "recover", "--data-dir", survivor.data_dir, "--new-dir", rebuilt,

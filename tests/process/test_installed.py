@@ -76,8 +76,8 @@ def ready(port):
 
 
 def commands():
-    """Every command in the tables of docs/cli.md, such as "member add"."""
-    text = (CHECKOUT / "docs/cli.md").read_text()
+    """Every command in the tables of docs/reference/cli.md, such as "member add"."""
+    text = (CHECKOUT / "docs/reference/cli.md").read_text()
     cells = re.findall(r"(?m)^\| (`.*?) \|", text.split("\n## Commands")[1].split("\n## ")[0])
     return {name for cell in cells for name in re.findall(r"`([a-z][a-z-]*(?: [a-z][a-z-]*)?)[^`]*`", cell)}
 

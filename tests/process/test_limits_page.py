@@ -1,4 +1,4 @@
-"""docs/limits.md shows the numbers that the code has. These tests start no node."""
+"""docs/reference/limits.md shows the numbers that the code has. These tests start no node."""
 
 import math
 import pathlib
@@ -87,18 +87,18 @@ def wrong_rows(text):
 
 
 def test_constants_are_those_of_the_code():
-    assert wrong_rows(page("limits.md")) == {}
+    assert wrong_rows(page("reference/limits.md")) == {}
 
 
 def test_a_wrong_number_is_found():
-    text = re.sub(r"(?m)^\| leases \| [\d,]+", "| leases | 7", page("limits.md"))
+    text = re.sub(r"(?m)^\| leases \| [\d,]+", "| leases | 7", page("reference/limits.md"))
     assert wrong_rows(text) == {"leases": [constant("leases_max")]}
 
 
 def test_defaults_are_those_of_the_configuration():
-    """tests/config/samples_test.cpp holds docs/configuration.md against the parser."""
-    settings = re.findall(rf"`(\w+)` ({QUANTITY})", page("limits.md"))
+    """tests/config/samples_test.cpp holds docs/reference/configuration.md against the parser."""
+    settings = re.findall(rf"`(\w+)` ({QUANTITY})", page("reference/limits.md"))
     assert settings
     for name, shown, *_ in settings:
-        defaults = re.findall(rf"(?m)^\| `{name}` \| (.+?) \|", page("configuration.md"))
+        defaults = re.findall(rf"(?m)^\| `{name}` \| (.+?) \|", page("reference/configuration.md"))
         assert quantities(shown) in map(quantities, defaults), name

@@ -1,4 +1,4 @@
-"""The commands of docs/security.md, "Purging deleted data", leave nothing of a key in any file of any node."""
+"""The commands of docs/operate/security.md, "Purging deleted data", leave nothing of a key in any file of any node."""
 
 import random
 import re
@@ -21,7 +21,7 @@ KEPT = {f"customers/18/{number}" for number in range(20)}
 
 def steps():
     """The commands of each step."""
-    section = (CHECKOUT / "docs" / "security.md").read_text().split("## Purging deleted data")[1].split("\n## ")[0]
+    section = (CHECKOUT / "docs/operate/security.md").read_text().split("## Purging deleted data")[1].split("\n## ")[0]
     assert "`snapshot_keep_entries = 0` in `[storage]`" in section
     return [block.strip().splitlines() for block in re.findall(r"```\n(.*?)```", section, re.DOTALL)]
 

@@ -1,5 +1,5 @@
-// Messages that can be decoded, but that no correct node sends (docs/decisions/0013): the core drops them and
-// goes on.
+// Messages that can be decoded, but that no correct node sends (docs/internals/decisions/0013): the core
+// drops them and goes on.
 
 #include "base/entry_archive.hpp"
 #include "raft/rpc_check.hpp"

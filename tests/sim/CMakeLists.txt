@@ -1,4 +1,4 @@
-# Whole clusters of real actors, deterministic: docs/testing.md.
+# Whole clusters of real actors, deterministic: docs/internals/testing.md.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_executable(cluster_simulation ${sources} ../nemesis_lib/caf_transactions.cpp)
 target_link_libraries(cluster_simulation PRIVATE troupe::node_data troupe::checkers tomlplusplus::tomlplusplus troupe_warnings)

@@ -11,7 +11,7 @@ namespace {
 /// Longer than sessions and proposers are remembered.
 constexpr std::int64_t beyond_sessions_ms = 11 * 60 * 1'000;
 /// Rot is put at least this far in front of the end of a log segment. Nearer to the end, damage looks like an
-/// unfinished write (docs/formats.md).
+/// unfinished write (docs/internals/formats.md).
 constexpr std::size_t later_content_bytes = 6'000;
 /// How long a process with a copied folder runs, by the fastest clock. Less than
 /// raft::storage_claims::kept_ms: after that it may take the place of its original if the original is not
@@ -322,7 +322,7 @@ void cluster::watch_copy() {
   if (e || !copied_->runs()) copy_->kill(crash_mode::drop_unsynced);
 }
 
-/// Copies the newest snapshot file of a node, as docs/recovery.md describes.
+/// Copies the newest snapshot file of a node, as docs/operate/recovery.md describes.
 void cluster::back_up() {
   auto* n = any_running();
   if (!n) return;

@@ -1,4 +1,5 @@
-// cluster_simulation: histories of whole clusters of real actors, each from a seed. See docs/testing.md.
+// cluster_simulation: histories of whole clusters of real actors, each from a seed. See
+// docs/internals/testing.md.
 
 #include "base/deliberate_bug.hpp"
 #include "tests/sim/suite.hpp"

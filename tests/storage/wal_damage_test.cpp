@@ -167,7 +167,7 @@ TEST_F(damaged_log, cut_at_every_byte_and_filled_with_zeros) {
 TEST_F(damaged_log, without_one_of_its_files) {
   expect_mark found{"gap_between_segments"};
   for (auto& [path, content] : files_) {
-    // cannot be distinguished from a crash before the segment existed (docs/formats.md)
+    // cannot be distinguished from a crash before the segment existed (docs/internals/formats.md)
     if (is_newest(path)) continue;
     fault_file_system disk;
     for (auto& [p, c] : files_)

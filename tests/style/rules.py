@@ -1,6 +1,6 @@
 """The rules of the tree as data: who may include whom, what pure code may not touch, and how files are written.
 
-The first table is that of docs/architecture.md, "Folders". An exception is a line here with its reason.
+The first table is that of docs/internals/architecture.md, "Folders". An exception is a line here with its reason.
 """
 
 import re
@@ -182,9 +182,9 @@ GENERATED_NAMES = ("package-lock.json",)
 DOCUMENT = re.compile(r"(?:docs/.+|[^/]+)\.md")
 DOCUMENT_COLUMNS = 120
 # The commands in bench/ write lines of any length into it.
-GENERATED_DOCUMENTS = ("docs/benchmarks.md",)
+GENERATED_DOCUMENTS = ("docs/reference/benchmarks.md",)
 # The glossary explains former names, and the changelog keeps what it once said.
-DOCUMENTS_WITH_FORMER_WORDS = ("docs/glossary.md", "CHANGELOG.md")
+DOCUMENTS_WITH_FORMER_WORDS = ("docs/internals/glossary.md", "CHANGELOG.md")
 # Words that readers had to look up, and what to say instead. Names in `code` are free.
 FORMER_WORDS = tuple((re.compile(r"\b(?:" + pattern + r")\b", re.IGNORECASE), instead) for pattern, instead in (
     (r"annotat(?:e|es|ed|ing|ions?)", "stored embedding, or to store one"),

@@ -287,12 +287,12 @@ class documents(unittest.TestCase):
             self.assertEqual(self.found(text + "\n"), [], text)
 
     def test_some_documents_are_free(self):
-        self.assertEqual(self.found("maker\n", "docs/glossary.md"), [])
+        self.assertEqual(self.found("maker\n", "docs/internals/glossary.md"), [])
         self.assertEqual(self.found("maker\n", "CHANGELOG.md"), [])
         self.assertEqual(self.found(self.LONG + "\n", "CHANGELOG.md"), [1])
-        self.assertEqual(self.found("maker " + self.LONG + "\n", "docs/benchmarks.md"), [])
+        self.assertEqual(self.found("maker " + self.LONG + "\n", "docs/reference/benchmarks.md"), [])
         self.assertEqual(self.found("maker " + self.LONG + "\n", "client/python/README.md"), [])
-        self.assertEqual(self.found("maker\n", "docs/decisions/a.md"), [1])
+        self.assertEqual(self.found("maker\n", "docs/internals/decisions/a.md"), [1])
 
 
 class lexing(unittest.TestCase):

@@ -33,7 +33,7 @@ describe("a page of another origin", LIMIT, () => {
       `[http]\ncors_origins = ["http://${site.address.replace("127.0.0.1", "localhost")}"]`,
     );
     endings.push(() => cluster.stop());
-    const catalogue = ["import", join(CHECKOUT, "deploy/products.csv"), "--prefix", "products/"];
+    const catalogue = ["import", join(CHECKOUT, "examples/products.csv"), "--prefix", "products/"];
     execFileSync(join(PROGRAMS, "troupe"), ["--endpoints", cluster.nodes[0].peer, ...catalogue], { stdio: "pipe" });
     db = cluster.connect();
     products = (await all(db.scan("products/"))).map((item) => item.value);

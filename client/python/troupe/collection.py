@@ -1,4 +1,4 @@
-"""The requests for collections, and what the answers say. docs/collections.md describes them."""
+"""The requests for collections, and what the answers say. docs/guides/collections.md describes them."""
 
 from __future__ import annotations
 

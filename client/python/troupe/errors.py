@@ -26,7 +26,7 @@ class TroupeError(Exception):
 
     @property
     def problem(self) -> Optional[str]:
-        """The name of the problem in docs/http.md, like "no-leader". None when no node said this, but a proxy or the client."""
+        """The name of the problem in docs/reference/http.md, like "no-leader". None when no node said this, but a proxy or the client."""
         return self.type[len(_NODE_PROBLEMS) :] if self.type and self.type.startswith(_NODE_PROBLEMS) else None
 
 

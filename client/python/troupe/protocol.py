@@ -1,4 +1,4 @@
-"""The requests that the clients send, and what the answers say. docs/http.md describes the interface."""
+"""The requests that the clients send, and what the answers say. docs/reference/http.md describes the interface."""
 
 from __future__ import annotations
 

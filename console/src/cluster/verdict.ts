@@ -1,4 +1,4 @@
-// What is wrong with a cluster, most urgent first, and what mends it (docs/operations.md, docs/recovery.md).
+// What is wrong with a cluster, most urgent first, and what mends it (docs/operate/monitoring.md, docs/operate/recovery.md).
 
 import { counted } from "../lib/format";
 import type { Health, Status } from "../node/documents";

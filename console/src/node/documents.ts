@@ -1,4 +1,4 @@
-// The answers of a node (docs/http.md), as far as the console reads them. `value` and `lease` are JSON text.
+// The answers of a node (docs/reference/http.md), as far as the console reads them. `value` and `lease` are JSON text.
 
 import type { WireKey } from "../lib/bytes";
 

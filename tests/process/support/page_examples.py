@@ -1,0 +1,143 @@
+"""Runs the examples of a Markdown page, as they stand, and compares the answers that the page shows.
+
+docs/internals/testing.md, "Examples in the manual", says how a page is written for this.
+"""
+
+import dataclasses
+import os
+import re
+import shutil
+import subprocess
+
+from .programs import CHECKOUT, MODEL_DIR, program
+
+PAGE_SECONDS = 180
+DATA_LANGUAGES = {"text", "toml", "json", "yaml", "csv", "html"}
+ANYTHING = "…"
+MARK = "\x1e"
+# The page has the ports to itself, and nothing that it starts outlives it.
+ISOLATED = ["unshare", "--map-root-user", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"]
+PRELUDE = r"""
+PATH=$PATH:/usr/sbin ip link set lo up || exit
+eventually() { for _ in {1..600}; do "$@" >/dev/null 2>&1 && return; sleep 0.05; done; "$@"; }
+ready() { for port; do eventually curl --silent --show-error --fail "localhost:$port/readyz" || return; done; }
+start_node() { trouped "$@" >>node.log 2>&1 & ready 8000; }
+start_cluster() {
+  for node in n1 n2 n3; do trouped --config examples/cluster.toml --node $node >>$node.log 2>&1 & done
+  ready 8000 8001 8002
+}
+# As on a terminal, where curl shows no progress.
+curl() { command curl --no-progress-meter "$@"; }
+"""
+_PART = re.compile(r"(?ms)^ *<!-- *(?P<kind>setup|file|not run): *(?P<text>.*?) *-->$"
+                   r"|^(?P<indent> *)```(?P<language>\w*)\n(?P<body>.*?)^(?P=indent)```$")
+
+
+@dataclasses.dataclass
+class Step:
+    line: int
+    command: str
+    shown: str = ANYTHING
+
+
+def _is_complete(command):
+    """Whether the shell would run this, and not wait for another line."""
+    if command.endswith("\\"):
+        return False
+    parsed = subprocess.run(["bash", "-n"], input=command + "\n", capture_output=True, text=True, check=False)
+    return parsed.returncode == 0 and "here-document" not in parsed.stderr
+
+
+def _transcript(first_line, body):
+    steps, complete = [], True
+    for number, line in enumerate(body.splitlines(), first_line):
+        if not complete:
+            steps[-1].command += "\n" + line
+        elif line.startswith("$ "):
+            steps.append(Step(number, line[2:], ""))
+        elif steps:
+            steps[-1].shown += line + "\n"
+            continue
+        else:
+            raise ValueError(f"line {number}: a console block begins with '$ '")
+        complete = _is_complete(steps[-1].command)
+    if not complete:
+        raise ValueError(f"line {steps[-1].line}: the command does not end")
+    return steps
+
+
+def steps_of(page):
+    """The commands of a page's text. A block that is neither run, data nor excused is an error."""
+    steps, before = [], None
+    for part in _PART.finditer(page):
+        line = page.count("\n", 0, part.start()) + 1
+        if part["kind"] == "setup":
+            steps.append(Step(line, part["text"]))
+        elif part["kind"]:
+            before = part
+        else:
+            body = re.sub(rf"(?m)^{part['indent']}", "", part["body"])
+            if before and page[before.end():part.start()].strip():
+                raise ValueError(f"line {line}: '{before['kind']}' must stand right before its block")
+            if before and before["kind"] == "file":
+                steps.append(Step(line, f"cat >{before['text']} <<'END_OF_BLOCK'\n{body}END_OF_BLOCK"))
+            elif before or part["language"] in DATA_LANGUAGES:
+                pass
+            elif part["language"] == "console":
+                steps += _transcript(line + 1, body)
+            elif part["language"] == "python":
+                steps.append(Step(line, f"python3 - <<'END_OF_BLOCK'\n{body}END_OF_BLOCK"))
+            else:
+                raise ValueError(f"line {line}: make this a console block, or say why it is not run")
+            before = None
+    return steps
+
+
+def matches(shown, printed):
+    """Spaces and line breaks do not count, so that a page may indent JSON."""
+    pattern = ".*?".join(re.escape("".join(piece.split())) for piece in shown.split(ANYTHING))
+    return re.fullmatch(pattern, "".join(printed.split())) is not None
+
+
+def lay_out(directory):
+    """What a reader has who has unpacked the archive."""
+    (directory / "bin").mkdir()
+    for name in ("trouped", "troupe", "troupe-recover"):
+        shutil.copy(program(name), directory / "bin")  # not a link: trouped looks for the model beside itself
+    (directory / "bin/python3").symlink_to("/usr/bin/python3")
+    (directory / "share/troupe").mkdir(parents=True)
+    for source in (MODEL_DIR, CHECKOUT / "deploy/make-certificates"):
+        (directory / "share/troupe" / source.name).symlink_to(source)
+    (directory / "examples").mkdir()
+    for source in [*CHECKOUT.glob("examples/*.*"), *CHECKOUT.glob("deploy/*.toml")]:
+        shutil.copy(source, directory / "examples")
+    (directory / "troupe-data").mkdir()
+    (directory / "troupe-data" / MODEL_DIR.name).symlink_to(MODEL_DIR)
+
+
+def can_isolate():
+    return subprocess.run([*ISOLATED, "true"], capture_output=True, check=False).returncode == 0
+
+
+def differences(steps, directory):
+    """Runs the steps in one shell, in a directory from lay_out(). Returns a text for each that went wrong."""
+    script = PRELUDE + "".join(f"{step.command}\nprintf '{MARK}%s{MARK}' $?\n" for step in steps)
+    environment = {"PATH": f"{directory}/bin:{os.environ['PATH']}", "HOME": str(directory), "LANG": "C.UTF-8",
+                   "PYTHONPATH": str(CHECKOUT / "client/python"), "PYTHONDONTWRITEBYTECODE": "1"}
+    try:
+        output = subprocess.run([*ISOLATED, "bash", "-c", script], cwd=directory, env=environment, check=False,
+                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                timeout=PAGE_SECONDS).stdout
+    except subprocess.TimeoutExpired as late:
+        output = late.stdout or b""
+    pieces = output.decode(errors="replace").split(MARK)
+    found = []
+    for step, printed, status in zip(steps, pieces[::2], pieces[1::2]):
+        # A command may fail only where the page shows what it then says.
+        fails_unseen = status != "0" and not step.shown.replace(ANYTHING, "").strip()
+        if fails_unseen or not matches(step.shown, printed):
+            found.append(f"line {step.line}: $ {step.command}\nshown:\n{step.shown}\nprinted, exit code {status}:\n{printed}")
+    if len(pieces) // 2 < len(steps):
+        step = steps[len(pieces) // 2]
+        found.append(f"line {step.line}: $ {step.command}\ndid not end, or ended the shell:\n{pieces[-1]}")
+    return found

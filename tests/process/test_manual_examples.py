@@ -1,0 +1,58 @@
+"""The commands of the README, the tutorial and the guides work, and answer as shown."""
+
+import pytest
+from support import page_examples
+from support.programs import CHECKOUT
+
+PAGES = [CHECKOUT / "README.md", CHECKOUT / "docs/index.md", *sorted(CHECKOUT.glob("docs/start/*.md")),
+         *sorted(CHECKOUT.glob("docs/guides/*.md"))]
+# Other pages need machines, disks or root. Those that set something up are run too.
+PAGES += [page for page in sorted([*CHECKOUT.glob("docs/operate/*.md"), *CHECKOUT.glob("docs/reference/*.md")])
+          if "<!-- setup:" in page.read_text(encoding="utf-8")]
+
+
+@pytest.fixture
+def run(tmp_path):
+    if not page_examples.can_isolate():
+        pytest.skip("this user may not make namespaces (unshare)")
+    page_examples.lay_out(tmp_path)
+    return lambda text: page_examples.differences(page_examples.steps_of(text), tmp_path)
+
+
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(CHECKOUT)))
+def test_the_examples_answer_as_shown(run, page):
+    found = run(page.read_text(encoding="utf-8"))
+    assert not found, "\n\n".join(found)
+
+
+def test_a_wrong_answer_a_hidden_failure_and_an_unexpected_answer_are_found(run):
+    found = run("""<!-- setup: start_node -->
+```console
+$ troupe put a 1
+revision …, created
+$ troupe get a
+2
+$ troupe get b
+…
+$ echo surprise
+$ cat <<EOF | \\
+  tr '$' b
+$ a
+EOF
+b a
+$ exit
+```
+""")
+    assert [text.split(":")[0] for text in found] == ["line 5", "line 7", "line 9", "line 15"]
+
+
+def test_files_and_programs_of_a_page_are_used(run):
+    assert run('<!-- file: a.txt -->\n```text\n$HOME\n```\n```console\n$ wc -c <a.txt\n6\n```\n') == []
+    assert "ZeroDivisionError" in run("```python\n1 / 0\n```\n")[0]
+
+
+@pytest.mark.parametrize("text", ["```\ntroupe status\n```", "```sh\nls\n```", "```console\nls\n```",
+                                  "```console\n$ echo 'a\n```", "<!-- not run: slow -->\nText.\n```sh\nls\n```"])
+def test_no_block_is_passed_over_without_a_reason(text):
+    with pytest.raises(ValueError):
+        page_examples.steps_of(text)

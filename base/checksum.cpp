@@ -3,6 +3,11 @@
 #include <array>
 #include <cstring>
 
+#if defined(__aarch64__)
+#include <arm_acle.h>
+#include <sys/auxv.h>
+#endif
+
 namespace troupe {
 
 namespace {
@@ -68,6 +73,31 @@ __attribute__((target("sse4.2"))) std::uint32_t crc32c_sse42(std::string_view by
 std::uint32_t crc32c(std::string_view bytes, std::uint32_t seed) {
   static const bool has_sse42 = __builtin_cpu_supports("sse4.2") != 0;
   return has_sse42 ? crc32c_sse42(bytes, seed) : crc32c_portable(bytes, seed);
+}
+
+#elif defined(__aarch64__)
+
+namespace {
+
+__attribute__((target("+crc"))) std::uint32_t crc32c_armv8(std::string_view bytes, std::uint32_t seed) {
+  std::uint32_t crc = ~seed;
+  const char* p = bytes.data();
+  std::size_t left = bytes.size();
+  for (; left >= 8; p += 8, left -= 8) {
+    std::uint64_t word;
+    std::memcpy(&word, p, 8);
+    crc = __crc32cd(crc, word);
+  }
+  for (; left > 0; ++p, --left)
+    crc = __crc32cb(crc, static_cast<unsigned char>(*p));
+  return ~crc;
+}
+
+} // namespace
+
+std::uint32_t crc32c(std::string_view bytes, std::uint32_t seed) {
+  static const bool has_crc = (::getauxval(AT_HWCAP) & HWCAP_CRC32) != 0;
+  return has_crc ? crc32c_armv8(bytes, seed) : crc32c_portable(bytes, seed);
 }
 
 #else

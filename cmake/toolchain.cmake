@@ -12,8 +12,13 @@ endif()
 # A unity build includes sources by their absolute paths, which must reach neither assertions nor the cache's keys.
 add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 find_program(TROUPE_MOLD mold)
-if(TROUPE_MOLD)
+if(TROUPE_MOLD AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
+endif()
+
+# Nodes of both architectures form one cluster, so bytes and floating-point numbers must behave as on x86-64.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
+  add_compile_options(-fsigned-char -ffp-contract=off)
 endif()
 
 if(NOT TROUPE_SANITIZE STREQUAL "")

@@ -8,6 +8,8 @@
 
 #if defined(__x86_64__)
 #include <immintrin.h>
+#elif defined(__aarch64__)
+#include <arm_neon.h>
 #endif
 
 namespace troupe::search {
@@ -203,6 +205,50 @@ bert_kernel kernel_of(std::string_view name, const kernel& floats) {
   return {name, Set::dense, floats.multiply, Set::quantise, Set::normalise, Set::gelu, Set::exponentials};
 }
 
+#elif defined(__aarch64__)
+
+struct neon {
+  static constexpr std::size_t rows_max = 4; // registers: 16 sums, 4 of b and 8 of a
+
+  template <std::size_t Rows>
+  static void tile(const dense_product& p, std::size_t row, std::size_t column) {
+    const auto& w = *p.b;
+    const std::int16_t* a = p.a + row * p.a_stride;
+    const std::int16_t* b = w.panels.data() + column * w.depth;
+    int32x4_t sum[Rows][4] = {};
+    for (const auto* end = a + w.depth; a != end; a += 2, b += pair_line)
+#pragma GCC unroll 2
+      for (std::size_t half = 0; half < 2; ++half) {
+        // The load parts the pairs into the panel's two rows.
+        const int16x8x2_t lines = vld2q_s16(b + half * bert_lanes);
+#pragma GCC unroll 4
+        for (std::size_t r = 0; r < Rows; ++r)
+#pragma GCC unroll 2
+          for (std::size_t k = 0; k < 2; ++k) {
+            const std::int16_t factor = a[r * p.a_stride + k];
+            sum[r][2 * half] = vmlal_n_s16(sum[r][2 * half], vget_low_s16(lines.val[k]), factor);
+            sum[r][2 * half + 1] = vmlal_high_n_s16(sum[r][2 * half + 1], lines.val[k], factor);
+          }
+      }
+#pragma GCC unroll 4
+    for (std::size_t r = 0; r < Rows; ++r)
+#pragma GCC unroll 4
+      for (std::size_t i = 0; i < 4; ++i) {
+        const std::size_t at = column + 4 * i;
+        float* c = p.c + (row + r) * w.columns + at;
+        const float32x4_t total = vfmaq_f32(vld1q_f32(&w.bias[at]), vcvtq_f32_s32(sum[r][i]),
+                                            vld1q_f32(&w.scales[at]) * p.a_scales[row + r]);
+        vst1q_f32(c, p.add ? total + vld1q_f32(c) : total);
+      }
+  }
+
+  static void dense(const dense_product& p) {
+    static constexpr std::array<tile_function, rows_max> tiles{tile<1>, tile<2>, tile<3>, tile<4>};
+    for (std::size_t column = 0; column < p.b->columns; column += bert_lanes)
+      fill_column(p, column, tiles);
+  }
+};
+
 #endif
 
 std::vector<bert_kernel> supported() {
@@ -216,6 +262,10 @@ std::vector<bert_kernel> supported() {
     if (__builtin_cpu_supports("avx512vnni"))
       found.push_back(kernel_of<avx512<true>>("avx512-vnni", floats[2]));
   }
+#elif defined(__aarch64__)
+  // The compiler vectorises the functions on rows with NEON already.
+  found.push_back({"neon", neon::dense, floats[1].multiply, bert_rows::quantise, bert_rows::normalise,
+                   bert_rows::gelu, bert_rows::exponentials});
 #endif
   return found;
 }

@@ -6,6 +6,8 @@
 
 #if defined(__x86_64__)
 #include <immintrin.h>
+#elif defined(__aarch64__)
+#include <arm_neon.h>
 #endif
 
 namespace troupe::search {
@@ -183,6 +185,40 @@ void multiply_avx512(const product& p) {
   if (column < p.columns) multiply_avx512_column<1>(p, column);
 }
 
+#elif defined(__aarch64__)
+
+constexpr std::size_t neon_rows = 5; // registers: 20 sums, 4 of b and 5 of a, so 29 of 32
+
+template <std::size_t Rows>
+void tile_neon(const product& p, const tile_place& at) {
+  float32x4_t sum[Rows][4] = {};
+  for (std::size_t k = 0; k < p.depth; ++k) {
+    const float* b = at.panels + k * panel;
+#pragma GCC unroll 5
+    for (std::size_t r = 0; r < Rows; ++r)
+#pragma GCC unroll 4
+      for (std::size_t i = 0; i < 4; ++i)
+        sum[r][i] = vfmaq_n_f32(sum[r][i], vld1q_f32(b + 4 * i), at.a[r * p.a_stride + k]);
+  }
+#pragma GCC unroll 5
+  for (std::size_t r = 0; r < Rows; ++r)
+#pragma GCC unroll 4
+    for (std::size_t i = 0; i < 4; ++i) {
+      float* c = at.c + r * p.c_stride + 4 * i;
+      float32x4_t total = sum[r][i];
+      if (at.bias != nullptr) total += vld1q_f32(at.bias + 4 * i);
+      vst1q_f32(c, p.add ? vld1q_f32(c) + total : total);
+    }
+}
+
+void multiply_neon(const product& p) {
+  static constexpr std::array tiles = {tile_neon<1>, tile_neon<2>, tile_neon<3>, tile_neon<4>, tile_neon<5>};
+  static_assert(tiles.size() == neon_rows);
+  for (std::size_t column = 0; column < p.columns; column += panel)
+    for_row_tiles(p.rows, neon_rows,
+                  [&](std::size_t row, std::size_t rows) { tiles[rows - 1](p, place_of(p, row, column)); });
+}
+
 #endif
 
 constexpr std::array kernels = {
@@ -190,6 +226,8 @@ constexpr std::array kernels = {
 #if defined(__x86_64__)
     kernel{"avx2", multiply_avx2},
     kernel{"avx512", multiply_avx512},
+#elif defined(__aarch64__)
+    kernel{"neon", multiply_neon},
 #endif
 };
 
@@ -200,6 +238,8 @@ std::span<const kernel> usable_kernels() {
 #if defined(__x86_64__)
   if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma")) usable = 2;
   if (usable == 2 && __builtin_cpu_supports("avx512f")) usable = 3;
+#elif defined(__aarch64__)
+  usable = 2; // every such processor has NEON
 #endif
   return std::span{kernels}.first(usable);
 }

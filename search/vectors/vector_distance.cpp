@@ -6,6 +6,8 @@
 
 #if defined(__x86_64__)
 #include <immintrin.h>
+#elif defined(__aarch64__)
+#include <arm_neon.h>
 #endif
 
 namespace troupe::search {
@@ -66,6 +68,33 @@ float distance_portable(scaled_floats a, scaled_floats b, std::size_t size) {
   return distance_in<four_floats, four_doubles, IsProduct>(a, b, size);
 }
 
+#if defined(__aarch64__)
+
+// Every such processor has NEON, so it is the portable level. g++ 12 does not vectorise the plain loop here.
+
+int16x8_t eight_codes_at(const std::int8_t* from) {
+  return vmovl_s8(vld1_s8(from));
+}
+
+int16x8_t eight_codes_at(const std::int16_t* from) {
+  return vld1q_s16(from);
+}
+
+template <class Code>
+std::int32_t code_product_portable(const Code* a, const std::int8_t* b, std::size_t size) {
+  int32x4_t sums[4] = {};
+  for (std::size_t at = 0; at < size; at += code_block)
+#pragma GCC unroll 2
+    for (std::size_t half = 0; half < 2; ++half) {
+      const auto x = eight_codes_at(a + at + 8 * half), y = eight_codes_at(b + at + 8 * half);
+      sums[2 * half] = vmlal_s16(sums[2 * half], vget_low_s16(x), vget_low_s16(y));
+      sums[2 * half + 1] = vmlal_high_s16(sums[2 * half + 1], x, y);
+    }
+  return vaddvq_s32((sums[0] + sums[1]) + (sums[2] + sums[3]));
+}
+
+#else
+
 template <class Code>
 std::int32_t code_product_portable(const Code* a, const std::int8_t* b, std::size_t size) {
   std::int32_t total = 0;
@@ -74,6 +103,8 @@ std::int32_t code_product_portable(const Code* a, const std::int8_t* b, std::siz
     total += a[at] * b[at];
   return total;
 }
+
+#endif
 
 #if defined(__x86_64__)
 

@@ -1,5 +1,7 @@
 #include "base/process.hpp"
 
+#include "base/bundle.hpp"
+
 #include <fcntl.h>
 #include <signal.h>
 #include <unistd.h>
@@ -32,7 +34,7 @@ result<std::filesystem::path> program_folder() {
   std::error_code failed;
   const auto program = std::filesystem::read_symlink("/proc/self/exe", failed);
   if (failed) return error{errc::not_found, "cannot read /proc/self/exe: " + failed.message()};
-  return program.parent_path();
+  return is_bundled() ? program.parent_path().parent_path() / "bin" : program.parent_path();
 }
 
 std::string reason_of(const std::exception& e) {

@@ -20,7 +20,8 @@ void occupy_standard_descriptors();
 /// processes. Does nothing in other processes.
 void let_signals_end_process_1();
 
-/// The folder that contains this program. Fails where /proc is not mounted.
+/// The directory that contains this program, or in the archive its launcher. Fails where /proc is not
+/// mounted.
 result<std::filesystem::path> program_folder();
 
 /// What an exception says to a person. For a thread that cannot start, whose exception only says "Resource

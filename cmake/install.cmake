@@ -15,17 +15,20 @@ install(PROGRAMS deploy/make-certificates DESTINATION ${CMAKE_INSTALL_DATADIR}/t
 install(FILES deploy/completion/troupe.bash RENAME troupe
   DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT server)
 install(FILES deploy/completion/_troupe DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions COMPONENT server)
-# The server contains Swagger UI.
-set(docs_ui ${PROJECT_SOURCE_DIR}/net/docs-ui/node_modules/swagger-ui-dist)
-install(FILES ${docs_ui}/NOTICE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME swagger-ui.NOTICE COMPONENT server)
-install(FILES ${docs_ui}/swagger-ui-bundle.js.LICENSE.txt DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME swagger-ui.LICENSE
-  COMPONENT server)
-# And Preact and uPlot, in the console.
-install(FILES ${console_dist}/licenses.txt DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME console.LICENSE COMPONENT server)
+if(TROUPE_WEB_PAGES)
+  # The server contains Swagger UI.
+  set(docs_ui ${PROJECT_SOURCE_DIR}/net/docs-ui/node_modules/swagger-ui-dist)
+  install(FILES ${docs_ui}/NOTICE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME swagger-ui.NOTICE COMPONENT server)
+  install(FILES ${docs_ui}/swagger-ui-bundle.js.LICENSE.txt DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME swagger-ui.LICENSE
+    COMPONENT server)
+  # And Preact and uPlot, in the console.
+  install(FILES ${console_dist}/licenses.txt DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME console.LICENSE COMPONENT server)
+endif()
 install(FILES deploy/cluster.toml deploy/cluster-tls.toml deploy/single.toml deploy/nginx.conf deploy/alerts.yml deploy/dashboard.json
+  examples/products.csv examples/help-centre.json
   DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples COMPONENT server)
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT server FILES_MATCHING PATTERN "*.md"
-        PATTERN "*.svg")
+        PATTERN "*.svg" PATTERN "*.png" PATTERN "*.txt")
 # bash-completion looks for a file with the name of the program. The manual pages are made at the installation, from the programs.
 install(CODE "
   set(root \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_DATADIR}\")
@@ -142,6 +145,9 @@ troupe_package(client-dev NAME libtroupe-client-dev SECTION libdevel
 
 # What deploy/package builds.
 add_custom_target(packaged DEPENDS trouped troupe troupe-recover troupe_client_package)
+if(TARGET troupe-launcher)
+  add_dependencies(packaged troupe-launcher)
+endif()
 get_cmake_property(CPACK_COMPONENTS_ALL COMPONENTS)
 list(REMOVE_ITEM CPACK_COMPONENTS_ALL Unspecified)
 include(CPack)

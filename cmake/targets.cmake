@@ -46,3 +46,11 @@ function(troupe_program name)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
   troupe_merge(${name})
 endfunction()
+
+# troupe_empty_files(<directory> <names>): what is embedded in the place of the web pages if TROUPE_WEB_PAGES is off. So
+# the option changes no compiler flag, and net/api/docs_ui.cpp tells by the size.
+function(troupe_empty_files directory)
+  foreach(name ${ARGN})
+    file(CONFIGURE OUTPUT ${directory}/${name} CONTENT "")
+  endforeach()
+endfunction()

@@ -148,6 +148,7 @@ struct embedding_settings {
   std::string proxy;          ///< http: its URL; empty: none
   std::string ca_file;        ///< http: the authorities to trust, as PEM; empty: those of the system
   std::string model_dir = {}; ///< builtin: a BERT model in the Hugging Face layout, in place of model_file
+  bool bundled = false;       ///< no setting: nothing names a model, and model_dir is the archive's
 
   friend bool operator==(const embedding_settings&, const embedding_settings&) = default;
 };

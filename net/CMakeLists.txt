@@ -4,8 +4,12 @@
 # troupe::transport: ports and connections of clients, for any protocol. troupe::frontend: their requests, and the actor.
 
 set(docs_ui_dist ${CMAKE_CURRENT_SOURCE_DIR}/docs-ui/node_modules/swagger-ui-dist)
-if(NOT EXISTS ${docs_ui_dist}/swagger-ui-bundle.js)
-  message(FATAL_ERROR "Swagger UI is missing under net/docs-ui/node_modules: run deploy/install-dependencies once")
+if(NOT TROUPE_WEB_PAGES)
+  set(docs_ui_dist ${CMAKE_CURRENT_BINARY_DIR}/empty)
+  troupe_empty_files(${docs_ui_dist} swagger-ui.css swagger-ui-bundle.js favicon-32x32.png LICENSE NOTICE)
+elseif(NOT EXISTS ${docs_ui_dist}/swagger-ui-bundle.js)
+  message(FATAL_ERROR "Swagger UI is missing under net/docs-ui/node_modules: run deploy/install-dependencies once, "
+                      "or build without /docs (-DTROUPE_WEB_PAGES=OFF)")
 endif()
 set(api_dir ${CMAKE_CURRENT_SOURCE_DIR}/api)
 configure_file(${api_dir}/docs_ui_embedded.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp @ONLY)

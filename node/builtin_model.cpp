@@ -1,5 +1,6 @@
 #include "node/builtin_model.hpp"
 
+#include "base/bundle.hpp"
 #include "base/process.hpp"
 #include "search/model/bert_model.hpp"
 #include "search/model/use_model.hpp"
@@ -92,6 +93,7 @@ result<void> choose_installed_model(config::node_config& config, bool has_file) 
   } else if (is_there(minilm)) {
     e.provider = embedding_provider::builtin;
     e.model_dir = minilm;
+    e.bundled = is_bundled();
   }
   return {};
 }

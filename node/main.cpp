@@ -1,5 +1,6 @@
 // trouped: one node of a troupe.
 
+#include "base/bundle.hpp"
 #include "base/process.hpp"
 #include "base/utc_text.hpp"
 #include "client/command_line.hpp"
@@ -57,6 +58,7 @@ int main(int argc, char** argv) {
   troupe::prepare_signals();
   std::set_terminate([] { troupe::end_by_exception("trouped", static_cast<int>(exit_code::internal)); });
   troupe::occupy_standard_descriptors();
+  troupe::keep_to_bundled_libraries();
   troupe::config::start_arguments flags;
   bool check_only = false;
   CLI::App app{

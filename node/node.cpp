@@ -2,6 +2,7 @@
 
 #include "config/units.hpp"
 #include "messages/type_ids.hpp"
+#include "net/api/docs_ui.hpp"
 #include "net/gateway/monitoring_port.hpp"
 #include "net/peers/tcp.hpp"
 #include "node/actor_specs.hpp"
@@ -59,6 +60,14 @@ void log_start(const config::node_config& config) {
                config::format_size(config.limits.memory_limit_bytes), variables);
   for (auto& notice : config.notices)
     spdlog::warn("config: {}", notice);
+}
+
+void log_console(const config::node_config& config, bool is_https) {
+  if (!net::has_web_pages()) return;
+  auto address = config.http;
+  if (address.host == "0.0.0.0") address.host = "127.0.0.1";
+  if (address.host == "::") address.host = "::1";
+  spdlog::info("the console is at {}://{}/console/", is_https ? "https" : "http", address.to_string());
 }
 
 /// Waiting helps if an address of this machine does not exist yet, as before the network is up.
@@ -374,6 +383,9 @@ exit_code run_node(const config::node_config& config, const char* program) {
   auto& opened = std::get<opened_data>(data);
   if (const auto& known = opened.record.bootstrap; known.formed) cluster->set(known.accepted->cluster);
   log_recovery(opened);
+  std::get<search_setup>(search).embedder.cluster_is_new =
+      !opened.recovered && !config.join && !config.form_or_join;
+  log_console(config, tls.http != nullptr);
 
   const auto new_admin = prepare_admin_token(config.admin_token_file);
   if (!new_admin) return report({exit_code::refused, new_admin.error().detail});

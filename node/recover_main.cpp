@@ -1,6 +1,7 @@
 // troupe-recover, the program behind `troupe recover` and `troupe restore`. Builds a data folder that starts
 // a new cluster, from the remaining folders of a cluster without a majority or from a backup.
 
+#include "base/bundle.hpp"
 #include "base/process.hpp"
 #include "base/utc_text.hpp"
 #include "client/command_line.hpp"
@@ -304,6 +305,7 @@ int recover_main(int argc, char** argv) {
 int main(int argc, char** argv) {
   std::set_terminate([] { end_by_exception("troupe", refused); });
   occupy_standard_descriptors();
+  keep_to_bundled_libraries();
   let_signals_end_process_1();
   return argc > 0 && std::string_view{argv[0]} == "restore" ? restore_main(argc, argv)
                                                             : recover_main(argc, argv);

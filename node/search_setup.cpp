@@ -150,6 +150,7 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
 
   out.embedder.model = out.model;
   out.embedder.replace = config.embedding.replace;
+  out.embedder.only_for_new_cluster = config.embedding.bundled;
   out.embedder.scope = scope_of(s);
   out.embedder.command_bytes_max = config.limits.command_bytes;
   out.embedder.now_ms = steady_now_ms;

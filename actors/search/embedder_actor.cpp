@@ -166,12 +166,35 @@ void say_level_is_missing(embedder_state& s, feature_level level) {
   s.next_level_notice_ms = s.now_ms + 60'000;
 }
 
+bool keeps_its_model(const embedder_options& o, const pending_values& p) {
+  const bool is_new = o.cluster_is_new || p.revision == revision_t{};
+  return o.only_for_new_cluster && (!is_new || p.embedding.model.provider != embedding_provider::none);
+}
+
+void say_model_is_kept(embedder_state& s, const embedding_model& now) {
+  if (std::exchange(s.said_kept, true)) return;
+  if (now.provider == embedding_provider::none)
+    spdlog::info("embedding: this cluster has data and no model, and stays so; for semantic search, set "
+                 "[embedding] model_dir in a configuration file");
+  else
+    spdlog::warn(
+        "embedding: the cluster keeps its model \"{}\" and its vectors; this node embeds nothing until "
+        "[embedding] in a configuration file names a model",
+        now.name);
+}
+
 /// Proposes the model of the leader's cluster file unless the cluster has it. Returns false if it has.
-bool set_model(embedder_pointer self, const storage::embedding_state& now, feature_level level) {
+bool set_model(embedder_pointer self, const pending_values& p) {
   auto& s = self->state;
+  const auto& now = p.embedding;
   if (std::exchange(s.model, now.id) != now.id) s.suspects.clear();
   s.has_model = now.model == s.options.model;
   if (s.has_model) return false;
+  if (keeps_its_model(s.options, p)) {
+    say_model_is_kept(s, now.model);
+    pause(self);
+    return true;
+  }
   // While nodes are upgraded, leaders of both versions would embed everything again and again.
   if (!s.options.replace && is_earlier_version(s.options.model, now.model)) {
     if (s.now_ms >= s.next_warning_ms)
@@ -192,8 +215,8 @@ bool set_model(embedder_pointer self, const storage::embedding_state& now, featu
     pause(self);
     return true;
   }
-  if (s.options.model.has_text_settings() && level < levels::embedding_settings) {
-    say_level_is_missing(s, level);
+  if (s.options.model.has_text_settings() && p.level < levels::embedding_settings) {
+    say_level_is_missing(s, p.level);
     pause(self);
     return true;
   }
@@ -226,7 +249,7 @@ void next_batch(embedder_pointer self) {
             if (s.epoch != epoch) return;
             note_time(s);
             s.collections = std::move(p.collections);
-            if (set_model(self, p.embedding, p.level)) return;
+            if (set_model(self, p)) return;
             const auto rest_ms = std::exchange(s.rest_ms, 0);
             const bool are_writes = std::exchange(s.written, p.revision) != p.revision;
             if (are_writes && rest_ms > 0) {

@@ -26,6 +26,9 @@ struct embedder_options {
   /// Whether this model may replace vectors that clients brought, and whether provider `none` may replace a
   /// model.
   bool replace = false;
+  /// Nobody has chosen this model, so a cluster that has data or another model stays as it is.
+  bool only_for_new_cluster = false;
+  bool cluster_is_new = false; ///< it forms in this run; the first writes may come before its model
   search::index_scope scope; ///< values outside it are skipped
   std::size_t batch_values = 16;
   std::size_t batch_bytes = 256 * 1024; ///< of values in one batch; a single larger value is a batch
@@ -60,6 +63,7 @@ struct embedder_state {
   model_id model;               ///< as last seen
   collection_table collections; ///< likewise, with the values of the batch
   bool has_model = false;       ///< that was the model of the options
+  bool said_kept = false;       ///< the log has said that the cluster stays without that model
   bool busy = false;            ///< a batch is being embedded or proposed
   std::int64_t now_ms = 0;
   std::int64_t own_tick_due_ms = 0;

@@ -1,5 +1,6 @@
 // troupe, the command line client. docs/reference/cli.md describes it.
 
+#include "base/bundle.hpp"
 #include "base/process.hpp"
 #include "client/cli/access.hpp"
 #include "client/cli/offline.hpp"
@@ -119,6 +120,7 @@ int main(int argc, char** argv) {
   std::set_terminate([] { troupe::end_by_exception("troupe", static_cast<int>(exit_code::unknown)); });
   troupe::let_signals_end_process_1();
   troupe::occupy_standard_descriptors();
+  troupe::keep_to_bundled_libraries();
   cli_options o;
   raw_options raw;
   CLI::App app{"Reads and writes a troupe, a replicated key-value store.", "troupe"};

@@ -1,5 +1,6 @@
 #include "client/import/grpc_channel.hpp"
 
+#include "base/bundle.hpp"
 #include "client/import/fields.hpp"
 #include "net/json/text.hpp"
 
@@ -58,8 +59,8 @@ public:
     // libcurl 7.88 fails on the second request of an HTTP/2 connection without TLS.
     set(CURLOPT_FORBID_REUSE, is_tls() ? 0L : 1L);
     set(CURLOPT_PROXY, ""); // whatever the environment says
-    if (!options.ca.empty()) {
-      set(CURLOPT_CAINFO, options.ca.c_str());
+    if (const auto ca = options.ca.empty() ? other_ca_file() : options.ca; !ca.empty()) {
+      set(CURLOPT_CAINFO, ca.c_str());
       set(CURLOPT_CAPATH, static_cast<char*>(nullptr));
     }
     if (has_certificate_) {

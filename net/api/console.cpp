@@ -1,6 +1,7 @@
 // GET /console/ and its files, which console/build.mjs makes, and GET /.
 
 #include "base/checksum.hpp"
+#include "net/api/docs_ui.hpp"
 #include "net/api/embed.hpp"
 #include "net/api/problems.hpp"
 #include "net/api/routes.hpp"
@@ -52,6 +53,7 @@ bool names_as_acceptable(const std::optional<std::string>& header, std::string_v
 }
 
 parsed<http_call> get_console_file(route_request& request) {
+  if (!has_web_pages()) return problem(problems::no_such_route, std::string{no_web_pages});
   static const std::array files{
       console_file{"", "text/html; charset=utf-8", TROUPE_EMBEDDED(console_page)},
       console_file{"icon.svg", "image/svg+xml", TROUPE_EMBEDDED(console_icon)},

@@ -12,6 +12,10 @@
 
 namespace troupe::net {
 
+bool has_web_pages() {
+  return !TROUPE_EMBEDDED(bundle).empty();
+}
+
 const embedded_file* find_embedded_file(std::string_view name) {
   static const std::array files{
       embedded_file{"", "text/html; charset=utf-8", TROUPE_EMBEDDED(page)},
@@ -39,6 +43,7 @@ parsed<http_call> get_document(route_request&) {
 }
 
 parsed<http_call> get_page(route_request&) {
+  if (!has_web_pages()) return problem(problems::no_such_route, std::string{no_web_pages});
   // Scripts come from this node only; Swagger UI sets inline styles and draws with data: images. In a frame,
   // the page of another site could direct clicks at this page, which can write.
   return serve(*find_embedded_file(""),
@@ -48,7 +53,7 @@ parsed<http_call> get_page(route_request&) {
 
 parsed<http_call> get_file(route_request& request) {
   const auto& name = request.target.segments.back();
-  if (name.empty()) return get_page(request);
+  if (name.empty() || !has_web_pages()) return get_page(request);
   const auto* file = find_embedded_file(name);
   if (!file) return problem(problems::no_such_route, "the page under /docs has no such file");
   auto response = serve(*file, "X-Content-Type-Options: nosniff\r\n");

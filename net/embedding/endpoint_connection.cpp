@@ -1,5 +1,6 @@
 #include "net/embedding/endpoint_connection.hpp"
 
+#include "base/bundle.hpp"
 #include "base/utf8.hpp"
 #include "config/url.hpp"
 #include "net/embedding/embedding_answer.hpp"
@@ -87,10 +88,10 @@ public:
     set(CURLOPT_PROTOCOLS_STR, "http,https");
     set(CURLOPT_PROXY, options.proxy.c_str());
     set(CURLOPT_NOPROXY, ""); // whatever the environment says
-    if (!options.ca_file.empty()) {
-      set(CURLOPT_CAINFO, options.ca_file.c_str());
+    if (const auto ca = options.ca_file.empty() ? other_ca_file() : options.ca_file; !ca.empty()) {
+      set(CURLOPT_CAINFO, ca.c_str());
       set(CURLOPT_CAPATH, static_cast<char*>(nullptr));
-      set(CURLOPT_PROXY_CAINFO, options.ca_file.c_str());
+      set(CURLOPT_PROXY_CAINFO, ca.c_str());
       set(CURLOPT_PROXY_CAPATH, static_cast<char*>(nullptr));
     }
     set(CURLOPT_HTTPHEADER, headers_.get());

@@ -13,6 +13,16 @@ namespace troupe::net {
 
 namespace {
 
+/// Makes `/v1/kv/a/b` what `/v1/kv/a%2Fb` is. Empty segments, "." and ".." are bytes of the key like any
+/// others.
+void join_key_segments(http_target& target) {
+  auto& path = target.segments;
+  if (path.size() <= 3 || path[0] != "v1" || path[1] != "kv") return;
+  for (auto& segment : std::span{path}.subspan(3))
+    (path[2] += '/') += segment;
+  path.resize(3);
+}
+
 /// Makes `/v1/kv?key=K` what `/v1/kv/K` is. A proxy that decodes the `%2F` in a path leaves a query alone.
 void take_key_from_query(http_target& target) {
   auto& [path, parameters] = target;
@@ -24,14 +34,10 @@ void take_key_from_query(http_target& target) {
   parameters.erase(key);
 }
 
-http_response no_route(const http_target& target, const route_match& match) {
+http_response no_route(const route_match& match) {
   if (!match.allow.empty())
     return problem(problems::method_not_allowed, "this address takes " + match.allow,
                    "Allow: " + match.allow + "\r\n");
-  const auto& path = target.segments;
-  if (path.size() > 3 && path[0] == "v1" && path[1] == "kv")
-    return problem(problems::no_such_route, "a key is one segment of the path: a slash in it is written %2F, "
-                                            "or the key is given as /v1/kv?key=...");
   return problem(problems::no_such_route, "the routes of this node are listed in /openapi.json");
 }
 
@@ -106,12 +112,13 @@ translation http_api::translate(http_request&& request, cluster_id cluster) cons
   if (request.repeated_header) return {route_family::unknown, repeated_header()};
   auto target = parse_target(request.target);
   if (!target) return {route_family::unknown, problem(problems::malformed_request, target.error().detail)};
+  join_key_segments(*target);
   take_key_from_query(*target);
   const auto match = find_route(request.method, target->segments);
   if (request.sender != http_sender::own)
     if (auto allowed = check_sender(request, match.family); !allowed)
       return {match.family, std::move(allowed).response()};
-  if (!match.found) return {match.family, no_route(*target, match)};
+  if (!match.found) return {match.family, no_route(match)};
   if (request.cluster)
     if (auto same = check_cluster(*request.cluster, cluster); !same)
       return {match.family, std::move(same).response()};

@@ -221,8 +221,7 @@ parsed<http_call> refuse_without_key(route_request& request) {
       !valid)
     return std::move(valid).response();
   return problem(problems::bad_key,
-                 "the key is missing: it is a segment of the path, /v1/kv/{key}, or in the "
-                 "query, /v1/kv?key=...");
+                 "the key is missing: put it in the path, /v1/kv/{key}, or in the query, /v1/kv?key=...");
 }
 
 constexpr std::string_view get_key_openapi = R"json(
@@ -324,7 +323,7 @@ constexpr std::string_view patch_key_openapi = R"json(
     the patch does not name keeps its bytes. A value that is no JSON is refused with 409.",
   "parameters": [
     {"name": "key", "in": "path", "required": true, "schema": {"type": "string", "minLength": 1},
-     "description": "The key as it is: this page encodes it", "example": "user/5"},
+     "description": "The key, which may contain slashes", "example": "user/5"},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"},
     {"$ref": "#/components/parameters/idempotencyKey"}
   ],
@@ -342,7 +341,7 @@ constexpr std::string_view patch_key_in_query_openapi = R"json(
   "description": "The same as `PATCH /v1/kv/{key}`.",
   "parameters": [
     {"name": "key", "in": "query", "required": true, "schema": {"type": "string", "minLength": 1},
-     "description": "The key as it is: this page encodes it", "example": "user/5"},
+     "description": "The key, which may contain slashes", "example": "user/5"},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"},
     {"$ref": "#/components/parameters/idempotencyKey"}
   ],

@@ -22,6 +22,20 @@ TEST_F(http_api_test, translates_the_parameters_of_reads) {
   EXPECT_EQ(accepted(make(http_method::head, "/v1/kv/k")).body, accepted(get("/v1/kv/k")).body);
 }
 
+TEST_F(http_api_test, slashes_and_dots_in_the_path_belong_to_the_key) {
+  for (std::string key : {"app/db/host", "/lead", "trail/", "a//b", "/", "//", "./a", "a/.", "a/./b",
+                          "a/../b", "../search", "../../..", "a/b|c"})
+    // A query or a host selects another parser.
+    for (auto target : {"/v1/kv/" + key, "/v1/kv/" + key + "?revision=3", "http://node/v1/kv/" + key}) {
+      const auto read = api.translate(get(target));
+      ASSERT_TRUE(read.call) << target;
+      EXPECT_EQ(std::get<get_query>(std::get<read_request>(read.call->body).body).key, key) << target;
+      EXPECT_EQ(read.family, route_family::kv);
+    }
+  EXPECT_EQ(accepted(get("/v1/kv/a/b%2Fc/%252F")).body, accepted(get("/v1/kv?key=a/b/c/%252F")).body);
+  expect_problem(refused(get("/v1/kv/")), 400, "bad-key");
+}
+
 // nginx with a path in proxy_pass makes /v1/kv/%2Flead the key "lead".
 TEST_F(http_api_test, the_key_may_stand_in_the_query) {
   for (std::string key : {"%2Flead", "a%2F..%2Fb", "%00%FF", "a|b"}) {

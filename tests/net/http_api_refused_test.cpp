@@ -27,7 +27,7 @@ TEST_F(http_api_test, refuses_bad_requests_with_the_right_problem) {
       // routes and methods
       {get("/v1/nothing"), 404, "no-such-route"},
       {get("/v1"), 404, "no-such-route"},
-      {get("/v1/kv/a/b"), 404, "no-such-route"},
+      {get("/v1//kv/a"), 404, "no-such-route"},
       {get("/v1/nothing"), 404, "no-such-route"},
       {get("/docs/absent.js"), 404, "no-such-route"},
       {get("/docs/openapi.json"), 404, "no-such-route"},

@@ -157,8 +157,9 @@ TEST_F(http_api_test, a_write_is_the_same_however_its_address_is_spelled) {
     return written(accepted(request)).idempotency.value();
   };
   const auto stamp = stamp_of("/v1/kv/a%2Fb%7C?embed=sync");
-  for (std::string same : {"/v1/kv?key=a%2Fb%7C&embed=sync", "/v1/kv?embed=sync&key=a/b|",
-                           "/v1/kv/%61%2fb|?embed=sync", "http://node:8000/v1/kv/a%2Fb%7C?embed=sync"})
+  for (std::string same :
+       {"/v1/kv?key=a%2Fb%7C&embed=sync", "/v1/kv?embed=sync&key=a/b|", "/v1/kv/a/b|?embed=sync",
+        "/v1/kv/%61%2fb|?embed=sync", "http://node:8000/v1/kv/a%2Fb%7C?embed=sync"})
     EXPECT_EQ(stamp_of(same), stamp) << same;
   for (std::string other : {"/v1/kv/a%2Fb%7C", "/v1/kv/a%2Fb%7C%3Fembed%3Dsync", "/v1/kv?key=a&embed=sync"})
     EXPECT_NE(stamp_of(other), stamp) << other;

@@ -121,6 +121,16 @@ def test_two_clusters_that_differ_in_their_secrets_answer_alike(make_cluster):
     assert all_of_one[0] != all_of_other[0]
 
 
+def test_dots_in_the_path_of_a_key_do_not_leave_the_permitted_prefix(cluster):
+    token = new_user(cluster, read=["mine/"], write=["mine/"])["token"]
+    assert ask(cluster.leader(), token, "PUT /v1/kv/mine/../theirs", {"a": 1}, 201)["key"] == "mine/../theirs"
+    ask(cluster.leader(), token, "PATCH /v1/kv/mine/../theirs", {"b": 2}, 200)
+    assert ask(cluster.leader(), token, "GET /v1/kv/mine%2F..%2Ftheirs", status=200) == {"a": 1, "b": 2}
+    manage(cluster, "GET /v1/kv/theirs", status=404)
+    for key in ("theirs/../mine/a", "/mine/a", "./mine/a"):
+        ask(cluster.leader(), token, f"PUT /v1/kv/{key}", 1, 403)
+
+
 def test_whoever_may_only_write_is_not_told_whether_the_key_was_there(cluster):
     token = new_user(cluster, write=["drop"])["token"]
     for _ in range(2):

@@ -134,7 +134,7 @@ def test_400_below_http_libraries(node, request_bytes):
 
 
 def test_404(node):
-    for target in ("/nothing", "/v1", "/v1/kv/a/b", "/docs/../etc/passwd", "/v1/backup"):
+    for target in ("/nothing", "/v1", "/v1/leases/1/2", "/docs/../etc/passwd", "/v1/backup"):
         check_problem(node.request("GET", target), 404)
     assert check_problem(node.request("GET", "/v1/kv/absent"), 404)["type"] != check_problem(node.request("GET", "/x"), 404)["type"]
 

@@ -144,7 +144,7 @@ def test_users_read_and_only_some_write(node, proxy):
         ):
             assert proxy.request(user, method, target, body, JSON).status == 401, (user, method, target)
     # For nginx these are /v1/search.
-    for target in ("/v1/kv/x%2F..%2F..%2Fsearch", "/v1/kv/../search", "/v1//search"):
+    for target in ("/v1/kv/x%2F..%2F..%2Fsearch", "/v1/kv/../search", "/v1//search", "/v1/%6Bv/../search", "/./v1/kv/../watch"):
         assert proxy.request("bob", "PUT", target, b"x", TEXT).status in (401, 405), target
     assert proxy.request("bob", "POST", "/v1/bulk/../search", b'{"delete":["secret"]}', JSON).status == 400
     assert keys(node) == before
@@ -159,9 +159,12 @@ def test_a_page_behind_the_proxy_may_write_and_a_foreign_name_may_not_read(proxy
 
 
 def test_keys_pass_unchanged(node, proxy):
-    for key in ("%2Flead", "a%2Fb", "a%2F%2Fb%2F", "a%2F..%2Fb", "100%25", "a+b", "%C3%A4%7C", "k" * 4096):
+    for key in ("%2Flead", "a%2Fb", "a%2F%2Fb%2F", "a%2F..%2Fb", "100%25", "a+b", "%C3%A4%7C", "k" * 4096,
+                "app/db/host", "/first", "last/", "c//d", "c/./d", "c/../d", "../search", "../searches", "x%2F..%2F..%2Fwatch"):
         assert proxy.request("ada", "PUT", f"/v1/kv/{key}", key.encode(), TEXT).status == 201, key[:20]
-        assert node.request("GET", f"/v1/kv/{key}").body == key.encode()
+        assert node.request("GET", f"/v1/kv?key={key.replace('+', '%2B')}").body == key.encode()
+        assert proxy.request("bob", "GET", f"/v1/kv/{key}?consistency=stale").body == key.encode()
+        assert proxy.request("bob", "DELETE", f"/v1/kv/{key}").status == 401
         assert proxy.request("ada", "DELETE", f"/v1/kv/{key}").json()["deleted"] is True
 
 

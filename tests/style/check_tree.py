@@ -5,20 +5,23 @@ import os
 import sys
 
 import checks
+import links
 import rules
 
 
-def files_of(root):
-    """Paths within the tree, sorted, of all text files we write."""
-    found = []
+def all_files_of(root):
+    """Paths within the tree, sorted."""
+    found = [n for n in os.listdir(root) if os.path.isfile(os.path.join(root, n))]
     for top in rules.CHECKED_FOLDERS + rules.OTHER_FOLDERS:
         for folder, subfolders, names in os.walk(os.path.join(root, top)):
             subfolders[:] = [s for s in subfolders if s not in rules.SKIPPED_FOLDERS and not s.startswith(".")]
-            for name in names:
-                if name.endswith(rules.TEXT_SUFFIXES) or name in rules.TEXT_NAMES:
-                    found.append(os.path.relpath(os.path.join(folder, name), root))
-    found += [n for n in os.listdir(root) if n.endswith(rules.TEXT_SUFFIXES) or n in rules.TEXT_NAMES]
+            found += [os.path.relpath(os.path.join(folder, name), root) for name in names]
     return sorted(found)
+
+
+def files_of(root):
+    """Those of them that are text files we write."""
+    return [p for p in all_files_of(root) if p.endswith(rules.TEXT_SUFFIXES) or os.path.basename(p) in rules.TEXT_NAMES]
 
 
 def read(root, path):
@@ -45,6 +48,20 @@ def problems_in(root):
             found += checks.check_purity(path, text, header_text)
             found += checks.check_places(path, text)
         for line, what in sorted(found):
+            yield f"{path}:{line}: {what}"
+    yield from broken_references_in(root)
+
+
+def broken_references_in(root):
+    """Scripts have no suffix, so this reads whatever is text."""
+    tree = links.Tree(root)
+    for path in all_files_of(root):
+        try:
+            text = read(root, path)
+        except (UnicodeDecodeError, FileNotFoundError):
+            continue
+        check = links.check_links if path.endswith(".md") else links.check_mentions
+        for line, what in sorted(check(tree, path, text)):
             yield f"{path}:{line}: {what}"
 
 

@@ -8,7 +8,7 @@ import re
 PURE = ("base", "command", "raft", "storage", "search", "config")
 ACTOR_SIDE = ("messages", "actors", "net", "node", "client")
 CHECKED_FOLDERS = PURE + ACTOR_SIDE
-OTHER_FOLDERS = ("tests", "bench", "deploy", "cmake", "docs", "console", ".ci", "examples")
+OTHER_FOLDERS = ("tests", "bench", "deploy", "cmake", "docs", "console", ".ci", ".github", "examples")
 
 # A folder may include itself and these. An entry with a slash is one header, or a directory if it ends with one.
 RAFT_VALUES = ("raft/rpc.hpp", "raft/rpc_archive.hpp", "raft/output.hpp", "raft/recovered.hpp",
@@ -174,7 +174,7 @@ TEXT_SUFFIXES = CPP_SUFFIXES + (".py", ".cmake", ".toml", ".md", ".sh", ".json",
 TEXT_NAMES = ("CMakeLists.txt",)
 # Spelt in pieces so that this file does not break its own rule.
 UNFINISHED = re.compile(r"\b(?:" + "|".join(("TO" "DO", "FIX" "ME", "X" "XX", "HA" "CK")) + r")\b")
-SKIPPED_FOLDERS = ("build", "node_modules", "troupe-data", "__pycache__", "third_party")
+SKIPPED_FOLDERS = ("build", "node_modules", "troupe-data", "__pycache__", "third_party", "dist")
 # Files that a tool writes: their length and their columns are not ours.
 GENERATED_NAMES = ("package-lock.json",)
 

@@ -1,13 +1,15 @@
-"""Keeps the latest figures of each benchmark in figures.json, and makes the tables and the chart of docs/reference/benchmarks.md.
+"""Keeps the latest figures of each benchmark in figures.json, and makes docs/reference/benchmarks.md from them.
 
-The page has `<!-- figures GROUP... -->` and `<!-- end -->` around each table. Run this file to rewrite them all.
+The page has `<!-- figures GROUP... -->` and `<!-- end -->` around each table. Run this file to rewrite tables and chart.
 """
 
 # mypy: allow-untyped-calls
 
 import dataclasses
 import datetime
+import itertools
 import json
+import math
 import os
 import re
 import shlex
@@ -26,6 +28,11 @@ DATA, PAGE, CHART = "bench/figures.json", "docs/reference/benchmarks.md", "docs/
 BLOCK = re.compile(r"(<!-- (machine|figures [^>]+) -->\n).*?(<!-- end -->)", re.DOTALL)
 # Their values are paths of one machine. The page names the peers' versions instead.
 LOCAL_OPTIONS = ("--etcd", "--valkey", "--meilisearch", "--programs", "--onnx", "--folder")
+# Rounds on a shared machine differ by a tenth and more, so a third digit would say nothing.
+DIGITS = 2
+# Where no range was recorded, a ratio within this factor of 1 is taken for noise. Recorded ranges are about as wide.
+NOISE = 1.3
+UNCLEAR = "no clear difference"
 
 Groups = dict[str, dict[str, Any]]  # the content of DATA
 
@@ -37,6 +44,8 @@ class Row:
     other: str = ""  # what it is compared with
     theirs: float | str = ""
     spread: Sequence[float] = ()  # the lowest and the highest ratio of a round; such rows are charted
+    exact: bool = False  # a count, which another run would give again
+    column: str = ""  # for rows that compare no systems: the heading of `ours`; `other` is then that of `theirs`
 
     @property
     def ratio(self) -> float | None:
@@ -51,20 +60,50 @@ def rates(title: str, ours: list[float], other: str, theirs: list[float]) -> Row
     return Row(title, median(ours), other, median(theirs), (min(ratios), max(ratios)))
 
 
-def _shown(value: float | str) -> str:
-    return value if isinstance(value, str) else str(sections.figure(value))
+def _rounded(value: float) -> str:
+    if value == 0:
+        return "0"
+    value = float(f"{value:.{DIGITS}g}")
+    return f"{value:,.{max(0, DIGITS - 1 - math.floor(math.log10(abs(value))))}f}"
+
+
+def _shown(row: Row, value: float | str) -> str:
+    return value if isinstance(value, str) else f"{value:,.0f}" if row.exact else _rounded(value)
+
+
+def _is_noise(row: Row) -> bool:
+    if row.ratio is None or row.exact:
+        return False
+    return row.spread[0] <= 1 <= row.spread[1] if row.spread else 1 / NOISE < row.ratio < NOISE
 
 
 def _ratio(row: Row) -> str:
-    return "" if row.ratio is None else f"{row.ratio:.{0 if row.ratio >= 10 else 2 if row.ratio >= 0.1 else 3}f}"
+    return "" if row.ratio is None else UNCLEAR if _is_noise(row) else _rounded(row.ratio)
+
+
+def _markdown(columns: dict[str, list[str]]) -> str:
+    lines = [f"| {' | '.join(cells)} |" for cells in (columns, *zip(*columns.values()))]
+    return "\n".join([lines[0], "|---|" + "--:|" * (len(columns) - 1), *lines[1:]])
+
+
+def _one_table(rows: list[Row]) -> str:
+    ours, theirs = ([_shown(row, getattr(row, side)) for row in rows] for side in ("ours", "theirs"))
+    columns, ratios = {"Measurement": [row.title for row in rows]}, [_ratio(row) for row in rows]
+    if not rows[0].column:
+        others = [f"{row.other}: {shown}" if row.other else "" for row, shown in zip(rows, theirs)]
+        columns |= {"troupe": ours, "Compared with": others, "Ratio": ratios}
+    elif rows[0].other:
+        columns |= {rows[0].other: theirs, rows[0].column: ours, "Ratio": ratios}
+    else:
+        columns[rows[0].column] = ours
+    if any(row.spread for row in rows):
+        columns["Range"] = [" to ".join(map(_rounded, row.spread)) for row in rows]
+    return _markdown(columns)
 
 
 def table(rows: Iterable[Row]) -> str:
-    lines = ["| Measurement | troupe | Compared with | Ratio |", "|---|--:|--:|--:|"]
-    for row in rows:
-        other = f"{row.other}: {_shown(row.theirs)}" if row.other else ""
-        lines.append(f"| {row.title} | {_shown(row.ours)} | {other} | {_ratio(row)} |")
-    return "\n".join(lines)
+    """One table for each run of rows with the same `column`."""
+    return "\n\n".join(_one_table(list(alike)) for _, alike in itertools.groupby(rows, lambda row: row.column))
 
 
 def _rows(groups: Iterable[dict[str, Any]]) -> list[Row]:
@@ -75,8 +114,8 @@ def _runs(groups: list[dict[str, Any]], usual_machine: str) -> str:
     peers: dict[str, list[str]] = {}
     for group in groups:
         where = "" if group["machine"] == usual_machine else f" on {group['machine']}"
-        peers.setdefault(f"`{group['command']}` at {group['commit']}{where}", []).extend(group["peers"])
-    return "\n".join(f"{', '.join([run, *dict.fromkeys(versions)])}." for run, versions in peers.items())
+        peers.setdefault(f"`{group['command']}` at commit {group['commit']}{where}", []).extend(group["peers"])
+    return "\n\n".join(f"Measured by {', '.join([run, *dict.fromkeys(versions)])}." for run, versions in peers.items())
 
 
 def page(text: str, groups: Groups) -> str:
@@ -87,7 +126,7 @@ def page(text: str, groups: Groups) -> str:
     def filled(block: re.Match[str]) -> str:
         shown = [groups[name] for name in block[2].split()[1:] if name in groups]
         content = f"{table(_rows(shown))}\n\n{_runs(shown, usual_machine)}" if shown else ""
-        return f"{block[1]}{usual_machine + '.' if block[2] == 'machine' else content}\n{block[3]}"
+        return f"{block[1]}\n{usual_machine + '.' if block[2] == 'machine' else content}\n\n{block[3]}"
 
     return BLOCK.sub(filled, text)
 
@@ -99,8 +138,8 @@ def _on_page(text: str) -> list[str]:
 def picture(text: str, groups: Groups) -> str:
     """The rates, in the order of the page."""
     rows = _rows(groups[name] for name in _on_page(text) if name in groups)
-    return chart.svg([chart.Bar(row.title, row.other, row.ratio, row.spread[0], row.spread[1], _ratio(row))
-                      for row in rows if row.spread and row.ratio])
+    return chart.svg([chart.Bar(row.title, row.other, 1 if _is_noise(row) else row.ratio, row.spread[0], row.spread[1],
+                                _ratio(row)) for row in rows if row.spread and row.ratio])
 
 
 def rewrite(root: Path, changed: Groups) -> None:
@@ -125,7 +164,8 @@ def command_line(program: str, words: Sequence[str]) -> str:
 
 
 def _stored(row: Row) -> dict[str, object]:
-    fields = {name: value for name, value in dataclasses.asdict(row).items() if value not in ("", ())}
+    fields = {name: value for name, value in dataclasses.asdict(row).items()
+              if value not in ("", ()) and value is not False}
     return {name: float(f"{value:.6g}") if isinstance(value, float) else value for name, value in fields.items()}
 
 

@@ -18,7 +18,7 @@ def rows(options):
     if options.memory_keys:
         (their_mb, their_s), (our_mb, our_s) = (_memory_and_restart(server, options.memory_keys) for server in _servers(options))
         found.append(Row(f"memory, {options.memory_keys:,} distinct words, MB", our_mb, options.redis.name, their_mb))
-        found.append(Row("restart with them until a read, s", our_s, options.redis.name, their_s))
+        found.append(Row("restart with those words until reads are served, s", our_s, options.redis.name, their_s))
     return found
 
 

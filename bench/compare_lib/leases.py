@@ -55,4 +55,5 @@ def _renewal_us(system, seconds):
 
 def rows(options):
     theirs = _renewal_us(EtcdLeases(options.folder / "etcd", options.etcd), options.seconds)
-    return [Row("CPU for renewing a lease, µs", _renewal_us(TroupeLeases(options.folder / "troupe"), options.seconds), "etcd", theirs)]
+    title = f"CPU for each of {BATCH:,} lease renewals, µs (troupe: one HTTP request; etcd: {BATCH:,} gRPC messages)"
+    return [Row(title, _renewal_us(TroupeLeases(options.folder / "troupe"), options.seconds), "etcd", theirs)]

@@ -1,4 +1,4 @@
-"""The table of all figures, and the few rows for docs/reference/benchmarks.md. The arguments are by number of values."""
+"""The table of all figures, and the few rows for the benchmark page. The arguments are by number of values."""
 
 # mypy: allow-untyped-calls
 
@@ -32,24 +32,29 @@ def columns_table(columns: dict[str, Figures]) -> str:
 def rows(records: dict[int, Figures], keys: dict[int, Figures]) -> list[Row]:
     found = []
     for count, one in records.items():
-        found += [
-            Row(f"{count:,} JSON records: memory, MB", one[MEMORY][0], "their size", one["keys and values, MB"][0]),
-            Row("their restart until searches, CPU s", one[SEARCHES][1], "until reads", one[READS][1]),
-        ]
+        found += [Row(title, value, column=f"{count:,} JSON records") for title, value in (
+            ("size of keys and values, MB", one["keys and values, MB"][0]),
+            ("memory, MB", one[MEMORY][0]),
+            ("restart until reads are served, CPU s", one[READS][1]),
+            ("restart until searches are served, CPU s", one[SEARCHES][1]),
+        )]
     if not keys:
         return found
     for title, name in (
-        (f"{max(keys):,} small keys: memory, MB", MEMORY),
-        ("loaded and indexed a second", "loaded and indexed, values a second"),
+        ("memory, MB", MEMORY),
+        ("keys loaded and indexed/s", "loaded and indexed, values a second"),
         ("longest put during a snapshot, ms", "the longest put meanwhile, ms"),
-        ("restart until searches, s", SEARCHES),
-        ("catching up by snapshot, until reads, s", "a follower that needs a snapshot: until reads, s (CPU s)"),
+        ("restart until searches are served, s", SEARCHES),
+        ("catching up by snapshot until reads are served, s",
+         "a follower that needs a snapshot: until reads, s (CPU s)"),
     ):
-        found.append(Row(title, keys[max(keys)][name][0], f"{min(keys):,} keys", keys[min(keys)][name][0]))
+        found.append(Row(title, keys[max(keys)][name][0], f"{min(keys):,} keys", keys[min(keys)][name][0],
+                         column=f"{max(keys):,} keys"))
     return found
 
 
 def shape_rows(by_title: dict[str, Figures]) -> list[Row]:
-    found = [Row(f"{title}: memory, MB", one[shapes.RATIO][0], "logical", one[shapes.LOGICAL][0])
+    found = [Row(title, one[shapes.RATIO][0], "Logical size, MB", one[shapes.LOGICAL][0], column="Memory, MB")
              for title, one in by_title.items()]
-    return [*found, Row("most that is left after deleting, MB", max(one[shapes.LEFT][0] for one in by_title.values()))]
+    left = max(one[shapes.LEFT][0] for one in by_title.values())
+    return [*found, Row("the most that is left after deleting any of these", left, column="Memory, MB")]

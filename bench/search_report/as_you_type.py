@@ -85,7 +85,7 @@ def rows(options: argparse.Namespace) -> list[Row]:
         print(f"{name}, first and among ten:", ", ".join(f"{kind} {found}" for kind, found in one.found.items()))
     first = [sum(count for count, _ in one.found.values()) for one in columns.values()]
     cpu_ms = [one.short_word_ms for one in columns.values()]
-    titles = {f"unfinished or mistyped names found first, of {sum(map(len, asked.values()))}": list(map(float, first)),
-              "CPU for a word's first letters, ms": cpu_ms}
-    return [Row(title, values[0], "Meilisearch", values[1]) if meilisearch else Row(title, values[0])
-            for title, values in titles.items()]
+    found = f"unfinished or mistyped names found first, of {sum(map(len, asked.values()))}"
+    titles = {found: list(map(float, first)), "CPU for a word's first letters, ms": cpu_ms}
+    return [Row(title, values[0], "Meilisearch", values[1], exact=title == found) if meilisearch
+            else Row(title, values[0], exact=title == found) for title, values in titles.items()]

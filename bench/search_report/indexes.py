@@ -32,7 +32,7 @@ def text_rows(options: argparse.Namespace) -> list[Row]:
         ours, theirs = (found(field, data="wordnet", system=name, **wanted) * scale for name in ("troupe", "fts5"))
         return Row(title, ours, "FTS5", theirs)
 
-    ratios = "; ".join(f"{found('ratio', data=data, what='memory'):.2f}" for data in ("wordnet", "manpages"))
+    ratios = "; ".join(f"{found('ratio', data=data, what='memory'):#.2g}" for data in ("wordnet", "manpages"))
     return [
         row("short texts indexed/s", "changes_per_second", what="index"),
         row("two-word query, p99 ms", "p99_us", 1e-3, what="query", kind="two words"),

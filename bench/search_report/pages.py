@@ -119,7 +119,7 @@ def _measure(system: Troupe, database: sqlite3.Connection, words: list[str], siz
     beside, heavy = _beside_heaviest(server, system.port, words, seconds)
     return [
         Row(f"category page of {size:,} records, CPU ms", page_ms, "SQLite", scan_ms),
-        Row("the same with `distinct`", distinct_ms),
+        Row("category page with `distinct`, CPU ms", distinct_ms),
         Row(f"one word beside a search of {heavy:.0f} s, p99 ms", beside, "alone", alone),
     ]
 

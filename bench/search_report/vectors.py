@@ -19,10 +19,10 @@ def restricted_rows(options: argparse.Namespace) -> list[Row]:
                       "--queries", queries, "--rounds", 3)[0]
     administrator = found["administrator_in_collection_us"]  # the same keys; all of them take twice as long
     return [
-        Row(f"semantic search, own collection, half of {values:,} values, µs", found["reader_of_collection_us"],
-            "administrator", administrator),
-        Row("the same with only part of it readable", found["reader_of_most_of_collection_us"],
-            "administrator", administrator),
+        Row(f"semantic search by a user who may read one collection, half of {values:,} values, µs",
+            found["reader_of_collection_us"], "administrator", administrator),
+        Row("semantic search by a user who may read only part of that collection, µs",
+            found["reader_of_most_of_collection_us"], "administrator", administrator),
     ]
 
 
@@ -36,8 +36,8 @@ def rows(options: argparse.Namespace) -> list[Row]:
     return [
         Row(f"searches/s among {found['vectors']:,} vectors", ours["queries_per_s"],
             "hnswlib", theirs["queries_per_s"]),
-        Row("their recall@10", f"{ours['recall_at_10']:.3f}", "hnswlib", f"{theirs['recall_at_10']:.3f}"),
+        Row("recall@10 of those searches", f"{ours['recall_at_10']:.3f}", "hnswlib", f"{theirs['recall_at_10']:.3f}"),
         Row("bytes of a vector in the index, 512 dimensions", max(memory["built"], memory["restarted"]),
-            "float32 and links", memory["float32"]),
+            "float32 and links", memory["float32"], exact=True),
         *restricted_rows(options),
     ]

@@ -1,6 +1,6 @@
 """Keeps the latest figures of each benchmark in figures.json, and makes docs/reference/benchmarks.md from them.
 
-The page has `<!-- figures GROUP... -->` and `<!-- end -->` around each table. Run this file to rewrite tables and chart.
+The page has `<!-- figures GROUP... -->` and `<!-- end -->` around each table. Run this file to rewrite them all.
 """
 
 # mypy: allow-untyped-calls

@@ -20,7 +20,7 @@ from support.etcd_clients import JsonStream, by_watch, post_json, without_ids
 from support.etcd_server import Etcd
 from support.programs import CHECKOUT
 
-# By case: what troupe answers instead, as the status and a part of the answer. docs/guides/etcd.md gives the reasons.
+# By case: what troupe answers instead, as the status and a part of the answer. docs/reference/etcd.md lists them.
 DIFFERENT = {
     "version": (200, '"etcdserver": "3.5.'),
     "v3alpha": (404, "no-such-route"),

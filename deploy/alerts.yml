@@ -13,7 +13,7 @@ groups:
           description: >-
             Clients use the other nodes. The cluster works as long as a majority of its voters does, and tolerates one
             failure less until this node is back. A node also counts as down if it refuses the scraper's host name (421).
-          runbook: docs/operate/members.md#starting-stopping-restarting
+          runbook: docs/operate/troubleshooting.md#a-node-is-down-or-keeps-restarting
 
       - alert: TroupeNoLeader
         expr: max by (job) (troupe_raft_has_leader) == 0 or sum by (job) (up{job=~"troupe.*"}) == 0
@@ -24,18 +24,18 @@ groups:
           description: >-
             Writes and linearizable reads fail with 503 on every node; stale reads work where a node answers. Start the
             missing nodes: a leader needs a majority of the voters.
-          runbook: docs/operate/recovery.md#lost-quorum
+          runbook: docs/operate/troubleshooting.md#there-is-no-leader
 
       - alert: TroupeNodeWithoutLeader
         expr: troupe_raft_has_leader == 0 and on (job) max by (job) (troupe_raft_has_leader) == 1
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} knows no leader, but other nodes of {{ $labels.job }} do"
+          summary: "{{ $labels.instance }} has no leader, but other nodes of {{ $labels.job }} have one"
           description: >-
             Clients of this node get 503, except for stale reads. It cannot reach the other nodes, or waits to be added
             as a member.
-          runbook: docs/operate/monitoring.md#monitoring
+          runbook: docs/operate/troubleshooting.md#one-node-is-cut-off
 
       - alert: TroupeFrequentLeaderChanges
         expr: round(max by (job) (increase(troupe_raft_leader_changes_total[15m]))) > 3
@@ -44,8 +44,8 @@ groups:
           summary: "{{ $labels.job }} changed its leader {{ $value }} times within 15 minutes"
           description: >-
             Writes wait or fail for a moment at each change. Look for slow disks, lost packets, and machines without
-            processor time or memory.
-          runbook: docs/operate/monitoring.md#metrics
+            CPU time or memory.
+          runbook: docs/operate/troubleshooting.md#the-leader-changes-often
 
       # A node that does not answer the scraper either is reported by TroupeNodeDown.
       - alert: TroupeMemberNotHeard
@@ -55,11 +55,11 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "The leader of {{ $labels.job }} has not heard {{ $labels.member }} for {{ $value | humanizeDuration }}"
+          summary: "The leader of {{ $labels.job }} has had no contact with {{ $labels.member }} for {{ $value | humanizeDuration }}"
           description: >-
             All nodes answer Prometheus, so the network between the nodes may be interrupted, or the node waits to be
-            replaced. The cluster tolerates one failure less until the leader hears it.
-          runbook: docs/operate/monitoring.md#monitoring
+            replaced. The cluster tolerates one failure less until the leader reaches it.
+          runbook: docs/operate/troubleshooting.md#one-node-is-cut-off
 
       # Compared with the past, because nodes are not scraped at the same moment.
       - alert: TroupeNodeBehind
@@ -73,7 +73,7 @@ groups:
           description: >-
             Its stale reads are old, and its linearizable reads wait or fail. It may be loading a snapshot. Until it has
             caught up, do not count on it when another node fails.
-          runbook: docs/operate/members.md#snapshots-and-followers-that-were-away
+          runbook: docs/operate/troubleshooting.md#a-follower-lags
 
       - alert: TroupeNodeRestarts
         expr: changes(process_start_time_seconds{job=~"troupe.*"}[1h]) > 2
@@ -82,8 +82,8 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.job }} restarted {{ $value }} times within an hour"
           description: >-
             Requests in flight at a restart have no answer. The last lines of the node's log and its exit code say why it
-            ended; without such lines it was killed, perhaps for lack of memory.
-          runbook: docs/operate/members.md#starting-stopping-restarting
+            stopped; without such lines it was killed, perhaps for lack of memory.
+          runbook: docs/operate/troubleshooting.md#a-node-is-down-or-keeps-restarting
 
       # A snapshot takes about as much space as the data.
       - alert: TroupeDiskNearlyFull
@@ -102,38 +102,38 @@ groups:
         expr: troupe_tls_certificate_expiry_timestamp_seconds - time() < 21 * 86400
         labels: { severity: warning }
         annotations:
-          summary: "The certificate of {{ $labels.instance }} ({{ $labels.job }}) ends in {{ $value | humanizeDuration }}"
+          summary: "The certificate of {{ $labels.instance }} ({{ $labels.job }}) expires in {{ $value | humanizeDuration }}"
           description: >-
             After that the node cannot connect to others, and does not start again. Replace the certificate or, if that is
-            what ends, its authority; no restart is needed.
-          runbook: docs/operate/security.md#certificates
+            what expires, its CA; no restart is needed.
+          runbook: docs/operate/security.md#renewing-certificates
 
       # Without [http.tls] there is no such metric.
       - alert: TroupeHttpsCertificateEnds
         expr: troupe_http_tls_certificate_expiry_timestamp_seconds - time() < 21 * 86400
         labels: { severity: warning }
         annotations:
-          summary: "The HTTPS certificate of {{ $labels.instance }} ({{ $labels.job }}) ends in {{ $value | humanizeDuration }}"
+          summary: "The HTTPS certificate of {{ $labels.instance }} ({{ $labels.job }}) expires in {{ $value | humanizeDuration }}"
           description: After that clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-          runbook: docs/operate/security.md#https
+          runbook: docs/operate/security.md#renewing-certificates
 
       # Without [client_tls] there is no such metric.
       - alert: TroupeClientPortCertificateEnds
         expr: troupe_client_tls_certificate_expiry_timestamp_seconds - time() < 21 * 86400
         labels: { severity: warning }
         annotations:
-          summary: "The certificate of the client port of {{ $labels.instance }} ({{ $labels.job }}) ends in {{ $value | humanizeDuration }}"
+          summary: "The certificate of the client port of {{ $labels.instance }} ({{ $labels.job }}) expires in {{ $value | humanizeDuration }}"
           description: After that C++ clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-          runbook: docs/operate/security.md#certificates
+          runbook: docs/operate/security.md#renewing-certificates
 
       # Without [etcd.tls] there is no such metric.
       - alert: TroupeEtcdPortCertificateEnds
         expr: troupe_etcd_tls_certificate_expiry_timestamp_seconds - time() < 21 * 86400
         labels: { severity: warning }
         annotations:
-          summary: "The certificate of the etcd port of {{ $labels.instance }} ({{ $labels.job }}) ends in {{ $value | humanizeDuration }}"
+          summary: "The certificate of the etcd port of {{ $labels.instance }} ({{ $labels.job }}) expires in {{ $value | humanizeDuration }}"
           description: After that etcd's clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-          runbook: docs/operate/security.md#certificates
+          runbook: docs/operate/security.md#renewing-certificates
 
       # One series for each CA in the files of TLS ports and of the embedding endpoint.
       - alert: TroupeCaExpires
@@ -144,7 +144,7 @@ groups:
           description: >-
             After that all certificates that rely on {{ $labels.subject }} are refused. Change the CA, or remove it from the
             file if it is unused; no restart is needed.
-          runbook: docs/operate/security.md#certificates
+          runbook: docs/operate/security.md#changing-the-ca
 
       # +Inf while there is no such token.
       - alert: TroupeAdminTokenExpires
@@ -155,7 +155,7 @@ groups:
           description: >-
             The user, whom the log names, has no password and cannot log in afterwards. Set a password, create a token, or
             remove the user.
-          runbook: docs/operate/security.md#roles-users-and-tokens
+          runbook: docs/operate/security.md#when-an-administrators-token-expires
 
       - alert: TroupeDiskFull
         expr: troupe_disk_full == 1
@@ -164,7 +164,7 @@ groups:
           summary: "The disk of {{ $labels.instance }} ({{ $labels.job }}) is full"
           description: >-
             If the leader is full and no other node has space, writes that may grow the data get 503 (disk-full). Add
-            space or delete keys; the node recovers by itself. Do not delete files in its data folder.
+            space or delete keys; the node recovers by itself. Do not delete files in its data directory.
           runbook: docs/operate/troubleshooting.md#the-disk-fills-up
 
       - alert: TroupeDamagedFiles
@@ -175,17 +175,17 @@ groups:
           description: The node replaces the file from its memory, and its log names it. Check the disk.
           runbook: docs/operate/recovery.md#damaged-files
 
-      # Syncs are counted when they end, so TroupeSlowSyncs does not see this.
+      # Syncs are counted when they complete, so TroupeSlowSyncs does not see this.
       - alert: TroupeDiskHangs
         expr: troupe_log_stalled_seconds > 10
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} ({{ $labels.job }}) has stored nothing for {{ $value | humanizeDuration }}"
           description: >-
-            Entries of the log wait for it, and the node answers neither writes nor linearizable reads. The cluster works
+            Log entries wait for it, and the node answers neither writes nor linearizable reads. The cluster works
             while the disks of a majority do. Look at the disk, its controller or its network; stopping the node loses
             nothing.
-          runbook: docs/operate/monitoring.md#metrics
+          runbook: docs/operate/troubleshooting.md#a-disk-is-slow-or-hangs
 
       - alert: TroupeSlowSyncs
         expr: >-
@@ -194,11 +194,11 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "One of 100 syncs of the log of {{ $labels.instance }} ({{ $labels.job }}) takes {{ $value | humanizeDuration }}"
+          summary: "The 99th percentile of log syncs on {{ $labels.instance }} ({{ $labels.job }}) is {{ $value | humanizeDuration }}"
           description: >-
             Writes wait for the disks of a majority, so one slow disk costs little, and two of three slow down every
             write. The disk may be shared, worn out or throttled; good ones sync within 10 ms.
-          runbook: docs/operate/monitoring.md#metrics
+          runbook: docs/operate/troubleshooting.md#a-disk-is-slow-or-hangs
 
       - alert: TroupeMemoryNearQuota
         expr: max by (job) (troupe_memory_logical_bytes) / min by (job) (troupe_memory_quota_bytes) > 0.8
@@ -207,7 +207,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} uses {{ $value | humanizePercentage }} of its memory quota"
           description: >-
-            From 90 % on, reads at old revisions and older cursors get 410. At 100 % writes that put are refused. Delete
+            From 90 % on, reads at old revisions and older cursors get 410. At 100 % writes with a put are refused. Delete
             keys, or raise the quota on every node.
           runbook: docs/operate/troubleshooting.md#memory-fills-up
 
@@ -217,7 +217,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has reached its memory quota, or a node its memory limit"
           description: >-
-            Writes that put get 507 (memory-full). Reads and deletes continue. The alarm ends by itself when deletes have
+            Writes with a put get 507 (memory-full). Reads and deletes continue. The alarm clears by itself when deletes have
             made room.
           runbook: docs/operate/troubleshooting.md#memory-fills-up
 
@@ -228,7 +228,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} ({{ $labels.job }}) uses {{ $value | humanizePercentage }} of its memory limit"
           description: >-
-            From 76 % on, writes that put are refused. `troupe status` says what takes the memory. Delete keys, keep a
+            From 76 % on, writes with a put are refused. `troupe status` says what takes the memory. Delete keys, keep a
             prefix out of the index, or add memory.
           runbook: docs/operate/troubleshooting.md#memory-fills-up
 
@@ -238,7 +238,7 @@ groups:
         annotations:
           summary: "The search indexes of {{ $labels.instance }} ({{ $labels.job }}) do not fit its memory limit"
           description: The node serves keys, and answers searches with 503. Delete keys, index less, or add memory.
-          runbook: docs/operate/troubleshooting.md#memory-fills-up
+          runbook: docs/operate/troubleshooting.md#the-indexes-do-not-fit
 
       - alert: TroupeErrors
         expr: >-
@@ -251,7 +251,7 @@ groups:
           description: >-
             Clients get answers with status 5xx. The "type" in their bodies names the reason: no leader, overload, a full
             disk or the memory quota. After 503 nothing was applied; after 504 a write may have been applied.
-          runbook: docs/operate/monitoring.md#monitoring
+          runbook: docs/operate/troubleshooting.md#503-and-504-the-cluster-cannot-serve-a-request
 
       # Without an `etcd` address there is no such metric.
       - alert: TroupeEtcdErrors
@@ -263,7 +263,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the gRPC calls to {{ $labels.job }} fail"
           description: etcd's clients get UNAVAILABLE or DEADLINE_EXCEEDED. Their logs name the reason.
-          runbook: docs/operate/monitoring.md#monitoring
+          runbook: docs/operate/troubleshooting.md#503-and-504-the-cluster-cannot-serve-a-request
 
       - alert: TroupeOverloaded
         expr: >-
@@ -274,8 +274,8 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.job }} refuses requests or connections"
           description: >-
             Clients get 503 (overloaded) before anything was applied, and may try again later. Too many requests or
-            connections are open at once: docs/reference/limits.md lists the limits.
-          runbook: docs/operate/monitoring.md#monitoring
+            connections are open at once.
+          runbook: docs/operate/troubleshooting.md#a-node-is-overloaded
 
       - alert: TroupeSlowRequests
         expr: >-
@@ -284,11 +284,11 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "One of 100 {{ $labels.method }} requests for a key in {{ $labels.job }} takes {{ $value | humanizeDuration }}"
+          summary: "The 99th percentile of {{ $labels.method }} requests for a key in {{ $labels.job }} is {{ $value | humanizeDuration }}"
           description: >-
-            Clients wait. Usually a disk syncs slowly, or a machine lacks processor time. Writes with ?embed=sync count as
+            Clients wait. Usually a disk syncs slowly, or a machine lacks CPU time. Writes with ?embed=sync count as
             well, and wait for their vector. The nodes log slow requests.
-          runbook: docs/operate/monitoring.md#slow-requests
+          runbook: docs/operate/troubleshooting.md#requests-are-slow
 
       - alert: TroupeIndexBehind
         expr: troupe_search_indexed_revision < troupe_revision offset 1m
@@ -299,7 +299,7 @@ groups:
           description: >-
             Searches on this node wait or fail, or miss new values if the client accepts old results. After a start the
             indexes are built first. Reads and writes are not affected.
-          runbook: docs/operate/sizing.md#search
+          runbook: docs/operate/troubleshooting.md#the-text-index-is-behind
 
       - alert: TroupeVectorsBehind
         expr: max by (job) (troupe_search_vector_revision) < max by (job) (troupe_revision offset 10m)
@@ -308,9 +308,9 @@ groups:
         annotations:
           summary: "Values in {{ $labels.job }} have waited for their vectors for more than 10 minutes"
           description: >-
-            Searches by meaning miss new values; searches by words find them. The embedding endpoint may be slow or down,
+            Semantic search misses new values; full-text search finds them. The embedding endpoint may be slow or down,
             the model may have changed, or the memory quota is reached.
-          runbook: docs/operate/sizing.md#search
+          runbook: docs/operate/troubleshooting.md#semantic-search-misses-values
 
       - alert: TroupeEmbeddingFails
         expr: max by (job) (troupe_embedding_failed) > 0
@@ -318,9 +318,9 @@ groups:
         annotations:
           summary: "{{ $value }} values in {{ $labels.job }} could not be embedded"
           description: >-
-            Searches by meaning do not find these values; searches by words do. The leader's log says why.
+            Semantic search does not find these values; full-text search does. The leader's log says why.
             `troupe embeddings retry` tries them again.
-          runbook: docs/operate/sizing.md#search
+          runbook: docs/operate/troubleshooting.md#semantic-search-misses-values
 
       - alert: TroupeSessionsNearLimit
         expr: max by (job) (troupe_sessions / troupe_sessions_max) > 0.8
@@ -329,9 +329,9 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has {{ $value | humanizePercentage }} of the sessions that can be open"
           description: >-
-            At the limit each new session ends the one that was unused for longest. Its client must open another one, and
+            At the limit each new session evicts the one that was unused for longest. Its client must open another one, and
             cannot tell whether its last writes were applied. Let clients share connections, and close them.
-          runbook: docs/reference/limits.md#data
+          runbook: docs/operate/troubleshooting.md#too-many-sessions-or-idempotency-keys
 
       - alert: TroupeIdempotencyKeysNearLimit
         expr: max by (job) (troupe_idempotency_keys / troupe_idempotency_keys_max) > 0.8
@@ -341,7 +341,7 @@ groups:
           description: >-
             At the limit, writes with a new Idempotency-Key get 503 (idempotency-full); writes without one are accepted.
             Each key is remembered for ten minutes.
-          runbook: docs/reference/limits.md#data
+          runbook: docs/operate/troubleshooting.md#too-many-sessions-or-idempotency-keys
 
       - alert: TroupeVersionsDiffer
         expr: count by (job) (count by (job, version) (troupe_build_info)) > 1
@@ -350,7 +350,7 @@ groups:
         annotations:
           summary: "The nodes of {{ $labels.job }} have run different versions for a day"
           description: Clients notice nothing, but an upgrade is unfinished. `troupe upgrade` names the version of each node.
-          runbook: docs/operate/upgrade.md#upgrading
+          runbook: docs/operate/upgrade.md#an-upgrade-is-unfinished
 
       # The number is the newest feature level of this version.
       - alert: TroupeFeatureLevelHeld
@@ -360,6 +360,6 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has been at feature level {{ $value }} for three days"
           description: >-
-            Clients cannot use what a newer level adds. The level is held, or a member does not know the next one:
+            Clients cannot use what a newer level adds. The level is held, or a member does not support the next one:
             `troupe upgrade` says which, and `troupe upgrade --release` lets the level rise.
-          runbook: docs/operate/upgrade.md#upgrading
+          runbook: docs/operate/upgrade.md#an-upgrade-is-unfinished

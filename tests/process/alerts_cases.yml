@@ -28,7 +28,7 @@ tests:
               description: >-
                 Writes and linearizable reads fail with 503 on every node; stale reads work where a node answers. Start
                 the missing nodes: a leader needs a majority of the voters.
-              runbook: docs/operate/recovery.md#lost-quorum
+              runbook: docs/operate/troubleshooting.md#there-is-no-leader
       - { eval_time: 15m, alertname: TroupeNodeWithoutLeader }
 
   - name: n2 applies nothing, and n3 knows no leader
@@ -48,11 +48,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: troupe, instance: n3 }
             exp_annotations:
-              summary: n3 knows no leader, but other nodes of troupe do
+              summary: n3 has no leader, but other nodes of troupe have one
               description: >-
                 Clients of this node get 503, except for stale reads. It cannot reach the other nodes, or waits to be
                 added as a member.
-              runbook: docs/operate/monitoring.md#monitoring
+              runbook: docs/operate/troubleshooting.md#one-node-is-cut-off
       - eval_time: 9m
         alertname: TroupeNodeBehind
         exp_alerts:
@@ -62,7 +62,7 @@ tests:
               description: >-
                 Its stale reads are old, and its linearizable reads wait or fail. It may be loading a snapshot. Until it
                 has caught up, do not count on it when another node fails.
-              runbook: docs/operate/members.md#snapshots-and-followers-that-were-away
+              runbook: docs/operate/troubleshooting.md#a-follower-lags
 
   - name: n1 is nearly full, the disk of n2 cannot take another snapshot and syncs slowly, and a joining node knows no disk
     interval: 1m
@@ -107,11 +107,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: troupe, instance: n2 }
             exp_annotations:
-              summary: One of 100 syncs of the log of n2 (troupe) takes 1.014s
+              summary: The 99th percentile of log syncs on n2 (troupe) is 1.014s
               description: >-
                 Writes wait for the disks of a majority, so one slow disk costs little, and two of three slow down every
                 write. The disk may be shared, worn out or throttled; good ones sync within 10 ms.
-              runbook: docs/operate/monitoring.md#metrics
+              runbook: docs/operate/troubleshooting.md#a-disk-is-slow-or-hangs
 
   - name: the disk of n1 hangs, and that of n2 is slow
     interval: 15s
@@ -127,10 +127,10 @@ tests:
             exp_annotations:
               summary: The disk of n1 (troupe) has stored nothing for 1m 0s
               description: >-
-                Entries of the log wait for it, and the node answers neither writes nor linearizable reads. The cluster
+                Log entries wait for it, and the node answers neither writes nor linearizable reads. The cluster
                 works while the disks of a majority do. Look at the disk, its controller or its network; stopping the
                 node loses nothing.
-              runbook: docs/operate/monitoring.md#metrics
+              runbook: docs/operate/troubleshooting.md#a-disk-is-slow-or-hangs
 
   - name: the leader moves to and fro, and does not hear n3, which answers Prometheus until it is gone
     interval: 1m
@@ -151,21 +151,21 @@ tests:
               summary: troupe changed its leader 4 times within 15 minutes
               description: >-
                 Writes wait or fail for a moment at each change. Look for slow disks, lost packets, and machines without
-                processor time or memory.
-              runbook: docs/operate/monitoring.md#metrics
+                CPU time or memory.
+              runbook: docs/operate/troubleshooting.md#the-leader-changes-often
       - eval_time: 10m
         alertname: TroupeMemberNotHeard
         exp_alerts:
           - exp_labels: { severity: warning, job: troupe, member: n3 }
             exp_annotations:
-              summary: The leader of troupe has not heard n3 for 10m 0s
+              summary: The leader of troupe has had no contact with n3 for 10m 0s
               description: >-
                 All nodes answer Prometheus, so the network between the nodes may be interrupted, or the node waits to be
-                replaced. The cluster tolerates one failure less until the leader hears it.
-              runbook: docs/operate/monitoring.md#monitoring
+                replaced. The cluster tolerates one failure less until the leader reaches it.
+              runbook: docs/operate/troubleshooting.md#one-node-is-cut-off
       - { eval_time: 30m, alertname: TroupeMemberNotHeard }
 
-  - name: the HTTPS certificate of n1 ends in less than 21 days
+  - name: the HTTPS certificate of n1 expires in less than 21 days
     interval: 15s
     input_series:
       - { series: 'troupe_http_tls_certificate_expiry_timestamp_seconds{job="troupe",instance="n1"}', values: "86400x40" }
@@ -176,11 +176,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: troupe, instance: n1 }
             exp_annotations:
-              summary: The HTTPS certificate of n1 (troupe) ends in 1d 0h 0m 0s
+              summary: The HTTPS certificate of n1 (troupe) expires in 1d 0h 0m 0s
               description: After that clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-              runbook: docs/operate/security.md#https
+              runbook: docs/operate/security.md#renewing-certificates
 
-  - name: the certificate of the client port of n1 ends in less than 21 days
+  - name: the certificate of the client port of n1 expires in less than 21 days
     interval: 15s
     input_series:
       - { series: 'troupe_client_tls_certificate_expiry_timestamp_seconds{job="troupe",instance="n1"}', values: "86400x40" }
@@ -191,11 +191,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: troupe, instance: n1 }
             exp_annotations:
-              summary: The certificate of the client port of n1 (troupe) ends in 1d 0h 0m 0s
+              summary: The certificate of the client port of n1 (troupe) expires in 1d 0h 0m 0s
               description: After that C++ clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-              runbook: docs/operate/security.md#certificates
+              runbook: docs/operate/security.md#renewing-certificates
 
-  - name: the certificate of the etcd port of n1 ends in less than 21 days
+  - name: the certificate of the etcd port of n1 expires in less than 21 days
     interval: 15s
     input_series:
       - { series: 'troupe_etcd_tls_certificate_expiry_timestamp_seconds{job="troupe",instance="n1"}', values: "86400x40" }
@@ -206,9 +206,9 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: troupe, instance: n1 }
             exp_annotations:
-              summary: The certificate of the etcd port of n1 (troupe) ends in 1d 0h 0m 0s
+              summary: The certificate of the etcd port of n1 (troupe) expires in 1d 0h 0m 0s
               description: After that etcd's clients refuse the node, and it does not start again. Replace the files; no restart is needed.
-              runbook: docs/operate/security.md#certificates
+              runbook: docs/operate/security.md#renewing-certificates
 
   - name: one of two CAs of the clients expires in less than 21 days
     interval: 15s
@@ -225,7 +225,7 @@ tests:
               description: >-
                 After that all certificates that rely on CN=old are refused. Change the CA, or remove it from the file if it
                 is unused; no restart is needed.
-              runbook: docs/operate/security.md#certificates
+              runbook: docs/operate/security.md#changing-the-ca
 
   - name: the last token of an administrator of one cluster expires in less than 21 days
     interval: 15s
@@ -244,7 +244,7 @@ tests:
               description: >-
                 The user, whom the log names, has no password and cannot log in afterwards. Set a password, create a token, or
                 remove the user.
-              runbook: docs/operate/security.md#roles-users-and-tokens
+              runbook: docs/operate/security.md#when-an-administrators-token-expires
 
   - name: a tenth of the gRPC calls fail
     interval: 15s
@@ -259,9 +259,9 @@ tests:
             exp_annotations:
               summary: 10% of the gRPC calls to troupe fail
               description: etcd's clients get UNAVAILABLE or DEADLINE_EXCEEDED. Their logs name the reason.
-              runbook: docs/operate/monitoring.md#monitoring
+              runbook: docs/operate/troubleshooting.md#503-and-504-the-cluster-cannot-serve-a-request
 
-  - name: the certificate of n2 ends in less than 21 days
+  - name: the certificate of n2 expires in less than 21 days
     interval: 15s
     input_series:
       - { series: 'troupe_tls_certificate_expiry_timestamp_seconds{job="troupe",instance="n1"}', values: "1900800x40" }
@@ -272,11 +272,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: troupe, instance: n2 }
             exp_annotations:
-              summary: The certificate of n2 (troupe) ends in 20d 0h 0m 0s
+              summary: The certificate of n2 (troupe) expires in 20d 0h 0m 0s
               description: >-
                 After that the node cannot connect to others, and does not start again. Replace the certificate or, if
-                that is what ends, its authority; no restart is needed.
-              runbook: docs/operate/security.md#certificates
+                that is what expires, its CA; no restart is needed.
+              runbook: docs/operate/security.md#renewing-certificates
 
   - name: the parts of n1's memory grow from 60 to 70 % of its limit; n2 stays below, and n3 has no limit
     interval: 15s
@@ -297,7 +297,7 @@ tests:
             exp_annotations:
               summary: n1 (troupe) uses 70% of its memory limit
               description: >-
-                From 76 % on, writes that put are refused. `troupe status` says what takes the memory. Delete keys, keep a
+                From 76 % on, writes with a put are refused. `troupe status` says what takes the memory. Delete keys, keep a
                 prefix out of the index, or add memory.
               runbook: docs/operate/troubleshooting.md#memory-fills-up
 
@@ -315,5 +315,5 @@ tests:
             exp_annotations:
               summary: The search indexes of n2 (troupe) do not fit its memory limit
               description: The node serves keys, and answers searches with 503. Delete keys, index less, or add memory.
-              runbook: docs/operate/troubleshooting.md#memory-fills-up
+              runbook: docs/operate/troubleshooting.md#the-indexes-do-not-fit
       - { eval_time: 10m, alertname: TroupeIndexMissing }

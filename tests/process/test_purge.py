@@ -23,7 +23,7 @@ def steps():
     """The commands of each step."""
     section = (CHECKOUT / "docs/operate/security.md").read_text().split("## Purging deleted data")[1].split("\n## ")[0]
     assert "`snapshot_keep_entries = 0` in `[storage]`" in section
-    return [block.strip().splitlines() for block in re.findall(r"```\n(.*?)```", section, re.DOTALL)]
+    return [block.strip().splitlines() for block in re.findall(r"```sh\n(.*?)```", section, re.DOTALL)]
 
 
 def follow(step, cluster, node):

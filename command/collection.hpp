@@ -21,7 +21,7 @@ struct collection_settings {
   bool embed = true;                             ///< false: its values have no vectors
   std::vector<std::string> embedded_fields = {}; ///< empty: all texts
   std::string language = {};                     ///< empty: that of each node's configuration
-  std::vector<std::string> synonyms = {};        ///< one rule each, as in docs/guides/search.md
+  std::vector<std::string> synonyms = {};        ///< one rule each, as in docs/reference/queries.md
   std::optional<sort_key> tie_break = {};        ///< orders hits that are otherwise equal
 
   bool embeds() const { return index && embed; }

@@ -126,7 +126,7 @@ inline constexpr std::size_t model_name_bytes_max = 128;
 inline constexpr std::size_t model_prefix_bytes_max = 1'024;
 inline constexpr std::uint32_t model_passage_bytes_max = 1024 * 1024;
 /// Passages, and so vectors, of one value. A longer text is embedded by its first passages
-/// (docs/guides/search.md).
+/// (docs/guides/semantic-search.md).
 inline constexpr std::uint32_t passages_max = 64;
 /// Bytes of former and new values that one transaction compares to see whether their vectors can stay.
 /// Further values are embedded again.

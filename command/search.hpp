@@ -1,7 +1,7 @@
 #pragma once
 
 // Search requests and results: the values that clients send, that the search engine works on, and that it
-// answers. docs/guides/search.md describes the query language.
+// answers. docs/reference/queries.md describes the query language.
 
 #include "base/blob.hpp"
 #include "base/ids.hpp"
@@ -31,7 +31,7 @@ enum class search_mode : std::uint8_t { text = 0, semantic = 1, hybrid = 2 };
 /// How a query is read. Filters are always in the query language.
 enum class search_syntax : std::uint8_t {
   plain = 0, ///< every sign is text, and nothing is an error
-  query = 1, ///< the query language of docs/guides/search.md
+  query = 1, ///< the query language of docs/reference/queries.md
 };
 
 /// A JSON field in which words are looked for.

@@ -23,7 +23,8 @@ struct watch_request {
   /// The first revision of interest. None: the one after the newest write that was acknowledged before the
   /// request.
   std::optional<revision_t> from;
-  /// Only values that match this filter of the search (docs/guides/search.md), before or after the change.
+  /// Only values that match this filter of the search (docs/reference/queries.md), before or after the
+  /// change.
   std::string filter;
   bool wait = true;      ///< false: answer at once, even if there are no changes yet
   bool values = true;    ///< of the changed keys

@@ -19,8 +19,8 @@ class value_filter {
 public:
   explicit value_filter(text_settings settings) : settings_(std::move(settings)) {}
 
-  /// errc::invalid_argument: the text is no filter (docs/guides/search.md), or the settings name an unknown
-  /// language.
+  /// errc::invalid_argument: the text is no filter (docs/reference/queries.md), or the settings name an
+  /// unknown language.
   result<query_node> parse(std::string_view filter);
   /// `filter` is from parse(). The last two values are recognised by key and mod_revision, and not read
   /// again: the old and the new one of a change.

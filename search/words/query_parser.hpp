@@ -1,6 +1,6 @@
 #pragma once
 
-// Parses the query language (docs/guides/search.md): words (all of them), OR, -word, "phrases", prefix*,
+// Parses the query language (docs/reference/queries.md): words (all of them), OR, -word, "phrases", prefix*,
 // fuzzy~1 and ~2, parentheses, field:word, and filters on JSON fields (price<20, tags=blue, "in stock"=true).
 
 #include "search/words/analyzer.hpp"

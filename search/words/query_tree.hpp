@@ -1,6 +1,7 @@
 #pragma once
 
-// The query language as a tree. docs/guides/search.md describes it; search/words/query_parser.hpp reads it.
+// The query language as a tree. docs/reference/queries.md describes it; search/words/query_parser.hpp reads
+// it.
 
 #include "base/json_number.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 
 // Words that stand for each other in queries, as a text with a rule on each line describes them.
-// docs/guides/search.md has the format, which is that of Solr.
+// docs/reference/queries.md has the format, which is that of Solr.
 
 #include "search/words/analyzer.hpp"
 #include "search/words/query_tree.hpp"

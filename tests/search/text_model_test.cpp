@@ -27,7 +27,7 @@ std::vector<std::string> split(const std::string& text) {
   return words;
 }
 
-/// The matching rules of docs/guides/search.md, evaluated one document at a time.
+/// The matching rules of docs/reference/queries.md, evaluated one document at a time.
 struct model {
   std::map<doc_id, extracted> documents;
 

@@ -1,93 +1,10 @@
 // The embedder: the model that it sets, the values that it embeds, and its proposals.
 
-#include "actors/search/embedder_actor.hpp"
-
-#include "actors/messages/raft_messages.hpp"
-#include "actors/search/embed_worker_actor.hpp"
-#include "actors/storage/storage_actor.hpp"
 #include "command/vectors.hpp"
-#include "tests/actors/fake_model.hpp"
-#include "tests/actors/search_samples.hpp"
-
-#include <functional>
+#include "tests/actors/embedder_fixture.hpp"
 
 namespace troupe::test::embedder_tests {
 namespace {
-
-/// An embedder with a real storage actor, and a probe in the place of the Raft actor.
-class embedder_test : public testing::Test {
-protected:
-  void start(embedder_options o, bool workers = true) {
-    manager = s.spawn(storage_behavior, machine, storage_options{});
-    auto wo = worker_options;
-    wo.make = make;
-    embed_worker_actor front;
-    embed_worker_actor back;
-    if (workers) front = s.spawn(embed_worker_behavior, wo), back = s.spawn(embed_worker_behavior, wo);
-    actor = s.spawn(embedder_behavior, o, raft.pointer(), manager, front, back);
-    tick_to(1'000);
-  }
-  void tick_to(std::int64_t ms) {
-    raft.tell(actor, at_ms(ms));
-    s.run();
-  }
-  void lead(bool leads = true) {
-    raft.tell(actor, leadership{leads});
-    s.run();
-  }
-  void apply(const command& c) {
-    raft.tell(manager, apply_batch{{entry_of(machine->applied().value + 1, encode_command(c))}});
-    s.run();
-  }
-  /// The proposals of the embedder since the last call.
-  struct proposal {
-    std::uint64_t id;
-    command what;
-    answer_sink_actor sink;
-  };
-  std::vector<proposal> proposed() {
-    std::vector<proposal> out;
-    for (auto& r : raft.log()) {
-      if (!r.is<request_batch>()) continue;
-      for (auto& one : r.as<request_batch>().requests)
-        out.push_back({one.id, *decode_command(std::get<write_request>(one.body).command.view()),
-                       r.content.get_as<answer_sink_actor>(1)});
-    }
-    raft.clear();
-    return out;
-  }
-  /// Applies proposals until there are no more; returns their transactions.
-  std::vector<transaction> settle() {
-    std::vector<transaction> out;
-    for (auto batch = proposed(); !batch.empty(); batch = proposed())
-      for (auto& p : batch) {
-        apply(p.what);
-        if (auto* t = std::get_if<transaction>(&p.what.body)) out.push_back(*t);
-        raft.tell(p.sink, answer_batch{{{p.id, command_result{}}}});
-        s.run();
-      }
-    return out;
-  }
-  static std::size_t value_embeddings(const std::vector<transaction>& all) {
-    std::size_t n = 0;
-    for (auto& t : all)
-      n += t.success.size();
-    return n;
-  }
-  static embedder_options options_of(embedding_model m) {
-    embedder_options o;
-    o.model = std::move(m);
-    return o;
-  }
-
-  embed_worker_options worker_options;
-  std::function<result<std::unique_ptr<search::embedder>>()> make = [] { return fake_model::make(16); };
-  stage s;
-  probe raft{s};
-  std::shared_ptr<storage::state_machine> machine = std::make_shared<storage::state_machine>();
-  storage_actor manager;
-  embedder_actor actor;
-};
 
 TEST_F(embedder_test, only_the_leader_sets_the_model_and_embeds) {
   start(options_of(test_model()));
@@ -233,46 +150,6 @@ TEST_F(embedder_test, vectors_of_clients_are_not_dropped_for_another_model) {
   for (std::int64_t ms = 2'000; ms < 10'000; ms += 500)
     tick_to(ms);
   EXPECT_TRUE(proposed().empty());
-}
-
-class unchosen_model_test : public embedder_test {
-protected:
-  /// Whether a leader with such a model makes it the cluster's.
-  bool is_taken(bool cluster_is_new) {
-    auto o = options_of(test_model());
-    o.only_for_new_cluster = true;
-    o.cluster_is_new = cluster_is_new;
-    start(o);
-    lead();
-    for (std::int64_t ms = 2'000; ms < 5'000; ms += 500)
-      settle(), tick_to(ms);
-    return machine->embedding().model == test_model();
-  }
-  void write_first(const command& c) { machine->apply(entry_of(1, encode_command(c))); }
-};
-
-TEST_F(unchosen_model_test, is_taken_by_a_cluster_without_data) {
-  EXPECT_TRUE(is_taken(false));
-}
-
-TEST_F(unchosen_model_test, is_taken_by_a_new_cluster_whose_first_write_came_earlier) {
-  write_first(putting_text("a", "red shoes"));
-  EXPECT_TRUE(is_taken(true));
-}
-
-TEST_F(unchosen_model_test, leaves_a_cluster_with_data_as_it_is) {
-  write_first(putting_text("a", "red shoes"));
-  EXPECT_FALSE(is_taken(false));
-}
-
-TEST_F(unchosen_model_test, replaces_no_other_model) {
-  auto other = test_model();
-  other.name = "other";
-  command c;
-  c.body = set_embedding{other};
-  write_first(c);
-  EXPECT_FALSE(is_taken(true));
-  EXPECT_EQ(machine->embedding().model, other);
 }
 
 TEST_F(embedder_test, vectors_are_not_dropped_for_none_unless_the_file_says_so) {

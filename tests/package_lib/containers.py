@@ -26,18 +26,19 @@ class Image:
     def __init__(self, folder, packages):
         self.root = debian(folder)
         self.settings = {}
+        architecture = call(["dpkg", "--print-architecture"], "dpkg").strip()
         text = re.sub(r"(?m)^#.*\n", "", (CHECKOUT / "deploy/Dockerfile").read_text()).replace("\\\n", " ")
         for line in text[text.rindex("\nFROM ") + 1:].splitlines():
             instruction, _, rest = line.partition(" ")
             if instruction == "COPY":
-                self._copy(rest.split(), packages)
+                self._copy(rest.replace("${TARGETARCH}", architecture).split(), packages)
             elif instruction == "RUN":
                 call(["chroot", self.root, *ENVIRONMENT, "sh", "-c", rest], "RUN in deploy/Dockerfile")
             elif instruction in ("USER", "WORKDIR"):
                 self.settings[instruction] = rest
             elif instruction in ("ENTRYPOINT", "CMD"):
                 self.settings[instruction] = json.loads(rest)
-            elif instruction not in ("FROM", ""):
+            elif instruction not in ("FROM", "") and line != "ARG TARGETARCH":
                 raise ValueError(f"deploy/Dockerfile: tests/package does not know {instruction}")
 
     def _copy(self, words, packages):

@@ -56,14 +56,14 @@ def _output(*command):
     return subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
-def _sources():
-    """[(mirror, suite)] for Debian 12, its updates and its security updates, on the mirrors of this machine."""
+def _sources(codename):
+    """[(mirror, suite)] for a release of Debian, its updates and its security updates, on the mirrors of this machine."""
     listed = _output("apt-get", "indextargets", "--format", "$(CODENAME) $(REPO_URI)", "Created-By: Packages",
                      "Origin: Debian", "Component: main")
-    mirrors = {codename.partition("-")[2]: mirror for codename, mirror in map(str.split, listed.splitlines())}
+    mirrors = {suite.partition("-")[2]: mirror for suite, mirror in map(str.split, listed.splitlines())}
     if "" not in mirrors:
         raise RuntimeError("apt knows no mirror of Debian on this machine; run apt-get update")
-    return [(mirrors[part], f"{CODENAME}-{part}".rstrip("-"))
+    return [(mirrors[part], f"{codename}-{part}".rstrip("-"))
             for part in ("", "updates", "security") if part in mirrors]
 
 
@@ -72,19 +72,19 @@ def _npm_setting(name):
     return "" if value in ("null", "undefined") else value
 
 
-def bootstrap(root, included=()):
+def bootstrap(root, included=(), codename=CODENAME):
     """Makes the system anew, with only the required packages, apt and `included`: all of it, or no directory."""
     unfinished = root.with_name("unfinished")
     remove(root)
     remove(unfinished)
     root.parent.mkdir(parents=True, exist_ok=True)
-    sources = _sources()
+    sources = _sources(codename)
     settings = [line for line in _output("apt-config", "dump").splitlines() if APT_SETTINGS.match(line)]
     proxies = [f"{found[1]}_proxy={found[2]}" for line in settings
                if (found := re.fullmatch(r'Acquire::(https?)::Proxy "(\w+://.+)";', line))]
     options = ["--variant=minbase", *([f"--include={','.join(included)}"] if included else [])]
     with tempfile.TemporaryFile("w+", errors="replace") as log:
-        if isolated(["env", *proxies, "debootstrap", *options, CODENAME, unfinished, sources[0][0]], output=log):
+        if isolated(["env", *proxies, "debootstrap", *options, codename, unfinished, sources[0][0]], output=log):
             log.seek(0)
             raise RuntimeError(f"debootstrap failed:\n{log.read()[-3000:]}")
     cas = {ssl.get_default_verify_paths().cafile, os.environ.get("NODE_EXTRA_CA_CERTS"), _npm_setting("cafile")}

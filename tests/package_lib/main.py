@@ -14,17 +14,19 @@ from support.cluster import CHECKOUT
 from support.deadline import wait_until
 from support.other_commit import run, short_name, sources_of
 
+from . import archives, workflows
 from .containers import Image, Services
 from .machine import Machine, call, process_1_of
 
 FOLDER = CHECKOUT / "build" / "package-test"
 CONFIG = "/etc/troupe/cluster.toml"
-README_SECONDS = 60  # three nodes, by the commands of README.md
+README_SECONDS = 60  # three nodes, by the commands of the manual
 
 
 def parse(arguments):
     parser = argparse.ArgumentParser(prog="tests/package", description="Makes the Debian packages of this checkout and of an earlier commit, and tries them on a fresh "
-                                     "Debian 12 that runs systemd: install, upgrade, remove, purge. Then runs deploy/compose.yml without a container engine. Needs root, and "
+                                     "Debian 12 that runs systemd: install, upgrade, remove, purge. Then runs deploy/compose.yml without a container engine, "
+                                     "and the archives in an empty root and on Debian 13, and checks the workflows. Needs root, actionlint or micromamba, and "
                                      "the mirror of apt. Exit codes: 0 fine, 1 a step failed, 2 cannot run here.")
     parser.add_argument("--from", dest="earlier", metavar="COMMIT", default="HEAD~1", help="upgrade from the packages of this commit, or in this folder (default: %(default)s)")
     parser.add_argument("--packages", metavar="FOLDER", type=pathlib.Path, help="try the packages in this folder, and make none of this checkout; their version has to be higher")
@@ -32,13 +34,13 @@ def parse(arguments):
     return parser.parse_args(arguments)
 
 
-def make_packages(source, preset, revision):
+def make_packages(source, preset, revision, *more):
     """Runs deploy/package of a checkout."""
     out = FOLDER / f"packages-{revision}"
     shutil.rmtree(out, ignore_errors=True)
     print(f"making the packages of {source} with the preset {preset}", flush=True)
     # With a umask that would hide the files of the packages from the service.
-    run(["sh", "-c", 'umask 077 && exec "$@"', "sh", source / "deploy" / "package", "--preset", preset, "--revision", str(revision), "--out", out], source)
+    run(["sh", "-c", 'umask 077 && exec "$@"', "sh", source / "deploy" / "package", "--preset", preset, "--revision", str(revision), "--out", out, *more], source)
     return packages_in(out)
 
 
@@ -47,10 +49,10 @@ def packages_in(folder):
     return {file.name.split("_")[0]: file.resolve() for file in folder.glob("*.deb")}
 
 
-def installed_commands():
-    """The commands with which README.md starts three nodes: the last block of its section "Install"."""
-    section = (CHECKOUT / "README.md").read_text().split("\n## Install\n")[1].split("\n## ")[0]
-    return re.findall(r"(?ms)^```\n(.*?)^```$", section)[-1]
+def commands_of(heading):
+    """The first block of commands in this section of docs/operate/install.md."""
+    section = (CHECKOUT / "docs/operate/install.md").read_text().split(f"# {heading}\n")[1]
+    return re.search(r"(?ms)^```sh\n(.*?)^```$", section)[1]
 
 
 class OnMachine:
@@ -126,12 +128,12 @@ class OnMachine:
     def log_rotation(self):
         self.machine.output(f"printf '[log]\\nfile = \"/var/log/troupe/trouped.log\"\\n' >> {CONFIG} && systemctl restart troupe && troupe get greeting")
         self.machine.output("logrotate --force /etc/logrotate.d/troupe && ls /var/log/troupe/trouped.log.1")
-        wait_until(lambda: self.machine.succeeds("grep --quiet 'opened anew' /var/log/troupe/trouped.log"), 20, "the node writes to a new file")
+        wait_until(lambda: self.machine.succeeds("grep --quiet 'was reopened' /var/log/troupe/trouped.log"), 20, "the node writes to a new file")
 
     def three_nodes(self):
-        """Started by the commands of README.md, beside the service."""
+        """Started by the commands of the manual, beside the service."""
         started = time.monotonic()
-        said = self.machine.output(f"cd $(mktemp -d) && {{ {installed_commands()} }}; ends=$?; kill $(jobs -p); exit $ends", timeout=README_SECONDS)
+        said = self.machine.output(f"cd $(mktemp -d) && {{ {commands_of('Three nodes on one machine')} }}; ends=$?; kill $(jobs -p); exit $ends", timeout=README_SECONDS)
         assert "3 of 3 voters" in said and "hello" in said, said
         print(f"  after {time.monotonic() - started:.1f} s", flush=True)
 
@@ -153,7 +155,7 @@ class OnMachine:
 
     def steps(self):
         return [self.lint, self.install, self.upgrade, self.unit, self.clients_and_model, self.failures, self.log_rotation, self.three_nodes, self.several_machines,
-                self.remove_and_purge]
+                self.remove_and_purge, self.service_from_the_archive]
 
     def remove_and_purge(self):
         self.machine.output("apt-get remove --yes troupe")
@@ -165,6 +167,13 @@ class OnMachine:
         left = self.machine.output("find / -xdev -name '*troupe*' -not -path '/packages/*' -not -path '/proc/*' -not -path '*/python3/*' -not -path '*python3-troupe*' "
                                    "-not -path '*troupe-model-*' -not -path '/usr/share/troupe*' -not -path '/tmp/*'")
         assert left.strip() == "", left
+
+    def service_from_the_archive(self):
+        archives.unpack(self.packages["troupe"].parent, "x86_64", self.machine.root / "root/archive")
+        self.machine.output("! id troupe || userdel troupe")  # a purge leaves the user
+        said = self.machine.output(f'set -e; sudo() {{ "$@"; }}; PATH=/usr/local/bin:$PATH; cd /root/archive/*\n{commands_of("As a service")}')
+        assert "created" in said, said
+        assert self.machine.output(f"readlink /proc/{self.pid()}/exe").strip() == "/opt/troupe/libexec/trouped"
 
 
 def containers(packages):
@@ -198,7 +207,7 @@ def containers(packages):
 def main(arguments):
     options = parse(arguments)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # the machine and the containers end first
-    missing = [name for name in ("debootstrap", "systemd-nspawn", "lintian") if shutil.which(name) is None]
+    missing = [name for name in ("debootstrap", "systemd-nspawn", "lintian", "bwrap") if shutil.which(name) is None]
     if os.geteuid() != 0 or missing:
         print(f"tests/package: needs root{' and ' + ', '.join(missing) if missing else ''} (deploy/install-dependencies --package-test)")
         return 2
@@ -208,7 +217,7 @@ def main(arguments):
     except (ValueError, RuntimeError, FileNotFoundError) as error:
         print(f"tests/package: no packages of {options.earlier}: {error}")
         return 2
-    packages = packages_in(options.packages) if options.packages else make_packages(CHECKOUT, options.preset, 2)
+    packages = packages_in(options.packages) if options.packages else make_packages(CHECKOUT, options.preset, 2, "--arm64")
     passed = failed = 0
 
     def attempt(step, *arguments):
@@ -227,5 +236,9 @@ def main(arguments):
         # After a failure the state of the machine is not what the next step expects.
         all(attempt(step) for step in OnMachine(machine, earlier, packages).steps())
     attempt(containers, packages)
+    made = packages["troupe"].parent
+    for step in (archives.in_an_empty_root, archives.on_debian_13, archives.for_arm64):
+        attempt(step, made, FOLDER)
+    attempt(workflows.actionlint)
     print(f"{passed} passed, {failed} failed")
     return 1 if failed else 0

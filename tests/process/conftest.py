@@ -1,6 +1,7 @@
 import pathlib
 import shutil
 import sys
+import tempfile
 
 import pytest
 
@@ -57,3 +58,13 @@ def client(cluster, request):
     with kind(nodes=cluster.addresses, timeout=20) as db:
         db.bulk_delete(db.scan(keys_only=True))
         yield db
+
+
+@pytest.fixture(scope="session")
+def archive(tmp_path_factory):
+    """The unpacked archive, for reading."""
+    from support.archive import assemble
+
+    # Not below pytest's base directory, where the end of a module would remove it.
+    with tempfile.TemporaryDirectory(dir=tmp_path_factory.getbasetemp().parent) as directory:
+        yield assemble(pathlib.Path(directory) / "troupe")

@@ -16,7 +16,8 @@ FROM debian:12-slim
 RUN groupadd --system --gid 10700 troupe && \
     useradd --system --uid 10700 --gid troupe --no-create-home --home-dir /var/lib/troupe --shell /usr/sbin/nologin troupe
 # troupe-model-en: volumes and configuration files of earlier images keep their model.
-COPY --from=packages /troupe_*.deb /troupe-model-minilm_*.deb /troupe-model-en_*.deb /packages/
+ARG TARGETARCH
+COPY --from=packages /troupe_*${TARGETARCH}.deb /troupe-model-minilm_*.deb /troupe-model-en_*.deb /packages/
 # ca-certificates: to verify an embedding endpoint with HTTPS.
 RUN apt-get update && \
     apt-get install --yes --no-install-recommends /packages/*.deb ca-certificates openssl && \

@@ -53,11 +53,11 @@ def parse(arguments):
 
 
 def script_of(part, readme):
-    """A part of the README's first block, for `bash -e`. Each read has to show the value that it wrote."""
-    block = re.search(r"(?ms)^```\n(.*?)^```$", readme)[1]
+    """A part of the README's first sh block, for `bash -e`. Each read has to show the value that it wrote."""
+    block = re.search(r"(?ms)^```sh\n(.*?)^```$", readme)[1]
     found = [paragraph for paragraph in block.split("\n\n") if paragraph.startswith(PARTS[part])]
     if len(found) != 1:
-        raise ValueError(f"the first block of README.md has no single paragraph that begins with {PARTS[part]}")
+        raise ValueError(f"the first sh block of README.md has no single paragraph that begins with {PARTS[part]}")
     lines = ['curl() { command curl --no-progress-meter --noproxy localhost "$@"; }']
     for line in found[0].splitlines():
         command, _, comment = (text.strip() for text in line.partition(" # "))

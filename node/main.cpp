@@ -51,6 +51,21 @@ troupe::exit_code check(const troupe::config::node_config& config) {
   return troupe::exit_code::clean;
 }
 
+constexpr const char* help_footer = R"(Examples:
+  # Run a single node on this machine, with the console on port 8000
+  $ trouped
+  # Run node n1 of the cluster that a configuration file describes
+  $ trouped --config examples/cluster.toml --node n1
+  # Check that file without starting the node
+  $ trouped --config examples/cluster.toml --node n1 --check-config
+
+Exit codes:
+  0  stopped by a signal
+  2  refused: configuration, data directory, port, permission, full disk or identity; fix it first
+  3  the disk failed, or its data is damaged; do not restart automatically
+  4  internal failure; restart the node
+  5  an address of this machine does not exist yet; restart the node)";
+
 } // namespace
 
 int main(int argc, char** argv) {
@@ -61,27 +76,24 @@ int main(int argc, char** argv) {
   troupe::keep_to_bundled_libraries();
   troupe::config::start_arguments flags;
   bool check_only = false;
-  CLI::App app{
-      "A node of a troupe: a replicated key-value store.\n"
-      "Exit codes: 0 stopped by a signal; 2 refused, a person must act: configuration, folder, port,\n"
-      "permission, full disk or identity; 3 the disk is in doubt; 4 internal failure; 5 an address of this\n"
-      "machine does not exist yet. Start again after 4 and 5, not after 2 and 3."};
+  CLI::App app{"Runs one node of troupe, a replicated key-value store with search.", "trouped"};
+  app.footer(help_footer);
   app.set_version_flag("--version", TROUPE_VERSION);
-  app.add_option("--config", flags.config, "cluster file (TOML)");
-  app.add_option("--node", flags.node, "which [[node]] of the cluster file this process is");
+  app.add_option("--config", flags.config, "configuration file (TOML)");
+  app.add_option("--node", flags.node, "id of the [[node]] of the configuration file to run");
   app.add_option("--host", flags.host, "address of the HTTP interface");
   app.add_option("--port", flags.port, "port of the HTTP interface");
   app.add_option("--peer-host", flags.peer_host, "address of the peer port");
-  app.add_option("--peer-port", flags.peer_port, "peer port; the HTTP port - 1000 if not given");
-  app.add_option("--node-id", flags.node_id, "id of this node, without a cluster file");
+  app.add_option("--peer-port", flags.peer_port, "peer port; by default the HTTP port minus 1000");
+  app.add_option("--node-id", flags.node_id, "id of this node, without a configuration file");
   app.add_option("--peers", flags.peers, "HTTP URLs of the other nodes, separated by commas");
-  app.add_option("--data-dir", flags.data_dir, "folder for log and snapshots");
+  app.add_option("--data-dir", flags.data_dir, "directory for the log and the snapshots");
   app.add_option("--log-level", flags.log_level, "trace, debug, info, warn or error");
   app.add_flag("--join", flags.join,
-               "with an empty data folder: wait to be added to the cluster of the other nodes");
+               "with an empty data directory: wait to be added to the cluster of the other nodes");
   app.add_flag(
       "--form-or-join", flags.form_or_join,
-      "with an empty data folder: form a cluster with the other nodes, or, if they have one, wait for "
+      "with an empty data directory: form a cluster with the other nodes, or, if they have one, wait for "
       "troupe member replace or add instead of exiting");
   app.add_option(
       "--admin-token-file", flags.admin_token_file,
@@ -90,7 +102,8 @@ int main(int argc, char** argv) {
       "--initial-admin-token-file", flags.initial_admin_token_file,
       "unless the cluster has an administrator: turn access control on, with the token in this file "
       "for the user admin, valid for 30 days; until then serve only the probes");
-  app.add_flag("--check-config", check_only, "say what was understood, and end");
+  app.add_flag("--check-config", check_only,
+               "check the configuration, print the effective settings, and exit");
   try {
     troupe::client::parse_command_line(app, argc, argv);
   } catch (const CLI::ParseError& e) {

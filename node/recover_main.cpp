@@ -117,7 +117,7 @@ result<void> check_distinct(const std::vector<std::string>& folders) {
         return error{errc::invalid_argument,
                      folders[j] == folders[i]
                          ? "--data-dir names " + folders[i] + " twice"
-                         : "--data-dir names one folder twice: " + folders[j] + " and " + folders[i]};
+                         : "--data-dir names one directory twice: " + folders[j] + " and " + folders[i]};
   return {};
 }
 
@@ -129,11 +129,10 @@ result<void> check_stopped(const std::vector<member>& old, const common_argument
   for (auto& m : reachable_members(old))
     running += (running.empty() ? "" : ", ") + m.id.name + " at " + m.peer_address;
   if (running.empty()) return {};
-  return error{
-      errc::unavailable,
-      "members of the old cluster still answer: " + running +
-          ". Stop them first, or clients would talk to two clusters with different data. If that cannot "
-          "happen, or others answer there, add --ignore-running"};
+  return error{errc::unavailable,
+               "members of the old cluster still respond: " + running +
+                   ". Stop them first, or clients would talk to two clusters with different data. If that "
+                   "cannot happen, or other processes use these addresses, add --ignore-running"};
 }
 
 int run(const arguments& given) {
@@ -227,37 +226,57 @@ result<member> node_of(const member& given) {
 const CLI::Validator natural_number{client::read_natural_number, ""};
 const CLI::Validator not_empty{client::refuse_empty, ""};
 
+constexpr const char* restore_footer = R"(Examples:
+  # Create the data directory of n1 from a backup
+  $ troupe restore --snapshot monday.snap --new-dir n1-new --node n1 --peer db1:7000 --http db1:8000
+
+Exit codes:
+  0  success
+  2  refused
+  3  a disk failed, or the backup is damaged)";
+
+constexpr const char* recover_footer = R"(Examples:
+  # Report what the directory of a surviving node holds, and the id of its cluster
+  $ troupe recover --data-dir data/n1
+  # Build a new cluster of one node from it
+  $ troupe recover --data-dir data/n1 --new-dir data/n1-new --confirm 5b1e0c7a92d34f68a1c07e3d9b42f615
+
+Exit codes:
+  0  success
+  2  refused
+  3  a disk failed, or its data is damaged)";
+
 void add_common(CLI::App& app, common_arguments& given) {
-  app.add_option(
-         "--above", given.above,
-         "revisions go on above this one: the highest that clients may have seen of a cluster that was made\n"
-         "from the same backup or folders before")
+  app.add_option("--above", given.above,
+                 "start revisions above this one: the highest that clients may have seen in an earlier\n"
+                 "cluster that was built from the same backup or directories")
       ->transform(natural_number)
       ->type_name("REVISION");
-  app.add_flag("--ignore-running", given.ignore_running, "go on although members of the old cluster answer");
+  app.add_flag("--ignore-running", given.ignore_running,
+               "continue although members of the old cluster still respond");
 }
 
 int restore_main(int argc, char** argv) {
   restore_arguments given;
-  CLI::App app{"Makes a data folder out of a backup (a snapshot file): one node that begins a new cluster.\n"
-               "Exit codes: 0 done, 2 refused, 3 a disk is in doubt, or the backup is damaged.",
+  CLI::App app{"Creates a data directory from a backup, for the first node of a new cluster.",
                "troupe restore"};
+  app.footer(restore_footer);
   app.set_version_flag("--version", TROUPE_VERSION);
-  app.add_option("--snapshot", given.snapshot, "file out of the snapshots folder of a node")
+  app.add_option("--snapshot", given.snapshot, "a backup, or a file from the snapshots directory of a node")
       ->required()
       ->check(not_empty)
       ->type_name("FILE");
-  app.add_option("--new-dir", given.output, "what to build: does not exist, or is empty")
+  app.add_option("--new-dir", given.output, "data directory to create; must be absent or empty")
       ->required()
       ->check(not_empty)
-      ->type_name("FOLDER");
-  app.add_option("--node", given.self.id.name, "id of the node that will own it")
+      ->type_name("DIRECTORY");
+  app.add_option("--node", given.self.id.name, "id of the node that will use it")
       ->required()
       ->type_name("ID");
-  app.add_option("--peer", given.self.peer_address, "its peer address, as in the cluster file")
+  app.add_option("--peer", given.self.peer_address, "peer address of the node, as in the configuration file")
       ->required()
       ->type_name("HOST:PORT");
-  app.add_option("--http", given.self.http_address, "its HTTP address, as in the cluster file")
+  app.add_option("--http", given.self.http_address, "HTTP address of the node, as in the configuration file")
       ->required()
       ->type_name("HOST:PORT");
   add_common(app, given);
@@ -274,20 +293,23 @@ int restore_main(int argc, char** argv) {
 
 int recover_main(int argc, char** argv) {
   arguments given;
-  CLI::App app{"Rebuilds a cluster that has lost its majority for good from the data folders that are left.\n"
-               "Without --confirm it only says what it finds; it never changes the folders that it reads.\n"
-               "Exit codes: 0 done, 2 refused, 3 a disk is in doubt.",
-               "troupe recover"};
+  CLI::App app{
+      "Rebuilds a cluster that has permanently lost its quorum from the surviving data directories.\n"
+      "Without --confirm it only reports what it finds. It never changes the directories that it reads.",
+      "troupe recover"};
+  app.footer(recover_footer);
   app.set_version_flag("--version", TROUPE_VERSION);
-  app.add_option("--data-dir", given.folders, "folder of a stopped node; once for each that is left")
+  app.add_option("--data-dir", given.folders,
+                 "data directory of a stopped node; repeat for each one that survives")
       ->required()
       ->check(not_empty)
-      ->type_name("FOLDER")
+      ->type_name("DIRECTORY")
       ->allow_extra_args(false);
-  app.add_option("--new-dir", given.output, "what to build: does not exist, or is empty")
+  app.add_option("--new-dir", given.output, "data directory to create; must be absent or empty")
       ->check(not_empty)
-      ->type_name("FOLDER");
-  app.add_option("--confirm", given.confirmed, "the id of the old cluster: do it, writes may be lost")
+      ->type_name("DIRECTORY");
+  app.add_option("--confirm", given.confirmed,
+                 "id of the old cluster; confirms the rebuild, in which writes may be lost")
       ->check(not_empty)
       ->type_name("CLUSTER");
   add_common(app, given);

@@ -3,6 +3,7 @@
 #include "base/bundle.hpp"
 #include "base/process.hpp"
 #include "client/cli/access.hpp"
+#include "client/cli/help.hpp"
 #include "client/cli/offline.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/usage.hpp"
@@ -15,12 +16,6 @@
 namespace {
 
 using namespace troupe::client;
-
-constexpr const char* footer =
-    "Exit codes: 0 done; 1 not found, or a condition did not hold; 2 wrong use or input, nothing was "
-    "changed;\n"
-    "3 unavailable, certainly nothing was changed; 4 a write that may or may not have been applied;\n"
-    "5 not allowed, nothing was changed.";
 
 std::vector<std::string> split_at_commas(const std::string& text) {
   std::vector<std::string> parts;
@@ -38,7 +33,7 @@ void add_global(CLI::App& app, raw_options& raw) {
       ->type_name("HOST:PORT,...")
       ->envname("TROUPE_ENDPOINTS")
       ->capture_default_str();
-  app.add_option("--timeout", raw.timeout_ms, "for each request, such as 500ms or 10s")
+  app.add_option("--timeout", raw.timeout_ms, "timeout of each request, such as 500ms or 10s")
       ->transform(time_with_unit)
       ->type_name("TIME")
       ->default_str("10s");
@@ -48,16 +43,17 @@ void add_global(CLI::App& app, raw_options& raw) {
   auto* key = app.add_option("--key", raw.tls.key, "PEM file: private key of the certificate")
                   ->check(not_empty)
                   ->envname("TROUPE_KEY");
-  auto* ca = app.add_option("--ca", raw.tls.authority, "PEM file: the cluster's authority")
+  auto* ca = app.add_option("--ca", raw.tls.authority, "PEM file: CA certificate of the cluster")
                  ->check(not_empty)
                  ->envname("TROUPE_CA");
   certificate->needs(key)->needs(ca);
   key->needs(certificate)->needs(ca);
   ca->needs(certificate)->needs(key);
-  app.add_option("--token-file", raw.token_file, "act as the user of this token; or set TROUPE_TOKEN")
+  app.add_option("--token-file", raw.token_file,
+                 "authenticate with the token in this file; or set TROUPE_TOKEN")
       ->check(not_empty)
       ->type_name("FILE");
-  app.add_option("--output", raw.output, "text, or json: one document on a line, errors too")
+  app.add_option("--output", raw.output, "output format; json prints one document per line, also for errors")
       ->check(CLI::IsMember({"text", "json"}))
       ->type_name("FORM")
       ->default_str("text");
@@ -76,14 +72,14 @@ std::vector<std::string> take_command(int& argc, char** argv) {
 
 void add_recover_command(CLI::App& app, cli_actions& actions) {
   // Only for the list of commands: run_offline() has already run it, unless "--" precedes it.
-  actions[add_command(app, "recover", "rebuild from the folders that are left of a lost cluster")] =
+  actions[add_command(app, "recover", "rebuild a cluster that has permanently lost its quorum")] =
       [](const cli_options& given) {
-        return say(given, {failure_kind::invalid, "recover comes first on the line"});
+        return say(given, {failure_kind::invalid, "recover must be the first argument"});
       };
 }
 
 void add_help_command(CLI::App& app, cli_options& o, cli_actions& actions) {
-  auto* help = add_command(app, "help", "show the options of a command");
+  auto* help = add_command(app, "help", "show the options and examples of a command");
   help->add_option("COMMAND", o.words, "such as put, or member add");
   actions[help] = [&app](const cli_options& given) {
     auto text = help_for(app, given.words);
@@ -101,15 +97,16 @@ cli_actions add_commands(CLI::App& app, cli_options& o, raw_options& raw) {
   add_watch_command(app, o, actions);
   add_search_command(app, o, raw, actions);
   add_collection_commands(app, actions);
-  add_status_commands(app, raw, actions);
+  add_import_command(app, o, raw, actions);
   add_backup_command(app, o, actions);
   add_restore_command(app, o, actions);
-  add_import_command(app, o, raw, actions);
   add_recover_command(app, actions);
+  add_status_commands(app, raw, actions);
   add_maintenance_commands(app, o, actions);
   add_member_commands(app, o, actions);
   add_access_commands(app, actions);
   add_help_command(app, o, actions);
+  complete_help(app);
   return actions;
 }
 
@@ -123,8 +120,7 @@ int main(int argc, char** argv) {
   troupe::keep_to_bundled_libraries();
   cli_options o;
   raw_options raw;
-  CLI::App app{"Reads and writes a troupe, a replicated key-value store.", "troupe"};
-  app.footer(footer);
+  CLI::App app{"The command-line client of troupe, a replicated key-value store with search.", "troupe"};
   app.set_version_flag("--version", TROUPE_VERSION);
   app.require_subcommand(1);
   add_global(app, raw);

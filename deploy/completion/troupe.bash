@@ -1,10 +1,10 @@
 # Completion of troupe, trouped and troupe-recover for bash. It reads `--help` of the program, so it has no list of
 # commands and options that could be out of date.
 
-# Prints what a section of the help text on standard input offers ("Options" or "Subcommands"), one name on a line.
+# Prints what the help text on standard input offers under headings that end in "Options" or "commands", one name a line.
 __troupe_names() {
   awk -v section="$1:" '
-    /^[^ ]/ { inside = $0 == section; next }
+    /^[^ ]/ { inside = $0 ~ section "$"; next }
     inside && /^  [^ ]/ { count = split($1, names, ","); for (i = 1; i <= count; i++) print names[i] }'
 }
 
@@ -19,7 +19,7 @@ _troupe() {
   help=$("${command[@]}" --help 2>/dev/null) || return
   local everywhere=$help
   for word in "${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
-    grep --quiet --line-regexp --fixed-strings -e "$word" < <(__troupe_names Subcommands <<<"$help") || continue
+    grep --quiet --line-regexp --fixed-strings -e "$word" < <(__troupe_names commands <<<"$help") || continue
     command+=("$word")
     help=$("${command[@]}" --help 2>/dev/null) || return
   done
@@ -33,7 +33,7 @@ _troupe() {
   if [[ $current == -* ]]; then
     choices=$(__troupe_names Options <<<"$help"$'\n'"$everywhere")
   else
-    choices=$(__troupe_names Subcommands <<<"$help")
+    choices=$(__troupe_names commands <<<"$help")
   fi
   mapfile -t COMPREPLY < <(compgen -W "$choices" -- "$current" | sort --unique)
 }

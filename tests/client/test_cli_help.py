@@ -1,0 +1,112 @@
+"""Every command's --help has an example, and the examples work."""
+
+import os
+import re
+import subprocess
+
+import pytest
+from support.cli import peers
+from support.cluster import Cluster
+from support.deadline import wait_until
+from support.page_examples import lay_out
+from support.programs import MODEL, program
+
+# These run until they are interrupted, or need other machines, an empty cluster or an id that was drawn.
+ONLY_PARSED = re.compile(r"troupe (watch|lease keep-alive|transfer|member (add|replace|promote|remove)|token revoke|"
+                         r"--endpoints|import --etcd|restore monday.snap)")
+# What a command's examples take for granted, besides the effects of the examples that --help lists before them.
+BEFORE = {
+    "del": "troupe put cache/1 old",
+    "search": "troupe import examples/products.csv --prefix shop/ && troupe search --wait-vectors --mode semantic pan",
+    "collection show": "troupe collection put products",
+    "user": "echo 'correct horse battery' > password.txt",
+}
+
+
+def help_of(*command):
+    return subprocess.run([program(command[0]), *command[1:], "--help"], capture_output=True, text=True, check=True).stdout
+
+
+def listed(text):
+    """{heading: names of commands}"""
+    sections = re.findall(r"(?m)^([A-Z][a-z ]*commands):\n((?: .*\n)+)", text)
+    return {heading: [line.split()[0] for line in lines.splitlines()] for heading, lines in sections}
+
+
+def examples(text):
+    return re.findall(r"(?m)^  # .+\n  \$ (.+(?:\n   .+)*)", text.partition("\nExamples:\n")[2])
+
+
+def helps(*words):
+    """Yields (command, its help), in the order of the lists."""
+    text = help_of("troupe", *words)
+    yield " ".join(words), text
+    for names in listed(text).values():
+        for name in names:
+            yield from helps(*words, name)
+
+
+@pytest.fixture
+def shell(tmp_path):
+    """Runs a line in a directory like that of the archive."""
+    lay_out(tmp_path)
+    path = f"{tmp_path}/bin:{os.environ['PATH']}"
+
+    def run(line, **variables):
+        return subprocess.run(["bash", "-o", "pipefail", "-c", line], cwd=tmp_path, env={**os.environ, "PATH": path, **variables},
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120)
+
+    return run
+
+
+def test_the_commands_are_listed_in_small_groups():
+    groups = listed(help_of("troupe"))
+    assert "Subcommands" not in groups, "these commands have no group in client/cli/help.cpp"
+    assert len(groups) > 3 and all(len(names) <= 12 for names in groups.values()), groups
+
+
+def test_every_command_has_an_example_of_itself():
+    found = dict(helps())
+    assert {"put", "member add", "recover", "help"} <= set(found)
+    for command, text in found.items():
+        assert examples(text) and all(re.search(rf"\btroupe .*\b{command}", one) for one in examples(text)), (command, text)
+
+
+def test_the_examples_run_against_a_node(shell, tmp_path):
+    with Cluster(tmp_path / "cluster", size=1, settings={"embedding": {"provider": "builtin", "model_file": str(MODEL)}}) as cluster:
+        (node,) = cluster.start().nodes
+        wait_until(lambda: node.status()["search"]["model"], 30, "the model is the cluster's")
+        for command, text in helps():
+            lines = [] if command == "recover" else [BEFORE.get(command, "true"), *examples(text)]
+            for line in lines:
+                if not ONLY_PARSED.match(line):
+                    done = shell(line, TROUPE_ENDPOINTS=peers(cluster)[0])
+                    assert done.returncode == 0, (line, done.stdout, done.stderr)
+
+
+def test_the_other_examples_are_parsed(shell):
+    def is_parsed(line):
+        """The token is read after the arguments, and before any connection is made."""
+        return "TROUPE_TOKEN is set, but empty" in shell(line, TROUPE_TOKEN="").stderr
+
+    assert not is_parsed("troupe member add n4 --no-such-option")
+    for _, text in helps():
+        for line in filter(ONLY_PARSED.match, examples(text)):
+            assert is_parsed(line), line
+
+
+@pytest.mark.parametrize("command, missing", [("troupe-recover", "data/n1"), ("troupe restore --new-dir", "monday.snap")])
+def test_the_offline_examples_come_as_far_as_their_input(shell, command, missing):
+    lines = examples(help_of(*command.split()))
+    assert lines
+    for line in lines:
+        error = shell(line).stderr
+        assert missing in error and "--help" not in error, (line, error)
+
+
+def test_the_examples_of_the_server_have_a_valid_configuration(shell):
+    lines = examples(help_of("trouped"))
+    assert lines
+    for line in lines:
+        done = shell(line.removesuffix(" --check-config") + " --check-config")
+        assert done.returncode == 0, (line, done.stderr)

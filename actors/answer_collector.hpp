@@ -11,7 +11,7 @@ namespace troupe {
 
 /// The request certainly had no effect.
 inline refusal overloaded() {
-  return {refusal_kind::overloaded, 200, "too much is in flight; the request was not applied"};
+  return {refusal_kind::overloaded, 200, "too many requests are in flight; the request was not applied"};
 }
 
 /// Holds no more than the answers of one turn. A node has two or three callers, so a linear search is faster

@@ -162,7 +162,7 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
   if (batch.payload.empty()) return;
   bool stuck = client->held_bytes >= s.options.held_bytes_max;
   if (std::exchange(client->dropping, stuck) != stuck && stuck)
-    spdlog::warn("client: it takes no answers, dropping what it asks");
+    spdlog::warn("client: it is not reading its responses, dropping its requests");
   if (stuck) return;
   if (client->level == outdated_client_level) return refuse_as_outdated(self, *client, batch.payload);
   std::string_view payload = batch.payload;
@@ -178,7 +178,7 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
     if (why && why->kind == refusal_kind::unauthenticated && client->level < levels::access_control)
       why->kind = refusal_kind::invalid;
     if (!why && client->open >= s.options.client_requests_max)
-      why = refusal{refusal_kind::overloaded, 100, "too many requests of this client are open"};
+      why = refusal{refusal_kind::overloaded, 100, "this client has too many requests in flight"};
     if (why) {
       hold(*client, {r.id, std::move(*why)}, false);
       continue;

@@ -83,11 +83,11 @@ void on_down(supervisor_pointer self, const caf::down_msg& down) {
   auto& spec = s.options.children[i];
   auto reason = self->system().render(down.reason);
   if (child.restarts >= spec.restarts_max) {
-    spdlog::error("supervisor: {} ended ({}), stopping the node", spec.name, reason);
+    spdlog::error("supervisor: {} exited ({}), stopping the node", spec.name, reason);
     return stop(self, exit_code::internal, spec.name + " ended: " + reason);
   }
   ++child.restarts;
-  spdlog::error("supervisor: {} ended ({}), starting it again ({} of {})", spec.name, reason, child.restarts,
+  spdlog::error("supervisor: {} exited ({}), restarting it ({} of {})", spec.name, reason, child.restarts,
                 spec.restarts_max);
   if (start_child(self, i) && spec.restarted) spec.restarted();
 }
@@ -107,7 +107,7 @@ supervisor_actor::behavior_type supervisor_behavior(supervisor_pointer self, sup
         stop(self, f.code, f.why);
       },
       [=](stop_node) {
-        spdlog::info("stopping: asked to");
+        spdlog::info("stopping: shutdown requested");
         auto& s = self->state;
         auto prepare_stop = std::exchange(s.options.prepare_stop, nullptr);
         if (s.stopping || !prepare_stop) return stop(self, exit_code::clean, "");
@@ -118,7 +118,7 @@ supervisor_actor::behavior_type supervisor_behavior(supervisor_pointer self, sup
       [=](kill_child k) {
         auto& s = self->state;
         if (!s.stopping || k.position + 1 != s.stopping_at || !s.children[k.position].handle) return;
-        spdlog::warn("supervisor: {} did not end in time", s.options.children[k.position].name);
+        spdlog::warn("supervisor: {} did not stop in time", s.options.children[k.position].name);
         self->send_exit(s.children[k.position].handle, caf::exit_reason::kill);
         // A detached actor inside a blocking call cannot be killed; the process exits without waiting for it.
         s.children[k.position].handle = nullptr;

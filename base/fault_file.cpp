@@ -208,7 +208,7 @@ result<std::unique_ptr<file>> fault_file_system::open(const std::string& path, o
     return error{errc::not_found, path + ": no such file"};
   if (there && mode == open_mode::create) return error{errc::invalid_argument, path + ": exists already"};
   if (!there) {
-    if (!s.has_folder(fault::folder_of(path))) return error{errc::not_found, path + ": no such folder"};
+    if (!s.has_folder(fault::folder_of(path))) return error{errc::not_found, path + ": no such directory"};
     s.change_names({fault::folder_of(path), {{path, std::make_shared<inode>()}}});
     it = s.names.find(path);
   } else if (mode == open_mode::replace) {
@@ -221,7 +221,7 @@ result<std::vector<std::string>> fault_file_system::list(const std::string& fold
   std::lock_guard guard{state_->mutex};
   auto folder = fault::trimmed(folder_path);
   if (auto e = state_->begin(file_op::list, folder)) return *e;
-  if (!state_->has_folder(folder)) return error{errc::not_found, folder + ": no such folder"};
+  if (!state_->has_folder(folder)) return error{errc::not_found, folder + ": no such directory"};
   std::vector<std::string> found;
   for (auto& [path, node] : state_->names)
     if (fault::folder_of(path) == folder) found.push_back(fault::name_of(path));
@@ -267,7 +267,7 @@ result<void> fault_file_system::sync_folder(const std::string& folder_path) {
   std::lock_guard guard{state_->mutex};
   auto folder = fault::trimmed(folder_path);
   if (auto e = state_->begin(file_op::sync_folder, folder)) return *e;
-  if (!state_->has_folder(folder)) return error{errc::not_found, folder + ": no such folder"};
+  if (!state_->has_folder(folder)) return error{errc::not_found, folder + ": no such directory"};
   for (auto& change : state_->unsynced_names)
     if (change.folder == folder) change.apply(state_->durable_names);
   std::erase_if(state_->unsynced_names, [&](auto& c) { return c.folder == folder; });

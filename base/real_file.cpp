@@ -195,7 +195,7 @@ public:
   result<void> make_folder(const std::string& folder) override {
     std::error_code failure;
     std::filesystem::create_directories(folder, failure);
-    if (failure) return os_error(failure.value(), "make folder", folder);
+    if (failure) return os_error(failure.value(), "create directory", folder);
     return {};
   }
 

@@ -19,7 +19,8 @@ std::string address::to_string() const {
 
 result<address> parse_address(std::string_view text) {
   const auto bad = [&](std::string_view why) {
-    return failure{failure_kind::invalid, "\"" + std::string{text} + "\" is no address: " + std::string{why}};
+    return failure{failure_kind::invalid,
+                   "\"" + std::string{text} + "\" is not a valid address: " + std::string{why}};
   };
   if (text.find("://") != std::string_view::npos)
     return bad("write host:port of the peer port alone, such as 127.0.0.1:7000; a URL is for the HTTP port");
@@ -29,7 +30,7 @@ result<address> parse_address(std::string_view text) {
   if (host.starts_with('[') && host.ends_with(']')) {
     host = host.substr(1, host.size() - 2);
   } else if (host.find(':') != std::string_view::npos) {
-    return bad("an IPv6 address stands in brackets, as in [::1]:7000");
+    return bad("an IPv6 address must be in brackets, as in [::1]:7000");
   }
   if (host.empty()) return bad("the host is missing");
   const auto digits = text.substr(colon + 1);

@@ -104,19 +104,18 @@ bool call_tracker::must_wait(const open_call& c) const {
 
 std::optional<call_result> call_tracker::result_for_old_node(const open_call& c) const {
   if (node_level_ < levels::kept_vectors && reads_vectors(c.body))
-    return failure{failure_kind::conflict,
-                   "the version of the node is too old to return vectors; upgrade it"};
+    return failure{failure_kind::conflict, "the node's version is too old to return vectors; upgrade it"};
   if (node_level_ < levels::result_pages && asks_for_result_page(c.body))
     return failure{failure_kind::conflict,
-                   "the version of the node is too old for the options of this search; upgrade it"};
+                   "the node's version is too old for the options of this search; upgrade it"};
   if (node_level_ < levels::search_warnings && asks_for_new_search(c.body))
     return failure{failure_kind::conflict,
-                   "the version of the node is too old for this order or for *; upgrade it"};
+                   "the node's version is too old for this order or for *; upgrade it"};
   if (node_level_ < levels::rich_transactions && sorts_or_filters(c.body))
     return failure{failure_kind::conflict,
-                   "the version of the node is too old to sort or filter a range; upgrade it"};
+                   "the node's version is too old to sort or filter a range; upgrade it"};
   if (node_level_ >= levels::range_count || !asks_for_count(c.body)) return std::nullopt;
-  return failure{failure_kind::conflict, "the version of the node is too old to count keys; upgrade it"};
+  return failure{failure_kind::conflict, "the node's version is too old to count keys; upgrade it"};
 }
 
 std::optional<call_result> call_tracker::result_for_former_leases(const open_call& c) const {

@@ -30,7 +30,7 @@ void call_tracker::expire(std::int64_t now_ms) {
       deadlines_.emplace(c.deadline_ms + options_.grace_ms, id);
       if (c.deadline_ms + options_.grace_ms > now_ms) continue;
     }
-    give_up(place, c.request ? "no answer came in time" : last_error_);
+    give_up(place, c.request ? "the request timed out" : last_error_);
   }
 }
 

@@ -77,7 +77,7 @@ call_tracker::call_id call_tracker::submit(call c, std::int64_t now_ms) {
     return id;
   };
   if (calls_.size() >= options_.calls_max)
-    return refuse(failure_kind::unavailable, "too many calls of this client are open");
+    return refuse(failure_kind::unavailable, "this client has too many calls in flight");
   if (c.timeout_max_ms < c.timeout_ms) c.timeout_ms = static_cast<std::uint32_t>(c.timeout_max_ms);
   open_call fresh;
   fresh.deadline_ms = now_ms + c.timeout_ms;
@@ -287,7 +287,7 @@ bool call_tracker::receive_own(answer& a, std::int64_t now_ms) {
 void call_tracker::opened(const answer& a, std::int64_t now_ms) {
   if (auto* r = std::get_if<command_result>(&a.body)) {
     if (r->code == outcome::applied && r->session) return session_.begin(r->session, now_ms);
-    last_error_ = r->code == outcome::sessions_full ? "the cluster holds as many sessions as it may"
+    last_error_ = r->code == outcome::sessions_full ? "the cluster has the maximum number of sessions"
                                                     : "the cluster opened no session";
     pause(now_ms + 10 * shortest_pause_ms);
   } else if (auto* refused = std::get_if<refusal>(&a.body)) {
@@ -322,7 +322,7 @@ void call_tracker::receive(std::vector<answer> answers, std::int64_t now_ms) {
         session_.mark_used(*place->second.stamp, sent_ms);
       on_result(place, *written, now_ms);
     } else if (place->second.command) {
-      give_up(place, "the node answered another question");
+      give_up(place, "the node's response does not match the request");
     } else {
       std::visit(
           [&]<class Body>(Body& body) {
@@ -335,7 +335,8 @@ void call_tracker::receive(std::vector<answer> answers, std::int64_t now_ms) {
 
 void call_tracker::on_result(call_map::iterator place, command_result& r, std::int64_t now_ms) {
   auto& c = place->second;
-  if (!c.command) return fail(place, failure_kind::timed_out, "the node answered another question");
+  if (!c.command)
+    return fail(place, failure_kind::timed_out, "the node's response does not match the request");
   if (!c.writes && r.code != outcome::applied && !explain_refusal(r.code))
     return fail(place, failure_kind::unavailable, "the cluster did not run the transaction");
   switch (r.code) {
@@ -353,7 +354,7 @@ void call_tracker::on_result(call_map::iterator place, command_result& r, std::i
     pause(now_ms + shortest_pause_ms);
     return retry(place, now_ms);
   case outcome::not_a_number:
-    return fail(place, failure_kind::conflict, "the value is no whole number; nothing was applied");
+    return fail(place, failure_kind::conflict, "the value is not an integer; nothing was applied");
   case outcome::counter_overflow:
     return fail(place, failure_kind::conflict, "the sum does not fit 64 bits; nothing was applied");
   case outcome::range_too_large: return fail(place, failure_kind::invalid, describe_range_too_large());
@@ -364,9 +365,10 @@ void call_tracker::on_result(call_map::iterator place, command_result& r, std::i
   case outcome::lease_full:
     return fail(place, failure_kind::conflict, "the lease has no room for more keys; nothing was applied");
   case outcome::leases_full:
-    return finish(place, failure{.kind = failure_kind::unavailable,
-                                 .detail = "the cluster holds as many leases as it may; nothing was applied",
-                                 .no_room = true});
+    return finish(place,
+                  failure{.kind = failure_kind::unavailable,
+                          .detail = "the cluster has the maximum number of leases; nothing was applied",
+                          .no_room = true});
   case outcome::user_unknown:
   case outcome::role_unknown:
   case outcome::token_unknown:
@@ -393,7 +395,7 @@ void call_tracker::on_refusal(call_map::iterator place, refusal& r, std::int64_t
   if (r.kind == refusal_kind::invalid && c.command && node_level_ != 0 &&
       level_needed(c.command->command.view()) > node_level_)
     return fail(place, or_unknown(failure_kind::conflict),
-                "the version of the node is too old for this command; nothing was applied");
+                "the node's version is too old for this command; nothing was applied");
   switch (r.kind) {
   case refusal_kind::invalid: return fail(place, or_unknown(failure_kind::invalid), std::move(r.detail));
   case refusal_kind::unauthenticated:

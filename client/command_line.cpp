@@ -87,7 +87,7 @@ std::string read_decimal(std::string& text) {
   const auto end = text.data() + text.size();
   const auto [rest, code] = std::from_chars(text.data(), end, number);
   if (code == std::errc::result_out_of_range) return text + " is too large";
-  if (code != std::errc{} || rest != end) return "\"" + text + "\" is no whole number";
+  if (code != std::errc{} || rest != end) return "\"" + text + "\" is not an integer";
   text = std::to_string(number);
   return {};
 }

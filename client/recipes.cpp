@@ -68,7 +68,8 @@ public:
       if (first) {
         gone_ = true;
         if (left.count() <= 0)
-          return failure{failure_kind::conflict, "the lease ended before the lock was taken"};
+          return failure{failure_kind::conflict,
+                         "the lease expired or was revoked before the lock was acquired"};
       } else if (!is_outage(first.error())) {
         return first.error();
       } else if (left <= watch_chain::retry_after || !calls_.reached()) {

@@ -41,14 +41,14 @@ result<search_result> found(search_result r) {
     return failure{failure_kind::invalid, std::move(detail)};
   }
   case search_outcome::cursor_gone:
-    return failure{failure_kind::cursor_gone, "the node no longer keeps these results; search again"};
+    return failure{failure_kind::cursor_gone, "the cursor has expired; search again"};
   case search_outcome::not_yet:
     return failure{failure_kind::not_reached,
                    "words are indexed up to revision " + std::to_string(r.indexed_revision.value) +
                        ", vectors up to " + std::to_string(r.vector_revision.value)};
   case search_outcome::no_index: break;
   }
-  return failure{failure_kind::invalid, "the configuration of the node turns this index off"};
+  return failure{failure_kind::invalid, "this index is disabled in the configuration of the node"};
 }
 
 /// Converts the result of a transaction with one operation: `convert` gets the result of the operation, or a
@@ -233,8 +233,7 @@ result<lease_granted> done_of(call_result r) {
   auto done = result_of<command_result>(std::move(r));
   if (!done) return done.error();
   const auto* one = done->results.empty() ? nullptr : std::get_if<lease_result>(&done->results.front());
-  if (!one)
-    return failure{failure_kind::outcome_unknown, "the cluster no longer knows the number of the lease"};
+  if (!one) return failure{failure_kind::outcome_unknown, "the cluster no longer knows the id of the lease"};
   return lease_granted{one->id, done->revision};
 }
 

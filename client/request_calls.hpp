@@ -47,7 +47,7 @@ template <class Result>
 result<Result> result_of(call_result r) {
   if (auto* fine = std::get_if<Result>(&r)) return std::move(*fine);
   if (auto* f = std::get_if<failure>(&r)) return std::move(*f);
-  return failure{kind_when_lost<Result>, "the node answered another question"};
+  return failure{kind_when_lost<Result>, "the node's response does not match the request"};
 }
 
 /// Returns the result of a call as the answer to its request.

@@ -58,7 +58,7 @@ result<void> check_change(const remove_token& token) {
 result<void> check_change(const add_token& token) {
   if (token.created_s < 0 || token.expires_s <= token.created_s || token.expires_s > unix_time_max ||
       token.expires_s - token.created_s > limits::ttl_ms_max / 1000)
-    return wrong_change("a token is valid for 1 second to 3650 days");
+    return wrong_change("the TTL of a token must be between 1 second and 3650 days");
   if (token.evictable && !token.password) return wrong_change("only the token of a login is evictable");
   if (auto ok = validate_name(token.user, "a user"); !ok) return ok;
   if (auto ok = validate_name(token.name, "a token"); !ok) return ok;
@@ -140,7 +140,7 @@ std::string_view to_string(permission p) {
 result<permission> parse_permission(std::string_view name) {
   const auto found = std::ranges::find(permission_names, name);
   if (found == permission_names.end())
-    return wrong_change("a permission for the cluster is monitor, members, snapshots, users or collections");
+    return wrong_change("a cluster permission must be monitor, members, snapshots, users or collections");
   return static_cast<permission>(found - permission_names.begin());
 }
 

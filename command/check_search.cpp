@@ -42,17 +42,16 @@ problem check_count(const char* part, std::size_t count, std::size_t most) {
 
 problem check_page(const search_request& r) {
   if (r.limit == 0 || r.limit > limits::search_limit_max)
-    return bad("limit", "it is 1 to " + std::to_string(limits::search_limit_max));
+    return bad("limit", "must be between 1 and " + std::to_string(limits::search_limit_max));
   if (r.cursor.empty() && std::uint64_t{r.offset} + r.limit > limits::search_results_max)
-    return bad("offset",
-               "offset and limit together are at most " + std::to_string(limits::search_results_max));
+    return bad("offset", "offset plus limit must be at most " + std::to_string(limits::search_results_max));
   return check_length("cursor", r.cursor, limits::search_query_bytes_max);
 }
 
 problem check_weights(const search_request& r) {
   auto wrong = [](double weight) { return !std::isfinite(weight) || weight < 0; };
-  if (wrong(r.text_weight)) return bad("text_weight", "a weight is a number from 0 on");
-  if (wrong(r.vector_weight)) return bad("vector_weight", "a weight is a number from 0 on");
+  if (wrong(r.text_weight)) return bad("text_weight", "a weight must be a number of at least 0");
+  if (wrong(r.vector_weight)) return bad("vector_weight", "a weight must be a number of at least 0");
   if (r.mode == search_mode::hybrid && r.text_weight == 0 && r.vector_weight == 0)
     return bad("text_weight", "one of the two weights has to be above 0");
   return {};
@@ -61,7 +60,7 @@ problem check_weights(const search_request& r) {
 problem check_similarity(const search_request& r) {
   if (!r.min_similarity) return {};
   if (r.mode == search_mode::text)
-    return bad("min_similarity", "a search by words has none; ask with mode semantic or hybrid");
+    return bad("min_similarity", "a text search has none; use mode semantic or hybrid");
   return std::isfinite(*r.min_similarity) ? problem{} : bad("min_similarity", "it has to be finite");
 }
 
@@ -79,15 +78,16 @@ problem check_fields(const search_request& r) {
 }
 
 problem check_sort(const search_request& r) {
-  if (r.sort.empty()) return r.then_by.empty() ? problem{} : bad("sort", "further keys need a first one");
+  if (r.sort.empty())
+    return r.then_by.empty() ? problem{} : bad("sort", "secondary sort keys need a primary one");
   if (r.mode == search_mode::semantic && !browses(r))
-    return bad("sort", "a search by meaning alone cannot be ordered by a field; ask with mode hybrid");
+    return bad("sort", "a semantic search cannot be sorted by a field; use mode hybrid");
   if (const auto keys = r.then_by.size() + 1; keys > limits::sort_keys_max)
     return bad("sort", "there are " + std::to_string(keys) + " keys, the limit is " +
                            std::to_string(limits::sort_keys_max));
   for (const auto& key : sort_keys_of(r)) {
     if (key.field.starts_with('@') && key.field != sort_by_revision && key.field != sort_by_score)
-      return bad("sort", "with a @ in front there are only " + std::string{sort_by_revision} + " and " +
+      return bad("sort", "the only fields that start with @ are " + std::string{sort_by_revision} + " and " +
                              std::string{sort_by_score});
     if (auto wrong = check_name("sort", key.field)) return wrong;
   }
@@ -98,21 +98,21 @@ problem check_sort(const search_request& r) {
 problem check_query(const search_request& r) {
   if (auto wrong = check_length("q", r.query, limits::search_query_bytes_max)) return wrong;
   if (r.mode == search_mode::text && !r.vector.empty())
-    return bad("vector", "a search by text takes no vector; ask with mode semantic or hybrid");
+    return bad("vector", "a text search takes no vector; use mode semantic or hybrid");
   if (r.vector.size() > limits::vector_dimension_max)
     return bad("vector", "it has at most " + std::to_string(limits::vector_dimension_max) + " numbers");
   if (!std::all_of(r.vector.begin(), r.vector.end(), [](float x) { return std::isfinite(x); }))
     return bad("vector", "its numbers have to be finite");
   if (!r.query.empty() || browses(r)) return {};
-  if (r.mode != search_mode::semantic) return bad("q", "it says what to look for; * finds all values");
-  return r.vector.empty() ? bad("q", "a search by meaning needs a text or a vector") : problem{};
+  if (r.mode != search_mode::semantic) return bad("q", "a query is required; * matches all values");
+  return r.vector.empty() ? bad("q", "a semantic search needs a query text or a vector") : problem{};
 }
 
 problem check_page_options(const search_request& r) {
   if (r.relevant && r.mode == search_mode::text)
-    return bad("relevant", "a search by words finds nothing else; ask with mode semantic or hybrid");
+    return bad("relevant", "it has no effect in a text search; use mode semantic or hybrid");
   if (r.fill > limits::search_results_max)
-    return bad("fill", "it is at most " + std::to_string(limits::search_results_max));
+    return bad("fill", "must be at most " + std::to_string(limits::search_results_max));
   if (auto wrong = check_length("collection", r.collection, limits::search_query_bytes_max)) return wrong;
   if (auto wrong = check_length("distinct", r.distinct, limits::search_query_bytes_max)) return wrong;
   if (auto wrong = check_count("select", r.select.size(), limits::search_fields_max)) return wrong;
@@ -166,7 +166,7 @@ bool needs_level_11(const search_request& r) {
 
 std::optional<search_result> check_no_cursor(const search_request& r) {
   if (!r.paged && r.cursor.empty()) return {};
-  return bad(r.paged ? "paged" : "cursor", "one of several searches has no cursor; use offset");
+  return bad(r.paged ? "paged" : "cursor", "a multi-search does not support cursors; use offset");
 }
 
 std::optional<search_result> check_search(const search_request& r) {

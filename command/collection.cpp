@@ -80,7 +80,8 @@ result<void> check_synonyms(const std::vector<std::string>& rules) {
 
 result<void> check_tie_break(const sort_key& key) {
   if (key.field.starts_with('@') && key.field != sort_by_revision)
-    return wrong_setting("tie_break", "with a @ in front there is only " + std::string{sort_by_revision});
+    return wrong_setting("tie_break",
+                         "the only field that starts with @ is " + std::string{sort_by_revision});
   return check_field_name("tie_break", key.field);
 }
 

@@ -12,12 +12,13 @@ result<delete_range_operation> deletion_of(range_to_delete range) {
   for (auto* bound : {&range.prefix, &range.start, &range.end}) {
     bounded = bounded || *bound;
     if (*bound && (*bound)->empty() && !range.all)
-      return error{errc::invalid_argument, "prefix, start or end is empty, which sets no limit; nothing was "
-                                           "deleted. With all it is allowed"};
+      return error{
+          errc::invalid_argument,
+          "prefix, start or end is empty, which sets no limit; nothing was deleted. Set all to allow this"};
   }
   if (!bounded && !range.all)
     return error{errc::invalid_argument,
-                 "the range has neither prefix, start nor end; nothing was deleted. With all it is allowed"};
+                 "the range has neither prefix, start nor end; nothing was deleted. Set all to allow this"};
   delete_range_operation deletion{range.start.value_or(""), range.end.value_or("")};
   if (!deletion.end.empty() && deletion.start > deletion.end)
     return error{errc::invalid_argument, "start comes after end"};

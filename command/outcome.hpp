@@ -71,19 +71,17 @@ constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
     return {{kind::compacted, "the revision is compacted; nothing was applied"}};
   case outcome::revision_in_future:
     return {{kind::future, "the revision does not exist yet; nothing was applied"}};
-  case outcome::key_absent:
-    return {{kind::conflict, "a key that has to exist does not; nothing was applied"}};
+  case outcome::key_absent: return {{kind::conflict, "a required key does not exist; nothing was applied"}};
   case outcome::not_json:
-    return {{kind::conflict, "the value to be patched is no JSON; nothing was applied"}};
+    return {{kind::conflict, "the key holds no JSON value to patch; nothing was applied"}};
   case outcome::bad_patch:
     return {{kind::invalid,
-             "the patch is no JSON, or has more than 100,000 members or 1,024 levels; nothing was applied"}};
+             "the patch is not JSON, or has more than 100,000 members or 1,024 levels; nothing was applied"}};
   case outcome::value_too_large:
-    return {{kind::too_large, "the patched value would be larger than a value may be; nothing was applied"}};
+    return {{kind::too_large, "the patched value would exceed the size limit; nothing was applied"}};
   case outcome::collection_unknown: return {{kind::conflict, "there is no such collection"}};
   case outcome::collections_overlap:
-    return {
-        {kind::conflict, "the prefix begins or continues that of another collection; nothing was applied"}};
+    return {{kind::conflict, "the prefix overlaps that of another collection; nothing was applied"}};
   case outcome::collections_full:
     return {{kind::conflict,
              "there would be more than 4,096 collections, or more than 8 MiB of their settings; "
@@ -126,9 +124,9 @@ constexpr std::string_view describe_access_outcome(outcome code) {
   case outcome::user_unknown: return "there is no such user";
   case outcome::role_unknown: return "there is no such role";
   case outcome::token_unknown: return "there is no token with this id";
-  case outcome::role_in_use: return "users have this role; take it from them first";
+  case outcome::role_in_use: return "the role is assigned to users; remove it from them first";
   case outcome::last_administrator: return "no administrator would have a password or a token after this";
-  case outcome::access_full: return "there are as many users, roles or tokens as there may be";
+  case outcome::access_full: return "the maximum number of users, roles or tokens is reached";
   default: return {};
   }
 }

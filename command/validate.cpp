@@ -45,12 +45,12 @@ result<void> validate_model(const embedding_model& m) {
 
 result<void> validate_ttl(std::int64_t ttl_ms) {
   if (ttl_ms >= 1 && ttl_ms <= limits::ttl_ms_max) return {};
-  return error{errc::invalid_argument, "a time to live is 1 ms to 3650 days"};
+  return error{errc::invalid_argument, "a TTL must be between 1 ms and 3650 days"};
 }
 
 result<void> validate_lease(lease_id id) {
   if (id && id.value <= limits::lease_id_max) return {};
-  return error{errc::invalid_argument, "the id of a lease is a whole number from 1 to 2^63 - 1"};
+  return error{errc::invalid_argument, "a lease id must be an integer from 1 to 2^63 - 1"};
 }
 
 result<void> validate_end(const key_end& end) {
@@ -164,10 +164,10 @@ struct body_check {
   result<void> operator()(const transaction& t) const { return validate_transaction(t, bounds); }
   result<void> operator()(const set_embedding& set) const { return validate_model(set.model); }
   result<void> operator()(const raise_feature_level&) const {
-    return error{errc::invalid_argument, "only the leader raises the feature level, by itself"};
+    return error{errc::invalid_argument, "only the leader raises the feature level, automatically"};
   }
   result<void> operator()(const expire_keys&) const {
-    return error{errc::invalid_argument, "only the leader removes keys whose end has come, by itself"};
+    return error{errc::invalid_argument, "only the leader removes expired keys, automatically"};
   }
   result<void> operator()(const grant_lease& grant) const {
     if (auto ok = validate_ttl(grant.ttl_ms); !ok) return ok;
@@ -193,7 +193,7 @@ result<void> validate_value(std::string_view key, const blob& value, const comma
 }
 
 result<void> validate(const command& c, const command_bounds& bounds) {
-  if (c.author) return error{errc::invalid_argument, "only a node says who the author of a command is"};
+  if (c.author) return error{errc::invalid_argument, "only a node may set the caller of a command"};
   if (c.session && (c.session->session.value == 0 || c.session->sequence.value == 0))
     return error{errc::invalid_argument, "session and sequence numbers start at 1"};
   if (c.session && c.session->lowest_outstanding > c.session->sequence)

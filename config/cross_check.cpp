@@ -37,9 +37,9 @@ struct order {
 constexpr order orders[] = {
     {"raft.tick", "raft.heartbeat", 1, false, "a heartbeat is a number of ticks"},
     {"raft.heartbeat", "raft.election_timeout_min", 2, false,
-     "one lost heartbeat must not start an election, so the time-out has to be at least twice the heartbeat"},
+     "one lost heartbeat must not start an election, so the timeout has to be at least twice the heartbeat"},
     {"raft.election_timeout_min", "raft.election_timeout_max", 1, true,
-     "nodes wait a random time between the two, so that they do not all stand at once"},
+     "nodes wait a random time between the two, so that they do not all start an election at once"},
     {"limits.key_bytes", "limits.command_bytes", 1, true, "a command carries its keys"},
     {"limits.command_bytes", "raft.uncommitted_bytes", 1, false, "the largest command has to fit"},
     {"limits.command_bytes", "limits.requests_in_flight_bytes", 1, false, "the largest command has to fit"},
@@ -83,7 +83,7 @@ void check_whole_ticks(draft& all) {
     if (time % static_cast<std::uint64_t>(tick) == 0 || all.problems.blames(all.where(key))) continue;
     all.problems.add(all.where(all.set_at.contains(key) ? key : "raft.tick"),
                      shown(all, key) + " is not a whole number of ticks; " + shown(all, "raft.tick") +
-                         " is the grain of all times in [raft]");
+                         " is the resolution of all times in [raft]");
   }
 }
 
@@ -94,10 +94,10 @@ void check_lease(draft& all) {
   const auto promised = std::min(r.election_timeout_min - 2 * r.tick, lease_promise_max);
   const auto lease = static_cast<double>(promised.count()) / (1 + r.read_lease_drift);
   if (lease > static_cast<double>(r.heartbeat.count())) return;
-  all.problems.add(all.where("raft.read_lease"),
-                   "is no use: the lease ends two ticks before " + shown(all, "raft.election_timeout_min") +
-                       " and after a second at the latest, less the drift, and would be over before the next "
-                       "heartbeat");
+  all.problems.add(
+      all.where("raft.read_lease"),
+      "has no effect: the lease expires two ticks before " + shown(all, "raft.election_timeout_min") +
+          " and after a second at the latest, less the drift, and would expire before the next heartbeat");
 }
 
 /// A key of [embedding] and the providers that it belongs to.
@@ -206,9 +206,10 @@ void check_pair(draft& all, const draft_node& a, const draft_node& b) {
   };
   const auto p = path(*a.data_dir), q = path(*b.data_dir);
   if (p == q)
-    all.problems.add(b.data_dir_source, in_quotes(*b.data_dir) + " is also the data folder of " + name_of(a));
+    all.problems.add(b.data_dir_source,
+                     in_quotes(*b.data_dir) + " is also the data directory of " + name_of(a));
   else if (p.starts_with(q) || q.starts_with(p))
-    all.problems.add(b.data_dir_source, in_quotes(*b.data_dir) + " lies within the data folder of " +
+    all.problems.add(b.data_dir_source, in_quotes(*b.data_dir) + " lies within the data directory of " +
                                             name_of(a) + ", or that within it");
 }
 
@@ -243,12 +244,12 @@ void check_monitoring_port(draft& all, const draft_node& node) {
 void check_certificate_users(draft& all) {
   if (all.shared.etcd_port.certificate_users && !all.set_at.contains("etcd.tls.client_ca"))
     all.problems.add(all.where("etcd.certificate_users"),
-                     "needs [etcd.tls] with client_ca, the authority of the users' certificates");
+                     "needs [etcd.tls] with client_ca, the CA of the users' certificates");
 }
 
 void check_node(draft& all, const draft_node& node) {
   if (node.data_dir && std::filesystem::path(*node.data_dir).lexically_normal() == "/")
-    all.problems.add(node.data_dir_source, "is the root folder; give the node a folder of its own");
+    all.problems.add(node.data_dir_source, "is the root directory; give the node a directory of its own");
   if (node.peer && node.http)
     if (auto apart = check_apart(*node.peer, *node.http); !apart)
       all.problems.add(node.http_source, apart.error().detail);
@@ -256,11 +257,10 @@ void check_node(draft& all, const draft_node& node) {
   if (auto dialable = check_dialable(*node.peer); !dialable) {
     all.problems.add(node.peer_source, dialable.error().detail);
   } else if (!is_loopback(node.peer->host) && !all.shared.tls && !all.set_at.contains("tls")) {
-    all.problems.add(node.peer_source,
-                     node.peer->to_string() +
-                         " can be reached from other machines, and whoever speaks on a peer port "
-                         "is trusted with everything: that needs [tls] with certificate, key and "
-                         "ca (deploy/make-certificates makes them)");
+    all.problems.add(node.peer_source, node.peer->to_string() +
+                                           " can be reached from other machines, and whoever connects to a "
+                                           "peer port is trusted with everything: that needs [tls] with "
+                                           "certificate, key and ca (deploy/make-certificates makes them)");
   }
 }
 
@@ -273,7 +273,7 @@ void check_reach(draft& all) {
   if (other == all.nodes.end()) return;
   for (const auto& node : all.nodes)
     if (loopback(node))
-      all.problems.add(node.peer_source, node.peer->to_string() + " is out of reach for " + name_of(*other) +
+      all.problems.add(node.peer_source, node.peer->to_string() + " is unreachable for " + name_of(*other) +
                                              " at " + other->peer->to_string() +
                                              "; use loopback for all nodes or for none");
 }

@@ -166,7 +166,7 @@ result<std::string> parse_proxy(std::string_view text) {
     return bad("is not an http, https, socks5 or socks5h URL");
   const auto host = url->authority.substr(url->authority.rfind('@') + 1); // npos + 1 is 0
   if (host.empty() || host.front() == ':') return bad("has no host");
-  if (!url->rest.empty() && url->rest != "/") return bad("has something behind the host and the port");
+  if (!url->rest.empty() && url->rest != "/") return bad("has something after the host and the port");
   return std::string(text);
 }
 
@@ -209,7 +209,7 @@ result<std::string> parse_http_host(std::string_view text) {
 }
 
 result<std::string> parse_prefix(std::string_view text) {
-  if (text.empty()) return invalid("an empty prefix is that of all keys; leave prefixes out for that");
+  if (text.empty()) return invalid("an empty prefix matches all keys; leave prefixes out for that");
   return parse_optional_key(text);
 }
 

@@ -16,7 +16,7 @@ result<std::string> parse_origin(std::string_view text) {
                    "; write it as browsers send it, such as \"https://shop.example.com\" or "
                    "\"http://localhost:5173\"");
   };
-  if (text.find('*') != std::string_view::npos) return refused(": * stands only alone, for all origins");
+  if (text.find('*') != std::string_view::npos) return refused(": * must be used alone, for all origins");
   const auto url = split_url(text);
   const auto in_scheme = [](char c) {
     return ascii::is_letter(c) || ascii::is_digit(c) || c == '+' || c == '-' || c == '.';

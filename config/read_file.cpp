@@ -12,7 +12,7 @@ result<std::string> read_file(const std::string& path) {
   std::error_code failure;
   const auto status = fs::status(path, failure);
   if (status.type() == fs::file_type::none)
-    return error{errc::io_error, path + ": cannot be looked at: " + failure.message()};
+    return error{errc::io_error, path + ": cannot be accessed: " + failure.message()};
   if (!fs::exists(status)) return error{errc::not_found, path + ": there is no such file"};
   if (!fs::is_regular_file(status)) return error{errc::io_error, path + ": is not a regular file"};
   std::ifstream in(path, std::ios::binary);
@@ -22,7 +22,7 @@ result<std::string> read_file(const std::string& path) {
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
   if (in.bad()) return error{errc::io_error, path + ": cannot be read"};
   if (static_cast<std::size_t>(in.gcount()) > file_bytes_max)
-    return error{errc::too_large, path + ": is longer than 1 MiB, which no cluster file is"};
+    return error{errc::too_large, path + ": is longer than 1 MiB, the limit for a configuration file"};
   text.resize(static_cast<std::size_t>(in.gcount()));
   return text;
 }

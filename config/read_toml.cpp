@@ -180,7 +180,7 @@ private:
 
   void read_prefixes(const toml::node& value, const source_location& where) {
     if (const auto* list = value.as_array(); list && list->empty())
-      return draft_.problems.add(where, "is empty; write an array of texts, such as [\"articles/\"]");
+      return draft_.problems.add(where, "is empty; write an array of strings, such as [\"articles/\"]");
     read_texts(value, where, {"search.prefixes", prefixes_max, "articles/"}, parse_prefix,
                draft_.shared.search.prefixes);
   }
@@ -197,8 +197,8 @@ private:
     const auto* list = value.as_array();
     if (list == nullptr)
       return draft_.problems.add(where, "is " + std::string(kind_of(value)) +
-                                            "; write an array of texts, such as [" + in_quotes(what.example) +
-                                            "]");
+                                            "; write an array of strings, such as [" +
+                                            in_quotes(what.example) + "]");
     if (list->size() > what.most)
       return draft_.problems.add(where, "has more than " + std::to_string(what.most) + " " +
                                             std::string(what.key.substr(what.key.find('.') + 1)));
@@ -303,7 +303,7 @@ private:
     }
     const auto what = !number           ? "is " + std::string(kind_of(value))
                       : *number < 0     ? std::string("is negative")
-                      : *number <= most ? std::string("has more than three digits behind the point")
+                      : *number <= most ? std::string("has more than three digits after the decimal point")
                                         : std::string("is too large");
     draft_.problems.add(where, what + "; write a number without quotes, such as 0.75");
     return std::nullopt;
@@ -437,8 +437,8 @@ bool read_toml(std::string_view text, std::string_view file, draft& into) {
     return false;
   }
   if (std::ranges::count(text, '.') > dots_max) {
-    into.problems.add({into.file},
-                      "has more than " + std::to_string(dots_max) + " dots, which no cluster file has");
+    into.problems.add({into.file}, "has more than " + std::to_string(dots_max) +
+                                       " dots, the limit for a configuration file");
     return false;
   }
   const auto refuse = [&](std::uint32_t line, std::string_view why) {

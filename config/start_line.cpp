@@ -189,7 +189,8 @@ std::optional<given> pick_peers(const start_arguments& flags, const environment&
     draft tried;
     parse_peers({list, {}}, tried);
     if (has_id && !into.lists_nodes) return {};
-    return tried.problems.empty() ? result<void>{} : invalid(in_quotes(list) + " is no list of other nodes");
+    return tried.problems.empty() ? result<void>{}
+                                  : invalid(in_quotes(list) + " is not a list of other nodes");
   });
 }
 
@@ -320,7 +321,7 @@ void add_start_line_nodes(const start_arguments& flags, const environment& env, 
 
 std::optional<std::size_t> select_file_node(const start_arguments& flags, const environment& env, draft& in) {
   constexpr std::string_view listed =
-      "cannot be combined with a file that lists its nodes; the [[node]] tables say it";
+      "cannot be combined with a file that lists its nodes; set it in the [[node]] tables";
   if (flags.peer_host) in.problems.add({"--peer-host"}, listed);
   if (flags.peer_port) in.problems.add({"--peer-port"}, listed);
   if (const auto peers = pick_peers(flags, env, false, in)) in.problems.add(peers->where, listed);

@@ -122,7 +122,7 @@ result<feature_level> level_of(std::string_view bytes, feature_level known) {
   if (level < feature_level_first) return error{errc::corrupt, "a message without its feature level"};
   if (level <= known) return level;
   return error{errc::foreign, "a message of feature level " + std::to_string(level) +
-                                  "; this version knows levels up to " + std::to_string(known)};
+                                  "; this version supports levels up to " + std::to_string(known)};
 }
 
 template <class T>

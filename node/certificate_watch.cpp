@@ -20,16 +20,16 @@ std::string setting_of(net::tls_port port, const char* key) {
 prometheus::Gauge& expiry_gauge(prometheus::Registry& metrics, net::tls_port port) {
   if (port == net::tls_port::client)
     return net::gauge(metrics, "troupe_client_tls_certificate_expiry_timestamp_seconds",
-                      "Unix time at which the certificate of the client port ends");
+                      "Unix time at which the certificate of the client port expires");
   if (port == net::tls_port::etcd)
     return net::gauge(metrics, "troupe_etcd_tls_certificate_expiry_timestamp_seconds",
-                      "Unix time at which the certificate of the etcd port ends");
+                      "Unix time at which the certificate of the etcd port expires");
   if (port == net::tls_port::http)
     return net::gauge(
         metrics, "troupe_http_tls_certificate_expiry_timestamp_seconds",
-        "Unix time at which the certificate for HTTPS ends, or one of its chain if that is earlier");
+        "Unix time at which the certificate for HTTPS expires, or one of its chain if that is earlier");
   return net::gauge(metrics, "troupe_tls_certificate_expiry_timestamp_seconds",
-                    "Unix time at which the certificate for peers ends, or its authority if that is earlier");
+                    "Unix time at which the certificate for peers expires, or its CA if that is earlier");
 }
 
 } // namespace
@@ -78,7 +78,7 @@ void certificate_watch::look(std::int64_t now) {
   const auto read = credentials_->refresh();
   const auto problem = read ? std::string{} : read.error().detail;
   if (std::exchange(problem_, problem) != problem && !read)
-    spdlog::error("{}: {}. New connections use what was read before", table, problem);
+    spdlog::error("{}: {}. New connections use the previously loaded files", table, problem);
   const auto expires = credentials_->expires();
   if (std::exchange(expires_, expires) != expires) {
     spdlog::info("{}: the certificate is valid until {}", table, utc_text(expires));
@@ -89,8 +89,8 @@ void certificate_watch::look(std::int64_t now) {
   if (now > expires)
     spdlog::error("{}: the certificate expired at {}: new connections fail", table, utc_text(expires));
   else
-    spdlog::warn("{}: the certificate ends in {} days, at {}: renew it "
-                 "(docs/operate/security.md, \"Certificates\")",
+    spdlog::warn("{}: the certificate expires in {} days, at {}: renew it (docs/operate/security.md, "
+                 "\"Certificates\")",
                  table, (expires - now) / expiry_warning::day, utc_text(expires));
 }
 

@@ -53,12 +53,12 @@ result<log_output> log_output::open(const config::log_settings& settings) {
 }
 
 void log_output::reopen() {
-  if (file_.empty()) return spdlog::info("log: there is no file to open anew");
+  if (file_.empty()) return spdlog::info("log: there is no file to reopen");
   try {
     sinks_->set_sinks({make_sink(file_)});
-    spdlog::info("log: the file was opened anew");
+    spdlog::info("log: the file was reopened");
   } catch (const spdlog::spdlog_ex& e) {
-    spdlog::error("log: the former file stays in use: {}", e.what());
+    spdlog::error("log: the previous file stays in use: {}", e.what());
   }
 }
 

@@ -10,12 +10,13 @@ namespace troupe {
 memory_metrics::memory_metrics(prometheus::Registry& registry)
     : parts_(prometheus::BuildGauge()
                  .Name("troupe_memory_resident_bytes")
-                 .Help("Resident memory, by what takes it")
+                 .Help("Resident memory in bytes, by component")
                  .Register(registry)),
       limit_(net::gauge(registry, "troupe_memory_limit_bytes",
-                        "Resident memory that this node stays below; 0: no limit")),
-      full_(net::gauge(registry, "troupe_memory_full",
-                       "1 when this node is too close to its limit for the state to grow")),
+                        "Limit of this node's resident memory in bytes; 0 if there is none")),
+      full_(net::gauge(
+          registry, "troupe_memory_full",
+          "1 when this node is so close to its memory limit that writes which add data are refused")),
       index_missing_(net::gauge(registry, "troupe_search_index_missing",
                                 "1 when this node's indexes do not fit its memory")) {}
 

@@ -216,14 +216,14 @@ struct node_end {
 /// an exception, the node ends too.
 void watch(const supervisor_actor& supervisor, node_end& end) {
   supervisor->attach_functor([&end](const caf::error& reason) {
-    end.announce(exit_code::internal, "the supervisor ended: " + caf::to_string(reason), false);
+    end.announce(exit_code::internal, "the supervisor exited: " + caf::to_string(reason), false);
   });
 }
 
 /// A node whose ports no longer answer must not go on as if it were ready.
 void watch(caf::actor_system& system, node_end& end) {
   net::on_middleman_end(system, [&end](const std::string& why) {
-    end.announce(exit_code::internal, "CAF's network actor ended: " + why, false);
+    end.announce(exit_code::internal, "CAF's network actor exited: " + why, false);
   });
 }
 
@@ -285,7 +285,7 @@ open_data_options options_of_data(const config::node_config& config, std::mt1993
 void log_recovery(const opened_data& opened) {
   if (!opened.notes.empty()) spdlog::warn("recovery: {}", opened.notes);
   for (auto& line : opened.recoveries)
-    spdlog::warn("THIS FOLDER WAS REBUILT, acknowledged writes may be missing: {}", line);
+    spdlog::warn("THIS DATA DIRECTORY WAS REBUILT, acknowledged writes may be missing: {}", line);
 }
 
 [[noreturn]] void end_process(const node_end& end, caf::actor_system& system,
@@ -350,7 +350,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
   if (!log) return report({exit_code::refused, log.error().detail});
   log_start(config);
   if (!return_freed_memory_in_background())
-    spdlog::warn("no thread could be started that returns freed memory");
+    spdlog::warn("could not start the thread that returns freed memory to the system");
   auto random = seeded();
   const auto initial_token = read_initial_token(config.initial_admin_token_file);
   if (!initial_token) return report({exit_code::refused, initial_token.error().detail});

@@ -79,9 +79,9 @@ private:
 
 struct node_metrics::metrics {
   explicit metrics(prometheus::Registry& r)
-      : is_leader(gauge(r, "troupe_raft_is_leader", "1 when this node leads the cluster")),
+      : is_leader(gauge(r, "troupe_raft_is_leader", "1 when this node is the leader")),
         has_leader(gauge(r, "troupe_raft_has_leader", "1 when this node knows a leader")),
-        term(gauge(r, "troupe_raft_term", "Current term")),
+        term(gauge(r, "troupe_raft_term", "Current Raft term")),
         commit(gauge(r, "troupe_raft_commit_index", "Last log index known to be committed")),
         applied(gauge(r, "troupe_raft_applied_index", "Last log index applied to the key space")),
         last(gauge(r, "troupe_raft_last_index", "Last log index of this node")),
@@ -89,43 +89,46 @@ struct node_metrics::metrics {
         log_bytes(gauge(r, "troupe_log_bytes", "Bytes of log segments on disk")),
         revision(gauge(r, "troupe_revision", "Newest revision of the key space")),
         compacted(gauge(r, "troupe_compacted_revision", "Oldest revision that can be read")),
-        voters(gauge(r, "troupe_members_voters", "Members that vote")),
-        learners(gauge(r, "troupe_members_learners", "Members that are replicated to and do not vote")),
-        waiting(gauge(r, "troupe_members_waiting", "Nodes heard here that wait to be added")),
+        voters(gauge(r, "troupe_members_voters", "Number of voting members")),
+        learners(gauge(r, "troupe_members_learners",
+                       "Number of learners (members that replicate the log and do not vote)")),
+        waiting(gauge(r, "troupe_members_waiting",
+                      "Nodes in contact with this node that are waiting to be added")),
         keys(gauge(r, "troupe_keys", "Keys at the newest revision")),
         memory_bytes(
             gauge(r, "troupe_memory_logical_bytes", "Bytes of keys, values and vectors, all versions")),
         memory_quota(gauge(r, "troupe_memory_quota_bytes", "Logical bytes at which writes are refused")),
-        memory_alarm(gauge(r, "troupe_memory_alarm", "1 when the cluster takes no writes that grow")),
+        memory_alarm(gauge(r, "troupe_memory_alarm",
+                           "1 when the memory alarm is raised and the cluster refuses writes that add data")),
         history_bytes(gauge(r, "troupe_history_bytes",
-                            "Of the logical bytes, those of values that were written over or deleted")),
-        sessions(gauge(r, "troupe_sessions", "Open sessions of clients")),
-        idempotency_keys(gauge(r, "troupe_idempotency_keys", "Idempotency keys that are remembered")),
-        leases(gauge(r, "troupe_leases", "Leases that exist")),
+                            "Logical bytes of overwritten and deleted values that are still in the history")),
+        sessions(gauge(r, "troupe_sessions", "Open client sessions")),
+        idempotency_keys(gauge(r, "troupe_idempotency_keys", "Stored idempotency keys")),
+        leases(gauge(r, "troupe_leases", "Active leases")),
         processes(gauge(r, "troupe_proposing_processes",
-                        "Processes of nodes whose writes are remembered, so that none is applied twice")),
-        process_bytes(gauge(r, "troupe_proposing_processes_bytes", "What is remembered of them")),
+                        "Node processes whose proposal ids are tracked, so that no write is applied twice")),
+        process_bytes(gauge(r, "troupe_proposing_processes_bytes", "Bytes used to track proposal ids")),
         disk_full(gauge(r, "troupe_disk_full", "1 when this node has no space for its log")),
-        disk_free(gauge(r, "troupe_disk_free_bytes", "Free bytes on the file system of the data folder")),
-        disk_size(gauge(r, "troupe_disk_size_bytes", "Size of the file system of the data folder")),
-        level(gauge(r, "troupe_feature_level", "Feature level that is in force in the cluster")),
-        log_stalled(
-            gauge(r, "troupe_log_stalled_seconds",
-                  "How long entries have waited for the disk without one being stored; 0: none waits")),
+        disk_free(gauge(r, "troupe_disk_free_bytes", "Free bytes on the file system of the data directory")),
+        disk_size(gauge(r, "troupe_disk_size_bytes", "Size of the file system of the data directory")),
+        level(gauge(r, "troupe_feature_level", "Current feature level of the cluster")),
+        log_stalled(gauge(r, "troupe_log_stalled_seconds",
+                          "Seconds for which log entries have been pending without the disk completing a "
+                          "write; 0 if none is pending")),
         leader_changes(net::counter(r, "troupe_raft_leader_changes_total",
-                                    "New leaders since the start of this node, after the first one")),
+                                    "Leader changes seen since this node started")),
         syncs(r, "troupe_log_sync_duration_seconds",
-              "Time to write and sync (fdatasync) what waits for the log"),
+              "Time to write and sync (fdatasync) a batch of log entries"),
         commits(r, "troupe_raft_commit_duration_seconds",
-                "At the leader: from the proposal of an entry to its commit, for one entry in each tick"),
+                "On the leader: time from the proposal of an entry to its commit, sampled once per tick"),
         lags(r, "troupe_raft_follower_lag_entries",
-             "At the leader: committed entries that the member has not stored"),
+             "On the leader: committed entries that the member has not stored"),
         silences(r, "troupe_raft_follower_last_contact_seconds",
-                 "At the leader: time since the last message of the member"),
+                 "On the leader: time since the last message from the member"),
         admins(r) {
     auto& by_cause = prometheus::BuildCounter()
                          .Name("troupe_search_value_warnings_total")
-                         .Help("Values written through this node that search will not find, or not all of")
+                         .Help("Values written through this node that are not searchable, or only in part")
                          .Register(r);
     for (const auto cause : warning_cause_names)
       warned.push_back(&by_cause.Add({{"cause", std::string{cause}}}));
@@ -135,13 +138,13 @@ struct node_metrics::metrics {
                         .Register(r);
     damaged_snapshots = &by_kind.Add({{"kind", "snapshot"}});
     damaged_segments = &by_kind.Add({{"kind", "log"}});
-    gauge(r, "troupe_sessions_max", "Sessions that can be open").Set(limits::sessions_max);
-    gauge(r, "troupe_idempotency_keys_max", "Idempotency keys that can be remembered")
+    gauge(r, "troupe_sessions_max", "Maximum number of client sessions").Set(limits::sessions_max);
+    gauge(r, "troupe_idempotency_keys_max", "Maximum number of idempotency keys")
         .Set(limits::idempotency_keys_max);
-    gauge(r, "troupe_leases_max", "Leases that can exist").Set(limits::leases_max);
+    gauge(r, "troupe_leases_max", "Maximum number of leases").Set(limits::leases_max);
     prometheus::BuildGauge()
         .Name("troupe_build_info")
-        .Help("1; the label is the version of this node")
+        .Help("Always 1; the label has the version of this node")
         .Register(r)
         .Add({{"version", TROUPE_VERSION}})
         .Set(1);

@@ -35,7 +35,7 @@ result<storage::node_identity> identify(file_system& files, const storage::data_
     if ((*found)->level > options.known_level)
       return error{errc::foreign, folder.path() + " was used at feature level " +
                                       std::to_string((*found)->level) +
-                                      " by a later version of trouped; this one knows levels up to " +
+                                      " by a later version of trouped; this one supports levels up to " +
                                       std::to_string(options.known_level)};
     return **found;
   }
@@ -48,7 +48,7 @@ result<storage::node_identity> identify(file_system& files, const storage::data_
     auto empty = is_empty(files, sub);
     if (!empty) return empty.error();
     if (!*empty)
-      return error{errc::foreign, sub + " is not empty, but there is no node.id that says whose it is"};
+      return error{errc::foreign, sub + " is not empty, but there is no node.id that identifies its node"};
   }
   storage::node_identity fresh{options.fresh_storage, options.self, {}};
   if (auto done = storage::write_node_identity(files, folder.path(), fresh); !done) return done.error();
@@ -100,7 +100,7 @@ result<void> with_reserve(storage::wal& log, Step step) {
 result<void> reconcile(storage::wal& log, storage::recovered_log& found, const snapshot_meta& snapshot) {
   if (snapshot.index < found.snapshot.index && found.first > snapshot.index + 1)
     return error{errc::corrupt, "the log begins at index " + std::to_string(found.first.value) +
-                                    ", behind a snapshot at index " +
+                                    ", after a snapshot at index " +
                                     std::to_string(found.snapshot.index.value) +
                                     " that is missing or damaged; the newest good one is at index " +
                                     std::to_string(snapshot.index.value)};
@@ -159,7 +159,7 @@ result<std::shared_ptr<storage::state_machine>> load_state(file_system& files, c
   auto search = storage::newest_good_snapshot(files, folder);
   if (!search) return search.error();
   for (auto& d : search->damaged)
-    notes += "damaged snapshot " + d.path + " left aside: " + d.why.detail + "; ";
+    notes += "damaged snapshot " + d.path + " skipped: " + d.why.detail + "; ";
   newest = search->newest_good;
   if (!newest) return std::make_shared<storage::state_machine>(known);
   auto loaded = storage::load_snapshot(files, newest->path, known);
@@ -229,8 +229,8 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
     auto empty = is_empty(files, wal_options.folder);
     if (empty && *empty)
       return refused(wal_options.folder +
-                     " is empty, but this node has had a log: without it the node has forgotten its "
-                     "votes. Restore the folder, or replace the node as docs/operate/recovery.md says" +
+                     " is empty, but this node has had a log: without it the node has lost its votes. "
+                     "Restore the directory, or replace the node as docs/operate/recovery.md says" +
                      last_resort(out));
   }
   if (!log && log.error().code == errc::corrupt && options.also_lost_log)
@@ -249,7 +249,7 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
   // A node that joined starts with an empty log and may already have voted.
   bool begun = found.last.value != 0 || snapshot.index.value != 0 || out.record.joined_at;
   if (begun && !out.record.bootstrap.formed)
-    return refused(options.folder + " holds a log, but its node.id knows no cluster");
+    return refused(options.folder + " holds a log, but its node.id names no cluster");
   auto noted = with_reserve(*out.log, [&] { return complete_identity(files, out, begun); });
   if (!noted) return start_failure(noted.error());
   if (begun) {

@@ -12,12 +12,12 @@ namespace troupe {
 
 struct process_metrics::values {
   explicit values(prometheus::Registry& r)
-      : cpu(net::counter(r, "process_cpu_seconds_total", "Processor time of all threads, user and system")),
+      : cpu(net::counter(r, "process_cpu_seconds_total", "CPU time of all threads, user and system")),
         threads(net::gauge(r, "process_threads", "Threads")),
         virtual_bytes(net::gauge(r, "process_virtual_memory_bytes", "Virtual memory")),
         resident_bytes(net::gauge(r, "process_resident_memory_bytes", "Resident memory")),
         open_files(net::gauge(r, "process_open_fds", "Open file descriptors, connections included")),
-        open_files_max(net::gauge(r, "process_max_fds", "File descriptors that may be open")) {
+        open_files_max(net::gauge(r, "process_max_fds", "Maximum number of open file descriptors")) {
     const auto now = std::chrono::system_clock::now().time_since_epoch();
     net::gauge(r, "process_start_time_seconds", "Start of the process, in seconds since 1970")
         .Set(std::chrono::duration<double>(now).count());

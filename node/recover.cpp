@@ -33,7 +33,7 @@ result<std::string> read_whole(file_system& files, const std::string& path, std:
   if (!f) return f.error();
   auto size = (*f)->size();
   if (!size) return size.error();
-  if (*size > bytes_max) return error{errc::too_large, path + " is larger than it ever should be"};
+  if (*size > bytes_max) return error{errc::too_large, path + " is larger than any valid file of its kind"};
   std::string bytes(*size, '\0');
   auto got = (*f)->read(0, bytes.data(), bytes.size());
   if (!got) return got.error();
@@ -100,7 +100,7 @@ result<void> make_empty(file_system& files, const storage::data_folder& folder) 
     return std::find(names->begin(), names->end(), name) != names->end();
   };
   if (has("node.id"))
-    return error{errc::invalid_argument, folder.path() + " is the folder of a node already"};
+    return error{errc::invalid_argument, folder.path() + " is already the data directory of a node"};
   // The root of a new file system contains lost+found.
   bool fresh = std::all_of(names->begin(), names->end(),
                            [](auto& name) { return name == "LOCK" || name == "lost+found"; });
@@ -257,11 +257,11 @@ result<surveyed_folder> survey(file_system& files, const std::string& folder) {
   // Check this first, so that no lock file is created in a folder of something else.
   auto known = files.exists(folder + "/node.id");
   if (!known) return known.error();
-  if (!*known) return error{errc::not_found, folder + " holds no node.id: it is no node's data folder"};
+  if (!*known) return error{errc::not_found, folder + " has no node.id, so it is not a data directory"};
   // Lock before reading, because a process may be writing to the folder.
   if (auto lock = out.files->lock(folder + "/LOCK"); !lock) {
     if (lock.error().code != errc::locked) return lock.error();
-    return error{errc::locked, folder + ": a process is using this folder; stop that node first"};
+    return error{errc::locked, folder + ": a process is using this directory; stop that node first"};
   }
   auto identity = storage::read_node_identity(files, folder);
   if (!identity) return identity.error();
@@ -285,7 +285,7 @@ result<surveyed_folder> survey(file_system& files, const std::string& folder) {
   if (found.snapshot.index.value != 0) out.memberships.push_back(found.snapshot.members);
   for (auto& m : found.memberships)
     out.memberships.push_back(m.members);
-  if (out.memberships.empty()) return error{errc::corrupt, folder + ": the log knows no members"};
+  if (out.memberships.empty()) return error{errc::corrupt, folder + ": the log contains no membership"};
   auto* self = out.members().find(out.node);
   if (!self || self->storage != out.storage)
     return error{errc::foreign, folder + ": its log says that " + out.node.name + " was removed or replaced"};

@@ -21,23 +21,25 @@ struct search_metrics::families {
       : ready(gauge(r, "troupe_search_ready", "1 when this node's indexes are built")),
         indexed(gauge(r, "troupe_search_indexed_revision",
                       "Revision up to which the text index holds every write")),
-        vectors_at(gauge(r, "troupe_search_vector_revision",
-                         "Revision up to which every value has its vector or the outcome that it has none")),
+        vectors_at(
+            gauge(r, "troupe_search_vector_revision",
+                  "Revision up to which every value has been embedded, or is known to have no vector")),
         pending(gauge(r, "troupe_embedding_pending", "Values that wait for their vector, cluster-wide")),
         given_up(gauge(r, "troupe_embedding_failed",
                        "Values without a vector because the model refused them, cluster-wide")),
         documents(gauge(r, "troupe_search_documents", "Values in the text index")),
-        terms(gauge(r, "troupe_search_terms", "Different terms in the text index")),
+        terms(gauge(r, "troupe_search_terms", "Distinct terms in the text index")),
         text_bytes(gauge(r, "troupe_search_text_bytes", "Memory of the text index")),
-        synonym_rules(gauge(r, "troupe_search_synonym_rules", "Lines of the synonyms in use")),
-        synonym_problems(gauge(r, "troupe_search_synonym_problems",
-                               "Lines of the synonyms that are not used; the log says why")),
+        synonym_rules(gauge(r, "troupe_search_synonym_rules", "Synonym rules in use")),
+        synonym_problems(
+            gauge(r, "troupe_search_synonym_problems", "Synonym rules that are ignored; the log says why")),
         vectors(gauge(r, "troupe_search_vectors", "Vectors in the vector index")),
         vector_bytes(gauge(r, "troupe_search_vector_bytes", "Memory of the vector index")),
-        searches(prometheus::BuildHistogram()
-                     .Name("troupe_search_seconds")
-                     .Help("Time that searches took, without waiting for the index or the query's vector")
-                     .Register(r)),
+        searches(
+            prometheus::BuildHistogram()
+                .Name("troupe_search_seconds")
+                .Help("Duration of searches, excluding the wait for the index and for the query's vector")
+                .Register(r)),
         text(searches.Add({{"mode", "text"}}, search_seconds)),
         semantic(searches.Add({{"mode", "semantic"}}, search_seconds)),
         hybrid(searches.Add({{"mode", "hybrid"}}, search_seconds)),
@@ -46,7 +48,7 @@ struct search_metrics::families {
                      .Help("Values that this node's embedder proposed vectors or failures for")
                      .Register(r)),
         embedded(attempts.Add({{"outcome", "embedded"}})), failed(attempts.Add({{"outcome", "failed"}})),
-        seconds(net::counter(r, "troupe_embedding_seconds_total", "Time that embedding took")) {}
+        seconds(net::counter(r, "troupe_embedding_seconds_total", "Time spent embedding values")) {}
 
   prometheus::Gauge& ready;
   prometheus::Gauge& indexed;

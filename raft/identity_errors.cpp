@@ -28,39 +28,40 @@ std::string replaced(const member& node, const membership& known, bool is_self) 
       text += " with storage " + m.storage.to_string();
       break;
     }
-  text += is_self ? ", but this data folder is " : ", but its data folder is ";
+  text += is_self ? ", but this data directory is " : ", but its data directory is ";
   text += node.storage.to_string();
   return text +
-         ": a replaced folder has forgotten its votes and must not take part; bring the old folder back, "
-         "or start with --join and replace the node as docs/operate/recovery.md says, or, if this cluster "
-         "never held data, stop all nodes, remove all their data folders and start again";
+         ": a replaced directory has lost the node's votes and must not take part; restore the old "
+         "directory, or start with --join and replace the node as docs/operate/recovery.md says, or, if this "
+         "cluster never held data, stop all nodes, remove all their data directories and start again";
 }
 
 std::string folder_of_another_node(const member& self, const membership& known) {
   for (auto& m : known.members)
     if (m.storage == self.storage)
-      return "this data folder belongs to node " + m.id.name + " of cluster " + known.cluster.to_string() +
-             ", but this node is " + self.id.name + ": give each node its own folder";
-  return "this data folder belongs to cluster " + known.cluster.to_string() + ", of which " + self.id.name +
-         " with storage " + self.storage.to_string() + " is no member";
+      return "this data directory belongs to node " + m.id.name + " of cluster " + known.cluster.to_string() +
+             ", but this node is " + self.id.name + ": give each node its own directory";
+  return "this data directory belongs to cluster " + known.cluster.to_string() + ", of which " +
+         self.id.name + " with storage " + self.storage.to_string() + " is not a member";
 }
 
 std::string foreign_folder(const std::string& data_folder, const cluster_id& cluster) {
   return data_folder + " belongs to cluster " + cluster.to_string() +
-         ", but most nodes of the cluster file are in another one. Start this node with its own folder, or "
-         "replace it as docs/operate/recovery.md says";
+         ", but most nodes of the configuration file are in another one. Start this node with its own "
+         "directory, or replace it as docs/operate/recovery.md says";
 }
 
 std::string acceptance_lost(const member& self, const std::string& address) {
   return "the node at " + address + " knows that storage " + self.storage.to_string() + " of " +
          self.id.name +
-         " accepted its cluster, but this data folder does not: it is damaged or was put together from parts";
+         " accepted its cluster, but this data directory does not: it is damaged or was put together from "
+         "parts";
 }
 
 std::string another_cluster(const std::string& address, const membership& theirs) {
   return "the node at " + address + " belongs to cluster " + theirs.cluster.to_string() +
-         " with other data folders than those met here: check that each node has its own folder and none is "
-         "left over";
+         " with other data directories than those found here: check that each node has its own directory and "
+         "none is left over";
 }
 
 std::string not_in_list(const member& self, const std::vector<std::string>& ours, const std::string& address,
@@ -82,24 +83,23 @@ std::string list_changed(const member& self, const std::vector<std::string>& acc
 
 std::string joining(const std::string& address, const hello& theirs) {
   return theirs.self.id.name + " at " + address +
-         " was started with --join or has met a cluster that exists, so it waits to be added. If there is "
-         "no cluster and a new one is to form, restart that node (without --join), or take it off the list";
+         " was started with --join or has found an existing cluster, so it waits to be added. If there is no "
+         "cluster and a new one is to form, restart that node (without --join), or take it off the list";
 }
 
 std::string not_formed(const std::string& address, const membership& theirs) {
   return "the node at " + address + " accepted cluster " + theirs.cluster.to_string() +
-         " without this data folder, and does not know that it has formed: if this cluster never held data, "
-         "stop all nodes, remove all their data folders and start again";
+         " without this data directory, and does not know that it has formed: if this cluster never held "
+         "data, stop all nodes, remove all their data directories and start again";
 }
 
 std::string waiting(const member& node, const membership& known) {
   auto text = name(node) + " waits to be added to cluster " + known.cluster.to_string() + ": ";
   auto* before = known.find(node.id);
   return text +
-         (before && before->storage != node.storage
-              ? "a member of this id had another data folder; if the others are a majority, troupe member "
-                "replace "
-              : "troupe member add ") +
+         (before && before->storage != node.storage ? "a member of this id had another data directory; if "
+                                                      "the others are a majority, troupe member replace "
+                                                    : "troupe member add ") +
          node.id.name;
 }
 
@@ -114,26 +114,25 @@ std::string id_taken(const member& node, const member& holder, const membership&
 std::string removed(const member& node, const membership& known) {
   return node.id.name + " with storage " + node.storage.to_string() + " was removed from cluster " +
          known.cluster.to_string() +
-         ": its data folder is of no more use to it; to come back, it starts with an empty folder and --join";
+         ": its data directory can no longer be used; to rejoin, start it with an empty directory and --join";
 }
 
 std::string lost_log(const member& node, const membership& known) {
   return "the disk of " + node.id.name + " has lost entries of the log that " + node.id.name +
          " had acknowledged as durable to the leader of cluster " + known.cluster.to_string() +
-         ", so neither its acknowledgements nor its votes can be trusted: see to the disk, start the node "
-         "with an "
-         "empty folder and --join, then troupe member replace " +
+         ", so neither its acknowledgements nor its votes can be trusted: check the disk, start the node "
+         "with an empty directory and --join, then troupe member replace " +
          node.id.name;
 }
 
 std::string old_version(const hello& theirs, feature_level level, const membership& known) {
-  return "cluster " + known.cluster.to_string() + " works at feature level " + std::to_string(level) +
-         ", but " + name(theirs.self) + " runs trouped " + theirs.version + ", which knows levels up to " +
+  return "cluster " + known.cluster.to_string() + " is at feature level " + std::to_string(level) + ", but " +
+         name(theirs.self) + " runs trouped " + theirs.version + ", which supports levels up to " +
          std::to_string(theirs.known_level) + ": install a later version there";
 }
 
 std::string copied(const member& node, const std::string& holder) {
-  return name(node) + " runs with a copy of a data folder (storage " + node.storage.to_string() +
+  return name(node) + " runs with a copy of a data directory (storage " + node.storage.to_string() +
          ") with which the node at " + holder +
          " runs. Only that one takes part, since this one does not know what it has promised meanwhile. "
          "Stop one of them, and see \"A copied data directory\" in docs/operate/recovery.md";
@@ -150,7 +149,7 @@ std::string same_id(const member& node, const std::string& other_address) {
 
 std::string same_storage(const member& a, const member& b) {
   return name(a) + " and " + name(b) + " have the same storage id " + a.storage.to_string() +
-         ": a data folder was copied";
+         ": a data directory was copied";
 }
 
 } // namespace troupe::raft::identity_error

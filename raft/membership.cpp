@@ -7,17 +7,17 @@ namespace troupe::raft {
 std::string_view to_string(change_refusal why) {
   switch (why) {
   case change_refusal::none: return "taken";
-  case change_refusal::not_leader: return "this node does not lead";
+  case change_refusal::not_leader: return "this node is not the leader";
   case change_refusal::transferring: return "a leadership transfer is in progress";
   case change_refusal::not_ready: return "the leader has only just been elected";
   case change_refusal::in_progress: return "another change is not committed yet";
   case change_refusal::known: return "a member has this id, storage or address already";
   case change_refusal::unknown: return "no member has this id";
-  case change_refusal::voter: return "the member votes already";
+  case change_refusal::voter: return "the member is already a voter";
   case change_refusal::behind: return "the learner has not caught up";
   case change_refusal::last_voter: return "it is the last voter";
-  case change_refusal::unheard: return "too few of the voters that would be left are heard";
-  case change_refusal::too_many: return "there are as many members as a cluster may have";
+  case change_refusal::unheard: return "too few of the remaining voters are reachable";
+  case change_refusal::too_many: return "the cluster has the maximum number of members";
   }
   return "unknown reason";
 }

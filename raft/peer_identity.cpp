@@ -27,8 +27,8 @@ hello_check check_empty(const known_members& known, const hello& greeting) {
     return refuse(hello_verdict::replaced_storage, identity_error::replaced(them, known.newest, false),
                   known.newest);
   return refuse(hello_verdict::not_a_member,
-                them.id.name + " at " + them.peer_address + " is no member of cluster " +
-                    known.newest.cluster.to_string() + "; to be added, it starts with --join",
+                them.id.name + " at " + them.peer_address + " is not a member of cluster " +
+                    known.newest.cluster.to_string() + "; to add it, start it with --join",
                 known.newest);
 }
 

@@ -27,7 +27,7 @@ bool begin(link_manager_pointer self, const std::string& address, unsigned resta
   auto& s = self->state;
   auto link = s.options.make(address);
   if (!link) {
-    spdlog::warn("link: {} is no address of a node", address);
+    spdlog::warn("link: {} is not a valid node address", address);
     return false;
   }
   self->monitor(link);
@@ -56,10 +56,10 @@ void on_down(link_manager_pointer self, const caf::down_msg& down) {
   auto address = place->first;
   auto restarts = place->second.restarts + 1;
   if (restarts > s.options.restarts_max) {
-    spdlog::error("link: the link to {} ended too often ({})", address, reason);
+    spdlog::error("link: the link to {} failed too often ({})", address, reason);
     return self->quit(caf::sec::runtime_error);
   }
-  spdlog::error("link: the link to {} ended ({}), starting it again ({} of {})", address, reason, restarts,
+  spdlog::error("link: the link to {} failed ({}), restarting it ({} of {})", address, reason, restarts,
                 s.options.restarts_max);
   self->send(s.peer_identity, link_state{address, false});
   s.links.erase(place);
@@ -128,7 +128,7 @@ link_manager_actor::behavior_type link_manager_behavior(link_manager_pointer sel
         if (!link) {
           auto& s = self->state;
           if (s.refused.is_due(hello.from, s.now_ms))
-            spdlog::warn("link: refused a stranger that says it is {}", hello.from);
+            spdlog::warn("link: refused an unknown node that claims to be {}", hello.from);
           return caf::make_error(caf::sec::invalid_argument, "not a node of this cluster: " + hello.from);
         }
         return self->delegate(link, hello, remote);

@@ -247,8 +247,9 @@ void report_waiting(peer_identity_pointer self, const std::string& sentence) {
 void wait_to_be_added(peer_identity_pointer self) {
   auto& s = self->state;
   s.bootstrap.reset();
-  spdlog::info("cluster: exists without this data folder, so this node forms none");
-  report_waiting(self, "it has met a cluster that does not know its data folder");
+  spdlog::info(
+      "cluster: a cluster already exists without this data directory, so this node does not bootstrap one");
+  report_waiting(self, "it found a cluster that does not know its data directory");
   for (auto& [address, link] : s.connected)
     say_hello(self, address);
 }

@@ -39,8 +39,8 @@ std::string objection(const peer_link_state& s, const link_hello& h) {
   if (h.version != peer_protocol_version)
     return "the two nodes speak versions " + std::to_string(h.version) + " and " +
            std::to_string(peer_protocol_version) + " of the peer protocol";
-  if (h.from != s.options.peer_address) return "it says it is " + h.from;
-  if (h.to != s.options.self_address) return "it looks for " + h.to;
+  if (h.from != s.options.peer_address) return "it claims to be " + h.from;
+  if (h.to != s.options.self_address) return "it expects " + h.to;
   return {};
 }
 
@@ -48,7 +48,7 @@ std::string objection(const peer_link_state& s, const link_hello& h) {
 /// the connection of the side that usually dials counts.
 std::string why_not_taken(const peer_link_state& s, const link_hello& theirs) {
   if (auto why = objection(s, theirs); !why.empty()) return why;
-  if (is_of_waiting_side(theirs.connection) != s.options.dials) return "both sides think that they dial";
+  if (is_of_waiting_side(theirs.connection) != s.options.dials) return "both sides act as the dialer";
   if (s.options.dials && s.greeting) return "this side's own connection is about to open";
   if (!s.up || s.up->remote_incarnation != theirs.incarnation) return {};
   bool same_dialer = is_of_waiting_side(s.up->number) == is_of_waiting_side(theirs.connection);
@@ -134,7 +134,7 @@ void say_hello(peer_link_pointer self, const caf::strong_actor_ptr& port, std::u
             auto why = objection(s, theirs);
             if (why.empty() && theirs.connection == number && remote) return go_up(self, theirs, remote);
             dial_failed(self, " answers, and is refused: " +
-                                  (why.empty() ? "its answer is for another connection" : why));
+                                  (why.empty() ? "its response is for another connection" : why));
           },
           [=](caf::error& e) {
             if (generation != self->state.generation) return;
@@ -168,7 +168,7 @@ void advance_window(peer_link_state::connection& c, std::uint64_t taken) {
 
 void count_dropped(peer_link_state& s) {
   if (s.up->dropped++ == 0)
-    spdlog::warn("link: window full, dropping what is sent to peer={}", s.options.peer_address);
+    spdlog::warn("link: send window full, dropping messages to peer={}", s.options.peer_address);
 }
 
 std::size_t size_in_window(const link_frame& frame) {
@@ -300,7 +300,7 @@ void receive_peer_messages(peer_link_pointer self, const link_frame& f) {
       f.to != id->self.name) {
     const auto whose = "from=" + f.from + " to=" + f.to;
     if (s.foreign_frames.is_due(whose, s.now_ms))
-      spdlog::warn("link: drops frames that are not of this cluster: {}", whose);
+      spdlog::warn("link: dropping frames from another cluster: {}", whose);
     return;
   }
   std::optional<std::string> joined;
@@ -348,7 +348,7 @@ void on_tick(peer_link_pointer self, const tick& t) {
   if (!std::exchange(s.started, true) && !s.options.dials) s.dial_at_ms = s.now_ms + s.options.patience_ms;
   if (s.up) s.up->queue.time_passed(s.now_ms);
   if (s.up && s.now_ms - s.up->acknowledged_ms >= s.options.acknowledge_ms) acknowledge(self);
-  if (s.up && s.up->silent.passed(s.now_ms)) go_down(self, "the other end is silent");
+  if (s.up && s.up->silent.passed(s.now_ms)) go_down(self, "the peer stopped responding");
   if (s.up) return;
   if (s.missing.is_due(s.now_ms))
     spdlog::warn("link: no connection for {} s: {}{}", s.missing.seconds(s.now_ms), name_of(s),

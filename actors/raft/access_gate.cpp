@@ -69,7 +69,7 @@ std::optional<refusal> access_gate::check(request& r) const {
     if (!token || token->hash != *shown) return storage::unauthenticated(shown->id());
     const auto left_ms = token->expires_s * 1000 - r.from.unix_ms;
     if (left_ms <= 0)
-      return refusal{refusal_kind::unauthenticated, 0, "the token ended at " + utc_text(token->expires_s)};
+      return refusal{refusal_kind::unauthenticated, 0, "the token expired at " + utc_text(token->expires_s)};
     if (left_ms < r.timeout_ms && shows_keys(r)) r.timeout_ms = static_cast<std::uint32_t>(left_ms);
     r.from.caller = shown->id();
   } else if (!r.from.certified_name.empty()) {
@@ -87,8 +87,8 @@ std::optional<refusal> access_gate::find_certified(credentials& from) const {
   from.caller = found.value_or(anonymous_caller);
   if (found || !table.on_since()) return std::nullopt;
   if (!understood)
-    return not_possible("the cluster works at feature level " + std::to_string(ctx_.cluster_level()) +
-                        ", which knows no users by certificate; troupe upgrade shows what keeps it there");
+    return not_possible("the cluster is at feature level " + std::to_string(ctx_.cluster_level()) +
+                        ", which does not support certificate authentication; troupe upgrade shows why");
   return refusal{refusal_kind::unauthenticated, 0,
                  "the certificate names " + quoted_key(name) + ", and there is no such user"};
 }
@@ -184,7 +184,7 @@ void access_gate::refuse_overdue() {
   std::erase_if(waiting_, [this](auto& w) {
     if (!w.due.passed(ctx_.now_ms)) return false;
     const refusal behind{refusal_kind::not_ready, 1'000,
-                         "this node could not learn the newest permissions in time; ask another node"};
+                         "this node could not fetch the current permissions in time; ask another node"};
     ctx_.answers.refuse(w.caller, w.what.id, ctx_.has_leader() ? behind : no_leader_known(ctx_));
     return true;
   });

@@ -49,10 +49,10 @@ std::optional<refusal> refuse_at_once(const raft_context& ctx, const disk_stall&
   if (auto why = refuse_until_ready(ctx, r)) return why;
   if (is_stuck_on_disk(ctx) && needs_newest_state(r))
     return refusal{refusal_kind::not_ready, 1'000,
-                   "the disk of " + self + " is full, and it takes nothing new; ask another node"};
+                   "the disk of " + self + " is full, so it accepts no new writes; ask another node"};
   // Other requests time out here. A watcher would be told again and again that nothing has happened.
   if (std::holds_alternative<watch_request>(r.body) && stall.hangs())
-    return refusal{refusal_kind::not_ready, 1'000, "the disk of " + self + " hangs; ask another node"};
+    return refusal{refusal_kind::not_ready, 1'000, "the disk of " + self + " is stalled; ask another node"};
   auto* write = std::get_if<write_request>(&r.body);
   if (write && lacks_memory_for(ctx, write->command)) return refused_for(ctx, resource_limit::memory);
   return std::nullopt;

@@ -64,8 +64,8 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   if (level_needed(w.command.view()) > level)
     return ctx_.answers.refuse(
         caller, r.id,
-        not_possible("the cluster works at feature level " + std::to_string(level) +
-                     ", which does not know this command; troupe upgrade shows what keeps it there"));
+        not_possible("the cluster is at feature level " + std::to_string(level) +
+                     ", which does not support this command; troupe upgrade shows why"));
   pending_write p;
   p.caller = caller;
   p.id = r.id;
@@ -226,7 +226,7 @@ void propose_forwarded(raft_context& ctx, const node_id& from, forward_proposals
   for (auto& p : batch.proposals) {
     bool known = level_needed(p.payload.view()) <= ctx.options.build.known_level;
     if (p.kind != entry_kind::command || p.from.incarnation == ctx.options.incarnation || !known) {
-      spdlog::error("raft: dropped proposals of {} that no member sends", from.name);
+      spdlog::error("raft: dropped invalid proposals from {}", from.name);
       return;
     }
   }

@@ -41,17 +41,16 @@ void disk_stall::watch_progress(const raft::status& log) {
   const bool waits = log.durable_index < log.last_index;
   if (!waits || !waits_ || log.durable_index != durable_) {
     if (std::exchange(reported_, false))
-      spdlog::info("raft: the disk stores entries again, after {} s", waiting_ms() / 1'000);
+      spdlog::info("raft: the disk is writing again, after a stall of {} s", waiting_ms() / 1'000);
     since_ms_ = ctx_.now_ms;
   }
   waits_ = waits;
   durable_ = log.durable_index;
   if (!hangs()) return;
   if (!std::exchange(reported_, true))
-    spdlog::error(
-        "raft: the disk has stored nothing for {} s although entries wait; until it does, this node "
-        "answers neither writes nor linearizable reads",
-        waiting_ms() / 1'000);
+    spdlog::error("raft: the disk has been stalled for {} s with entries pending; until it recovers, this "
+                  "node serves neither writes nor linearizable reads",
+                  waiting_ms() / 1'000);
   // Without a majority that stores more than this node does, no other node would do better.
   if (log.commit > log.durable_index) hand_over({}, "works");
 }

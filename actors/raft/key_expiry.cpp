@@ -12,11 +12,12 @@ namespace troupe {
 
 void key_expiry::accept(const request& r, const renew_leases_request& what, const answer_sink_actor& caller) {
   if (ctx_.cluster_level() < levels::expiry)
-    return ctx_.answers.refuse(caller, r.id, not_possible("the cluster's feature level knows no leases yet"));
+    return ctx_.answers.refuse(caller, r.id,
+                               not_possible("the cluster's feature level does not support leases yet"));
   // A lease_query without ids would list all leases.
   if (what.ids.empty())
     return ctx_.answers.refuse(caller, r.id,
-                               {refusal_kind::invalid, 0, "a renewal names at least one lease"});
+                               {refusal_kind::invalid, 0, "a renewal must name at least one lease"});
   if (renewals_.size() >= renewals_max || renewed_leases_ + what.ids.size() > renewed_leases_max)
     return ctx_.answers.refuse(caller, r.id, overloaded());
   renewed_leases_ += what.ids.size();

@@ -20,10 +20,11 @@ refusal why_not_begun(raft::transfer_outcome outcome, const node_id& to) {
   switch (outcome) {
   case raft::transfer_outcome::no_member: return {refusal_kind::invalid, 0, "no member has this id"};
   case raft::transfer_outcome::no_voter: return {refusal_kind::invalid, 0, to.name + " is a learner"};
-  case raft::transfer_outcome::busy: return not_possible("the leader is handing over to another node");
+  case raft::transfer_outcome::busy:
+    return not_possible("a leadership transfer to another node is in progress");
   default:
-    return not_possible(to ? to.name + " is not heard, or too far behind"
-                           : "no other voter is heard and near enough");
+    return not_possible(to ? to.name + " is unreachable, or too far behind"
+                           : "no other voter is reachable and caught up");
   }
 }
 
@@ -81,8 +82,9 @@ bool leader_transfers::answer_if_ended(const transfer& t) {
     return true;
   }
   if (!ctx_.leads() || core.transferee()) return false;
-  ctx_.answers.refuse(t.caller, t.id,
-                      not_possible(no_takeover(t.target) + "; " + ctx_.options.self.name + " leads on"));
+  ctx_.answers.refuse(
+      t.caller, t.id,
+      not_possible(no_takeover(t.target) + "; " + ctx_.options.self.name + " is still the leader"));
   return true;
 }
 

@@ -52,7 +52,8 @@ void level_upgrade::raise() {
   auto index = ctx_.propose(c);
   if (!index) return;
   proposed_ = *index;
-  spdlog::info("upgrade: every member knows feature level {}, raising it from {}", *next, ctx_.facts.level);
+  spdlog::info("upgrade: every member supports feature level {}, raising it from {}", *next,
+               ctx_.facts.level);
 }
 
 } // namespace troupe

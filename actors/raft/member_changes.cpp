@@ -15,7 +15,7 @@ namespace {
 /// The leader's own answer says more than "unknown", so a forwarding node waits a little longer for it.
 constexpr std::int64_t answer_travel_ms = 500;
 
-constexpr std::string_view unconfirmed = "no majority confirmed in time that this node still leads";
+constexpr std::string_view unconfirmed = "no majority confirmed in time that this node is still the leader";
 
 /// Refused for now, and likely to be accepted soon.
 bool is_temporary(raft::change_refusal why) {
@@ -33,7 +33,8 @@ member_result result_of(const raft::fsm& core, bool has_changed) {
 } // namespace
 
 void member_changes::accept(const request& r, const member_request& wanted, const answer_sink_actor& caller) {
-  if (!wanted.id) return ctx_.answers.refuse(caller, r.id, {refusal_kind::invalid, 0, "a node has an id"});
+  if (!wanted.id)
+    return ctx_.answers.refuse(caller, r.id, {refusal_kind::invalid, 0, "the node id is missing"});
   if (!ctx_.has_leader()) return ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));
   if (changes_.size() + forwarded_.size() >= requests_max)
     return ctx_.answers.refuse(caller, r.id, overloaded());

@@ -39,7 +39,8 @@ member_step moved_or_done(const member_request& what, const change_progress& so_
   // A member that does not answer may have lost its disk, and be about to come back under this id with an
   // empty folder.
   if (!peers.is_connected(m) || !so_far.member_answered)
-    return change_waits{m.id.name + " is a member, but is not heard: where it is now, it says itself"};
+    return change_waits{
+        m.id.name + " is a member, but is unreachable; it reports its new address itself when it connects"};
   auto& now = *peers.identity_of(m.id);
   if (now.peer_address == m.peer_address && now.http_address == m.http_address) return change_done{};
   if (!what.peer_address.empty() && what.peer_address != now.peer_address)
@@ -60,7 +61,7 @@ member_step next_replacement(const member_request& what, const change_progress& 
     if (!m->voter && !joiner) return moved_or_done(what, so_far, *m, peers);
     return change_waits{
         what.id.name +
-        " is heard, with the folder that the cluster knows: only a member that is gone is replaced"};
+        " is reachable and has its original data directory; only a lost member can be replaced"};
   }
   if (!joiner) return no_such_joiner(what, peers);
   if (m) return raft::membership_change{raft::remove_member{what.id}};
@@ -85,7 +86,7 @@ member_step next_member_step(const member_request& what, const change_progress& 
   if (what.action == member_action::replace) return next_replacement(what, so_far, m, joiner, peers);
   if (m && joiner)
     return not_possible(what.id.name +
-                        " is a member with another data folder: replace it, or take another id");
+                        " is a member with another data directory: replace it, or choose another id");
   if (m) return moved_or_done(what, so_far, *m, peers);
   if (joiner) return raft::membership_change{raft::add_learner{*joiner}};
   return no_such_joiner(what, peers);

@@ -85,7 +85,8 @@ void memory_guard::measure() {
   node_usage now;
   describe(now);
   spdlog::log(full ? spdlog::level::warn : spdlog::level::info, "memory: {}: {}",
-              full ? "this node is close to its limit" : "this node has room again", describe_memory(now));
+              full ? "this node is close to its limit" : "this node is below its limit again",
+              describe_memory(now));
 }
 
 void memory_guard::peer_reported(const node_id& peer, const node_usage& usage) {

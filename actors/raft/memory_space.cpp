@@ -32,7 +32,7 @@ void memory_space::agree_on_quota() {
     whose = &m.id;
   }
   if (least != policy_.quota())
-    spdlog::info("memory: the quota of the cluster is {} bytes, that of {}", least, whose->name);
+    spdlog::info("memory: the quota of the cluster is {} bytes, as configured on {}", least, whose->name);
   policy_.set_quota(least);
   std::erase_if(quotas_, [&](auto& q) { return !members.find(q.first); });
 }
@@ -81,9 +81,9 @@ void memory_space::watch_memory() {
   if (!index) return;
   proposed_ = *index;
   if (ctx_.quota_reached)
-    spdlog::error("memory: the quota of {} bytes is reached, refusing writes that grow", policy_.quota());
+    spdlog::error("memory: the quota of {} bytes is reached, refusing writes that add data", policy_.quota());
   else if (alarm)
-    spdlog::error("memory: {} is close to its limit, refusing writes that grow",
+    spdlog::error("memory: {} is close to its limit, refusing writes that add data",
                   ctx_.memory.fullest().first.name);
   else
     spdlog::info("memory: below the quota and the limits again, accepting all writes");

@@ -27,7 +27,7 @@ void report_lost_logs(raft_context& ctx, const std::vector<raft::lost_log>& foun
   for (auto& lost : found) {
     spdlog::error(
         "raft: {} acknowledged entries up to {} as durable, and after its restart holds them up to {} at "
-        "most: its disk lost them. It counts for nothing any more and has to be replaced",
+        "most: its disk lost them. It no longer counts towards a majority and must be replaced",
         lost.member_id.name, lost.acknowledged.value, lost.holds.value);
     ctx.out.send(log_lost{lost.member_id, ctx.peers.process_of(lost.member_id)});
   }

@@ -28,7 +28,7 @@ std::string level_not_reached(const raft_context& ctx, feature_level level) {
   const auto needs = "feature level " + std::to_string(level) + ", and the cluster is at " +
                      std::to_string(ctx.cluster_level());
   if (ctx.facts.level_held) return needs + " and held there (troupe upgrade --release)";
-  return needs + " until all members are connected and know a later one" + absent_members(ctx);
+  return needs + " until all members are connected and support a later one" + absent_members(ctx);
 }
 
 } // namespace

@@ -17,7 +17,7 @@ std::string why_memory_lacks(const raft_context& ctx) {
 } // namespace
 
 refusal outcome_unknown() {
-  return {refusal_kind::outcome_unknown, 0, "no answer in time; the write may or may not be applied"};
+  return {refusal_kind::outcome_unknown, 0, "timed out; the write may or may not be applied"};
 }
 
 refusal no_leader_known(const raft_context& ctx) {
@@ -46,7 +46,8 @@ refusal refused_for(const raft_context& ctx, resource_limit reached) {
     return {refusal_kind::disk_full, 5'000, "the disk of the leader is full; the request was not applied"};
   case resource_limit::memory:
     return {refusal_kind::memory_full, 10'000,
-            why_memory_lacks(ctx) + "; the request was not applied. Deletes are taken, and make room"};
+            why_memory_lacks(ctx) +
+                "; the request was not applied. Deletes are still accepted, and free memory"};
   case resource_limit::none: break;
   }
   return overloaded();

@@ -21,14 +21,14 @@ void search_services::report_leadership() {
 
 bool search_services::accepts_search(const request& r, const answer_sink_actor& caller) {
   if (!searches_)
-    ctx_.answers.add(caller,
-                     answer{r.id, failed_search(search_outcome::no_index, "this node does not search")});
+    ctx_.answers.add(
+        caller, answer{r.id, failed_search(search_outcome::no_index, "search is disabled on this node")});
   return searches_;
 }
 
 bool search_services::accepts_listing(const request& r, const answer_sink_actor& caller) {
   if (!searches_)
-    ctx_.answers.refuse(caller, r.id, {refusal_kind::not_ready, 1'000, "this node does not search"});
+    ctx_.answers.refuse(caller, r.id, {refusal_kind::not_ready, 1'000, "search is disabled on this node"});
   return searches_;
 }
 
@@ -36,7 +36,7 @@ void search_services::embed(const request& r, const answer_sink_actor& caller) {
   if (embeds_)
     ctx_.out.send(embedded_write{r, caller});
   else
-    ctx_.answers.refuse(caller, r.id, {refusal_kind::invalid, 0, "this cluster makes no vectors"});
+    ctx_.answers.refuse(caller, r.id, {refusal_kind::invalid, 0, "this cluster does not compute embeddings"});
 }
 
 } // namespace troupe

@@ -70,7 +70,7 @@ bool is_given_up(embedder_state& s, const key_value& value, const embedding_atte
     return false;
   }
   if (s.suspects.refused(value, s.now_ms, o.pause_ms) < o.tries_max) return false;
-  spdlog::error("embedding: {} is given up until `troupe embeddings retry`: {}", which, a.why);
+  spdlog::error("embedding: giving up on {} until `troupe embeddings retry`: {}", which, a.why);
   return true;
 }
 
@@ -144,7 +144,7 @@ void embed(embedder_pointer self, std::vector<key_value> values) {
           },
           [=](const caf::error& e) {
             if (self->state.epoch != epoch) return;
-            spdlog::error("embedding: the worker did not answer: {}", self->system().render(e));
+            spdlog::error("embedding: the worker did not respond: {}", self->system().render(e));
             pause(self);
           });
 }
@@ -199,7 +199,7 @@ bool set_model(embedder_pointer self, const pending_values& p) {
   if (!s.options.replace && is_earlier_version(s.options.model, now.model)) {
     if (s.now_ms >= s.next_warning_ms)
       spdlog::warn("embedding: the cluster's model is \"{}\", which this node does not know yet; nothing is "
-                   "embedded until a node of the later version leads",
+                   "embedded until a node of the later version is the leader",
                    now.model.name);
     s.next_warning_ms = std::max(s.next_warning_ms, s.now_ms + 60'000);
     pause(self);
@@ -207,10 +207,9 @@ bool set_model(embedder_pointer self, const pending_values& p) {
   }
   if (would_lose(s.options, now.model)) {
     if (s.now_ms >= s.next_warning_ms)
-      spdlog::error(
-          "embedding: the cluster has vectors of \"{}\" and this node's cluster file names \"{}\"; they "
-          "are kept and nothing is embedded, unless [embedding] says replace = true",
-          now.model.name, s.options.model.name);
+      spdlog::error("embedding: the cluster has vectors of \"{}\" and this node's configuration file names "
+                    "\"{}\"; they are kept and nothing is embedded, unless [embedding] says replace = true",
+                    now.model.name, s.options.model.name);
     s.next_warning_ms = std::max(s.next_warning_ms, s.now_ms + 60'000);
     pause(self);
     return true;
@@ -221,9 +220,9 @@ bool set_model(embedder_pointer self, const pending_values& p) {
     return true;
   }
   if (now.model.provider == embedding_provider::none)
-    spdlog::info("embedding: the cluster's model is to be \"{}\"", s.options.model.name);
+    spdlog::info("embedding: setting the cluster's model to \"{}\"", s.options.model.name);
   else
-    spdlog::warn("embedding: the cluster's model becomes \"{}\" (was \"{}\"); all vectors are made anew",
+    spdlog::warn("embedding: the cluster's model becomes \"{}\" (was \"{}\"); all values are embedded again",
                  s.options.model.name, now.model.name);
   command c;
   c.body = set_embedding{s.options.model};

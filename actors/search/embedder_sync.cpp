@@ -100,7 +100,7 @@ void propose(embedder_pointer self, const shared_write& w, model_id model,
   auto& s = self->state;
   // The client has already been told that the outcome is unknown; it is better not to apply the write now.
   if (time_of(s) >= w->deadline_ms)
-    return refuse(self, w, refusal_kind::overloaded, "not applied: no vector was made in time");
+    return refuse(self, w, refusal_kind::overloaded, "not applied: embedding timed out");
   auto& t = std::get<transaction>(w->what.body);
   add_embeddings(t.success, model, made);
   add_embeddings(t.failure, model, made);
@@ -159,14 +159,14 @@ void embed(embedder_pointer self, const shared_write& w, const pending_values& s
                 return refuse(self, w, refusal_kind::invalid,
                               "not applied: the embedding model refuses a value: " + a.why);
               if (a.result == attempt_result::unavailable)
-                return refuse(self, w, refusal_kind::overloaded,
-                              "not applied: no vector could be made: " + a.why, answer.retry_hint_ms());
+                return refuse(self, w, refusal_kind::overloaded, "not applied: embedding failed: " + a.why,
+                              answer.retry_hint_ms());
               made.emplace(puts[i], std::move(a));
             }
             propose(self, w, model, made);
           },
           [=](const caf::error&) {
-            refuse(self, w, refusal_kind::overloaded, "not applied: the embedding worker ended");
+            refuse(self, w, refusal_kind::overloaded, "not applied: the embedding worker exited");
           });
 }
 
@@ -209,7 +209,8 @@ void embed_and_write(embedder_pointer self, embed_writes& batch, const answer_si
       continue;
     }
     if (!s.foreground) {
-      refuse(self, w, refusal_kind::invalid, "this cluster makes no vectors ([embedding] provider)");
+      refuse(self, w, refusal_kind::invalid,
+             "this cluster does not compute embeddings ([embedding] provider)");
       continue;
     }
     auto decoded = decode_command(std::get<write_request>(w->received.body).command.view());

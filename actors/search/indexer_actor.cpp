@@ -61,7 +61,7 @@ void indexer_driver::save_if_due() {
   if (saved) saved = engine_->save_vectors(*options_.files, options_.vector_file);
   has_vector_file_ = true; // an earlier one may have stayed
   // An error is not fatal: the graph can be rebuilt from the key space.
-  if (!saved) return spdlog::warn("indexer: the vectors' graph was not saved: {}", saved.error().detail);
+  if (!saved) return spdlog::warn("indexer: the vector graph was not saved: {}", saved.error().detail);
   unsaved_ = 0;
 }
 

@@ -91,9 +91,9 @@ void indexer_driver::start_engine(const read_view_opened& view) {
     adopting_ = loaded || engine_->loaded_revision();
     has_vector_file_ = loaded || loaded.error().code != errc::not_found;
     if (loaded)
-      spdlog::info("indexer: the vectors' graph of revision {} was read", engine_->loaded_revision().value);
+      spdlog::info("indexer: the vector graph of revision {} was loaded", engine_->loaded_revision().value);
     else if (loaded.error().code != errc::not_found)
-      spdlog::warn("indexer: the vectors' graph is built anew: {}", loaded.error().detail);
+      spdlog::warn("indexer: rebuilding the vector graph: {}", loaded.error().detail);
   }
   keeps_documents(embedding_.model) ? pull_items(view) : end_items(view);
 }
@@ -161,7 +161,7 @@ void indexer_driver::use_changes(storage::change_batch& batch, bool keeps,
   // Another model can decide whether there is anything to index.
   if (!batch.behind && keeps_documents(batch.embedding.model) != keeps) return start();
   if (batch.behind) {
-    spdlog::warn("indexer: the changes after log index {} are no longer kept; the index is built anew",
+    spdlog::warn("indexer: the changes after log index {} are no longer kept; rebuilding the index",
                  applied_.value);
     return start();
   }

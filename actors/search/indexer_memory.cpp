@@ -35,7 +35,7 @@ void indexer_driver::give_up_indexes() {
   if (memory_.is_short() || !keeps_documents(embedding_.model)) return;
   const bool for_snapshot = options_.memory->snapshot_needs_room;
   if (for_snapshot)
-    spdlog::info("indexer: the indexes make room for the leader's snapshot");
+    spdlog::info("indexer: dropping the indexes to make room for the leader's snapshot");
   else
     spdlog::error("indexer: the indexes do not fit: {} MiB of [limits] memory_limit_bytes ({} MiB) are in "
                   "use. Keys are served without them",
@@ -55,7 +55,7 @@ void indexer_driver::give_up_indexes() {
 void indexer_driver::tend_memory() {
   if (options_.memory->snapshot_needs_room) return give_up_indexes();
   if (!ready_ || !memory_.try_again(index_settings())) return;
-  spdlog::info("indexer: the indexes that lacked memory are built again");
+  spdlog::info("indexer: memory is available again, rebuilding the indexes");
   start();
 }
 

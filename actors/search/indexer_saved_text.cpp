@@ -41,7 +41,7 @@ void indexer_driver::start_from_saved_text() {
   }
   const auto origin = search::read_saved_text_origin(*options_.files, path);
   if (!origin && origin.error().code == errc::not_found) {
-    spdlog::info("indexer: the text index is built anew: there is no {}", path);
+    spdlog::info("indexer: rebuilding the text index: there is no {}", path);
     return open_view();
   }
   if (!origin) return refuse_saved_text(origin.error().detail);
@@ -53,7 +53,7 @@ void indexer_driver::start_from_saved_text() {
 }
 
 void indexer_driver::refuse_saved_text(const std::string& why) {
-  spdlog::warn("indexer: the text index is built anew: {}", why);
+  spdlog::warn("indexer: rebuilding the text index: {}", why);
   loaded_.reset();
   remove_saved_text();
   open_view();
@@ -103,7 +103,7 @@ void indexer_driver::load_text() {
         [this, outcome] {
           if (!*outcome) return refuse_saved_text(outcome->error().detail);
           for (const auto& why : **outcome)
-            spdlog::warn("indexer: the text index is built anew: {}", why);
+            spdlog::warn("indexer: rebuilding the text index: {}", why);
           open_view();
         });
     wake();
@@ -150,13 +150,13 @@ void indexer_driver::yield_disk_space() {
       options_.files->space(search::folder_of(has_text_file ? options_.text_file : options_.vector_file));
   if (!free || *free >= options_.log_room_bytes) return; // the log reports a disk that does not answer
   if (std::exchange(has_vector_file_, false)) {
-    spdlog::warn("indexer: the disk is nearly full, so the saved vector graph is given up");
+    spdlog::warn("indexer: the disk is nearly full, so the saved vector graph is discarded");
     remove_file(options_.vector_file);
     remove_file(search::catalog::collections_path(options_.vector_file));
     unsaved_ = std::max(unsaved_, options_.save_after_changes);
   }
   if (!has_text_file) return;
-  spdlog::warn("indexer: the disk is nearly full, so the saved text index is given up");
+  spdlog::warn("indexer: the disk is nearly full, so the saved text index is discarded");
   task_.cancel();
   remove_saved_text();
   text_saves_.ended(now_ms_, now_ms_, false);

@@ -65,7 +65,8 @@ void indexer_driver::accept(search_batch& batch) {
     else if (!s.request.cursor.empty())
       search_now(std::make_shared<running_search>(running_search{std::move(s)}));
     else if (pending_searches_.full())
-      answers_.refuse(s.sink, s.id, {refusal_kind::overloaded, 200, "too many searches wait for the index"});
+      answers_.refuse(s.sink, s.id,
+                      {refusal_kind::overloaded, 200, "too many searches are waiting for the index"});
     else
       pending_searches_.add(deliberately(bug::search_before_indexed) ? index_t{} : batch.index, std::move(s));
   }
@@ -125,14 +126,14 @@ std::optional<search_result> indexer_driver::lacks_index_for(const search_reques
   const bool by_words = request.mode == search_mode::text;
   if ((request.mode != search_mode::semantic && !options_.text) || (!by_words && !options_.vectors))
     return failed_search(search_outcome::no_index,
-                         "[search] of this node's cluster file turns this index off");
+                         "this index is disabled in [search] of this node's configuration file");
   if (!needs_vector(request)) return std::nullopt;
   if (!graph_settings(embedding_.model))
     return failed_search(search_outcome::no_index,
                          "this cluster has no embedding model ([embedding] provider)");
   if (embedding_.model.provider == embedding_provider::client)
     return bad_search("vector",
-                      "this cluster's vectors come from its clients: give the query's as \"vector\"");
+                      "this cluster's vectors come from its clients: pass the query vector as \"vector\"");
   return std::nullopt;
 }
 
@@ -151,7 +152,7 @@ void indexer_driver::embed_query(const std::shared_ptr<running_search>& s, std::
     answers_.refuse(s->asked.sink, s->asked.id, {refusal_kind::overloaded, retry_after_ms, std::move(why)});
   };
   if (!embeds_queries())
-    return refuse("this node's embedding model is not (yet) the cluster's; give a vector or ask later");
+    return refuse("this node's embedding model is not (yet) the cluster's; pass a vector, or retry later");
   const auto* rights = rights_for(asked);
   if (!rights) return;
   if (embedding_queries_ >= embedding_queries_max)
@@ -180,7 +181,7 @@ void indexer_driver::embed_query(const std::shared_ptr<running_search>& s, std::
           },
           [this, refuse](const caf::error&) {
             --embedding_queries_;
-            refuse("the embedding worker ended");
+            refuse("the embedding worker exited");
             answers_.flush(static_cast<indexer_actor::base*>(self_));
           });
 }
@@ -195,7 +196,7 @@ void indexer_driver::use_embedding(const std::shared_ptr<running_search>& s, std
   if (attempt.result == attempt_result::failed)
     return fail("the embedding model refuses the query: " + attempt.why);
   if (attempt.result != attempt_result::embedded || attempt.made.vectors.size() < embedding_.model.dimension)
-    return fail("the query holds nothing that can be embedded");
+    return fail("the query contains nothing that can be embedded");
   // The first passage stands for a query that is longer than one.
   attempt.made.vectors.resize(embedding_.model.dimension);
   s->corrections.resize(search_count(all));
@@ -215,7 +216,7 @@ void indexer_driver::search_now(const std::shared_ptr<running_search>& s) {
 void indexer_driver::run_in_turns(const std::shared_ptr<running_search>& s, std::function<void()> work) {
   if (runner_.full())
     return answers_.refuse(s->asked.sink, s->asked.id,
-                           {refusal_kind::overloaded, 200, "too many slow searches wait"});
+                           {refusal_kind::overloaded, 200, "too many slow searches are queued"});
   const auto gives_up = [this, s] {
     if (!s->asked.due.passed(time())) return false;
     answers_.refuse(s->asked.sink, s->asked.id,
@@ -285,7 +286,7 @@ search_result indexer_driver::find(const search_request& r, const storage::acces
 
 search_result indexer_driver::first_page(const search_request& r, const storage::access_rights& rights) {
   if (r.explain)
-    return bad_search("explain", "a search that is paged explains nothing; ask without \"paged\"");
+    return bad_search("explain", "a paged search does not support explain; repeat it without \"paged\"");
   auto all = r;
   all.limit = limits::search_results_max;
   all.offset = 0;
@@ -311,8 +312,7 @@ search_result indexer_driver::next_page(const search_request& r, const storage::
   auto place = kept_results_.parse(r.cursor);
   auto* kept = place ? kept_results_.find(place->number, now_ms_) : nullptr;
   if (!kept || kept->user != rights.user || kept->readable != rights.read)
-    return failed_search(search_outcome::cursor_gone,
-                         "the results of this cursor are not kept any longer, or were another node's");
+    return failed_search(search_outcome::cursor_gone, "this cursor has expired, or belongs to another node");
   search_result out;
   show_page(out, place->number, place->next, r.limit);
   return out;

@@ -36,8 +36,9 @@ bool pending_searches::wants_vectors() const {
 }
 
 search_result not_yet(const index_progress& now) {
-  auto out = failed_search(search_outcome::not_yet, now.ready ? "the index was not as fresh as asked in time"
-                                                              : "this node's index is still being built");
+  auto out = failed_search(search_outcome::not_yet,
+                           now.ready ? "the index did not reach the requested revision in time"
+                                     : "this node's index is still being built");
   out.indexed_revision = now.indexed;
   out.vector_revision = now.vectors;
   return out;

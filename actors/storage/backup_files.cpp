@@ -23,7 +23,7 @@ backup_files::read(file_system& files, const std::optional<storage::snapshot_inf
   auto found = open_.find(what.transfer);
   if (found == open_.end())
     return answered{refusal{refusal_kind::not_possible, 0,
-                            "this node has not opened, or has closed, the file of this backup; begin again"}};
+                            "this node has not opened, or has closed, the file of this backup; start again"}};
   auto& source = found->second.source;
   auto bytes = source.read(what.offset, part_bytes);
   if (!bytes) return bytes.error();

@@ -31,7 +31,7 @@ result<void> disk_health::tick() {
 result<void> disk_health::acquire_reserve() {
   auto acquired = log_.reserve().acquire();
   if (!acquired) return acquired.error();
-  if (!*acquired) set_full(true, "less than the reserve and a segment is left");
+  if (!*acquired) set_full(true, "free space is below the reserve plus one log segment");
   return {};
 }
 

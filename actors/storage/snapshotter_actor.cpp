@@ -48,7 +48,7 @@ void remove_old(snapshotter_pointer self, const storage::snapshot_info& newest,
   }
   auto removed = storage::remove_old_snapshots(*s.files, s.folder, newest,
                                                keep_only_newest ? 1 : storage::snapshots_kept);
-  if (!removed) spdlog::warn("snapshot: old files stay: {}", removed.error().detail);
+  if (!removed) spdlog::warn("snapshot: old files were not removed: {}", removed.error().detail);
 }
 
 bool is_damage(const error& e) {
@@ -72,7 +72,7 @@ void read_failed(snapshotter_pointer self, index_t snapshot, const error& e) {
 void remove_damaged(snapshotter_pointer self) {
   auto& s = self->state;
   if (auto gone = s.files->remove(s.damaged->path); !gone && gone.error().code != errc::not_found)
-    spdlog::warn("snapshot: the damaged file stays: {}", gone.error().detail);
+    spdlog::warn("snapshot: the damaged file was not removed: {}", gone.error().detail);
 }
 
 void set_newest(snapshotter_pointer self, const storage::snapshot_info& info) {
@@ -107,13 +107,13 @@ void pull_next(snapshotter_pointer self) {
           [=](read_view_chunk& chunk) {
             auto& s = self->state;
             if (!s.current) return;
-            if (!chunk.ok) return give_up(self, "the lease of the read view ended");
+            if (!chunk.ok) return give_up(self, "the read view expired");
             if (auto done = s.current->writer->append(chunk.bytes); !done)
               return write_failed(self, done.error());
             chunk.done ? finish(self) : pull_next(self);
           },
           [=](caf::error& e) {
-            if (self->state.current) give_up(self, "storage did not answer: " + self->system().render(e));
+            if (self->state.current) give_up(self, "storage did not respond: " + self->system().render(e));
           });
 }
 
@@ -128,7 +128,7 @@ void begin(snapshotter_pointer self, bool keep_only_newest) {
       .then(
           [=](const read_view_opened& opened) {
             auto& s = self->state;
-            if (opened.number == 0) return give_up(self, "too many readers hold old states");
+            if (opened.number == 0) return give_up(self, "too many read views are open");
             s.current->read_view = opened.number;
             if (s.newest && s.newest->meta.index >= opened.meta.index) {
               // Nothing was applied since the newest snapshot.
@@ -142,7 +142,7 @@ void begin(snapshotter_pointer self, bool keep_only_newest) {
             s.current->writer.emplace(std::move(*writer));
             pull_next(self);
           },
-          [=](caf::error& e) { give_up(self, "storage did not answer: " + self->system().render(e)); });
+          [=](caf::error& e) { give_up(self, "storage did not respond: " + self->system().render(e)); });
 }
 
 /// The open file to send from: the one the transfer began with if it is still open, otherwise the newest.
@@ -186,7 +186,7 @@ void read_backup(snapshotter_pointer self, const backup_read& r) {
     read_failed(self, snapshot, part.error());
     if (!is_damage(part.error())) return;
     part = refusal{refusal_kind::not_possible, 0,
-                   "this node's snapshot is damaged, and is being replaced; begin again"};
+                   "this node's snapshot is damaged, and is being replaced; start again"};
   }
   // An empty part makes the caller ask again.
   if (begins && s.damaged) part = backup_part{r.request.covers, 0, {}};
@@ -221,7 +221,7 @@ void verify(snapshotter_pointer self, std::size_t bytes) {
 void reject(snapshotter_pointer self, const raft::incoming_chunk& chunk, const error& why) {
   if (why.code == errc::io_error || why.code == errc::inaccessible || why.code == errc::foreign)
     return fail_stop(self, why);
-  spdlog::error("snapshot: what the leader sends cannot be used: {}", why.detail);
+  spdlog::error("snapshot: the leader's snapshot cannot be used: {}", why.detail);
   self->state.sink.reset();
   // The leader restarts the transfer. Report the full disk first, so that the log can free space for it.
   if (why.code == errc::disk_full) self->send(raft_of(self), snapshot_report{false, {}, 0, why.detail, true});
@@ -251,7 +251,7 @@ void hand_to_storage(snapshotter_pointer self, const storage::snapshot_info& ins
 }
 
 void install_in_place(snapshotter_pointer self, const storage::snapshot_info& info) {
-  spdlog::info("snapshot: two states do not fit into the memory, so the present one goes first");
+  spdlog::info("snapshot: two states do not fit in memory, so the current one is dropped first");
   self->state.memory->snapshot_needs_room = true;
   auto former = std::make_shared<storage::state_machine>();
   self->request(self->state.storage, storage_timeout, state_release{info.meta.index, former})
@@ -266,7 +266,7 @@ void install_in_place(snapshotter_pointer self, const storage::snapshot_info& in
             hand_to_storage(self, info, std::move(*loaded));
           },
           [=](caf::error& e) {
-            fail_stop(self, error{errc::io_error, "storage did not answer: " + self->system().render(e)});
+            fail_stop(self, error{errc::io_error, "storage did not respond: " + self->system().render(e)});
           });
 }
 

@@ -276,7 +276,7 @@ void on_tick(storage_pointer self, const tick& t) {
   auto& s = self->state;
   s.now_ms = t.steady_ms;
   for (auto& q : s.waiting.overdue(t.steady_ms)) {
-    refusal why{refusal_kind::timed_out, 0, "this node has not applied what the read asks for"};
+    refusal why{refusal_kind::timed_out, 0, "this node has not yet applied the entries that the read needs"};
     if (auto at = revision_asked(q.request); at && *at > s.machine->revision())
       why.detail = "revision " + std::to_string(at->value) + " does not exist yet";
     s.answers.refuse(q.sink, q.id, std::move(why));

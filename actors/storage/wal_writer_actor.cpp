@@ -94,7 +94,7 @@ void reset(wal_writer_pointer self, const log_reset& r) {
   auto done = s.commits->reset(r.meta);
   // The snapshot is installed already, so the node cannot continue with the old log.
   if (!done && done.error().code == errc::disk_full)
-    done = error{errc::disk_full, "no space, not even in the reserve, to begin anew behind a snapshot"};
+    done = error{errc::disk_full, "no space, not even in the reserve, to restart the log after a snapshot"};
   if (!done) return fail_stop(self, done.error());
   s.staged_reset = r.meta;
   s.disk->report();

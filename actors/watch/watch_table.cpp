@@ -99,7 +99,7 @@ watch_result watch_table::keep_page(watch_group& group, revision_t from, revisio
     page = {watch_outcome::compacted,
             too_large->revision,
             {},
-            "the values of the next revision are too large for one answer: " +
+            "the values of the next revision are too large for one response: " +
                 describe_excess("it", value_bytes_of(*too_large), limits_.revision_bytes_max)};
   } else {
     page.revision = too_large == events.end() ? upto : too_large->revision - 1;
@@ -142,7 +142,7 @@ bool watch_table::add(const routed_watch& w) {
   const auto group =
       known == groups_.end() ? make_group(std::move(what)) : result<watch_group*>{&known->second};
   if (!group) {
-    answer_(watch, {watch_outcome::bad_filter, {}, {}, "the filter is wrong: " + group.error().detail});
+    answer_(watch, {watch_outcome::bad_filter, {}, {}, "invalid filter: " + group.error().detail});
     return true;
   }
   ++size_;

@@ -161,37 +161,43 @@ void add_access_commands(CLI::App& app, cli_actions& actions) {
     return to->add_option(name, into, what)->check(filled)->allow_extra_args(false);
   };
 
-  auto* role = group("role", "say which keys users may read and write");
+  auto* role = group("role", "manage roles, which grant permissions");
   auto* role_put = add(role, "put", "NAME", "create or replace a role", run_role_put);
-  repeated(role_put, "--read", a->read, "may read keys that begin so")->type_name("PREFIX");
-  repeated(role_put, "--write", a->write, "may write keys that begin so")->type_name("PREFIX");
-  role_put->add_flag("--read-all", a->read_all, "may read all keys");
-  role_put->add_flag("--write-all", a->write_all, "may write all keys");
-  repeated(role_put, "--cluster", a->cluster, "monitor, members, snapshots, users or collections")
+  repeated(role_put, "--read", a->read, "allow reading keys with this prefix")->type_name("PREFIX");
+  repeated(role_put, "--write", a->write, "allow writing keys with this prefix")->type_name("PREFIX");
+  role_put->add_flag("--read-all", a->read_all, "allow reading all keys");
+  role_put->add_flag("--write-all", a->write_all, "allow writing all keys");
+  repeated(role_put, "--cluster", a->cluster,
+           "cluster permissions: monitor, members, snapshots, users or collections")
       ->delimiter(',');
-  add(role, "remove", "NAME", "remove a role that no user has", run_removal<remove_role>);
-  add(role, "list", nullptr, "show all roles", run_listing<access_view::roles>);
+  add(role, "remove", "NAME", "remove a role that is not assigned to any user", run_removal<remove_role>);
+  add(role, "list", nullptr, "list all roles", run_listing<access_view::roles>);
 
-  auto* user = group("user", "manage users; the first administrator turns access control on");
-  auto* user_put = add(user, "put", "NAME", "create a user, or change what is given", run_user_put);
-  auto* roles = repeated(user_put, "--roles", a->roles, "in place of those that it has")->delimiter(',');
-  user_put->add_flag("--no-roles", a->no_roles, "take all roles away")->excludes(roles);
-  user_put->add_option("--password-file", a->password_file, "its first line; - is standard input")
+  auto* user = group("user", "manage users\n"
+                             "Creating the first administrator turns access control on.");
+  auto* user_put = add(user, "put", "NAME", "create a user, or update the given settings", run_user_put);
+  auto* roles =
+      repeated(user_put, "--roles", a->roles, "replace the user's roles with these")->delimiter(',');
+  user_put->add_flag("--no-roles", a->no_roles, "remove all roles from the user")->excludes(roles);
+  user_put
+      ->add_option("--password-file", a->password_file,
+                   "read the password from the first line of this file; - is standard input")
       ->check(filled);
   add(user, "remove", "NAME", "remove a user and its tokens", run_removal<remove_user>);
-  add(user, "list", nullptr, "show all users", run_listing<access_view::users>);
+  add(user, "list", nullptr, "list all users", run_listing<access_view::users>);
 
-  auto* token = group("token", "make and revoke the tokens by which users are known");
-  auto* create = add(token, "create", "USER", "print a new token, this once", run_token_create);
-  create->add_option("--name", a->token_name, "what it is for");
-  create->add_option("--ttl", a->ttl_ms, "how long it is valid")
+  auto* token = group("token", "create, revoke and list access tokens");
+  auto* create =
+      add(token, "create", "USER", "create a token and print it; it cannot be shown again", run_token_create);
+  create->add_option("--name", a->token_name, "a label that says what the token is for");
+  create->add_option("--ttl", a->ttl_ms, "time until the token expires")
       ->transform(CLI::Validator{read_time, ""})
       ->type_name("TIME")
       ->default_str("30d");
-  add(token, "revoke", "ID", "end a token now", run_token_revoke);
-  add(token, "list", nullptr, "show all tokens: id, user, name, end", run_listing<access_view::tokens>);
+  add(token, "revoke", "ID", "revoke a token", run_token_revoke);
+  add(token, "list", nullptr, "list all tokens: id, user, name, expiry", run_listing<access_view::tokens>);
 
-  add(&app, "whoami", nullptr, "show the user of the token, and its roles", run_listing<access_view::own>);
+  add(&app, "whoami", nullptr, "show the current user and its roles", run_listing<access_view::own>);
 }
 
 } // namespace troupe::client

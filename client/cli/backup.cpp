@@ -98,12 +98,12 @@ std::string staleness_of(const cluster_status& s) {
   for (const auto& m : s.members)
     if (m.id != s.self) silent_ms = std::max(silent_ms, m.last_contact_ms);
   if (s.leader)
-    text += s.leader == s.self ? " leads, as far as it knows" : " follows " + s.leader.name;
+    text += s.leader == s.self ? " is the leader, as far as it knows" : " follows " + s.leader.name;
   else if (silent_ms >= 0)
     text += " has known no leader for about " + std::to_string(silent_ms / 1'000) +
             " s, and may have lagged before";
   else
-    text += " knows no leader, and not since when, so the copy may be of any age";
+    text += " has had no leader for an unknown time, so the copy may be of any age";
   const auto known = std::max(s.last, s.by_leader ? s.by_leader->commit : index_t{});
   if (known > s.applied)
     text += "; it knows of " + std::to_string(known.value - s.applied.value) +
@@ -248,7 +248,8 @@ exit_code run_backup(const cli_options& o) {
   const auto refuse = [&](const std::string& why) {
     return say(o, {failure_kind::invalid, o.file + " " + why});
   };
-  if (std::filesystem::exists(found) && !std::filesystem::is_regular_file(found)) return refuse("is no file");
+  if (std::filesystem::exists(found) && !std::filesystem::is_regular_file(found))
+    return refuse("is not a regular file");
   if (std::filesystem::exists(found) && !o.force) return refuse("exists; --force replaces it");
   auto copied = copy_snapshot(o, o.file);
   if (!copied) return say(o, copied.error());
@@ -257,12 +258,15 @@ exit_code run_backup(const cli_options& o) {
 }
 
 void add_backup_command(CLI::App& app, cli_options& o, cli_actions& actions) {
-  auto* backup = add_command(app, "backup", "copy the whole state from a node into a file on this machine");
-  backup->add_option("FILE", o.file, "gets its name when it is complete and checked; - is standard output")
+  auto* backup = add_command(app, "backup", "save a backup of the whole cluster to a local file");
+  backup
+      ->add_option("FILE", o.file,
+                   "the backup; it appears only when complete and verified; - is standard output")
       ->required()
       ->check(not_empty);
   backup->add_flag("--force", o.force, "replace FILE if it exists");
-  backup->add_flag("--stale", o.stale, "needs no quorum: the newest state among the endpoints, perhaps old");
+  backup->add_flag("--stale", o.stale,
+                   "work without a quorum: copy the newest state among the endpoints, which may be stale");
   add_wait(*backup, o, "how long the node may take to write its snapshot");
   actions[backup] = run_backup;
 }

@@ -72,33 +72,32 @@ exit_code run_upgrade(const cli_options& o) {
 }
 
 void add_status_commands(CLI::App& app, raw_options& raw, cli_actions& actions) {
-  auto* embeddings = add_command(app, "embeddings", "the vectors that the nodes make of values");
+  auto* embeddings = add_command(app, "embeddings", "manage the embeddings that semantic search uses");
   embeddings->require_subcommand(1);
-  actions[add_command(*embeddings, "retry", "embed the values that have failed again")] =
+  actions[add_command(*embeddings, "retry", "retry the values that could not be embedded")] =
       run_embeddings_retry;
 
-  auto* status = add_command(app, "status", "show the cluster and its nodes");
-  status->add_flag("--json", raw.json, "as JSON");
+  auto* status = add_command(app, "status", "show the health of the cluster and its nodes");
+  status->add_flag("--json", raw.json, "print JSON");
   actions[status] = run_status;
 
-  actions[add_command(app, "snapshot", "make the first node that answers write a snapshot now")] =
-      run_snapshot;
+  actions[add_command(app, "snapshot", "make the first reachable node write a snapshot now")] = run_snapshot;
 }
 
 void add_maintenance_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
-  auto* transfer = add_command(app, "transfer", "hand the leadership to another node");
-  transfer->add_option("NODE", o.node, "its id; if missing, the voter that holds most of the log")
+  auto* transfer = add_command(app, "transfer", "transfer the leadership to another node");
+  transfer->add_option("NODE", o.node, "id of the new leader; by default the most up-to-date voter")
       ->check(not_empty);
   actions[transfer] = run_transfer;
 
-  auto* upgrade =
-      add_command(app, "upgrade", "show versions and the feature level, and hold it during an upgrade");
+  auto* upgrade = add_command(app, "upgrade", "show versions, and hold or release the feature level");
   auto* hold = upgrade->add_flag_callback(
       "--hold", [&o] { o.hold_level = true; },
-      "keep the level: every node can go back to the version before");
+      "hold the feature level, so that every node can still be downgraded");
   upgrade
       ->add_flag_callback(
-          "--release", [&o] { o.hold_level = false; }, "let it rise when every member knows the next")
+          "--release", [&o] { o.hold_level = false; },
+          "let the feature level rise once every member supports the next one")
       ->excludes(hold);
   actions[upgrade] = run_upgrade;
 }

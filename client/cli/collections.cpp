@@ -108,20 +108,23 @@ void add_collection_settings(CLI::App& put, collection_arguments& a) {
   const auto list = [&](const char* name, std::vector<std::string>& into, const char* what) {
     return put.add_option(name, into, what)->type_name("FIELD,...")->delimiter(',')->allow_extra_args(false);
   };
-  put.add_option("--prefix", a.prefix, "of its keys; else NAME/")->check(not_empty);
-  put.add_flag("--no-index", a.no_index, "its values reach no index and no embedder");
-  list("--fields", a.settings.fields, "search only these, with weights: title^3,body");
-  auto* embedded = list("--embed", a.settings.embedded_fields, "embed only these");
-  put.add_flag("--no-embed", a.no_embed, "its values get no vectors")->excludes(embedded);
-  put.add_option("--language", a.settings.language, "such as german, or none; else that of [search]")
+  put.add_option("--prefix", a.prefix, "key prefix of the collection; by default NAME/")->check(not_empty);
+  put.add_flag("--no-index", a.no_index, "do not index or embed its values");
+  list("--fields", a.settings.fields, "search only these fields, with optional weights: title^3,body");
+  auto* embedded = list("--embed", a.settings.embedded_fields, "embed only these fields");
+  put.add_flag("--no-embed", a.no_embed, "do not embed its values")->excludes(embedded);
+  put.add_option("--language", a.settings.language,
+                 "language for stemming, such as german, or none; by default that of [search]")
       ->check(not_empty);
-  put.add_option("--synonyms", a.settings.synonyms, "such as 'tv, television'; may be repeated")
+  put.add_option("--synonyms", a.settings.synonyms,
+                 "a synonym rule, such as 'tv, television'; may be repeated")
       ->type_name("RULE")
       ->allow_extra_args(false);
-  put.add_option("--synonyms-file", a.synonyms_file, "a rule on each line; - is standard input")
+  put.add_option("--synonyms-file", a.synonyms_file,
+                 "file with one synonym rule per line; - is standard input")
       ->type_name("FILE")
       ->check(not_empty);
-  put.add_option("--tie-break", a.tie_break, "orders equal hits: popularity:desc")
+  put.add_option("--tie-break", a.tie_break, "sort order of hits with equal scores, such as popularity:desc")
       ->type_name("FIELD")
       ->check(not_empty);
 }
@@ -144,7 +147,8 @@ result<import_target> find_import_target(const cli_options& o, const std::string
 
 void add_collection_commands(CLI::App& app, cli_actions& actions) {
   const auto a = std::make_shared<collection_arguments>();
-  auto* group = add_command(app, "collection", "give a key prefix its own search index and settings");
+  auto* group =
+      add_command(app, "collection", "manage collections: key prefixes with their own search settings");
   group->require_subcommand(1);
   const auto add = [&](const char* name, bool named, const char* what, auto run) {
     auto* added = add_command(*group, name, what);
@@ -157,7 +161,7 @@ void add_collection_commands(CLI::App& app, cli_actions& actions) {
   add("remove", true, "remove a collection; its keys stay, and are indexed like others",
       run_collection_remove);
   add("show", true, "show the settings of a collection", run_collection_show);
-  add("list", false, "show all collections, with counts and progress", run_collection_list);
+  add("list", false, "list all collections, with counts and indexing progress", run_collection_list);
 }
 
 } // namespace troupe::client

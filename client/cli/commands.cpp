@@ -41,12 +41,13 @@ consistency mode_of(const cli_options& o) {
 }
 
 void add_conditions(CLI::App& command, cli_options& o) {
-  command.add_option("--if-revision", o.if_revision, "only if the key was last written at this revision")
+  command.add_option("--if-revision", o.if_revision, "only if the key was last modified at this revision")
       ->transform(natural_number);
 }
 
 void add_previous(CLI::App& command, cli_options& o) {
-  command.add_flag("--previous,--prev", o.previous, "print what was there before, as get and scan do");
+  command.add_flag("--previous,--prev", o.previous,
+                   "print the previous value, in the format of get and scan");
 }
 
 /// Exactly the stored bytes. On a terminal with a line feed, so that the prompt begins on a new line.
@@ -64,7 +65,7 @@ std::string as_scan_line(const key_value& item) {
 exit_code show_previous(const cli_options& o, const std::string& text, bool withheld, exit_code code) {
   if (!withheld) return show_change(o, text, code);
   report(o, "truncated",
-         "the write was applied, but its answer was lost, and what was there before is no longer known");
+         "the write was applied, but its response was lost, and the previous value is no longer known");
   return exit_code::unknown;
 }
 
@@ -95,25 +96,28 @@ exit_code run_patch(const cli_options& o) {
 }
 
 CLI::App* add_patch(CLI::App& app, cli_options& o) {
-  auto* patch = add_command(app, "patch", "change members of a JSON value; null removes one");
+  auto* patch = add_command(app, "patch",
+                            "update fields of a JSON value with a JSON Merge Patch\n"
+                            "A field that is set to null is removed.");
   patch->add_option("KEY", o.key)->required();
   auto* text = patch->add_option("PATCH", o.value,
                                  "a JSON Merge Patch; standard input if it is -, or missing and piped in");
-  patch->add_option("--file", o.file, "take the patch from this file")->check(not_empty)->excludes(text);
+  patch->add_option("--file", o.file, "read the patch from this file")->check(not_empty)->excludes(text);
   add_encoding_option(patch, o.encoding);
   add_conditions(*patch, o);
   return patch;
 }
 
 CLI::App* add_del(CLI::App& app, cli_options& o) {
-  auto* del = add_command(app, "del", "delete a key, or all keys of a range at one revision");
+  auto* del = add_command(app, "del", "delete a key, or a range of keys atomically");
   auto* key = del->add_option("KEY", o.key);
   add_conditions(*del, o);
   add_previous(*del, o);
-  auto* prefix = del->add_option("--prefix", o.range.prefix, "all keys that begin so");
-  auto* start = del->add_option("--start", o.range.start, "all keys from this one on");
-  auto* end = del->add_option("--end", o.range.end, "all keys before this one");
-  auto* all = del->add_flag("--all", o.range.all, "all keys; or --prefix, --start and --end may be empty");
+  auto* prefix = del->add_option("--prefix", o.range.prefix, "delete all keys with this prefix");
+  auto* start = del->add_option("--start", o.range.start, "first key of the range (inclusive)");
+  auto* end = del->add_option("--end", o.range.end, "end of the range (exclusive)");
+  auto* all =
+      del->add_flag("--all", o.range.all, "delete all keys, or allow an empty --prefix, --start or --end");
   prefix->excludes(start)->excludes(end);
   for (auto* of_range : {prefix, start, end, all})
     of_range->excludes(key)->excludes("--if-revision");
@@ -261,54 +265,55 @@ exit_code run_count(const cli_options& o) {
 }
 
 void add_key_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
-  auto* put = add_command(app, "put", "store a value");
+  auto* put = add_command(app, "put", "set the value of a key");
   put->add_option("KEY", o.key)->required();
   auto* value =
       put->add_option("VALUE", o.value, "the value; standard input if it is -, or missing and piped in");
-  put->add_option("--file", o.file, "take the value from this file")->check(not_empty)->excludes(value);
-  auto* json = put->add_flag("--json", o.value_is_json, "the value is JSON, and must parse");
-  put->add_flag("--bytes", o.value_is_bytes, "the value is bytes; else it is text if it is UTF-8")
+  put->add_option("--file", o.file, "read the value from this file")->check(not_empty)->excludes(value);
+  auto* json = put->add_flag("--json", o.value_is_json, "store the value as JSON; it must be valid");
+  put->add_flag("--bytes", o.value_is_bytes,
+                "store the value as bytes; by default valid UTF-8 is stored as text")
       ->excludes(json);
   add_conditions(*put, o);
   add_previous(*put, o);
-  add_end(*put, o, "the key ends after this time; or keep: when it would have ended");
+  add_end(*put, o, "expire the key after this time, such as 30s; keep preserves the current expiry");
   add_embed(*put, o);
-  put->add_flag("--keep-vector", o.keep_vector, "the vector that a client has stored for the key stays");
+  put->add_flag("--keep-vector", o.keep_vector, "keep the vector that a client stored for the key");
   put->add_flag("--if-absent", o.if_absent, "only if the key does not exist")->excludes("--if-revision");
   actions[put] = run_put;
 
-  auto* get = add_command(app, "get", "print a value, exactly as it was put");
+  auto* get = add_command(app, "get", "print the value of a key, exactly as it was stored");
   get->add_option("KEY", o.key)->required();
   add_read_options(*get, o);
-  get->add_flag("--json", raw.json, "with revisions and media type, as JSON");
-  get->add_flag("--vectors", o.vectors, "as --json, with the vector");
+  get->add_flag("--json", raw.json, "print JSON, with revisions and media type");
+  get->add_flag("--vectors", o.vectors, "like --json, and include the vector");
   actions[get] = run_get;
 
   actions[add_patch(app, o)] = run_patch;
   actions[add_del(app, o)] = run_del;
 
-  auto* incr = add_command(app, "incr", "add to the whole number in a value, and print the sum");
+  auto* incr = add_command(app, "incr", "increment an integer value atomically, and print the result");
   incr->add_option("KEY", o.key)->required();
-  incr->add_option("BY", o.by, "what to add; may be negative")
+  incr->add_option("BY", o.by, "amount to add; may be negative")
       ->transform(whole_number)
       ->capture_default_str();
-  add_end(*incr, o, "the key ends after this time; otherwise as before");
+  add_end(*incr, o, "expire the key after this time; by default its expiry is unchanged");
   actions[incr] = run_incr;
 }
 
 void add_batch_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
   auto* bulk = add_command(app, "bulk",
-                           "write many keys at one revision, all or nothing:\n"
-                           "lines of {\"key\":..,\"value\":..} and {\"delete\":\"key\"}, or one\n"
-                           "{\"items\":[..],\"delete\":[..]}");
+                           "write and delete many keys atomically\n"
+                           "The input is lines of {\"key\":..,\"value\":..} and {\"delete\":\"key\"},\n"
+                           "or one document {\"items\":[..],\"delete\":[..]}.");
   bulk->add_option("FILE", o.file, "standard input if it is -, or missing and piped in")->check(not_empty);
   add_encoding_option(bulk, o.encoding);
   add_embed(*bulk, o);
   actions[bulk] = run_bulk;
 
   auto* txn = add_command(app, "txn",
-                          "run a transaction:\n"
-                          "{\"compare\":[..],\"success\":[..],\"failure\":[..]}");
+                          "run a transaction: compare, then read and write atomically\n"
+                          "The input is {\"compare\":[..],\"success\":[..],\"failure\":[..]}.");
   txn->add_option("FILE", o.file, "standard input if it is -, or missing and piped in")->check(not_empty);
   add_encoding_option(txn, o.encoding);
   add_embed(*txn, o);
@@ -316,20 +321,20 @@ void add_batch_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
 }
 
 void add_scan_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
-  auto* scan = add_command(app, "scan", "list keys in order, key<TAB>value on a line");
-  scan->add_option("PREFIX", o.prefix, "only keys that begin so");
-  scan->add_option("--limit", o.limit, "at most so many")->transform(natural_number);
-  scan->add_flag("--keys-only", o.keys_only, "without values");
-  scan->add_flag("--reverse", o.reverse, "from the last key down");
+  auto* scan = add_command(app, "scan", "list keys in order, one key<TAB>value per line");
+  scan->add_option("PREFIX", o.prefix, "only keys with this prefix");
+  scan->add_option("--limit", o.limit, "maximum number of results")->transform(natural_number);
+  scan->add_flag("--keys-only", o.keys_only, "omit the values");
+  scan->add_flag("--reverse", o.reverse, "list in descending order");
   add_read_options(*scan, o);
-  scan->add_flag("--json", raw.json, "a JSON document on each line");
-  scan->add_flag("--vectors", o.vectors, "as --json, with the vectors")->excludes("--keys-only");
+  scan->add_flag("--json", raw.json, "print one JSON document per line");
+  scan->add_flag("--vectors", o.vectors, "like --json, and include the vectors")->excludes("--keys-only");
   actions[scan] = run_scan;
 
   auto* count = add_command(app, "count", "print the number of keys");
-  count->add_option("PREFIX", o.prefix, "only keys that begin so");
+  count->add_option("PREFIX", o.prefix, "only keys with this prefix");
   add_read_options(*count, o);
-  count->add_flag("--json", raw.json, "as JSON, with the revision");
+  count->add_flag("--json", raw.json, "print JSON, with the revision");
   actions[count] = run_count;
 }
 

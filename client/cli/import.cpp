@@ -204,33 +204,35 @@ exit_code import_file(cli_options o, const import_flags& flags) {
 std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_flags& flags) {
   auto& reading = flags.reading;
   auto* key_field = command.add_option("--key-field", reading.key_field,
-                                       "the column with the keys; else id, key, or the row number");
+                                       "column that holds the keys; by default id, key, or the row number");
   return {
       key_field->type_name("NAME")->check(not_empty),
       command
           .add_option("--collection", flags.collection,
-                      "the keys get its prefix; it is created if there is none")
+                      "import into this collection, which is created if it does not exist")
           ->type_name("NAME")
           ->check(not_empty),
-      command.add_flag("--row-numbers", reading.row_numbers, "the keys are 1, 2, 3 and so on")
+      command.add_flag("--row-numbers", reading.row_numbers, "use the row numbers 1, 2, 3 and so on as keys")
           ->excludes(key_field),
       command.add_flag("--dry-run", flags.dry_run,
-                       "check all, and show what was detected and the first records"),
+                       "write nothing: check the input, and show its format and first records"),
       command
           .add_option("--type", flags.types,
                       "text, boolean, number, decimal-comma, date, date-dmy or date-mdy;\n"
                       "may be repeated; the column * means all others")
           ->type_name("COLUMN=TYPE")
           ->allow_extra_args(false),
-      command.add_option("--format", flags.format, "of FILE; else detected")
+      command.add_option("--format", flags.format, "format of FILE; detected by default")
           ->type_name("{csv,tsv,json,jsonl,dump,directory}"),
-      command.add_option("--delimiter", flags.delimiter, "between cells: a character, or tab; else detected")
+      command
+          .add_option("--delimiter", flags.delimiter,
+                      "cell delimiter: a character, or tab; detected by default")
           ->type_name("CHARACTER"),
-      command.add_option("--header-line", reading.header_line, "the line with the names of the columns")
+      command.add_option("--header-line", reading.header_line, "number of the line with the column names")
           ->check(CLI::PositiveNumber)
           ->transform(natural_number)
           ->type_name("NUMBER"),
-      command.add_option("--columns", reading.columns, "the names for a table without a header")
+      command.add_option("--columns", reading.columns, "column names for a table without a header")
           ->type_name("NAME,...")
           ->delimiter(',')
           ->allow_extra_args(false)
@@ -242,19 +244,19 @@ std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_flags& f
 
 void add_import_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
   auto* command = add_command(app, "import",
-                              "write the records of a CSV, TSV, JSON or JSON Lines file, the text files\n"
-                              "of a directory, the lines of scan --json, or the keys of another cluster\n"
-                              "or of an etcd");
+                              "import a file, a directory, another cluster or etcd\n"
+                              "A file is CSV, TSV, JSON, JSON Lines, or the output of scan --json.\n"
+                              "Each text file of a directory becomes one value.");
   auto* file = command->add_option("FILE", o.file, "standard input if it is -, or missing and piped in");
   file->check(not_empty);
   command
       ->add_option("--prefix", o.prefix,
-                   "is put before each key; with --from or --etcd: only keys that begin so")
+                   "prefix to add to each key; with --from or --etcd: only keys with this prefix")
       ->check(not_empty);
   const auto flags = std::make_shared<import_flags>();
   const auto of_files = add_reading_options(*command, *flags);
   auto* from =
-      command->add_option("--from", raw.source, "peer ports of the other cluster, as it is at one revision")
+      command->add_option("--from", raw.source, "copy from another cluster, at one revision: its peer ports")
           ->type_name("HOST:PORT,...")
           ->check(not_empty)
           ->excludes(file);
@@ -262,7 +264,7 @@ void add_import_command(CLI::App& app, cli_options& o, raw_options& raw, cli_act
   from->excludes("--encoding");
   for (auto* option : of_files)
     from->excludes(option);
-  command->add_option("--from-token-file", raw.source_token_file, "for the other cluster")
+  command->add_option("--from-token-file", raw.source_token_file, "file with a token for the other cluster")
       ->check(not_empty)
       ->needs(from);
   auto* etcd =

@@ -175,21 +175,21 @@ exit_code run_import_etcd(const cli_options& o, const etcd_flags& flags, bool dr
 CLI::Option* add_etcd_options(CLI::App& command, etcd_flags& flags) {
   auto& connection = flags.reading.connection;
   auto* etcd =
-      command.add_option("--etcd", connection.endpoint, "client ports of an etcd, as it is at one revision")
+      command.add_option("--etcd", connection.endpoint, "copy from etcd, at one revision: its client URLs")
           ->type_name("URL,...")
           ->check(not_empty);
   const auto add = [&](const char* name, const char* type, std::string& into, const char* what) {
     return command.add_option(name, into, what)->type_name(type)->check(not_empty)->needs(etcd);
   };
-  add("--etcd-ca", "FILE", connection.ca, "PEM: the authority of etcd's certificate");
+  add("--etcd-ca", "FILE", connection.ca, "PEM file: CA of etcd's certificate");
   auto* certificate =
-      add("--etcd-certificate", "FILE", connection.certificate, "PEM: a client certificate for etcd");
-  auto* key = add("--etcd-key", "FILE", connection.key, "PEM: its private key");
+      add("--etcd-certificate", "FILE", connection.certificate, "PEM file: client certificate for etcd");
+  auto* key = add("--etcd-key", "FILE", connection.key, "PEM file: private key of the client certificate");
   certificate->needs(key);
   key->needs(certificate);
-  auto* user = add("--etcd-user", "NAME", flags.reading.user, "log in to etcd");
-  auto* password =
-      add("--etcd-password-file", "FILE", flags.password_file, "its first line; - is standard input");
+  auto* user = add("--etcd-user", "NAME", flags.reading.user, "log in to etcd as this user");
+  auto* password = add("--etcd-password-file", "FILE", flags.password_file,
+                       "read the password from the first line of this file; - is standard input");
   user->needs(password);
   password->needs(user);
   return etcd;

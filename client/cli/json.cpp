@@ -136,12 +136,12 @@ result<put_operation> put_again(const scan_line& line) {
   auto key = net::read_json_bytes(*line.key);
   if (!key) return bad("\"key\" must be a string, or an object with only \"base64\"");
   const auto end = end_in(line);
-  if (!end) return bad("a key ends after \"ttl_ms\", up to ten years, or with the number in \"lease\"");
+  if (!end) return bad("\"ttl_ms\" must be a TTL of up to ten years, or \"lease\" a lease id");
   for (const auto type : {media_type::bytes, media_type::text, media_type::json}) {
     if (line.media_type->text != net::media_type_name(type)) continue;
     const auto& value = *line.value;
     if (value.type != media_type::bytes && value.type != type && type != media_type::json)
-      return bad("\"media_type\" is not that of the value");
+      return bad("\"media_type\" does not match the value");
     auto text = type == media_type::json ? compact_json(value) : value.text;
     // Somebody may have changed the value since it was printed: then "exact" is out of date.
     if (line.exact && type == media_type::json)
@@ -150,7 +150,7 @@ result<put_operation> put_again(const scan_line& line) {
         text = line.exact->text;
     return put_operation{*std::move(key), blob{text}, type, *end};
   }
-  return bad("\"media_type\" is text/plain, application/json or application/octet-stream");
+  return bad("\"media_type\" must be text/plain, application/json or application/octet-stream");
 }
 
 /// Precondition: the line has a vector.

@@ -134,39 +134,39 @@ exit_code run_lease_keep_alive(const cli_options& o) {
     if (renewed && !clock) clock.emplace(renewed->front().ttl_ms, sent_ms);
     if (renewed) clock->renewed(sent_ms, now_ms());
     if (clock->left_ms(now_ms()) == 0)
-      return say(o, {failure_kind::conflict, "no renewal was confirmed for as long as the lease lives"});
+      return say(o, {failure_kind::conflict, "no renewal was confirmed within the TTL of the lease"});
     const auto pause_ms = renewed ? clock->pause_ms(now_ms()) : clock->ttl_ms() / 20;
     std::this_thread::sleep_for(std::chrono::milliseconds(pause_ms));
   }
 }
 
 void add_lease_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
-  auto* touch = add_command(app, "touch", "let a key end at another time, or, without options, never");
+  auto* touch = add_command(app, "touch",
+                            "change when a key expires\n"
+                            "Without options, the key no longer expires.");
   touch->add_option("KEY", o.key)->required();
-  add_end(*touch, o, "the key ends after this time");
+  add_end(*touch, o, "expire the key after this time, such as 30s");
   actions[touch] = run_touch;
 
-  auto* lease = add_command(app, "lease", "let keys end together, when nobody renews their lease");
+  auto* lease = add_command(app, "lease", "manage leases, whose keys expire together unless renewed");
   lease->require_subcommand(1);
-  auto* grant = add_command(*lease, "grant", "create a lease, and print its number");
-  grant->add_option("TTL", o.lease_ttl_ms, "how long it lives without a renewal, such as 30s")
+  auto* grant = add_command(*lease, "grant", "create a lease, and print its id");
+  grant->add_option("TTL", o.lease_ttl_ms, "time until the lease expires unless it is renewed, such as 30s")
       ->transform(time_with_unit)
       ->required();
-  grant->add_option("--id", o.lease, "its number; the cluster chooses one otherwise")
+  grant->add_option("--id", o.lease, "id of the lease; by default the cluster chooses one")
       ->transform(natural_number);
   actions[grant] = run_lease_grant;
   const auto about_lease = [&](const char* name, const char* what, cli_action run) {
     auto* command = add_command(*lease, name, what);
     actions[command] = std::move(run);
-    return command->add_option("ID", o.leases, "the number of the lease")
-        ->transform(natural_number)
-        ->required();
+    return command->add_option("ID", o.leases, "id of the lease")->transform(natural_number)->required();
   };
-  about_lease("renew", "give leases their full time again", run_lease_renew);
-  about_lease("revoke", "end a lease now, and delete its keys", run_lease_revoke)->expected(1);
+  about_lease("renew", "reset leases to their full TTL", run_lease_renew);
+  about_lease("revoke", "revoke a lease, and delete its keys", run_lease_revoke)->expected(1);
   about_lease("keep-alive", "renew a lease until interrupted", run_lease_keep_alive)->expected(1);
-  auto* list = add_command(*lease, "list", "show all leases: number, TTL, keys");
-  list->add_flag("--remaining", o.remaining, "also the time that is left; a terminal always shows it");
+  auto* list = add_command(*lease, "list", "list all leases: id, TTL, number of keys");
+  list->add_flag("--remaining", o.remaining, "also print the remaining time; always shown on a terminal");
   actions[list] = run_lease_list;
 }
 

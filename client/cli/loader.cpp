@@ -88,7 +88,7 @@ result<void> check_fits(client& to, std::vector<operation> item, const std::stri
   auto why = tried.error();
   if (why.kind == failure_kind::invalid) why.detail = place + why.detail;
   if (why.kind == failure_kind::outcome_unknown)
-    why = {failure_kind::unavailable, "no answer in time; nothing was written"};
+    why = {failure_kind::unavailable, "timed out; nothing was written"};
   return why;
 }
 

@@ -55,9 +55,8 @@ std::optional<failure> votes_already(const cli_options& o) {
   if (!status) return status.error();
   for (auto& m : status->members)
     if (m.id.name == o.node && m.voter)
-      return failure{failure_kind::conflict,
-                     o.node + " is a member and votes; to make a learner of it, remove it and "
-                              "add it again with an empty folder"};
+      return failure{failure_kind::conflict, o.node + " is a member and votes; to make a learner of it, "
+                                                      "remove it and add it again with an empty directory"};
   return std::nullopt;
 }
 
@@ -102,7 +101,7 @@ result<member_result> promote_when_ready(client& store, const cli_options& o) {
           unknown ? failure_kind::outcome_unknown : failure_kind::conflict,
           o.node +
               (unknown ? " is a member and may or may not vote yet" : " is a learner and does not vote yet") +
-              "; go on with troupe member promote " + o.node + " (" + why.detail + ")"};
+              "; continue with troupe member promote " + o.node + " (" + why.detail + ")"};
     }
     if (!o.json_output && clock::now() >= ask_at) {
       learner = progress_of_learner(o);
@@ -167,11 +166,11 @@ exit_code run_member_list(const cli_options& o) {
 }
 
 void add_member_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
-  auto* member = add_command(app, "member", "add, remove and list the members of the cluster");
+  auto* member = add_command(app, "member", "add, replace, remove and list cluster members");
   member->require_subcommand(1);
   const auto about_node = [&](const char* name, const char* what, cli_action run) {
     auto* command = add_command(*member, name, what);
-    command->add_option("NODE", o.node, "its id")->required();
+    command->add_option("NODE", o.node, "id of the node")->required();
     actions[command] = std::move(run);
     return command;
   };
@@ -179,15 +178,17 @@ void add_member_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
     command->add_option("--peer", o.peer, "only the node at this peer address")
         ->check(not_empty)
         ->type_name("HOST:PORT");
-    command->add_flag("--learner", o.as_learner, "do not wait for it to catch up and vote");
+    command->add_flag("--learner", o.as_learner,
+                      "leave it a learner; do not wait for it to catch up and become a voter");
     add_wait(*command, o, "how long it may take to catch up, such as 10m");
   };
-  brings_in(about_node("add", "add the node that was started with --join", run_member_add));
-  brings_in(about_node("replace", "put the node that was started with --join in the place of a lost one",
+  brings_in(about_node("add", "add a node that was started with --join", run_member_add));
+  brings_in(about_node("replace", "replace a lost member with a node that was started with --join",
                        run_member_replace));
-  about_node("promote", "let a learner vote", run_member_promote);
-  about_node("remove", "take a node out; it stops by itself", run_member_remove);
-  actions[add_command(*member, "list", "show the members, and who waits to be added")] = run_member_list;
+  about_node("promote", "promote a learner to a voter", run_member_promote);
+  about_node("remove", "remove a member; its process then exits", run_member_remove);
+  actions[add_command(*member, "list", "list the members, and the nodes that are waiting to be added")] =
+      run_member_list;
 }
 
 } // namespace troupe::client

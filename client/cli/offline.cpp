@@ -90,10 +90,9 @@ std::optional<exit_code> run_offline(const CLI::App& app, int argc, char** argv)
     for (const auto& name : line.globals)
       names += (names.empty() ? "" : ", ") + name;
     const std::string command = line.words[0] == "recover" ? "recover" : "restore with --new-dir";
-    return say(o, {failure_kind::invalid, command +
-                                              " works on the directories of this machine, is no client of a "
-                                              "cluster and prints only text; leave out " +
-                                              names});
+    return say(o,
+               {failure_kind::invalid,
+                command + " works offline on local directories, and prints only text; leave out " + names});
   }
   if (line.words[0] == "restore")
     if (const auto made = make_snapshot_a_file(line.words); !made) return say(o, made.error());

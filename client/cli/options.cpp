@@ -9,14 +9,14 @@ CLI::App* add_command(CLI::App& app, const char* name, const char* what) {
 }
 
 void add_read_options(CLI::App& command, cli_options& o) {
-  command.add_option("--revision", o.revision, "as it was at this revision")
+  command.add_option("--revision", o.revision, "read as of this revision")
       ->check(CLI::PositiveNumber)
       ->transform(natural_number);
-  command.add_flag("--stale", o.stale, "whatever the node that is asked has; faster, perhaps old");
+  command.add_flag("--stale", o.stale, "read the node's local copy: faster, but possibly stale");
 }
 
 void add_embed(CLI::App& command, cli_options& o) {
-  command.add_flag("--embed", o.embed, "answer when a search by meaning finds it");
+  command.add_flag("--embed", o.embed, "return only once semantic search can find the written values");
 }
 
 void add_wait(CLI::App& command, cli_options& o, const char* what) {
@@ -28,7 +28,7 @@ void add_wait(CLI::App& command, cli_options& o, const char* what) {
 
 void add_end(CLI::App& command, cli_options& o, const char* otherwise) {
   auto* ttl = command.add_option("--ttl", o.ttl, otherwise)->transform(time_or_keep)->type_name("TIME");
-  command.add_option("--lease", o.lease, "the key ends with this lease")
+  command.add_option("--lease", o.lease, "attach the key to this lease, so that they expire together")
       ->transform(natural_number)
       ->type_name("ID")
       ->excludes(ttl);

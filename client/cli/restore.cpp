@@ -207,14 +207,15 @@ exit_code run_import_cluster(const cli_options& o) {
 }
 
 void add_restore_command(CLI::App& app, cli_options& o, cli_actions& actions) {
-  auto* restore = add_command(app, "restore",
-                              "load a backup into the running cluster, which has to be empty;\n"
-                              "or, with --snapshot and --new-dir, make a data folder out of it\n"
-                              "(troupe restore --new-dir --help shows how)");
-  restore->add_option("FILE", o.file, "made by troupe backup; - is standard input")
+  auto* restore = add_command(
+      app, "restore",
+      "restore a backup\n"
+      "The keys are loaded into the running cluster, which must be empty unless --replace is given.\n"
+      "With --snapshot and --new-dir it creates a data directory: see troupe restore --new-dir --help.");
+  restore->add_option("FILE", o.file, "a file written by troupe backup; - is standard input")
       ->required()
       ->check(not_empty);
-  restore->add_option("--prefix", o.prefix, "only keys that begin so")->check(not_empty);
+  restore->add_option("--prefix", o.prefix, "only keys with this prefix")->check(not_empty);
   restore->add_flag("--replace", o.replace, "overwrite keys that exist");
   actions[restore] = run_restore;
 }

@@ -111,16 +111,20 @@ exit_code run_searches(const cli_options& o) {
 }
 
 void add_page_options(CLI::App& search, cli_options& o) {
-  search.add_option("--collection", o.search_collection, "only this collection, by its settings")
+  search.add_option("--collection", o.search_collection, "search only this collection, with its settings")
       ->type_name("NAME");
-  search.add_option("--distinct", o.distinct, "one hit for each value of this field")->type_name("FIELD");
-  search.add_option("--select", o.select, "show only these members of JSON values")
+  search.add_option("--distinct", o.distinct, "return one hit for each distinct value of this field")
+      ->type_name("FIELD");
+  search.add_option("--select", o.select, "return only these fields of JSON values")
       ->type_name("FIELDS")
       ->delimiter(',')
       ->allow_extra_args(false);
-  search.add_flag("--relevant", o.relevant, "by meaning, find and count only near values");
-  search.add_flag("--as-you-type", o.as_you_type, "the last word may be the beginning of one");
-  search.add_option("--fill", o.fill, "add partial matches if fewer values have all words; 0: never")
+  search.add_flag("--relevant", o.relevant,
+                  "in semantic and hybrid mode, return and count only close matches");
+  search.add_flag("--as-you-type", o.as_you_type, "match the last word as a prefix");
+  search
+      .add_option("--fill", o.fill,
+                  "add partial matches if fewer than this many values have all words; 0: never")
       ->transform(natural_number);
 }
 
@@ -141,53 +145,57 @@ exit_code run_search(const cli_options& o) {
 }
 
 void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
-  auto* search = add_command(app, "search", "find values by words, by meaning, or by both");
-  auto* query = search->add_option("QUERY", o.query, "what to look for; * or none with --filter: all values");
+  auto* search = add_command(app, "search", "search values: full-text, semantic or hybrid");
+  auto* query =
+      search->add_option("QUERY", o.query, "the query; * matches all values, as does no query with --filter");
   auto* cursor =
-      search->add_option("--cursor", o.cursor, "go on in the results of an earlier search, on the same node");
+      search->add_option("--cursor", o.cursor, "continue an earlier paged search, on the same node");
   cursor->excludes(query);
-  search->add_option("--mode", o.mode, "text, semantic or hybrid")
+  search->add_option("--mode", o.mode, "search by words (text), by meaning (semantic), or by both (hybrid)")
       ->check(CLI::IsMember({"text", "semantic", "hybrid"}));
   search
       ->add_option("--syntax", o.syntax,
                    "plain, or query: \"phrases\", prefix*, fuzzy~1, -without, OR, field:word")
       ->type_name("NAME");
-  search->add_flag("--exact", o.exact,
-                   "look only for the words as they are, without correcting typing mistakes");
+  search->add_flag("--exact", o.exact, "turn typo tolerance off");
   search
-      ->add_option("--sort", o.sort, "by up to four fields: price:desc,name; @revision:desc is newest first")
+      ->add_option("--sort", o.sort,
+                   "sort by up to four fields: price:desc,name; @revision:desc is newest first")
       ->type_name("FIELDS")
       ->join(',');
   search
       ->add_option("--min-similarity", o.min_similarity,
-                   "of the meaning, in the scale of the scores of --mode semantic")
+                   "minimum similarity, on the scale of the scores of --mode semantic")
       ->type_name("NUMBER");
-  search->add_option("--limit", o.limit, "at most so many")->transform(natural_number)->default_str("10");
-  search->add_option("--offset", o.offset, "leave out the first so many")->transform(natural_number);
-  search->add_option("--prefix", o.prefix, "only keys that begin so");
-  search->add_option("--filter", o.filter, "also has to match, and does not rank: 'price<20 tags=blue'");
-  search->add_option("--fields", o.fields, "words without a field look only in these")
+  search->add_option("--limit", o.limit, "maximum number of results")
+      ->transform(natural_number)
+      ->default_str("10");
+  search->add_option("--offset", o.offset, "skip this many hits")->transform(natural_number);
+  search->add_option("--prefix", o.prefix, "only keys with this prefix");
+  search->add_option("--filter", o.filter,
+                     "conditions that hits must meet, without effect on the ranking: 'price<20 tags=blue'");
+  search->add_option("--fields", o.fields, "search only these fields, unless a word names its own")
       ->delimiter(',')
       ->allow_extra_args(false);
   search->add_option("--facet", o.facets, "count the values of this field")
       ->type_name("FIELD[:LIMIT]")
       ->allow_extra_args(false);
-  search->add_flag("--stale", o.stale, "whatever the node that is asked has indexed");
-  search->add_option("--min-revision", o.min_revision, "the index has to hold this revision")
+  search->add_flag("--stale", o.stale, "search the node's index as it is: faster, but possibly stale");
+  search->add_option("--min-revision", o.min_revision, "wait until the index includes this revision")
       ->transform(natural_number);
-  search->add_flag("--wait-vectors", o.wait_vectors, "the vectors have to be as fresh as the words");
+  search->add_flag("--wait-vectors", o.wait_vectors,
+                   "wait until the vector index has caught up with the text index");
   search->add_flag("--explain", o.explain, "show the parts of each score");
-  search->add_flag("--paged", o.paged, "end with a cursor while there is more");
+  search->add_flag("--paged", o.paged, "print a cursor for the next page, if there is one");
   add_page_options(*search, o);
-  auto* html = search->add_flag("--html", o.html, "with --json: highlights also as escaped HTML");
-  auto* many =
-      search
-          ->add_option("--many", o.searches_file,
-                       "several searches at one revision, as for POST /v1/searches; -: standard input")
-          ->type_name("FILE");
+  auto* html = search->add_flag("--html", o.html, "with --json: also return highlights as escaped HTML");
+  auto* many = search
+                   ->add_option("--many", o.searches_file,
+                                "file with several searches, as for POST /v1/searches; - is standard input")
+                   ->type_name("FILE");
   for (auto* of_one_search : search->get_options())
     if (of_one_search != many && of_one_search != search->get_help_ptr()) many->excludes(of_one_search);
-  html->needs(search->add_flag("--json", raw.json, "as JSON"));
+  html->needs(search->add_flag("--json", raw.json, "print JSON"));
   actions[search] = run_search;
 }
 

@@ -74,7 +74,7 @@ std::string run_command(const std::vector<std::string>& command, revision_t revi
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }
-  if (WIFSIGNALED(status)) return "ended by signal " + std::to_string(WTERMSIG(status));
+  if (WIFSIGNALED(status)) return "killed by signal " + std::to_string(WTERMSIG(status));
   if (WEXITSTATUS(status) != 0) return "exit code " + std::to_string(WEXITSTATUS(status));
   return {};
 }
@@ -113,18 +113,21 @@ exit_code run_watch(const cli_options& o) {
 }
 
 void add_watch_command(CLI::App& app, cli_options& o, cli_actions& actions) {
-  auto* watch = add_command(app, "watch", "print what happens to keys, a JSON document on each line");
-  auto* prefix = watch->add_option("PREFIX", o.prefix, "only keys that begin so");
-  watch->add_option("--only", o.key, "this key alone")->check(not_empty)->type_name("KEY")->excludes(prefix);
-  watch->add_option("--from", o.from, "begin with the changes of this revision")->transform(natural_number);
+  auto* watch = add_command(app, "watch", "stream changes of keys, one JSON document per line");
+  auto* prefix = watch->add_option("PREFIX", o.prefix, "only keys with this prefix");
+  watch->add_option("--only", o.key, "watch only this key")
+      ->check(not_empty)
+      ->type_name("KEY")
+      ->excludes(prefix);
+  watch->add_option("--from", o.from, "start with the changes of this revision")->transform(natural_number);
   watch->add_option("--filter", o.filter,
                     "only values that match before or after the change: 'price<20 tags=blue'");
-  watch->add_flag("--previous", o.previous, "also what the key was before");
-  watch->add_flag("--keys-only", o.keys_only, "without values");
+  watch->add_flag("--previous", o.previous, "include the previous value");
+  watch->add_flag("--keys-only", o.keys_only, "omit the values");
   // take_command() removes what follows it.
   watch
       ->add_option("--exec", o.exec,
-                   "the last option: run this command for each revision, with the JSON as its input")
+                   "run this command for each revision, with the JSON as its input; must be the last option")
       ->type_name("COMMAND");
   actions[watch] = run_watch;
 }

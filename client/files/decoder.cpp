@@ -36,7 +36,8 @@ void decoder::closer::operator()(UConverter* converter) const {
 
 result<decoder> decoder::open(const std::string& name) {
   const std::string advice = "; common ones are windows-1252, latin1, macintosh, shift_jis and utf-16le";
-  if (!is_plain_name(name)) return error{errc::invalid_argument, "that is no name of an encoding" + advice};
+  if (!is_plain_name(name))
+    return error{errc::invalid_argument, "that is not the name of an encoding" + advice};
   decoder made;
   if (ucnv_compareNames(name.c_str(), "utf-8") == 0 || ucnv_compareNames(name.c_str(), "utf-8-sig") == 0)
     return made;

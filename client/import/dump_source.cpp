@@ -38,7 +38,7 @@ private:
     if (auto valid = net::check_json(line, net::json_depth_any + 1, {number}); !valid) return valid.error();
     return refusal(
         to_string(place{number}) + ": " + why.detail +
-        (at_first_ && !given().form ? ". If the lines are records and no dump, add --format jsonl" : ""));
+        (at_first_ && !given().form ? ". If the lines are records and not a dump, add --format jsonl" : ""));
   }
 
   void add_prefix(item& to) const {

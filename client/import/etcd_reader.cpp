@@ -64,7 +64,7 @@ private:
     if (!reply) return reply.error();
     if (reply->status != 0) return refusal_by_etcd(*reply);
     Answer answer;
-    if (!answer.ParseFromString(reply->message)) return refusal("its answer is not that of etcd 3");
+    if (!answer.ParseFromString(reply->message)) return refusal("its response is not that of etcd 3");
     return answer;
   }
 
@@ -129,7 +129,7 @@ private:
       if (copy_.revision == 0) copy_.revision = page->header().revision();
       const auto keys = page->kvs_size();
       if (copy_.revision <= 0 || (page->more() && (keys == 0 || page->kvs(keys - 1).key() < request.key())))
-        return refusal("its answer is not that of etcd 3");
+        return refusal("its response is not that of etcd 3");
       for (const auto& one : page->kvs())
         add(one.key(), one.value(), one.lease(), one.create_revision());
       progress(done + static_cast<std::uint64_t>(keys), done + static_cast<std::uint64_t>(page->count()));

@@ -96,11 +96,11 @@ public:
     set(CURLOPT_POSTFIELDS, body.data());
     set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
     const auto code = curl_easy_perform(handle_.get());
-    if (received_.too_large) return grpc_reply{grpc_reply::resource_exhausted, "the answer is too large"};
+    if (received_.too_large) return grpc_reply{grpc_reply::resource_exhausted, "the response is too large"};
     if (code != CURLE_OK && !received_.status) return explained(code);
-    if (!received_.status) return not_grpc("the answer has no gRPC status");
+    if (!received_.status) return not_grpc("the response has no gRPC status");
     if (*received_.status != 0) return grpc_reply{*received_.status, std::move(received_.detail)};
-    if (!is_one_grpc_message(received_.body)) return not_grpc("the answer is not one gRPC message");
+    if (!is_one_grpc_message(received_.body)) return not_grpc("the response is not one gRPC message");
     return grpc_reply{.message = std::move(received_.body.erase(0, grpc_prefix_bytes))};
   }
 

@@ -27,7 +27,7 @@ result<format> parse_format(std::string_view name) {
   if (same_name(name, "ndjson")) return format::jsonl;
   for (std::size_t i = 0; i < format_names.size(); ++i)
     if (same_name(name, format_names[i])) return static_cast<format>(i);
-  return refusal("--format is csv, tsv, json, jsonl, dump or directory, not " + in_quotes(name));
+  return refusal("--format must be csv, tsv, json, jsonl, dump or directory, not " + in_quotes(name));
 }
 
 result<type_option> parse_type_option(std::string_view text) {
@@ -39,7 +39,7 @@ result<type_option> parse_type_option(std::string_view text) {
     for (std::size_t i = 0; i < type_names.size(); ++i)
       if (same_name(name, type_names[i])) return type_option{column, static_cast<column_type>(i)};
   }
-  return refusal("--type is COLUMN=TYPE, with text, boolean, number, decimal-comma, date, date-dmy or "
+  return refusal("--type must be COLUMN=TYPE, with text, boolean, number, decimal-comma, date, date-dmy or "
                  "date-mdy, not " +
                  in_quotes(text));
 }
@@ -48,7 +48,7 @@ result<char> parse_delimiter(std::string_view text) {
   if (text == "\t" || text == "\\t" || same_name(text, "tab")) return '\t';
   const auto is_usable = [](unsigned char c) { return c < 0x80 && c != '"' && c != '\n' && c != '\r'; };
   if (text.size() == 1 && is_usable(text.front())) return text.front();
-  return refusal("--delimiter is one ASCII character, or tab, not " + in_quotes(text));
+  return refusal("--delimiter must be one ASCII character, or tab, not " + in_quotes(text));
 }
 
 } // namespace troupe::importer

@@ -37,7 +37,7 @@ struct put_operation {
   result<void> validate(const command_bounds& bounds) const {
     if (keep_vector && !bounds.takes_vectors)
       return error{errc::invalid_argument,
-                   "no vector can be kept: this cluster takes no vectors from clients"};
+                   "no vector can be kept: this cluster does not accept vectors from clients"};
     return validate_value(key, value, bounds);
   }
 

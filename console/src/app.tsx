@@ -32,7 +32,7 @@ type PageName = keyof typeof PAGES;
 const SECTIONS = ["search", "keys", "live", "cluster", "access"] as const;
 const TROUBLES: Record<Exclude<Reach, "ok">, string> = {
   down: "unreachable",
-  silent: "not answering",
+  silent: "not responding",
   "no-quorum": "no leader",
 };
 /** An election takes less. */
@@ -115,10 +115,10 @@ function Outage({ page }: { page: PageName }) {
   return (
     <Notice
       tone="bad"
-      title={reach === "down" ? `${name} is stopped, or cannot be reached.` : `${name} does not answer.`}
+      title={reach === "down" ? `${name} is stopped, or cannot be reached.` : `${name} does not respond.`}
     >
       <p class="row">
-        What you see may be out of date. The page goes on when the node is back.
+        What you see may be out of date. The page resumes when the node is back.
         {others.map(({ id, http_address }) => (
           <a key={id} href={linkToNode(http_address, location.hash)}>
             Continue on {id}

@@ -166,7 +166,7 @@ parsed<http_call> post_login(route_request& request) {
   const auto drawn = token_in_body(user, name, ttl, {"login", login_ttl_default});
   if (!drawn) return problem(problems::bad_body, drawn.error().detail);
   if (std::chrono::seconds{drawn->command.expires_s - drawn->command.created_s} > login_ttl_max)
-    return problem(problems::bad_body, "ttl: a login lasts at most 30d");
+    return problem(problems::bad_body, "ttl: must be at most 30d for a login");
   return password_call(login_request{drawn->command, *text}, request.options.timeout_ms,
                        token_answer(*drawn));
 }
@@ -174,7 +174,7 @@ parsed<http_call> post_login(route_request& request) {
 constexpr std::string_view put_role_openapi = R"json(
 "put": {
   "operationId": "putRole", "tags": ["access"], "summary": "Create or replace a role",
-  "description": "A role allows to read and write keys by their prefixes; the empty prefix is that of all
+  "description": "A role grants read and write permissions on key prefixes; the empty prefix matches all
     keys. The role `admin` is built in.",
   "parameters": [
     {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
@@ -193,7 +193,7 @@ constexpr std::string_view put_role_openapi = R"json(
 constexpr std::string_view delete_role_openapi = R"json(
 "delete": {
   "operationId": "deleteRole", "tags": ["access"], "summary": "Remove a role",
-  "description": "No user may have it.",
+  "description": "The role must not be assigned to any user.",
   "parameters": [
     {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
      "example": "reader"}
@@ -218,7 +218,7 @@ constexpr std::string_view put_user_openapi = R"json(
 "put": {
   "operationId": "putUser", "tags": ["access"], "summary": "Create or change a user",
   "description": "What is left out stays as it is. **The first user with the permission `users`, as with the
-    role `admin`, turns access control on for good.**",
+    role `admin`, turns access control on permanently.**",
   "parameters": [
     {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
      "example": "ada"}
@@ -274,7 +274,7 @@ constexpr std::string_view post_login_openapi = R"json(
 
 constexpr std::string_view post_token_openapi = R"json(
 "post": {
-  "operationId": "postToken", "tags": ["access"], "summary": "Make a token for a user",
+  "operationId": "postToken", "tags": ["access"], "summary": "Create a token for a user",
   "description": "For programs, whose users need no password.",
   "requestBody": {
     "required": true,
@@ -312,7 +312,7 @@ constexpr std::string_view delete_token_openapi = R"json(
 
 constexpr std::string_view get_whoami_openapi = R"json(
 "get": {
-  "operationId": "getWhoami", "tags": ["access"], "summary": "Show the own user",
+  "operationId": "getWhoami", "tags": ["access"], "summary": "Show the current user",
   "description": "With its roles and tokens.",
   "responses": {
     "200": {"$ref": "#/components/responses/AccessListing"}

@@ -9,7 +9,8 @@ namespace api {
 http_response render_not_applied(const command_result& result) {
   switch (result.code) {
   case outcome::idempotency_conflict:
-    return problem(problems::idempotency_conflict, "this Idempotency-Key came with another request before");
+    return problem(problems::idempotency_conflict,
+                   "this Idempotency-Key was already used for a different request");
   case outcome::idempotency_full:
     return unavailable(problems::idempotency_full,
                        "too many idempotency keys are remembered; nothing was applied", 10'000);
@@ -19,17 +20,18 @@ http_response render_not_applied(const command_result& result) {
                        1'000);
   case outcome::not_a_number:
     return problem(problems::not_a_number,
-                   "a value that is to be incremented is no whole number of 64 bits; nothing was applied");
+                   "the value to increment is not a 64-bit integer; nothing was applied");
   case outcome::counter_overflow:
     return problem(problems::counter_overflow, "the sum does not fit 64 bits; nothing was applied");
   case outcome::range_too_large: return problem(problems::too_large, describe_range_too_large());
   case outcome::lease_unknown:
-    return problem(problems::lease_unknown, "the lease does not exist, or has ended; nothing was applied");
+    return problem(problems::lease_unknown, "the lease does not exist, or has expired; nothing was applied");
   case outcome::lease_exists:
-    return problem(problems::lease_exists, "a lease with this number exists already; nothing was applied");
+    return problem(problems::lease_exists, "a lease with this id already exists; nothing was applied");
   case outcome::lease_full:
-    return problem(problems::lease_full, "more keys than may hang on one lease, or keys with more bytes; "
-                                         "nothing was applied");
+    return problem(
+        problems::lease_full,
+        "the lease would exceed its limit of keys, or of bytes in their names; nothing was applied");
   case outcome::leases_full:
     return unavailable(problems::leases_full, "too many leases exist; nothing was applied", 10'000);
   case outcome::user_unknown:
@@ -72,7 +74,7 @@ http_response render_refusal(const refusal& why) {
 }
 
 http_response render_unexpected_answer() {
-  return problem(problems::internal, "the answer does not belong to the question");
+  return problem(problems::internal, "the result does not match the request");
 }
 
 } // namespace api

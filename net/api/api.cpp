@@ -36,7 +36,7 @@ void take_key_from_query(http_target& target) {
 
 http_response no_route(const route_match& match) {
   if (!match.allow.empty())
-    return problem(problems::method_not_allowed, "this address takes " + match.allow,
+    return problem(problems::method_not_allowed, "this path supports " + match.allow,
                    "Allow: " + match.allow + "\r\n");
   return problem(problems::no_such_route, "the routes of this node are listed in /openapi.json");
 }
@@ -47,15 +47,14 @@ parsed<void> check_sender(const http_request& request, route_family family) {
     // Health probes may use any name that a load balancer has for the node, and their answers contain no
     // data.
     if (family == route_family::health) return {};
-    return problem(problems::foreign_host, "this node is not known as " + request.foreign.value_or("") +
-                                               "; if it should be, add that name to hosts in [http] of the "
-                                               "cluster file");
+    return problem(problems::foreign_host,
+                   "this node is not known as " + request.foreign.value_or("") +
+                       "; if it should be, add that name to hosts in [http] of the configuration file");
   }
   // A page cannot read the answer to a request that it sends to another site, so reads are harmless.
   if (is_safe(request.method)) return {};
-  const std::string remedy =
-      "; to allow the page, add its origin to cors_origins in [http] of the cluster file "
-      "(* counts only with access control on)";
+  const std::string remedy = "; to allow the page, add its origin to cors_origins in [http] of the "
+                             "configuration file (* counts only with access control on)";
   if (request.sender == http_sender::foreign_site)
     return problem(problems::foreign_page,
                    "a browser sent this for a page of another site (Sec-Fetch-Site)" + remedy);
@@ -68,7 +67,7 @@ parsed<void> check_sender(const http_request& request, route_family family) {
 parsed<void> check_cluster(std::string_view header, cluster_id own) {
   cluster_id named;
   if (!parse_hex128(header, named.high, named.low))
-    return problem(problems::bad_header, "Troupe-Cluster-Id has 32 lower-case hexadecimal digits");
+    return problem(problems::bad_header, "Troupe-Cluster-Id must be 32 lower-case hexadecimal digits");
   // The request must not wait for the cluster to form, which may give it another id.
   if (!own) return unavailable(problems::not_ready, "this node does not belong to a cluster yet", 1'000);
   if (named == own) return {};
@@ -95,7 +94,7 @@ translation handled(const route& by, route_request& request) {
 }
 
 http_response repeated_header() {
-  return problem(problems::bad_header, "a header that may stand only once is repeated");
+  return problem(problems::bad_header, "a header that may appear only once is repeated");
 }
 
 } // namespace

@@ -153,7 +153,7 @@ constexpr std::string_view post_incr_openapi = R"json(
 "post": {
   "operationId": "postIncr", "tags": ["keys"], "summary": "Add to a counter",
   "description": "Adds `by` (1 if missing, may be negative) to the whole number in a value, atomically.
-    An absent key counts as 0. A value that is no number, and a sum that does not fit 64 bits, are
+    An absent key counts as 0. A value that is not a number, and a sum that does not fit 64 bits, are
     refused with 409.",
   "parameters": [{"$ref": "#/components/parameters/idempotencyKey"}],
   "requestBody": {
@@ -162,7 +162,7 @@ constexpr std::string_view post_incr_openapi = R"json(
   },
   "responses": {
     "200": {
-      "description": "The sum",
+      "description": "The new value",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/IncrementResult"}}},
       "headers": {
         "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},

@@ -16,7 +16,7 @@ parsed<void> check_body_headers(const http_request& request) {
     return problem(problems::length_required,
                    "the request needs a body with Content-Length or chunked encoding");
   if (request.content_encoding && essence(*request.content_encoding) != "identity")
-    return problem(problems::unsupported_media_type, "compressed bodies are not understood");
+    return problem(problems::unsupported_media_type, "compressed bodies are not supported");
   return {};
 }
 

@@ -63,7 +63,8 @@ parsed<http_call> post_transfer(route_request& request) {
 
 constexpr std::string_view get_cluster_openapi = R"json(
 "get": {
-  "operationId": "getCluster", "tags": ["cluster"], "summary": "The cluster as this node sees it",
+  "operationId": "getCluster", "tags": ["cluster"], "summary": "Show the cluster's status as this node sees
+    it",
   "responses": {
     "200": {
       "description": "Status",
@@ -75,8 +76,8 @@ constexpr std::string_view get_cluster_openapi = R"json(
 
 constexpr std::string_view post_transfer_openapi = R"json(
 "post": {
-  "operationId": "postTransfer", "tags": ["cluster"], "summary": "Hand the leadership to another node",
-  "description": "Without a body, or without `to`, to the voter that holds most of the log. Writes wait
+  "operationId": "postTransfer", "tags": ["cluster"], "summary": "Transfer the leadership to another node",
+  "description": "Without a body, or without `to`, to the most up-to-date voter. Writes wait
     meanwhile, and nothing is lost; it takes about as long as one write.",
   "requestBody": {
     "required": false,
@@ -92,7 +93,7 @@ constexpr std::string_view post_transfer_openapi = R"json(
   },
   "responses": {
     "200": {
-      "description": "Another node leads, or the wanted one did already",
+      "description": "Another node is the leader, or the requested one already was",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Transfer"}}}
     }
   }

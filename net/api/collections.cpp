@@ -77,7 +77,7 @@ constexpr std::string_view put_collection_openapi = R"json(
 "put": {
   "operationId": "putCollection", "tags": ["search"], "summary": "Create or replace a collection",
   "description": "The keys with its prefix get their own dictionary, statistics and settings. Prefixes do not
-    overlap. The index is built in the background while the former one answers. Needs the permission
+    overlap. The index is built in the background while the previous one serves searches. Needs the permission
     `collections`.",
   "parameters": [
     {"name": "name", "in": "path", "required": true, "schema": {"type": "string"}, "example": "films"},

@@ -49,8 +49,8 @@ parsed<std::optional<tag_condition>> read_condition(const std::optional<std::str
   });
   if (valid && !condition.tags.empty()) return condition;
   return problem(problems::bad_header,
-                 std::string{name} + " is * or a revision in quotes, like \"42\", or up to " +
-                     std::to_string(tag_condition::tags_max) + " of them with commas between");
+                 std::string{name} + " must be * or a revision in quotes, like \"42\", or up to " +
+                     std::to_string(tag_condition::tags_max) + " of them separated by commas");
 }
 
 } // namespace

@@ -63,7 +63,7 @@ parsed<http_call> get_file(route_request& request) {
 
 constexpr std::string_view get_document_openapi = R"json(
 "get": {
-  "operationId": "getOpenApi", "tags": ["operation"], "summary": "This description",
+  "operationId": "getOpenApi", "tags": ["operation"], "summary": "Get this OpenAPI document",
   "responses": {
     "200": {
       "description": "OpenAPI 3.0",

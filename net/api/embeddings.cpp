@@ -26,13 +26,14 @@ parsed<http_call> post_retry(route_request& request) {
 
 constexpr std::string_view post_retry_openapi = R"json(
 "post": {
-  "operationId": "retryEmbeddings", "tags": ["search"], "summary": "Embed the failed values again",
+  "operationId": "retryEmbeddings", "tags": ["search"], "summary": "Retry the values that could not be
+    embedded",
   "description": "Values that got no vector wait for the embedding provider again. `search.failed` and
     `search.pending` in `GET /v1/cluster` show the progress.",
   "parameters": [{"$ref": "#/components/parameters/idempotencyKey"}],
   "responses": {
     "200": {
-      "description": "They wait again",
+      "description": "The values are queued again",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/RetryResult"}}},
       "headers": {
         "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},

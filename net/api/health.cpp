@@ -73,7 +73,7 @@ parsed<http_call> get_health(route_request& request) {
 parsed<http_call> get_ready(route_request& request) {
   if (auto valid = check_parameters(request.target, {"for"}); !valid) return std::move(valid).response();
   const auto part = request.target.parameter("for");
-  if (part && *part != "kv") return problem(problems::bad_parameter, "for is kv, or left out");
+  if (part && *part != "kv") return problem(problems::bad_parameter, "\"for\" must be kv, or omitted");
   if (request.options.search_on && !part) {
     search_request probe;
     probe.query = "troupe-readiness-probe";
@@ -99,14 +99,14 @@ parsed<http_call> get_recent_metrics(route_request& request) {
     return problem(problems::no_such_route, "this node collects no metrics");
   const auto after = parse_u64(request.target.parameter("after").value_or("0"));
   if (!after || *after > INT64_MAX)
-    return problem(problems::bad_parameter, "after is a time in milliseconds since 1970");
+    return problem(problems::bad_parameter, "\"after\" must be a time in milliseconds since 1970");
   return http_call{status_request{}, request.options.timeout_ms,
                    recent_metrics_answer{request.options.recent_metrics, static_cast<std::int64_t>(*after)}};
 }
 
 constexpr std::string_view get_health_openapi = R"json(
 "get": {
-  "operationId": "getHealth", "tags": ["operation"], "summary": "The process is alive",
+  "operationId": "getHealth", "tags": ["operation"], "summary": "Check that the process is alive",
   "responses": {
     "200": {
       "description": "Alive",
@@ -123,7 +123,7 @@ constexpr std::string_view get_health_openapi = R"json(
 constexpr std::string_view get_ready_openapi = R"json(
 "get": {
   "operationId": "getReady", "tags": ["operation"],
-  "summary": "The node can serve linearizable reads and searches",
+  "summary": "Check that the node can serve linearizable reads and searches",
   "responses": {
     "200": {
       "description": "Ready",
@@ -185,7 +185,8 @@ constexpr std::string_view get_recent_metrics_openapi = R"json(
                 "items": {
                   "type": "object",
                   "properties": {
-                    "time_ms": {"type": "integer", "format": "int64", "description": "Since 1970"},
+                    "time_ms": {"type": "integer", "format": "int64", "description": "Milliseconds since
+                    1970"},
                     "requests_per_second": {"type": "number"},
                     "request_p50_ms": {"type": "number", "nullable": true},
                     "request_p99_ms": {"type": "number", "nullable": true},

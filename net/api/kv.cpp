@@ -22,7 +22,7 @@ using namespace api;
 
 parsed<std::string> read_key(const route_request& request) {
   const auto& key = request.target.segments.back();
-  if (key.empty()) return problem(problems::bad_key, "a key has at least one byte");
+  if (key.empty()) return problem(problems::bad_key, "the key must not be empty");
   if (key.size() > request.options.bounds.key_bytes_max)
     return problem(problems::uri_too_long,
                    describe_excess("the key", key.size(), request.options.bounds.key_bytes_max));
@@ -51,8 +51,7 @@ http_response condition_failed(const std::string& key, const command_result& res
   std::string headers = revision_header(result.revision);
   append_replayed(headers, result);
   return problem(problems::precondition_failed,
-                 "the key " + key +
-                     " is not in the state that If-Match or If-None-Match asks for; nothing was written",
+                 "the key " + key + " does not satisfy If-Match or If-None-Match; nothing was written",
                  std::move(headers));
 }
 
@@ -66,8 +65,7 @@ struct get_answer {
     const key_value* found = result.items.empty() ? nullptr : &result.items.front();
     std::string headers = revision_header(result.revision);
     if (given && given->if_match && !(found && given->if_match->includes(found->mod_revision)))
-      return problem(problems::precondition_failed, "the key " + key + " is not what If-Match asks for",
-                     headers);
+      return problem(problems::precondition_failed, "the key " + key + " does not satisfy If-Match", headers);
     if (!found)
       return problem(problems::key_not_found, "the key " + key + " does not exist", std::move(headers));
     const entity_tag tag{found->mod_revision, envelope};
@@ -161,7 +159,7 @@ parsed<http_call> put_key(route_request& request) {
   const auto vector = request.target.parameter("vector");
   if (vector && *vector != "keep")
     return problem(problems::bad_parameter,
-                   "vector is keep, or left out; /v1/bulk and /v1/txn take new vectors");
+                   "vector must be keep, or omitted; /v1/bulk and /v1/txn take new vectors");
   if (auto valid = check_body_headers(http); !valid) return std::move(valid).response();
   auto given = read_conditions(http);
   if (!given) return std::move(given).response();
@@ -320,7 +318,7 @@ constexpr std::string_view patch_key_openapi = R"json(
   "operationId": "patchKey", "tags": ["keys"], "summary": "Change a part of a JSON value",
   "description": "The body is a JSON Merge Patch (RFC 7396): its members replace those of the value, and
     `null` removes one. An absent key is created. The key keeps its TTL and a client's vector, and what
-    the patch does not name keeps its bytes. A value that is no JSON is refused with 409.",
+    the patch does not name keeps its bytes. A value that is not JSON is refused with 409.",
   "parameters": [
     {"name": "key", "in": "path", "required": true, "schema": {"type": "string", "minLength": 1},
      "description": "The key, which may contain slashes", "example": "user/5"},

@@ -189,7 +189,7 @@ constexpr std::string_view post_lease_openapi = R"json(
             "type": "object",
             "properties": {
               "lease": {"type": "integer", "format": "int64", "minimum": 1, "nullable": true,
-                        "description": "null: the answer to a retry was not remembered"},
+                        "description": "null: the result was not kept for this retry"},
               "ttl_ms": {"type": "integer", "format": "int64"},
               "revision": {"type": "integer", "format": "int64", "minimum": 0}
             }
@@ -208,10 +208,10 @@ constexpr std::string_view post_lease_openapi = R"json(
 constexpr std::string_view get_leases_openapi = R"json(
 "get": {
   "operationId": "getLeases", "tags": ["leases"], "summary": "List the leases",
-  "description": "Ascending by number, at most 10,000. If there are `more`, ask again with the last number as
+  "description": "Ascending by id, at most 10,000. If there are `more`, ask again with the last id as
     `after`.",
   "parameters": [
-    {"name": "after", "in": "query", "description": "Only leases with larger numbers",
+    {"name": "after", "in": "query", "description": "Only leases with larger ids",
      "schema": {"type": "integer", "format": "int64", "minimum": 1}},
     {"$ref": "#/components/parameters/consistency"}
   ],
@@ -238,7 +238,7 @@ constexpr std::string_view get_leases_openapi = R"json(
 constexpr std::string_view renew_leases_openapi = R"json(
 "post": {
   "operationId": "renewLeases", "tags": ["leases"], "summary": "Renew leases",
-  "description": "Each gets its full time again. Leases that do not exist are named as `gone`.",
+  "description": "Each is reset to its full TTL. Leases that do not exist are named as `gone`.",
   "requestBody": {
     "required": true,
     "content": {
@@ -285,7 +285,7 @@ constexpr std::string_view get_lease_openapi = R"json(
   "operationId": "getLease", "tags": ["leases"], "summary": "List the keys of a lease",
   "parameters": [
     {"$ref": "#/components/parameters/leaseId"},
-    {"name": "after", "in": "query", "description": "Only keys behind this one",
+    {"name": "after", "in": "query", "description": "Only keys after this one",
      "schema": {"type": "string"}},
     {"$ref": "#/components/parameters/limit"}, {"$ref": "#/components/parameters/consistency"}
   ],
@@ -329,7 +329,7 @@ constexpr std::string_view delete_lease_openapi = R"json(
             "properties": {
               "lease": {"$ref": "#/components/schemas/LeaseId"},
               "deleted": {"type": "integer", "format": "int64", "minimum": 0, "nullable": true,
-                          "description": "Keys; null: the answer to a retry was not remembered"},
+                          "description": "Keys; null: the result was not kept for this retry"},
               "revision": {"type": "integer", "format": "int64", "minimum": 0}
             }
           }

@@ -93,7 +93,8 @@ constexpr std::string_view add_member_openapi = R"json(
 "post": {
   "operationId": "postMember", "tags": ["cluster"], "summary": "Add a node",
   "description": "The node runs with `--join` and waits. It becomes a learner: it gets the log and
-    counts for no majority until it is promoted. If no such node shows up in time: 409. For a member
+    does not count towards a majority until it is promoted. If no such node shows up in time: 409. For a
+    member
     that is there already, as in the example, nothing changes, unless it runs at another address now:
     then the cluster takes note of that.",
   "requestBody": {
@@ -129,11 +130,11 @@ constexpr std::string_view remove_member_openapi = R"json(
 "delete": {
   "operationId": "deleteMember", "tags": ["cluster"], "summary": "Remove a node",
   "description": "Learner or voter, also the leader, which then steps down. The node stops by itself
-    when it hears of it. Nothing changes if there is no such member, as in the example.",
+    when it learns of its removal. Nothing changes if there is no such member, as in the example.",
   "parameters": [{"$ref": "#/components/parameters/memberId"}],
   "responses": {
     "200": {
-      "description": "It is no member, and that is committed",
+      "description": "The node is not a member, and that is committed",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/MemberChange"}}}
     }
   }
@@ -142,7 +143,7 @@ constexpr std::string_view remove_member_openapi = R"json(
 
 constexpr std::string_view promote_member_openapi = R"json(
 "post": {
-  "operationId": "promoteMember", "tags": ["cluster"], "summary": "Let a learner vote",
+  "operationId": "promoteMember", "tags": ["cluster"], "summary": "Promote a learner to a voter",
   "description": "409 while it has not caught up. For a voter, as in the example, nothing changes.",
   "parameters": [
     {
@@ -156,7 +157,7 @@ constexpr std::string_view promote_member_openapi = R"json(
   ],
   "responses": {
     "200": {
-      "description": "It votes, and that is committed",
+      "description": "It is a voter, and that is committed",
       "content": {"application/json": {"schema": {"$ref": "#/components/schemas/MemberChange"}}}
     }
   }
@@ -166,9 +167,10 @@ constexpr std::string_view promote_member_openapi = R"json(
 constexpr std::string_view replace_member_openapi = R"json(
 "post": {
   "operationId": "replaceMember", "tags": ["cluster"],
-  "summary": "Replace a member whose data folder is lost",
-  "description": "The member goes, and the node that waits under the same id with an empty folder
-    (`--join`) is added in its place, as a learner. Nothing is changed before that node is heard:
+  "summary": "Replace a member whose data directory is lost",
+  "description": "The member is removed, and the node that waits under the same id with an empty data
+    directory
+    (`--join`) is added in its place, as a learner. Nothing is changed before that node connects:
     the example names a node that is not there, and gets 409 after some seconds.",
   "parameters": [{"$ref": "#/components/parameters/memberId"}],
   "requestBody": {

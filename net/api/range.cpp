@@ -37,7 +37,7 @@ parsed<requested_range> read_range(const http_target& target) {
   requested_range range{std::string{start.value_or("")}, std::string{end.value_or("")}, *reverse, false};
   range.named = prefix || start || end || target.parameter("reverse");
   if (end && end->empty())
-    return problem(problems::bad_parameter, "end is left out when there is no upper bound");
+    return problem(problems::bad_parameter, "end must not be empty; omit it for no upper bound");
   if (end && range.start > range.end) return problem(problems::bad_parameter, "start comes after end");
   if (prefix) narrow_to_prefix(range.start, range.end, *prefix);
   return range;
@@ -50,7 +50,7 @@ parsed<void> continue_from(std::string_view text, requested_range& range, std::u
   if (text.starts_with(directory_cursor_mark))
     return problem(problems::bad_parameter, "this cursor needs the delimiter and range of its first page");
   auto cursor = read_cursor(text);
-  if (!cursor) return problem(problems::bad_parameter, "this cursor is not one that a range answered");
+  if (!cursor) return problem(problems::bad_parameter, "this is not a valid cursor of a range");
   if (range.named && check != cursor->check)
     return problem(problems::bad_parameter,
                    "this cursor belongs to another range; send the same parameters or none");
@@ -152,10 +152,10 @@ parsed<http_call> get_directories(const route_request& request, range_query page
   const auto& target = request.target;
   const std::string delimiter{*target.parameter("delimiter")};
   const std::string prefix{target.parameter("prefix").value_or("")};
-  if (delimiter.empty()) return problem(problems::bad_parameter, "delimiter has at least one byte");
+  if (delimiter.empty()) return problem(problems::bad_parameter, "delimiter must not be empty");
   if (page.at || page.reverse || page.count != count_mode::none)
-    return problem(problems::bad_parameter, "delimiter does not go with revision, reverse or count");
-  if (page.vectors) return problem(problems::bad_parameter, "delimiter does not go with vectors");
+    return problem(problems::bad_parameter, "delimiter cannot be combined with revision, reverse or count");
+  if (page.vectors) return problem(problems::bad_parameter, "delimiter cannot be combined with vectors");
   const auto check = range_check(page.start, page.end, false) ^ range_check(prefix, delimiter, true);
   if (const auto text = target.parameter("cursor")) {
     const auto cursor = text->starts_with(directory_cursor_mark)
@@ -271,9 +271,9 @@ constexpr std::string_view get_range_openapi = R"json(
     {"$ref": "#/components/parameters/reverse"}, {"$ref": "#/components/parameters/consistency"},
     {"$ref": "#/components/parameters/revision"},
     {"name": "count", "in": "query", "schema": {"type": "boolean"},
-     "description": "Answer the number of keys instead of a page; with `limit` or `cursor`, both"},
+     "description": "Return the number of keys instead of a page; with `limit` or `cursor`, both"},
     {"name": "delimiter", "in": "query", "schema": {"type": "string", "minLength": 1},
-     "description": "Keys that have this behind `prefix` are not listed, but counted in `directories`. Each
+     "description": "Keys that have this after `prefix` are not listed, but counted in `directories`. Each
        page then shows the newest revision, and a `cursor` needs the other parameters repeated"},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"}
   ],
@@ -316,7 +316,7 @@ constexpr std::string_view delete_range_openapi = R"json(
     {"name": "prefix", "in": "query", "description": "Only keys that begin with this",
      "schema": {"type": "string"}, "example": "before-"},
     {"$ref": "#/components/parameters/start"}, {"$ref": "#/components/parameters/end"},
-    {"name": "all", "in": "query", "description": "The range may be without a bound: all keys",
+    {"name": "all", "in": "query", "description": "Allow an unbounded range, which deletes all keys",
      "schema": {"type": "boolean"}},
     {"$ref": "#/components/parameters/ifMatch"}, {"$ref": "#/components/parameters/ifNoneMatch"},
     {"$ref": "#/components/parameters/previous"}, {"$ref": "#/components/parameters/idempotencyKey"}

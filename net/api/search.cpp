@@ -167,13 +167,13 @@ constexpr std::string_view get_search_openapi = R"json(
     {
       "name": "prefix",
       "in": "query",
-      "description": "Only keys that begin so",
+      "description": "Only keys with this prefix",
       "schema": {"type": "string"}
     },
     {
       "name": "filter",
       "in": "query",
-      "description": "Also has to match and does not rank: `price<20 tags=blue`",
+      "description": "Conditions that hits must meet, without effect on the ranking: `price<20 tags=blue`",
       "schema": {"type": "string", "maxLength": 8192}
     },
     {
@@ -200,7 +200,7 @@ constexpr std::string_view get_search_openapi = R"json(
     {
       "name": "min_revision",
       "in": "query",
-      "description": "The index has to hold this revision",
+      "description": "Wait until the index includes this revision",
       "schema": {"type": "integer", "format": "int64", "minimum": 0}
     },
     {
@@ -212,7 +212,7 @@ constexpr std::string_view get_search_openapi = R"json(
     {
       "name": "vectors",
       "in": "query",
-      "description": "`wait`: the vectors have to be as fresh as the words",
+      "description": "`wait`: wait until the vector index has caught up with the text index",
       "schema": {"type": "string", "enum": ["wait"]}
     },
     {
@@ -236,13 +236,13 @@ constexpr std::string_view get_search_openapi = R"json(
     {
       "name": "text_weight",
       "in": "query",
-      "description": "Of the words, in hybrid mode; the default is 1",
+      "description": "Weight of the text score in hybrid mode; the default is 1",
       "schema": {"type": "number", "minimum": 0}
     },
     {
       "name": "vector_weight",
       "in": "query",
-      "description": "Of the meaning, in hybrid mode; the default is 1",
+      "description": "Weight of the semantic score in hybrid mode; the default is 1",
       "schema": {"type": "number", "minimum": 0}
     },
     {
@@ -287,13 +287,13 @@ constexpr std::string_view get_search_openapi = R"json(
     {
       "name": "paged",
       "in": "query",
-      "description": "`true`: answer a cursor with which the next page goes on in the same results",
+      "description": "`true`: return a cursor for the next page of the same results",
       "schema": {"type": "boolean"}
     },
     {
       "name": "cursor",
       "in": "query",
-      "description": "Of an earlier answer of the same node; all else but limit, timeout and
+      "description": "From an earlier response of the same node; all else but limit, timeout and
         highlights=html is then ignored",
       "schema": {"type": "string"}
     }
@@ -310,7 +310,7 @@ constexpr std::string_view get_search_openapi = R"json(
 constexpr std::string_view post_search_openapi = R"json(
 "post": {
   "operationId": "postSearch", "tags": ["search"],
-  "summary": "The same with a JSON body, and with a vector",
+  "summary": "Search with a JSON body, which may have a query vector",
   "requestBody": {
     "required": true,
     "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Search"}}}
@@ -327,7 +327,7 @@ constexpr std::string_view post_search_openapi = R"json(
 constexpr std::string_view post_searches_openapi = R"json(
 "post": {
   "operationId": "postSearches", "tags": ["search"],
-  "summary": "Several searches at one revision",
+  "summary": "Run several searches at one revision",
   "description": "If one of them is wrong, all fail, and `part` names it: `searches[2].filter`.",
   "requestBody": {
     "required": true,

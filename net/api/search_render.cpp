@@ -21,11 +21,10 @@ http_response render_search_refused(const search_result& result) {
   }
   case search_outcome::cursor_gone:
     return problem(problems::cursor_gone,
-                   result.detail.empty()
-                       ? "the node no longer keeps these results, or never did; search again"
-                       : result.detail);
+                   result.detail.empty() ? "the cursor has expired, or belongs to another node; search again"
+                                         : result.detail);
   case search_outcome::not_yet: {
-    std::string detail = "the time ran out with words indexed up to revision ";
+    std::string detail = "timed out with words indexed up to revision ";
     append_number(detail, result.indexed_revision.value);
     detail += " and vectors up to revision ";
     append_number(detail, result.vector_revision.value);
@@ -33,11 +32,11 @@ http_response render_search_refused(const search_result& result) {
   }
   case search_outcome::no_index:
     return problem(problems::search_off, result.detail.empty()
-                                             ? "the configuration of this node turns this index off"
+                                             ? "this index is disabled in the configuration of this node"
                                              : result.detail);
   case search_outcome::ok: break;
   }
-  return problem(problems::internal, "the node gave an answer that is none");
+  return problem(problems::internal, "the node returned an invalid result");
 }
 
 } // namespace troupe::net::api

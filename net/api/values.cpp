@@ -35,10 +35,9 @@ parsed<typed_value> text_in_body(std::string_view content_type, std::string_view
     return typed_value{blob{latin1_to_utf8(body)}, media_type::text};
   case charset::other: break;
   }
-  return problem(
-      problems::unsupported_media_type,
-      "the charset of text is UTF-8, ISO-8859-1 or Windows-1252; convert it to UTF-8, or put it as "
-      "application/octet-stream, which is not searched");
+  return problem(problems::unsupported_media_type,
+                 "the charset of text must be UTF-8, ISO-8859-1 or Windows-1252; convert it to UTF-8, or put "
+                 "it as application/octet-stream, which is not searched");
 }
 
 } // namespace
@@ -53,7 +52,7 @@ parsed<typed_value> value_in_body(const std::optional<std::string>& content_type
   // curl sends this type by default, so it says nothing about the bytes.
   if (name == "application/x-www-form-urlencoded") return text_if(is_utf8(body));
   if (name.find('/') == std::string::npos)
-    return problem(problems::unsupported_media_type, "the Content-Type is no media type");
+    return problem(problems::unsupported_media_type, "the Content-Type is not a valid media type");
   if (name.starts_with("text/")) return text_in_body(*content_type, body);
   if (name != "application/json") return text_if(false);
   const auto converted = json_from_latin1(*content_type, body);

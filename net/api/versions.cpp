@@ -59,13 +59,14 @@ parsed<http_call> get_versions(route_request& request) {
     return std::move(valid).response();
   versions_query query;
   query.key = target.parameter("key").value_or("");
-  if (query.key.empty()) return problem(problems::bad_key, "key is needed, and has at least one byte");
+  if (query.key.empty()) return problem(problems::bad_key, "key is required, and must not be empty");
   if (query.key.size() > request.options.bounds.key_bytes_max)
     return problem(problems::uri_too_long,
                    describe_excess("the key", query.key.size(), request.options.bounds.key_bytes_max));
   if (const auto before = target.parameter("before")) {
     const auto number = parse_u64(*before);
-    if (!number) return problem(problems::bad_parameter, "before is a revision: a whole number");
+    if (!number)
+      return problem(problems::bad_parameter, "\"before\" must be a revision, which is an integer");
     query.before = revision_t{*number};
   }
   auto limit = read_limit(request);
@@ -83,11 +84,11 @@ parsed<http_call> get_versions(route_request& request) {
 
 constexpr std::string_view get_versions_openapi = R"json(
 "get": {
-  "operationId": "getVersions", "tags": ["keys"], "summary": "The versions of a key, newest first",
+  "operationId": "getVersions", "tags": ["keys"], "summary": "List the versions of a key, newest first",
   "description": "Values and deletions, back to the value that the key had at `compacted_revision`. A page is
     also bounded in bytes; while `more` is true, pass the last `revision` as `before`.",
   "parameters": [
-    {"name": "key", "in": "query", "required": true, "description": "The key as it is: this page encodes it",
+    {"name": "key", "in": "query", "required": true, "description": "The key, which may contain slashes",
      "schema": {"type": "string", "minLength": 1}, "example": "greeting"},
     {"name": "before", "in": "query", "description": "Only versions that were written before this revision",
      "schema": {"type": "integer", "format": "int64", "minimum": 0}},
@@ -96,7 +97,7 @@ constexpr std::string_view get_versions_openapi = R"json(
   ],
   "responses": {
     "200": {
-      "description": "One page; empty if the history has nothing of the key",
+      "description": "One page; empty if the history has no versions of the key",
       "content": {
         "application/json": {
           "schema": {

@@ -26,7 +26,7 @@ constexpr std::uint32_t shortest_wait_ms = 100;
 
 http_response render_compacted(const watch_result& result) {
   const auto now = result.revision;
-  auto detail = (result.detail.empty() ? "the changes from there on are gone" : result.detail) +
+  auto detail = (result.detail.empty() ? "the requested changes have been compacted" : result.detail) +
                 ": list the keys at revision ";
   append_number(detail, now.value);
   append_field(detail, ", and watch from ", now.value + 1);
@@ -73,12 +73,12 @@ parsed<void> read_keys(const http_target& target, watch_request& watch) {
   const auto key = target.parameter("key");
   const auto prefix = target.parameter("prefix");
   if (bool(key) == bool(prefix))
-    return problem(problems::bad_parameter, "give either key or prefix; an empty prefix is that of all keys");
+    return problem(problems::bad_parameter, "give either key or prefix; an empty prefix matches all keys");
   if (prefix) {
     narrow_to_prefix(watch.start, watch.end, *prefix);
     return {};
   }
-  if (key->empty()) return problem(problems::bad_key, "a key has at least one byte");
+  if (key->empty()) return problem(problems::bad_key, "the key must not be empty");
   watch.start = *key;
   watch.end = watch.start + '\0'; // the smallest key after it
   return {};
@@ -89,14 +89,14 @@ parsed<std::optional<revision_t>> read_from(const route_request& request) {
   if (const auto& last = request.http.last_event_id) {
     const auto seen = parse_u64(*last);
     if (!seen || *seen == UINT64_MAX)
-      return problem(problems::bad_header, "Last-Event-ID is the id of an event: a revision");
+      return problem(problems::bad_header, "Last-Event-ID must be the id of an event, which is a revision");
     return revision_t{*seen + 1};
   }
   const auto given = request.target.parameter("from_revision");
   if (!given) return std::nullopt;
   const auto from = parse_u64(*given);
   if (!from || *from == 0)
-    return problem(problems::bad_parameter, "from_revision is a whole number from 1 on");
+    return problem(problems::bad_parameter, "from_revision must be a positive integer");
   return revision_t{*from};
 }
 
@@ -105,8 +105,8 @@ parsed<std::optional<std::chrono::milliseconds>> read_wait(const http_target& ta
   const auto given = target.parameter("wait");
   if (!given) return std::nullopt;
   const auto wait = config::parse_duration(*given);
-  if (!wait) return problem(problems::bad_parameter, "wait is wrong: " + wait.error().detail);
-  if (*wait > wait_max) return problem(problems::bad_parameter, "wait is at most 10m");
+  if (!wait) return problem(problems::bad_parameter, "wait is invalid: " + wait.error().detail);
+  if (*wait > wait_max) return problem(problems::bad_parameter, "wait must be at most 10m");
   return *wait;
 }
 
@@ -146,7 +146,7 @@ parsed<http_call> get_watch(route_request& request) {
 constexpr std::string_view get_watch_openapi = R"json(
 "get": {
   "operationId": "getWatch", "tags": ["keys"], "summary": "Watch the changes of keys",
-  "description": "With `wait`, one answer: the changes since `from_revision`, as soon as there are any. The
+  "description": "With `wait`, one response: the changes since `from_revision`, as soon as there are any. The
     next request has `from_revision` = `revision` + 1. Without `wait`, a stream of server-sent events that
     does not end, one event for each revision, for `EventSource` in a browser; this page cannot show it.
     Events of the type `progress` have no changes. A stream that is resumed with `Last-Event-ID` and

@@ -46,7 +46,7 @@ parsed<bool> read_embed(const http_target& target) {
   const auto given = target.parameter("embed");
   if (!given) return false;
   if (*given == "sync") return true;
-  return problem(problems::bad_parameter, "embed is sync, or left out");
+  return problem(problems::bad_parameter, "embed must be sync, or omitted");
 }
 
 std::shared_ptr<const write_warnings> warnings_for(const route_request& request, const command& proposed) {

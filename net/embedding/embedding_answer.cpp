@@ -21,7 +21,8 @@ result<void> read_vector(const json::value* values, std::uint32_t dimension, flo
     return error{errc::unavailable, "an embedding has dimension " + std::to_string(numbers->size()) +
                                         ", configured is " + std::to_string(dimension)};
   for (const auto& number : *numbers) {
-    if (!number.is_number()) return error{errc::unavailable, "an embedding has something that is no number"};
+    if (!number.is_number())
+      return error{errc::unavailable, "an embedding has something that is not a number"};
     const auto value = number.to_number<double>();
     if (!(std::abs(value) <= std::numeric_limits<float>::max()))
       return error{errc::unavailable, "an embedding has a number that is not finite"};
@@ -43,14 +44,14 @@ result<void> read_embedding_answer(std::string_view body, std::size_t count, std
   const auto* members = failed ? nullptr : answer.if_object();
   const auto* data = members == nullptr ? nullptr : members->if_contains("data");
   const auto* items = data == nullptr ? nullptr : data->if_array();
-  if (items == nullptr) return error{errc::unavailable, "the answer is not a list of embeddings"};
+  if (items == nullptr) return error{errc::unavailable, "the response is not a list of embeddings"};
   if (items->size() != count)
-    return error{errc::unavailable, "the answer has " + std::to_string(items->size()) + " embeddings for " +
+    return error{errc::unavailable, "the response has " + std::to_string(items->size()) + " embeddings for " +
                                         std::to_string(count) + " texts"};
   std::vector<bool> seen(count);
   for (std::size_t place = 0; place < count; ++place) {
     const auto* item = (*items)[place].if_object();
-    if (item == nullptr) return error{errc::unavailable, "the answer is not a list of embeddings"};
+    if (item == nullptr) return error{errc::unavailable, "the response is not a list of embeddings"};
     auto index = place;
     if (const auto* given = item->if_contains("index")) {
       boost::system::error_code no_index;
@@ -58,7 +59,7 @@ result<void> read_embedding_answer(std::string_view body, std::size_t count, std
       if (no_index) index = count;
     }
     if (index >= count || seen[index])
-      return error{errc::unavailable, "the answer has embeddings with impossible indexes"};
+      return error{errc::unavailable, "the response has embeddings with invalid indexes"};
     seen[index] = true;
     auto done = read_vector(item->if_contains("embedding"), dimension, to + index * dimension);
     if (!done) return done.error();

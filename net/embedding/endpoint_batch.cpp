@@ -205,7 +205,7 @@ private:
       if (left_ms <= 0) return std::nullopt;
       if (!wait(left_ms))
         return endpoint_reply{kind::limited,
-                              "the endpoint wants no request for " + std::to_string((left_ms + 999) / 1'000) +
+                              "the endpoint asked for a pause of " + std::to_string((left_ms + 999) / 1'000) +
                                   " s (Retry-After)",
                               {},
                               left_ms};

@@ -79,7 +79,7 @@ void handler::parse(std::string_view bytes, google::protobuf::Message& into) con
   if (call_.metadata().requires_leader && context_.leader.is_missing()) throw bad_request{errors::no_leader};
   if (bytes.size() > context_.options.request_bytes_max) throw bad_request{errors::request_too_large};
   if (!into.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-    throw bad_request{{rpc_code::invalid_argument, "the message is no valid " + into.GetTypeName()}};
+    throw bad_request{{rpc_code::invalid_argument, "the message is not a valid " + into.GetTypeName()}};
 }
 
 } // namespace troupe::net::etcd

@@ -34,9 +34,10 @@ inline bool may_take_effect(const decltype(request::body)& body) {
 inline refusal lost_answer(bool may_take_effect, bool stopping) {
   if (may_take_effect)
     return {refusal_kind::outcome_unknown, 1'000,
-            stopping ? "the node stopped before the outcome was known" : "no outcome was known in time"};
+            stopping ? "the node stopped before the outcome was known"
+                     : "timed out before the outcome was known"};
   if (stopping) return {refusal_kind::stopping, 1'000, "the node is stopping; ask another"};
-  return {refusal_kind::timed_out, 1'000, "no answer came in time"};
+  return {refusal_kind::timed_out, 1'000, "the request timed out"};
 }
 
 } // namespace troupe::net

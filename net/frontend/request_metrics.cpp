@@ -18,7 +18,7 @@ request_metrics::request_metrics(prometheus::Registry& registry, protocol_labels
   const auto& protocol = labels_.protocol;
   auto& requests = prometheus::BuildCounter()
                        .Name(prefix + "_requests_total")
-                       .Help(protocol + " requests answered, by route and class of status")
+                       .Help(protocol + " requests served, by route and status class")
                        .Register(registry);
   for (const auto& route : labels_.routes) {
     seconds_.emplace_back(labels_.methods.size());
@@ -28,13 +28,13 @@ request_metrics::request_metrics(prometheus::Registry& registry, protocol_labels
   }
   connections_ = &gauge(registry, prefix + "_connections", protocol + " connections that are open");
   accepted_ = &counter(registry, prefix + "_connections_total", protocol + " connections accepted");
-  refused_ =
-      &counter(registry, prefix + "_connections_refused_total", protocol + " connections beyond the limit");
+  refused_ = &counter(registry, prefix + "_connections_refused_total",
+                      protocol + " connections refused at the connection limit");
   timed_out_ = &counter(registry, prefix + "_connections_timed_out_total",
-                        protocol + " connections cut because they were slow or idle");
-  handshakes_failed_ = &counter(
-      registry, prefix + "_tls_handshakes_failed_total",
-      protocol + " connections that lacked the TLS of their port, or whose handshake one side refused");
+                        protocol + " connections closed because they were slow or idle");
+  handshakes_failed_ =
+      &counter(registry, prefix + "_tls_handshakes_failed_total",
+               protocol + " connections that did not use TLS on a TLS port, or whose handshake failed");
 }
 
 prometheus::Histogram& request_metrics::seconds(std::size_t route, std::size_t method) {

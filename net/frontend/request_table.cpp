@@ -70,7 +70,7 @@ void request_table::fit_into_memory(answer_body& body) const {
     applied->results.clear();
     applied->truncated = true;
   } else {
-    body = refusal{refusal_kind::overloaded, 1'000, "too many answers of this node wait to be taken"};
+    body = refusal{refusal_kind::overloaded, 1'000, "too many responses of this node are waiting to be read"};
   }
 }
 

@@ -92,7 +92,8 @@ void watch_streams::ask(stream& one, clock::time_point now) {
 void watch_streams::write(stream& one, const answer_body& body) {
   const auto& result = std::get<watch_result>(body);
   if (!find_rendered(*one.sink, result) && !budget_.memory.can_hold(estimate_size(body).content))
-    return pause(one, {refusal_kind::overloaded, 1'000, "too many answers of this node wait to be taken"},
+    return pause(one,
+                 {refusal_kind::overloaded, 1'000, "too many responses of this node are waiting to be read"},
                  loop_.now());
   one.refused_since = {};
   one.until = std::max(one.until, result.revision);

@@ -24,13 +24,14 @@ http_metrics::http_metrics(prometheus::Registry& registry) : common_(registry, h
   for (auto* table : routes())
     for (auto& route : *table)
       common_.expect(static_cast<std::size_t>(route.family), static_cast<std::size_t>(route.method));
-  memory_ = &gauge(registry, "troupe_http_memory_bytes",
-                   "Request bodies and unwritten answers in memory, against requests_in_flight_bytes");
-  in_flight_ = &gauge(registry, "troupe_http_in_flight", "HTTP requests without an answer so far");
+  memory_ =
+      &gauge(registry, "troupe_http_memory_bytes",
+             "Bytes of request bodies and unsent responses in memory, limited by requests_in_flight_bytes");
+  in_flight_ = &gauge(registry, "troupe_http_in_flight", "HTTP requests in flight");
   watch_streams_ =
-      &gauge(registry, "troupe_http_watch_streams", "Streams of GET /v1/watch without `wait` that are open");
+      &gauge(registry, "troupe_http_watch_streams", "Open watch streams (GET /v1/watch without `wait`)");
   watch_events_ = &counter(registry, "troupe_http_watch_events_total",
-                           "Events sent on these streams, one for each revision");
+                           "Events sent on watch streams, one for each revision");
   bad_ = &counter(registry, "troupe_http_bad_requests_total",
                   "HTTP requests that could not be parsed or broke a limit of the server");
   overloaded_ = &counter(registry, "troupe_http_requests_overloaded_total",

@@ -65,7 +65,7 @@ void grpc_stream::on_data(std::string_view bytes) {
   if (charge_ + bytes.size() <= small_request_bytes)
     memory.used += bytes.size();
   else if (!memory.reserve(bytes.size(), charge_))
-    return finish({rpc_code::unavailable, "the requests and answers of this node fill its memory for them"});
+    return finish({rpc_code::unavailable, "the memory for requests and responses in flight is used up"});
   charge_ += bytes.size();
   request_bytes_ += bytes.size();
   input_ += bytes;
@@ -143,7 +143,8 @@ void grpc_stream::send(std::string&& start, shared_bytes rest) {
   if (status_) return;
   const auto bytes = start.size() + (rest ? rest->size() : 0);
   if (bytes > INT32_MAX)
-    return finish({rpc_code::resource_exhausted, "the answer is larger than the 2 GiB that gRPC can carry"});
+    return finish(
+        {rpc_code::resource_exhausted, "the response is larger than the 2 GiB that gRPC can carry"});
   answer_bytes_ += bytes;
   output_.push_message(std::move(start), std::move(rest));
   congested_ = congested_ || output_.bytes() >= grpc_limits::congestion_bytes || link_.context.memory.full();

@@ -228,9 +228,9 @@ void http_connection::refuse_parse_error(error_code ec) {
     return refuse(problem(*kind, parser_->refusal_detail()));
   }
   if (ec == http::error::header_limit)
-    return refuse(problem(problems::headers_too_large, "request line and headers have at most " +
+    return refuse(problem(problems::headers_too_large, "the request line and headers exceed the limit of " +
                                                            std::to_string(shared_.limits.header_bytes_max) +
-                                                           " bytes together"));
+                                                           " bytes"));
   if (ec == http::error::body_limit) {
     const auto limit = shared_.limits.body_bytes_max;
     const auto length = parser_->declared_length();

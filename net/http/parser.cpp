@@ -92,13 +92,13 @@ void request_parser::on_field_impl(field field_id, string_view name, string_view
     return;
   case field::expect:
     if (!boost::beast::iequals(value, "100-continue"))
-      return refuse(ec, problems::expectation_failed, "the only expectation that works is 100-continue");
+      return refuse(ec, problems::expectation_failed, "the only supported expectation is 100-continue");
     expects_continue_ = true;
     return;
   case field::transfer_encoding:
     // With another encoding the end of the request is ambiguous (RFC 9112 §6.1).
     if (!boost::beast::iequals(value, "chunked"))
-      return refuse(ec, problems::not_implemented, "the only transfer encoding that works is chunked");
+      return refuse(ec, problems::not_implemented, "the only supported transfer encoding is chunked");
     // HTTP/1.0 has no chunks, so a proxy in between may see another end of the request.
     if (version_ < 11) return refuse(ec, problems::malformed_request, "HTTP/1.0 has no transfer encodings");
     request_.length_known = true;
@@ -114,7 +114,7 @@ void request_parser::on_field_impl(field field_id, string_view name, string_view
 void request_parser::on_header_impl(error_code& ec) {
   header_done_ = true;
   if (host_headers_ > 1 || (host_headers_ == 0 && version_ >= 11))
-    return refuse(ec, problems::malformed_request, "a request names exactly one Host");
+    return refuse(ec, problems::malformed_request, "a request must have exactly one Host header");
   if (!host_set_) host_.set({}); // forgets the host of an earlier request
   if (!host_.served() || origin_ || foreign_site_) set_sender();
 }

@@ -20,13 +20,12 @@ struct problem_kind {
 namespace problems {
 inline constexpr problem_kind malformed_request{400, "malformed-request", "The request is malformed"};
 inline constexpr problem_kind tls_required{400, "tls-required", "The request is not encrypted"};
-inline constexpr problem_kind request_timeout{408, "request-timeout", "The request came too slowly"};
+inline constexpr problem_kind request_timeout{408, "request-timeout", "The request timed out"};
 inline constexpr problem_kind too_large{413, "too-large", "The body is too large"};
 inline constexpr problem_kind expectation_failed{417, "expectation-failed", "This expectation cannot be met"};
 inline constexpr problem_kind headers_too_large{431, "headers-too-large", "The headers are too large"};
-inline constexpr problem_kind not_implemented{501, "not-implemented",
-                                              "The node does not know how to do this"};
-inline constexpr problem_kind overloaded{503, "overloaded", "The node has too much to do"};
+inline constexpr problem_kind not_implemented{501, "not-implemented", "Not implemented"};
+inline constexpr problem_kind overloaded{503, "overloaded", "The node is overloaded"};
 } // namespace problems
 
 /// A response with the problem document. `headers` are further header lines, each ended by CRLF; `members`

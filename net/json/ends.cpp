@@ -11,14 +11,14 @@ result<std::int64_t> read_ttl(std::string_view text) {
   const auto time = config::parse_duration(text);
   if (!time) return error{errc::invalid_argument, "ttl: " + time.error().detail};
   if (time->count() < 1 || time->count() > limits::ttl_ms_max)
-    return error{errc::invalid_argument, "ttl is a time from 1ms to 3650d"};
+    return error{errc::invalid_argument, "ttl must be a duration from 1ms to 3650d"};
   return time->count();
 }
 
 result<lease_id> read_lease(std::string_view digits) {
   const auto number = parse_u64(digits);
   if (!number || *number == 0 || *number > limits::lease_id_max)
-    return error{errc::invalid_argument, "the number of a lease is a whole number from 1 to 2^63 - 1"};
+    return error{errc::invalid_argument, "a lease id must be an integer from 1 to 2^63 - 1"};
   return lease_id{*number};
 }
 

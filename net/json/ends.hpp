@@ -13,7 +13,7 @@
 
 namespace troupe::net {
 
-inline constexpr std::string_view two_ends = "a key ends by its ttl or with a lease, not by both";
+inline constexpr std::string_view two_ends = "a key can have a ttl or a lease, but not both";
 
 /// A time such as "30s", in milliseconds.
 result<std::int64_t> read_ttl(std::string_view text);

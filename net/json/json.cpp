@@ -265,7 +265,7 @@ private:
       node.text = unescaped(text.substr(1, text.size() - 2));
     } else if (const auto encoded = only_base64(text)) {
       auto bytes = from_base64(*encoded);
-      if (!bytes) return fail("\"base64\" holds no base64");
+      if (!bytes) return fail("\"base64\" is not valid base64");
       node.type = media_type::bytes;
       node.text = *std::move(bytes);
     } else {
@@ -282,7 +282,7 @@ private:
     for (; cursor_.next() != ']'; cursor_.skip_comma()) {
       const auto text = cursor_.value();
       if (text.front() != '-' && (text.front() < '0' || text.front() > '9'))
-        return fail("\"vector\" holds something that is no number");
+        return fail("\"vector\" holds something that is not a number");
       float number = 0;
       if (!absl::SimpleAtof({text.data(), text.size()}, &number) || !std::isfinite(number))
         return fail("\"vector\" holds a number that is too large", errc::too_large);
@@ -299,7 +299,7 @@ private:
     node.tag = json_node::kind::array;
     cursor_.skip();
     for (; cursor_.next() != ']'; cursor_.skip_comma()) {
-      if (cursor_.next() != '[') return fail("\"further_vectors\" holds something that is no array");
+      if (cursor_.next() != '[') return fail("\"further_vectors\" holds something that is not an array");
       if (!read_vector(node.children.emplace_back())) return false;
     }
     cursor_.skip();

@@ -56,7 +56,7 @@ std::string word_cause(std::string_view word) {
   if (lower == "true" || lower == "false" || lower == "null") return "write " + lower + " for " + shown;
   if (lower == "none" || lower == "undefined") return "write null for " + shown;
   if (word.find_first_of("+-.0123456789") == 0)
-    return shown + " is no JSON number; write it like 7, -0.5 or 1e3, or in double quotes";
+    return shown + " is not a JSON number; write it like 7, -0.5 or 1e3, or in double quotes";
   return shown + " needs double quotes";
 }
 

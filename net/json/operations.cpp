@@ -26,7 +26,7 @@ result<put_embedding_operation> read_vector(json_node& node, std::string key, co
   const auto dimension = options.vector_dimension;
   if (node.tag != kind::vector) return wrong(where, "\"vector\" must be an array of numbers, or \"keep\"");
   if (dimension == 0)
-    return wrong(where, "\"vector\" has no use: this cluster takes no vectors from clients");
+    return wrong(where, "\"vector\" is not allowed: this cluster does not accept vectors from clients");
   const auto wanted = dimension == json_options::any_dimension ? node.numbers.size() : dimension;
   if (auto fits = check_client_vector(node.numbers, wanted, options.vectors_by_direction); !fits)
     return wrong(where, fits.error().detail);
@@ -160,8 +160,8 @@ result<void> read_merge_patch(json_node& node, const std::string& where, const j
     if (!valid && valid.error().code == errc::too_large)
       return wrong(where, "in \"base64\" " + valid.error().detail);
     if (!valid || !ascii::trimmed(patch).starts_with('{'))
-      return wrong(where, "the bytes in \"base64\" are no JSON object. To change only a member of that name, "
-                          "send the whole patch as base64");
+      return wrong(where, "the bytes in \"base64\" are not a JSON object. To change only a member of that "
+                          "name, send the whole patch as base64");
   }
   // The node that is asked lowers the limit to its own.
   into.emplace_back(merge_patch_operation{*key, blob{patch}, limits::command_bytes_max});
@@ -326,9 +326,9 @@ result<void> read_put(json_node& node, const std::string& where, const json_opti
                        : name == "text/plain"     ? media_type::text
                                                   : media_type::bytes;
     if (named == media_type::bytes && name != "application/octet-stream")
-      return wrong(where, "\"media_type\" is text/plain, application/json or application/octet-stream");
+      return wrong(where, "\"media_type\" must be text/plain, application/json or application/octet-stream");
     if (type != media_type::bytes && type != named)
-      return wrong(where, "\"media_type\" is not that of the value; give other bytes as {\"base64\":...}");
+      return wrong(where, "\"media_type\" does not match the value; give other bytes as {\"base64\":...}");
     if (const auto valid = validate_value(named, value->text, options.json_depth_max); !valid)
       return wrong(where, valid.error().code == errc::too_large
                               ? "in \"base64\" " + valid.error().detail

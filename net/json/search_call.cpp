@@ -39,14 +39,14 @@ std::string set_words(search_call& call, std::string_view text) {
 template <auto Member>
 std::string set_count(search_call& call, std::string_view text) {
   const auto number = parse_u64(without_zero_fraction(text));
-  if (!number || *number > UINT32_MAX) return "is a whole number that is not negative";
+  if (!number || *number > UINT32_MAX) return "must be a whole number that is not negative";
   call.search.*Member = static_cast<std::uint32_t>(*number);
   return {};
 }
 
 template <auto Member>
 std::string set_flag(search_call& call, std::string_view text) {
-  if (text != "true" && text != "false") return "is true or false";
+  if (text != "true" && text != "false") return "must be true or false";
   call.search.*Member = text == "true";
   return {};
 }
@@ -55,13 +55,13 @@ template <auto Member>
 std::string set_number(search_call& call, std::string_view text) {
   double number = 0;
   const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (code != std::errc{} || end != text.data() + text.size()) return "is a number";
+  if (code != std::errc{} || end != text.data() + text.size()) return "must be a number";
   call.search.*Member = number;
   return {};
 }
 
 std::string set_mode(search_call& call, std::string_view text) {
-  if (text != "text" && text != "semantic" && text != "hybrid") return "is text, semantic or hybrid";
+  if (text != "text" && text != "semantic" && text != "hybrid") return "must be text, semantic or hybrid";
   call.search.mode = text == "text"       ? search_mode::text
                      : text == "semantic" ? search_mode::semantic
                                           : search_mode::hybrid;
@@ -69,20 +69,20 @@ std::string set_mode(search_call& call, std::string_view text) {
 }
 
 std::string set_syntax(search_call& call, std::string_view text) {
-  if (text != "plain" && text != "query") return "is plain or query";
+  if (text != "plain" && text != "query") return "must be plain or query";
   call.search.syntax = text == "plain" ? search_syntax::plain : search_syntax::query;
   return {};
 }
 
 std::string set_typos(search_call& call, std::string_view text) {
   call.search.typos = text == "auto" || text == "true";
-  return call.search.typos || text == "0" || text == "false" ? "" : "is auto or 0";
+  return call.search.typos || text == "0" || text == "false" ? "" : "must be auto or 0";
 }
 
 std::string set_highlights(search_call& call, std::string_view text) {
   call.html = text == "html";
   call.search.highlights = call.html || text == "true";
-  return call.search.highlights || text == "false" ? "" : "is true or false, or html";
+  return call.search.highlights || text == "false" ? "" : "must be true, false or html";
 }
 
 std::string set_sort(search_call& call, std::string_view text) {
@@ -128,28 +128,28 @@ std::optional<std::string> filter_array_text(const json_node& node) {
 }
 
 std::string set_consistency(search_call& call, std::string_view text) {
-  if (text != "linearizable" && text != "stale") return "is linearizable or stale";
+  if (text != "linearizable" && text != "stale") return "must be linearizable or stale";
   call.search.freshness = text == "stale" ? consistency::stale : consistency::linearizable;
   return {};
 }
 
 std::string set_min_revision(search_call& call, std::string_view text) {
   const auto number = parse_u64(without_zero_fraction(text));
-  if (!number) return "is a revision: a whole number that is not negative";
+  if (!number) return "must be a revision: a whole number that is not negative";
   call.search.min_revision = revision_t{*number};
   return {};
 }
 
 std::string set_timeout(search_call& call, std::string_view text) {
   const auto time = config::parse_duration(text);
-  if (!time) return "is wrong: " + time.error().detail;
-  if (time->count() < 1 || *time > timeout_max) return "is at least 1ms and at most 60s";
+  if (!time) return "is invalid: " + time.error().detail;
+  if (time->count() < 1 || *time > timeout_max) return "must be between 1ms and 60s";
   call.timeout_ms = static_cast<std::uint32_t>(time->count());
   return {};
 }
 
 std::string set_vectors(search_call& call, std::string_view text) {
-  if (text != "wait") return "is wait, or left out";
+  if (text != "wait") return "must be wait, or omitted";
   call.search.wait_vectors = true;
   return {};
 }
@@ -301,7 +301,7 @@ result<std::vector<search_call>> read_searches(json_node& root, const search_cal
     const auto where = "searches[" + std::to_string(calls.size()) + "]";
     if (one.tag != kind::object) return wrong(where, "must be an object");
     if (const auto own = std::ranges::find_first_of(one.names, common); own != one.names.end())
-      return wrong(where, "\"" + *own + "\" holds for all searches, and stands beside \"searches\"");
+      return wrong(where, "\"" + *own + "\" applies to all searches, and belongs next to \"searches\"");
     if (auto read = read_search(one, calls.emplace_back(shared)); !read)
       return wrong(where, read.error().detail);
   }

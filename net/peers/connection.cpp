@@ -58,22 +58,22 @@ const BIO_METHOD* quiet_sockets() {
 std::string certificate_problem(SSL* connection) {
   switch (const auto verdict = ::SSL_get_verify_result(connection)) {
   case X509_V_OK: break;
-  case X509_V_ERR_CERT_HAS_EXPIRED: return "its certificate, or that of its authority, has expired";
+  case X509_V_ERR_CERT_HAS_EXPIRED: return "its certificate, or that of its CA, has expired";
   case X509_V_ERR_CERT_NOT_YET_VALID:
-    return "its certificate, or that of its authority, is not valid yet; compare the clocks";
+    return "its certificate, or that of its CA, is not valid yet; compare the clocks";
   case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
   case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
   case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
   case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
   case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
-  case X509_V_ERR_CERT_SIGNATURE_FAILURE: return "its certificate is not of an authority in tls.ca";
+  case X509_V_ERR_CERT_SIGNATURE_FAILURE: return "its certificate is not signed by a CA in tls.ca";
   default: return std::string("its certificate is refused: ") + ::X509_verify_cert_error_string(verdict);
   }
   const auto code = ::ERR_peek_error();
   if (ERR_GET_LIB(code) != ERR_LIB_SSL) return {};
   switch (ERR_GET_REASON(code)) {
   case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
-    return "it refuses the certificate here, which is not of an authority in its tls.ca (at a client port: "
+    return "it refuses the certificate here, which is not signed by a CA in its tls.ca (at a client port: "
            "client_tls.ca)";
   case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED: return "it refuses the certificate here, which has expired";
   case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:

@@ -134,15 +134,14 @@ std::string describe(port_protocol found, bool with_tls) {
   switch (found) {
   case port_protocol::http: return " is an HTTP port; the peer port of the node is needed";
   case port_protocol::tls:
-    if (!with_tls)
-      return " is a port with TLS; a certificate, its key and the cluster's authority are needed";
+    if (!with_tls) return " is a port with TLS; a certificate, its key and the cluster's CA are needed";
     break;
   case port_protocol::peer:
     if (with_tls) return " is a peer port without TLS, and there is a certificate here";
     break;
   case port_protocol::unknown: break;
   }
-  return " accepted the connection and ended it without an answer";
+  return " accepted the connection and closed it without a response";
 }
 
 /// Called when CAF's handshake has failed.

@@ -83,7 +83,7 @@ credentials credentials_of(std::string_view token) {
 
 result<void> validate_password(std::string_view password) {
   if (password.size() >= password_bytes_min && password.size() <= password_bytes_max) return {};
-  return error{errc::invalid_argument, "a password has " + std::to_string(password_bytes_min) + " to " +
+  return error{errc::invalid_argument, "a password must have " + std::to_string(password_bytes_min) + " to " +
                                            std::to_string(password_bytes_max) + " bytes"};
 }
 

@@ -34,7 +34,7 @@ std::string address_of_client(const SSL* connection) {
   std::array<char, NI_MAXHOST> host{};
   const bool known = ::getpeername(socket, address, &size) == 0 &&
                      ::getnameinfo(address, size, host.data(), host.size(), nullptr, 0, NI_NUMERICHOST) == 0;
-  return known ? host.data() : "a client that has gone";
+  return known ? host.data() : "a disconnected client";
 }
 
 void report_refusal(const SSL* connection, const std::string& why) {
@@ -63,7 +63,7 @@ void on_handshake_step(const SSL* connection, int step, int returned) {
   if (step != SSL_CB_ACCEPT_EXIT || returned > 0) return;
   const auto code = ::ERR_peek_error();
   if (ERR_GET_LIB(code) == ERR_LIB_SSL && ERR_GET_REASON(code) == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE)
-    report_refusal(connection, "it showed no certificate");
+    report_refusal(connection, "it presented no certificate");
 }
 
 } // namespace

@@ -98,7 +98,7 @@ std::optional<search_result> engine::impl::problem_with(const search_request& re
   if (!text && !request.distinct.empty())
     return bad_search("distinct", "it needs the text index, which this node does not keep");
   if (wants_vectors(request) && request.vector.empty())
-    return bad_search("vector", "this mode needs a vector to be near to");
+    return bad_search("vector", "this mode needs a query vector");
   return std::nullopt;
 }
 

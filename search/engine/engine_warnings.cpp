@@ -26,7 +26,7 @@ std::string_view advice_for_string(std::string_view text) {
     return "one of several is written as colour IN [red, blue]";
   if (text.find_first_of("*~") != std::string_view::npos)
     return "write name:word for a word in a field, and name:begin* for the beginning of one";
-  return query_scanner{text, 0}.at_quote() ? "its quotation mark has no partner" : "";
+  return query_scanner{text, 0}.at_quote() ? "its quotation mark is not closed" : "";
 }
 
 class warning_list {

@@ -41,7 +41,7 @@ void model_file::freed::operator()(char* memory) const {
 }
 
 error model_file::damaged(const std::string& what) const {
-  return error{errc::corrupt, name_ + ": " + what + "; deploy/fetch-model makes it anew"};
+  return error{errc::corrupt, name_ + ": " + what + "; run deploy/fetch-model to recreate it"};
 }
 
 result<std::shared_ptr<const model_file>> model_file::open(const std::string& path) {
@@ -77,7 +77,7 @@ result<void> model_file::parse(std::string_view bytes) {
   if (size != bytes.size())
     return damaged("has " + std::to_string(bytes.size()) + " bytes and says " + std::to_string(size));
   if (crc32c(bytes.substr(checked_from)) != number_at<std::uint32_t>(bytes, 12))
-    return damaged("the checksum does not hold");
+    return damaged("the checksum does not match");
 
   const auto pieces = number_at<std::uint32_t>(bytes, 24);
   reserved_pieces_ = number_at<std::uint32_t>(bytes, 28);

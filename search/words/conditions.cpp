@@ -95,8 +95,8 @@ private:
   condition needs_value(std::string_view sign) {
     const auto end = in_.at();
     in_.skip_space();
-    if (in_.at_quote()) return problem("This quotation mark has no partner.");
-    return query_problem{std::string{sign} + " needs a value behind it.",
+    if (in_.at_quote()) return problem("This quotation mark is not closed.");
+    return query_problem{std::string{sign} + " needs a value after it.",
                          end - static_cast<std::uint32_t>(sign.size()), end};
   }
 

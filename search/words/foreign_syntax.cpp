@@ -95,7 +95,7 @@ std::optional<query_problem> foreign_value(const lexeme& name, std::string_view 
   const bool touches = before.at() == value.begin;
   auto second = before;
   if (sign == "=" && touches && (second.take("<") || second.take(">")) && begins_with_digit(second))
-    return wrong("The operators are <= and >=. A string that begins so goes into quotation marks.");
+    return wrong("The operators are <= and >=. A string that starts this way goes into quotation marks.");
   if (touches && (text == "~" || text.starts_with("~'") || text.starts_with("~/^")))
     return wrong(no_patterns);
   if (behind.rest().starts_with('(')) return wrong(no_patterns);
@@ -104,8 +104,8 @@ std::optional<query_problem> foreign_value(const lexeme& name, std::string_view 
         "One of several values is written as colour IN [red, blue]. A string that begins with a bracket "
         "goes into quotation marks.");
   if (hides_a_condition(before))
-    return wrong(
-        "Conditions are joined with a space, AND or OR. A string with such signs goes into quotation marks.");
+    return wrong("Conditions are joined with a space, AND or OR. A string with such characters goes into "
+                 "quotation marks.");
   if (has_lost_its_plus(value, behind))
     return wrong("The time zone lacks its sign; in a URL, + is written as %2B.");
   if (is_json_number(text) &&

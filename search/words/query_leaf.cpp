@@ -62,7 +62,7 @@ leaf fuzzy_leaf(const lexeme& word, std::size_t tilde, std::string_view field, a
   const auto place = word.begin + static_cast<std::uint32_t>(tilde);
   const auto edits = text.substr(tilde + 1);
   if (edits != "1" && edits != "2")
-    return problem("~ stands at the end of a word, with 1 or 2 edits behind it: word~1.", place, word.end);
+    return problem("~ stands at the end of a word, with 1 or 2 edits after it: word~1.", place, word.end);
   const auto beginning = text.substr(0, tilde);
   if (auto why = why_not_one_word(beginning, "~"); !why.empty())
     return problem(std::move(why), word.begin, word.end);

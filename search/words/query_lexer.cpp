@@ -200,7 +200,7 @@ private:
       if (text_[at_] == '\\' && (peek(1) == '"' || peek(1) == '\\')) ++at_;
       content.push_back(text_[at_++]);
     }
-    if (at_ == text_.size()) return problem("This quotation mark has no partner.", begin, begin + 1);
+    if (at_ == text_.size()) return problem("This quotation mark is not closed.", begin, begin + 1);
     ++at_;
     add(type::quoted, begin, std::move(content));
     if (peek() == '*' || peek() == '~')

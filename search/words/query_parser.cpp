@@ -219,7 +219,7 @@ private:
       return false;
     }
     if (quoted || is_field_name(name.text)) return true;
-    fail("This is not a field's name; one with other signs than letters, digits, _, - and . goes into "
+    fail("This is not a field's name; one with characters other than letters, digits, _, - and . goes into "
          "quotation marks.",
          name.begin, name.end);
     return false;
@@ -232,7 +232,7 @@ private:
     if (name.tag == type::word && name.text == "has") return read_presence(name);
     const auto tag = now().tag;
     if (tag != type::word && tag != type::quoted && tag != type::open)
-      return fail("A word, a phrase or parentheses are expected behind the colon.", name.begin, now().begin);
+      return fail("A word, a phrase or parentheses are expected after the colon.", name.begin, now().begin);
     field_ = name.text;
     auto item = tag == type::open ? read_group(depth) : read_leaf();
     field_.clear();
@@ -244,7 +244,7 @@ private:
   parsed read_presence(const lexeme& has) {
     const auto name = now();
     if (name.tag != type::word && name.tag != type::quoted)
-      return fail("has: needs the name of a field behind it; \"has\": looks for words in a field named has.",
+      return fail("has: needs the name of a field after it; \"has\": looks for words in a field named has.",
                   has.begin, name.begin);
     if (!check_name(name)) return std::nullopt;
     ++at_;
@@ -263,7 +263,7 @@ private:
     at_ += 2;
     const auto value = now();
     if (value.tag != type::word && value.tag != type::quoted)
-      return fail(op.text + " needs a value behind it.", op.begin, op.end);
+      return fail(op.text + " needs a value after it.", op.begin, op.end);
     ++at_;
     auto node = made(comparison_leaf(name.text, op, value));
     if (node) node->begin = name.begin;

@@ -7,7 +7,7 @@ result<data_folder> data_folder::open(file_system& fs, const std::string& path) 
   auto lock = fs.lock(path + "/LOCK");
   if (!lock) {
     if (lock.error().code == errc::locked)
-      return error{errc::locked, path + ": another process is using this data folder"};
+      return error{errc::locked, path + ": another process is using this data directory"};
     return lock.error();
   }
   return data_folder{path, std::move(*lock)};

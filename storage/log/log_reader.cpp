@@ -92,7 +92,7 @@ result<void> log_reader::verify(const segment_span& span, std::size_t bytes) {
   if (!size) return size.error();
   segment_source from{std::move(*content), span.segment.path, span.segment.base, record_bytes_max_};
   if (*size < span.segment.bytes)
-    return error{errc::corrupt, from.place(span.segment.base + *size) + ": the file was cut short"};
+    return error{errc::corrupt, from.place(span.segment.base + *size) + ": the file is truncated"};
   for (verified_ = span.from; verified_ < span.end && verified_ - span.from < bytes;) {
     const auto check = from.at(verified_, span.end);
     if (!check) return check.error();

@@ -128,21 +128,21 @@ result<void> replay::segment(const segment_info& info, bool is_newest) {
 /// A segment gets its final name when its head is durable and the file has its full size. Anything else is
 /// damage.
 result<void> replay::head(const segment_info& info, std::uint64_t file_bytes, bool is_newest) {
-  if (file_bytes > UINT64_MAX - end_) return damage(end_, "the head of the segment is damaged");
+  if (file_bytes > UINT64_MAX - end_) return damage(end_, "the segment header is damaged");
   auto check = source_->at(end_, end_ + file_bytes);
   if (!check) return check.error();
   if (check->status == frame_status::unsupported)
     return error{errc::foreign, source_->place(end_) + ": written by a newer version"};
   if (check->status != frame_status::good || check->found.type != record_type::segment_head)
-    return damage(end_, "the head of the segment is damaged");
+    return damage(end_, "the segment header is damaged");
   auto read = decode<segment_head>(check->found.body, "segment head");
   if (!read) return damage(end_, read.error().detail);
   if (read->sequence != info.sequence || read->previous_end != end_ || read->last + 1 != info.first)
-    return damage(end_, "the head is of another segment");
+    return damage(end_, "the header belongs to another segment");
   if (read->segment_bytes < check->found.bytes() || !is_consistent(*read))
-    return damage(end_, "the head contradicts itself");
+    return damage(end_, "the header is inconsistent");
   if (file_bytes < read->segment_bytes) {
-    const auto cut = damage(end_ + file_bytes, "the file was cut short");
+    const auto cut = damage(end_ + file_bytes, "the file is truncated");
     if (!is_newest || !damaged_end(cut)) return cut;
   }
   segment_ = info;
@@ -154,7 +154,7 @@ result<void> replay::head(const segment_info& info, std::uint64_t file_bytes, bo
   } else if (auto known = state_.head();
              read->last != known.last || read->first_kept != known.first_kept || read->hard != known.hard ||
              read->snapshot.index != known.snapshot.index || read->snapshot.term != known.snapshot.term) {
-    return damage(end_, "the head contradicts the segments before");
+    return damage(end_, "the header contradicts the preceding segments");
   }
   synced_ = check->found.synced;
   end_ = check->found.end();
@@ -206,7 +206,7 @@ result<void> replay::damaged_end(const error& why) {
 
 result<void> replay::apply(const frame& f) {
   switch (f.type) {
-  case record_type::segment_head: return error{errc::corrupt, "a second head"};
+  case record_type::segment_head: return error{errc::corrupt, "a second header"};
   case record_type::entries: return apply_entries(f);
   case record_type::hard_state: {
     auto state = decode<hard_state>(f.body, "hard state");

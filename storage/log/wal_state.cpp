@@ -55,7 +55,7 @@ result<void> wal_state::set_snapshot(const snapshot_pointer& p) {
   if (p.meta.index < snapshot_.index)
     return broken("snapshot at " + number(p.meta.index) + " after one at " + number(snapshot_.index));
   if (p.reset) {
-    if (p.first_kept != p.meta.index + 1) return broken("a reset log begins behind its snapshot");
+    if (p.first_kept != p.meta.index + 1) return broken("a reset log must begin right after its snapshot");
     snapshot_ = p.meta;
     first_kept_ = p.first_kept;
     last_ = missing_to_ = p.meta.index;

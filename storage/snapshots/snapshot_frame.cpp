@@ -57,7 +57,7 @@ struct frame_in_file {
     auto head = decode<frame_head>(bytes, path);
     if (!head) return head.error();
     if (head->bytes > snapshot_chunk_bytes_max || head->bytes > file_size - offset - bytes.size())
-      return corrupt("a frame longer than there is");
+      return corrupt("a frame longer than the file");
     return head;
   }
 

@@ -106,7 +106,7 @@ int place_of(snapshot_record kind) {
 } // namespace
 
 void snapshot_loader::impl::read_record(input_archive& in) {
-  require(!ended, "something after the end");
+  require(!ended, "data after the end");
   snapshot_record kind{};
   in >> kind;
   require((records == 0) == (kind == snapshot_record::state), "the state record is not the first");
@@ -139,9 +139,9 @@ void snapshot_loader::impl::read_state(input_archive& in) {
   in >> state;
   if (state.level > parts->known_level)
     throw newer_format_error("of feature level " + std::to_string(state.level) +
-                             ", this version knows levels up to " + std::to_string(parts->known_level));
+                             ", this version supports levels up to " + std::to_string(parts->known_level));
   require(state.version == 1 || state.version == state.version_of_content(),
-          "a version that its content has not");
+          "a version that does not match its content");
   may_embed = state.version != 1;
   require(state.level >= feature_level_first, "no feature level");
   require(state.meta == meta, "the state is another snapshot's");
@@ -203,7 +203,7 @@ void snapshot_loader::impl::read_idempotency(input_archive& in) {
 }
 
 void snapshot_loader::impl::read_embedding(input_archive& in) {
-  require(may_embed && last_kind != snapshot_record::embedding, "a model that cannot be there");
+  require(may_embed && last_kind != snapshot_record::embedding, "an invalid model");
   embedding_state state;
   serialize(in, state, parts->level);
   require(parts->embedding->load(std::move(state), parts->index));
@@ -221,7 +221,7 @@ void snapshot_loader::impl::read_lease(input_archive& in) {
 }
 
 void snapshot_loader::impl::read_access(input_archive& in) {
-  require(parts->level >= levels::access_control && !access.version, "an access table that cannot be there");
+  require(parts->level >= levels::access_control && !access.version, "an invalid access table");
   in >> access;
   require(access.version && access.version <= parts->index, "an access table of the future");
 }
@@ -239,7 +239,7 @@ void snapshot_loader::impl::read_access_item(input_archive& in) {
 
 void snapshot_loader::impl::read_collections(input_archive& in) {
   require(parts->level >= levels::collections && last_kind != snapshot_record::collections,
-          "collections that cannot be there");
+          "invalid collections");
   collections_record record;
   in >> record;
   require(record.version && record.version <= parts->index, "collections of the future");
@@ -256,7 +256,7 @@ void snapshot_loader::impl::read_version(input_archive& in, snapshot_record kind
   const bool expired = kind == snapshot_record::expired_tombstone;
   const bool tombstone = expired || kind == snapshot_record::tombstone;
   require(parts->level >= levels::expiry || (!expired && kind != snapshot_record::ending_value),
-          "the end of a key below feature level 6");
+          "key expiry below feature level 6");
   std::string key;
   version v;
   end_mark end;
@@ -275,7 +275,7 @@ void snapshot_loader::impl::read_version(input_archive& in, snapshot_record kind
       std::uint64_t bits{};
       in >> bits;
       end = end_mark::from_bits(bits);
-      require(bool(end), "a value without the end it should have");
+      require(bool(end), "a value without its expiry");
     }
   }
   require(parts->keys->load(key, v, end));

@@ -30,8 +30,8 @@ struct snapshot_reader::impl {
     auto foot = decode<snapshot_foot>(frame.body(), info.path);
     if (!foot) return foot.error();
     if (foot->chunks + 1 != frames || foot->bytes != offset || foot->checksum != checksum)
-      return corrupt("a foot that does not fit the file");
-    if (offset + frame.bytes.size() != info.bytes) return corrupt("something after the foot");
+      return corrupt("a footer that does not match the file");
+    if (offset + frame.bytes.size() != info.bytes) return corrupt("data after the footer");
     return {};
   }
 };
@@ -72,7 +72,7 @@ result<std::optional<std::string>> snapshot_reader::next() {
     frame->bytes.erase(0, snapshot_frame_head_bytes);
     return std::optional{std::move(frame->bytes)};
   }
-  if (frame->type != snapshot_frame::foot) return p.corrupt("a second head");
+  if (frame->type != snapshot_frame::foot) return p.corrupt("a second header");
   if (auto ok = p.check_foot(*frame); !ok) return ok.error();
   p.ended = true;
   return std::optional<std::string>{};

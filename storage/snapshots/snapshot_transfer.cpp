@@ -40,7 +40,7 @@ result<void> snapshot_source::load_frame_at(std::uint64_t offset) {
     const auto end = *start + frame->bytes.size();
     if ((frame->type == snapshot_frame::foot) != (end == info_.bytes))
       return error{errc::corrupt,
-                   info_.path + ": does not end with its foot, at offset " + std::to_string(end)};
+                   info_.path + ": does not end with its footer, at offset " + std::to_string(end)};
     frame_ = std::move(frame->bytes);
     frame_start_ = *start;
     if (end > starts_.back()) starts_.push_back(end);

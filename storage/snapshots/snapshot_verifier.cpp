@@ -18,7 +18,7 @@ result<void> snapshot_verifier::verify_next(std::size_t bytes) {
     if (!frame) return frame.error();
     if ((frame->type == snapshot_frame::foot) != (frame->end == info_.bytes))
       return error{errc::corrupt,
-                   info_.path + ": does not end with its foot, at offset " + std::to_string(frame->end)};
+                   info_.path + ": does not end with its footer, at offset " + std::to_string(frame->end)};
     offset_ = frame->end;
   }
   return {};

@@ -325,7 +325,7 @@ result<access_table> access_table::load(index_t version, index_t on_since, std::
   auto loaded = std::make_shared<content>();
   for (auto& one : items)
     if (!std::visit([&](auto& row) { return loaded->load(std::move(row), version); }, one))
-      return error{errc::corrupt, "a role, user or token that cannot be there"};
+      return error{errc::corrupt, "an invalid role, user or token"};
   if (on_since > version ||
       (on_since ? !loaded->can_be_administered() : loaded->users.count_if(content::administers) > 0))
     return error{errc::corrupt, "access control does not fit the administrators"};

@@ -144,7 +144,7 @@ result<void> idempotency_table::load(idempotency_entry e, std::int64_t now_ms) {
   if (!segments_.empty() && e.time_ms < segments_.back()->entries.back().time_ms)
     return corrupt("idempotency keys out of order");
   if (e.result.size() > limits::remembered_result_bytes_max || !decode_result(e.result.view()))
-    return corrupt("a remembered result is none");
+    return corrupt("an invalid stored result");
   if (index_->keys.contains(probe{spread(e.key.view()), e.key.view()}))
     return corrupt("an idempotency key twice");
   append(std::move(e));

@@ -408,7 +408,7 @@ result<void> key_space::begin_load(revision_t compacted, revision_t revision) {
 /// Checks that walk() can return this version after last_loaded_.
 result<void> key_space::check_loaded(bool same_key, const version& v, end_mark end) const {
   auto corrupt = [](const char* why) { return error{errc::corrupt, why}; };
-  if (end && v.tombstone()) return corrupt("tombstone with an end");
+  if (end && v.tombstone()) return corrupt("tombstone with an expiry");
   if (!same_key && end.lease() && !ends_.find(end.lease()))
     return corrupt("key on a lease that is not there");
   if (!v.mod_revision || v.mod_revision > revision_) return corrupt("version outside the history");

@@ -70,7 +70,7 @@ public:
   bool may(const one_of<range_query, directory_query, watch_request> auto& range) {
     return reads(range.start, range.end);
   }
-  bool may(const search_request&) { return !rights_.read.empty() || lacks("may read no key"); }
+  bool may(const search_request&) { return !rights_.read.empty() || lacks("may not read any key"); }
   bool may(const collections_request&) { return true; } // the answer has what the caller may see
   bool may(const status_request&) { return has(permission::monitor); }
   bool may(const one_of<transfer_request, member_request, hold_feature_level, retry_embeddings> auto&) {
@@ -98,8 +98,8 @@ private:
       return rights_.write.covers(keys.start, keys.end) || lacks("may not write all keys of this range");
     return rights_.write.contains(keys.start) || lacks("may not write the key " + quoted_key(keys.start));
   }
-  bool is_member() { return !rights_.user || lacks("is no member of the cluster"); }
-  bool writes_some() { return !rights_.write.empty() || lacks("may write no key"); }
+  bool is_member() { return !rights_.user || lacks("is not a member of the cluster"); }
+  bool writes_some() { return !rights_.write.empty() || lacks("may not write any key"); }
   bool has(permission p) {
     return rights_.has(p) || lacks("lacks the permission " + std::string{to_string(p)});
   }

@@ -126,7 +126,7 @@ result<void> session_table::load(session_id id, std::int64_t last_used_ms, sessi
         r.sequence <= previous)
       return corrupt("remembered results out of order");
     if (r.result.size() > limits::remembered_result_bytes_max || !decode_result(r.result.view()))
-      return corrupt("a remembered result is none");
+      return corrupt("an invalid stored result");
     previous = r.sequence;
     result_bytes_ += r.result.size();
   }

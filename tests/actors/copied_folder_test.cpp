@@ -67,7 +67,7 @@ TEST_F(copied_folder_test, a_copy_beside_the_original_ends_and_its_folder_stays_
   second({"n3:7000", away});
   ASSERT_TRUE(other.failure());
   EXPECT_EQ(other.failure()->code, exit_code::refused);
-  EXPECT_NE(other.failure()->why.find("copy of a data folder"), std::string::npos) << other.failure()->why;
+  EXPECT_NE(other.failure()->why.find("copy of a data directory"), std::string::npos) << other.failure()->why;
   EXPECT_EQ(other.disk.operations(), writes);
   EXPECT_EQ(other.disk.content("/data/node.id"), folder);
   EXPECT_EQ(place_of_n3(), "n3:7000");

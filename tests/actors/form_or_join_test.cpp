@@ -89,7 +89,7 @@ TEST_F(form_or_join_test, if_the_folder_was_lost_while_the_cluster_formed_it_say
   renewed.receive("n1:7000", greeting);
   renewed.receive("n1:7000", greeting); // repeated once a second
   EXPECT_FALSE(renewed.failure());
-  EXPECT_NE(renewed.raft.last<cluster_forming>().waits.find("remove all their data folders"),
+  EXPECT_NE(renewed.raft.last<cluster_forming>().waits.find("remove all their data directories"),
             std::string::npos);
 }
 

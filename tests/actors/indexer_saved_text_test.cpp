@@ -114,7 +114,7 @@ TEST_F(indexer_saved_text, a_file_that_cannot_be_used_is_named_with_the_cause_an
     disk.set_content(path, content);
     start();
     apply_log();
-    expect_logged(std::string{"warning indexer: the text index is built anew: "} + path + ": " + cause);
+    expect_logged(std::string{"warning indexer: rebuilding the text index: "} + path + ": " + cause);
     EXPECT_EQ(find("shoes").size(), entries.size());
     stop(caf::exit_reason::kill);
     EXPECT_EQ(disk.files(), keys{});
@@ -203,7 +203,7 @@ TEST_F(indexer_saved_text, the_saved_vector_graph_leaves_the_disk_to_the_log_too
   start();
   write({{}, {}, set_embedding{test_model()}});
   pass(1'000);
-  expect_logged("the vectors' graph was not saved");
+  expect_logged("the vector graph was not saved");
   EXPECT_EQ(disk.files(), keys{});
   disk.set_capacity(fault_file_system::unlimited);
   pass(options.save_period_ms);

@@ -87,7 +87,7 @@ TEST_F(leader_transfers_test, a_transfer_that_fails_is_refused_and_the_leader_go
   EXPECT_FALSE(n1.answer_to(1));
   group.pass(n1.ctx.options.core.election_ticks_min);
   transfers.advance();
-  EXPECT_EQ(detail_of(1), "n3 did not take over in time; n1 leads on");
+  EXPECT_EQ(detail_of(1), "n3 did not take over in time; n1 is still the leader");
   accept(2, "n9");
   EXPECT_EQ(n1.refusal_of(2), refusal_kind::invalid);
 }

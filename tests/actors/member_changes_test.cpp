@@ -158,7 +158,7 @@ TEST_F(member_changes_test, a_member_that_is_connected_is_not_replaced) {
   settle();
   time_is(100);
   time_is(200);
-  EXPECT_NE(detail_of(1).find("only a member that is gone is replaced"), std::string::npos) << detail_of(1);
+  EXPECT_NE(detail_of(1).find("only a lost member can be replaced"), std::string::npos) << detail_of(1);
   EXPECT_TRUE(find("n3")->voter);
 }
 

@@ -195,7 +195,7 @@ TEST_F(members_test, a_lost_disk_is_replaced) {
   EXPECT_FALSE(lost.told_to_stop());
   auto told = change(*leader(), member_action::add, lost.name());
   ASSERT_TRUE(refused(told));
-  EXPECT_NE(refused(told)->detail.find("another data folder"), std::string::npos);
+  EXPECT_NE(refused(told)->detail.find("another data directory"), std::string::npos);
   ASSERT_TRUE(is_changed(change(*leader(), member_action::replace, lost.name()))) << state();
   pass(3'000);
   ASSERT_TRUE(is_changed(change(*leader(), member_action::promote, lost.name()))) << state();
@@ -299,7 +299,7 @@ TEST_F(members_test, a_member_that_is_heard_is_not_replaced) {
   led.supervisor.tell(led.raft, joiner_state{impostor(lives.name()), true});
   auto told = change(led, member_action::replace, lives.name(), 1'000);
   ASSERT_TRUE(refused(told));
-  EXPECT_NE(refused(told)->detail.find("only a member that is gone is replaced"), std::string::npos)
+  EXPECT_NE(refused(told)->detail.find("only a lost member can be replaced"), std::string::npos)
       << refused(told)->detail;
   EXPECT_EQ(led.status().members.size(), 3u);
 }

@@ -54,7 +54,7 @@ TEST_F(command_line_test, an_empty_value_does_not_take_the_next_argument) {
   EXPECT_EQ(parse({"put", "k", "--folder=", "v"}), "");
   EXPECT_EQ(folder, "");
   EXPECT_EQ(value, "v");
-  EXPECT_THAT(parse({"put", "--limit=", "3", "v"}), HasSubstr("--limit: \"\" is no whole number"));
+  EXPECT_THAT(parse({"put", "--limit=", "3", "v"}), HasSubstr("--limit: \"\" is not an integer"));
   EXPECT_EQ(parse({"--check="}), "--check takes no value");
 }
 

@@ -33,7 +33,7 @@ def test_the_count_alone(node, db, cli):
     assert int(cli.ok("count")) == db.count() == len(list(db.scan(keys_only=True)))
     assert db.count("n/", start="n/0990", end="n/2001") == 1011
     assert "count" not in get(node, "prefix=n/&count=false")
-    assert "count is true or false" in get(node, "prefix=n/&count=1", 400)["detail"]
+    assert "count must be true or false" in get(node, "prefix=n/&count=1", 400)["detail"]
 
 
 @pytest.mark.parametrize("order", ["false", "true"])

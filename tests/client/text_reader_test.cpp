@@ -112,7 +112,7 @@ TEST(text_reader, other_encodings_are_read_by_name_unless_the_file_has_a_mark) {
   EXPECT_EQ(text_of(encoded(U"café", {2, false}), "utf-16"), "café");
   EXPECT_EQ(text_of(encoded(U"\uFEFFcafé"), "latin1"), "café");
   EXPECT_THAT(text_of("a", "klingon"), HasSubstr("error: f: the encoding klingon is unknown"));
-  EXPECT_THAT(text_of("a", "../x"), HasSubstr("no name of an encoding"));
+  EXPECT_THAT(text_of("a", "../x"), HasSubstr("not the name of an encoding"));
 }
 
 TEST(text_reader, what_is_not_text_is_refused_with_its_place_after_the_text_before_it) {

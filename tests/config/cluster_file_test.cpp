@@ -94,7 +94,7 @@ TEST(cluster_file, a_number_of_the_wrong_kind_is_refused_with_the_right_one) {
         EXPECT_THAT(problems(value), HasSubstr("; write true or false, without quotes"));
     } else if (row.kind == quantity::fraction) {
       EXPECT_THAT(problems("-0.5"), HasSubstr("is negative; write a number"));
-      EXPECT_THAT(problems("0.1234"), HasSubstr("has more than three digits behind the point"));
+      EXPECT_THAT(problems("0.1234"), HasSubstr("has more than three digits after the decimal point"));
       for (auto value : {"nan", "\"1.5\""})
         EXPECT_THAT(problems(value), HasSubstr("; write a number without quotes")) << value;
       for (auto value : {"inf", "1e300"})

@@ -95,13 +95,15 @@ TEST(cross_check, nodes_do_not_collide) {
       {{"n2", "127.0.0.1:7001", "127.0.0.1:7001", "d/n2"}, "is the peer address of the same node as well"},
       {{"n2", "127.0.0.1:7001", "0.0.0.0:7001", "d/n2"}, "is the peer address of the same node as well"},
       {{"n2", "127.0.0.1:7001", "127.0.0.1:8001", "d/n1"},
-       "c.toml:10: node.data_dir: \"d/n1\" is also the data folder of node \"n1\""},
-      {{"n2", "127.0.0.1:7001", "127.0.0.1:8001", "./d/x/../n1/"}, "is also the data folder of node \"n1\""},
+       "c.toml:10: node.data_dir: \"d/n1\" is also the data directory of node \"n1\""},
+      {{"n2", "127.0.0.1:7001", "127.0.0.1:8001", "./d/x/../n1/"},
+       "is also the data directory of node \"n1\""},
       {{"n2", "127.0.0.1:7001", "127.0.0.1:8001", "d"},
-       "lies within the data folder of node \"n1\", or that within it"},
-      {{"n2", "127.0.0.1:7001", "127.0.0.1:8001", "d/n1/wal"}, "lies within the data folder of node \"n1\""},
-      {{"n2", "127.0.0.1:7001", "127.0.0.1:8001", "/"}, "c.toml:10: node.data_dir: is the root folder"},
-      {{"n2", "127.0.0.1:7001", "127.0.0.1:8001", "/d/.."}, "is the root folder"},
+       "lies within the data directory of node \"n1\", or that within it"},
+      {{"n2", "127.0.0.1:7001", "127.0.0.1:8001", "d/n1/wal"},
+       "lies within the data directory of node \"n1\""},
+      {{"n2", "127.0.0.1:7001", "127.0.0.1:8001", "/"}, "c.toml:10: node.data_dir: is the root directory"},
+      {{"n2", "127.0.0.1:7001", "127.0.0.1:8001", "/d/.."}, "is the root directory"},
   };
   for (const auto& c : cases)
     EXPECT_THAT(problems_of(file_with({first, c.second})), HasSubstr(c.problem)) << c.second.id << c.problem;
@@ -121,7 +123,7 @@ TEST(cross_check, machines_may_use_the_same_folder_and_local_addresses) {
   EXPECT_THAT(problems_of(file_with({{"n1", "10.0.0.1:7000", "10.0.0.1:8000", "a"},
                                      {"n2", "10.0.0.1:7001", "10.0.0.1:8001", "a"}},
                                     tls)),
-              HasSubstr("\"a\" is also the data folder"));
+              HasSubstr("\"a\" is also the data directory"));
 }
 
 TEST(cross_check, peers_beyond_loopback_need_tls) {
@@ -130,7 +132,7 @@ TEST(cross_check, peers_beyond_loopback_need_tls) {
     const auto problems = problems_of(file);
     EXPECT_THAT(problems,
                 HasSubstr("c.toml:3: node.peer: " + std::string(host) +
-                          ":7000 can be reached from other machines, and whoever speaks on a peer port is "
+                          ":7000 can be reached from other machines, and whoever connects to a peer port is "
                           "trusted with everything: that needs [tls] with certificate, key and ca"));
     EXPECT_EQ(problems_of(file + tls), "");
   }
@@ -152,7 +154,7 @@ TEST(cross_check, tls_on_loopback_is_allowed) {
 TEST(cross_check, nodes_can_reach_each_other) {
   EXPECT_THAT(
       problems_of(file_with({first, {"n2", "10.0.0.2:7000", "10.0.0.2:8000", "d"}}, tls)),
-      HasSubstr("c.toml:3: node.peer: 127.0.0.1:7000 is out of reach for node \"n2\" at 10.0.0.2:7000"));
+      HasSubstr("c.toml:3: node.peer: 127.0.0.1:7000 is unreachable for node \"n2\" at 10.0.0.2:7000"));
   EXPECT_THAT(problems_of(file_with({{"n1", "0.0.0.0:7000", "127.0.0.1:8000", "d"}}, tls)),
               HasSubstr("0.0.0.0:7000 is not an address that other nodes can dial"));
 }

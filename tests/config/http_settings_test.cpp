@@ -35,7 +35,8 @@ TEST(http_settings, mistakes_are_named) {
         << host;
   EXPECT_THAT(
       problems_of("[http]\nhosts = \"db\"\n"),
-      HasSubstr("c.toml:2: http.hosts: is a string; write an array of texts, such as [\"db.example.com\"]"));
+      HasSubstr(
+          "c.toml:2: http.hosts: is a string; write an array of strings, such as [\"db.example.com\"]"));
   EXPECT_THAT(problems_of("[http]\nhosts = [1]\n"), HasSubstr("c.toml:2: http.hosts: is a bare number"));
   EXPECT_THAT(problems_of("[http]\nhost = \"db\"\n"), HasSubstr("did you mean \"hosts\"?"));
   std::string many;

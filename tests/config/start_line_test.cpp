@@ -207,7 +207,7 @@ TEST(start_line, peers_elsewhere_need_an_own_address_and_tls) {
   s.flags.peer_host = "db1.example.org";
   EXPECT_EQ(s.load().value().peer.to_string(), "db1.example.org:7000");
   s.flags.peer_host = "localhost";
-  EXPECT_THAT(s.problems(), HasSubstr("--peer-host: 127.0.0.1:7000 is out of reach"));
+  EXPECT_THAT(s.problems(), HasSubstr("--peer-host: 127.0.0.1:7000 is unreachable"));
 }
 
 struct wrong_start {
@@ -239,7 +239,7 @@ TEST(start_line, says_what_is_wrong_and_where_it_was_said) {
       {{}, {{"TROUPE_PORT", "80"}}, "TROUPE_PORT: the peer port is the HTTP port - 1000"},
       {{}, {{"TROUPE_PORT", "8000\n"}}, "TROUPE_PORT: \"8000?\" is not a port"},
       {{}, {{"TROUPE_DATA_DIR", ""}}, "TROUPE_DATA_DIR: is empty"},
-      {{}, {{"TROUPE_DATA_DIR", "/"}}, "TROUPE_DATA_DIR: is the root folder"},
+      {{}, {{"TROUPE_DATA_DIR", "/"}}, "TROUPE_DATA_DIR: is the root directory"},
       {{}, {{"TROUPE_NODE_ID", "a b"}}, "TROUPE_NODE_ID: \"a b\" is not a name"},
       {{},
        {{"TROUPE_NODE_ID", "1"}, {"TROUPE_PEERS", ""}},
@@ -408,7 +408,7 @@ TEST(start_from_file, says_what_is_wrong) {
   EXPECT_THAT(s.problems(), HasSubstr("--node: there is no node \"n4\""));
   s = from_file("n1");
   s.flags.data_dir = "d/n3";
-  EXPECT_THAT(s.problems(), HasSubstr("is also the data folder of node"));
+  EXPECT_THAT(s.problems(), HasSubstr("is also the data directory of node"));
   EXPECT_THAT(from_file("n1", "[raft").problems(), StartsWith("c.toml:1: not TOML"));
   EXPECT_THAT(from_file("n1", "[raft]\n").problems(), HasSubstr("the file lists no [[node]] to choose from"));
   EXPECT_THAT(from_file("n1", "[node]\nid = \"n1\"\n").problems(), HasSubstr("double brackets"));

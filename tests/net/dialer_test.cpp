@@ -246,7 +246,7 @@ TEST_F(dialing_with_tls, names_another_authority_from_both_sides) {
   const certificate other{"other authority"};
   process here{usual};
   process there{theirs.put(certificate{"n2", &other}, other)};
-  EXPECT_THAT(here.dial(there.port), HasSubstr("its certificate is not of an authority in tls.ca"));
+  EXPECT_THAT(here.dial(there.port), HasSubstr("its certificate is not signed by a CA in tls.ca"));
   // It trusts this node, and is not trusted.
   process trusting{theirs.put(certificate{"n2", &other}, authority)};
   EXPECT_THAT(trusting.dial(here.port), HasSubstr("it refuses the certificate here"));
@@ -290,7 +290,7 @@ TEST_F(dialing_with_tls, names_an_expired_certificate) {
     process again{usual}; // connected systems keep their connection
     why = again.dial(there.port);
   }
-  EXPECT_THAT(why, HasSubstr("its certificate, or that of its authority, has expired"));
+  EXPECT_THAT(why, HasSubstr("its certificate, or that of its CA, has expired"));
   EXPECT_THAT(there.dial(here.port), HasSubstr("it refuses the certificate here, which has expired"));
 }
 

@@ -28,7 +28,7 @@ TEST(json_mistakes, have_a_column_and_a_cause) {
             {"[-Infinity]", 2, "JSON has no -Infinity"},
             {"[True]", 2, "write true for True"},
             {"[None]", 2, "write null for None"},
-            {"[007]", 2, "007 is no JSON number"},
+            {"[007]", 2, "007 is not a JSON number"},
             {"[red]", 2, "red needs double quotes"},
             {"{a:1}", 2, "the name of a member needs double quotes"},
             {"{'a':1}", 2, "a single quote"},

@@ -161,7 +161,7 @@ TEST_F(open_data_test, a_lost_log_is_refused) {
   write_record(true, false);
   write_log(5);
   remove_all("/wal/");
-  expect_refusal(exit_code::refused, "forgotten its votes");
+  expect_refusal(exit_code::refused, "lost its votes");
 }
 
 // A crash between writing the first log entry and recording its existence in node.id.
@@ -175,14 +175,14 @@ TEST_F(open_data_test, a_log_that_is_lost_after_a_crash_at_its_beginning_is_refu
     EXPECT_TRUE(data.record.log_started);
   }
   remove_all("/wal/");
-  expect_refusal(exit_code::refused, "forgotten its votes");
+  expect_refusal(exit_code::refused, "lost its votes");
 }
 
 TEST_F(open_data_test, a_log_of_a_cluster_that_node_id_does_not_know_is_refused) {
   write_record(true, false);
   write_log(5);
   write_record(false, false);
-  expect_refusal(exit_code::refused, "knows no cluster");
+  expect_refusal(exit_code::refused, "names no cluster");
 }
 
 TEST_F(open_data_test, a_damaged_log_is_a_disk_failure) {

@@ -43,7 +43,7 @@ def test_the_end_of_a_certificate_is_announced(single):
     certificates(single.certificates, "--days", "10", "n1")
     single.start().wait_ready()
     # 10 days, if the node started within the same second.
-    wait_until(lambda: re.search("tls: the certificate ends in (9|10) days, at ", single.process.log()), 20, single.process.log)
+    wait_until(lambda: re.search("tls: the certificate expires in (9|10) days, at ", single.process.log()), 20, single.process.log)
     end = subprocess.run(["openssl", "x509", "-in", single.certificates / "n1.pem", "-noout", "-enddate", "-dateopt", "iso_8601"],
                          capture_output=True, text=True, timeout=20, check=True).stdout.strip().removeprefix("notAfter=").replace(" ", "T")
     assert f"valid until {end}" in single.process.log()
@@ -170,7 +170,7 @@ def test_every_port_logs_why_it_refuses_a_certificate(guarded, tmp_path):
         for context in (showing(), showing(), showing(expired), *(showing(foreign, name) for name in strangers)):
             knock(port, context)
         lines = re.findall(rf" {re.escape(table)}: refused 127.0.0.1: (.*)", guarded.log_path.read_text())
-        assert len(lines) == 10 and lines[0] == "it showed no certificate", (table, lines)
+        assert len(lines) == 10 and lines[0] == "it presented no certificate", (table, lines)
         assert 'subject="CN=ada"' in lines[1] and "1 earlier refusals" in lines[1]
         assert table == "tls" or lines[1].startswith("certificate has expired"), lines[1]
         assert re.match('(unable to get local issuer|certificate signature).*subject="CN=stranger0"', lines[2]), lines[2]

@@ -8,7 +8,7 @@ from support.ports import free_port
 from test_failover import SMALL
 from test_members import growing, must, troupe
 
-REFUSED = "copy of a data folder"
+REFUSED = "copy of a data directory"
 
 
 def copied(cluster, original):

@@ -121,8 +121,8 @@ def test_a_leader_whose_disk_hangs_hands_over(make_cluster, tmp_path):
     print(f"written {seconds:.2f} s after the disk of the leader began to hang")
     wait_until(lambda: hanging.metrics()["troupe_log_stalled_seconds"] >= 5, 20, "the metric says so")
     wait_until(lambda: cluster.nodes[1].status()["leader"] not in (None, hanging.id), 20, "another node leads")
-    assert "hangs" in hanging.request("GET", "/v1/watch?key=k&from_revision=1&wait=0s").json()["detail"]
-    assert "the disk has stored nothing" in hanging.process.log()
+    assert "is stalled" in hanging.request("GET", "/v1/watch?key=k&from_revision=1&wait=0s").json()["detail"]
+    assert "the disk has been stalled" in hanging.process.log()
     cluster.write("after", b"x")
     hanging.kill()
 

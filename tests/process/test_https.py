@@ -71,7 +71,7 @@ def test_the_certificate_is_replaced_without_a_restart(make_cluster, servers, tm
 
     replace("n1.pem", "http.tls.key: ")
     assert node.ready(), "half of a replacement changes nothing"
-    replace("n1-key.pem", "http.tls: the certificate ends in ")
+    replace("n1-key.pem", "http.tls: the certificate expires in ")
     assert not node.ready(), "this client trusts the former authority"
     cluster.tls = ssl.create_default_context(cafile=new / "ca.pem")
     assert node.metrics()[metric] < former_end

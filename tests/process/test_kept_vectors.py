@@ -93,9 +93,9 @@ def test_a_read_with_vectors_is_never_answered_from_a_cache(cluster, db):
 
 
 @pytest.mark.parametrize("line, body, cause", [
-    ("PUT /v1/kv/a?vector=true", 1, "vector is keep"),
+    ("PUT /v1/kv/a?vector=true", 1, "vector must be keep"),
     ("GET /v1/kv?vectors=true&count=true", None, "a count alone has no vectors"),
-    ("GET /v1/kv?vectors=true&delimiter=/", None, "delimiter does not go with vectors"),
+    ("GET /v1/kv?vectors=true&delimiter=/", None, "delimiter cannot be combined with vectors"),
     ("POST /v1/bulk", {"items": [{"key": "a", "value": 1, "vector": "kept"}]}, 'or "keep"'),
     ("POST /v1/txn", {"success": [{"patch": {"key": "a", "value": {}, "vector": "keep"}}]},
      "keeps the vector by itself"),
@@ -152,9 +152,9 @@ def test_an_endpoint_is_not_asked_again_for_the_same_text(make_cluster, endpoint
         db.patch("p/1", {"name": "cab"})
         assert db.search(mode="semantic", vector=[1, 1, 1], wait_vectors=True).hits[0].key == "p/1"
         assert endpoint.embedded() == ["cab"]
-        with pytest.raises(InvalidRequest, match="takes no vectors from clients"):
+        with pytest.raises(InvalidRequest, match="does not accept vectors from clients"):
             db.set("p/1", 1, keep_vector=True)
-        assert "takes no vectors" in Cli(peers(cluster)).refused("put", "p/1", "1", "--keep-vector", code=INVALID)
+        assert "does not accept vectors" in Cli(peers(cluster)).refused("put", "p/1", "1", "--keep-vector", code=INVALID)
 
 
 def test_the_passages_of_a_long_text_move_to_a_cluster_that_takes_vectors(make_cluster, endpoint, cluster, db):

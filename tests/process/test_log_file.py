@@ -1,4 +1,4 @@
-"""The log file: opened anew on SIGHUP, as log rotation wants it, and refused in one line when it cannot be opened."""
+"""The log file: was reopened on SIGHUP, as log rotation wants it, and refused in one line when it cannot be opened."""
 
 import signal
 
@@ -26,7 +26,7 @@ def test_sighup_opens_the_file_anew(logging_node):
     node.start().wait_ready()
     renamed = path.rename(path.with_suffix(".1"))
     hang_up(node)
-    wait_for("opened anew", path, node)
+    wait_for("was reopened", path, node)
     assert node.ready(), "SIGHUP does not stop the node"
     before = renamed.read_text()
     assert node.terminate() == 0
@@ -40,17 +40,17 @@ def test_a_file_that_cannot_be_opened_anew(logging_node):
     renamed = path.rename(path.with_suffix(".1"))
     path.mkdir()
     hang_up(node)
-    wait_for("the former file stays in use", renamed, node)
+    wait_for("the previous file stays in use", renamed, node)
     path.rmdir()
     hang_up(node)
-    wait_for("opened anew", path, node)
+    wait_for("was reopened", path, node)
     assert node.terminate() == 0
 
 
 def test_sighup_without_a_file_only_says_so(make_cluster):
     node = make_cluster(size=1).nodes[0].start().wait_ready()
     hang_up(node)
-    wait_for("there is no file to open anew", node.log_path, node)
+    wait_for("there is no file to reopen", node.log_path, node)
     assert node.ready()
     assert node.terminate() == 0
 

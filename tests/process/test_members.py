@@ -206,7 +206,7 @@ def test_a_lost_disk_is_replaced_by_one_command(tmp_path):
         cluster.start_joining(lost, cluster.leader())
         wait_until(lambda: cluster.leader().status()["waiting"], 20, "it waits")
         refused = troupe(cluster, "member", "add", lost.id)
-        assert refused.returncode == 1 and "another data folder" in refused.stderr, refused
+        assert refused.returncode == 1 and "another data directory" in refused.stderr, refused
         must(troupe(cluster, "member", "replace", lost.id))
         lost.wait_ready()
         cluster.wait_settled()
@@ -293,7 +293,7 @@ def test_of_two_nodes_that_wait_under_one_id_the_first_stays(tmp_path):
         first.wait_ready()
         wait_until(lambda: "is a member under it" in second.process.log(20_000), 20, lambda: second.process.log())
         refused = troupe(cluster, "member", "replace", "n2", patience="1s")
-        assert refused.returncode == 1 and "only a member that is gone" in refused.stderr, refused
+        assert refused.returncode == 1 and "only a lost member" in refused.stderr, refused
         rows = {m["id"]: m for m in member.status()["members"]}
         assert rows["n2"]["peer_address"] == f"127.0.0.1:{first.peer_port}", rows
         assert second.running() and not member.status()["waiting"]

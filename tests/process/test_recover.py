@@ -70,7 +70,7 @@ def test_a_new_cluster_from_the_one_folder_that_is_left(make_cluster, tmp_path):
     new_folder.rename(survivor.data_dir)
     survivor.start().wait_ready(60)
     assert content_of(survivor) == before
-    assert "THIS FOLDER WAS REBUILT" in survivor.process.log(1 << 20)
+    assert "THIS DATA DIRECTORY WAS REBUILT" in survivor.process.log(1 << 20)
     status = survivor.status()
     assert status["cluster_id"] != old_cluster
     assert [member["id"] for member in status["members"]] == [survivor.id]

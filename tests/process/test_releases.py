@@ -51,10 +51,10 @@ def test_the_saved_indexes_of_the_release_are_read(release, tmp_path):
     with opened(release, "data-directory", tmp_path) as ask:
         assert ask({"line": "GET /v1/search?q=shoes"})["body"]["hits"]
         log = (tmp_path / "cluster/n1.log").read_text()
-    assert re.search(r"the vectors' graph of revision [1-9]\d* was read", log), log
+    assert re.search(r"the vector graph of revision [1-9]\d* was loaded", log), log
     # The words in the file depend on the machine's ICU and libstemmer.
-    if not re.search(r"the text index is built anew: .*the (Unicode|stemmer) library was", log):
-        assert re.search(r"the saved text index had ([1-9]\d*) of \1 values", log) and "built anew" not in log, log
+    if not re.search(r"rebuilding the text index: .*the (Unicode|stemmer) library was", log):
+        assert re.search(r"the saved text index had ([1-9]\d*) of \1 values", log) and "rebuilding the" not in log, log
 
 
 @pytest.mark.parametrize("words", sorted({*(words for words, _ in CORRECTIONS.values()), *CORRECTED.values()}))

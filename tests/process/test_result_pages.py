@@ -65,7 +65,7 @@ def test_several_searches(node):
     ([], "searches: must be an array of 1 to 32"),
     ([{"q": "a"}] * 33, "searches: must be an array of 1 to 32"),
     ([{"q": "a"}, "b"], "searches[1]: must be an object"),
-    ([{"q": "a", "timeout": "1s"}], 'searches[0]: "timeout" holds for all searches'),
+    ([{"q": "a", "timeout": "1s"}], 'searches[0]: "timeout" applies to all searches'),
     ([{"q": "a"}, {"q": "b", "highlights": "true"}], "searches[1]: highlights: must be true or false"),
     ([{"q": "a", "paged": True}], "searches[0].paged: "),
     ([{"filter": "(a"}], "searches[0].filter: "),

@@ -76,7 +76,7 @@ def test_the_saved_index_is_used_unless_it_is_damaged_or_of_other_settings(make_
     content[len(content) * 3 // 4] ^= 1
     saved.write_bytes(content)
     log = start(node)
-    assert "the text index is built anew" in log and "checksum is wrong" in log
+    assert "rebuilding the text index" in log and "checksum is wrong" in log
     assert answers(node) == answers(other)
 
     assert node.terminate() == 0

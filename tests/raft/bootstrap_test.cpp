@@ -101,7 +101,7 @@ TEST(bootstrap, wiped_member_of_a_formed_cluster_is_told_that_its_storage_was_re
     c.start(victim);
     c.settle();
     EXPECT_EQ(c.state(victim), bootstrap_state::replaced_storage);
-    EXPECT_THAT(c.at(victim).process->problem(), HasSubstr("replaced folder"));
+    EXPECT_THAT(c.at(victim).process->problem(), HasSubstr("replaced directory"));
     EXPECT_FALSE(c.at(victim).folder.accepted) << "a wiped node must not accept anything";
   }
 }

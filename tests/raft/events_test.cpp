@@ -56,9 +56,9 @@ TEST_F(raft_events, a_refused_vote_has_its_reason) {
   s.step("n3", "n2", vote_request{term_t{1}, index_t{9}, term_t{1}});
   s.unreachable("n2", "n1");
   s.step("n3", "n2", vote_request{term_t{3}, index_t{1}, term_t{1}});
-  EXPECT_EQ(take("n2"), (lines{"refused a pre-vote to n3 in term 2: a leader was heard lately",
+  EXPECT_EQ(take("n2"), (lines{"refused a pre-vote to n3 in term 2: a leader was in contact recently",
                                "refused to vote for n3 in term 2: this node has voted or has a leader",
-                               "refused to vote for n3 in term 2: its term is over",
+                               "refused to vote for n3 in term 2: its term is stale",
                                "follower without a leader in term 2",
                                "refused to vote for n3 in term 3: its log is behind"}));
 }
@@ -66,14 +66,13 @@ TEST_F(raft_events, a_refused_vote_has_its_reason) {
 TEST_F(raft_events, refused_entries_have_their_reason) {
   elect_n1();
   s.step("n1", "n2", append_request{term_t{2}, index_t{7}, term_t{2}, {}, 0, true, {}});
-  EXPECT_EQ(take("n2"),
-            (lines{"refused what n1 sent after entry 7 in term 2: the log of this node ends before that"}));
+  EXPECT_EQ(take("n2"), (lines{"rejected the entries that n1 sent after entry 7 in term 2: the log of this "
+                               "node ends before that"}));
   s.enter("n3", {1, 1, 1}, 2);
   s.step("n1", "n3", append_request{term_t{2}, index_t{2}, term_t{2}, {}, 0, true, {}});
-  EXPECT_EQ(
-      take("n3"),
-      (lines{"follower of n1 in term 2",
-             "refused what n1 sent after entry 2 in term 2: the log of this node has another term there"}));
+  EXPECT_EQ(take("n3"),
+            (lines{"follower of n1 in term 2", "rejected the entries that n1 sent after entry 2 in term 2: "
+                                               "the log of this node has another term there"}));
 }
 
 TEST_F(raft_events, a_leader_reports_silent_members_and_the_loss_of_its_quorum) {
@@ -83,17 +82,17 @@ TEST_F(raft_events, a_leader_reports_silent_members_and_the_loss_of_its_quorum) 
     s.tick("n1");
     s.settle();
   }
-  EXPECT_EQ(take("n1"), lines{"n3 is silent in term 2"});
+  EXPECT_EQ(take("n1"), lines{"n3 is unreachable in term 2"});
   s.reconnect("n3");
   for (unsigned i = 0; i <= s.limits.heartbeat_ticks; ++i) {
     s.tick("n1");
     s.settle();
   }
-  EXPECT_EQ(take("n1"), lines{"n3 is heard again in term 2"});
+  EXPECT_EQ(take("n1"), lines{"n3 is reachable again in term 2"});
   s.isolate("n1");
   s.tick("n1", 3 * s.limits.election_ticks_min);
   auto seen = take("n1");
-  auto lost = std::find(seen.begin(), seen.end(), "no majority was heard in term 2");
+  auto lost = std::find(seen.begin(), seen.end(), "lost contact with the majority in term 2");
   ASSERT_NE(lost, seen.end());
   EXPECT_EQ(*std::next(lost), "follower without a leader in term 2");
 }

@@ -57,7 +57,7 @@ TEST_F(check_hello_test, a_version_that_does_not_know_the_feature_level_is_refus
   EXPECT_EQ(check_hello(known, old, 2).verdict, hello_verdict::accept);
   auto check = check_hello(known, old, 3);
   EXPECT_EQ(check.verdict, hello_verdict::old_version);
-  EXPECT_THAT(check.sentence, HasSubstr("n2 at host2:7000 runs trouped 0.9, which knows levels up to 2"));
+  EXPECT_THAT(check.sentence, HasSubstr("n2 at host2:7000 runs trouped 0.9, which supports levels up to 2"));
   EXPECT_TRUE(check.reply);
   auto waiting = newcomer(true);
   waiting.known_level = 2;

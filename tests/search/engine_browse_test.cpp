@@ -140,7 +140,7 @@ TEST_F(engine_browse, warns_of_other_languages_that_are_valid_filters) {
                                      {"name=ow*", "name:begin*"},
                                      {"name=owl|hat", "IN [red, blue]"},
                                      {"name!=owl,hat", "IN [red, blue]"},
-                                     {"name='owl", "no partner"},
+                                     {"name='owl", "is not closed"},
                                      {"!new", "name=false"}})
     EXPECT_THAT(warnings(filter), ElementsAre(HasSubstr(says))) << filter;
   EXPECT_THAT(warnings("prize is null"), ElementsAre(HasSubstr("did you mean"), HasSubstr("IS NULL")));

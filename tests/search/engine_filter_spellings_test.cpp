@@ -301,7 +301,7 @@ TEST_F(filter_spellings, without_an_equal_are_refused_with_ours) {
                                     {"colour IN (light blue)", "IN [red, \"light blue\"]"},
                                     {"colour BETWEEN a AND c", "price>=1 price<=5"},
                                     {"colour:[a TO c]", "with a number"},
-                                    {"colour=\"red", "no partner"},
+                                    {"colour=\"red", "is not closed"},
                                     {"colour=red ||", "stands between"},
                                     {"made>'2024-03-01'::date", "A condition ends here"},
                                     {"made>2024-03-01T12:00:00 01:00", "%2B"},
@@ -309,7 +309,7 @@ TEST_F(filter_spellings, without_an_equal_are_refused_with_ours) {
                                     {"price<6 ORDER BY price", "sort=price:desc"},
                                     {R"({"colour":"red"})", "price<20 colour=red"},
                                     {R"x(["price=5", "price=1) OR (price=20"])x", "not in pairs"},
-                                    {R"(["by=\"a", "b\""])", "no partner"}};
+                                    {R"(["by=\"a", "b\""])", "is not closed"}};
   for (const auto& [filter, says] : table) {
     EXPECT_THAT(searched(filter), ::testing::AllOf(::testing::StartsWith("refused"), HasSubstr(says)))
         << filter;

@@ -162,9 +162,9 @@ TEST(parse_query, points_at_what_is_wrong) {
   const std::vector<mistake> table{
       {"", 0, 0, "empty"},
       {"  \t ", 0, 4, "empty"},
-      {"cat \"dog", 4, 5, "no partner"},
-      {"\"", 0, 1, "no partner"},
-      {"cat \"a\\\"", 4, 5, "no partner"},
+      {"cat \"dog", 4, 5, "is not closed"},
+      {"\"", 0, 1, "is not closed"},
+      {"cat \"a\\\"", 4, 5, "is not closed"},
       {"(cat", 0, 1, "never closed"},
       {"a (b (c)", 2, 3, "never closed"},
       {"(", 0, 1, "never closed"},

@@ -315,7 +315,8 @@ void cluster::watch_copy() {
   auto e = copy_->take_ending();
   if (e) {
     around_.say("the copy has ended: " + e->why);
-    if (e->why.find("copy of a data folder") != std::string::npos) around_.reached("copied folder refused");
+    if (e->why.find("copy of a data directory") != std::string::npos)
+      around_.reached("copied folder refused");
     // While the cluster forms, or later, the node gives other reasons with the same meaning.
     if (e->code != exit_code::refused) around_.check.violated("a copy ended without a reason to: " + e->why);
   }

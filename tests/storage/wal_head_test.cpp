@@ -58,7 +58,7 @@ TEST(wal_head, an_impossible_one_is_damage) {
     auto opened = open_with(head);
     ASSERT_FALSE(opened);
     EXPECT_EQ(opened.error().code, errc::corrupt);
-    EXPECT_NE(opened.error().detail.find(".wal: offset 0: the head contradicts itself"), std::string::npos)
+    EXPECT_NE(opened.error().detail.find(".wal: offset 0: the header is inconsistent"), std::string::npos)
         << opened.error().detail;
   }
 }

@@ -70,6 +70,17 @@ def check_places(path, text):
             yield cpp_text.line_at(code, match.start()), f"{match.group()}: only in {place}: {why}"
 
 
+def check_messages(path, text):
+    if folder_of(path) not in rules.CHECKED_FOLDERS:
+        return
+    # Assertions speak to developers, in the words of the code.
+    text = re.sub(r"(?s)TROUPE_ASSERT\(.*?\);", lambda match: "\n" * match.group().count("\n"), text)
+    for line, literal in cpp_text.strings(text):
+        for pattern, instead in rules.PRIVATE_WORDS if " " in literal else ():
+            if (match := pattern.search(literal)) and (path, instead) not in rules.PRINTED_BY_A_RELEASE:
+                yield line, f"{match.group()}: say {instead}"
+
+
 def _hashed_names(code):
     """Names of variables, members and type aliases that are hashed containers."""
     names = set()

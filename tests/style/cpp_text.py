@@ -28,6 +28,21 @@ def blank(text, keep_strings=False):
     return _TOKEN.sub(replace, text)
 
 
+def strings(text):
+    """(line, text) of each string literal. Adjacent literals count as one, as for the compiler."""
+    runs, end = [], 0
+    for match in _TOKEN.finditer(text):
+        if match.group("string") is None and match.group("raw") is None:
+            continue
+        content = match.group()[1:-1]
+        if runs and not text[end:match.start()].strip():
+            runs[-1] = (runs[-1][0], runs[-1][1] + content)
+        else:
+            runs.append((line_at(text, match.start()), content))
+        end = match.end()
+    return runs
+
+
 def includes(text):
     """(line, name, is_system) of each #include; a macro instead of a name counts as project include of that word."""
     for match in _INCLUDE.finditer(blank(text, keep_strings=True)):

@@ -164,6 +164,28 @@ ONE_PLACE = (
      "configure_middleman() loads it, and gives the actor system an id that no other has"),
 )
 
+# Words in help, errors and log lines that operators do not know from elsewhere, and what to say instead.
+PRIVATE_WORDS = tuple((re.compile(r"\b(?:" + pattern + r")\b", re.IGNORECASE), instead) for pattern, instead in (
+    (r"anew", "again, reopen, rebuild"),
+    (r"folders?", "directory"),
+    (r"cluster file", "configuration file"),
+    (r"(?:key|lease|token|certificate) (?:has )?(?:ends|ended)", "expires, expired"),
+    (r"(?:not|never|is) heard|hears nothing of", "reachable, unreachable"),
+    (r"rights", "permissions"),
+    (r"begins? so", "with this prefix"),
+    (r"behind (?:it|a|its|the colon)", "after"),
+))
+# (file, what to say instead): scripts may read the standard output of a release, so it keeps its words.
+PRINTED_BY_A_RELEASE = {
+    ("client/cli/import_etcd.cpp", "expires, expired"),
+    ("client/cli/table.cpp", "reachable, unreachable"),
+    ("command/health.cpp", "directory"),
+    ("command/health.cpp", "reachable, unreachable"),
+    ("config/start_line.cpp", "directory"),
+    ("node/recover_main.cpp", "after"),
+    ("node/recover_main.cpp", "directory"),
+}
+
 HASHED_CONTAINER = re.compile(
     r"\b(?:std::unordered_(?:multi)?(?:map|set)|absl::(?:flat|node)_hash_(?:map|set)|boost::unordered_\w+)\s*<")
 

@@ -26,6 +26,17 @@ def tree_problems(files):
         return list(check_tree.problems_in(root))
 
 
+class messages(unittest.TestCase):
+    def test_private_words_are_found_in_strings(self):
+        for code in ('f("it is built anew");', 'f("the token "\n  "ended at");', 'f(R"(an empty folder)");'):
+            self.assertEqual(len(tree_problems({"net/a.cpp": code + "\n"})), 1, code)
+
+    def test_comments_names_tests_and_released_output_are_free(self):
+        for path, code in (("net/a.cpp", 'f(folder, "folder"); // built anew'), ("net/a.cpp", 'f("the key ", k, " ends");'),
+                           ("tests/a.cpp", 'f("an empty folder");'), ("command/health.cpp", 'f("an empty folder");')):
+            self.assertEqual(tree_problems({path: code + "\n"}), [], code)
+
+
 class includes(unittest.TestCase):
     def assert_refused(self, path, line):
         text = ("#pragma once\n" if path.endswith(".hpp") else "") + line + "\n"

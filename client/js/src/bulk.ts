@@ -35,7 +35,7 @@ export async function writeAll<T>(
   shown: (item: T) => unknown,
   write: (list: Verbatim[]) => Promise<number>,
 ): Promise<number> {
-  if (batch !== undefined && wholeNumber("batch", batch) < 1) throw new InvalidRequest("batch is at least 1");
+  if (batch !== undefined && wholeNumber("batch", batch) < 1) throw new InvalidRequest("batch must be at least 1");
   let pending: Verbatim[] = [];
   let size = 0;
   let done = 0;

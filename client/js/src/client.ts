@@ -217,7 +217,7 @@ export class Client extends Store {
   /** Calls any route, with the same failover, retries and errors, and returns the successful answer as it came. */
   async request(method: string, path: string, options: RequestOptions = {}): Promise<Answer> {
     checkNames(options, "query", "body", "headers", "write");
-    if (!path.startsWith("/")) throw new InvalidRequest(`a path begins with a slash, unlike "${path}"`);
+    if (!path.startsWith("/")) throw new InvalidRequest(`a path must begin with a slash, unlike "${path}"`);
     const { query = {}, body, write = !/^(?:GET|HEAD)$/i.test(method), signal } = options;
     const target = targetOf(path, query);
     const asItIs = body === undefined || typeof body === "string" || body instanceof Uint8Array;

@@ -48,7 +48,7 @@ export function parseJson(text: string): unknown {
 
 /** Refuses half of a surrogate pair, which UTF-8 would replace by U+FFFD. */
 export function wellFormed(text: string): string {
-  if (LONE_SURROGATE.test(text)) throw new InvalidRequest("a string has half of a surrogate pair, and is no Unicode");
+  if (LONE_SURROGATE.test(text)) throw new InvalidRequest("a string has a lone surrogate, and is not valid Unicode");
   return text;
 }
 
@@ -66,13 +66,13 @@ function write(given: unknown, depth: number): string {
   if (value === null || typeof value === "boolean" || typeof value === "bigint") return String(value);
   if (Array.isArray(value)) return `[${Array.from(value, (element) => write(element, depth + 1)).join(",")}]`;
   const kind = Object.prototype.toString.call(value).slice("[object ".length, -1);
-  if (kind !== "Object") throw new InvalidRequest(`${kind} is no JSON value`);
+  if (kind !== "Object") throw new InvalidRequest(`${kind} is not a JSON value`);
   const members = Object.entries(value as object).filter(([, member]) => member !== undefined);
   return `{${members.map(([name, member]) => `${write(name, depth)}:${write(member, depth + 1)}`).join(",")}}`;
 }
 
 function writeNumber(value: number): string {
-  if (!Number.isFinite(value)) throw new InvalidRequest(`${value} is no JSON value`);
+  if (!Number.isFinite(value)) throw new InvalidRequest(`${value} is not a JSON value`);
   // As digits it would be read back as a bigint, and seem exact.
   return Math.abs(value) > Number.MAX_SAFE_INTEGER ? value.toExponential() : String(value);
 }

@@ -124,7 +124,7 @@ export async function acquire(holdings: Holdings, prefix: string, options: LockO
         throw new NotAcquired(
           `${typeof ahead === "string" ? ahead : "another program"} has the lock, or waits before this one`,
         );
-      throw outage ?? new NotAcquired("the lease ended before the lock was taken");
+      throw outage ?? new NotAcquired("the lease expired or was revoked before the lock was acquired");
     }
   } catch (error) {
     await candidate?.lease.releaseWithin(GRACE);
@@ -138,7 +138,7 @@ function asOutage(error: unknown, hadLease: boolean): Unavailable {
   // Whatever became of a write, the lock is not held. A cluster that has replaced the first one grants no leases until
   // it has raised its feature level.
   if (error instanceof OutcomeUnknown || (hadLease && error instanceof Conflict && error.problem === "not-possible"))
-    return new Unavailable(`the cluster does not serve, so the lock is not held (${error.message})`, {
+    return new Unavailable(`the cluster is unavailable, so the lock is not held (${error.message})`, {
       status: error.status,
       type: error.type,
       cause: error,

@@ -37,7 +37,7 @@ export function milliseconds(name: string, given: Duration): number {
   const parts = typeof given === "string" ? /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/.exec(given) : null;
   const time = parts ? Number(parts[1]) * (UNITS[parts[2] ?? ""] ?? NaN) : given;
   if (typeof time !== "number" || !(time >= 0))
-    throw new InvalidRequest(`${name} is a number of milliseconds or a text like "30s", not ${String(given)}`);
+    throw new InvalidRequest(`${name} must be milliseconds or a string like "30s", not ${String(given)}`);
   return time;
 }
 
@@ -49,7 +49,7 @@ export function durationText(name: string, given: Duration): string {
 export function wholeNumber<T extends Int64>(name: string, given: T): T {
   if (typeof given === "bigint" || Number.isSafeInteger(given)) return given;
   const advice = Number.isInteger(given) ? "; beyond 2^53 give a bigint, as a number has lost digits" : "";
-  throw new InvalidRequest(`${name} is a whole number, not ${String(given)}${advice}`);
+  throw new InvalidRequest(`${name} must be an integer, not ${String(given)}${advice}`);
 }
 
 export function leaseId(lease: LeaseRef): Int64 {
@@ -65,6 +65,6 @@ export function expiryOf({ ttl, lease }: Expiry): { ttl?: string; lease?: Int64 
 
 /** Refuses a string, whose characters would count as the elements. */
 export function listOf<T>(name: string, given: Iterable<T>): T[] {
-  if (typeof given === "string") throw new InvalidRequest(`${name} is an array, such as [${JSON.stringify(given)}]`);
+  if (typeof given === "string") throw new InvalidRequest(`${name} must be an array like [${JSON.stringify(given)}]`);
   return [...given];
 }

@@ -111,9 +111,9 @@ export function jsonIn<T extends object>(answer: Answer, ...required: (keyof T &
   const { status } = answer;
   if (status !== 200 && status !== 201) throw errorOf(answer);
   const parsed = objectIn(answer);
-  if (!parsed) throw new errors.ServerError("the answer is no JSON object; is this the address of a node?", { status });
+  if (!parsed) throw new errors.ServerError("the response is not a JSON object; is this a troupe node?", { status });
   const missing = required.find((name) => !(name in parsed));
-  if (missing) throw new errors.ServerError(`a node sent an answer without "${missing}"`, { status });
+  if (missing) throw new errors.ServerError(`a node sent a response without "${missing}"`, { status });
   return parsed as T;
 }
 

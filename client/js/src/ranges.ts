@@ -86,7 +86,7 @@ export class Pages<T = unknown> {
       reverse: flag(reverse),
       keys_only: flag(keysOnly),
     };
-    if (limit !== Infinity && wholeNumber("limit", limit) < 0) throw new InvalidRequest("limit is not negative");
+    if (limit !== Infinity && wholeNumber("limit", limit) < 0) throw new InvalidRequest("limit must not be negative");
     // Revision 0, that of a cluster without a write, has no keys. Nodes take revisions from 1 on.
     this.left = options.revision === 0 ? 0 : limit;
   }

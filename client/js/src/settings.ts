@@ -46,7 +46,7 @@ export function settingsOf(nodes: string | readonly string[], options: ClientOpt
   if (!Array.isArray(listed) || listed.length === 0)
     throw new InvalidRequest('the first argument is an address like "localhost:8000", or an array of them');
   const timeout = milliseconds("timeout", options.timeout ?? 10_000);
-  if (timeout === 0 || timeout > TIMEOUT_MAX) throw new InvalidRequest("timeout is more than 0 and at most 5 minutes");
+  if (timeout === 0 || timeout > TIMEOUT_MAX) throw new InvalidRequest("timeout must be above 0 and at most 5 min");
   const own = Object.keys(options.headers ?? {}).find((name) => OWN_HEADERS.test(name));
   if (own) throw new InvalidRequest(`the client sets the header ${own} itself`);
   if (options.idempotencyKeys === false && inBrowser())
@@ -66,7 +66,7 @@ export function settingsOf(nodes: string | readonly string[], options: ClientOpt
 /** Reading a token file leaves a line end, and perhaps a byte order mark. */
 export function checkedToken(token: string | undefined): string | undefined {
   const bare = token?.trim();
-  if (bare && !/^[\x20-\x7e]+$/.test(bare)) throw new InvalidRequest("a token is one line of ASCII");
+  if (bare && !/^[\x20-\x7e]+$/.test(bare)) throw new InvalidRequest("a token must be one line of ASCII");
   return bare === "" ? undefined : bare;
 }
 

@@ -65,7 +65,7 @@ export class Store {
     const number = (name: string) => /\d+/.exec(answer.headers.get(name) ?? "")?.[0];
     const [revision, ttl, lease] = ["etag", "troupe-ttl-ms", "troupe-lease"].map(number);
     if (revision === undefined)
-      throw new ServerError("the answer has no ETag; is this the address of a node?", { status: 200 });
+      throw new ServerError("the response has no ETag; is this the address of a node?", { status: 200 });
     return {
       bytes: answer.body,
       mediaType: answer.headers.get("content-type")?.split(";")[0] as MediaType,
@@ -242,7 +242,7 @@ export class Store {
     );
     if (!shown.truncated) return [shown.previous ?? []].flat().map(itemOf<T>);
     const lost = new ResultLost(
-      "the write was applied; its answer was lost, and the previous value was too large to keep",
+      "the write was applied; its response was lost, and the previous value was too large to keep",
     );
     lost.revision = shown.revision;
     throw lost;

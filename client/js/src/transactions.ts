@@ -211,7 +211,7 @@ export function branchResult({ succeeded, results }: WireBranch, asked: Txn): Br
 
 function resultOf(wrapped: Record<string, unknown> | undefined, asked: Operation): unknown {
   const shown = Object.values(wrapped ?? {})[0];
-  if (shown === undefined) throw new ServerError("a node sent a result that is none");
+  if (shown === undefined) throw new ServerError("a node sent an invalid result");
   if ("txn" in asked) return branchResult(shown as WireBranch, asked.txn);
   if ("get" in asked) return shown === null ? undefined : itemOf(shown as WireItem);
   if ("range" in asked) {

@@ -94,7 +94,7 @@ export class Transport {
     const exchange = new AbortController();
     const giveUp = (why: string) => exchange.abort(new NoAnswer("lost", why));
     const unfollow = follow(signal, exchange);
-    let timer = after(attempt.timeout, () => giveUp("no answer in time"));
+    let timer = after(attempt.timeout, () => giveUp("the request timed out"));
     const silence = attempt.probe && new AbortController();
     if (silence && attempt.probe)
       void this.seemsDead(address, attempt.probe, silence.signal).then((dead) => {
@@ -109,7 +109,7 @@ export class Transport {
       const response = await this.fetch(address + request.target, init, exchange.signal);
       silence?.abort();
       clearTimeout(timer);
-      timer = after(deadline + attempt.overtime - now(), () => giveUp("the answer did not end in time"));
+      timer = after(deadline + attempt.overtime - now(), () => giveUp("the response was not complete in time"));
       const { status, headers } = response;
       const body = new Uint8Array(await response.arrayBuffer());
       return { status, headers, body, cluster: headers.get("troupe-cluster-id") ?? undefined };

@@ -105,7 +105,7 @@ export function checkedBound(key: Key): Key {
 }
 
 export function checkedKey(key: Key): Key {
-  if (checkedBound(key).length === 0) throw new InvalidRequest("a key is not empty");
+  if (checkedBound(key).length === 0) throw new InvalidRequest("a key must not be empty");
   return key;
 }
 
@@ -120,7 +120,7 @@ export function keyInJson(key: Key): WireBytes {
 
 export function bytesFromJson(shown: WireBytes | undefined): Key {
   if (typeof shown === "string") return shown;
-  if (typeof shown?.base64 !== "string") throw new ServerError("a node sent a key or value that is none");
+  if (typeof shown?.base64 !== "string") throw new ServerError("a node sent an invalid key or value");
   const binary = atob(shown.base64);
   const bytes = new Uint8Array(binary.length);
   for (let at = 0; at < bytes.length; at++) bytes[at] = binary.charCodeAt(at);

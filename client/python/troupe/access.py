@@ -58,7 +58,7 @@ def _path(kind: str, name: str) -> str:
 def _list(name: str, items: Sequence[Any]) -> List[Any]:
     # Each character of a str would be a prefix, and allow much more than was meant.
     if isinstance(items, (str, bytes)):
-        raise InvalidRequest(f"{name} is a list, such as [{items!r}]")
+        raise InvalidRequest(f"{name} must be a list, such as [{items!r}]")
     return list(items)
 
 

@@ -204,7 +204,7 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
     async def bulk_delete(self, keys: Union[Iterable[Key], AsyncIterable[Key]], *, batch: Optional[int] = None) -> int:
         """Deletes all keys at one revision, or none of them; returns the revision. ``batch`` is that of ``bulk_set``."""
         if isinstance(keys, (str, bytes)):
-            raise InvalidRequest("keys is a list, not one key; delete() deletes one")
+            raise InvalidRequest("keys must be a list, not one key; delete() deletes one")
         return await self._write_all(protocol.BulkDelete(batch), keys)
 
     async def _write_all(self, bulk: protocol.Bulk, items: Any, lease: Any = None) -> int:

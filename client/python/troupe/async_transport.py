@@ -159,7 +159,7 @@ class _Node:
                 if arrived.done():
                     break
             if time.monotonic() >= deadline:
-                raise Lost("no answer in time")
+                raise Lost("the request timed out")
             if attempt.may_turn_away and not await self._alive(deadline) and not connection.answering and not arrived.done():
                 raise Lost("the node does not answer")
             silence *= 2

@@ -204,7 +204,7 @@ class DatabaseClient(LeaseMethods, ListingMethods, SearchMethods, AdminMethods):
     def bulk_delete(self, keys: Iterable[Key], *, batch: Optional[int] = None) -> int:
         """Deletes all keys at one revision, or none of them; returns the revision. ``batch`` is that of ``bulk_set``."""
         if isinstance(keys, (str, bytes)):
-            raise InvalidRequest("keys is a list, not one key; delete() deletes one")
+            raise InvalidRequest("keys must be a list, not one key; delete() deletes one")
         return self._write_all(protocol.BulkDelete(batch), keys)
 
     def _write_all(self, bulk: protocol.Bulk, items: Any, lease: Any = None) -> int:

@@ -97,5 +97,5 @@ def _path(name: str) -> str:
 
 def _texts(name: str, items: Sequence[str]) -> List[str]:
     if isinstance(items, (str, bytes)):
-        raise InvalidRequest(f"{name} is a list, such as [{items!r}]")
+        raise InvalidRequest(f"{name} must be a list, such as [{items!r}]")
     return list(items)

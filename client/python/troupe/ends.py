@@ -15,7 +15,7 @@ Duration = Union[int, float, timedelta, str]
 def end_of(ttl: Optional[Duration], lease: Any) -> Dict[str, Any]:
     """The members of a body, and the parameters of a query, that say when a key ends."""
     if ttl is not None and lease is not None:
-        raise InvalidRequest("a key ends by its ttl or with a lease, not by both")
+        raise InvalidRequest("a key can have a ttl or a lease, but not both")
     if lease is not None:
         return {"lease": lease_id(lease)}
     return {} if ttl is None else {"ttl": duration(ttl)}
@@ -28,7 +28,7 @@ def duration(given: Duration) -> str:
     if isinstance(given, timedelta):
         given = given.total_seconds()
     if isinstance(given, bool) or not isinstance(given, (int, float)) or not 0.001 <= given < 1e9:
-        raise InvalidRequest(f"a time is a number of seconds, a timedelta or a text like '30s', not {given!r}")
+        raise InvalidRequest(f"a duration must be seconds, a timedelta or a string like '30s', not {given!r}")
     return f"{round(given * 1000)}ms"
 
 

@@ -154,7 +154,7 @@ def error_from_answer(answer: Answer) -> TroupeError:
     status = answer.status
     if 300 <= status < 400:
         there = answer.headers.get("location", "another address")
-        return InvalidRequest(f"the address redirects to {there}; give the client the address behind the redirection", status)
+        return InvalidRequest(f"the address redirects to {there}; give the client that address instead", status)
     problem = {}
     try:
         parsed = json.loads(answer.body)

@@ -69,22 +69,22 @@ class ResponseReader:
             self._finish(bytes(self._data))
         if self.answer is None:
             raise NotHttp(
-                "the connection was closed within the answer" if self._status or self._data else "the connection was closed"
+                "the connection was closed during the response" if self._status or self._data else "the connection was closed"
             )
 
     def _head(self) -> bool:
         end = self._data.find(b"\r\n\r\n")
         if end < 0:
             if len(self._data) > _HEAD_BYTES_MAX:
-                raise NotHttp("the headers of the answer do not end")
+                raise NotHttp("the headers of the response are too long")
             if not b"HTTP/1.".startswith(bytes(self._data[:7])):
-                raise NotHttp(f"the answer is not HTTP: {bytes(self._data[:40])!r}")
+                raise NotHttp(f"the response is not HTTP: {bytes(self._data[:40])!r}")
             return False
         first, *others = self._data[:end].decode("latin-1").split("\r\n")
         del self._data[: end + 4]
         version, _, rest = first.partition(" ")
         if not version.startswith("HTTP/1.") or not rest[:3].isdigit():
-            raise NotHttp(f"the answer is not HTTP: {first[:40]!r}")
+            raise NotHttp(f"the response is not HTTP: {first[:40]!r}")
         status = int(rest[:3])
         if status < 200:
             return True  # an interim response; the final one follows
@@ -146,7 +146,7 @@ class ResponseReader:
         end = self._data.find(b"\r\n")
         if end < 0:
             if len(self._data) > _HEAD_BYTES_MAX:
-                raise NotHttp("a line of the answer does not end")
+                raise NotHttp("a line of the response is too long")
             return None
         line = bytes(self._data[:end])
         del self._data[: end + 2]
@@ -162,5 +162,5 @@ def _size(text: str, base: int) -> int:
     except ValueError:
         size = -1
     if size < 0:
-        raise NotHttp(f"the answer has a wrong length: {text[:40]!r}")
+        raise NotHttp(f"the response has an invalid length: {text[:40]!r}")
     return size

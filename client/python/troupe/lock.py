@@ -137,7 +137,7 @@ class Lock:
                     raise
                 except (Unavailable, OutcomeUnknown) as error:
                     # Whatever became of a write, the lock is not held.
-                    not_held = f"the cluster does not serve, so the lock is not held ({error})"
+                    not_held = f"the cluster is unavailable, so the lock is not held ({error})"
                     outage = error if isinstance(error, Unavailable) else Unavailable(not_held, error.status, error.type)
                     if not self._transport.memory.reached:
                         raise outage from None
@@ -151,7 +151,7 @@ class Lock:
                 if deadline.over:
                     if candidate is not None and candidate.ahead is not None:
                         raise NotAcquired(f"{candidate.ahead.value} has the lock, or waits before this program")
-                    raise outage or NotAcquired("the lease ended before the lock was taken")
+                    raise outage or NotAcquired("the lease expired or was revoked before the lock was acquired")
         except BaseException:
             if candidate is not None:
                 candidate.grant.release(GRACE)

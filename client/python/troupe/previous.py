@@ -21,7 +21,7 @@ def result_in(answer: Answer) -> dict[str, Any]:
     parsed = json_in(answer)
     log_warnings(parsed)
     if parsed.get("truncated"):
-        error = ResultLost("the write was applied; its answer was lost, and the previous value was too large to keep")
+        error = ResultLost("the write was applied; its response was lost, and the previous value was too large to keep")
         error.revision = parsed.get("revision")
         raise error
     return parsed
@@ -41,5 +41,5 @@ def of_delete_range(result: dict[str, Any]) -> list[Item]:
 
 def _shown(result: dict[str, Any]) -> Any:
     if "previous" not in result:
-        raise ServerError("the write was applied, but the answer lacks the previous value that was asked for")
+        raise ServerError("the write was applied, but the response lacks the previous value that was asked for")
     return result["previous"]

@@ -174,7 +174,7 @@ class Bulk:
 
     def __init__(self, embed: bool, batch: Optional[int]):
         if batch is not None and whole_number("batch", batch) < 1:
-            raise InvalidRequest("batch is at least 1")
+            raise InvalidRequest("batch must be at least 1")
         self._target = "/v1/bulk" + embed_query(embed)
         self._batch = batch
         self._pending: List[bytes] = []
@@ -224,7 +224,7 @@ class BulkSet(Bulk):
 
     def _encode(self, item: Any) -> bytes:
         if not isinstance(item, (tuple, list)) or len(item) != 2:
-            raise InvalidRequest(f"items is a dict, or has pairs of a key and a value, and not {item!r}")
+            raise InvalidRequest(f"items is a dict or (key, value) pairs, not {item!r}")
         key, value = item
         shown = {**values.bulk_item(key, value), **self._end}
         if self._vectors:
@@ -277,7 +277,7 @@ class Pages:
         self.revision = 0  #: of all pages, once one has arrived
         self.next: Optional[Request] = None
         if limit is not None and whole_number("limit", limit) < 0:
-            raise InvalidRequest("limit is not negative")
+            raise InvalidRequest("limit must not be negative")
         # Revision 0, that of a cluster without a write, has no keys. Nodes take revisions from 1 on.
         if limit != 0 and revision != 0:
             self._ask()
@@ -352,15 +352,15 @@ def json_in(answer: Answer) -> Dict[str, Any]:
     try:
         parsed = json.loads(answer.body)
     except ValueError as error:
-        raise ServerError(f"a node sent an answer that is not JSON: {error}", answer.status) from error
+        raise ServerError(f"a node sent a response that is not JSON: {error}", answer.status) from error
     if not isinstance(parsed, dict):
-        raise ServerError("a node sent an answer that is not a JSON object", answer.status)
+        raise ServerError("a node sent a response that is not a JSON object", answer.status)
     return parsed
 
 
 def field(parsed: Dict[str, Any], name: str) -> Any:
     if name not in parsed:
-        raise ServerError(f"a node sent an answer without '{name}'")
+        raise ServerError(f"a node sent a response without '{name}'")
     return parsed[name]
 
 

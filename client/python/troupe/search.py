@@ -181,14 +181,14 @@ def result_of(parsed: Dict[str, Any]) -> SearchResult:
             facet_stats={name: FacetRange(one["min"], one["max"]) for name, one in parsed.get("facet_stats", {}).items()},
         )
     except (KeyError, TypeError, ValueError, AttributeError) as error:
-        raise ServerError(f"a node sent an answer that is no search result: {error!r}") from error
+        raise ServerError(f"a node sent an invalid search result: {error!r}") from error
 
 
 def results_of(parsed: Dict[str, Any]) -> List[SearchResult]:
     """Likewise for several searches."""
     results = parsed.get("results")
     if not isinstance(results, list):
-        raise ServerError("a node sent an answer that has no search results")
+        raise ServerError("a node sent a response that has no search results")
     return [result_of(one) for one in results]
 
 
@@ -215,7 +215,7 @@ def _highlight_of(one: Dict[str, Any]) -> Highlight:
 
 def _list_of(name: str, given: Sequence[T]) -> Sequence[T]:
     if isinstance(given, (str, bytes)):
-        raise InvalidRequest(f"{name} is a list, not one text")
+        raise InvalidRequest(f"{name} must be a list, not a string")
     return given
 
 

@@ -273,4 +273,4 @@ def _result(one: Dict[str, Any], asked: Operation, revision: int) -> Any:
     for name, member in (("put", "created"), ("delete", "deleted"), ("delete_range", "deleted"), ("incr", "value"), ("touch", "found")):
         if name in one:
             return field(one[name], member)
-    raise ServerError(f"a node sent a result that is none: {one!r}")
+    raise ServerError(f"a node sent an invalid result: {one!r}")

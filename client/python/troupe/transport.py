@@ -76,7 +76,7 @@ class _Node:
             answer, reusable = self._exchange(connection, request, attempt, deadline)
         except (TimeoutError, socket.timeout) as error:
             connection.close()
-            raise Lost("no answer in time") from error
+            raise Lost("the request timed out") from error
         except (OSError, NotHttp) as error:
             connection.close()
             self.close()  # the other idle connections are probably closed as well
@@ -113,7 +113,7 @@ class _Node:
         silence = attempt.silence
         while not readable(connection, max(0.0, min(silence, deadline - time.monotonic()))):
             if time.monotonic() >= deadline:
-                raise Lost("no answer in time")
+                raise Lost("the request timed out")
             if not self._alive(deadline) and not readable(connection, 0):
                 raise Lost("the node does not answer")
             silence *= 2

@@ -74,7 +74,7 @@ def value_of_item(item: Dict[str, Any]) -> Any:
 def key_bytes(key: Key) -> bytes:
     """Returns the bytes of a key. Raises InvalidRequest unless it is a str or bytes, and not empty."""
     if not isinstance(key, (str, bytes, bytearray, memoryview)) or not len(key):
-        raise InvalidRequest(f"a key is a str or bytes, and not empty: {key!r}")
+        raise InvalidRequest(f"a key must be a non-empty str or bytes: {key!r}")
     return _utf8(key, "the key") if isinstance(key, str) else bytes(key)
 
 
@@ -94,13 +94,13 @@ def key_from_json(shown: Any) -> Key:
     if isinstance(shown, dict) and set(shown) == {"base64"}:
         return base64.b64decode(shown["base64"], validate=True)
     if not isinstance(shown, str):
-        raise ServerError(f"a node sent a key that is none: {shown!r}")
+        raise ServerError(f"a node sent an invalid key: {shown!r}")
     return shown
 
 
 def whole_number(name: str, given: Any) -> int:
     if isinstance(given, bool) or not isinstance(given, int):
-        raise InvalidRequest(f"{name} is an int, not {given!r}")
+        raise InvalidRequest(f"{name} must be an int, not {given!r}")
     return int(given)
 
 

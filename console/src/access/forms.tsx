@@ -64,7 +64,7 @@ export function UserForm({ old, users, roles, preset = [], onDone, onClose }: Us
           closes
             ? undefined
             : old?.has_password
-              ? "Leave it empty to keep the present one."
+              ? "Leave it empty to keep the current one."
               : "Programs need none: they use tokens."
         }
         value={password}
@@ -83,7 +83,7 @@ export function UserForm({ old, users, roles, preset = [], onDone, onClose }: Us
         ))}
       </fieldset>
       {closes && (
-        <Notice tone="warn" title="This turns access control on, for good.">
+        <Notice tone="warn" title="This turns access control on permanently.">
           <p>From then on every request needs a token. Give your programs theirs first.</p>
         </Notice>
       )}

@@ -109,7 +109,7 @@ function Users({ users, roles, open }: Props) {
   if (!users) return null;
   const edit = (old?: User) => open((ends) => <UserForm old={old} users={users} roles={roles} {...ends} />);
   const remove = ({ name }: User) =>
-    open(removal("Delete", `the user ${name}`, "Its tokens end at once.", actions.removeUser(name)));
+    open(removal("Delete", `the user ${name}`, "Its tokens are revoked immediately.", actions.removeUser(name)));
   const rows = users.map((user) => ({
     id: user.name,
     cells: [
@@ -211,7 +211,7 @@ function OpenCluster({ identity, users, roles, open }: Props) {
   if (identity.access_control) return null;
   return (
     <Notice tone="warn" title="This cluster is open: everybody who reaches it may do everything.">
-      <p>Access control begins with the first administrator. Make roles, users and tokens for your programs before.</p>
+      <p>Access control begins with the first administrator. Create roles, users and tokens for your programs first.</p>
       <div class="row">
         {users && (
           <Button

@@ -20,7 +20,7 @@ export function SignIn({ reason }: { reason: Session["signIn"] }) {
       <form class="stack" onSubmit={submitting(submit)}>
         {reason === "expired" && (
           <Notice tone="warn" title="Your token has expired, or was revoked.">
-            <p>Sign in again to go on where you were.</p>
+            <p>Sign in again to continue where you were.</p>
           </Notice>
         )}
         <Segments

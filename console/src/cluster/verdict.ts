@@ -42,12 +42,12 @@ function withoutQuorum(status: Status): Verdict {
       tone: "bad",
       word: "no leader",
       sentence: `The cluster has no quorum and refuses writes: the data directory is empty on ${listed(emptied)}.`,
-      advice: "Keep the other data directories. This says whether they suffice, or troupe recover is needed:",
+      advice: "Keep the other data directories. This shows whether they are enough, or troupe recover is needed:",
       command: "troupe status",
     };
   }
   const absent = status.members.filter(({ id, usage }) => id !== status.node_id && !usage).map(({ id }) => id);
-  const names = absent.length > 0 ? `${status.node_id} hears nothing of ${listed(absent)}` : "no leader is elected";
+  const names = absent.length > 0 ? `${status.node_id} cannot reach ${listed(absent)}` : "no leader is elected";
   return {
     tone: "bad",
     word: "no leader",
@@ -56,7 +56,7 @@ function withoutQuorum(status: Status): Verdict {
       : "The cluster has not formed yet.",
     ...(absent.length > 0
       ? {
-          advice: "Start the missing nodes, or mend the network. If their disks are lost, see troupe recover.",
+          advice: "Start the missing nodes, or repair the network. If their disks are lost, see troupe recover.",
           command: start(absent),
         }
       : { advice: "If this lasts, compare what the nodes see:", command: "troupe status" }),
@@ -107,10 +107,10 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
     const margin =
       health.tolerates === 0
         ? "one more failure stops the cluster"
-        : `${counted(health.tolerates, "more failure")} can be borne`;
+        : `the cluster tolerates ${counted(health.tolerates, "more failure")}`;
     return {
       sentence: `${verb(absent, "is", "are")} unreachable, and ${margin}.`,
-      advice: "Start what is stopped, on its own machine:",
+      advice: "Start each stopped node on its own machine:",
       command: start(absent),
     };
   }
@@ -128,7 +128,7 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
   if (behind.length > 0) {
     return {
       sentence: `${verb(behind, "is", "are")} behind the leader.`,
-      advice: "This passes unless its disk or network is too slow. Follow it with:",
+      advice: "It will catch up unless its disk or network is too slow. Follow it with:",
       command: "watch troupe status",
     };
   }
@@ -159,7 +159,7 @@ export function verdictOf(status: Status): Verdict {
     };
   }
   const margin =
-    health.tolerates === 0 ? "it cannot bear a failure" : `it tolerates ${counted(health.tolerates, "failure")}`;
+    health.tolerates === 0 ? "it cannot tolerate a failure" : `it tolerates ${counted(health.tolerates, "failure")}`;
   return {
     tone: "ok",
     word: "healthy",

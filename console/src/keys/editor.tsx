@@ -28,7 +28,7 @@ function BothSides({ theirs, mine }: Conflict) {
     <>
       <Notice
         tone="warn"
-        title={theirs ? "Somebody else has written this key." : "This key was deleted, or has expired."}
+        title={theirs ? "Someone else has changed this key." : "This key was deleted, or has expired."}
       >
         <p>Your value was not saved.{expires(theirs) && " The stored one has a TTL or lease."}</p>
       </Notice>
@@ -49,7 +49,7 @@ function BothSides({ theirs, mine }: Conflict) {
 function hintFor({ kind, mixedLineEnds }: Draft): string | undefined {
   if (kind === "bytes") return "Two hexadecimal digits for each byte.";
   return mixedLineEnds
-    ? "The line ends of this value differ. A change makes them alike, unless you make it in Bytes."
+    ? "This value has mixed line endings. Editing makes them uniform, unless you edit it as Bytes."
     : undefined;
 }
 
@@ -84,7 +84,7 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
     const given = expiryText.trim();
     if (typeof mine === "string") return mine;
     if (key === "") return "The key is missing.";
-    if (expiry === "lease" && !/^[1-9]\d*$/.test(given)) return "A lease is a number.";
+    if (expiry === "lease" && !/^[1-9]\d*$/.test(given)) return "A lease id must be a number.";
     const end = { keep: { ttl: "keep" }, never: {}, ttl: { ttl: given }, lease: { lease: given } }[expiry];
     return { action: actions.putKey(key, mine, replaced, end), mine };
   };
@@ -146,7 +146,7 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
         <Select
           label="Expires"
           value={expiry}
-          options={expires(replaced) ? [["keep", "As it does now"], ...expiries] : expiries}
+          options={expires(replaced) ? [["keep", "Unchanged"], ...expiries] : expiries}
           onChange={setExpiry}
         />
         {expiry === "ttl" && (

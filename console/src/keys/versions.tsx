@@ -36,7 +36,7 @@ function Difference({ version, older }: { version: Version; older: Version | und
 function VectorNote({ base }: { base: Stored | null }) {
   const clusterHasVectors = useSession((now) => now.status?.search.vectors_on ?? true);
   if (base ? !base.hasClientVector : !clusterHasVectors) return null;
-  const effect = base ? "the key keeps its present vector" : "one that a client had stored does not come back";
+  const effect = base ? "the key keeps its current vector" : "one that a client had stored does not come back";
   return <p class="muted">The history has no vectors, so {effect}.</p>;
 }
 
@@ -116,7 +116,7 @@ export function VersionList({ name, current, writable, onRestored }: Props) {
             <CopyAsCode action={() => actions.versions(name)} />
           </div>
           <p class="muted">
-            {versions.length === 0 && "The history has nothing of this key. "}
+            {versions.length === 0 && "The history has no versions of this key. "}
             {compacted > 1
               ? `The history reaches back to revision ${number(compacted)}; what was replaced before is gone.`
               : "The history reaches back to the first revision."}{" "}
@@ -142,7 +142,7 @@ export function VersionList({ name, current, writable, onRestored }: Props) {
             >
               <p class="muted">
                 This writes the old value as a new version
-                {restoring.base ? ", and keeps the present expiry" : ", without a TTL"}.
+                {restoring.base ? ", and keeps the current expiry" : ", without a TTL"}.
               </p>
               <VectorNote base={restoring.base} />
               <Diff before={restoring.base} after={restoring.old} />

@@ -128,7 +128,7 @@ function Changes({ prefix, filter }: { prefix: Bytes; filter: string }) {
         <span class="muted grow">
           {counted(feed.seen, "change")}
           {feed.seen > feed.entries.length && `, the last ${feed.entries.length} shown`}
-          {paused && ". Resuming brings what happens meanwhile."}
+          {paused && ". Resume to see the changes made in the meantime."}
         </span>
         <CopyAsCode action={() => actions.watchPrefix(prefix, filter)} />
         <Button onClick={() => (setFeed({ entries: [], seen: 0 }), setGap(null))}>Clear</Button>
@@ -139,7 +139,7 @@ function Changes({ prefix, filter }: { prefix: Bytes; filter: string }) {
       <Failed failure={failure ?? recent.failure} retry={() => setRestarts((n) => n + 1)} />
       {gap !== null && (
         <Notice tone="warn" title={`Changes after revision ${number(gap)} may be missing.`}>
-          <p>The history no longer had them. The list goes on with the newest ones.</p>
+          <p>They have been compacted. The list continues with the newest ones.</p>
         </Notice>
       )}
       {feed.entries.length > 0 ? (

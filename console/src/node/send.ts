@@ -44,14 +44,14 @@ export function failureOf(error: unknown): Failure {
   const { problem, status } = error;
   const as = (kind: FailureKind, message = sentence(error.message)) => new Failure(kind, message, problem);
   if (error instanceof OutcomeUnknown)
-    return as("unknown", "No answer came. Look at the present state before you repeat it.");
+    return as("unknown", "There was no response. Check the current state before you retry.");
   if (problem === "precondition-failed")
-    return as("refused", "Somebody has changed the key meanwhile, so nothing was done.");
+    return as("refused", "Someone else changed the key in the meantime, so nothing was done.");
   if (status === 401) return as("signed-out");
   if (status === 403) return as("forbidden");
   if (!(error instanceof Unavailable) || status === 507) return as("refused");
   if (problem === "no-leader") return as("no-quorum");
-  if (status === undefined) return as("silent", "It is overloaded or hangs, or the network is slow.");
+  if (status === undefined) return as("silent", "It is overloaded or stalled, or the network is slow.");
   return problem === undefined ? nodeIsDown() : as("busy");
 }
 

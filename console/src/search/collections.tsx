@@ -77,15 +77,15 @@ function Settings({ old, all, onDone, onClose }: SettingsProps) {
       <Field
         label="Searched fields"
         placeholder="All"
-        hint="With commas, and weights if you like: title^3, description"
+        hint="Comma-separated, with optional weights: title^3, description"
         {...text("fields")}
       />
       <Check checked={form.embed} onChange={(embed) => setForm({ ...form, embed })}>
         Also by meaning
       </Check>
-      {form.embed && <Field label="Fields for the meaning" placeholder="All" {...text("embedded")} />}
+      {form.embed && <Field label="Fields to embed" placeholder="All" {...text("embedded")} />}
       <div class="row fields">
-        <Field label="Language" placeholder="That of the nodes" {...text("language")} />
+        <Field label="Language" placeholder="Cluster default" {...text("language")} />
         <Field label="Order of equal scores" placeholder="rating:desc" {...text("tieBreak")} />
       </div>
       <Field label="Synonyms" rows={3} hint="One group on each line: tv, television" {...text("synonyms")} />

@@ -33,7 +33,7 @@ export function Replacing({ name, taken }: { name: string; taken: { name: string
 
 const TITLES: Record<Failure["kind"], string> = {
   down: "The node cannot be reached.",
-  silent: "The node did not answer in time.",
+  silent: "The node did not respond in time.",
   "no-quorum": "The cluster has no leader.",
   busy: "The node cannot serve this now.",
   "signed-out": "You are not signed in.",
@@ -57,7 +57,7 @@ export function Slow({ waiting }: { waiting: boolean }) {
   if (!useLasting(waiting, SLOW_MS)) return null;
   return (
     <p class="slow" role="status">
-      <span class="spinner" /> The node is slow to answer. Still waiting…
+      <span class="spinner" /> The node is slow to respond. Still waiting…
     </p>
   );
 }

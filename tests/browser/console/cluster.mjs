@@ -26,8 +26,8 @@ export async function slowNode(visit) {
   await page.getByRole("treeitem", { name: "slow" }).waitFor();
   await visit.control("freeze", follower);
   await page.getByRole("treeitem", { name: "slow" }).click();
-  await sees(page, "The node is slow to answer");
-  await sees(page, `Node ${follower} does not answer.`);
+  await sees(page, "The node is slow to respond");
+  await sees(page, `Node ${follower} does not respond.`);
   await visit.control("thaw", follower);
   await sees(page, "worth the wait");
   await hasTexts(page.getByRole("alert"), []);

@@ -105,7 +105,7 @@ export async function editKeepsVector(visit) {
       .click();
   await link(page, "Versions").click();
   await restoreFirst();
-  await sees(page, "so the key keeps its present vector");
+  await sees(page, "so the key keeps its current vector");
   await confirm(page, "Restore");
   await page.goto(page.url().replace("&tab=versions", ""));
   await button(page, "Delete").click();
@@ -172,7 +172,7 @@ export async function twoEditors(visit) {
   await button(bob, "Overwrite with mine").click();
   await hasTexts(ada.locator("pre"), ["the right draft"]);
   await button(dialog(ada), "Delete").click();
-  await sees(ada, "Somebody has changed the key meanwhile");
+  await sees(ada, "Someone else changed the key in the meantime");
   const { bytes, headers } = await visit.get("shared");
   assert.deepEqual([String(bytes), headers.has("Troupe-TTL-Ms")], ["the right draft", true]);
 }

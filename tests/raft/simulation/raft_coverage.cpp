@@ -40,7 +40,7 @@ const std::vector<std::string>& coverage::required() {
       "change refused: the leader has only just been elected",
       "change refused: another change is not committed yet",
       "change refused: the learner has not caught up",
-      "change refused: too few of the voters that would be left are heard",
+      "change refused: too few of the remaining voters are reachable",
       "leadership transfer failed",
       "message lost",
       "message repeated",

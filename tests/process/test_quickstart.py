@@ -2,6 +2,7 @@
 
 import csv
 import os
+import pty
 import re
 import socket
 import subprocess
@@ -21,11 +22,11 @@ def checkout(tmp_path):
 
 def check_catalogue(checkout, said):
     """The page that the tour shows is the one that the file gives."""
-    with open(checkout.folder / "deploy/products.csv", newline="", encoding="utf-8") as file:
+    with open(checkout.folder / "examples/products.csv", newline="", encoding="utf-8") as file:
         rows = list(csv.DictReader(file))
     passing = [row for row in rows if row["category"] == "kitchen" and float(row["price"]) < 30 and row["in_stock"] == "true"]
     passing.sort(key=lambda row: (-float(row["rating"]), float(row["price"])))
-    page = said.split("$ troupe search")[1].split("\n== ")[0]
+    page = said.split("$ troupe search --prefix products/")[1].split("\n== ")[0]
     assert re.findall(r"products/(\d+)", page) == [row["id"] for row in passing[:5]]
     assert f"5 of {len(passing)}," in page
     items = http_request(checkout.ports[8002], "GET", "/v1/kv?prefix=products/&limit=1000").json()["items"]
@@ -36,10 +37,68 @@ def check_catalogue(checkout, said):
         assert stored["added"].startswith(row["added"])
 
 
+def test_the_demonstration_is_one_screen(tmp_path):
+    checkout = Checkout(tmp_path / "checkout", with_model=True)
+    try:
+        code, said = checkout.run()
+    finally:
+        checkout.kill()
+    assert code == 0, said
+    screen = said[said.index("== Put a key"):]
+    assert len(screen.splitlines()) <= 42, screen
+    assert all(len(line) < 60 for line in screen.splitlines() if line.startswith("{")), screen
+    for shown in ("/v1/kv/app/db/host\ndb1.internal", "items written", "Glass kettle", "helmet", "$ kill -9", "/console/",
+                  "docs/start/tutorial.md", "deploy/quickstart stop", "--tour"):
+        assert shown in screen
+
+
+@pytest.mark.parametrize("name, text, shown", [
+    ("examples/help-centre.json", '{"items": [{"key": "a", "value": 1}]}',
+     r'\$ curl .*/v1/bulk .*\n.*"count":1}\nquickstart: expected an answer with'),
+    ("tools/etcdctl", "#!/bin/sh\necho refused >&2\nexit 1\n", r"\$ etcdctl .*\nrefused\nquickstart: that command failed"),
+], ids=["wrong answer", "failed command"])
+def test_a_check_that_is_not_printed_can_fail(checkout, name, text, shown):
+    checkout.script(name, text)
+    said = checkout.refused()
+    assert re.search(shown, said), said
+    assert "/v1/txn" not in said, "the steps that went well stay unseen"
+    assert checkout.pids() == []
+
+
+# The build fails after its steps, so that no nodes start.
+BUILD_OF_40_STEPS = """#!/bin/sh
+case "$*" in --build*)
+  echo "[1/2] Re-running CMake..."
+  for step in $(seq 40); do echo "[$step/40] Building"; echo "a remark"; done
+  echo "a.cpp:1: error: broken"; exit 1 ;;
+esac
+"""
+
+
+def test_the_progress_of_the_build_is_a_few_lines_in_a_log(checkout):
+    checkout.script("tools/cmake", BUILD_OF_40_STEPS)
+    said = checkout.refused()
+    assert re.findall(r"(?m)^(\d+ of \d+) steps done after \d+:\d\d$", said) == [f"{n} of 40" for n in (10, 20, 30, 40)]
+    assert "the build failed: a.cpp:1: error: broken" in said and "a remark" not in said
+    assert (checkout.folder / "build/quickstart.log").read_text().count("a remark") == 40
+
+
+def test_the_progress_of_the_build_is_one_line_on_a_terminal(checkout):
+    checkout.script("tools/cmake", BUILD_OF_40_STEPS)
+    screen, terminal = pty.openpty()
+    with subprocess.Popen(**checkout.command(), stdout=terminal, stderr=terminal), open(screen, "rb", 0) as output:
+        os.close(terminal)
+        said = b""
+        while b"the build failed" not in said:
+            said += output.read(4096)
+    [line] = [line for line in said.decode().split("\n") if "steps done" in line]
+    assert "\r1 of 40 steps" in line and "\r40 of 40 steps" in line and "failed" not in line
+
+
 def test_the_cluster_file_says_where_the_nodes_are(checkout):
     checkout.configure('"n2"', '"second"')
     checkout.configure("./troupe-data/n2", "./elsewhere")
-    code, said = checkout.run()
+    code, said = checkout.run("--tour")
     assert code == 0, said
     status = http_request(checkout.ports[8001], "GET", "/v1/cluster").json()
     assert status["node_id"] == "second"
@@ -68,7 +127,7 @@ def test_a_port_in_use_is_found_before_the_build(checkout, port):
 
 def test_another_etcd_keeps_its_port(checkout):
     with socket.create_server(("127.0.0.1", checkout.ports[2379])) as other:
-        code, said = checkout.run()
+        code, said = checkout.run("--tour")
         other.setblocking(False)
         with pytest.raises(BlockingIOError):
             other.accept()

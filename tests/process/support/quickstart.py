@@ -24,8 +24,10 @@ class Checkout:
         self.folder = folder
         self.tools = folder / "tools"
         (folder / "deploy").mkdir(parents=True)
-        for name in ("quickstart", "cluster.toml", "help-centre.json", "products.csv"):
-            shutil.copy(CHECKOUT / "deploy" / name, folder / "deploy")
+        (folder / "examples").mkdir()
+        for name in ("deploy/quickstart", "deploy/cluster.toml", "examples/help-centre.json", "examples/products.csv"):
+            shutil.copy(CHECKOUT / name, folder / name)
+        shutil.copytree(CHECKOUT / "deploy/quickstart_lib", folder / "deploy/quickstart_lib")
         self.script("deploy/install-dependencies", "#!/bin/sh\n")
         self.script("tools/cmake", CMAKE.format(programs=f"{program('trouped')} {program('troupe')}"))
         self.ports = {port: free_port() for port in (7000, 7001, 7002, 8000, 8001, 8002, 2379, 22379, 32379)}

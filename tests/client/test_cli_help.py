@@ -17,7 +17,7 @@ ONLY_PARSED = re.compile(r"troupe (watch|lease keep-alive|transfer|member (add|r
 # What a command's examples take for granted, besides the effects of the examples that --help lists before them.
 BEFORE = {
     "del": "troupe put cache/1 old",
-    "search": "troupe import examples/products.csv --prefix shop/ && troupe search --wait-vectors --mode semantic pan",
+    "search": "troupe put --embed --json shop/1 '{\"name\":\"frying pan\",\"price\":33,\"in_stock\":true}'",
     "collection show": "troupe collection put products",
     "user": "echo 'correct horse battery' > password.txt",
 }

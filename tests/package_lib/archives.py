@@ -31,7 +31,7 @@ def follow_readme(made, root):
     inside = shlex.join(map(str, within(root, f"/opt/{home.name}")))
     script = [f"ip link set lo up; {inside} {server} &", *(f"{inside} {command}" for command in commands)]
     said = call([*ISOLATED, "sh", "-e", "-c", "\n".join(script)], "the commands of README.txt", timeout=120)
-    assert "the console is at http://127.0.0.1:8000/console/" in said and "stove" in said, said
+    assert "the console is at http://127.0.0.1:8000/console/" in said and "helmet" in said, said
     print(f"  from unpacking to the search by meaning: {time.monotonic() - started:.1f} s", flush=True)
 
 

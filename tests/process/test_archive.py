@@ -85,7 +85,7 @@ def test_a_new_directory_finds_a_product_by_meaning_also_after_a_restart(machine
         assert f"the console is at http://127.0.0.1:{machine.port}/console/" in node.log()
         assert machine.answers("/console/") == 200
         machine.troupe("import", "examples/products.csv", "--prefix", "products/")
-        assert "stove" in machine.troupe("search", "--mode", "semantic", "--wait-vectors", "something to cook with")
+        assert "helmet" in machine.troupe("search", "--mode", "semantic", "--wait-vectors", "cycling safety")
     with machine.node():
         machine.troupe("put", "help", "How do I reset my password?")
         found = machine.troupe("search", "--mode", "semantic", "--wait-vectors", "--limit", "1", "forgot my login")

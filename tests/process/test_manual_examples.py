@@ -2,6 +2,7 @@
 
 import pytest
 from support import page_examples
+from support.archive import link_copy
 from support.programs import CHECKOUT
 
 PAGES = [CHECKOUT / "README.md", CHECKOUT / "docs/index.md", *sorted(CHECKOUT.glob("docs/start/*.md")),
@@ -12,10 +13,10 @@ PAGES += [page for page in sorted([*CHECKOUT.glob("docs/operate/*.md"), *CHECKOU
 
 
 @pytest.fixture
-def run(tmp_path):
+def run(tmp_path, archive):
     if not page_examples.can_isolate():
         pytest.skip("this user may not make namespaces (unshare)")
-    page_examples.lay_out(tmp_path)
+    link_copy(archive, tmp_path)
     return lambda text: page_examples.differences(page_examples.steps_of(text), tmp_path)
 
 

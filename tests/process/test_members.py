@@ -1,4 +1,4 @@
-"""Nodes are added, removed and replaced in a running cluster, with the commands of docs/operate/monitoring.md."""
+"""Nodes are added, removed and replaced in a running cluster, with the commands of docs/operate/members.md."""
 
 import shutil
 import subprocess

@@ -28,7 +28,8 @@ def test_the_server_builds_and_serves_without_its_web_pages(make_cluster, tmp_pa
     assert refused.returncode != 0 and "-DTROUPE_WEB_PAGES=OFF" in refused.stdout
     for command in ([*configure, "-DTROUPE_WEB_PAGES=OFF"],
                     ["cmake", "--build", BUILD, "--target", "trouped", "troupe", "troupe-recover"],
-                    ["cmake", "--install", BUILD, "--prefix", tmp_path / "installed", "--component", "server"]):
+                    ["env", f"DESTDIR={tmp_path}", "cmake", "--install", BUILD, "--prefix", "/installed", "--component",
+                     "server"]):
         done = without_node(*command)
         assert done.returncode == 0, done.stdout[-3000:]
 

@@ -6,10 +6,9 @@ docs/internals/testing.md, "Examples in the manual", says how a page is written 
 import dataclasses
 import os
 import re
-import shutil
 import subprocess
 
-from .programs import CHECKOUT, MODEL_DIR, program
+from .programs import CHECKOUT
 
 PAGE_SECONDS = 180
 DATA_LANGUAGES = {"text", "toml", "json", "yaml", "csv", "html"}
@@ -26,6 +25,7 @@ start_cluster() {
   for node in n1 n2 n3; do trouped --config examples/cluster.toml --node $node >>$node.log 2>&1 & done
   ready 8000 8001 8002
 }
+python3() { /usr/bin/python3 "$@"; }
 # As on a terminal, where curl shows no progress.
 curl() { command curl --no-progress-meter "$@"; }
 """
@@ -99,28 +99,12 @@ def matches(shown, printed):
     return re.fullmatch(pattern, "".join(printed.split())) is not None
 
 
-def lay_out(directory):
-    """What a reader has who has unpacked the archive."""
-    (directory / "bin").mkdir()
-    for name in ("trouped", "troupe", "troupe-recover"):
-        shutil.copy(program(name), directory / "bin")  # not a link: trouped looks for the model beside itself
-    (directory / "bin/python3").symlink_to("/usr/bin/python3")
-    (directory / "share/troupe").mkdir(parents=True)
-    for source in (MODEL_DIR, CHECKOUT / "deploy/make-certificates"):
-        (directory / "share/troupe" / source.name).symlink_to(source)
-    (directory / "examples").mkdir()
-    for source in [*CHECKOUT.glob("examples/*.*"), *CHECKOUT.glob("deploy/*.toml")]:
-        shutil.copy(source, directory / "examples")
-    (directory / "troupe-data").mkdir()
-    (directory / "troupe-data" / MODEL_DIR.name).symlink_to(MODEL_DIR)
-
-
 def can_isolate():
     return subprocess.run([*ISOLATED, "true"], capture_output=True, check=False).returncode == 0
 
 
 def differences(steps, directory):
-    """Runs the steps in one shell, in a directory from lay_out(). Returns a text for each that went wrong."""
+    """Runs the steps in one shell, in a copy of the unpacked archive. Returns a text for each that went wrong."""
     script = PRELUDE + "".join(f"{step.command}\nprintf '{MARK}%s{MARK}' $?\n" for step in steps)
     environment = {"PATH": f"{directory}/bin:{os.environ['PATH']}", "HOME": str(directory), "LANG": "C.UTF-8",
                    "PYTHONPATH": str(CHECKOUT / "client/python"), "PYTHONDONTWRITEBYTECODE": "1"}
@@ -136,7 +120,8 @@ def differences(steps, directory):
         # A command may fail only where the page shows what it then says.
         fails_unseen = status != "0" and not step.shown.replace(ANYTHING, "").strip()
         if fails_unseen or not matches(step.shown, printed):
-            found.append(f"line {step.line}: $ {step.command}\nshown:\n{step.shown}\nprinted, exit code {status}:\n{printed}")
+            found.append(f"line {step.line}: $ {step.command}\nshown:\n{step.shown}\n"
+                         f"printed, exit code {status}:\n{printed}")
     if len(pieces) // 2 < len(steps):
         step = steps[len(pieces) // 2]
         found.append(f"line {step.line}: $ {step.command}\ndid not end, or ended the shell:\n{pieces[-1]}")

@@ -1,6 +1,7 @@
 #include "config/schema.hpp"
 
 #include "command/limits.hpp"
+#include "config/text_keys.hpp"
 #include "config/units.hpp"
 
 #include <algorithm>
@@ -16,7 +17,7 @@ constexpr std::uint64_t million = 1'000'000, billion = 1000 * million;
 
 template <auto Section, auto Member>
 constexpr setting entry(std::string_view section, std::string_view key, std::uint64_t least,
-                        std::uint64_t most) {
+                        std::uint64_t most, std::string_view meaning) {
   using value = std::remove_cvref_t<decltype((settings{}.*Section).*Member)>;
   setting s{};
   s.section = section;
@@ -28,6 +29,7 @@ constexpr setting entry(std::string_view section, std::string_view key, std::uin
                                                : quantity::count;
   s.least = least;
   s.most = most;
+  s.meaning = meaning;
   if constexpr (std::is_same_v<value, milliseconds>) {
     s.get = [](const settings& all) { return static_cast<std::uint64_t>(((all.*Section).*Member).count()); };
     s.set = [](settings& all, std::uint64_t v) {
@@ -46,29 +48,35 @@ constexpr setting entry(std::string_view section, std::string_view key, std::uin
 }
 
 template <auto Member>
-constexpr setting raft(std::string_view key, std::uint64_t least, std::uint64_t most) {
-  return entry<&settings::raft, Member>("raft", key, least, most);
+constexpr setting raft(std::string_view key, std::uint64_t least, std::uint64_t most,
+                       std::string_view meaning) {
+  return entry<&settings::raft, Member>("raft", key, least, most, meaning);
 }
 template <auto Member>
-constexpr setting storage(std::string_view key, std::uint64_t least, std::uint64_t most) {
-  return entry<&settings::storage, Member>("storage", key, least, most);
+constexpr setting storage(std::string_view key, std::uint64_t least, std::uint64_t most,
+                          std::string_view meaning) {
+  return entry<&settings::storage, Member>("storage", key, least, most, meaning);
 }
 template <auto Member>
-constexpr setting limits(std::string_view key, std::uint64_t least, std::uint64_t most) {
-  return entry<&settings::limits, Member>("limits", key, least, most);
+constexpr setting limits(std::string_view key, std::uint64_t least, std::uint64_t most,
+                         std::string_view meaning) {
+  return entry<&settings::limits, Member>("limits", key, least, most, meaning);
 }
 
 template <auto Member>
-constexpr setting search(std::string_view key, std::uint64_t least, std::uint64_t most) {
-  return entry<&settings::search, Member>("search", key, least, most);
+constexpr setting search(std::string_view key, std::uint64_t least, std::uint64_t most,
+                         std::string_view meaning) {
+  return entry<&settings::search, Member>("search", key, least, most, meaning);
 }
 template <auto Member>
-constexpr setting embedding(std::string_view key, std::uint64_t least, std::uint64_t most) {
-  return entry<&settings::embedding, Member>("embedding", key, least, most);
+constexpr setting embedding(std::string_view key, std::uint64_t least, std::uint64_t most,
+                            std::string_view meaning) {
+  return entry<&settings::embedding, Member>("embedding", key, least, most, meaning);
 }
 template <auto Member>
-constexpr setting etcd(std::string_view key, std::uint64_t least, std::uint64_t most) {
-  return entry<&settings::etcd_port, Member>("etcd", key, least, most);
+constexpr setting etcd(std::string_view key, std::uint64_t least, std::uint64_t most,
+                       std::string_view meaning) {
+  return entry<&settings::etcd_port, Member>("etcd", key, least, most, meaning);
 }
 
 constexpr setting by(setting row, std::string_view fallback) {
@@ -83,122 +91,210 @@ using f = search_settings;
 using e = embedding_settings;
 
 constexpr std::array table{
-    raft<&r::tick>("tick", 1, second),
-    raft<&r::heartbeat>("heartbeat", 5, 10 * second),
-    raft<&r::election_timeout_min>("election_timeout_min", 20, minute),
-    raft<&r::election_timeout_max>("election_timeout_max", 21, 2 * minute),
-    raft<&r::read_lease>("read_lease", 0, 1),
-    raft<&r::read_lease_drift>("read_lease_drift", 1, 1000),
-    raft<&r::append_bytes>("append_bytes", 4 * KiB, 64 * MiB),
-    raft<&r::inflight_messages>("inflight_messages", 1, 65'536),
-    raft<&r::inflight_bytes>("inflight_bytes", 64 * KiB, GiB),
-    raft<&r::uncommitted_bytes>("uncommitted_bytes", 64 * KiB, 4 * GiB),
-    raft<&r::unapplied_bytes>("unapplied_bytes", 64 * KiB, 4 * GiB),
-    raft<&r::tail_bytes>("tail_bytes", 64 * KiB, 4 * GiB),
-    raft<&r::snapshot_chunk_bytes>("snapshot_chunk_bytes", 4 * KiB, 16 * MiB),
+    raft<&r::tick>("tick", 1, second, "The length of one tick."),
+    raft<&r::heartbeat>("heartbeat", 5, 10 * second,
+                        "A leader sends a message to every follower at least this often."),
+    raft<&r::election_timeout_min>(
+        "election_timeout_min", 20, minute,
+        "A follower that hears nothing from the leader for a random time between this and "
+        "`election_timeout_max` starts an election. It must be at least twice `heartbeat`."),
+    raft<&r::election_timeout_max>("election_timeout_max", 21, 2 * minute,
+                                   "The upper end of the election timeout."),
+    raft<&r::read_lease>("read_lease", 0, 1,
+                         "The leader answers reads from a leader lease, without asking a majority. The lease "
+                         "is shorter than `election_timeout_min` and at most a second long. A file is "
+                         "refused if the lease would expire before the next heartbeat."),
+    raft<&r::read_lease_drift>("read_lease_drift", 1, 1000,
+                               "The largest relative difference between the speeds of two nodes' clocks; "
+                               "0.01 is one percent. A larger value is safer and makes the lease shorter."),
+    raft<&r::append_bytes>(
+        "append_bytes", 4 * KiB, 64 * MiB,
+        "The bytes of log entries in one message to a follower. A single entry may be larger."),
+    raft<&r::inflight_messages>("inflight_messages", 1, 65'536,
+                                "The number of messages to one follower that may be unanswered."),
+    raft<&r::inflight_bytes>(
+        "inflight_bytes", 64 * KiB, GiB,
+        "The bytes of the unanswered messages to one follower. It must be at least `append_bytes`."),
+    raft<&r::uncommitted_bytes>("uncommitted_bytes", 64 * KiB, 4 * GiB,
+                                "The bytes of entries that are proposed and not yet committed. Further "
+                                "writes get 503. It must be at least `limits.command_bytes`."),
+    raft<&r::unapplied_bytes>("unapplied_bytes", 64 * KiB, 4 * GiB,
+                              "The bytes of entries that are committed and wait in memory to be applied."),
+    raft<&r::tail_bytes>("tail_bytes", 64 * KiB, 4 * GiB,
+                         "The bytes of the newest entries that stay in memory for followers; older ones are "
+                         "read from disk. A leader frees those that every member has."),
+    raft<&r::snapshot_chunk_bytes>("snapshot_chunk_bytes", 4 * KiB, 16 * MiB,
+                                   "A snapshot is sent to a follower in chunks of this size."),
 
-    storage<&s::segment_bytes>("segment_bytes", 16 * KiB, 4 * GiB),
-    storage<&s::snapshot_log_bytes>("snapshot_log_bytes", 64 * KiB, 1024 * GiB),
-    storage<&s::snapshot_log_entries>("snapshot_log_entries", 10, billion),
-    storage<&s::snapshot_keep_entries>("snapshot_keep_entries", 0, billion),
-    storage<&s::history_keep_time>("history_keep_time", second, 365 * day),
-    storage<&s::history_keep_revisions>("history_keep_revisions", 1, billion),
-    by(storage<&s::history_keep_bytes>("history_keep_bytes", 4 * KiB, 16 * 1024 * GiB),
+    storage<&s::segment_bytes>(
+        "segment_bytes", 16 * KiB, 4 * GiB,
+        "The size of one log file, which is allocated in advance. A larger entry gets its own file."),
+    storage<&s::snapshot_log_bytes>(
+        "snapshot_log_bytes", 64 * KiB, 1024 * GiB,
+        "A node writes a snapshot when the log since the last one is as long as that snapshot, and has at "
+        "least this many bytes or `snapshot_log_entries` entries."),
+    storage<&s::snapshot_log_entries>("snapshot_log_entries", 10, billion,
+                                      "See `snapshot_log_bytes`. If the last snapshot is larger than "
+                                      "`snapshot_log_bytes`, proportionally more entries are needed."),
+    storage<&s::snapshot_keep_entries>(
+        "snapshot_keep_entries", 0, billion,
+        "This many entries stay in the log after a snapshot, up to a quarter of `snapshot_log_bytes`. A "
+        "leader keeps more for followers that need them."),
+    storage<&s::history_keep_time>("history_keep_time", second, 365 * day,
+                                   "Old revisions can be read for this long, unless `history_keep_revisions` "
+                                   "or `history_keep_bytes` is reached first."),
+    storage<&s::history_keep_revisions>("history_keep_revisions", 1, billion,
+                                        "The number of old revisions that can be read."),
+    by(storage<&s::history_keep_bytes>(
+           "history_keep_bytes", 4 * KiB, 16 * 1024 * GiB,
+           "The bytes of old values that are kept. History takes room in memory and in snapshots."),
        "a tenth of `memory_quota_bytes`"),
-    storage<&s::reserve_bytes>("reserve_bytes", 128 * KiB, 1024 * GiB),
+    storage<&s::reserve_bytes>("reserve_bytes", 128 * KiB, 1024 * GiB,
+                               "Disk space that is set aside, so that a node with a full disk can still "
+                               "vote, delete keys and write a snapshot."),
 
-    limits<&l::key_bytes>("key_bytes", 1, troupe::limits::key_bytes_max),
-    limits<&l::value_bytes>("value_bytes", 1, troupe::limits::command_bytes_max),
-    limits<&l::command_bytes>("command_bytes", 4 * KiB, troupe::limits::command_bytes_max),
-    limits<&l::http_header_bytes>("http_header_bytes", KiB, MiB),
-    limits<&l::http_body_bytes>("http_body_bytes", KiB, 64 * MiB),
-    limits<&l::connections>("connections", 1, million),
-    limits<&l::requests_in_flight>("requests_in_flight", 1, million),
-    limits<&l::requests_in_flight_bytes>("requests_in_flight_bytes", 64 * KiB, 64 * GiB),
-    limits<&l::pipelined_requests>("pipelined_requests", 1, 10'000),
-    limits<&l::idle_timeout>("idle_timeout", 100, day),
-    limits<&l::header_timeout>("header_timeout", 100, hour),
-    limits<&l::body_timeout>("body_timeout", 100, hour),
-    limits<&l::request_timeout>("request_timeout", 100, hour),
-    limits<&l::range_items>("range_items", 1, 100'000),
-    limits<&l::range_bytes>("range_bytes", 4 * KiB, 64 * MiB),
-    by(limits<&l::memory_quota_bytes>("memory_quota_bytes", 64 * KiB, 16 * 1024 * GiB),
+    limits<&l::key_bytes>("key_bytes", 1, troupe::limits::key_bytes_max,
+                          "The longest key. A longer key in the path of a request gets 414."),
+    limits<&l::value_bytes>("value_bytes", 1, troupe::limits::command_bytes_max,
+                            "The largest value. Key and value together must fit in `command_bytes`."),
+    limits<&l::command_bytes>("command_bytes", 4 * KiB, troupe::limits::command_bytes_max,
+                              "The largest transaction, as it is encoded in the log. A larger one gets 413."),
+    limits<&l::http_header_bytes>(
+        "http_header_bytes", KiB, MiB,
+        "The size of the request line and the headers together. Larger ones get 431."),
+    limits<&l::http_body_bytes>("http_body_bytes", KiB, 64 * MiB,
+                                "The largest request body; JSON and base64 make a body longer than its "
+                                "values. A larger one gets 413."),
+    limits<&l::connections>("connections", 1, million,
+                            "The open connections of all protocols together, except those of the C++ client "
+                            "and of the monitoring port."),
+    limits<&l::requests_in_flight>("requests_in_flight", 1, million,
+                                   "The unanswered requests of all these connections. Further ones get 503."),
+    limits<&l::requests_in_flight_bytes>(
+        "requests_in_flight_bytes", 64 * KiB, 64 * GiB,
+        "The bytes of these requests' bodies and answers. It must hold the largest body."),
+    limits<&l::pipelined_requests>(
+        "pipelined_requests", 1, 10'000,
+        "The unanswered requests of one connection. The node reads no further ones until some are answered."),
+    limits<&l::idle_timeout>("idle_timeout", 100, day,
+                             "A connection without a request is closed after this time."),
+    limits<&l::header_timeout>(
+        "header_timeout", 100, hour,
+        "The time that a client has from the first byte of a request to the end of its headers."),
+    limits<&l::body_timeout>(
+        "body_timeout", 100, hour,
+        "The time that a client has from the end of the headers to the end of the body."),
+    limits<&l::request_timeout>(
+        "request_timeout", 100, hour,
+        "After this time a request is answered with 503 (certainly not applied) or 504 (may be applied)."),
+    limits<&l::range_items>("range_items", 1, 100'000, "The most keys in one page of a range."),
+    limits<&l::range_bytes>("range_bytes", 4 * KiB, 64 * MiB,
+                            "The most bytes in one page of a range. A single item may be larger."),
+    by(limits<&l::memory_quota_bytes>("memory_quota_bytes", 64 * KiB, 16 * 1024 * GiB,
+                                      "The logical bytes of keys, values and vectors in all versions. Beyond "
+                                      "it, writes that may grow the data get 507."),
        "a quarter of the memory"),
-    by(limits<&l::memory_limit_bytes>("memory_limit_bytes", 64 * MiB, 64 * 1024 * GiB), "the memory"),
+    by(limits<&l::memory_limit_bytes>("memory_limit_bytes", 64 * MiB, 64 * 1024 * GiB,
+                                      "The resident memory that the node stays below. Close to it, writes "
+                                      "that may grow the data get 507."),
+       "the memory"),
 
-    search<&f::text>("text", 0, 1),
-    search<&f::vectors>("vectors", 0, 1),
-    search<&f::value_bytes>("value_bytes", 1, troupe::limits::command_bytes_max),
-    search<&f::text_values>("text_values", 0, 1),
-    search<&f::json_values>("json_values", 0, 1),
-    search<&f::stop_words>("stop_words", 0, 1),
-    search<&f::fold_accents>("fold_accents", 0, 1),
-    search<&f::k1>("k1", 0, 10'000),
-    search<&f::b>("b", 0, 1'000),
-    search<&f::hnsw_m>("hnsw_m", 4, 64),
-    search<&f::hnsw_ef_construction>("hnsw_ef_construction", 16, 2'000),
-    search<&f::hnsw_ef>("hnsw_ef", 10, 10'000),
+    search<&f::text>("text", 0, 1, "Keep the text index, which finds values by their words."),
+    search<&f::vectors>(
+        "vectors", 0, 1,
+        "Keep the vector index, which finds values by their meaning. It needs `[embedding]`."),
+    search<&f::value_bytes>("value_bytes", 1, troupe::limits::command_bytes_max,
+                            "Longer values are not indexed."),
+    search<&f::text_values>("text_values", 0, 1, "Index values of type text."),
+    search<&f::json_values>("json_values", 0, 1,
+                            "Index the strings in JSON values, and their fields for filters and facets."),
+    search<&f::stop_words>("stop_words", 0, 1,
+                           "Ignore English words such as \"the\" and \"of\" in queries that have other "
+                           "words. In a phrase, any word then matches in their place."),
+    search<&f::fold_accents>("fold_accents", 0, 1,
+                             "Let \"cafe\" find \"café\", and \"oeuvre\" find \"œuvre\". This applies to "
+                             "English, French, Spanish, Portuguese, Italian, Dutch, Catalan, Irish and "
+                             "Romanian; in other languages, letters with accents are letters of their own."),
+    search<&f::k1>("k1", 0, 10'000,
+                   "BM25: how quickly further occurrences of a word stop raising the score."),
+    search<&f::b>("b", 0, 1'000, "BM25: how much the length of a value lowers its score."),
+    search<&f::hnsw_m>("hnsw_m", 4, 64,
+                       "HNSW `M`: the links of each vector in the graph. More links give better recall and "
+                       "take more memory."),
+    search<&f::hnsw_ef_construction>("hnsw_ef_construction", 16, 2'000,
+                                     "HNSW `efConstruction`: the candidates that are examined when a vector "
+                                     "is added. More give better recall and slower indexing."),
+    search<&f::hnsw_ef>(
+        "hnsw_ef", 10, 10'000,
+        "HNSW `ef`: the candidates that a search examines. More give better recall and slower searches."),
 
-    embedding<&e::dimension>("dimension", 1, troupe::limits::vector_dimension_max),
-    embedding<&e::timeout>("timeout", 100, 5 * minute),
-    embedding<&e::retries>("retries", 0, 100),
-    embedding<&e::passage_bytes>("passage_bytes", 64, 64 * KiB),
-    embedding<&e::send_dimensions>("send_dimensions", 0, 1),
-    embedding<&e::batch_values>("batch_values", 1, 256),
-    embedding<&e::concurrent_requests>("concurrent_requests", 1, 256),
-    embedding<&e::replace>("replace", 0, 1),
+    embedding<&e::dimension>("dimension", 1, troupe::limits::vector_dimension_max,
+                             "Required for `client` and `http`: how many numbers a vector has."),
+    embedding<&e::timeout>("timeout", 100, 5 * minute, "For `http`: the timeout of one attempt."),
+    embedding<&e::retries>("retries", 0, 100, "For `http`: further attempts before a value is postponed."),
+    embedding<&e::passage_bytes>("passage_bytes", 64, 64 * KiB,
+                                 "For `http`: longer texts are split into passages. The prefix does not "
+                                 "count. A token of English has about four bytes."),
+    embedding<&e::send_dimensions>("send_dimensions", 0, 1,
+                                   "For `http`: send `dimension` as the request's `dimensions`, for models "
+                                   "that can shorten their vectors."),
+    embedding<&e::batch_values>(
+        "batch_values", 1, 256,
+        "For `http`: the most values that are embedded together, and the most passages in a request."),
+    embedding<&e::concurrent_requests>("concurrent_requests", 1, 256,
+                                       "For `http`: the most requests that a node has open for queries, and "
+                                       "as many for writes with `embed=sync`. Each takes a thread."),
+    embedding<&e::replace>("replace", 0, 1,
+                           "Drop the vectors that clients supplied if this file names another model, and "
+                           "drop all vectors if `provider` is `\"none\"`."),
 
-    etcd<&etcd_settings::certificate_users>("certificate_users", 0, 1),
-    etcd<&etcd_settings::request_bytes>("request_bytes", KiB, troupe::limits::command_bytes_max),
-    etcd<&etcd_settings::txn_operations>("txn_operations", 1, troupe::limits::operations_max),
+    etcd<&etcd_settings::certificate_users>(
+        "certificate_users", 0, 1,
+        "A call without a token acts as the user whose name is the common name of the client's certificate. "
+        "It needs `client_ca` in `[etcd.tls]`."),
+    etcd<&etcd_settings::request_bytes>(
+        "request_bytes", KiB, troupe::limits::command_bytes_max,
+        "The largest request, like etcd's `--max-request-bytes`. `[limits]` applies too."),
+    etcd<&etcd_settings::txn_operations>(
+        "txn_operations", 1, troupe::limits::operations_max,
+        "The most comparisons or operations in one list of a transaction, like etcd's `--max-txn-ops`."),
 
-    entry<&settings::log, &log_settings::slow_request>("log", "slow_request", 0, hour),
+    entry<&settings::log, &log_settings::slow_request>(
+        "log", "slow_request", 0, hour,
+        "HTTP requests and gRPC calls that take this long are logged as warnings, HTTP requests with their "
+        "key. `\"0\"` turns this off."),
 };
 
 constexpr std::array<std::string_view, 12> sections{"cluster", "node", "raft",       "storage",
                                                     "limits",  "http", "search",     "embedding",
                                                     "log",     "tls",  "client_tls", "etcd"};
-constexpr std::array<std::string_view, 1> cluster_keys{"name"};
-constexpr std::array<std::string_view, 7> node_keys{"id",     "peer", "http",      "data_dir",
-                                                    "client", "etcd", "monitoring"};
-constexpr std::array<std::string_view, 3> http_keys{"hosts", "cors_origins", "tls"};
-constexpr std::array<std::string_view, 3> http_tls_keys{"certificate", "key", "client_ca"};
-constexpr std::array<std::string_view, 3> tls_keys{"certificate", "key", "ca"};
-
-constexpr std::array<std::string_view, 1> etcd_words{"tls"};
-constexpr std::array<std::string_view, 2> log_words{"level", "file"};
-constexpr std::array<std::string_view, 4> search_words{"prefixes", "language", "synonyms_key",
-                                                       "default_syntax"};
-constexpr std::array<std::string_view, 12> embedding_words{
-    "provider",     "model_file",     "model_dir", "name",    "url",          "metric",
-    "api_key_file", "api_key_header", "proxy",     "ca_file", "query_prefix", "document_prefix"};
 
 constexpr std::array<renamed_key, 4> renamed{{{"embedding", "maker", "provider"},
                                               {"search", "hnsw_links", "hnsw_m"},
                                               {"search", "hnsw_build_breadth", "hnsw_ef_construction"},
                                               {"search", "hnsw_search_breadth", "hnsw_ef"}}};
 
-/// The keys of one section: `words`, then the rows of the table.
-template <std::size_t N, std::size_t Words = 0>
-constexpr auto keys_in(std::string_view section, const std::array<std::string_view, Words>& words = {}) {
-  std::array<std::string_view, N + Words> keys{};
-  std::size_t n = 0;
-  for (const auto word : words)
-    keys.at(n++) = word;
-  for (const auto& row : table)
-    if (row.section == section) keys.at(n++) = row.key;
-  return keys;
-}
-constexpr std::size_t count_in(std::string_view section) {
-  return static_cast<std::size_t>(std::ranges::count(table, section, &setting::section));
-}
-constexpr auto raft_keys = keys_in<count_in("raft")>("raft");
-constexpr auto storage_keys = keys_in<count_in("storage")>("storage");
-constexpr auto limit_keys = keys_in<count_in("limits")>("limits");
-constexpr auto search_keys = keys_in<count_in("search")>("search", search_words);
-constexpr auto etcd_keys = keys_in<count_in("etcd")>("etcd", etcd_words);
-constexpr auto log_keys = keys_in<count_in("log")>("log", log_words);
-constexpr auto embedding_keys = keys_in<count_in("embedding")>("embedding", embedding_words);
+struct key_list {
+  std::string_view section;
+  std::array<std::string_view, 32> keys = {};
+  std::size_t size = 0;
+};
+
+/// The keys of each table: those of `text_keys`, then the numbers and switches.
+constexpr auto key_lists = [] {
+  std::array<key_list, sections.size() + 2> lists{{{"http.tls"}, {"etcd.tls"}}};
+  for (std::size_t i = 0; i < sections.size(); ++i)
+    lists.at(i + 2).section = sections.at(i);
+  const auto add = [&](const auto& rows) {
+    for (const auto& row : rows) {
+      auto& list = *std::ranges::find(lists, row.section, &key_list::section);
+      list.keys.at(list.size++) = row.key;
+    }
+  };
+  add(text_keys);
+  add(table);
+  return lists;
+}();
 
 std::string format_thousandths(std::uint64_t value) {
   auto text = std::to_string(value / 1000);
@@ -218,18 +314,8 @@ std::span<const std::string_view> section_names() {
 }
 
 std::span<const std::string_view> key_names(std::string_view section) {
-  if (section == "cluster") return cluster_keys;
-  if (section == "node") return node_keys;
-  if (section == "raft") return raft_keys;
-  if (section == "storage") return storage_keys;
-  if (section == "limits") return limit_keys;
-  if (section == "http") return http_keys;
-  if (section == "etcd") return etcd_keys;
-  if (section == "http.tls" || section == "etcd.tls") return http_tls_keys;
-  if (section == "search") return search_keys;
-  if (section == "embedding") return embedding_keys;
-  if (section == "log") return log_keys;
-  if (section == "tls" || section == "client_tls") return tls_keys;
+  for (const auto& list : key_lists)
+    if (list.section == section) return {list.keys.data(), list.size};
   return {};
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 
 // The keys of the cluster file and the range of every number in it: one table for the parser, for describe()
-// and for the test of docs/reference/configuration.md.
+// and for docs/reference/configuration.md, whose tables tests/reference writes.
 
 #include "config/config.hpp"
 
@@ -27,6 +27,7 @@ struct setting {
   std::uint64_t (*get)(const settings&);
   void (*set)(settings&, std::uint64_t);
   std::string_view fallback = {}; ///< the default in words, when it depends on something else
+  std::string_view meaning = {};  ///< for the manual, in Markdown
 };
 
 /// In the order in which describe() prints them.

@@ -66,6 +66,13 @@ def test_pkg_config_finds_the_blocking_client(installed, node, tmp_path):
     run(built(BLOCKING, installed, tmp_path), *peers(node))
 
 
+@pytest.mark.parametrize("page", ["cpp.md", "clients.md"])
+def test_the_first_program_of_the_manual(installed, node, tmp_path, page):
+    text = re.search(r"```cpp\n(.*?)```", (CHECKOUT / "docs/reference" / page).read_text(), re.DOTALL)[1]
+    text = re.sub(r'"127\.0\.0\.1:\d+"', f'"{peers(node)[0]}"', text)
+    assert run(built(text, installed, tmp_path)) == "hello\n"
+
+
 def test_the_manual_shows_how_to_write_and_read_a_vector(installed, tmp_path):
     manual = (CHECKOUT / "docs/reference/cpp.md").read_text()
     include, statements = re.search(r"### Vectors.*?```cpp\n(.*?)\n(.*?)```", manual, re.DOTALL).groups()

@@ -4,6 +4,7 @@ import contextlib
 import json
 import re
 import stat
+import sys
 
 import pytest
 from support.access import ask, manage, new_user, start_with_access_control
@@ -15,6 +16,10 @@ from test_recover import recover
 
 from troupe import DatabaseClient, Forbidden, Unauthenticated
 
+sys.path.append(str(CHECKOUT / "tests"))
+
+from reference_lib import regions, routes  # noqa: E402
+
 PASSWORD = "correct horse battery"
 
 
@@ -25,9 +30,10 @@ def cluster(tmp_path_factory):
 
 
 def documented():
-    """The table of docs/operate/security.md: {"GET /v1/kv": {"read"}}."""
-    rows = re.findall(r"(?m)^\| (`[A-Z]+ /.*?) \| (.*?) \|", (CHECKOUT / "docs/operate/security.md").read_text())
-    return {route: set(re.findall(r"\w+", needs)) for routes, needs in rows for route in re.findall(r"`(.*?)`", routes)}
+    """The tables of routes in docs/reference/http.md: {"GET /v1/kv": {"read"}}."""
+    page = (CHECKOUT / "docs/reference/http.md").read_text()
+    rows = [row for region in regions.REGION.finditer(page) for row in regions.rows_of(region["body"]) if "Route" in row]
+    return {row["Route"].strip("`"): set(re.findall(r"\w+", row["Permission"])) for row in rows}
 
 
 PARAMETERS = {"/v1/kv/": "a", "/v1/leases/": "99", "/v1/tokens/": "0123456789abcdef", "/docs/": "start.js",
@@ -62,10 +68,8 @@ EXAMPLES = {
 OF_CLUSTER = {"monitor", "members", "snapshots", "users", "collections"}
 
 
-def test_every_route_has_a_row():
-    sources = "".join(path.read_text() for path in (CHECKOUT / "net" / "api").glob("*.cpp"))
-    rows = re.findall(r'\{http_method::(\w+),\s*"(/[^"]*)"', sources)
-    assert {f"{'DELETE' if method == 'del' else method.upper()} {path}" for method, path in rows} == set(documented())
+def test_every_route_has_a_permission():
+    assert {route for route, needs in documented().items() if needs} == set(routes.in_source())
 
 
 @pytest.mark.parametrize("route", documented())

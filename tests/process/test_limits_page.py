@@ -1,4 +1,4 @@
-"""docs/reference/limits.md shows the numbers that the code has. These tests start no node."""
+"""The pages of limits, queues and sizing show the numbers that the code has. These tests start no node."""
 
 import math
 import pathlib
@@ -14,6 +14,8 @@ ROWS = {
     "key": "key_bytes_max",
     "transaction": "command_bytes_max operations_max",
     "ranges that a transaction deletes": "range_deletions_max deleted_range_keys_max deleted_range_bytes_max",
+    "keys that one request deletes by range": "deleted_range_keys_max deleted_range_bytes_max",
+    "keys of one deletion, or of one lease": "lease_keys_max",
     "results of a transaction": "result_bytes_max",
     "TTL": "ttl_ms_max",
     "leases": "leases_max",
@@ -36,15 +38,22 @@ ROWS = {
     "recent changes kept for watchers": "actors/watch/watch_table.hpp:recent_bytes_max",
     "values of one revision for a watcher": "actors/watch/watch_table.hpp:revision_bytes_max",
     "query or filter": "search_query_bytes_max search/words/query_tree.hpp:query_nodes_max",
-    "facets; values of a facet; fields; sort keys":
-        "search_facets_max facet_values_max search_fields_max sort_keys_max",
+    "facets": "search_facets_max facet_values_max",
+    "names in `fields`": "search_fields_max",
+    "sort keys": "sort_keys_max",
+    "strings of one JSON value, such as the elements of a long array":
+        "search/documents/document.hpp:parts_per_document_max",
     "hits": "search_limit_max search_answer_bytes_max search_results_max",
     "synonyms": "search/words/synonyms.hpp:synonyms_bytes_max search/words/synonyms.hpp:synonym_lines_max",
-    "collections; settings of one; of all": "collections_max collection_bytes_max collections_bytes_max",
+    "collections": "collections_max",
+    "settings of one collection": "collection_bytes_max",
+    "settings of all collections": "collections_bytes_max",
     "vector dimension": "vector_dimension_max",
     "passages of a value": "passages_max",
     "former and new values that a transaction compares, to keep their vectors": "compared_text_bytes_max",
-    "roles; users": "roles_max users_max user_roles_max access_name_bytes_max",
+    "roles": "roles_max",
+    "users": "users_max user_roles_max",
+    "name of a user or role": "access_name_bytes_max",
     "prefixes of a role": "role_prefixes_max role_prefix_bytes_max",
     "tokens": "tokens_max user_tokens_max",
     "tokens of etcd's `Authenticate`": "evictable_tokens_max user_evictable_tokens_max",
@@ -59,6 +68,10 @@ ROWS = {
 
 def page(name):
     return (CHECKOUT / "docs" / name).read_text()
+
+
+def pages():
+    return "".join(map(page, ["reference/limits.md", "internals/queues.md", "operate/sizing.md"]))
 
 
 def quantities(text):
@@ -87,17 +100,17 @@ def wrong_rows(text):
 
 
 def test_constants_are_those_of_the_code():
-    assert wrong_rows(page("reference/limits.md")) == {}
+    assert wrong_rows(pages()) == {}
 
 
 def test_a_wrong_number_is_found():
-    text = re.sub(r"(?m)^\| leases \| [\d,]+", "| leases | 7", page("reference/limits.md"))
+    text = re.sub(r"(?m)^\| leases \| [\d,]+", "| leases | 7", pages())
     assert wrong_rows(text) == {"leases": [constant("leases_max")]}
 
 
 def test_defaults_are_those_of_the_configuration():
-    """tests/config/samples_test.cpp holds docs/reference/configuration.md against the parser."""
-    settings = re.findall(rf"`(\w+)` ({QUANTITY})", page("reference/limits.md"))
+    """test_reference_tables.py holds docs/reference/configuration.md against the parser."""
+    settings = re.findall(rf"`(\w+)` ({QUANTITY})", pages())
     assert settings
     for name, shown, *_ in settings:
         defaults = re.findall(rf"(?m)^\| `{name}` \| (.+?) \|", page("reference/configuration.md"))

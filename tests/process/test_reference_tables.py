@@ -1,0 +1,83 @@
+"""The manual's tables of settings, routes, errors, commands and metrics are those that tests/reference writes."""
+
+import difflib
+import re
+import sys
+
+import pytest
+from support.programs import CHECKOUT
+
+sys.path.append(str(CHECKOUT / "tests"))
+
+from reference_lib import commands, metrics, regions, sources  # noqa: E402
+from reference_lib.regions import Table  # noqa: E402
+
+REFERENCE = CHECKOUT / "docs/reference"
+
+
+@pytest.fixture(scope="module")
+def contents():
+    return sources.contents()
+
+
+def test_the_pages_say_what_the_code_says(contents):
+    pages = regions.read_pages()
+    differences = [line for path, text in regions.changed_pages(pages, contents).items()
+                   for line in difflib.unified_diff(pages[path].splitlines(), text.splitlines(), path.name, n=0)]
+    assert not differences, "run tests/reference, and commit the pages:\n" + "\n".join(differences)
+
+
+@pytest.mark.parametrize("name, right, wrong", [
+    ("configuration.md", '| `tick` | `"50ms"`', '| `tick` | `"60ms"`'),
+    ("configuration.md", "| `--check-config` |", "| `--check` |"),
+    ("http.md", "| `POST /v1/searches` |", "| `POST /v1/searches` | Never"),
+    ("http.md", "| 404 `key-not-found` |", "| 410 `key-not-found` |"),
+    ("cli.md", "| `--if-absent` |", "| `--unless-there` |"),
+    ("metrics.md", "| `troupe_raft_follower_lag_entries` | gauge", "| `troupe_raft_follower_lag_entries` | counter"),
+])
+def test_a_wrong_row_is_found(contents, name, right, wrong):
+    pages, path = regions.read_pages(), REFERENCE / name
+    pages |= regions.changed_pages(pages, contents)
+    assert right in pages[path]
+    pages[path] = pages[path].replace(right, wrong)
+    assert list(regions.changed_pages(pages, contents)) == [path]
+
+
+def test_columns_by_hand_stay_with_their_rows():
+    def page(*rows):
+        return "\n".join(["<!-- generated: t; by hand: Notes -->", "", "| A | B | Notes |", "|---|---|---|", *rows,
+                          "", "<!-- end -->"])
+
+    table = Table(["A", "B"], [["new", "1"], ["old", "2"]])
+    assert regions.changed_pages({"p": page("| gone | 0 | |", r"| old | 0 | y \| z |")}, {"t": table}) == {
+        "p": page("| new | 1 | |", r"| old | 2 | y \| z |")}
+    with pytest.raises(ValueError, match="no renamed"):
+        regions.changed_pages({"p": page("| renamed | 0 | a note |")}, {"t": table})
+
+
+@pytest.mark.parametrize("names", [[], ["t", "t"], ["t", "other"]])
+def test_each_table_stands_on_one_page(names):
+    page = "".join(f"<!-- generated: {name} -->\n<!-- end -->\n" for name in names)
+    with pytest.raises(ValueError):
+        regions.changed_pages({"p": page}, {"t": "text"})
+
+
+def test_a_metric_that_the_cluster_does_not_show_is_found():
+    some = {"troupe_keys", "troupe_grpc_connections", "troupe_tls_certificate_expiry_timestamp_seconds"}
+    assert some <= set(metrics.missing_from({}))
+
+
+@pytest.mark.parametrize("command", ["troupe", "trouped", "troupe search", "troupe import", "troupe recover"])
+def test_no_option_is_lost_in_reading_the_help(command):
+    lines = [line for its in commands.help_of(command).sections.values() for line in its]
+    named = {found[1] for line in lines if (found := re.match(r"  (--[a-z-]+)", line))} - {"--version"}
+    text = (REFERENCE / ("configuration.md" if command == "trouped" else "cli.md")).read_text()
+    assert named and named <= set(re.findall(r"(?m)^\| `(--[a-z-]+)", text))
+
+
+def test_the_variables_of_trouped_and_their_former_names_are_described():
+    names = re.findall(r'constexpr option \w+\{"[\w-]+", "(\w+)"', (CHECKOUT / "config/start_line.cpp").read_text())
+    assert names
+    for name in names:
+        assert f"`TROUPE_{name}`" in (REFERENCE / "configuration.md").read_text()
+        assert f"`DB_{name}`" in (CHECKOUT / "docs/operate/upgrade.md").read_text()

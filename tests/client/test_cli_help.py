@@ -2,14 +2,14 @@
 
 import os
 import re
+import shutil
 import subprocess
 
 import pytest
 from support.cli import peers
 from support.cluster import Cluster
 from support.deadline import wait_until
-from support.page_examples import lay_out
-from support.programs import MODEL, program
+from support.programs import CHECKOUT, MODEL, MODEL_DIR, program
 
 # These run until they are interrupted, or need other machines, an empty cluster or an id that was drawn.
 ONLY_PARSED = re.compile(r"troupe (watch|lease keep-alive|transfer|member (add|replace|promote|remove)|token revoke|"
@@ -24,7 +24,7 @@ BEFORE = {
 
 
 def help_of(*command):
-    return subprocess.run([program(command[0]), *command[1:], "--help"], capture_output=True, text=True, check=True).stdout
+    return subprocess.check_output([program(command[0]), *command[1:], "--help"], text=True)
 
 
 def listed(text):
@@ -49,11 +49,15 @@ def helps(*words):
 @pytest.fixture
 def shell(tmp_path):
     """Runs a line in a directory like that of the archive."""
-    lay_out(tmp_path)
-    path = f"{tmp_path}/bin:{os.environ['PATH']}"
+    (tmp_path / "examples").mkdir()
+    for file in ("examples/products.csv", "examples/help-centre.json", "deploy/cluster.toml"):
+        shutil.copy(CHECKOUT / file, tmp_path / "examples")
+    (tmp_path / "troupe-data").mkdir()
+    (tmp_path / "troupe-data" / MODEL_DIR.name).symlink_to(MODEL_DIR)  # where the sample configuration expects it
+    environment = {**os.environ, "PATH": os.path.dirname(program("troupe")) + os.pathsep + os.environ["PATH"]}
 
     def run(line, **variables):
-        return subprocess.run(["bash", "-o", "pipefail", "-c", line], cwd=tmp_path, env={**os.environ, "PATH": path, **variables},
+        return subprocess.run(["bash", "-o", "pipefail", "-c", line], cwd=tmp_path, env={**environment, **variables},
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120)
 
     return run
@@ -69,11 +73,13 @@ def test_every_command_has_an_example_of_itself():
     found = dict(helps())
     assert {"put", "member add", "recover", "help"} <= set(found)
     for command, text in found.items():
-        assert examples(text) and all(re.search(rf"\btroupe .*\b{command}", one) for one in examples(text)), (command, text)
+        assert examples(text), command
+        assert all(re.search(rf"\btroupe .*\b{command}", one) for one in examples(text)), text
 
 
 def test_the_examples_run_against_a_node(shell, tmp_path):
-    with Cluster(tmp_path / "cluster", size=1, settings={"embedding": {"provider": "builtin", "model_file": str(MODEL)}}) as cluster:
+    settings = {"embedding": {"provider": "builtin", "model_file": str(MODEL)}}
+    with Cluster(tmp_path / "cluster", size=1, settings=settings) as cluster:
         (node,) = cluster.start().nodes
         wait_until(lambda: node.status()["search"]["model"], 30, "the model is the cluster's")
         for command, text in helps():
@@ -95,7 +101,8 @@ def test_the_other_examples_are_parsed(shell):
             assert is_parsed(line), line
 
 
-@pytest.mark.parametrize("command, missing", [("troupe-recover", "data/n1"), ("troupe restore --new-dir", "monday.snap")])
+@pytest.mark.parametrize("command, missing", [("troupe-recover", "data/n1"),
+                                              ("troupe restore --new-dir", "monday.snap")])
 def test_the_offline_examples_come_as_far_as_their_input(shell, command, missing):
     lines = examples(help_of(*command.split()))
     assert lines

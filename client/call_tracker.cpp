@@ -354,7 +354,7 @@ void call_tracker::on_result(call_map::iterator place, command_result& r, std::i
     pause(now_ms + shortest_pause_ms);
     return retry(place, now_ms);
   case outcome::not_a_number:
-    return fail(place, failure_kind::conflict, "the value is not an integer; nothing was applied");
+    return fail(place, failure_kind::conflict, "the value is not a whole number; nothing was applied");
   case outcome::counter_overflow:
     return fail(place, failure_kind::conflict, "the sum does not fit 64 bits; nothing was applied");
   case outcome::range_too_large: return fail(place, failure_kind::invalid, describe_range_too_large());

@@ -79,16 +79,20 @@ int main(int argc, char** argv) {
   CLI::App app{"Runs one node of troupe, a replicated key-value store with search.", "trouped"};
   app.footer(help_footer);
   app.set_version_flag("--version", TROUPE_VERSION);
-  app.add_option("--config", flags.config, "configuration file (TOML)");
-  app.add_option("--node", flags.node, "id of the [[node]] of the configuration file to run");
-  app.add_option("--host", flags.host, "address of the HTTP interface");
-  app.add_option("--port", flags.port, "port of the HTTP interface");
-  app.add_option("--peer-host", flags.peer_host, "address of the peer port");
-  app.add_option("--peer-port", flags.peer_port, "peer port; by default the HTTP port minus 1000");
-  app.add_option("--node-id", flags.node_id, "id of this node, without a configuration file");
-  app.add_option("--peers", flags.peers, "HTTP URLs of the other nodes, separated by commas");
-  app.add_option("--data-dir", flags.data_dir, "directory for the log and the snapshots");
-  app.add_option("--log-level", flags.log_level, "trace, debug, info, warn or error");
+  app.add_option("--config", flags.config, "configuration file (TOML)")->type_name("FILE");
+  app.add_option("--node", flags.node, "id of the [[node]] of the configuration file to run")
+      ->type_name("ID");
+  app.add_option("--host", flags.host, "address of the HTTP interface")->type_name("HOST");
+  app.add_option("--port", flags.port, "port of the HTTP interface")->type_name("PORT");
+  app.add_option("--peer-host", flags.peer_host, "address of the peer port")->type_name("HOST");
+  app.add_option("--peer-port", flags.peer_port, "peer port; by default the HTTP port minus 1000")
+      ->type_name("PORT");
+  app.add_option("--node-id", flags.node_id, "id of this node, without a configuration file")
+      ->type_name("ID");
+  app.add_option("--peers", flags.peers, "HTTP URLs of the other nodes, separated by commas")
+      ->type_name("URL,...");
+  app.add_option("--data-dir", flags.data_dir, "directory for the log and the snapshots")->type_name("DIR");
+  app.add_option("--log-level", flags.log_level, "trace, debug, info, warn or error")->type_name("LEVEL");
   app.add_flag("--join", flags.join,
                "with an empty data directory: wait to be added to the cluster of the other nodes");
   app.add_flag(
@@ -96,12 +100,14 @@ int main(int argc, char** argv) {
       "with an empty data directory: form a cluster with the other nodes, or, if they have one, wait for "
       "troupe member replace or add instead of exiting");
   app.add_option(
-      "--admin-token-file", flags.admin_token_file,
-      "unless this file exists: turn access control on, and write a token of the user admin into it");
+         "--admin-token-file", flags.admin_token_file,
+         "unless this file exists: turn access control on, and write a token of the user admin into it")
+      ->type_name("FILE");
   app.add_option(
-      "--initial-admin-token-file", flags.initial_admin_token_file,
-      "unless the cluster has an administrator: turn access control on, with the token in this file "
-      "for the user admin, valid for 30 days; until then serve only the probes");
+         "--initial-admin-token-file", flags.initial_admin_token_file,
+         "unless the cluster has an administrator: turn access control on, with the token in this file "
+         "for the user admin, valid for 30 days; until then serve only the probes")
+      ->type_name("FILE");
   app.add_flag("--check-config", check_only,
                "check the configuration, print the effective settings, and exit");
   try {

@@ -251,6 +251,12 @@ public:
          << description.substr(0, description.find('\n')) << '\n';
     return line.str();
   }
+
+  /// Without the options that it excludes, which crowd out the descriptions. A refusal names them.
+  std::string make_option_opts(const CLI::Option* option) const override {
+    const auto text = Formatter::make_option_opts(option);
+    return text.substr(0, text.find(" Excludes:"));
+  }
 };
 
 void add_examples(CLI::App& command, const std::string& words) {

@@ -115,7 +115,9 @@ void add_page_options(CLI::App& search, cli_options& o) {
       ->type_name("NAME");
   search.add_option("--distinct", o.distinct, "return one hit for each distinct value of this field")
       ->type_name("FIELD");
-  search.add_option("--select", o.select, "return only these fields of JSON values")
+  search
+      .add_option("--select", o.select,
+                  "return only these fields of JSON values; if the query has words, add --json to see them")
       ->type_name("FIELDS")
       ->delimiter(',')
       ->allow_extra_args(false);
@@ -191,7 +193,8 @@ void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_act
   auto* html = search->add_flag("--html", o.html, "with --json: also return highlights as escaped HTML");
   auto* many = search
                    ->add_option("--many", o.searches_file,
-                                "file with several searches, as for POST /v1/searches; - is standard input")
+                                "in place of the other options: a file with several searches, as for POST "
+                                "/v1/searches; - is standard input")
                    ->type_name("FILE");
   for (auto* of_one_search : search->get_options())
     if (of_one_search != many && of_one_search != search->get_help_ptr()) many->excludes(of_one_search);

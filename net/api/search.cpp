@@ -109,7 +109,7 @@ constexpr std::string_view get_search_openapi = R"json(
   "summary": "Find values by words, by meaning, or by both",
   "description": "Any node answers from its own index. With consistency=linearizable (the default) the
     answer sees every write that was answered before; vectors lag by nature, and vector_revision says
-    how far they are. docs/guides/search.md describes the query language.",
+    how far they are. docs/reference/queries.md describes the query language.",
   "parameters": [
     {
       "name": "q",

@@ -76,10 +76,8 @@ def ready(port):
 
 
 def commands():
-    """Every command in the tables of docs/reference/cli.md, such as "member add"."""
-    text = (CHECKOUT / "docs/reference/cli.md").read_text()
-    cells = re.findall(r"(?m)^\| (`.*?) \|", text.split("\n## Commands")[1].split("\n## ")[0])
-    return {name for cell in cells for name in re.findall(r"`([a-z][a-z-]*(?: [a-z][a-z-]*)?)[^`]*`", cell)}
+    """Every command of docs/reference/cli.md, such as "member add"."""
+    return set(re.findall(r"(?m)^### `troupe ([a-z][a-z-]*(?: [a-z][a-z-]*)?)`$", (CHECKOUT / "docs/reference/cli.md").read_text()))
 
 
 def test_every_command_has_a_manual_page(installed):
@@ -89,6 +87,7 @@ def test_every_command_has_a_manual_page(installed):
     for name, page in pages.items():
         title = name.removesuffix(".1.gz")
         assert f".TH {title.upper()} " in page and f".SH NAME\n{title} \\- " in page and ".SH OPTIONS" in page, page
+        assert re.search(r"\.SH EXAMPLES\n[A-Z].*\n\.IP\n\\f\(CW\$ .*troupe ", page), page
     assert "\\-\\-wait\\-vectors" in pages["troupe-search.1.gz"]
     assert "\\-\\-check\\-config" in gzip.decompress((installed / "share/man/man8/trouped.8.gz").read_bytes()).decode()
 

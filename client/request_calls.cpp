@@ -48,7 +48,8 @@ result<search_result> found(search_result r) {
                        ", vectors up to " + std::to_string(r.vector_revision.value)};
   case search_outcome::no_index: break;
   }
-  return failure{failure_kind::invalid, "this index is disabled in the configuration of the node"};
+  return failure{failure_kind::invalid,
+                 r.detail.empty() ? "this index is disabled in the configuration of the node" : r.detail};
 }
 
 /// Converts the result of a transaction with one operation: `convert` gets the result of the operation, or a

@@ -282,7 +282,11 @@ open_data_options options_of_data(const config::node_config& config, std::mt1993
   return o;
 }
 
-void log_recovery(const opened_data& opened) {
+void log_recovery(const opened_data& opened, const std::string& data_dir) {
+  // A node that is started from another directory than before would otherwise seem to have lost its data.
+  if (std::error_code failed; !opened.recovered)
+    spdlog::info("starting without data, in the new or empty directory {}",
+                 std::filesystem::absolute(data_dir, failed).lexically_normal().string());
   if (!opened.notes.empty()) spdlog::warn("recovery: {}", opened.notes);
   for (auto& line : opened.recoveries)
     spdlog::warn("THIS DATA DIRECTORY WAS REBUILT, acknowledged writes may be missing: {}", line);
@@ -382,7 +386,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
 
   auto& opened = std::get<opened_data>(data);
   if (const auto& known = opened.record.bootstrap; known.formed) cluster->set(known.accepted->cluster);
-  log_recovery(opened);
+  log_recovery(opened, config.data_dir);
   std::get<search_setup>(search).embedder.cluster_is_new =
       !opened.recovered && !config.join && !config.form_or_join;
   log_console(config, tls.http != nullptr);

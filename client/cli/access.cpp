@@ -163,7 +163,9 @@ void add_access_commands(CLI::App& app, cli_actions& actions) {
 
   auto* role = group("role", "manage roles, which grant permissions");
   auto* role_put = add(role, "put", "NAME", "create or replace a role", run_role_put);
-  repeated(role_put, "--read", a->read, "allow reading keys with this prefix")->type_name("PREFIX");
+  repeated(role_put, "--read", a->read,
+           "allow reading keys with this prefix, which is literal: * is no wildcard")
+      ->type_name("PREFIX");
   repeated(role_put, "--write", a->write, "allow writing keys with this prefix")->type_name("PREFIX");
   role_put->add_flag("--read-all", a->read_all, "allow reading all keys");
   role_put->add_flag("--write-all", a->write_all, "allow writing all keys");
@@ -187,8 +189,10 @@ void add_access_commands(CLI::App& app, cli_actions& actions) {
   add(user, "list", nullptr, "list all users", run_listing<access_view::users>);
 
   auto* token = group("token", "create, revoke and list access tokens");
-  auto* create =
-      add(token, "create", "USER", "create a token and print it; it cannot be shown again", run_token_create);
+  auto* create = add(token, "create", "USER",
+                     "create a token and print it; it cannot be shown again\n"
+                     "Roles restrict a token only once the cluster has an administrator.",
+                     run_token_create);
   create->add_option("--name", a->token_name, "a label that says what the token is for");
   create->add_option("--ttl", a->ttl_ms, "time until the token expires")
       ->transform(CLI::Validator{read_time, ""})

@@ -39,12 +39,15 @@ void add_global(CLI::App& app, raw_options& raw) {
       ->default_str("10s");
   auto* certificate = app.add_option("--certificate", raw.tls.certificate, "PEM file: TLS certificate")
                           ->check(not_empty)
+                          ->type_name("FILE")
                           ->envname("TROUPE_CERTIFICATE");
   auto* key = app.add_option("--key", raw.tls.key, "PEM file: private key of the certificate")
                   ->check(not_empty)
+                  ->type_name("FILE")
                   ->envname("TROUPE_KEY");
   auto* ca = app.add_option("--ca", raw.tls.authority, "PEM file: CA certificate of the cluster")
                  ->check(not_empty)
+                 ->type_name("FILE")
                  ->envname("TROUPE_CA");
   certificate->needs(key)->needs(ca);
   key->needs(certificate)->needs(ca);

@@ -51,7 +51,7 @@ function HealthLink() {
   return (
     <a class={`health ${tone}`} href={link("cluster")}>
       <span class="dot" />
-      {status && <b>{status.node_id}</b>} {word}
+      {status && <b>Node {status.node_id}</b>} {word}
     </a>
   );
 }

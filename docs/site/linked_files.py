@@ -89,12 +89,13 @@ def on_page_read_source(page: Page, config: MkDocsConfig) -> str:
 
 
 def on_post_build(config: MkDocsConfig) -> None:
-    """Takes source files out of the search, where they would crowd out the pages that explain them."""
-    def is_source(location: str) -> bool:
+    """Takes source files and decisions out of the search, where they would crowd out the pages for users."""
+    def is_left_out(location: str) -> bool:
         name = location.partition("#")[0].removesuffix(".html")
-        return name.startswith(OUTSIDE) and (ROOT / name.removeprefix(OUTSIDE)).exists()
+        is_source = name.startswith(OUTSIDE) and (ROOT / name.removeprefix(OUTSIDE)).exists()
+        return is_source or name.startswith("internals/decisions/0")
 
     file = Path(config["site_dir"], "search/search_index.json")
     index = json.loads(file.read_text(encoding="utf-8"))
-    index["docs"] = [entry for entry in index["docs"] if not is_source(entry["location"])]
+    index["docs"] = [entry for entry in index["docs"] if not is_left_out(entry["location"])]
     file.write_text(json.dumps(index), encoding="utf-8")

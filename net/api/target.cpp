@@ -122,7 +122,8 @@ result<http_target> parse_target(std::string_view text) {
   const auto parsed = boost::urls::parse_origin_form(text);
   if (!parsed)
     return error{errc::invalid_argument,
-                 "the request target is not a valid path and query (RFC 3986): " + parsed.error().message()};
+                 "the request target is not a valid path and query (RFC 3986): " + parsed.error().message() +
+                     (text.find('%') == text.npos ? "" : "; a percent sign itself is written %25")};
   http_target target;
   for (auto segment : parsed->encoded_segments())
     target.segments.push_back(segment.decode());

@@ -66,7 +66,8 @@ std::string certificate_problem(SSL* connection) {
   case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
   case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
   case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
-  case X509_V_ERR_CERT_SIGNATURE_FAILURE: return "its certificate is not signed by a CA in tls.ca";
+  case X509_V_ERR_CERT_SIGNATURE_FAILURE:
+    return "its certificate is not signed by a CA in tls.ca (for troupe: --ca)";
   default: return std::string("its certificate is refused: ") + ::X509_verify_cert_error_string(verdict);
   }
   const auto code = ::ERR_peek_error();

@@ -83,10 +83,12 @@ def machine(tmp_path, archive):
 def test_a_new_directory_finds_a_product_by_meaning_also_after_a_restart(machine):
     with machine.node() as node:
         assert f"the console is at http://127.0.0.1:{machine.port}/console/" in node.log()
+        assert f"new or empty directory {HOME}/troupe-data/node-{machine.port}\n" in node.log()
         assert machine.answers("/console/") == 200
         machine.troupe("import", "examples/products.csv", "--prefix", "products/")
         assert "helmet" in machine.troupe("search", "--mode", "semantic", "--wait-vectors", "cycling safety")
-    with machine.node():
+    with machine.node() as node:
+        assert node.log(100_000).count("new or empty directory") == 1, "only at the first start"
         machine.troupe("put", "help", "How do I reset my password?")
         found = machine.troupe("search", "--mode", "semantic", "--wait-vectors", "--limit", "1", "forgot my login")
         assert "password" in found
@@ -98,6 +100,9 @@ def test_a_directory_with_data_and_no_model_stays_without_one(machine):
     with machine.node("--data-dir", "data") as node:
         wait_until(lambda: "has data and no model, and stays so" in node.log(), 30, node.log)
         assert not machine.model()
+        refused = machine.run("bin/troupe", "--endpoints", f"127.0.0.1:{machine.peer_port}", "search", "--mode",
+                              "semantic", "password")
+        assert "this cluster has no embedding model" in refused.stdout
     machine.write("model.toml", '[embedding]\nprovider = "builtin"\nmodel_dir = "share/troupe/all-MiniLM-L6-v2"\n')
     with machine.node("--data-dir", "data", "--config", "/model.toml"):
         assert "all-MiniLM-L6-v2" in wait_until(machine.model, 30, "the model that was asked for")

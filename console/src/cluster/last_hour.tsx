@@ -78,7 +78,7 @@ export function LastHour({ node }: { node: string }) {
   return (
     <section class="stack" aria-label="The last hour">
       <div class="row">
-        <h2>The last hour on {node}</h2>
+        <h2>The last hour on node {node}</h2>
         <span class="muted">Each node shows its own metrics since it started.</span>
       </div>
       {reachable && <Failed failure={loaded.failure} />}

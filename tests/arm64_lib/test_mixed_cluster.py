@@ -1,6 +1,7 @@
 """The archive for arm64, under qemu-user, beside nodes of this machine. tests/arm64 builds what this needs."""
 
 import shlex
+import shutil
 import subprocess
 
 import pytest
@@ -93,12 +94,16 @@ def test_it_joins_a_running_cluster_by_a_snapshot(arm64, tmp_path):
     settings = {**SETTINGS, "embedding": {}, "storage": {"segment_bytes": "16KiB", "snapshot_keep_entries": 0}}
     with Cluster(tmp_path, settings=settings) as cluster:
         x86, other, arm = cluster.start().nodes
-        assert arm.terminate() == 0
-        for _ in range(4):
+        for _ in range(3):
             troupe(None, x86, "import", CHECKOUT / "examples/products.csv", "--prefix", "products/")
-        for node in (x86, other):
-            troupe(None, node, "snapshot")
-        arm.build = arm64
-        arm.start().wait_ready(120)
+            cluster.wait_settled()
+            for node in (x86, other):
+                troupe(None, node, "snapshot")
+        assert arm.terminate() == 0
+        shutil.rmtree(arm.data_dir)
+        arm.build, arm.extra = arm64, ["--join"]
+        arm.start()
+        troupe(None, x86, "member", "replace", arm.id)
+        arm.wait_ready(120)
         assert what_it_has(arm) == what_it_has(x86)
-        assert arm.status()["snapshot_index"] > 0, "it has made no snapshot of its own"
+        assert arm.status()["snapshot_index"] > 0, "only the leader's snapshot can be there"

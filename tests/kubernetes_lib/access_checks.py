@@ -1,4 +1,4 @@
-"""A store with TLS and access control, as docs/guides/kubernetes.md sets it up, and checks that it is closed to others."""
+"""A store with TLS and access control, as docs/guides/kubernetes.md sets it up, and checks that it is closed."""
 
 import subprocess
 from pathlib import Path

@@ -54,5 +54,5 @@ def for_arm64(made, directory):
     home = unpack(made, "aarch64", directory / "arm64")
     for name in ("trouped", "troupe", "troupe-recover"):
         loader = ["qemu-aarch64", home / "libexec" / name, "--inhibit-cache", "--library-path", "$ORIGIN"]
-        version = subprocess.run([*loader, home / "lib" / name, "--version"], capture_output=True, text=True, check=True)
-        assert home.name == f"troupe-{version.stdout.strip()}-linux-aarch64"
+        version = subprocess.check_output([*loader, home / "lib" / name, "--version"], text=True)
+        assert home.name == f"troupe-{version.strip()}-linux-aarch64"

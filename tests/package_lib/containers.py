@@ -17,7 +17,7 @@ from .machine import ENVIRONMENT, call, debian, process_1_of
 CGROUPS = pathlib.Path("/sys/fs/cgroup")
 # What does not matter for a single run, or is done here for all services.
 IGNORED = {"build", "image", "depends_on", "restart", "ports", "read_only", "cap_drop", "healthcheck", "environment", "volumes", "command", "entrypoint",
-           "mem_limit", "pids_limit", "pull_policy"}
+           "mem_limit", "pids_limit", "pull_policy", "stop_grace_period"}
 
 
 class Image:

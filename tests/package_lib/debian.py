@@ -57,7 +57,7 @@ def _output(*command):
 
 
 def _sources(codename):
-    """[(mirror, suite)] for a release of Debian, its updates and its security updates, on the mirrors of this machine."""
+    """[(mirror, suite)] for a release of Debian, its updates and security updates, on this machine's mirrors."""
     listed = _output("apt-get", "indextargets", "--format", "$(CODENAME) $(REPO_URI)", "Created-By: Packages",
                      "Origin: Debian", "Component: main")
     mirrors = {suite.partition("-")[2]: mirror for suite, mirror in map(str.split, listed.splitlines())}

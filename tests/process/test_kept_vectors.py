@@ -154,7 +154,8 @@ def test_an_endpoint_is_not_asked_again_for_the_same_text(make_cluster, endpoint
         assert endpoint.embedded() == ["cab"]
         with pytest.raises(InvalidRequest, match="does not accept vectors from clients"):
             db.set("p/1", 1, keep_vector=True)
-        assert "does not accept vectors" in Cli(peers(cluster)).refused("put", "p/1", "1", "--keep-vector", code=INVALID)
+        refusal = Cli(peers(cluster)).refused("put", "p/1", "1", "--keep-vector", code=INVALID)
+        assert "does not accept vectors" in refusal
 
 
 def test_the_passages_of_a_long_text_move_to_a_cluster_that_takes_vectors(make_cluster, endpoint, cluster, db):

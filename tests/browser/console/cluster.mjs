@@ -53,7 +53,7 @@ export async function lostQuorum(visit) {
   await sees(status, `--node ${other}`);
   await visit.control("start", leader);
   await visit.control("start", other);
-  await link(page, `${survivor} healthy`).waitFor();
+  await link(page, `Node ${survivor} healthy`).waitFor();
   await button(page, "Save").click();
   await sees(page, "Saved at revision");
   assert.equal(await visit.text("quorum"), "written later");

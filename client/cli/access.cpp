@@ -189,10 +189,8 @@ void add_access_commands(CLI::App& app, cli_actions& actions) {
   add(user, "list", nullptr, "list all users", run_listing<access_view::users>);
 
   auto* token = group("token", "create, revoke and list access tokens");
-  auto* create = add(token, "create", "USER",
-                     "create a token and print it; it cannot be shown again\n"
-                     "Roles restrict a token only once the cluster has an administrator.",
-                     run_token_create);
+  auto* create =
+      add(token, "create", "USER", "create a token and print it; it cannot be shown again", run_token_create);
   create->add_option("--name", a->token_name, "a label that says what the token is for");
   create->add_option("--ttl", a->ttl_ms, "time until the token expires")
       ->transform(CLI::Validator{read_time, ""})

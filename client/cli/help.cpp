@@ -225,7 +225,7 @@ constexpr command_help command_helps[]{
   # Create a token for the user web
   $ troupe token create web)sh"},
     {"token create", nullptr, R"sh(
-  # Save a token that is valid for 90 days
+  # Save a token for 90 days; roles restrict it only once the cluster has an administrator
   $ troupe token create web --name storefront --ttl 90d > web.token)sh"},
     {"token revoke", nullptr, R"sh(
   # Revoke a token by the id that troupe token list shows

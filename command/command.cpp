@@ -17,6 +17,7 @@ struct format_of_body {
   }
   format_version operator()(const transaction& t) const { return t.format(); }
   format_version operator()(const compact_history& compact) const {
+    if (compact.keep_changes) return command_format_version_keep_changes;
     return compact.exact ? command_format_version_rich : command_format_version;
   }
   format_version operator()(const one_of<open_session, close_session> auto&) const {

@@ -48,6 +48,9 @@ struct compact_history {
   /// The request of a client, which needs write permission on all keys. It is refused, not clamped, if the
   /// revision does not exist yet or is not above the compacted one. Part of feature level 10.
   bool exact = false;
+  /// With `exact`: the changes of `revision` stay too, for watchers that begin there. The state records the
+  /// revision, and only a later one than the recorded is accepted. Part of feature level 14.
+  bool keep_changes = false;
   friend bool operator==(const compact_history&, const compact_history&) = default;
 };
 

@@ -80,6 +80,7 @@ template <class Archive>
 void serialize(Archive& ar, compact_history& v, unsigned level) {
   ar& v.revision;
   if (level >= levels::rich_transactions) ar& v.exact;
+  if (level >= levels::compaction_records) ar& v.keep_changes;
 }
 template <class Archive>
 void serialize(Archive& ar, embedding_model& v, unsigned level) {

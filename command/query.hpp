@@ -145,6 +145,14 @@ struct key_deletion {
   friend bool operator==(const key_deletion&, const key_deletion&) = default;
 };
 
+/// Upper bounds for the revisions at which a range was written, up to the compacted one.
+struct write_bounds {
+  revision_t last_put;
+  revision_t last_deletion;
+
+  friend bool operator==(const write_bounds&, const write_bounds&) = default;
+};
+
 struct query_result {
   query_outcome code = query_outcome::ok;
   revision_t revision;  ///< the revision that was read
@@ -162,6 +170,9 @@ struct query_result {
   std::string next_start = {};
   std::vector<key_deletion> deletions = {}; ///< answers a versions_query, newest first
   std::vector<item_vectors> vectors = {};   ///< if they were asked for: one for each item
+  // These two stay within the node, and are never encoded.
+  revision_t compacted_by_client = {};               ///< as compact_history::keep_changes has recorded it
+  std::optional<write_bounds> compacted_writes = {}; ///< for local_options::resumes_from; none: unknown
 
   /// Null if the item at this place lasts.
   const item_end* end_of(std::size_t item) const {

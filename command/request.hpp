@@ -99,6 +99,19 @@ struct renew_leases_request {
   friend bool operator==(const renew_leases_request&, const renew_leases_request&) = default;
 };
 
+/// What a protocol within the node may add to a request. Never encoded.
+struct local_options {
+  /// A transaction that only reads is a stale read, and a watch goes on while there is no leader.
+  bool without_leader = false;
+  /// With a range_query: asks for query_result::compacted_writes if this revision is compacted.
+  revision_t resumes_from = {};
+  /// For the pages of one range_query: while this object exists, the revision of the first page stays
+  /// readable for the others.
+  std::shared_ptr<const void> pages_of = {};
+
+  friend bool operator==(const local_options&, const local_options&) = default;
+};
+
 struct request {
   std::uint64_t id = 0;              ///< chosen by the client, unique among its open requests
   std::uint32_t timeout_ms = 10'000; ///< counted from its arrival; the node then answers with a refusal
@@ -107,6 +120,7 @@ struct request {
                access_request, collections_request>
       body;
   credentials from = {};
+  local_options local = {};
 
   friend bool operator==(const request&, const request&) = default;
 };
@@ -136,6 +150,12 @@ struct refusal {
 };
 
 enum class node_role : std::uint8_t { forming = 0, follower = 1, candidate = 2, leader = 3, learner = 4 };
+
+enum class leader_state : std::uint8_t {
+  known,
+  awaited, ///< there is none, perhaps only during an election
+  missing, ///< there has been none for longer than an election takes
+};
 
 struct member_status {
   node_id id;

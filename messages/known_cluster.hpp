@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/ids.hpp"
+#include "command/request.hpp"
 
 #include <atomic>
 
@@ -19,7 +20,12 @@ public:
   /// None while the cluster forms.
   cluster_id get() const { return known_.load(std::memory_order_acquire) ? id_ : cluster_id{}; }
 
+  /// Unlike the id, this changes.
+  void set_leader(leader_state now) { leader_.store(now, std::memory_order_relaxed); }
+  leader_state leader() const { return leader_.load(std::memory_order_relaxed); }
+
 private:
+  std::atomic<leader_state> leader_{leader_state::awaited};
   cluster_id id_;
   std::atomic<bool> known_{false};
 };

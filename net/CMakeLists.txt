@@ -58,7 +58,8 @@ troupe_library(etcd_translation FOLDERS etcd/translation LINKS troupe::etcd_sche
 troupe_library(etcd FOLDERS etcd LINKS troupe::etcd_translation troupe::http_gateway)
 
 # troupe::grpc: gRPC for any service. troupe::grpc_session: its bytes, without sockets and the front end.
-troupe_library(grpc_session SOURCES grpc/headers.cpp grpc/send_queue.cpp grpc/session.cpp grpc/stream.cpp
+troupe_library(grpc_session
+  SOURCES grpc/headers.cpp grpc/idle_resets.cpp grpc/send_queue.cpp grpc/session.cpp grpc/stream.cpp
   LINKS troupe::secrets ${NGHTTP2_LIBRARY})
 troupe_library(grpc SOURCES grpc/connection.cpp grpc/server.cpp LINKS troupe::grpc_session troupe::frontend)
 

@@ -88,6 +88,7 @@ struct routed_query {
   bool wait_for_revision = true;                 ///< as in read_request
   /// Run in place of `request`, and answered with a command_result. It only reads.
   std::shared_ptr<const transaction> read_only = {};
+  local_options local = {};
 };
 
 /// Reads that need a state in which `index` is applied. They wait in the storage actor until it is.

@@ -23,6 +23,7 @@ struct routed_watch {
   watch_request request;
   deadline due;
   caller_id caller = anonymous_caller;
+  bool without_leader = false; ///< as in local_options
 };
 
 /// Watches without `from` begin behind this log index. Sent without watches when the access table has

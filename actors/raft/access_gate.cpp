@@ -30,6 +30,7 @@ bool shows_keys(const request& r) {
 }
 
 bool works_without_leader(const request& r) {
+  if (r.local.without_leader) return true;
   if (const auto* read = std::get_if<read_request>(&r.body)) return read->mode == consistency::stale;
   if (const auto* search = std::get_if<search_request>(&r.body))
     return search->freshness == consistency::stale;

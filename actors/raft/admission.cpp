@@ -23,7 +23,7 @@ bool is_stuck_on_disk(const raft_context& ctx) {
 /// Whether the answer depends on the newest committed state. Later pages of a search do not: they show
 /// results that were found with the first.
 bool needs_newest_state(const request& r) {
-  if (std::holds_alternative<write_request>(r.body)) return true;
+  if (std::holds_alternative<write_request>(r.body)) return !r.local.without_leader;
   if (auto* read = std::get_if<read_request>(&r.body)) return read->mode == consistency::linearizable;
   if (auto* backup = std::get_if<backup_request>(&r.body)) return !backup->covers;
   if (std::holds_alternative<watch_request>(r.body)) return true;

@@ -64,6 +64,7 @@ void client_reads::keep_stale(std::vector<Routed>& list, Routed routed, std::siz
 void client_reads::accept(const request& r, const read_request& q, const answer_sink_actor& caller) {
   routed_query routed{caller, r.id, q.body, ctx_.due_in(r.timeout_ms), r.from.caller};
   routed.wait_for_revision = q.wait_for_revision;
+  routed.local = r.local;
   if (q.mode == consistency::stale) {
     keep_stale(stale_.queries, std::move(routed), ctx_.options.reads_max);
   } else if (queries_ >= ctx_.options.reads_max) {
@@ -84,11 +85,15 @@ bool client_reads::accept_read_only(const request& r, const write_request& w,
   if (queries_ >= ctx_.options.reads_max || (held != 0 && held + bytes > ctx_.options.writes_bytes_max)) {
     ctx_.answers.refuse(caller, r.id, overloaded());
   } else {
-    ++queries_;
     routed_query routed{caller, r.id, {}, ctx_.due_in(r.timeout_ms), r.from.caller};
     const auto charged = std::make_shared<charged_transaction>(*std::move(t), bytes, read_only_bytes_);
     routed.read_only = std::shared_ptr<const transaction>{charged, &charged->what};
-    accepted_.queries.push_back(std::move(routed));
+    if (r.local.without_leader) {
+      keep_stale(stale_.queries, std::move(routed), ctx_.options.reads_max);
+    } else {
+      ++queries_;
+      accepted_.queries.push_back(std::move(routed));
+    }
   }
   return true;
 }
@@ -121,8 +126,8 @@ void client_reads::accept_backup(const request& r, const answer_sink_actor& call
 }
 
 void client_reads::accept(const request& r, const watch_request& w, const answer_sink_actor& caller) {
-  routed_watch routed{caller, r.id, w, ctx_.due_in(r.timeout_ms), r.from.caller};
-  if (w.from && !ctx_.has_leader()) {
+  routed_watch routed{caller, r.id, w, ctx_.due_in(r.timeout_ms), r.from.caller, r.local.without_leader};
+  if (w.from && !ctx_.has_leader() && !r.local.without_leader) {
     // Cut off from the others this node would say for ever that nothing happens. Another one may know more.
     ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));
   } else if (w.from) {

@@ -20,7 +20,19 @@ void leader_loss::maintain() {
   report();
 }
 
+void leader_loss::publish() {
+  auto now = leader_state::known;
+  if (ctx_.has_leader()) {
+    election_end_.reset();
+  } else {
+    if (!election_end_) election_end_ = ctx_.due_in(election_ms);
+    now = election_end_->passed(ctx_.now_ms) ? leader_state::missing : leader_state::awaited;
+  }
+  if (ctx_.options.cluster) ctx_.options.cluster->set_leader(now);
+}
+
 void leader_loss::time_passed() {
+  publish();
   if (!ctx_.has_leader()) return;
   last_leader_ = ctx_.core->leader();
   last_led_ms_ = ctx_.now_ms;

@@ -12,6 +12,8 @@ namespace troupe {
 class leader_loss {
 public:
   static constexpr std::int64_t patience_ms = 5'000;
+  /// After this time without a leader, known_cluster says that it is missing.
+  static constexpr std::int64_t election_ms = 3'000;
 
   explicit leader_loss(const raft_context& ctx) : ctx_(ctx) {}
 
@@ -24,6 +26,7 @@ public:
   void add_last_contact(cluster_status& status) const;
 
 private:
+  void publish();
   void report() const;
 
   const raft_context& ctx_;
@@ -33,6 +36,7 @@ private:
     bool reported = false;
   };
   std::optional<loss> loss_; ///< none: there is a leader
+  std::optional<deadline> election_end_; ///< likewise
   node_id last_leader_;      ///< empty: none since the start
   std::int64_t last_led_ms_ = 0;
 };

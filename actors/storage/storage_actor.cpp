@@ -50,8 +50,14 @@ void answer_read(storage_pointer self, routed_query q, std::optional<std::uint64
     return go_on_counting(self);
   }
   const auto& rights = *access.rights_of(q.caller);
-  auto result =
-      s.machine->run(q.request, s.log_time_ms, q.leases_of ? q.leases_of : rights.leases_of(), counted);
+  const auto* held = q.local.pages_of ? s.pages.find(q.local.pages_of) : nullptr;
+  auto result = held ? held->run(q.request)
+                     : s.machine->run(q.request, s.log_time_ms,
+                                      q.leases_of ? q.leases_of : rights.leases_of(), counted);
+  if (q.local.pages_of) s.pages.page_read(q.local.pages_of, *s.machine, result);
+  if (const auto* range = std::get_if<range_query>(&q.request);
+      range && q.local.resumes_from && q.local.resumes_from <= result.compacted)
+    result.compacted_writes = s.machine->compacted_writes(range->start, range->end);
   if (auto* of = std::get_if<lease_keys_query>(&q.request);
       of && !may_read_lease(*s.machine, rights, of->lease))
     return s.answers.refuse(q.sink, q.id,
@@ -253,8 +259,9 @@ state_released release_state(storage_pointer self, const state_release& release)
     self->state.answers.refuse(
         q.sink, q.id, {refusal_kind::not_ready, 1'000, "this node is loading a snapshot; ask another node"});
   };
-  // Both keep the state alive.
+  // These keep the state alive.
   s.read_views.clear();
+  s.pages.clear();
   std::ranges::for_each(s.counts.abandon(), refuse);
   s.answers.flush(static_cast<storage_actor::base*>(self));
   std::swap(*s.machine, *release.into);
@@ -290,6 +297,7 @@ void on_tick(storage_pointer self, const tick& t) {
     return over;
   });
   s.events.time_passed(t.steady_ms, *s.machine);
+  s.pages.forget_abandoned();
   s.machine->compact_some(s.options.compaction_work);
 }
 

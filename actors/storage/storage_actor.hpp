@@ -7,6 +7,7 @@
 #include "actors/messages/storage_messages.hpp"
 #include "actors/messages/supervisor_messages.hpp"
 #include "actors/storage/event_reader.hpp"
+#include "actors/storage/paged_reads.hpp"
 #include "actors/storage/pending_counts.hpp"
 #include "actors/storage/waiting_reads.hpp"
 #include "storage/snapshots/read_view.hpp"
@@ -52,6 +53,7 @@ struct storage_state {
   std::shared_ptr<storage::state_machine> machine;
   waiting_reads waiting;
   pending_counts counts;
+  paged_reads pages;
   bool count_step_sent = false;
   answer_collector answers;
   std::map<std::uint64_t, held_read_view> read_views; ///< at most storage::read_views_max

@@ -110,19 +110,20 @@ void start_later(watch_hub_pointer self, index_t index, routed_watch&& w) {
   s.starting.emplace(index, std::move(w));
 }
 
-void refuse_all(watch_hub_state& s, const refusal& why) {
-  s.table->remove_if([&](const watch_selection&, const waiting_watch& w) {
+void refuse_cut_off(watch_hub_state& s, const refusal& why) {
+  const auto ends = [&](const auto& w) {
+    if (w.without_leader && why.kind == refusal_kind::no_leader) return false;
     s.answers.refuse(w.sink, w.id, why);
     return true;
-  });
-  for (auto& [index, w] : std::exchange(s.starting, {}))
-    s.answers.refuse(w.sink, w.id, why);
+  };
+  s.table->remove_if([&](const watch_selection&, const waiting_watch& w) { return ends(w); });
+  erase_values_if(s.starting, [&](const auto& entry) { return ends(entry.second); });
 }
 
 void accept(watch_hub_pointer self, watch_batch& batch) {
   auto& s = self->state;
   follow_access(s, batch.access);
-  if (batch.cut_off) refuse_all(s, *batch.cut_off);
+  if (batch.cut_off) refuse_cut_off(s, *batch.cut_off);
   // A watch that does not wait is told the table's revision, which writes of other keys leave behind.
   const bool lags = s.table->new_keys_wanted() != nullptr;
   for (auto& w : batch.watches) {

@@ -138,7 +138,8 @@ bool watch_table::add(const routed_watch& w) {
   const auto known = groups_.find(what);
   if (known == groups_.end() && group_bytes_ + bytes_of(what) > limits_.group_bytes_max) return false;
   // The first revision is 1.
-  waiting_watch watch{w.sink, w.id, std::max(*r.from, revision_t{1}), w.due, r.wait, w.caller};
+  waiting_watch watch{w.sink,          w.id, std::max(*r.from, revision_t{1}), w.due, r.wait, w.caller,
+                      w.without_leader};
   const auto group =
       known == groups_.end() ? make_group(std::move(what)) : result<watch_group*>{&known->second};
   if (!group) {

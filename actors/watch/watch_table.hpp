@@ -44,6 +44,7 @@ struct waiting_watch {
   deadline due;
   bool wait = true;
   caller_id caller = anonymous_caller;
+  bool without_leader = false; ///< as in local_options
 };
 
 /// Watches that want to see the same.

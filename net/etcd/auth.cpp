@@ -12,8 +12,12 @@ public:
   using unary_handler::unary_handler;
 
 private:
-  /// Clients with a password go on without a token if they are told that access control is off.
   void run() override {
+    turn_.emplace(context().logins, [this] { check_enabled(); });
+  }
+
+  /// Clients with a password go on without a token if they are told that access control is off.
+  void check_enabled() {
     // Linearizable, because a node that has just started may not know yet that it is on.
     auto listing = request_of(access_request{false, std::string{admin_name}});
     listing.from = {member_caller};
@@ -44,6 +48,7 @@ private:
 
   pb::AuthenticateResponse response_;
   std::shared_ptr<void> alive_ = std::make_shared<bool>(); ///< a login cannot be cancelled
+  std::optional<semaphore::ticket> turn_;
 };
 
 } // namespace

@@ -2,9 +2,16 @@
 
 #include "net/etcd/methods.hpp"
 
+#include <bit>
+
 namespace troupe::net::etcd {
 
 namespace {
+
+/// The exact size would tell a user how large the values of others are.
+std::uint64_t coarse_size(std::uint64_t bytes) {
+  return std::bit_ceil(std::max(bytes, std::uint64_t{64} << 20));
+}
 
 /// Calls then(cluster_status&) for any valid user: clients do not start without the members and the version.
 template <class Then>
@@ -14,7 +21,11 @@ void with_status(handler& h, Then then) {
     if (!why || why->kind != refusal_kind::forbidden) return then(h.expect<cluster_status>(body));
     auto as_node = h.request_of(status_request{});
     as_node.from = {member_caller};
-    h.submit(std::move(as_node), [&h, then](answer_body& again) { then(h.expect<cluster_status>(again)); });
+    h.submit(std::move(as_node), [&h, then](answer_body& again) {
+      auto& status = h.expect<cluster_status>(again);
+      status.memory_bytes = coarse_size(status.memory_bytes);
+      then(status);
+    });
   });
 }
 

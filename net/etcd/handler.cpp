@@ -1,5 +1,6 @@
 #include "net/etcd/handler.hpp"
 
+#include "net/etcd/translation/message_parts.hpp"
 #include "net/secrets/secrets.hpp"
 
 namespace troupe::net::etcd {
@@ -25,6 +26,7 @@ std::optional<command_bounds> bounds_for_long_ranges(const command& proposed,
 handler::~handler() {
   if (open_ != 0) front().cancel(open_);
   if (needs_leader_) context_.leader.remove(call_);
+  front().budget()->memory.used -= decoded_bytes_;
 }
 
 request handler::request_of(request_body body) const {
@@ -50,8 +52,31 @@ write_request handler::write_of(const command& proposed) const {
   return write;
 }
 
+request handler::reading(transaction txn, consistency mode) const {
+  auto asked = request_of(write_of({{}, {}, std::move(txn)}));
+  asked.local.without_leader = mode == consistency::stale;
+  return asked;
+}
+
+command_result& handler::expect_whole(answer_body& body) const {
+  auto& result = expect<command_result>(body);
+  if (result.truncated) throw bad_request{errors::busy};
+  return result;
+}
+
+void handler::note_compaction(const answer_body& body) {
+  if (const auto* result = std::get_if<query_result>(&body); result && result->compacted_by_client)
+    context_.compacted_by_client =
+        std::max(context_.compacted_by_client, to_etcd(result->compacted_by_client));
+}
+
 std::optional<rpc_status> handler::failure_of(const answer_body& body) const {
-  if (const auto* why = std::get_if<refusal>(&body)) return status_of(*why, call_.metadata().from);
+  if (const auto* why = std::get_if<refusal>(&body)) {
+    // Clients repeat a read after UNAVAILABLE. For a write, only the other error says that it was not
+    // applied.
+    if (why->kind == refusal_kind::overloaded && !may_have_effect_) return errors::busy;
+    return status_of(*why, call_.metadata().from);
+  }
   if (const auto* read = std::get_if<query_result>(&body); read && read->code != query_outcome::ok)
     return status_of(read->code);
   if (const auto* applied = std::get_if<command_result>(&body); applied && applied->code != outcome::applied)
@@ -75,9 +100,24 @@ void handler::end_without_leader() {
   if (needs_leader_) context_.leader.add(call_);
 }
 
-void handler::parse(std::string_view bytes, google::protobuf::Message& into) const {
-  if (call_.metadata().requires_leader && context_.leader.is_missing()) throw bad_request{errors::no_leader};
+void handler::charge_for_decoding(std::string_view bytes, const google::protobuf::Descriptor& type) {
+  auto& memory = front().budget()->memory;
+  memory.used -= std::exchange(decoded_bytes_, 0);
+  const auto parts = count_parts(bytes, type);
+  const auto needed = parts * message_part_bytes;
+  if (needed <= memory_budget::small_answer) return;
+  if (parts > message_parts_max || needed > memory.max)
+    throw bad_request{&type == pb::TxnRequest::descriptor() ? errors::too_many_operations
+                                                            : errors::request_too_large};
+  if (!memory.reserve(needed)) throw bad_request{errors::busy};
+  decoded_bytes_ = needed;
+}
+
+void handler::parse(std::string_view bytes, google::protobuf::Message& into) {
+  if (call_.metadata().requires_leader && front().leader() == leader_state::missing)
+    throw bad_request{errors::no_leader};
   if (bytes.size() > context_.options.request_bytes_max) throw bad_request{errors::request_too_large};
+  charge_for_decoding(bytes, *into.GetDescriptor());
   if (!into.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     throw bad_request{{rpc_code::invalid_argument, "the message is not a valid " + into.GetTypeName()}};
 }

@@ -31,12 +31,16 @@ public:
   /// Throws bad_request if the command is invalid or too large.
   write_request write_of(const command& proposed) const;
 
+  /// A request for a transaction that only reads.
+  request reading(transaction txn, consistency mode = consistency::linearizable) const;
+
   /// then(answer_body&) gets any answer, perhaps before this returns. It may throw bad_request.
   template <class Then>
   void submit(request&& asked, Then then, bool whole_answer = false) {
     const auto id = front().submit(std::move(asked), {.whole_answer = whole_answer},
                                    [this, then = std::move(then)](answer_body& body) mutable {
                                      open_ = 0;
+                                     note_compaction(body);
                                      guarded([&] { then(body); });
                                    });
     if (front().is_open(id)) open_ = id;
@@ -52,12 +56,18 @@ public:
   /// then(command_result&) gets all results: once the command is applied, an error would be a lie.
   template <class Then>
   void apply(const command& proposed, Then then) {
-    const auto* txn = std::get_if<transaction>(&proposed.body);
-    ask<command_result>(write_of(proposed), std::move(then), !txn || !txn->only_reads());
+    may_have_effect_ = true;
+    ask<command_result>(write_of(proposed), std::move(then), true);
   }
   template <class Then>
   void apply(transaction txn, Then then) {
     apply(command{{}, {}, std::move(txn)}, std::move(then));
+  }
+  /// then(command_result&) gets all results of a transaction that only reads.
+  template <class Then>
+  void read(transaction txn, consistency mode, Then then) {
+    submit(reading(std::move(txn), mode),
+           [this, then = std::move(then)](answer_body& got) mutable { then(expect_whole(got)); });
   }
   /// The answer if it is a success. Otherwise throws bad_request.
   template <class Result>
@@ -65,6 +75,9 @@ public:
     if (auto failure = failure_of(body)) throw bad_request{*std::move(failure)};
     return std::get<Result>(body);
   }
+
+  /// Likewise for a transaction that only reads, whose results may have been dropped.
+  command_result& expect_whole(answer_body& body) const;
 
   void fill_header(pb::ResponseHeader& header, revision_t revision) const;
   void send(const google::protobuf::Message& response, shared_bytes rest = nullptr);
@@ -80,7 +93,7 @@ protected:
   /// For streams, after parse(): if the client has asked for it, the call ends when the leader is missing.
   void end_without_leader();
   /// Throws bad_request, also if the client requires a leader that is missing.
-  void parse(std::string_view bytes, google::protobuf::Message& into) const;
+  void parse(std::string_view bytes, google::protobuf::Message& into);
   /// Ends the call if the action throws bad_request.
   template <class Action>
   void guarded(Action&& action) {
@@ -93,11 +106,15 @@ protected:
 
 private:
   std::optional<rpc_status> failure_of(const answer_body& body) const;
+  void note_compaction(const answer_body& body);
+  void charge_for_decoding(std::string_view bytes, const google::protobuf::Descriptor& type);
 
   etcd_context& context_;
   rpc_call& call_;
   request_id open_ = 0;
+  std::size_t decoded_bytes_ = 0; ///< counted in the node's memory
   bool needs_leader_ = false;
+  bool may_have_effect_ = false;
 };
 
 /// The handler of a method with one request.
@@ -139,6 +156,17 @@ inline range_query count_query(std::string start, std::string end) {
 /// A read that shows only the revision. It needs permission to write some key, and none to read.
 inline read_request revision_query(consistency mode) {
   return {lease_query{{lease_id{limits::lease_id_max}}, {}}, mode};
+}
+
+/// Brings etcd_context::compacted_by_client up to date, and calls then().
+template <class Then>
+void learn_compaction(handler& h, consistency mode, Then then) {
+  auto asked = h.request_of(revision_query(mode));
+  asked.from = {member_caller}; // the caller may have no permission to write
+  h.submit(std::move(asked), [&h, then](answer_body& body) {
+    h.expect<query_result>(body);
+    then();
+  });
 }
 
 } // namespace troupe::net::etcd

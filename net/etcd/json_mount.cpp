@@ -100,6 +100,7 @@ void etcd_json_mount::call(std::size_t method, const http_request& request, cons
 
   const auto id = ++last_call_;
   const rpc_metadata metadata{.from = credentials_in(request.authorization.value_or("")),
+                              .requires_leader = request.requires_leader,
                               .as_json = true,
                               .received = exchange.since};
   auto& opened = calls_[id] =

@@ -12,7 +12,7 @@ namespace {
 
 /// Of the lease for a client that brings none.
 constexpr std::int64_t session_ttl_ms = 60'000;
-/// Between two looks at a queue when the node refuses to watch it.
+/// Before a request is repeated during an outage.
 constexpr std::chrono::milliseconds queue_retry{200};
 
 /// The oldest key of the queue.
@@ -22,33 +22,53 @@ range_operation head_of(const std::string& name) {
   return head;
 }
 
-/// The key that a transaction with one such range has found; null: none.
+/// The key that the first operation of a transaction, such a range, has found; null: none.
 const key_value* found_in(const command_result& read) {
-  if (read.truncated) throw bad_request{errors::too_many_requests};
   const auto& items = std::get<range_result>(read.results.front()).items;
   return items.empty() ? nullptr : &items.front();
 }
 
+/// The key that the last operation, a get, has found.
+const key_value& own_key_in(const command_result& result) {
+  return std::get<get_result>(result.results.back()).found.value();
+}
+
+/// An outage of the cluster does not end these calls.
 template <class Request>
 class waiting_handler : public unary_handler<Request> {
 public:
   using unary_handler<Request>::unary_handler;
 
 protected:
+  template <class Action>
+  void soon(Action action) {
+    retry_ = this->front().after(queue_retry, [this, action] { this->guarded(action); });
+  }
+
+  /// If the answer tells of an outage, calls `again` later.
+  template <class Action>
+  bool repeats_after(const answer_body& body, Action again) {
+    const auto* why = std::get_if<refusal>(&body);
+    const auto* result = std::get_if<command_result>(&body);
+    const bool repeats = (why && is_outage(*why)) || (result && result->truncated);
+    if (repeats) soon(again);
+    return repeats;
+  }
+
   /// Calls then(revision) when a key changes after `seen`, and then(nullopt) if it is time to look anyway.
   template <class Then>
   void wait_for_change(std::string start, std::string end, revision_t seen, Then then) {
     watch_request changes{std::move(start), std::move(end), seen + 1, {}};
     changes.values = false;
-    this->submit(this->request_of(std::move(changes)), [this, then](const answer_body& body) {
+    auto asked = this->request_of(std::move(changes));
+    asked.local.without_leader = true;
+    this->submit(std::move(asked), [this, then](const answer_body& body) {
       if (const auto* watched = std::get_if<watch_result>(&body)) {
         const bool changed = watched->events && !watched->events->empty();
         return then(changed ? std::optional{watched->events->front().revision} : std::nullopt);
       }
-      const auto& why = std::get<refusal>(body);
-      if (why.kind == refusal_kind::stopping) throw bad_request{errors::stopped};
-      // An election of the cluster's leader must not cost the place in the queue.
-      retry_ = this->front().after(queue_retry, [this, then] { this->guarded([&] { then(std::nullopt); }); });
+      if (std::get<refusal>(body).kind == refusal_kind::stopping) throw bad_request{errors::stopped};
+      soon([then] { then(std::nullopt); });
     });
   }
 
@@ -56,15 +76,11 @@ private:
   timer retry_;
 };
 
-/// Joins the queue and waits until it is first. A client that gives up leaves the queue.
+/// Joins the queue and waits until it is first. net/etcd/queue_keys.hpp says who removes its key otherwise.
 template <class Request>
 class queue_handler : public waiting_handler<Request> {
 public:
   using waiting_handler<Request>::waiting_handler;
-  ~queue_handler() override {
-    // The lease removes the key if this fails.
-    if (leave_) this->front().submit(*std::move(leave_), {}, [](const answer_body&) {});
-  }
 
 protected:
   /// None: an empty value, which does not replace another.
@@ -73,34 +89,67 @@ protected:
 
 private:
   void run() override {
-    if (this->request_.lease() != 0) return join(this->request_.lease());
+    if (this->request_.lease() != 0) return join();
     this->apply(command{{}, {}, grant_lease{{}, session_ttl_ms}}, [this](const command_result& granted) {
-      join(to_etcd(std::get<lease_result>(granted.results.front()).id));
+      this->request_.set_lease(to_etcd(std::get<lease_result>(granted.results.front()).id));
+      join();
     });
   }
 
-  void join(std::int64_t lease) {
-    const auto key = absl::StrCat(this->request_.name(), "/", absl::Hex(lease));
-    const auto put = put_of(key, value().value_or(""), lease);
-    transaction joining{{created_at(key, 0)}, {put, get_operation{key}}, {get_operation{key}}};
-    if (value()) {
-      const compare same{key, compare_target::value, compare_op::equal, put.value};
-      joining.failure.insert(joining.failure.begin(), transaction{{same}, {}, {put}});
-    }
-    this->apply(std::move(joining), [this](command_result& joined) {
-      own_ = std::move(std::get<get_result>(joined.results.back()).found).value_or(key_value{});
-      // An older key may hold the lock for an earlier call.
-      if (joined.succeeded) prepare_to_leave();
+  template <class Then>
+  void write(transaction txn, queue_keys::removable_key removable, Then then) {
+    owner_.write(this->request_of(this->write_of({{}, {}, std::move(txn)})), removable,
+                 [this, then](answer_body& body) { this->guarded([&] { then(body); }); });
+  }
+
+  put_operation own_put() const {
+    const auto lease = this->request_.lease();
+    return put_of(absl::StrCat(this->request_.name(), "/", absl::Hex(lease)), value().value_or(""), lease);
+  }
+
+  /// Does not write a key that exists: this call may have been given up long ago, at a node that was halted.
+  void join() {
+    const auto put = own_put();
+    const get_operation get{put.key};
+    const auto created = [](const command_result& joined) {
+      return joined.succeeded ? &own_key_in(joined) : nullptr;
+    };
+    write({{created_at(put.key, 0)}, {put, get}, {get}}, created, [this](answer_body& body) {
+      const auto& joined = this->template expect<command_result>(body);
+      own_ = own_key_in(joined);
+      has_written_ = joined.succeeded;
       look();
     });
   }
 
   compare is_queued() const { return created_at(own_.key, to_etcd(own_.create_revision)); }
 
-  void prepare_to_leave() {
-    const transaction leaving{{is_queued()}, {delete_operation{own_.key}}, {}};
-    leave_ = this->request_of(this->write_of({{}, {}, leaving}));
-    leave_->timeout_ms = this->front().timeout_ms();
+  static const key_value* still_waiting(const command_result& taken) {
+    if (!taken.succeeded || found_in(taken)->key == own_key_in(taken).key) return nullptr;
+    return &own_key_in(taken);
+  }
+
+  /// From an earlier call with the same lease, which then cannot remove the key any more.
+  void take_over() {
+    auto head = head_of(this->request_.name());
+    head.keys_only = true;
+    const auto rewrite =
+        value() ? operation{own_put()} : operation{touch_operation{own_.key, key_end::kept()}};
+    const transaction taking{{is_queued()}, {std::move(head), rewrite, get_operation{own_.key}}, {}};
+    write(taking, still_waiting, [this](answer_body& body) {
+      if (this->repeats_after(body, [this] { take_over(); })) return;
+      const auto& taken = this->template expect<command_result>(body);
+      if (!taken.succeeded) return on_key_gone();
+      own_ = own_key_in(taken);
+      has_written_ = true;
+      if (still_waiting(taken)) return look();
+      on_first(own_, taken.revision);
+    });
+  }
+
+  void on_key_gone() {
+    if (has_written_) throw bad_request{errors::session_expired};
+    join(); // an earlier call has just removed it
   }
 
   /// Each waiter watches only the key before its own, so a release wakes one.
@@ -108,19 +157,23 @@ private:
     auto before = head_of(this->request_.name());
     before.reverse = before.keys_only = true;
     before.filter.max_create = own_.create_revision - 1;
-    this->apply(transaction{{is_queued()}, {std::move(before)}, {}}, [this](const command_result& read) {
-      if (!read.succeeded) throw bad_request{errors::session_expired};
-      if (const auto* other = found_in(read)) {
-        prepare_to_leave();
-        return this->wait_for_change(other->key, other->key + '\0', read.revision, [this](auto) { look(); });
-      }
-      leave_.reset();
-      on_first(own_, read.revision);
+    transaction looking{{is_queued()}, {std::move(before), get_operation{own_.key}}, {}};
+    this->submit(this->reading(std::move(looking)), [this](answer_body& body) {
+      if (this->repeats_after(body, [this] { look(); })) return;
+      const auto& seen = this->template expect<command_result>(body);
+      if (!seen.succeeded) return on_key_gone();
+      const auto* other = found_in(seen);
+      if (other && (has_written_ || this->call().given_up()))
+        return this->wait_for_change(other->key, other->key + '\0', seen.revision, [this](auto) { look(); });
+      if (!has_written_ || own_key_in(seen).mod_revision != own_.mod_revision) return take_over();
+      owner_.keep();
+      on_first(own_, seen.revision);
     });
   }
 
   key_value own_;
-  std::optional<request> leave_;
+  bool has_written_ = false;
+  queue_keys::owner owner_{this->context().queue_keys};
 };
 
 class lock_handler final : public queue_handler<pb::LockRequest> {
@@ -171,8 +224,8 @@ private:
   void look(std::optional<revision_t> at) {
     auto head = head_of(request_.name());
     head.at = at;
-    const auto reading = write_of({{}, {}, transaction{{}, {std::move(head)}, {}}});
-    submit(request_of(reading), [this, at](answer_body& body) {
+    submit(reading(transaction{{}, {std::move(head)}, {}}), [this, at](answer_body& body) {
+      if (repeats_after(body, [this, at] { look(at); })) return;
       if (auto* late = std::get_if<command_result>(&body); late && late->code == outcome::revision_compacted)
         return look(std::nullopt);
       const auto& read = expect<command_result>(body);
@@ -232,13 +285,14 @@ void proclaim(handler& h, const pb::ProclaimRequest& asked) {
 }
 
 void show_leader(handler& h, const pb::LeaderRequest& asked) {
-  h.apply(transaction{{}, {head_of(asked.name())}, {}}, [&h](const command_result& read) {
-    const auto* leader = found_in(read);
-    if (!leader) throw bad_request{errors::nobody_elected};
-    pb::LeaderResponse response;
-    fill(*response.mutable_kv(), *leader);
-    h.respond(response, read.revision);
-  });
+  h.read(transaction{{}, {head_of(asked.name())}, {}}, consistency::linearizable,
+         [&h](const command_result& read) {
+           const auto* leader = found_in(read);
+           if (!leader) throw bad_request{errors::nobody_elected};
+           pb::LeaderResponse response;
+           fill(*response.mutable_kv(), *leader);
+           h.respond(response, read.revision);
+         });
 }
 
 } // namespace

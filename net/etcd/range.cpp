@@ -15,19 +15,24 @@ public:
 private:
   void run() override {
     range_ = range_of(request_, context().compacted_by_client);
-    if (request_.revision() > 0 && request_.revision() < context().compacted_by_client)
-      throw bad_request{errors::compacted};
     const auto mode = request_.serializable() ? consistency::stale : consistency::linearizable;
     if (request_.range_end().empty())
       read_key(mode);
     else if (range_.sort != sort_target::key)
-      read_sorted();
+      read_sorted(mode);
     else
-      read_page(mode, true);
+      read_pages(mode);
+  }
+
+  /// After a read, which has brought the news of other nodes' clients.
+  void check_compaction() const {
+    if (request_.revision() > 0 && request_.revision() < context().compacted_by_client)
+      throw bad_request{errors::compacted};
   }
 
   void read_key(consistency mode) {
     ask<query_result>(read_request{get_query{request_.key(), range_.at}, mode, false}, [this](auto& read) {
+      check_compaction();
       get_result got;
       if (!read.items.empty()) got.found = std::move(read.items.front());
       // A message that is used again keeps the memory of its parts. But a read of an older revision asks
@@ -43,12 +48,21 @@ private:
   }
 
   /// Pages in this order cannot be continued, but a transaction returns all or refuses.
-  void read_sorted() {
-    apply(transaction{{}, {range_}, {}}, [this](command_result& read) {
-      if (read.truncated) throw bad_request{errors::too_many_requests};
-      fill(response_, request_, read.results.front());
-      respond(response_, read.revision);
-    });
+  void read_sorted(consistency mode) {
+    const auto read_all = [this, mode] {
+      check_compaction();
+      read(transaction{{}, {range_}, {}}, mode, [this](command_result& sorted) {
+        fill(response_, request_, sorted.results.front());
+        respond(response_, sorted.revision);
+      });
+    };
+    if (range_.at) return learn_compaction(*this, mode, read_all);
+    read_all();
+  }
+
+  void read_pages(consistency mode) {
+    pages_ = std::make_shared<bool>();
+    read_page(mode, true);
   }
 
   void read_page(consistency mode, bool first) {
@@ -64,7 +78,15 @@ private:
     } else if (first && !reads_all) {
       page.count = count_mode::with_items;
     }
-    ask<query_result>(read_request{std::move(page), mode, false}, [this, reads_all](query_result& read) {
+    auto asked = request_of(read_request{std::move(page), mode, false});
+    asked.local.pages_of = pages_;
+    submit(std::move(asked), [this, first, reads_all](answer_body& body) {
+      // The node has replaced its state with a snapshot.
+      if (const auto* late = std::get_if<query_result>(&body);
+          late && late->code == query_outcome::compacted && !first)
+        throw bad_request{{rpc_code::unavailable, "this node is loading a snapshot; try again"}};
+      const auto& read = expect<query_result>(body);
+      if (first) check_compaction();
       if (read.count) response_.set_count(static_cast<std::int64_t>(*read.count));
       if (reads_all) response_.set_count(response_.count() + std::ssize(read.items));
       on_page(read);
@@ -125,6 +147,7 @@ private:
   }
 
   range_operation range_; ///< what is left to read
+  std::shared_ptr<const void> pages_; ///< as in local_options
   pb::RangeResponse response_;
   std::string items_; ///< of the pages so far, encoded, and counted in the node's memory
 };

@@ -7,6 +7,7 @@
 #include "command/write_warnings.hpp"
 #include "config/address.hpp"
 #include "net/etcd/leader_check.hpp"
+#include "net/etcd/queue_keys.hpp"
 #include "net/etcd/semaphore.hpp"
 #include "net/grpc/call.hpp"
 
@@ -33,11 +34,15 @@ struct etcd_context {
   frontend& front;
   etcd_service_options options;
   std::uint64_t member_id = 0;
-  /// The newest revision, in etcd's numbers, to which a client of this node has compacted.
+  /// The newest revision, in etcd's numbers, to which a client is known to have compacted. Every read
+  /// brings it up to date, from feature level 14 on.
   std::int64_t compacted_by_client = 0;
   leader_check leader{front};
   /// Writes that may return many keys. Their results cannot be dropped, so their number bounds the memory.
   etcd::semaphore wide_writes{16};
+  /// Leaves room for the logins of other protocols.
+  etcd::semaphore logins{authenticator::open_max / 2};
+  etcd::queue_keys queue_keys{front};
 };
 
 class etcd_service final : public rpc_service {

@@ -10,20 +10,24 @@ namespace {
 /// Between two looks at a watch that is catching up.
 constexpr std::chrono::milliseconds progress_poll{2};
 
-/// Answered at once. Without `from` it is linearizable.
-watch_request peek_of(watch_request wanted, std::optional<revision_t> from) {
-  wanted.from = from;
-  wanted.wait = false;
-  return wanted;
-}
-
 } // namespace
+
+/// Answered at once.
+request watch_stream::peek_of(const watch& one) const {
+  auto wanted = one.wanted;
+  wanted.from = one.complete + 1;
+  wanted.wait = false;
+  auto asked = request_of(std::move(wanted));
+  asked.local.without_leader = true;
+  return asked;
+}
 
 // Clients ask again if they get no answer, so whatever goes wrong ends in silence.
 void watch_stream::begin_progress() {
   if (watches_.empty()) return request_done();
-  submit(request_of(peek_of(watches_.begin()->second.wanted, std::nullopt)), [this](const answer_body& body) {
-    const auto* now = std::get_if<watch_result>(&body);
+  auto newest = history_request(watches_.begin()->second.wanted, {}, consistency::linearizable);
+  read_newest(std::move(newest), [this](const answer_body& body) {
+    const auto* now = std::get_if<query_result>(&body);
     if (!now) return request_done();
     const auto revision = std::max(now->revision, announced_);
     const auto is_ahead = [&](const auto& entry) { return entry.second.is_ahead_of(revision); };
@@ -43,8 +47,8 @@ void watch_stream::confirm_progress(std::int64_t from_id) {
   }
   const auto& one = behind->second;
   // A client that reads slowly may have to cancel the watch, and so cannot wait for it.
-  if (one.stalled) return end_progress();
-  submit(request_of(peek_of(one.wanted, one.complete + 1)), [this, id = one.id](const answer_body& body) {
+  if (one.stalled || one.reading != 0) return end_progress();
+  submit(peek_of(one), [this, id = one.id](const answer_body& body) {
     const auto* seen = std::get_if<watch_result>(&body);
     if (!seen || seen->code != watch_outcome::ok) return end_progress();
     const bool quiet = !seen->events || seen->events->empty();

@@ -6,6 +6,9 @@ namespace troupe::net::etcd {
 
 namespace {
 
+/// For the confirmation that this node has the newest revision.
+constexpr std::uint32_t leader_patience_ms = 1'000;
+
 /// As grpc-go prints an error. Clients log in again if they find that of an invalid token.
 std::string reason_of(const rpc_status& status) {
   const auto* code = status.code == rpc_code::permission_denied ? "PermissionDenied"
@@ -42,7 +45,26 @@ private:
 
 watch_stream::~watch_stream() {
   for (const auto& entry : watches_)
-    front().cancel_watch(entry.second.feed);
+    stop_feeding(entry.second);
+}
+
+void watch_stream::stop_feeding(const watch& one) {
+  front().cancel_watch(one.feed);
+  if (one.reading != 0) front().cancel(one.reading);
+}
+
+void watch_stream::read_newest(request asked, const std::function<void(answer_body&)>& then) {
+  auto locally = asked;
+  std::get<read_request>(locally.body).mode = consistency::stale;
+  if (front().leader() != leader_state::known) return submit(std::move(locally), then);
+  asked.timeout_ms = std::min(asked.timeout_ms, leader_patience_ms);
+  submit(std::move(asked),
+         [this, locally = std::make_unique<request>(std::move(locally)),
+          then = std::make_unique<std::function<void(answer_body&)>>(then)](answer_body& body) {
+           const auto* why = std::get_if<refusal>(&body);
+           if (why && is_outage(*why)) return submit(std::move(*locally), *then);
+           (*then)(body);
+         });
 }
 
 void watch_stream::on_message(std::string_view bytes) {
@@ -99,8 +121,9 @@ void watch_stream::create(const pb::WatchCreateRequest& asked) {
   next.notify = asked.progress_notify();
   next.fragment = asked.fragment();
   // Checks the permission, and finds the newest revision and the compacted one.
-  auto history = request_of(read_request{count_query(next.wanted.start, next.wanted.end)});
-  submit(std::move(history), [this, next = std::make_unique<watch>(std::move(next))](answer_body& body) {
+  const auto from = next.wanted.from.value_or(revision_t{});
+  auto history = history_request(next.wanted, from, consistency::linearizable);
+  read_newest(std::move(history), [this, next = std::make_shared<watch>(std::move(next))](answer_body& body) {
     const auto* why = std::get_if<refusal>(&body);
     if (!why) return begin(std::move(*next), expect<query_result>(body));
     if (why->kind != refusal_kind::forbidden && why->kind != refusal_kind::unauthenticated)
@@ -138,33 +161,13 @@ void watch_stream::begin(watch&& next, const query_result& history) {
   response.set_created(true);
   send(response);
   auto& one = watches_.emplace(next.id, std::move(next)).first->second;
-  if (from > history.compacted) return follow(one);
-  if (from != now || one.wanted.previous) {
-    end_compacted(one.id, std::max(from + 1, std::min(history.compacted + 1, now)), {});
-    return request_done();
-  }
-  // An idle cluster compacts up to its newest revision, and Patroni watches from the one that it has read. As
-  // in etcd, the puts of that revision are still there.
-  range_query written{one.wanted.start, one.wanted.end, UINT32_MAX, UINT32_MAX, false, false, now};
-  written.filter.min_mod = now;
-  submit(request_of(read_request{std::move(written), consistency::stale}), [this, &one](answer_body& body) {
-    auto* read = std::get_if<query_result>(&body);
-    if (!read || read->code != query_outcome::ok || read->more) {
-      end_compacted(one.id, one.created + 1, {});
-      return request_done();
-    }
-    revision_events last{one.created, {}};
-    for (auto& item : read->items)
-      last.changes.push_back({key_event::kind::put, key_event::match::none, std::move(item), {}});
-    one.complete = one.created;
-    send_events(one, front().budget()->share(encode_events({std::move(last)}, one.kinds)));
-    follow(one);
-  });
+  follow_if_possible(one, history);
+  request_done();
 }
 
 void watch_stream::follow(watch& one) {
   const auto begun =
-      front().watch({one.wanted, call().metadata().from, notify_interval},
+      front().watch({one.wanted, call().metadata().from, notify_interval, true},
                     {watch_outcome::ok, one.complete, {}, {}}, std::make_shared<sink>(*this, one));
   if (begun) {
     one.feed = begun->id;
@@ -175,7 +178,6 @@ void watch_stream::follow(watch& one) {
     response.set_cancel_reason("this node has " + std::to_string(watch_streams::streams_max) + " watches");
     end(one.id, response);
   }
-  request_done();
 }
 
 void watch_stream::cancel(std::int64_t id) {
@@ -188,11 +190,20 @@ void watch_stream::cancel(std::int64_t id) {
 void watch_stream::on_update(watch& one, watch_update&& update) {
   if (progress_ && update.until > *progress_) return hold_back(one, std::move(update));
   one.complete = std::max(one.complete, update.until);
-  if (update.changes)
+  if (update.changes && !update.changes->empty()) {
+    one.filtered_since.reset();
     send_events(one, std::move(update.changes));
-  else if (one.notify && !one.is_ahead_of(announced_))
+  } else if (one.notify && (!update.changes || one.only_filtered_lately()) && !one.is_ahead_of(announced_)) {
+    one.filtered_since.reset();
     send(response_for(one.id, one.complete));
+  }
   resume(one);
+}
+
+bool watch_stream::watch::only_filtered_lately() {
+  const auto now = frontend::clock::now();
+  if (!filtered_since) filtered_since = now;
+  return now - *filtered_since >= notify_interval;
 }
 
 void watch_stream::resume(watch& one) {
@@ -217,7 +228,8 @@ void watch_stream::send_events(const watch& one, shared_bytes events) {
 
 void watch_stream::on_end(watch& one, const answer_body& why) {
   if (const auto* gone = std::get_if<watch_result>(&why))
-    return end_compacted(one.id, gone->revision + (gone->detail.empty() ? 0 : 1), gone->detail);
+    return gone->detail.empty() ? check_history(one)
+                                : end_compacted(one.id, gone->revision + 1, gone->detail);
   const auto& refused = std::get<refusal>(why);
   // With an expired token the client opens a new stream, for which it logs in again.
   if (refused.kind != refusal_kind::forbidden)
@@ -228,18 +240,8 @@ void watch_stream::on_end(watch& one, const answer_body& why) {
   end(one.id, response);
 }
 
-/// A watch from `first_kept` on would succeed.
-void watch_stream::end_compacted(std::int64_t id, revision_t first_kept, const std::string& reason) {
-  auto response = response_for(id, announced_);
-  response.mutable_header()->clear_revision();
-  response.set_canceled(true);
-  response.set_compact_revision(to_etcd(first_kept));
-  response.set_cancel_reason(reason);
-  end(id, response);
-}
-
 void watch_stream::end(std::int64_t id, const pb::WatchResponse& last) {
-  front().cancel_watch(watches_.extract(id).mapped().feed);
+  stop_feeding(watches_.extract(id).mapped());
   send(last);
   go_on();
 }

@@ -1,7 +1,8 @@
 #pragma once
 
 // Watch/Watch: one stream with any number of watches. Its requests are carried out one after the other.
-// watch_stream.cpp creates, feeds and ends the watches; watch_progress.cpp answers progress requests.
+// watch_stream.cpp creates, feeds and ends the watches; watch_progress.cpp answers progress requests;
+// watch_history.cpp deals with compaction.
 
 #include "net/etcd/handler.hpp"
 #include "net/etcd/translation/watch_events.hpp"
@@ -40,13 +41,19 @@ private:
     revision_t complete;                   ///< the client has all events up to this revision
     bool stalled = false;                  ///< waits until the client has read more
     std::optional<watch_update> held = {}; ///< events after the revision of a progress response to come
+    request_id reading = 0;                ///< open for it in place of a feed
+    std::optional<frontend::clock::time_point> filtered_since = {};
 
+    /// For an update whose events are all filtered out: whether that has been so for notify_interval.
+    bool only_filtered_lately();
     /// It begins at a revision that may not exist yet, so `complete` is none that the client may be told.
     bool is_ahead_of(revision_t newest) const {
       return complete + 1 == wanted.from && complete > std::max(newest, created);
     }
   };
 
+  /// A linearizable read, or a stale one while the node has no quorum.
+  void read_newest(request asked, const std::function<void(answer_body&)>& then);
   void create(const pb::WatchCreateRequest& asked);
   void begin(watch&& next, const query_result& history);
   void follow(watch& one);
@@ -59,10 +66,18 @@ private:
   void on_end(watch& one, const answer_body& why);
   void resume(watch& one);
   void send_events(const watch& one, shared_bytes events);
-  void end_compacted(std::int64_t id, revision_t first_kept, const std::string& reason);
+  void stop_feeding(const watch& one);
   void end(std::int64_t id, const pb::WatchResponse& last);
   pb::WatchResponse response_for(std::int64_t id, revision_t revision);
 
+  request history_request(const watch_request& wanted, revision_t from, consistency mode) const;
+  template <class Then>
+  void read_for(watch& one, request&& asked, Then then);
+  void check_history(watch& one);
+  void follow_if_possible(watch& one, const query_result& history);
+  void end_compacted(std::int64_t id, revision_t first_kept, const std::string& reason);
+
+  request peek_of(const watch& one) const;
   void begin_progress();
   void confirm_progress(std::int64_t from_id);
   void confirm_progress_soon(std::int64_t from_id);

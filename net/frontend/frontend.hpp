@@ -35,6 +35,8 @@ struct frontend_options {
   std::function<bool(std::size_t)> can_process = {};
   /// Is told the bytes that they take, with each batch of requests and some time after the last.
   std::function<void(std::size_t)> report_memory = [](std::size_t) {};
+  /// As of the node's last tick.
+  std::function<leader_state()> leader = [] { return leader_state::known; };
 };
 
 class frontend {
@@ -104,6 +106,7 @@ public:
   const std::shared_ptr<node_budget>& budget() const { return budget_; }
   const config::limit_settings& limits() const { return options_.limits; }
   cluster_id cluster() const { return options_.cluster(); }
+  leader_state leader() const { return options_.leader(); }
 
   // Metrics (net/frontend/request_metrics.hpp) and the log.
 

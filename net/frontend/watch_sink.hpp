@@ -26,6 +26,7 @@ struct watch_call {
   /// After this time without a change the sink gets an update without changes, which also keeps proxies from
   /// closing the connection.
   std::chrono::milliseconds silence_max{15'000};
+  bool without_leader = false; ///< as in local_options
 };
 
 struct watch_update {

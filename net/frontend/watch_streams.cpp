@@ -86,7 +86,10 @@ void watch_streams::ask(stream& one, clock::time_point now) {
   one.due = now + one.call.silence_max + answer_grace;
   one.call.from.unix_ms = unix_now_ms(); // the token may have expired since
   loop_.send({std::uint64_t{++one.requests} << 32 | id_bit | slot_of(one),
-              static_cast<std::uint32_t>(one.call.silence_max.count()), std::move(next), one.call.from});
+              static_cast<std::uint32_t>(one.call.silence_max.count()),
+              std::move(next),
+              one.call.from,
+              {.without_leader = one.call.without_leader}});
 }
 
 void watch_streams::write(stream& one, const answer_body& body) {

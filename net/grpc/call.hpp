@@ -71,6 +71,8 @@ public:
   virtual void finish(rpc_status status) = 0;
   /// Whether so much is queued that a stream should wait for rpc_handler::on_writable().
   virtual bool congested() const = 0;
+  /// Whether the client has given up, and the handler is only not destroyed yet. May take a system call.
+  virtual bool given_up() const = 0;
   /// While paused, the handler gets no messages, and flow control holds back the client.
   virtual void pause_reading(bool paused) = 0;
 };

@@ -211,8 +211,11 @@ void grpc_session::remove(grpc_stream& stream) {
 void grpc_session::receive(std::string_view bytes, clock::time_point now) {
   link_.now = now;
   if (failed_ || (!frames_ && !check_preface(bytes))) return;
-  const auto* data = reinterpret_cast<const std::uint8_t*>(bytes.data());
-  if (::nghttp2_session_mem_recv(frames_, data, bytes.size()) < 0) failed_ = true;
+  idle_resets_.pass(bytes, now, [this](std::string_view kept) {
+    const auto* data = reinterpret_cast<const std::uint8_t*>(kept.data());
+    if (!failed_ && !kept.empty() && ::nghttp2_session_mem_recv(frames_, data, kept.size()) < 0)
+      failed_ = true;
+  });
 }
 
 bool grpc_session::check_preface(std::string_view& bytes) {

@@ -3,6 +3,7 @@
 // The server's side of one gRPC connection, without the socket: bytes in, bytes out. nghttp2 does the framing
 // of HTTP/2. Told the time. Handlers run only within receive(), advance() and check_deadlines().
 
+#include "net/grpc/idle_resets.hpp"
 #include "net/grpc/stream.hpp"
 
 struct nghttp2_session;
@@ -54,6 +55,7 @@ private:
   grpc_link link_;
   std::string refusal_;
   nghttp2_session* frames_ = nullptr; ///< null before the preface
+  idle_reset_filter idle_resets_;
   std::vector<std::unique_ptr<grpc_stream>> streams_;
   std::vector<std::int32_t> advancing_;
   std::string plain_answer_;   ///< to a client that does not speak HTTP/2

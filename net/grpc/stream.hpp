@@ -35,6 +35,7 @@ public:
   void send(std::string&& start, shared_bytes rest) override;
   void finish(rpc_status status) override;
   bool congested() const override { return congested_; }
+  bool given_up() const override { return status_.has_value(); }
   void pause_reading(bool paused) override;
 
   // What the client has sent, in this order.

@@ -61,6 +61,7 @@ struct http_request {
   std::optional<std::string> idempotency_key;
   std::optional<std::string> last_event_id;
   std::optional<std::string> cluster; ///< Troupe-Cluster-Id
+  bool requires_leader = false;       ///< Grpc-Metadata-Hasleader, of etcd's clients
   bool content_range = false;         ///< the body is said to be a part of something
   bool length_known = false;          ///< has a Content-Length or chunks; otherwise there is no body
   bool repeated_header = false;       ///< a header occurs more than once that must not

@@ -108,6 +108,7 @@ void request_parser::on_field_impl(field field_id, string_view name, string_view
     if (boost::beast::iequals(name, "Idempotency-Key")) return once(request_.idempotency_key, value);
     if (boost::beast::iequals(name, "Last-Event-ID")) return once(request_.last_event_id, value);
     if (boost::beast::iequals(name, "Troupe-Cluster-Id")) return once(request_.cluster, value);
+    if (boost::beast::iequals(name, "Grpc-Metadata-Hasleader")) request_.requires_leader = value == "true";
   }
 }
 

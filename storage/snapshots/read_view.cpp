@@ -16,7 +16,8 @@ struct read_view::impl {
       : keys(m.keys), floor(keys->open_read_view()), embedding(m.embedding), model(embedding->state()),
         sessions(m.sessions.capture()), idempotency(m.idempotency.capture()),
         proposers(m.proposers.windows().begin(), m.proposers.windows().end()), access(m.access),
-        collections(embedding->collections()), opened_at_ms(now_ms) {
+        collections(embedding->collections()), compacted_by_client(m.compacted_by_client),
+        deletions(keys->deletions().unknown_until()), opened_at_ms(now_ms) {
     for (auto& [id, lease] : keys->ends().leases())
       leases.push_back({id, lease.ttl_ms, lease.granted, lease.owner});
     state = {.meta = {m.index, m.term, m.members},
@@ -50,6 +51,8 @@ struct read_view::impl {
   std::vector<lease_record> leases;
   access_table access;
   collection_table collections;
+  revision_t compacted_by_client;
+  deletion_summary deletions;
   std::int64_t opened_at_ms = 0;
 
   // Progress of next_chunk.
@@ -64,6 +67,7 @@ struct read_view::impl {
     collections,
     versions,
     orders,
+    compaction,
     end,
     done
   } at = part::state;
@@ -74,6 +78,7 @@ struct read_view::impl {
   std::size_t next_access_item = 0;
   history_position history;
   revision_t last_order;
+  revision_t summarized; ///< `deletions` and those of the key space together have all up to here
   std::string last_key; ///< only its newest version is written with its embedding
   std::uint64_t records = 0;
   /// Progress of next_items.
@@ -98,6 +103,7 @@ struct read_view::impl {
   void write_collections(std::string& out);
   void write_versions(std::string& out, std::size_t bytes_max);
   void write_key_orders(std::string& out, std::size_t bytes_max);
+  void write_compaction(std::string& out);
   void write_end(std::string& out);
 
   template <class... Ts>
@@ -139,6 +145,7 @@ void read_view::renumber(const renumbering& how) {
   i.certain = how.certain;
   i.state.meta.index = how.index;
   i.state.revision = i.state.compacted = how.revision;
+  i.deletions = deletion_summary{how.revision};
 }
 
 query_result read_view::run(const query& q) const {
@@ -171,6 +178,7 @@ void read_view::impl::write_part(std::string& out, std::size_t bytes_max) {
   case part::collections: return write_collections(out);
   case part::versions: return write_versions(out, bytes_max);
   case part::orders: return write_key_orders(out, bytes_max);
+  case part::compaction: return write_compaction(out);
   case part::end: return write_end(out);
   case part::done: return;
   }
@@ -296,12 +304,24 @@ void read_view::impl::write_key_orders(std::string& out, std::size_t bytes_max) 
   while (out.size() < bytes_max) {
     const auto* order = keys->orders().first_after(std::max(last_order, oldest));
     if (!order || order->revision > newest) {
-      at = part::end;
+      at = state.level >= levels::compaction_records ? part::compaction : part::end;
       return;
     }
     write(out, snapshot_record::write_order, order->revision, order->positions);
     last_order = order->revision;
   }
+}
+
+/// Nodes free compacted tombstones at different times, but never beyond the floor of an open view.
+void read_view::impl::write_compaction(std::string& out) {
+  constexpr std::size_t versions_in_a_step = 20'000;
+  summarized = keys->add_deletions(deletions, summarized, floor, versions_in_a_step);
+  if (summarized < floor) return;
+  for (const auto& cell : keys->deletions().cells())
+    deletions.add(cell);
+  write(out, snapshot_record::compaction,
+        compaction_record{compacted_by_client, deletions.unknown_until(), deletions.cells()});
+  at = part::end;
 }
 
 void read_view::impl::write_end(std::string& out) {

@@ -47,6 +47,7 @@ struct snapshot_loader::impl {
   void read_version(input_archive& in, snapshot_record kind);
   void read_stored_embedding(input_archive& in);
   void read_write_order(input_archive& in);
+  void read_compaction(input_archive& in);
   void settle_value();
   void read_end(input_archive& in);
 };
@@ -98,9 +99,10 @@ int place_of(snapshot_record kind) {
   case snapshot_record::expired_tombstone:
   case snapshot_record::stored_embedding: return static_cast<int>(snapshot_record::idempotency) + 5;
   case snapshot_record::write_order: return static_cast<int>(snapshot_record::idempotency) + 6;
+  case snapshot_record::compaction: return static_cast<int>(snapshot_record::idempotency) + 7;
   case snapshot_record::end: break;
   }
-  return static_cast<int>(snapshot_record::idempotency) + 7;
+  return static_cast<int>(snapshot_record::idempotency) + 8;
 }
 
 } // namespace
@@ -128,6 +130,7 @@ void snapshot_loader::impl::read_record(input_archive& in) {
   case snapshot_record::expired_tombstone: read_version(in, kind); break;
   case snapshot_record::stored_embedding: read_stored_embedding(in); break;
   case snapshot_record::write_order: read_write_order(in); break;
+  case snapshot_record::compaction: read_compaction(in); break;
   case snapshot_record::end: read_end(in); break;
   }
   last_kind = kind;
@@ -309,10 +312,33 @@ void snapshot_loader::impl::read_write_order(input_archive& in) {
   keys.orders().add(std::move(order));
 }
 
+void snapshot_loader::impl::read_compaction(input_archive& in) {
+  require(parts->level >= levels::compaction_records && last_kind != snapshot_record::compaction,
+          "an invalid record of compactions");
+  compaction_record record;
+  in >> record;
+  auto& keys = *parts->keys;
+  require(record.by_client <= keys.compacted() + 1 && record.by_client <= keys.revision() &&
+              record.unknown_until <= keys.revision(),
+          "a compaction of the future");
+  parts->compacted_by_client = record.by_client;
+  keys.deletions() = deletion_summary{record.unknown_until};
+  std::size_t next_place = 0;
+  for (const auto& cell : record.cells) {
+    require(cell.place >= next_place && cell.place < deletion_summary::rows * deletion_summary::row_cells &&
+                cell.revision > record.unknown_until && cell.revision <= keys.compacted(),
+            "an invalid summary of deletions");
+    next_place = cell.place + std::size_t{1};
+    keys.deletions().add(cell);
+  }
+}
+
 void snapshot_loader::impl::read_end(input_archive& in) {
   end_record end;
   in >> end;
   require(end.records == records, "records are missing");
+  require(parts->level < levels::compaction_records || last_kind == snapshot_record::compaction,
+          "no record of compactions");
   require(parts->keys->finish_load());
   for (auto& [id, lease] : parts->keys->ends().leases())
     require(lease.keys <= limits::lease_keys_max && lease.key_bytes <= limits::lease_bytes_max,

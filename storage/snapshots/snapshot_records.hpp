@@ -9,6 +9,7 @@
 #include "base/entry_archive.hpp"
 #include "command/command_archive.hpp"
 #include "storage/state/change.hpp"
+#include "storage/state/deletion_summary.hpp"
 #include "storage/state/proposal_table.hpp"
 
 namespace troupe::storage {
@@ -42,9 +43,11 @@ enum class snapshot_record : std::uint8_t {
   write_order = 15, ///< ascending by revision
   // From feature level 11 on, between the access table and the values.
   collections = 16, ///< absent if there never was one; it holds them all
+  // From feature level 14 on, before the end.
+  compaction = 17,
 };
 constexpr bool is_valid(snapshot_record v) {
-  return v >= snapshot_record::state && v <= snapshot_record::collections;
+  return v >= snapshot_record::state && v <= snapshot_record::compaction;
 }
 
 struct lease_record {
@@ -186,6 +189,25 @@ template <class Archive>
 void serialize(Archive& ar, embedding_state& v, unsigned level) {
   ar& v.id;
   serialize(ar, v.model, level);
+}
+
+template <class Archive>
+void serialize(Archive& ar, deletion_summary::cell& v, unsigned) {
+  ar& v.place;
+  ar& v.revision;
+}
+
+struct compaction_record {
+  revision_t by_client;
+  // The summary of all deletions up to the compacted revision.
+  revision_t unknown_until;
+  std::vector<deletion_summary::cell> cells;
+};
+template <class Archive>
+void serialize(Archive& ar, compaction_record& v, unsigned) {
+  ar& v.by_client;
+  ar& v.unknown_until;
+  ar& v.cells;
 }
 
 struct end_record {

@@ -2,7 +2,7 @@
 
 #include "base/assert.hpp"
 #include "base/deliberate_bug.hpp"
-#include "storage/state/key_counts.hpp"
+#include "storage/state/key_space_index.hpp"
 
 #include <algorithm>
 
@@ -31,18 +31,6 @@ std::uint64_t cost_of(std::string_view key, const version& newest) {
 }
 
 } // namespace
-
-struct key_space::index {
-  key_set keys;
-  key_counts counts{keys};
-
-  /// The places of the keys k with start <= k < end (empty end: no upper bound).
-  std::pair<key_set::const_iterator, key_set::const_iterator> range(std::string_view start,
-                                                                    std::string_view end) const {
-    if (!end.empty() && start >= end) return {keys.end(), keys.end()};
-    return {keys.lower_bound(key_probe{start}), end.empty() ? keys.end() : keys.lower_bound(key_probe{end})};
-  }
-};
 
 key_space::key_space() : index_(std::make_unique<index>()) {}
 
@@ -308,66 +296,9 @@ void key_space::drop(version* v) {
   pool_.destroy(v);
 }
 
-void key_space::compact(revision_t at) {
-  compacted_ = std::max(compacted_, std::min(at, revision_));
-}
-
-/// Removes the key from the map if the tombstone is still its newest version. No read needs the versions
-/// before it.
-void key_space::forget(version* tombstone) {
-  auto place = index_->keys.find(key_probe{tombstone->value.view()});
-  TROUPE_ASSERT(place != index_->keys.end(), "a key keeps its place while it has versions");
-  if (place->newest != tombstone) return;
-  bytes_ -= tombstone->value.size();
-  index_->keys.erase(place);
-  index_->counts.changed(key_probe{tombstone->value.view()}, -1, 0, revision_);
-  drop(tombstone);
-}
-
-bool key_space::free_some(std::size_t work) {
-  auto floor = compacted_;
-  for (auto f : read_view_floors_)
-    floor = std::min(floor, f);
-  if (watch_floor_) floor = std::min(floor, *watch_floor_);
-  const auto before = bytes();
-  const bool more_versions = free_replaced(floor, work);
-  const bool more_orders = orders_.free_some(floor, work);
-  freed_bytes_ += before - bytes();
-  return more_versions || more_orders;
-}
-
-bool key_space::free_replaced(revision_t floor, std::size_t work) {
-  while (!replacing_.empty() && replacing_.front()->mod_revision <= floor) {
-    if (work-- == 0) return true;
-    auto* v = replacing_.front();
-    replacing_.pop_front();
-    auto* older = std::exchange(v->older, nullptr);
-    if (!older) { // emptied by widen()
-      pool_.destroy(v);
-      continue;
-    }
-    TROUPE_ASSERT(!older->older, "versions die in the order in which they were replaced");
-    drop(older);
-    if (v->tombstone()) forget(v);
-  }
-  return false;
-}
-
 const version* key_space::versions_of(std::string_view key) const {
   auto place = index_->keys.find(key_probe{key});
   return place == index_->keys.end() ? nullptr : place->newest;
-}
-
-revision_t key_space::open_read_view() {
-  read_view_floors_.push_back(compacted_);
-  last_read_view_ = revision();
-  return compacted_;
-}
-
-void key_space::close_read_view(revision_t floor) {
-  auto place = std::find(read_view_floors_.begin(), read_view_floors_.end(), floor);
-  TROUPE_ASSERT(place != read_view_floors_.end(), "a read view is closed once");
-  read_view_floors_.erase(place);
 }
 
 void key_space::walk(history_position& position, revision_t from, revision_t to,

@@ -12,6 +12,7 @@
 
 #include "base/result.hpp"
 #include "command/query.hpp"
+#include "storage/state/deletion_summary.hpp"
 #include "storage/state/key_ends.hpp"
 #include "storage/state/key_space_version.hpp"
 #include "storage/state/write_orders.hpp"
@@ -22,6 +23,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -109,6 +111,17 @@ public:
   void compact(revision_t at);
   /// Frees about `work` versions; returns whether more can be freed now.
   bool free_some(std::size_t work);
+  /// Of the deletions whose tombstones have been freed.
+  const deletion_summary& deletions() const { return deletions_; }
+  deletion_summary& deletions() { return deletions_; }
+  /// Adds those of the other deletions that came after `after`, up to `last`. Visits about `work` versions,
+  /// and returns the revision up to which it has come.
+  revision_t add_deletions(deletion_summary& to, revision_t after, revision_t last, std::size_t work) const;
+  /// None if the range has too many versions to tell quickly.
+  std::optional<write_bounds> compacted_writes(std::string_view start, std::string_view end) const;
+  /// For history_hold.
+  void hold(revision_t at) { holds_.insert(at); }
+  void release(revision_t at) { holds_.erase(holds_.find(at)); }
 
   /// The newest of the kept versions of a key, which may be a tombstone; null if there is none.
   const version* versions_of(std::string_view key) const;
@@ -166,6 +179,8 @@ private:
   std::deque<version*> replacing_;
   std::optional<revision_t> watch_floor_;
   std::vector<revision_t> read_view_floors_; ///< one per open read view
+  std::multiset<revision_t> holds_;
+  deletion_summary deletions_;
   revision_t last_read_view_;
   revision_t revision_;
   revision_t compacted_;

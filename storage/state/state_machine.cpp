@@ -245,6 +245,7 @@ query_result state_machine::run(const query& q, std::int64_t now_ms, user_id lea
   auto answer = run_query(keys, q, keys.compacted(), keys.revision(), leases_of);
   if (const auto* range = counted_range(q); range && answer.code == query_outcome::ok)
     answer.count = counted ? *counted : count_of(keys, *range, answer.revision);
+  answer.compacted_by_client = parts_->compacted_by_client;
   if (asks_for_vectors(q)) add_vectors(*parts_, q, answer);
   // Each lookup would pass all newer versions of the key.
   if (!std::holds_alternative<versions_query>(q)) add_ends(keys, std::max(now_ms, parts_->time_ms), answer);

@@ -55,6 +55,8 @@ public:
   std::optional<range_count> begin_count(const query& q) const;
   /// As range_count::advance. Precondition: this machine began the count, and its revision is not compacted.
   bool advance(range_count& count, std::size_t work) const;
+  /// For a watcher that comes back from before compacted(). None: unknown.
+  std::optional<write_bounds> compacted_writes(std::string_view start, std::string_view end) const;
   /// Runs a transaction outside the log. Preconditions: it only reads (asserted), and `rights` allow it.
   command_result read(transaction t, const access_rights& rights) const;
 

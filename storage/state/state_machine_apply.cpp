@@ -128,6 +128,7 @@ struct state_parts::executor {
   command_result operator()(const collection_change& changed) const { return s.apply(changed, author); }
   command_result operator()(const compact_history& compact) const {
     if (compact.exact && compact.revision > s.keys->revision()) return s.answer(outcome::revision_in_future);
+    if (compact.exact && compact.keep_changes) return compact_before(compact.revision);
     if (compact.exact && compact.revision <= s.keys->compacted())
       return s.answer(outcome::revision_compacted);
     s.keys->compact(compact.revision);
@@ -154,6 +155,13 @@ struct state_parts::executor {
     return applied();
   }
 
+  command_result compact_before(revision_t first_kept) const {
+    if (s.compacted_by_client && first_kept <= s.compacted_by_client)
+      return s.answer(outcome::revision_compacted);
+    s.compacted_by_client = first_kept;
+    if (first_kept) s.keys->compact(first_kept - 1);
+    return applied();
+  }
   command_result applied() const { return s.answer(outcome::applied); }
 };
 
@@ -182,6 +190,9 @@ command_result state_parts::apply(const collection_change& changed, caller_id au
 void state_parts::set_level(feature_level next, bool held, caller_id author) {
   if (next == level && held == level_held) return;
   if (level < levels::eviction && next >= levels::eviction) proposers.begin_level_2(index);
+  // Below that level, snapshots have no summary, so the nodes have different ones.
+  if (level < levels::compaction_records && next >= levels::compaction_records)
+    keys->deletions() = deletion_summary{keys->revision()};
   level = next;
   level_held = held;
   audit = "by=" + access.name_of(author) + " the feature level is " + std::to_string(level) +

@@ -109,6 +109,12 @@ event_batch state_machine::events_after(revision_t after, std::size_t bytes_max,
   return batch;
 }
 
+std::optional<write_bounds> state_machine::compacted_writes(std::string_view start,
+                                                            std::string_view end) const {
+  if (level() < levels::compaction_records) return std::nullopt;
+  return parts_->keys->compacted_writes(start, end);
+}
+
 bool state_machine::newest_may_delete() const {
   return parts_->keys->newest_may_delete();
 }

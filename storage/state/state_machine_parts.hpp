@@ -31,6 +31,7 @@ struct state_parts {
   index_t index;
   term_t term;
   std::int64_t time_ms = 0;
+  revision_t compacted_by_client;
   bool memory_alarm = false;
   feature_level level = feature_level_first; ///< the level in force
   bool level_held = false;

@@ -320,6 +320,37 @@ TEST_F(grpc_frames, endless_resets_end_the_connection) {
   EXPECT_TRUE(session->over());
 }
 
+TEST_F(grpc_frames, the_reset_of_a_call_that_was_never_sent_is_ignored_wherever_the_bytes_are_cut) {
+  connect();
+  std::uint32_t id = 1;
+  for (std::size_t piece = 1; piece < 40; ++piece, id += 4) {
+    const auto reset = h2::frame(h2::reset, 0, id, h2::u32(NGHTTP2_CANCEL));
+    // A reset within a message is no frame.
+    const auto bytes = reset + h2::unary_call(id + 2, one, h2::frame(h2::reset, 0, 9'999, "abcd"));
+    for (std::size_t at = 0; at < bytes.size(); at += piece)
+      say(bytes.substr(at, piece));
+    EXPECT_EQ(streams[id + 2].status(), "0") << piece;
+    EXPECT_THAT(streams[id + 2].data, ::testing::EndsWith("abcd"));
+  }
+  EXPECT_FALSE(streams[0].error);
+}
+
+TEST_F(grpc_frames, resets_of_calls_that_were_never_sent_have_a_bounded_rate) {
+  connect();
+  const auto resets_taken = [this](std::uint64_t count) {
+    std::uint64_t taken = 0;
+    for (; taken < count; ++taken) {
+      say(h2::frame(h2::reset, 0, 1, h2::u32(NGHTTP2_CANCEL)));
+      if (streams[0].error) break;
+    }
+    return taken;
+  };
+  EXPECT_EQ(resets_taken(grpc_limits::resets_burst), grpc_limits::resets_burst);
+  after(1s);
+  EXPECT_EQ(resets_taken(grpc_limits::resets_burst), grpc_limits::resets_rate);
+  EXPECT_TRUE(session->over());
+}
+
 TEST_F(grpc_frames, calls_beyond_the_limit_of_the_node_are_refused) {
   connect();
   context.calls += grpc_limits::calls_max - 1;

@@ -157,10 +157,18 @@ def test_any_user_sees_members_and_status_and_few_may_compact(plain):
         root.Compact(revision=revision)
 
 
+def test_the_size_of_the_data_is_exact_only_for_a_monitor(plain):
+    with logged_in(plain, "shop") as shop, GrpcClient(shop.address, [("token", plain.token)]) as administrator:
+        before = shop.Status().dbSize, administrator.Status().dbSize
+        administrator.Put(key=b"secret", value=bytes(1234))
+        assert shop.Status().dbSize == shop.Status().dbSizeInUse == before[0] == 64 << 20
+        assert administrator.Status().dbSize >= before[1] + 1234
+
+
 def test_many_logins_at_once_are_no_guesses(plain):
-    with GrpcClient(plain.nodes[0].etcd_address) as client, concurrent.futures.ThreadPoolExecutor(40) as threads:
-        tokens = set(threads.map(lambda _: client.Authenticate(name="root", password=PASSWORD).token, range(40)))
-    assert len(tokens) == 40
+    with GrpcClient(plain.nodes[0].etcd_address) as client, concurrent.futures.ThreadPoolExecutor(100) as threads:
+        tokens = set(threads.map(lambda _: client.Authenticate(name="root", password=PASSWORD).token, range(100)))
+    assert len(tokens) == 100
     assert ask(plain.nodes[0], tokens.pop(), "GET /v1/whoami").status == 200
 
 

@@ -1,5 +1,6 @@
 """What etcd's clients can make a node hold."""
 
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import grpc
@@ -62,3 +63,41 @@ def test_unread_results_of_writes_are_bounded_and_none_is_lost(node):
         with ThreadPoolExecutor(len(calls)) as readers:
             answered = sum(readers.map(is_answered, calls))
         assert client.Range(key=b"count").kvs[0].version == answered
+
+
+def peak_resident_bytes(node):
+    with open(f"/proc/{node.process.pid}/status", encoding="ascii") as status:
+        return next(int(line.split()[1]) * 1024 for line in status if line.startswith("VmHWM"))
+
+
+@pytest.mark.parametrize("part, count", [(b"\x0a\x00", 500_000), (b"\x0a\x00", 100_000), (b"\x7a\x00", 500_000)],
+                         ids=["too many comparisons", "comparisons that fit once", "unknown fields"])
+def test_small_requests_of_many_parts_are_counted_before_they_are_decoded(node, part, count):
+    before = peak_resident_bytes(node)
+    all_sent = threading.Barrier(25)
+
+    def request():
+        """The node decodes it when it has ended, and all end together."""
+        yield part * count
+        all_sent.wait(TIMEOUT)
+
+    with GrpcClient(node.etcd_address) as client:
+        start = client.channel.stream_unary(methods()["Txn"][0])
+        calls = [start.future(request(), timeout=TIMEOUT) for _ in range(all_sent.parties)]
+        assert {call.code().name for call in calls} <= {"INVALID_ARGUMENT", "UNAVAILABLE"}
+        assert client.Put(key=b"other").header.revision
+    assert peak_resident_bytes(node) < before + 4 * BUDGET
+    wait_until(lambda: node.metrics()["troupe_http_memory_bytes"] < MIB, TIMEOUT, "the memory is given back")
+
+
+def test_a_json_request_of_too_many_objects_is_refused(node):
+    status, answer = post_json(node.http_port, "/v3/kv/txn", {"compare": [{}] * 300_001})
+    assert (status, answer["error"]) == (400, "a request may have 300000 objects")
+
+
+def test_large_ranges_at_once_are_answered_or_may_be_repeated(node):
+    with GrpcClient(node.etcd_address) as client:
+        client.put_all([(b"wide/%d" % number, bytes(MIB)) for number in range(16)], each=1)
+        calls = [client.start("Range", **prefix(b"wide/")) for _ in range(12)]
+        assert {call.code().name for call in calls} <= {"OK", "UNAVAILABLE"}
+        assert len(client.Range(**prefix(b"wide/")).kvs) == 16

@@ -13,7 +13,7 @@ import random
 
 import grpc
 import pytest
-from google.protobuf.json_format import MessageToDict
+from support.etcd_caller import JSON_PATHS, as_json
 from support.etcd_clients import EVERYTHING, GrpcClient, JsonStream, by_watch, post_json, without, without_ids
 from support.etcd_requests import Requests, contains
 from support.etcd_schema import request_of
@@ -21,14 +21,9 @@ from support.etcd_server import Etcd
 
 SEED = int(os.environ.get("TROUPE_SEED", 1))
 STEPS = int(os.environ.get("TROUPE_ETCD_STEPS", 1_500))
-PATHS = {"Range": "kv/range", "Put": "kv/put", "DeleteRange": "kv/deleterange", "Txn": "kv/txn",
-         "Compact": "kv/compaction", "LeaseGrant": "lease/grant", "LeaseRevoke": "lease/revoke",
-         "LeaseLeases": "lease/leases", "LeaseTimeToLive": "lease/timetolive"}
+METHODS = ("Range", "Put", "DeleteRange", "Txn", "Compact", "LeaseGrant", "LeaseRevoke", "LeaseLeases",
+           "LeaseTimeToLive")
 WATCHES_MAX = 12
-
-
-def as_json(message):
-    return MessageToDict(message, preserving_proto_field_name=True)
 
 
 class Side:
@@ -47,7 +42,8 @@ class Side:
 
     def call(self, method, fields, over_json):
         if over_json:
-            status, answer = post_json(self._port, "/v3/" + PATHS[method], as_json(request_of(method, **fields)))
+            status, answer = post_json(self._port, "/v3/" + JSON_PATHS[method],
+                                       as_json(request_of(method, **fields)))
             answer["status"] = status
         else:
             try:
@@ -201,7 +197,7 @@ def test_answers_and_events_are_those_of_etcd(tmp_path, make_cluster):
     with comparison(tmp_path / "etcd", cluster.follower()) as both:
         both.run(STEPS)
     print("\n".join(f"{count:7} {method}: {answer}" for (method, answer), count in sorted(both.counts.items())))
-    assert all(both.counts[method, "ok"] for method in (*PATHS, "events compared"))
+    assert all(both.counts[method, "ok"] for method in (*METHODS, "events compared"))
 
 
 def test_one_other_value_is_noticed(tmp_path, make_cluster):

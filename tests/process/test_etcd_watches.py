@@ -69,6 +69,13 @@ def test_progress_is_notified_unasked_only_to_those_who_want_it(client):
         assert all(one.watch_id == 1 and is_progress(one) for one in stream.messages[2:])
 
 
+def test_progress_is_notified_while_all_events_are_filtered_out(client):
+    with client.watch(key=b"busy", filters=["NOPUT"], progress_notify=True) as stream:
+        wait_until(lambda: client.Put(key=b"busy") and len(stream.messages) > 1, TIMEOUT, "a notification")
+        assert is_progress(stream.messages[1])
+        assert stream.messages[1].header.revision > stream.messages[0].header.revision
+
+
 def test_progress_never_overtakes_events(client, writer):
     """With one watch that catches up, one that is live, and a quiet one, on one stream."""
     start = writer.Put(key=b"race/0").header.revision

@@ -4,6 +4,12 @@
 
 namespace troupe::net::etcd {
 
+bool is_outage(const refusal& why) {
+  using enum refusal_kind;
+  return why.kind == no_leader || why.kind == overloaded || why.kind == outcome_unknown ||
+         why.kind == timed_out || why.kind == not_ready;
+}
+
 rpc_status status_of(const refusal& why, const credentials& from) {
   switch (why.kind) {
   case refusal_kind::no_leader: return errors::no_leader;

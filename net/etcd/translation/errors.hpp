@@ -34,6 +34,8 @@ inline constexpr known_error future_revision{out_of_range,
                                              "etcdserver: mvcc: required revision is a future revision"};
 inline constexpr known_error no_space{resource_exhausted, "etcdserver: mvcc: database space exceeded"};
 inline constexpr known_error too_many_requests{resource_exhausted, "etcdserver: too many requests"};
+/// Clients repeat a call after UNAVAILABLE, but not if it has the text of the error before.
+inline constexpr known_error busy{unavailable, "this node is overloaded; try again"};
 inline constexpr known_error lease_not_found{not_found, "etcdserver: requested lease not found"};
 inline constexpr known_error lease_exists{failed_precondition, "etcdserver: lease already exists"};
 inline constexpr known_error ttl_too_large{out_of_range, "etcdserver: too large lease TTL"};
@@ -60,6 +62,9 @@ inline constexpr known_error leader_missing{unknown, "\"leader\" field must be p
 struct bad_request {
   rpc_status status;
 };
+
+/// Whether the same request may succeed at this node when the cluster is well again.
+bool is_outage(const refusal& why);
 
 rpc_status status_of(const refusal& why, const credentials& from);
 /// Precondition of these two: the outcome is no success.

@@ -1,6 +1,7 @@
 #include "net/etcd/translation/json_messages.hpp"
 
 #include "base/assert.hpp"
+#include "net/etcd/translation/message_parts.hpp"
 #include "net/json/json.hpp"
 #include "net/json/text.hpp"
 
@@ -74,16 +75,20 @@ int enum_of(const boost::json::value& value, const FieldDescriptor& field) {
                  field.enum_type()->name()};
 }
 
-void read_object(const boost::json::object& object, Message& into);
+void read_object(const boost::json::object& object, Message& into, std::size_t& parts);
 
 /// Only messages and enums are repeated in requests.
-void read_field(const boost::json::value& value, const FieldDescriptor& field, Message& into) {
+void read_field(const boost::json::value& value, const FieldDescriptor& field, Message& into,
+                std::size_t& parts) {
   const auto& set = *into.GetReflection();
   switch (field.cpp_type()) {
   case FieldDescriptor::CPPTYPE_MESSAGE:
     if (!value.is_object()) wrong_type(field, "an object");
-    return read_object(value.get_object(), field.is_repeated() ? *set.AddMessage(&into, &field)
-                                                               : *set.MutableMessage(&into, &field));
+    if (++parts > message_parts_max)
+      throw bad_json{"a request may have " + std::to_string(message_parts_max) + " objects"};
+    return read_object(
+        value.get_object(),
+        field.is_repeated() ? *set.AddMessage(&into, &field) : *set.MutableMessage(&into, &field), parts);
   case FieldDescriptor::CPPTYPE_ENUM:
     if (field.is_repeated()) return set.AddEnumValue(&into, &field, enum_of(value, field));
     return set.SetEnumValue(&into, &field, enum_of(value, field));
@@ -99,7 +104,7 @@ void read_field(const boost::json::value& value, const FieldDescriptor& field, M
   }
 }
 
-void read_object(const boost::json::object& object, Message& into) {
+void read_object(const boost::json::object& object, Message& into, std::size_t& parts) {
   const auto& type = *into.GetDescriptor();
   for (int i = 0; i < type.field_count(); ++i) {
     const auto& field = *type.field(i);
@@ -107,12 +112,12 @@ void read_object(const boost::json::object& object, Message& into) {
     if (!value) value = object.if_contains(field.json_name());
     if (!value || value->is_null()) continue;
     if (!field.is_repeated()) {
-      read_field(*value, field, into);
+      read_field(*value, field, into, parts);
       continue;
     }
     if (!value->is_array()) wrong_type(field, "an array");
     for (const auto& element : value->get_array())
-      read_field(element, field, into);
+      read_field(element, field, into, parts);
   }
 }
 
@@ -131,8 +136,9 @@ std::string read_message(std::string_view body, std::size_t& offset, const Messa
     throw bad_json{"not valid JSON at " + describe_position(body, offset) + ": " + failure.message()};
   const auto value = parser.release();
   const std::unique_ptr<Message> message{type.New()};
+  std::size_t parts = 0;
   if (value.is_object())
-    read_object(value.get_object(), *message);
+    read_object(value.get_object(), *message, parts);
   else if (!value.is_null())
     throw bad_json{"a request must be a JSON object"};
   return message->SerializeAsString();

@@ -57,17 +57,17 @@ class Stream:
 
         threading.Thread(target=run, daemon=True).start()
 
-    def wait(self, condition, what):
+    def wait(self, condition, what, timeout=TIMEOUT):
         with self._changed:
-            self._changed.wait_for(lambda: self.ended or condition(), TIMEOUT)
+            self._changed.wait_for(lambda: self.ended or condition(), timeout)
             assert condition(), f"waited for {what}; {self.ended=} {self.error=} {str(self.messages[-3:])[:2000]}"
 
     def wait_ended(self):
         self.wait(lambda: self.ended, "its end")
         return self.error
 
-    def next(self):
-        self.wait(lambda: len(self.messages) > self._taken, "the next message")
+    def next(self, timeout=TIMEOUT):
+        self.wait(lambda: len(self.messages) > self._taken, "the next message", timeout)
         self._taken += 1
         return self.messages[self._taken - 1]
 
@@ -124,6 +124,12 @@ class GrpcClient:
         call = self.channel.unary_unary(path, request.SerializeToString, answer.FromString)
         return lambda timeout=TIMEOUT, **fields: call(request(**fields), timeout=timeout, metadata=self.metadata)
 
+    def start(self, method, **fields):
+        """A future of the answer, which can be cancelled."""
+        path, request, answer = methods()[method]
+        call = self.channel.unary_unary(path, request.SerializeToString, answer.FromString)
+        return call.future(request(**fields), metadata=self.metadata)
+
     def refusal(self, method, **fields):
         """The name of the status, and the message."""
         try:
@@ -159,11 +165,18 @@ class GrpcClient:
 
 
 class JsonStream(Stream):
-    def __init__(self, port, path, requests):
+    def __init__(self, port, path, requests, headers=None):
         super().__init__()
         self._connection = http.client.HTTPConnection("127.0.0.1", port)
-        self._connection.request("POST", path, "\n".join(map(json.dumps, requests)))
-        self._socket = self._connection.sock
+        self._socket = socket.socket()
+        self._connection.sock = self._socket
+        try:
+            self._socket.connect(("127.0.0.1", port))
+            self._connection.request("POST", path, "\n".join(map(json.dumps, requests)), headers or {})
+        except OSError as error:
+            self._connection.close()
+            self.error, self.ended = error, True
+            return
         self._collect(self._answers, (OSError, http.client.HTTPException, ValueError))
 
     def _answers(self):
@@ -175,10 +188,10 @@ class JsonStream(Stream):
             self._socket.shutdown(socket.SHUT_RDWR)
 
 
-def post_json(port, path, request, method="POST", headers=None):
+def post_json(port, path, request, method="POST", headers=None, timeout=TIMEOUT):
     """Status and answer. A request or an answer that is not JSON is a string."""
     body = request if request is None or isinstance(request, str) else json.dumps(request)
-    answer = http_request(port, method, path, body, headers, TIMEOUT)
+    answer = http_request(port, method, path, body, headers, timeout)
     return answer.status, answer.json() if answer.body.startswith(b"{") else answer.body.decode()
 
 

@@ -58,13 +58,15 @@ void watch_stream::read_newest(request asked, const std::function<void(answer_bo
   std::get<read_request>(locally.body).mode = consistency::stale;
   if (front().leader() != leader_state::known) return submit(std::move(locally), then);
   asked.timeout_ms = std::min(asked.timeout_ms, leader_patience_ms);
-  submit(std::move(asked),
-         [this, locally = std::make_unique<request>(std::move(locally)),
-          then = std::make_unique<std::function<void(answer_body&)>>(then)](answer_body& body) {
-           const auto* why = std::get_if<refusal>(&body);
-           if (why && is_outage(*why)) return submit(std::move(*locally), *then);
-           (*then)(body);
-         });
+  // On the heap, because a reply_handler has little room.
+  const auto fallback =
+      std::make_shared<std::pair<request, std::function<void(answer_body&)>>>(std::move(locally), then);
+  submit(std::move(asked), [this, fallback](answer_body& body) {
+    auto& [again, go_on] = *fallback;
+    const auto* why = std::get_if<refusal>(&body);
+    if (why && is_outage(*why)) return submit(std::move(again), go_on);
+    go_on(body);
+  });
 }
 
 void watch_stream::on_message(std::string_view bytes) {

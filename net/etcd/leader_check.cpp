@@ -12,15 +12,14 @@ constexpr std::chrono::milliseconds leader_poll{250};
 
 void leader_check::add(rpc_call& stream) {
   streams_.insert(&stream);
-  if (!looking_) look();
+  if (!next_) look();
 }
 
 void leader_check::look() {
   if (front_.leader() == leader_state::missing)
     for (auto* stream : std::exchange(streams_, {}))
       stream->finish(etcd::errors::no_leader);
-  looking_ = !streams_.empty();
-  if (looking_) next_ = front_.after(leader_poll, [this] { look(); });
+  next_ = streams_.empty() ? nullptr : front_.after(leader_poll, [this] { look(); });
 }
 
 } // namespace troupe::net

@@ -25,8 +25,7 @@ private:
 
   frontend& front_;
   std::set<rpc_call*> streams_;
-  bool looking_ = false; ///< the timer runs
-  timer next_;
+  timer next_; ///< null after a look that has left no streams
 };
 
 } // namespace troupe::net

@@ -1,25 +1,13 @@
 #include "net/grpc/idle_resets.hpp"
 
 #include "net/grpc/context.hpp"
+#include "net/grpc/framing.hpp"
 
 #include <nghttp2/nghttp2.h>
 
 #include <algorithm>
 
 namespace troupe::net {
-
-namespace {
-
-constexpr std::size_t http2_header_bytes = 9;
-
-std::uint32_t big_endian_number(std::string_view bytes) {
-  std::uint32_t number = 0;
-  for (const char byte : bytes)
-    number = number << 8 | static_cast<unsigned char>(byte);
-  return number;
-}
-
-} // namespace
 
 void idle_reset_filter::pass(std::string_view bytes, clock::time_point now,
                              const std::function<void(std::string_view)>& deliver) {
@@ -32,11 +20,11 @@ void idle_reset_filter::pass(std::string_view bytes, clock::time_point now,
       if (dropping_) undelivered = at;
       continue;
     }
-    const auto part = bytes.substr(at, http2_header_bytes - header_.size());
+    const auto part = bytes.substr(at, frame_header_bytes - header_.size());
     header_ += part;
-    const bool complete = header_.size() == http2_header_bytes;
+    const bool complete = header_.size() == frame_header_bytes;
     if (complete) begin_frame(now);
-    if (part.size() < http2_header_bytes || dropping_) {
+    if (part.size() < frame_header_bytes || dropping_) {
       deliver(bytes.substr(undelivered, at - undelivered));
       undelivered = at + part.size();
       if (complete && !dropping_) deliver(header_);

@@ -1,5 +1,7 @@
 #include "net/grpc/session.hpp"
 
+#include "net/grpc/framing.hpp"
+
 #include <nghttp2/nghttp2.h>
 
 #include <array>
@@ -9,7 +11,6 @@ namespace troupe::net {
 namespace {
 
 constexpr std::string_view http2_preface{NGHTTP2_CLIENT_MAGIC, NGHTTP2_CLIENT_MAGIC_LEN};
-constexpr std::size_t frame_header_bytes = 9;
 /// Nothing is read while so many frames wait, so nghttp2's own limit of acknowledgements need only be above
 /// what one read can ask for.
 constexpr std::size_t backlog_frames = 4'096;

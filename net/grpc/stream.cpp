@@ -1,5 +1,7 @@
 #include "net/grpc/stream.hpp"
 
+#include "net/grpc/framing.hpp"
+
 namespace troupe::net {
 
 namespace {
@@ -87,9 +89,7 @@ void grpc_stream::on_request_end() {
 std::optional<std::string_view> grpc_stream::next_message() {
   const auto bytes = unread();
   if (bytes.size() < message_prefix_bytes) return std::nullopt;
-  std::size_t size = 0;
-  for (const char byte : bytes.substr(1, 4))
-    size = size << 8 | static_cast<unsigned char>(byte);
+  const std::size_t size = big_endian_number(bytes.substr(1, 4));
   if (bytes[0] != 0)
     finish({rpc_code::unimplemented, "compressed messages are not supported; turn compression off"});
   else if (const auto most = link_.context.service.message_bytes_max(); size > most)

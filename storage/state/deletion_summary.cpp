@@ -1,5 +1,6 @@
 #include "storage/state/deletion_summary.hpp"
 
+#include "base/fnv1a.hpp"
 #include "command/query.hpp"
 
 #include <algorithm>
@@ -19,7 +20,7 @@ constexpr std::size_t summarized_bytes = 256;
 /// Calls use(place) for each row in which all keys with this prefix have the same cell.
 template <class Use>
 void each_cell(std::string_view prefix, bool is_whole_key, Use use) {
-  std::uint64_t hash = 0xcbf29ce484222325; // FNV-1a
+  auto hash = fnv1a({});
   const auto use_row = [&](std::size_t row) {
     const auto mixed = (hash ^ (hash >> 32)) * 0x9e3779b97f4a7c15;
     use(row * deletion_summary::row_cells + (mixed >> 32) % deletion_summary::row_cells);
@@ -28,7 +29,7 @@ void each_cell(std::string_view prefix, bool is_whole_key, Use use) {
   std::size_t length = 0;
   auto slash_row = first_slash_row;
   for (const char c : prefix.substr(0, summarized_bytes)) {
-    hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3;
+    hash = fnv1a({&c, 1}, hash);
     const std::size_t length_row = std::bit_width(++length);
     if (std::has_single_bit(length) && length_row < first_slash_row) use_row(length_row);
     if (c == '/' && slash_row < whole_key_row) use_row(slash_row++);

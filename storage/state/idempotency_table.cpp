@@ -1,6 +1,7 @@
 #include "storage/state/idempotency_table.hpp"
 
 #include "base/assert.hpp"
+#include "base/fnv1a.hpp"
 #include "command/codec.hpp"
 #include "command/limits.hpp"
 #include "storage/state/state_machine_memory.hpp"
@@ -19,10 +20,7 @@ constexpr std::size_t freed_per_insert = 8;
 /// FNV-1a. The hash distributes the keys, so that most comparisons need no access to the key itself;
 /// correctness does not depend on it.
 std::uint64_t spread(std::string_view key) {
-  std::uint64_t hash = 0xcbf29ce484222325;
-  for (unsigned char c : key)
-    hash = (hash ^ c) * 0x100000001b3;
-  return hash;
+  return fnv1a(key);
 }
 
 struct slot {

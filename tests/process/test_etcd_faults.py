@@ -90,7 +90,7 @@ class Round:
             if self.fault.killed:
                 node.process.kill()
             else:
-                os.kill(node.process.pid, signal.SIGSTOP)
+                node.process.halt()
         if len(self.victims) == 2:
             wait_until(lambda: leader_of(self.nodes[0])[1] == 0, TIMEOUT, "no leader")
             time.sleep(LEADERLESS_SECONDS)

@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import pathlib
 import signal
 
 import grpc
@@ -22,19 +21,11 @@ def cluster(tmp_path_factory):
         yield made.start()
 
 
-def stands_still(node):
-    """A signal reaches one thread, and the others run on until that one has had its turn."""
-    threads = pathlib.Path(f"/proc/{node.process.pid}/task").glob("*/stat")
-    with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # a thread has just ended
-        return all(thread.read_text().rpartition(") ")[2].startswith("T") for thread in threads)
-
-
 @contextlib.contextmanager
 def halted(*nodes):
-    for node in nodes:
-        os.kill(node.process.pid, signal.SIGSTOP)
     try:
-        wait_until(lambda: all(map(stands_still, nodes)), TIMEOUT, "the nodes stand still")
+        for node in nodes:
+            node.process.halt()
         yield
     finally:
         for node in nodes:

@@ -2,6 +2,7 @@
 
 // Revisions, ranges, leases and keys in etcd's terms and in troupe's.
 
+#include "base/fnv1a.hpp"
 #include "command/key_value.hpp"
 #include "net/etcd/rpc.pb.h"
 
@@ -52,10 +53,7 @@ inline void fill(pb::KeyValue& to, const key_value& from, bool with_value = true
 
 /// etcd numbers its members. All nodes derive the same number from a name (FNV-1a).
 constexpr std::uint64_t member_id_of(std::string_view name) {
-  std::uint64_t hash = 0xcbf29ce484222325;
-  for (const char c : name)
-    hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3;
-  return hash;
+  return fnv1a(name);
 }
 
 } // namespace troupe::net::etcd

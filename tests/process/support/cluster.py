@@ -74,6 +74,18 @@ class Process:
             self.popen.kill()
         self.popen.wait(timeout=30)
 
+    def halt(self):
+        """SIGSTOP. It reaches one thread, and the others run on until that one has had its turn."""
+        def stands_still():
+            threads = pathlib.Path(f"/proc/{self.pid}/task").glob("*/stat")
+            try:
+                return all(thread.read_text().rpartition(") ")[2].startswith("T") for thread in threads)
+            except (FileNotFoundError, ProcessLookupError):  # a thread has just ended
+                return False
+
+        os.kill(self.pid, signal.SIGSTOP)
+        wait_until(stands_still, 30, "all threads stand still")
+
     def terminate(self, timeout=10.0):
         """Sends SIGTERM and returns the exit code. AssertionError when the process takes longer than timeout seconds."""
         if self.running():

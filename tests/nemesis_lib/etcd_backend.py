@@ -13,6 +13,10 @@ NO_EFFECT = ("etcdserver: no leader", "etcdserver: too many requests", "etcdserv
 OUTAGES = (grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED, grpc.StatusCode.CANCELLED)
 
 
+def is_outage(error):
+    return error.code() in OUTAGES or error.details() in NO_EFFECT
+
+
 def connect(node, *metadata):
     """None if the node does not accept a connection within a second."""
     token = node.cluster.client_token
@@ -21,7 +25,7 @@ def connect(node, *metadata):
         client.Status(timeout=1)
     except grpc.RpcError as error:
         client.close()
-        if error.code() not in OUTAGES and error.details() not in NO_EFFECT:
+        if not is_outage(error):
             raise UnexpectedAnswer(f"{node.id}: {error}") from None
         return None
     return client
@@ -78,7 +82,7 @@ class EtcdBackend:
             answer = self._send(operation)
         except grpc.RpcError as error:
             is_past = operation.kind == "past_count" and error.details().endswith("has been compacted")
-            if error.code() not in OUTAGES and error.details() not in NO_EFFECT and not is_past:
+            if not is_outage(error) and not is_past:
                 raise UnexpectedAnswer(f"{node.id}: {error.code()} {error.details()} to {operation}") from None
             operation.outcome = "unknown" if operation.writes and error.details() not in NO_EFFECT else "failed"
             return self._next_node()

@@ -18,6 +18,8 @@ from support.programs import build_missing, program
 from . import access, transactions, watches
 from .backends import CafBackend, HttpBackend
 from .etcd_backend import EtcdBackend
+from .etcd_lock_history import EtcdLockHistory
+from .etcd_locks import EtcdLockClient, wait_until_tested
 from .faults import FAULTS, World
 from .lock_history import LockHistory
 from .locks import LEASES_LEVEL, LockClient, wait_without_leases
@@ -40,12 +42,12 @@ def parse(arguments):
     parser.add_argument("--clients", type=int, default=9, help="a third each use HTTP, gRPC (etcd's protocol) and CAF")
     parser.add_argument("--pause-ms", type=float, default=5.0, help="average pause of a client between two operations")
     parser.add_argument("--stale-reads", action="store_true", help="negative control: reads over HTTP and gRPC are stale, and the checkers have to find that")
-    parser.add_argument("--ignore-lost", action="store_true", help="negative control: holders of the lock are paused and go on although it is lost, "
+    parser.add_argument("--ignore-lost", action="store_true", help="negative control: holders are paused or their keys deleted, and go on although the lock is lost, "
                         "and the overlap has to be found")
     parser.add_argument("--access", action="store_true", help="with access control; a further client makes and revokes tokens")
     parser.add_argument("--keep", action="store_true", help="keep logs and history also when nothing was wrong")
     options = parser.parse_args(arguments)
-    options.caf_clients = options.etcd_clients = True
+    options.caf_clients = options.etcd_clients = options.etcd_locks = True
     options.faults = [name for name in options.faults.split(",") if name]
     unknown = set(options.faults) - set(FAULTS)
     if unknown:
@@ -72,6 +74,8 @@ class Run:
         self.watchers = []
         self.holders = []
         self.locks = LockHistory()
+        self.etcd_holders = []
+        self.etcd_locks = EtcdLockHistory()
         self.tokens = None
         self.faults = collections.Counter()
         self.problems = []
@@ -90,11 +94,16 @@ class Run:
         if level >= LEASES_LEVEL:
             self.holders = [LockClient(language, self.cluster, self.shared, self.locks, self.random.getrandbits(64), self.options.ignore_lost)
                             for language in ("Python", "C++", "Python", "C++")]
-        threads = self.clients + self.holders + ([self.tokens] if self.tokens else [])
+        if self.options.etcd_locks:
+            self.etcd_holders = [EtcdLockClient(self.cluster.nodes, self.shared, self.etcd_locks, self.random.getrandbits(64), self.options.ignore_lost)
+                                 for _ in range(4)]
+        threads = self.clients + self.holders + self.etcd_holders + ([self.tokens] if self.tokens else [])
         for client in threads + self.watchers:
             client.start()
         try:
             self._break_things()
+            if self.etcd_holders:
+                wait_until_tested(self.etcd_locks, self.shared)
         finally:
             self.shared.stop.set()
             for client in threads:
@@ -105,6 +114,8 @@ class Run:
         self.problems += self.shared.errors + self.locks.judge()
         if self.holders and not self.locks.writes():
             self.problems.append("nothing was written under a lock, so locks were not tested")
+        if self.etcd_holders:
+            self.problems += self.etcd_locks.judge() + self.etcd_locks.untested()
         if self.etcd_backends and not any(backend.answered for backend in self.etcd_backends):
             self.problems.append("no call over gRPC was answered")
         if level >= transactions.LEVEL:
@@ -157,7 +168,7 @@ class Run:
     def finish(self):
         """Removes all faults, waits until the nodes are at rest, and records the whole state of each."""
         self.cluster.heal()
-        if self.holders:
+        if self.holders or self.etcd_holders:
             wait_without_leases(self.cluster)
         self.cluster.wait_settled(120)
         states = {}
@@ -245,6 +256,8 @@ def print_result(run, lost, seconds):
               f"{len(run.watchers[0].events)} events each, on {sum(watcher.streams for watcher in run.watchers)} streams")
     if run.holders:
         print(f"locks: {run.locks.summary()}")
+    if run.etcd_holders:
+        print(f"etcd's Lock service: {run.etcd_locks.summary()}")
     if run.world.large_values.sent:
         print(f"large values: {run.world.large_values.sent} sent, {run.world.large_values.compared} read back from every node")
     if run.faults["throttle"]:

@@ -33,6 +33,7 @@ def parse(arguments):
     # Options that nemesis_lib.main.Run reads.
     options.nodes, options.clients, options.pause_ms, options.stale_reads, options.minutes, options.faults = 3, 6, 5.0, False, 0, []
     options.access = options.ignore_lost = False
+    options.etcd_locks = False  # in 0.3.0, a Lock call that is given up may delete the key of its repetition
     if options.earlier and options.from_build:
         parser.error("--from and --from-build exclude each other")
     return options

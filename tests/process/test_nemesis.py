@@ -1,6 +1,7 @@
 """A short run of tests/nemesis: about a minute of faults. tests/nemesis --minutes N runs longer."""
 
 import os
+import re
 import subprocess
 import sys
 
@@ -9,6 +10,7 @@ from support.cluster import CHECKOUT
 
 sys.path.append(str(CHECKOUT / "tests"))
 from nemesis_lib import watches  # noqa: E402
+from nemesis_lib.etcd_lock_history import CANCELLED, TAKEN, TIMED_OUT, Call, EtcdLockHistory, EtcdTenure  # noqa: E402
 from nemesis_lib.lock_history import LockHistory, Tenure  # noqa: E402
 from nemesis_lib.records import Operation  # noqa: E402
 
@@ -43,10 +45,12 @@ def test_stale_reads_are_found(tmp_path):
 
 
 def test_a_holder_that_ignores_lost_is_found(tmp_path):
-    """Negative control: a holder that goes on after a pause overlaps with the next one."""
+    """Negative control: a holder that goes on after a pause, or without its key, overlaps with the next one."""
     done = nemesis(tmp_path, "--minutes", "0.15", "--faults", "", "--clients", "1", "--ignore-lost", timeout=240)
     assert done.returncode == 1, done.stdout[-8000:] + done.stderr[-2000:]
-    assert "two holders overlap" in done.stdout
+    assert re.search(r"two holders overlap: the (Python|C\+\+) holder", done.stdout)
+    assert "two holders overlap: the gRPC holder" in done.stdout
+    assert re.search(r"the gRPC holder .* after its key was gone", done.stdout)
 
 
 def test_what_the_lock_history_counts_as_a_violation():
@@ -62,6 +66,48 @@ def test_what_the_lock_history_counts_as_a_violation():
     assert "same fencing token" in problems({**first, "token": 9})
     assert "wrote at revision 13" in problems({**first, "revisions": [13]}, {"revisions": [12]})
     assert "key was gone" in problems({**first, "refused": 8.0})
+
+
+def etcd_lock_history(first=(), second=()):
+    """Two holders in turn, with these changes. The first call of the second is sent while the first holds the lock."""
+    history = EtcdLockHistory()
+    history.calls += [Call(TAKEN, False), Call(CANCELLED, False), Call(TIMED_OUT, True), Call(TAKEN, True)]
+    fine = ({"token": 5, "asked": 0.0, "began": 1.0, "confirmed": 8.0, "revisions": [6], "unlocked": 8, "refused": 9.0},
+            {"token": 10, "asked": 7.0, "began": 10.0, "confirmed": 11.0, "revisions": [12]})
+    history.tenures += [EtcdTenure("gRPC", **dict(fields, **dict(changes))) for fields, changes in zip(fine, (first, second))]
+    return history
+
+
+@pytest.mark.parametrize("first, second", [
+    ({}, {}),
+    ({}, {"refused": 12.0, "end": "lost"}),  # the key went with its lease
+    ({"began": 10.5, "confirmed": -1.0, "revisions": [], "end": "lost"}, {}),  # the answer came after the lease had ended
+])
+def test_what_etcds_lock_service_may_do(first, second):
+    history = etcd_lock_history(first, second)
+    assert history.judge() + history.untested() == []
+
+
+@pytest.mark.parametrize("first, second, problem", [
+    ({"confirmed": 10.5, "refused": 11.0}, {}, "two holders overlap"),
+    ({}, {"refused": 10.5}, "after its key was gone"),  # a stale call deleted it, and the lease was renewed afterwards
+    ({"revisions": [11], "unlocked": 13}, {}, "at revision 11, beside"),
+    ({"revisions": [9]}, {}, "at revision 9, after Unlock"),
+    ({"revisions": []}, {"token": 5}, "same fencing token"),
+    ({}, {"token": 4, "confirmed": -1.0, "revisions": []}, "fencing tokens fall"),
+])
+def test_what_etcds_lock_service_may_not_do(first, second, problem):
+    found, = etcd_lock_history(first, second).judge()
+    assert problem in found
+
+
+def test_clients_of_etcds_lock_service_must_do_something():
+    assert len(EtcdLockHistory().untested()) == 5
+    for missing, problem in ((Call(CANCELLED, False), "cancelled"), (Call(TIMED_OUT, True), "deadline"), (Call(TAKEN, True), "repeated")):
+        history = etcd_lock_history()
+        history.calls.remove(missing)
+        found, = history.untested()
+        assert problem in found
 
 
 def test_what_counts_as_a_wrong_watch():

@@ -59,9 +59,10 @@ troupe_library(etcd FOLDERS etcd LINKS troupe::etcd_translation troupe::http_gat
 
 # troupe::grpc: gRPC for any service. troupe::grpc_session: its bytes, without sockets and the front end.
 troupe_library(grpc_session
-  SOURCES grpc/headers.cpp grpc/idle_resets.cpp grpc/send_queue.cpp grpc/session.cpp grpc/stream.cpp
-  LINKS troupe::secrets ${NGHTTP2_LIBRARY})
-troupe_library(grpc SOURCES grpc/connection.cpp grpc/server.cpp LINKS troupe::grpc_session troupe::frontend)
+  SOURCES grpc/headers.cpp grpc/idle_resets.cpp grpc/inflate.cpp grpc/send_queue.cpp grpc/session.cpp grpc/stream.cpp
+  LINKS troupe::secrets ${NGHTTP2_LIBRARY} ZLIB::ZLIB)
+troupe_library(grpc SOURCES grpc/connection.cpp grpc/server.cpp grpc/standard_metrics.cpp
+  LINKS troupe::grpc_session troupe::frontend)
 
 troupe_library(http_embedder FOLDERS embedding LINKS troupe::config troupe::search Boost::json CURL::libcurl)
 

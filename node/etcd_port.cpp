@@ -1,6 +1,7 @@
 #include "node/etcd_port.hpp"
 
 #include "net/etcd/json_mount.hpp"
+#include "net/etcd/pages.hpp"
 #include "net/grpc/server.hpp"
 #include "node/search_setup.hpp"
 
@@ -21,6 +22,16 @@ net::etcd_service_options options_of_etcd(const config::node_config& config) {
   return o;
 }
 
+/// Prometheus, kubelets and curl choose HTTP/2 at a port with TLS.
+net::page_source pages_over_http2(net::frontend& front) {
+  return [&front](std::string_view target, const credentials& from,
+                  std::function<void(net::plain_page)> reply) {
+    net::etcd::get_page(front, {target, from}, [reply = std::move(reply)](const net::http_response& page) {
+      reply({page.status, page.content_type, std::string{page.body.view()}});
+    });
+  };
+}
+
 } // namespace
 
 result<void> serve_etcd(net::event_loop& loop, net::http_gateway& gateway, const config::node_config& config,
@@ -30,9 +41,11 @@ result<void> serve_etcd(net::event_loop& loop, net::http_gateway& gateway, const
   if (!config.etcd) return {};
   net::grpc_server_options o{"etcd", config.etcd->host, config.etcd->port, std::move(tls)};
   o.certificate_users = config.etcd_port.certificate_users;
-  // Clients of etcd's JSON gateway come here, since etcd has both on one port.
-  o.advice = "this port speaks only gRPC; etcd's JSON (/v3/, /version, /health) is on the HTTP port: " +
-             net::url_for_clients(config.http, config.peer, config.gateway.tls.has_value());
+  const net::etcd_mount_options at_own_port{.at_http_port = false, .certificate_users = o.certificate_users};
+  auto routes = std::make_shared<net::etcd_json_mount>(loop.front(), gateway, service, at_own_port);
+  if (auto served = gateway.serve_guests(std::move(routes)); !served) return served;
+  o.http1 = [&gateway]() -> net::listener& { return gateway.guests(); };
+  o.pages = pages_over_http2(loop.front());
   if (const auto served = loop.serve<net::grpc_server>(service, std::move(o)); !served) return served.error();
   return {};
 }

@@ -8,6 +8,7 @@
 #include "node/actor_specs.hpp"
 #include "node/allocator.hpp"
 #include "node/certificate_watch.hpp"
+#include "node/etcd_metrics.hpp"
 #include "node/etcd_port.hpp"
 #include "node/initial_token.hpp"
 #include "node/log_output.hpp"
@@ -97,6 +98,7 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
   o.hosts.cors.origins = config.gateway.cors_origins;
   for (auto& member : config.members)
     o.hosts.add_member(member.http.to_string(), member.peer.to_string());
+  if (config.etcd) o.hosts.add_member(config.etcd->to_string(), config.peer.to_string());
   o.api.bounds = bounds_of(config);
   o.api.timeout_ms = static_cast<std::uint32_t>(l.request_timeout.count());
   o.api.range_limit_max = static_cast<std::uint32_t>(l.range_items);
@@ -191,6 +193,7 @@ net::frontend_options options_of_frontend(const config::node_config& config,
   o.can_process = [memory](std::size_t bytes) { return memory->fits_requests(bytes); };
   o.report_memory = [memory](std::size_t used) { memory->request_bytes = used; };
   o.update_metrics = [process = std::make_shared<process_metrics>(registry)] { process->update(); };
+  if (config.etcd) o.add_metrics = add_etcd_metrics;
   return o;
 }
 

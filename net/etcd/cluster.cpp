@@ -32,7 +32,7 @@ void with_status(handler& h, Then then) {
 /// A client that goes on with these addresses speaks to them as it does to this one.
 std::optional<std::string> client_url(const handler& h, const member_status& member) {
   const auto& options = h.context().options;
-  if (h.call().metadata().as_json) {
+  if (h.call().metadata().at_http_port) {
     const auto port = config::parse_address(member.http_address);
     const auto peer = config::parse_address(member.peer_address);
     return port && peer ? std::optional{url_for_clients(*port, *peer, options.https)} : std::nullopt;

@@ -107,14 +107,14 @@ void json_call::write_next() {
   if (output_ == output::writing) return;
   if (lines_.empty()) {
     if (!status_) return;
-    gateway_.server().end_stream(exchange_.token,
-                                 status_->code == rpc_code::ok ? std::string{} : stream_error_line(*status_));
+    gateway_.server(exchange_).end_stream(
+        exchange_.token, status_->code == rpc_code::ok ? std::string{} : stream_error_line(*status_));
     return close();
   }
   http_body line{std::move(lines_.front())};
   lines_.pop_front();
   if (std::exchange(output_, output::writing) == output::idle)
-    return gateway_.server().stream(exchange_.token, std::move(line));
+    return gateway_.server(exchange_).stream(exchange_.token, std::move(line));
   auto head = json_response(200, {});
   head.body = std::move(line);
   if (!gateway_.begin_stream(exchange_, std::move(head), *this, 0)) close();
@@ -131,7 +131,7 @@ void json_call::on_stream_taken(std::uint64_t) {
 void json_call::watch_client() {
   client_timer_ = front_.after(client_poll, [this] {
     if (output_ != output::not_begun) return;
-    if (!gateway_.server().client_has_closed(exchange_.token)) return watch_client();
+    if (!gateway_.server(exchange_).client_has_closed(exchange_.token)) return watch_client();
     finish({rpc_code::cancelled, "the client has closed its side of the connection"});
   });
 }

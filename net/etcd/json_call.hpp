@@ -25,11 +25,15 @@ public:
   void start(std::unique_ptr<rpc_handler> handler, std::vector<std::string> requests);
 
   const rpc_metadata& metadata() const override { return metadata_; }
-  std::string client_address() const override { return gateway_.server().client_address(exchange_.token); }
+  std::string client_address() const override {
+    return gateway_.server(exchange_).client_address(exchange_.token);
+  }
   void send(std::string&& start, shared_bytes rest) override;
   void finish(rpc_status status) override;
   bool congested() const override { return !lines_.empty(); }
-  bool given_up() const override { return status_ || gateway_.server().client_has_closed(exchange_.token); }
+  bool given_up() const override {
+    return status_ || gateway_.server(exchange_).client_has_closed(exchange_.token);
+  }
   void pause_reading(bool paused) override;
 
 private:

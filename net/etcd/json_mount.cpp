@@ -1,6 +1,7 @@
 #include "net/etcd/json_mount.hpp"
 
 #include "net/etcd/json_call.hpp"
+#include "net/etcd/pages.hpp"
 #include "net/etcd/translation/json_messages.hpp"
 #include "net/json/media_types.hpp"
 #include "net/secrets/secrets.hpp"
@@ -37,34 +38,36 @@ http_response plain_error(unsigned status, std::string_view text, std::string he
   return {status, "text/plain; charset=utf-8", std::move(headers), http_body::of_static(text)};
 }
 
-http_response version_response() {
-  return etcd::json_response(200, R"({"etcdserver":")" + std::string{etcd::server_version} +
-                                      R"(","etcdcluster":")" + std::string{etcd::cluster_version} + "\"}");
-}
-
 } // namespace
 
 etcd_json_mount::etcd_json_mount(frontend& front, http_gateway& gateway,
-                                 std::shared_ptr<etcd_service> service)
-    : front_(front), gateway_(gateway), service_(std::move(service)) {}
+                                 std::shared_ptr<etcd_service> service, etcd_mount_options options)
+    : front_(front), gateway_(gateway), service_(std::move(service)), options_(options) {}
 
 etcd_json_mount::~etcd_json_mount() = default;
 
 std::optional<route_family> etcd_json_mount::serves(const http_request& request) const {
   if (request.target.starts_with("/v1/")) return std::nullopt;
   const auto path = path_of(request);
-  if (is_safe(request.method) && path == "/health") return route_family::health;
+  const bool is_probe = options_.at_http_port ? path == "/health" : etcd::is_public_page(path);
+  if (is_safe(request.method) && is_probe) return route_family::health;
+  if (!options_.at_http_port && path == "/metrics") return route_family::metrics;
   if ((is_safe(request.method) && path == "/version") || method_path_of(path)) return route_family::etcd;
   return std::nullopt;
 }
 
 void etcd_json_mount::on_request(http_request&& request, const http_exchange& exchange) {
-  if (exchange.family == route_family::health) return show_health(exchange);
   const auto path = method_path_of(path_of(request));
-  if (!path) return gateway_.respond(exchange, version_response());
+  if (!path && !is_safe(request.method) &&
+      (exchange.family == route_family::metrics || etcd::is_public_page(path_of(request))))
+    return gateway_.respond(exchange, plain_error(405, "Method Not Allowed\n", "Allow: GET\r\n"));
+  if (!path)
+    return etcd::get_page(
+        front_, {request.target, sender_of(request, exchange), options_.at_http_port},
+        [this, exchange](http_response page) { gateway_.respond(exchange, std::move(page)); });
   const auto& rows = etcd::all_methods();
   const auto row = std::ranges::find(rows, *path, &etcd::method_row::json_path);
-  if (row == rows.end()) {
+  if (row == rows.end() || path->empty()) {
     const auto known = etcd::unimplemented(*path);
     return gateway_.respond(exchange, known ? etcd::error_response(*known) : plain_error(404, "Not Found\n"));
   }
@@ -73,14 +76,11 @@ void etcd_json_mount::on_request(http_request&& request, const http_exchange& ex
   call(static_cast<std::size_t>(row - rows.begin()), request, exchange);
 }
 
-void etcd_json_mount::show_health(const http_exchange& exchange) {
-  const credentials probe{.caller = member_caller, .readiness_probe = true};
-  front_.submit({0, front_.timeout_ms(), etcd::revision_query(consistency::linearizable), probe}, {},
-                [this, exchange](const answer_body& body) {
-                  gateway_.respond(exchange, std::holds_alternative<refusal>(body)
-                                                 ? etcd::json_response(503, R"({"health":"false"})")
-                                                 : etcd::json_response(200, R"({"health":"true"})"));
-                });
+credentials etcd_json_mount::sender_of(const http_request& request, const http_exchange& exchange) const {
+  auto from = credentials_in(request.authorization.value_or(""));
+  if (!from.token && options_.certificate_users)
+    from.certified_name = blob{gateway_.server(exchange).client_name(exchange.token).value_or("")};
+  return from;
 }
 
 void etcd_json_mount::call(std::size_t method, const http_request& request, const http_exchange& exchange) {
@@ -99,9 +99,10 @@ void etcd_json_mount::call(std::size_t method, const http_request& request, cons
     if (message.size() > bytes_max) return refuse(message_too_large(message.size(), bytes_max));
 
   const auto id = ++last_call_;
-  const rpc_metadata metadata{.from = credentials_in(request.authorization.value_or("")),
+  const rpc_metadata metadata{.from = sender_of(request, exchange),
                               .requires_leader = request.requires_leader,
                               .as_json = true,
+                              .at_http_port = options_.at_http_port,
                               .received = exchange.since};
   auto& opened = calls_[id] =
       std::make_unique<etcd::json_call>(front_, gateway_, exchange, row, metadata,

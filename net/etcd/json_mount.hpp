@@ -1,6 +1,7 @@
 #pragma once
 
-// etcd's JSON gateway on the HTTP port: /v3/, /version and /health. For the thread of the event loop.
+// etcd's JSON gateway, /v3/. On the HTTP port it comes with /version and /health, and on the etcd port with
+// all of net/etcd/pages.hpp. For the thread of the event loop.
 
 #include "net/etcd/service.hpp"
 #include "net/gateway/gateway.hpp"
@@ -14,21 +15,28 @@ namespace etcd {
 class json_call;
 }
 
+struct etcd_mount_options {
+  bool at_http_port = true;
+  bool certificate_users = false; ///< a request without a token is that of the name in its certificate
+};
+
 class etcd_json_mount final : public http_mount {
 public:
-  etcd_json_mount(frontend& front, http_gateway& gateway, std::shared_ptr<etcd_service> service);
+  etcd_json_mount(frontend& front, http_gateway& gateway, std::shared_ptr<etcd_service> service,
+                  etcd_mount_options options = {});
   ~etcd_json_mount() override;
 
   std::optional<route_family> serves(const http_request& request) const override;
   void on_request(http_request&& request, const http_exchange& exchange) override;
 
 private:
-  void show_health(const http_exchange& exchange);
+  credentials sender_of(const http_request& request, const http_exchange& exchange) const;
   void call(std::size_t method, const http_request& request, const http_exchange& exchange);
 
   frontend& front_;
   http_gateway& gateway_;
   std::shared_ptr<etcd_service> service_;
+  etcd_mount_options options_;
   std::map<std::uint64_t, std::unique_ptr<etcd::json_call>> calls_;
   std::uint64_t last_call_ = 0;
 };

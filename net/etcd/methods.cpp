@@ -18,7 +18,6 @@ constexpr auto unserved_methods = std::to_array<unserved>({
     {"/etcdserverpb.Auth/Role", "auth/role/", "use `troupe role`"},
     {"/etcdserverpb.Auth/Auth", "auth/", "access control is on from the first `troupe user put`"},
     {"/etcdserverpb.Cluster/Member", "cluster/member/", "use `troupe member`"},
-    {"/etcdserverpb.Maintenance/Snapshot", "maintenance/snapshot", "use `troupe backup`"},
     {"/etcdserverpb.Maintenance/Hash", "maintenance/hash",
      "nodes verify checksums themselves; see `troupe status`"},
     {"/etcdserverpb.Maintenance/Downgrade", "maintenance/downgrade", "use `troupe upgrade`"},
@@ -28,9 +27,9 @@ constexpr auto unserved_methods = std::to_array<unserved>({
 
 const std::vector<method_row>& all_methods() {
   static const auto rows = [] {
-    std::vector all{range_method(), watch_method(), authenticate_method()};
+    std::vector all{range_method(), watch_method(), authenticate_method(), snapshot_method()};
     for (const auto& more :
-         {write_methods(), lease_methods(), lock_and_election_methods(), cluster_methods()})
+         {write_methods(), lease_methods(), lock_and_election_methods(), cluster_methods(), health_methods()})
       all.insert(all.end(), more.begin(), more.end());
     return all;
   }();

@@ -10,7 +10,7 @@ namespace troupe::net::etcd {
 
 struct method_row {
   rpc_method method;
-  std::string_view json_path; ///< after /v3/
+  std::string_view json_path; ///< after /v3/; empty: it has none
   const google::protobuf::Message* request;
   const google::protobuf::Message* response;
   std::unique_ptr<rpc_handler> (*open)(etcd_context&, rpc_call&);
@@ -35,6 +35,8 @@ std::vector<method_row> lease_methods();
 std::vector<method_row> lock_and_election_methods();
 std::vector<method_row> cluster_methods();
 method_row authenticate_method();
+method_row snapshot_method();
+std::vector<method_row> health_methods();
 
 /// In the order of etcd_service::methods().
 const std::vector<method_row>& all_methods();

@@ -48,7 +48,11 @@ std::string frontend::metrics_text() {
   options_.update_metrics();
   for (const auto& each : protocols_)
     each->update_metrics();
-  return prometheus::TextSerializer{}.Serialize(registry_->Collect());
+  auto families = registry_->Collect();
+  for (const auto& each : protocols_)
+    each->add_metrics(families);
+  if (options_.add_metrics) options_.add_metrics(families);
+  return prometheus::TextSerializer{}.Serialize(families);
 }
 
 void frontend::log_slow(const answered_request& request) {

@@ -29,6 +29,8 @@ struct frontend_options {
   std::function<cluster_id()> cluster = [] { return cluster_id{}; };
   /// Called before the metrics are read; must not block.
   std::function<void()> update_metrics = [] {};
+  /// As protocol::add_metrics().
+  std::function<void(std::vector<prometheus::MetricFamily>&)> add_metrics = {};
   /// The bytes that the node can spare for requests and answers. Called several times for each request.
   std::function<std::size_t()> memory_room = [] { return SIZE_MAX; };
   /// As memory_budget::can_process.

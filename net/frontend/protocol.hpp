@@ -2,6 +2,12 @@
 
 #include "base/result.hpp"
 
+#include <vector>
+
+namespace prometheus {
+struct MetricFamily;
+}
+
 namespace troupe::net {
 
 /// A server on the event loop that parses requests, gives them to the front end, and renders the answers.
@@ -24,6 +30,8 @@ public:
 
   /// The metrics are about to be read.
   virtual void update_metrics() {}
+  /// Then it may add some that are not in the registry. The argument has those that are.
+  virtual void add_metrics(std::vector<prometheus::MetricFamily>&) const {}
 };
 
 } // namespace troupe::net

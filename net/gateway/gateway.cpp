@@ -60,16 +60,61 @@ result<void> http_gateway::listen() {
   server_ = std::move(*bound);
   server_->set_hosts(hosts_);
   options_.port = server_->port(); // a restart listens on the same port
+  return guest_routes_ ? listen_for_guests() : result<void>{};
+}
+
+result<void> http_gateway::serve_guests(std::shared_ptr<http_mount> routes) {
+  guest_routes_ = std::move(routes);
+  return listen_for_guests();
+}
+
+result<void> http_gateway::listen_for_guests() {
+  listener_options without_port{"HTTP", options_.host};
+  without_port.binds = false;
+  auto made = http_server::listen(front_.context(), guest_handler_, std::move(without_port), options_.limits,
+                                  front_.budget());
+  if (!made) return made.error();
+  guest_server_ = std::move(*made);
+  guest_server_->set_hosts(hosts_);
   return {};
+}
+
+void http_gateway::guest_handler::on_request(http_request&& request, request_token token) {
+  auto& routes = *gateway_.guest_routes_;
+  const http_exchange exchange{token, request.method, routes.serves(request).value_or(route_family::unknown),
+                               true, frontend::clock::now()};
+  gateway_.pass_to(routes, std::move(request), exchange);
 }
 
 void http_gateway::start() {
   server_->start();
+  if (guest_server_) guest_server_->start();
   sample_metrics();
+}
+
+void http_gateway::drain() {
+  server_->drain();
+  if (guest_server_) guest_server_->drain();
+}
+
+void http_gateway::update_metrics() {
+  auto counted = server_->counters();
+  if (guest_server_) {
+    // Their own port has counted them as accepted.
+    const auto guests = guest_server_->counters();
+    counted.connections += guests.connections;
+    counted.timed_out += guests.timed_out;
+    counted.bad += guests.bad;
+    counted.overloaded += guests.overloaded;
+    counted.in_flight += guests.in_flight;
+    counted.streams += guests.streams;
+  }
+  metrics_.show(counted, watch_events_);
 }
 
 void http_gateway::close() {
   server_->close();
+  if (guest_server_) guest_server_->close();
   abandoned_timer_.reset();
   sample_timer_.reset();
 }
@@ -84,11 +129,12 @@ void http_gateway::set_members(const std::vector<member_status>& members, bool a
   front_.post([this, now = std::move(now)]() mutable {
     hosts_ = std::move(now);
     server_->set_hosts(hosts_);
+    if (guest_server_) guest_server_->set_hosts(hosts_);
   });
 }
 
 void http_gateway::on_request(http_request&& request, request_token token) {
-  http_exchange exchange{token, request.method, route_family::unknown, frontend::clock::now()};
+  http_exchange exchange{token, request.method, route_family::unknown, false, frontend::clock::now()};
   for (const auto& routes : mounts_)
     if (const auto family = routes->serves(request)) {
       exchange.family = *family;
@@ -179,13 +225,13 @@ void http_gateway::sample_metrics() {
 
 void http_gateway::respond(const http_exchange& exchange, http_response&& response, std::string_view key) {
   count(exchange, response, key);
-  server_->complete(exchange.token, std::move(response));
+  server(exchange).complete(exchange.token, std::move(response));
 }
 
 bool http_gateway::begin_stream(const http_exchange& exchange, http_response&& first,
                                 http_stream_handler& writer, std::uint64_t id) {
   count(exchange, first, {});
-  return server_->begin_stream(exchange.token, std::move(first), id, &writer);
+  return server(exchange).begin_stream(exchange.token, std::move(first), id, &writer);
 }
 
 void http_gateway::count(const http_exchange& exchange, const http_response& response, std::string_view key) {

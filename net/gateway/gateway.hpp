@@ -30,7 +30,8 @@ struct http_exchange {
   request_token token;
   http_method method = http_method::get;
   route_family family = route_family::unknown;
-  frontend::clock::time_point since;
+  bool guest = false; ///< see http_gateway::serve_guests()
+  frontend::clock::time_point since = {};
 };
 
 /// Further routes on the HTTP port, with forms of their own.
@@ -56,22 +57,38 @@ public:
   /// Before the loop runs.
   void mount(std::shared_ptr<http_mount> routes) { mounts_.push_back(std::move(routes)); }
 
+  /// Before the loop runs. Guests are connections that came to the port of another protocol, and speak
+  /// HTTP/1.1. They have the limits, checks and metrics of this port, but `routes` gets all their requests.
+  result<void> serve_guests(std::shared_ptr<http_mount> routes);
+  /// After serve_guests(): where to hand them over. A restart makes another one.
+  listener& guests() { return guest_server_->connections(); }
+
   // For mounts. Both count the request. `key` is for the log of slow requests.
   void respond(const http_exchange& exchange, http_response&& response, std::string_view key = {});
   /// As http_server::begin_stream(). Go on with server().stream() and end_stream().
   bool begin_stream(const http_exchange& exchange, http_response&& first, http_stream_handler& writer,
                     std::uint64_t id);
-  http_server& server() { return *server_; }
+  http_server& server(const http_exchange& exchange = {}) {
+    return exchange.guest ? *guest_server_ : *server_;
+  }
 
   result<void> listen() override;
   void start() override;
-  void drain() override { server_->drain(); }
-  bool idle() const override { return server_->idle(); }
+  void drain() override;
+  bool idle() const override { return server_->idle() && (!guest_server_ || guest_server_->idle()); }
   void close() override;
-  void update_metrics() override { metrics_.show(server_->counters(), watch_events_); }
+  void update_metrics() override;
 
 private:
   class event_stream;
+  class guest_handler final : public http_handler {
+  public:
+    explicit guest_handler(http_gateway& gateway) : gateway_(gateway) {}
+    void on_request(http_request&& request, request_token token) override;
+
+  private:
+    http_gateway& gateway_;
+  };
   struct waiting_watch {
     request_id id = 0;
     http_exchange exchange;
@@ -83,6 +100,7 @@ private:
   std::optional<std::uint64_t> resumed_event(const http_request& request) const override;
   std::string_view common_headers() override;
 
+  result<void> listen_for_guests();
   void pass_to(http_mount& routes, http_request&& request, const http_exchange& exchange);
   request_id submit(http_call&& call, const http_exchange& exchange);
   void submit_password(http_call&& call, const http_exchange& exchange);
@@ -105,9 +123,13 @@ private:
   timer sample_timer_;
   http_api api_;
   std::vector<std::shared_ptr<http_mount>> mounts_;
-  std::vector<waiting_watch> watches_;  ///< those that are open, and those of the last second
-  timer abandoned_timer_;               ///< null while there are none
-  std::unique_ptr<http_server> server_; ///< last, because closing it calls the handlers
+  std::shared_ptr<http_mount> guest_routes_;
+  guest_handler guest_handler_{*this};
+  std::vector<waiting_watch> watches_; ///< those that are open, and those of the last second
+  timer abandoned_timer_;              ///< null while there are none
+  // Last, because closing them calls the handlers.
+  std::unique_ptr<http_server> server_;
+  std::unique_ptr<http_server> guest_server_; ///< null without guest_routes_
 };
 
 } // namespace troupe::net

@@ -51,7 +51,8 @@ struct rpc_metadata {
   credentials from = {};        ///< of the token, or else of the client's certificate
   std::uint32_t timeout_ms = 0; ///< of the whole call; 0: none
   bool requires_leader = false; ///< the client would rather fail than wait on a node without a leader
-  bool as_json = false;         ///< it came to the HTTP port
+  bool as_json = false;
+  bool at_http_port = false;
   std::chrono::steady_clock::time_point received = {};
 };
 

@@ -14,9 +14,10 @@ constexpr std::chrono::seconds grpc_linger_timeout{2};
 
 } // namespace
 
-grpc_connection::grpc_connection(grpc_context& context, bool certificate_users, accepted_socket&& accepted)
+grpc_connection::grpc_connection(grpc_context& context, bool certificate_users, listener* http1,
+                                 accepted_socket&& accepted)
     : connection(std::move(accepted)), context_(context), certificate_users_(certificate_users),
-      input_(small_read_bytes) {}
+      http1_(http1), input_(small_read_bytes) {}
 
 void grpc_connection::start() {
   deadline_ = clock::now() + (surplus() ? grpc_linger_timeout : context_.limits.preface_timeout);
@@ -37,6 +38,7 @@ void grpc_connection::on_handshake(error_code ec) {
 
 void grpc_connection::serve(std::string refusal) {
   if (surplus()) refusal = "too many connections are open on this node";
+  if (!refusal.empty()) http1_ = nullptr;
   grpc_client& client = *this;
   session_ = std::make_unique<grpc_session>(context_, client, std::move(refusal));
   read();
@@ -53,13 +55,30 @@ void grpc_connection::on_read(error_code ec, std::size_t bytes) {
   reading_ = false;
   if (closed()) return;
   if (ec) return close();
-  if (session_) {
-    session_->receive({input_.data(), bytes}, clock::now());
-    if (session_->has_output() || session_->over()) proceed_later();
-  }
+  if (session_ && http1_)
+    choose_protocol({input_.data(), bytes});
+  else if (session_)
+    receive({input_.data(), bytes});
+  if (closed()) return;
   const auto wanted = bytes >= small_read_bytes ? large_read_bytes : small_read_bytes;
   if (input_.size() != wanted) input_ = std::vector<char>(wanted);
   read();
+}
+
+void grpc_connection::choose_protocol(std::string_view bytes) {
+  constexpr std::string_view http2_method = "PRI ";
+  opening_ += bytes;
+  if (opening_.starts_with(http2_method)) {
+    http1_ = nullptr;
+    receive(std::exchange(opening_, {}));
+  } else if (!http2_method.starts_with(opening_)) {
+    hand_over(*http1_, std::move(opening_));
+  }
+}
+
+void grpc_connection::receive(std::string_view bytes) {
+  session_->receive(bytes, clock::now());
+  if (session_->has_output() || session_->over()) proceed_later();
 }
 
 void grpc_connection::wake() {

@@ -10,7 +10,8 @@ namespace troupe::net {
 class grpc_connection final : public connection, private grpc_client {
 public:
   /// `certificate_users`: the name in the client's certificate goes into the credentials of its calls.
-  grpc_connection(grpc_context& context, bool certificate_users, accepted_socket&& accepted);
+  /// `http1`: gets the connection if the client does not speak HTTP/2; may be null.
+  grpc_connection(grpc_context& context, bool certificate_users, listener* http1, accepted_socket&& accepted);
 
   void start() override;
   void proceed() override;
@@ -27,12 +28,16 @@ private:
   void serve(std::string refusal);
   void read();
   void on_read(error_code ec, std::size_t bytes);
+  void choose_protocol(std::string_view bytes);
+  void receive(std::string_view bytes);
   void flush();
   void on_written(error_code ec);
   void linger();
 
   grpc_context& context_;
   const bool certificate_users_;
+  listener* http1_;     ///< null once the protocol is known
+  std::string opening_; ///< the bytes until then
   blob certified_name_;
   std::unique_ptr<grpc_session> session_; ///< null during the handshake, and when it is over
   std::vector<char> input_;

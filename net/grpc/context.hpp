@@ -47,14 +47,29 @@ struct ended_call {
   std::chrono::nanoseconds took{};
 };
 
+/// The answer to a GET of plain HTTP.
+struct plain_page {
+  unsigned status = 200;
+  std::string_view content_type; ///< a string literal
+  std::string body;
+};
+/// Calls the last argument once, perhaps before it returns.
+using page_source =
+    std::function<void(std::string_view target, const credentials& from, std::function<void(plain_page)>)>;
+
 struct grpc_context {
   rpc_service& service;
   memory_budget& memory;
   grpc_limits limits = {};
   /// For a client that is not one of gRPC: where it should go. One line.
   std::string advice = {};
+  /// Answers GET and HEAD. Clients with other plain requests are then told to repeat them in HTTP/1.1.
+  page_source pages = {};
+  std::function<void(std::size_t method)> on_begun = [](std::size_t) {};
   std::function<void(const ended_call&)> on_ended = [](const ended_call&) {};
-  std::size_t calls = 0; ///< open
+  std::size_t calls = 0;            ///< open
+  std::uint64_t received_bytes = 0; ///< of messages, like the next
+  std::uint64_t sent_bytes = 0;
   std::span<const rpc_method> methods = service.methods();
 };
 

@@ -71,9 +71,10 @@ void grpc_request_head::add(std::string_view name, std::string_view value,
                             std::span<const rpc_method> methods) {
   if (name == ":path") {
     method = static_cast<std::size_t>(std::ranges::find(methods, value, &rpc_method::path) - methods.begin());
-    if (method == methods.size()) unknown_path = value.substr(0, 200);
+    if (method == methods.size()) unknown_path = value.substr(0, 1'024);
   } else if (name == ":method") {
     is_post = value == "POST";
+    is_get = value == "GET";
     is_head = value == "HEAD";
   } else if (name == "content-type") {
     is_grpc = is_grpc_type(value);
@@ -81,6 +82,8 @@ void grpc_request_head::add(std::string_view name, std::string_view value,
     const auto timeout = parse_grpc_timeout(value);
     metadata.timeout_ms = timeout.value_or(0);
     bad_timeout = !timeout;
+  } else if (name == "grpc-encoding") {
+    inflatable = value == "gzip" || value == "deflate";
   } else if (name == "hasleader") {
     metadata.requires_leader = value == "true";
   } else if (!value.empty() && (name == "token" || (name == "authorization" && !metadata.from.token))) {

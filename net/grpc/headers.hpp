@@ -20,12 +20,14 @@ std::string encode_grpc_message(std::string_view text);
 struct grpc_request_head {
   rpc_metadata metadata;
   std::size_t method = 0; ///< as ended_call::method
-  std::string unknown_path;
+  std::string unknown_path; ///< at most 1 KiB of it
   std::size_t bytes = 0; ///< as SETTINGS_MAX_HEADER_LIST_SIZE counts them
   bool is_post = false;
+  bool is_get = false;
   bool is_head = false;
   bool is_grpc = false; ///< by its content type
   bool bad_timeout = false;
+  bool inflatable = false; ///< grpc-encoding is gzip or deflate
 
   void add(std::string_view name, std::string_view value, std::span<const rpc_method> methods);
 };

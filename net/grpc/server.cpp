@@ -45,11 +45,16 @@ grpc_server::grpc_server(frontend& front, std::shared_ptr<rpc_service> service, 
     : front_(front), service_(std::move(service)),
       options_(std::move(options)), context_{*service_, front.budget()->memory},
       metrics_(front.registry(), grpc_labels(*service_)),
-      open_calls_(gauge(front.registry(), "troupe_grpc_open_calls", "gRPC calls and streams that are open")) {
+      open_calls_(gauge(front.registry(), "troupe_grpc_open_calls", "gRPC calls and streams that are open")),
+      received_bytes_(
+          counter(front.registry(), "troupe_grpc_received_bytes_total", "Bytes of gRPC messages received")),
+      sent_bytes_(counter(front.registry(), "troupe_grpc_sent_bytes_total", "Bytes of gRPC messages sent")) {
   context_.limits.header_bytes_max = front.limits().http_header_bytes;
   context_.limits.preface_timeout = front.limits().header_timeout;
   context_.limits.message_timeout = front.limits().body_timeout;
   context_.advice = options_.advice;
+  context_.pages = options_.pages;
+  context_.on_begun = [this](std::size_t method) { standard_.begun(method); };
   context_.on_ended = [this](const ended_call& call) { count(call); };
   const auto methods = service_->methods();
   for (std::size_t i = 0; i < methods.size(); ++i)
@@ -57,10 +62,14 @@ grpc_server::grpc_server(frontend& front, std::shared_ptr<rpc_service> service, 
 }
 
 result<void> grpc_server::listen() {
-  listener_options wanted{options_.name, options_.host, options_.port, options_.tls, "h2"};
+  listener_options wanted{options_.name, options_.host, options_.port, options_.tls};
+  // A proxy that offers both needs HTTP/2 to pass on gRPC.
+  wanted.alpn = options_.http1 ? "h2,http/1.1" : "h2";
   wanted.tcp_keepalive = true;
   wanted.make_connection = [this](accepted_socket&& accepted) {
-    return std::make_shared<grpc_connection>(context_, options_.certificate_users, std::move(accepted));
+    auto* http1 = options_.http1 ? &options_.http1() : nullptr;
+    return std::make_shared<grpc_connection>(context_, options_.certificate_users, http1,
+                                             std::move(accepted));
   };
   auto bound = listener::bind(front_.context(), std::move(wanted), front_.budget());
   if (!bound) return bound.error();
@@ -76,9 +85,12 @@ void grpc_server::close() {
 void grpc_server::update_metrics() {
   metrics_.show(port_->counters());
   open_calls_.Set(static_cast<double>(context_.calls));
+  raise_to(received_bytes_, static_cast<double>(context_.received_bytes));
+  raise_to(sent_bytes_, static_cast<double>(context_.sent_bytes));
 }
 
 void grpc_server::count(const ended_call& call) {
+  standard_.ended(call);
   const auto methods = service_->methods();
   const auto* method = call.method < methods.size() ? &methods[call.method] : nullptr;
   const bool waits = method && takes_any_time(*method);

@@ -5,8 +5,10 @@
 #include "net/frontend/frontend.hpp"
 #include "net/frontend/request_metrics.hpp"
 #include "net/grpc/context.hpp"
+#include "net/grpc/standard_metrics.hpp"
 
 namespace prometheus {
+class Counter;
 class Gauge;
 }
 
@@ -18,7 +20,10 @@ struct grpc_server_options {
   std::uint16_t port = 0;                               ///< 0: any free one
   std::shared_ptr<const tls_credentials> tls = nullptr; ///< null: no encryption
   bool certificate_users = false; ///< a call without a token is that of the name in the client's certificate
-  std::string advice = "this port speaks gRPC"; ///< as in grpc_context
+  std::string advice = "this port speaks gRPC"; ///< as in grpc_context, like the next
+  page_source pages = {};
+  /// Takes over the connections of clients that speak HTTP/1.1. Empty: they get the advice.
+  std::function<listener&()> http1 = {};
 };
 
 class grpc_server final : public protocol {
@@ -35,6 +40,7 @@ public:
   bool idle() const override { return port_->counters().connections == 0; }
   void close() override;
   void update_metrics() override;
+  void add_metrics(std::vector<prometheus::MetricFamily>& to) const override { standard_.add_to(to); }
 
 private:
   void count(const ended_call& call);
@@ -44,7 +50,10 @@ private:
   grpc_server_options options_;
   grpc_context context_;
   request_metrics metrics_;
+  grpc_standard_metrics standard_{context_.methods};
   prometheus::Gauge& open_calls_;
+  prometheus::Counter& received_bytes_;
+  prometheus::Counter& sent_bytes_;
   std::shared_ptr<listener> port_;
 };
 

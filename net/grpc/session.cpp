@@ -27,13 +27,17 @@ public:
   void add(std::string_view name, std::string_view value) {
     add(name, value, NGHTTP2_NV_FLAG_NO_COPY_NAME | NGHTTP2_NV_FLAG_NO_COPY_VALUE);
   }
+  void add_http_status(unsigned status) {
+    text_ = std::to_string(status);
+    add(":status", text_, NGHTTP2_NV_FLAG_NO_COPY_NAME);
+  }
   void add_status(const rpc_status& status) {
     static constexpr std::array<std::string_view, 17> numbers{
         "0", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "11", "12", "13", "14", "15", "16"};
     add("grpc-status", numbers.at(static_cast<std::size_t>(status.code)));
     if (status.message.empty()) return;
-    message_ = encode_grpc_message(status.message);
-    add("grpc-message", message_, NGHTTP2_NV_FLAG_NO_COPY_NAME);
+    text_ = encode_grpc_message(status.message);
+    add("grpc-message", text_, NGHTTP2_NV_FLAG_NO_COPY_NAME);
   }
   const nghttp2_nv* data() const { return fields_.data(); }
   std::size_t size() const { return size_; }
@@ -48,7 +52,7 @@ private:
 
   std::array<nghttp2_nv, 5> fields_{};
   std::size_t size_ = 0;
-  std::string message_;
+  std::string text_; ///< of the one value that is no literal
 };
 
 std::string http1_answer(std::string_view status, const std::string& sentence) {
@@ -274,7 +278,8 @@ void grpc_session::answer(grpc_stream& stream) {
   if (stream.answer == ended) return;
   if (stream.abandoned()) {
     stream.answer = ended;
-    return check(::nghttp2_submit_rst_stream(frames_, NGHTTP2_FLAG_NONE, stream.id(), NGHTTP2_CANCEL));
+    const auto why = stream.needs_http1() ? NGHTTP2_HTTP_1_1_REQUIRED : NGHTTP2_CANCEL;
+    return check(::nghttp2_submit_rst_stream(frames_, NGHTTP2_FLAG_NONE, stream.id(), why));
   }
   if (stream.unsent_bytes() == 0 && !stream.status()) return;
   if (stream.answer == silent) return begin_answer(stream);
@@ -293,13 +298,13 @@ void grpc_session::begin_answer(grpc_stream& stream) {
   const bool has_body = stream.unsent_bytes() > 0;
   field_list fields;
   if (stream.is_plain()) {
-    fields.add(":status", "415");
-    fields.add("content-type", "text/plain; charset=utf-8");
+    fields.add_http_status(stream.page().status);
+    fields.add("content-type", stream.page().content_type);
   } else {
     fields.add(":status", "200");
     fields.add("content-type", "application/grpc");
     if (!has_body) {
-      fields.add("grpc-accept-encoding", "identity");
+      fields.add("grpc-accept-encoding", "identity,gzip,deflate");
       fields.add_status(*stream.status());
     }
   }

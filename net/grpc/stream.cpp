@@ -1,6 +1,7 @@
 #include "net/grpc/stream.hpp"
 
 #include "net/grpc/framing.hpp"
+#include "net/grpc/inflate.hpp"
 
 namespace troupe::net {
 
@@ -13,6 +14,15 @@ constexpr std::size_t small_request_bytes = 1'024;
 
 rpc_status cut_off_message() {
   return {rpc_code::internal, "the request ended before its message was complete"};
+}
+
+rpc_status no_memory_for_request() {
+  return {rpc_code::unavailable, "the memory for requests and responses in flight is used up"};
+}
+
+rpc_status not_inflated(const error& why) {
+  if (why.code == errc::too_large) return {rpc_code::resource_exhausted, why.detail};
+  return {why.code == errc::unavailable ? rpc_code::unavailable : rpc_code::internal, why.detail};
 }
 
 } // namespace
@@ -41,7 +51,8 @@ std::optional<rpc_status> grpc_stream::refusal_of_head() const {
                       "the metadata of a call has at most " + std::to_string(most) + " bytes"};
   if (is_plain()) return rpc_status{rpc_code::invalid_argument};
   if (head_.bad_timeout) return rpc_status{rpc_code::internal, "grpc-timeout is malformed"};
-  if (head_.method == context.methods.size()) return context.service.unknown_method(head_.unknown_path);
+  if (head_.method == context.methods.size())
+    return context.service.unknown_method(head_.unknown_path.substr(0, 200));
   if (context.calls > grpc_limits::calls_max)
     return rpc_status{rpc_code::unavailable, "too many calls are open on this node; nothing was applied"};
   return std::nullopt;
@@ -52,22 +63,39 @@ void grpc_stream::on_headers_end() {
   if (status_) return;
   // The fields that would tell may have been skipped.
   if (head_.bytes > link_.context.limits.header_bytes_max) head_.is_grpc = head_.is_post = true;
+  if (!head_.metadata.from.token) head_.metadata.from.certified_name = link_.client.certified_name();
+  if (is_plain() && link_.context.pages) return serve_page();
+  if (!is_plain()) link_.context.on_begun(head_.method);
   if (auto why = refusal_of_head()) {
     if (is_plain() && !head_.is_head) output_.push_text(link_.context.advice + "\n");
     return finish(*std::move(why));
   }
-  if (!head_.metadata.from.token) head_.metadata.from.certified_name = link_.client.certified_name();
   if (method().client_streams) handler_ = link_.context.service.open(head_.method, *this);
+}
+
+void grpc_stream::serve_page() {
+  needs_http1_ = !head_.is_get && !head_.is_head;
+  if (needs_http1_) return abandon({rpc_code::invalid_argument});
+  awaits_page_ = std::make_shared<bool>();
+  link_.context.pages(head_.unknown_path, head_.metadata.from,
+                      [this, alive = std::weak_ptr{awaits_page_}](plain_page page) {
+                        if (alive.expired() || status_) return;
+                        page_ = std::move(page);
+                        auto body = std::exchange(page_.body, {});
+                        if (!head_.is_head && !body.empty()) output_.push_text(std::move(body));
+                        finish({});
+                      });
 }
 
 void grpc_stream::on_data(std::string_view bytes) {
   window_used_ += bytes.size();
-  if (status_) return;
+  if (status_ || is_plain()) return;
+  link_.context.received_bytes += bytes.size();
   auto& memory = link_.context.memory;
   if (charge_ + bytes.size() <= small_request_bytes)
     memory.used += bytes.size();
   else if (!memory.reserve(bytes.size(), charge_))
-    return finish({rpc_code::unavailable, "the memory for requests and responses in flight is used up"});
+    return finish(no_memory_for_request());
   charge_ += bytes.size();
   request_bytes_ += bytes.size();
   input_ += bytes;
@@ -79,7 +107,7 @@ void grpc_stream::on_data(std::string_view bytes) {
 
 void grpc_stream::on_request_end() {
   request_ended_ = true;
-  if (status_) return;
+  if (status_ || is_plain()) return;
   if (method().client_streams)
     deliver_each();
   else
@@ -90,12 +118,32 @@ std::optional<std::string_view> grpc_stream::next_message() {
   const auto bytes = unread();
   if (bytes.size() < message_prefix_bytes) return std::nullopt;
   const std::size_t size = big_endian_number(bytes.substr(1, 4));
-  if (bytes[0] != 0)
-    finish({rpc_code::unimplemented, "compressed messages are not supported; turn compression off"});
+  if (bytes[0] != 0 && !head_.inflatable)
+    finish({rpc_code::unimplemented, "this compression is not supported; use gzip, or turn compression off"});
   else if (const auto most = link_.context.service.message_bytes_max(); size > most)
     finish(message_too_large(size, most));
   if (status_ || bytes.size() - message_prefix_bytes < size) return std::nullopt;
   return bytes.substr(message_prefix_bytes, size);
+}
+
+std::size_t grpc_stream::deliver(std::string_view message, bool compressed) {
+  if (!compressed) {
+    handler_->on_message(message);
+    return 0;
+  }
+  const auto inflated = inflate_message(message, link_.context.service.message_bytes_max());
+  if (!inflated) {
+    finish(not_inflated(inflated.error()));
+    return 0;
+  }
+  const auto bytes = inflated->size() <= small_request_bytes ? 0 : inflated->size();
+  if (bytes > 0 && !link_.context.memory.reserve(bytes, charge_)) {
+    finish(no_memory_for_request());
+    return 0;
+  }
+  charge_ += bytes;
+  handler_->on_message(*inflated);
+  return bytes;
 }
 
 void grpc_stream::deliver_single() {
@@ -105,7 +153,7 @@ void grpc_stream::deliver_single() {
   if (!request_ended_) return;
   if (!message) return finish(cut_off_message());
   handler_ = link_.context.service.open(head_.method, *this);
-  handler_->on_message(*message);
+  deliver(*message, unread()[0] != 0);
   // Its charge stays: the node holds a copy until it answers.
   drop_input();
 }
@@ -115,10 +163,10 @@ void grpc_stream::deliver_each() {
     const auto message = next_message();
     if (!message) break;
     const auto bytes = message_prefix_bytes + message->size();
+    const bool compressed = unread()[0] != 0;
     read_ += bytes;
     unfinished_since_.reset();
-    handler_->on_message(*message);
-    discount_input(bytes);
+    discount_input(bytes + deliver(*message, compressed));
   }
   if (unread().empty())
     drop_input();
@@ -146,6 +194,7 @@ void grpc_stream::send(std::string&& start, shared_bytes rest) {
     return finish(
         {rpc_code::resource_exhausted, "the response is larger than the 2 GiB that gRPC can carry"});
   answer_bytes_ += bytes;
+  link_.context.sent_bytes += bytes;
   output_.push_message(std::move(start), std::move(rest));
   congested_ = congested_ || output_.bytes() >= grpc_limits::congestion_bytes || link_.context.memory.full();
   touch();
@@ -191,6 +240,7 @@ void grpc_stream::end_call() {
   handler_.reset();
   drop_input();
   discount_input(charge_);
+  if (is_plain()) return;
   link_.context.on_ended(
       {head_.method, status_->code, request_bytes_, answer_bytes_, link_.now - head_.metadata.received});
 }
@@ -207,7 +257,7 @@ void grpc_stream::check_deadlines() {
   const auto& limits = link_.context.limits;
   const auto now = link_.now;
   if (const auto& told = head_.metadata;
-      told.timeout_ms != 0 && now - told.received >= milliseconds{told.timeout_ms}) {
+      told.timeout_ms != 0 && !awaits_page_ && now - told.received >= milliseconds{told.timeout_ms}) {
     rpc_status late{rpc_code::deadline_exceeded, "context deadline exceeded"};
     return output_.bytes() > 0 ? abandon(std::move(late)) : finish(std::move(late));
   }
@@ -217,7 +267,8 @@ void grpc_stream::check_deadlines() {
     if (now - *stalled_since_ >= limits.write_timeout && (status_ || link_.context.memory.full()))
       return abandon({rpc_code::cancelled});
   }
-  if (status_ || holds_input() || (handler_ && unread().empty())) return unfinished_since_.reset();
+  if (status_ || awaits_page_ || holds_input() || (handler_ && unread().empty()))
+    return unfinished_since_.reset();
   if (!unfinished_since_) unfinished_since_ = now;
   const milliseconds for_bytes{unread().size() * 1'000 / grpc_limits::slowest_pace};
   if (now - *unfinished_since_ < limits.message_timeout + for_bytes) return;
@@ -226,7 +277,7 @@ void grpc_stream::check_deadlines() {
 }
 
 void grpc_stream::drain() {
-  if (begun_ && !status_ && takes_any_time(method()))
+  if (begun_ && !status_ && !is_plain() && takes_any_time(method()))
     finish({rpc_code::unavailable, "this node is stopping; ask another one"});
 }
 

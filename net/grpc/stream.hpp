@@ -60,6 +60,10 @@ public:
   const std::optional<rpc_status>& status() const { return status_; }
   /// The answer is plain HTTP, without trailers, since the client is not one of gRPC.
   bool is_plain() const { return !head_.is_grpc || !head_.is_post; }
+  /// Of such an answer. Without its body.
+  const plain_page& page() const { return page_; }
+  /// With abandoned(): the client should repeat the request in HTTP/1.1.
+  bool needs_http1() const { return needs_http1_; }
   /// The answer is given up, and the stream has to be reset.
   bool abandoned() const { return abandoned_; }
 
@@ -75,6 +79,9 @@ private:
   std::optional<rpc_status> refusal_of_head() const;
   /// The first of the unread messages, if it is whole. May finish the call.
   std::optional<std::string_view> next_message();
+  void serve_page();
+  /// Gives the handler a message of next_message(), decompressed. Returns what that has added to charge_.
+  std::size_t deliver(std::string_view message, bool compressed);
   void deliver_single();
   void deliver_each();
   void drop_input();
@@ -97,6 +104,9 @@ private:
   /// The first check of the deadlines that found a message unfinished, or the answer not moving.
   std::optional<clock::time_point> unfinished_since_;
   std::optional<clock::time_point> stalled_since_;
+  plain_page page_{415, "text/plain; charset=utf-8", {}};
+  std::shared_ptr<void> awaits_page_; ///< expires with the call
+  bool needs_http1_ = false;
   bool begun_ = false; ///< the header fields are complete
   bool request_ended_ = false;
   bool told_request_end_ = false;

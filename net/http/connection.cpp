@@ -46,7 +46,10 @@ void http_connection::start() {
 void http_connection::serve() {
   // The form of the refusal depends on the request, but the place is needed for other refusals.
   read_deadline_ = clock::now() + (surplus() ? shared_.limits.linger_timeout : shared_.limits.idle_timeout);
-  read();
+  const auto received = take_received();
+  if (received.empty()) return read();
+  input_.commit(asio::buffer_copy(input_.prepare(received.size()), asio::buffer(received)));
+  parse();
 }
 
 void http_connection::read() {

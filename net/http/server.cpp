@@ -69,6 +69,10 @@ std::uint16_t http_server::port() const {
   return impl_->port->port();
 }
 
+listener& http_server::connections() {
+  return *impl_->port;
+}
+
 void http_server::start() {
   impl_->port->start();
 }
@@ -90,6 +94,11 @@ bool http_server::client_has_closed(request_token token) const {
 std::string http_server::client_address(request_token token) const {
   auto* open = impl_->find(token);
   return open ? open->client_address() : std::string{};
+}
+
+std::optional<std::string> http_server::client_name(request_token token) const {
+  auto* open = impl_->find(token);
+  return open ? open->client_name() : std::nullopt;
 }
 
 bool http_server::begin_stream(request_token token, http_response&& first, std::uint64_t id,

@@ -96,6 +96,8 @@ public:
   ~http_server();
 
   std::uint16_t port() const;
+  /// For connection::hand_over().
+  listener& connections();
   void start();
   /// Sets the names of this node, which decide about http_request::sender from now on.
   void set_hosts(http_hosts hosts);
@@ -106,6 +108,8 @@ public:
   bool client_has_closed(request_token token) const;
   /// For IPv6 its network, in which one machine can choose any address. Empty if the client is gone.
   std::string client_address(request_token token) const;
+  /// As connection::client_name().
+  std::optional<std::string> client_name(request_token token) const;
   /// In place of complete(): sends the head and the first part, which may be empty, of a stream. False if the
   /// response ends with them, because the client is gone or has sent a HEAD, or because the server drains;
   /// then neither callback follows. They go to `writer`; null: to the handler of the server.

@@ -156,11 +156,15 @@ int select_protocol(SSL* connection, const unsigned char** chosen, unsigned char
                     const unsigned char* offered, unsigned size, void*) {
   const auto* spoken = static_cast<const char*>(SSL_get_app_data(connection));
   if (!spoken) return SSL_TLSEXT_ERR_NOACK;
-  for (unsigned at = 0; at < size; at += 1 + offered[at]) {
-    if (std::string_view{reinterpret_cast<const char*>(offered + at + 1), offered[at]} != spoken) continue;
-    *chosen = offered + at + 1;
-    *chosen_size = offered[at];
-    return SSL_TLSEXT_ERR_OK;
+  for (std::string_view rest{spoken}; !rest.empty();) {
+    const auto name = rest.substr(0, rest.find(','));
+    rest.remove_prefix(std::min(name.size() + 1, rest.size()));
+    for (unsigned at = 0; at < size; at += 1 + offered[at]) {
+      if (std::string_view{reinterpret_cast<const char*>(offered + at + 1), offered[at]} != name) continue;
+      *chosen = offered + at + 1;
+      *chosen_size = offered[at];
+      return SSL_TLSEXT_ERR_OK;
+    }
   }
   return SSL_TLSEXT_ERR_ALERT_FATAL;
 }

@@ -78,7 +78,8 @@ public:
   result<void> refresh();
 
   /// For one connection, without a socket. Null if memory is exhausted. As a server it agrees to the
-  /// protocol `alpn`, a string literal, and refuses clients that offer only others (RFC 7301).
+  /// first protocol in `alpn`, a string literal with commas, that the client offers. It refuses clients that
+  /// offer only others (RFC 7301).
   ssl_pointer new_connection(const char* alpn = nullptr) const;
 
   /// Unix time in seconds at which the certificate ends, or its authority if that is earlier.

@@ -59,6 +59,8 @@ public:
   /// Ends the operations that wait.
   void cancel();
   void close();
+  /// Gives up the descriptor. No operation may be open.
+  int release() { return std::exchange(descriptor_, -1); }
 
   // The steps of these operations, for TLS.
 

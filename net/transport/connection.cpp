@@ -9,8 +9,17 @@
 namespace troupe::net {
 
 connection::connection(accepted_socket&& accepted)
-    : owner_(accepted.owner), socket_(owner_.context(), std::move(accepted.socket)), id_(accepted.id),
-      surplus_(accepted.surplus) {}
+    : owner_(accepted.owner), socket_(owner_.context(), std::move(accepted.socket)),
+      received_(std::move(accepted.received)), id_(accepted.id), surplus_(accepted.surplus) {
+  if (!accepted.ssl) return;
+  tls_ = std::make_unique<tls_session>(socket_, std::move(accepted.ssl));
+  tls_->resume();
+}
+
+void connection::hand_over(listener& to, std::string received) {
+  closed_ = true;
+  owner_.pass_on(*this, to, std::move(received));
+}
 
 /// Asks the system, because a protocol does not read while it has no room for requests.
 bool connection::client_has_closed() {

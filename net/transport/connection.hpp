@@ -20,6 +20,9 @@ struct accepted_socket {
   listener& owner;
   connection_id id = {};
   bool surplus = false;
+  // From connection::hand_over():
+  ssl_pointer ssl = nullptr;
+  std::string received = {};
 };
 
 /// One read, one peek and one write may be open at a time. Each calls done(error_code, bytes read) once,
@@ -100,6 +103,12 @@ protected:
   /// Also leaves the table, which may be the last owner. `writing`: a write is open.
   void close_socket(bool writing);
 
+  /// The client speaks the protocol of another listener, which gets the socket, its TLS and the bytes that
+  /// were read. This connection is closed() then. No operation may be open.
+  void hand_over(listener& to, std::string received);
+  /// These bytes, for the connection that the other listener has made. At most 64 KiB.
+  std::string take_received() { return std::exchange(received_, {}); }
+
   /// Has proceed() called once at the end of this turn of the event loop, so that one write takes all
   /// answers.
   void proceed_later() {
@@ -113,6 +122,7 @@ private:
   listener& owner_;
   client_socket socket_;
   std::unique_ptr<tls_session> tls_; ///< null: not encrypted
+  std::string received_;
   connection_id id_;
   bool surplus_;
   bool proceeds_later_ = false;

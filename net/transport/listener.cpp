@@ -9,6 +9,7 @@
 
 #include <netinet/tcp.h>
 #include <sys/epoll.h>
+#include <unistd.h>
 
 #include <array>
 #include <bit>
@@ -53,6 +54,16 @@ error cannot_listen(const listener_options& options, const error_code& why) {
           "cannot listen on " + what + ": " + why.message()};
 }
 
+/// Returns the port.
+std::uint16_t listen_at(tcp::acceptor& acceptor, const tcp::endpoint& endpoint, error_code& ec) {
+  acceptor.open(endpoint.protocol(), ec);
+  // Without this option a restarted node cannot listen while old connections are in TIME_WAIT.
+  if (!ec) acceptor.set_option(tcp::acceptor::reuse_address{true}, ec);
+  if (!ec) acceptor.bind(endpoint, ec);
+  if (!ec) acceptor.listen(asio::socket_base::max_listen_connections, ec);
+  return ec ? endpoint.port() : acceptor.local_endpoint(ec).port();
+}
+
 void probe_when_idle(tcp::socket& socket) {
   error_code ignored;
   socket.set_option(tcp::socket::keep_alive{true}, ignored);
@@ -76,21 +87,15 @@ struct listener::sockets {
 
 result<std::shared_ptr<listener>> listener::bind(asio::io_context& context, listener_options options,
                                                  std::shared_ptr<node_budget> budget) {
-  const auto endpoint = resolve(context, options);
+  const auto endpoint = options.binds ? resolve(context, options) : tcp::endpoint{};
   if (!endpoint) return endpoint.error();
   auto bound = std::make_unique<sockets>(context);
-  auto& acceptor = bound->acceptor;
   error_code ec;
   if (const int epoll = ::epoll_create1(EPOLL_CLOEXEC); epoll >= 0)
     bound->epoll.assign(epoll, ec);
   else
     ec.assign(errno, boost::system::system_category());
-  if (!ec) acceptor.open(endpoint->protocol(), ec);
-  // Without this option a restarted node cannot listen while old connections are in TIME_WAIT.
-  if (!ec) acceptor.set_option(tcp::acceptor::reuse_address{true}, ec);
-  if (!ec) acceptor.bind(*endpoint, ec);
-  if (!ec) acceptor.listen(asio::socket_base::max_listen_connections, ec);
-  if (!ec) options.port = acceptor.local_endpoint(ec).port();
+  if (!ec && options.binds) options.port = listen_at(bound->acceptor, *endpoint, ec);
   if (ec) return cannot_listen(options, ec);
   return std::shared_ptr<listener>{new listener{std::move(bound), std::move(options), std::move(budget)}};
 }
@@ -106,7 +111,7 @@ asio::io_context& listener::context() const {
 }
 
 void listener::start() {
-  accept();
+  if (options_.binds) accept();
   poll();
 }
 
@@ -183,6 +188,22 @@ void listener::add(accepted_socket&& accepted) {
   ++counters_.connections;
   ++budget_->connections;
   made->start();
+}
+
+void listener::pass_on(connection& leaving, listener& to, std::string received) {
+  const int descriptor = leaving.socket_.release();
+  ::epoll_ctl(sockets_->epoll.native_handle(), EPOLL_CTL_DEL, descriptor, nullptr);
+  accepted_socket passed{tcp::socket{context()}, to};
+  if (leaving.tls_) passed.ssl = leaving.tls_->release();
+  passed.received = std::move(received);
+  remove(leaving.id_);
+  // Only the descriptor is used, so its address family does not matter.
+  error_code ec;
+  passed.socket.assign(tcp::v4(), descriptor, ec);
+  if (ec)
+    ::close(descriptor);
+  else if (to.accepting_)
+    to.add(std::move(passed));
 }
 
 void listener::remove(connection_id id) {

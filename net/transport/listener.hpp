@@ -35,7 +35,8 @@ struct listener_options {
   std::string host;
   std::uint16_t port = 0;                               ///< 0: any free one
   std::shared_ptr<const tls_credentials> tls = nullptr; ///< null: no TLS
-  /// A string literal, such as "h2". A client that offers only other protocols is refused. Null: no ALPN.
+  /// A string literal with the preferred protocol first, such as "h2,http/1.1". A client that offers only
+  /// other protocols is refused. Null: no ALPN.
   const char* alpn = nullptr;
   /// Has the system find clients that have vanished, within two minutes: for a protocol without idle
   /// time-out.
@@ -48,6 +49,8 @@ struct listener_options {
   std::function<void()> on_sweep = [] {};
   /// False: clients need no certificate, even if `tls` has a CA for them.
   bool asks_for_certificate = true;
+  /// False: it has no address, and gets its connections from connection::hand_over().
+  bool binds = true;
 };
 
 struct listener_counters {
@@ -101,6 +104,7 @@ private:
   void accept_later();
   void stop_accepting();
   void add(accepted_socket&& accepted);
+  void pass_on(connection& leaving, listener& to, std::string received);
   void remove(connection_id id);
   /// Waits for the events of the connections, and passes them on.
   void poll();

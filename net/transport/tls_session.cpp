@@ -104,6 +104,10 @@ void tls_session::handshake(handler done) {
   socket_.read_some(asio::buffer(&peeked_, 1), std::move(begin), true);
 }
 
+void tls_session::resume() {
+  ::BIO_set_data(::SSL_get_rbio(ssl_.get()), this);
+}
+
 bool tls_session::has_input() const {
   return ::SSL_has_pending(ssl_.get()) == 1 || (::SSL_get_shutdown(ssl_.get()) & SSL_RECEIVED_SHUTDOWN) != 0;
 }

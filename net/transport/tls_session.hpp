@@ -30,6 +30,10 @@ public:
   /// Comes before all other operations. errc::wrong_protocol_type: the client does not speak TLS, and nothing
   /// was taken from the socket.
   void handshake(handler done);
+  /// In place of handshake(), with what release() of another session has returned.
+  void resume();
+  /// No operation may be open, and none may follow.
+  ssl_pointer release() { return std::move(ssl_); }
   void read_some(boost::asio::mutable_buffer into, handler done);
   /// Waits until there is something to read, or the client has ended. Not while a read is open.
   void peek(handler done);

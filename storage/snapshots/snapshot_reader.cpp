@@ -31,7 +31,18 @@ struct snapshot_reader::impl {
     if (!foot) return foot.error();
     if (foot->chunks + 1 != frames || foot->bytes != offset || foot->checksum != checksum)
       return corrupt("a footer that does not match the file");
-    if (offset + frame.bytes.size() != info.bytes) return corrupt("data after the footer");
+    const auto end = offset + frame.bytes.size();
+    return end == info.bytes ? result<void>{} : check_trailer(end);
+  }
+  /// A backup that came over etcd's protocol has zeros up to a whole sector, and a SHA-256. That one is not
+  /// checked, since the foot covers the same bytes.
+  result<void> check_trailer(std::uint64_t end) const {
+    constexpr std::uint64_t sector_bytes = 512;
+    constexpr std::uint64_t digest_bytes = 32;
+    std::string padding((sector_bytes - end % sector_bytes) % sector_bytes, '?');
+    if (info.bytes != end + padding.size() + digest_bytes) return corrupt("data after the footer");
+    if (auto count = in->read(end, padding.data(), padding.size()); !count) return count.error();
+    if (padding.find_first_not_of('\0') != std::string::npos) return corrupt("data after the footer");
     return {};
   }
 };

@@ -81,6 +81,8 @@ CORRECTED = {
        for test in ("test_the_number_of_a_lease_object_belongs_to_its_cluster",
                     "test_the_leases_of_the_new_cluster_are_left_alone")
        for suite in ("python", "python-new-library") for client in ("blocking", "asyncio")},
+    ("etcd", "test_etcd_ctl.py::test_what_is_not_implemented_names_the_command_for_it[snapshot"):
+        "etcd's tools work",
 }
 # Earlier tests that expect the former text of a message, which is no promise.
 REWORDED = {

@@ -94,8 +94,8 @@ const cases = {
 
   async compression() {
     const client = connect("KV", { "grpc.default_compression_algorithm": 2 });
-    const call = promisify(client.Range.bind(client))(prefix("any"));
-    await assert.rejects(call, { code: grpc.status.UNIMPLEMENTED, details: /turn compression off/ });
+    await promisify(client.Put.bind(client))({ key: Buffer.from("gzip/1"), value: megabyte(1) });
+    assert.deepEqual((await range("gzip")).kvs[0].value, megabyte(1));
   },
 };
 

@@ -125,8 +125,7 @@ def test_defrag_and_alarms(ctl):
 @pytest.mark.parametrize("arguments, instead", [
     ("member remove 1234", "troupe member"), ("member promote 1234", "troupe member"),
     ("user list", "troupe user"), ("role add readers", "troupe role"), ("auth enable", "troupe user put"),
-    ("snapshot save {folder}/backup", "troupe backup"),
 ])
-def test_what_is_not_implemented_names_the_command_for_it(cluster, tmp_path, arguments, instead):
-    said = Etcdctl(cluster.nodes[0].etcd_address).refusal(*arguments.format(folder=tmp_path).split())
+def test_what_is_not_implemented_names_the_command_for_it(cluster, arguments, instead):
+    said = Etcdctl(cluster.nodes[0].etcd_address).refusal(*arguments.split())
     assert "Unimplemented" in said and instead in said

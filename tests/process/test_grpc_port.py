@@ -44,9 +44,9 @@ def test_grpc_js(node, case):
     assert (done.returncode, done.stdout) == (0, "passed\n"), done.stderr
 
 
-def test_a_client_of_json_is_sent_to_the_http_port(node):
-    answer = http_request(node.etcd_port, "POST", "/v3/kv/range", "{}")
-    assert answer.status == 505 and answer.body.decode().endswith(f"{node.url}\n")
+def test_a_client_of_troupes_own_routes_is_sent_to_the_http_port(node):
+    answer = http_request(node.etcd_port, "GET", "/v1/status")
+    assert answer.status == 404 and "on the HTTP port" in answer.body.decode()
 
 
 def test_a_malformed_frame_closes_its_connection_only(node):

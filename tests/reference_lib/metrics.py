@@ -10,6 +10,7 @@ from .regions import Table, escaped
 
 # A metric belongs to the first group whose pattern matches a part of its name.
 GROUPS = {
+    "etcd": "^etcd_|^grpc_server_",
     "expiry": "_expiry_",
     "process": "^process_|_build_info",
     "http": "_http_",
@@ -20,7 +21,8 @@ GROUPS = {
     "data": "",
 }
 # Their values depend on the cluster or its requests, or are too many to list.
-OPEN_LABELS = {"member", "version", "setting", "subject", "serial", "route", "method"}
+OPEN_LABELS = {"member", "version", "setting", "subject", "serial", "route", "method", "grpc_code",
+               "grpc_method", "grpc_service", "grpc_type"}
 
 Family = collections.namedtuple("Family", "kind help labels")
 

@@ -198,6 +198,23 @@ TEST_F(snapshot_files, are_transferred_in_pieces) {
   EXPECT_EQ(digest_of(*load_snapshot(disk, received->path)), digest_of(d.m));
 }
 
+TEST_F(snapshot_files, only_the_trailer_of_etcds_protocol_may_follow_the_foot) {
+  const auto info = write(d.m);
+  auto padded = disk.content(info.path);
+  ASSERT_NE(padded.size() % 512, 0u);
+  padded.resize(padded.size() / 512 * 512 + 512);
+  const auto accepts = [&](const std::string& content) {
+    disk.set_content(info.path, content);
+    return static_cast<bool>(load_snapshot(disk, info.path));
+  };
+  const std::string digest(32, 'd');
+  EXPECT_TRUE(accepts(padded + digest));
+  EXPECT_FALSE(accepts(padded + digest + "x"));
+  EXPECT_FALSE(accepts(padded + std::string(512, '\0') + digest));
+  padded.back() = 1;
+  EXPECT_FALSE(accepts(padded + digest));
+}
+
 TEST_F(snapshot_files, no_damaged_byte_is_sent) {
   const auto info = write(d.m);
   const auto intact = disk.content(info.path);

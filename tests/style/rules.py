@@ -57,7 +57,8 @@ SUBFOLDER_MAY_INCLUDE = {
                     "net/frontend/recent_metrics.hpp", "net/frontend/request_metrics.hpp"),
     # etcd's protocol is a translation too, which knows of gRPC only what a call is.
     "net/etcd/translation": ("net/json", "net/grpc/call.hpp", "net/etcd/rpc.pb.h"),
-    "net/etcd": ("net/etcd/translation", "net/json", "net/secrets", "net/frontend/frontend.hpp", "net/grpc/call.hpp", "net/gateway/gateway.hpp"),
+    "net/etcd": ("net/etcd/translation", "net/json", "net/secrets", "net/frontend/frontend.hpp", "net/grpc/call.hpp", "net/gateway/gateway.hpp",
+                 "net/http/message.hpp", "net/api/target.hpp", "net/api/answer_renderer.hpp"),
     "net/grpc": ("net/secrets", "net/transport", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
                  "net/frontend/request_metrics.hpp"),
     "net/embedding": (),

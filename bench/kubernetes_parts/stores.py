@@ -1,0 +1,25 @@
+"""The two stores, troupe's settings, and the order of the runs."""
+
+# mypy: allow-untyped-calls
+
+import argparse
+from collections.abc import Iterator
+from pathlib import Path
+
+from compare_lib.systems import Etcd, Troupe
+
+# Tables of troupe's configuration file, as docs/guides/kubernetes.md recommends them.
+TROUPE_SETTINGS = {
+    "storage": {"history_keep_time": "15m"},
+}
+
+NAMES = ("etcd", "troupe")
+Store = Etcd | Troupe
+
+
+def in_turns(options: argparse.Namespace, folder: Path) -> Iterator[tuple[int, Store]]:
+    """The number of the round, and a new cluster that is not started. Every second round has the reverse order."""
+    for number in range(1, options.rounds + 1):
+        for name in options.stores if number % 2 else options.stores[::-1]:
+            data = folder / name
+            yield number, Etcd(data, options.etcd) if name == "etcd" else Troupe(data, TROUPE_SETTINGS, etcd=True)

@@ -241,6 +241,10 @@ result<command_result> client::change_access(access_change change) {
   return parts_->ask<command_result>(std::move(change));
 }
 
+result<command_result> client::skip_to_revision(revision_t revision) {
+  return parts_->ask<command_result>(troupe::skip_to_revision{revision});
+}
+
 result<command_result> client::retry_embeddings() {
   return parts_->ask<command_result>(troupe::retry_embeddings{});
 }

@@ -107,6 +107,8 @@ public:
   /// Lets the nodes embed again the values that search_status::failed counts. failure_kind::conflict below
   /// feature level 9.
   result<command_result> retry_embeddings();
+  /// Raises the revision to at least this one, and drops the history. Needs feature level 15.
+  result<command_result> skip_to_revision(revision_t revision);
   /// Creates a collection, or replaces its settings. failure_kind::conflict: the prefix overlaps that of
   /// another one, there are too many, or the cluster is below feature level 11.
   result<command_result> put_collection(std::string name, collection_settings settings);

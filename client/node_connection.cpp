@@ -379,6 +379,7 @@ connection_actor::behavior_type connection(self_pointer self, connection_options
       accept<access_change, command_result>(self),
       accept<access_request, access_listing>(self),
       accept<retry_embeddings, command_result>(self),
+      accept<skip_to_revision, command_result>(self),
       accept<collection_change, command_result>(self),
       accept<collections_request, collection_listing>(self),
       accept<call, call_answer>(self),

@@ -78,6 +78,7 @@ using store_actor = caf::typed_actor<
     caf::replies_to<access_request>::with<access_listing>,
     // values that could not be embedded wait for the embedder again
     caf::replies_to<retry_embeddings>::with<command_result>,
+    caf::replies_to<skip_to_revision>::with<command_result>,
     // command/collection.hpp
     caf::replies_to<collection_change>::with<command_result>,
     caf::replies_to<collections_request>::with<collection_listing>,
@@ -153,6 +154,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::access_change)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::access_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::access_listing)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::retry_embeddings)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::skip_to_revision)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::collection_change)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::collections_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::collection_listing)

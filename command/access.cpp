@@ -26,7 +26,24 @@ result<void> check_change(const remove_role& role) {
   if (role.name == admin_name) return wrong_change("the role \"admin\" is built in, and cannot be changed");
   return validate_name(role.name, "a role");
 }
+result<void> check_range(const key_ranges::range& keys) {
+  // The range of a single key ends at that key with a zero byte.
+  for (const auto size : {keys.start.size(), keys.end.size() - (keys.end.ends_with('\0') ? 1 : 0)})
+    if (size > limits::role_prefix_bytes_max)
+      return wrong_change(describe_excess("a bound of a range", size, limits::role_prefix_bytes_max));
+  if (!keys.end.empty() && keys.end <= keys.start)
+    return wrong_change("the range " + range_text(keys) + " has no keys: its end must be after its start");
+  return {};
+}
 result<void> check_change(const access_role& role) {
+  for (auto* ranges : {&role.read_ranges, &role.write_ranges}) {
+    if (ranges->size() > limits::role_prefixes_max)
+      return wrong_change(
+          describe_excess("the role", ranges->size(), limits::role_prefixes_max,
+                          ranges == &role.read_ranges ? "ranges to read" : "ranges to write"));
+    for (auto& keys : *ranges)
+      if (auto ok = check_range(keys); !ok) return ok;
+  }
   for (auto* prefixes : {&role.read, &role.write}) {
     if (prefixes->size() > limits::role_prefixes_max)
       return wrong_change(describe_excess("the role", prefixes->size(), limits::role_prefixes_max,
@@ -72,6 +89,25 @@ result<void> check_change(const reset_administrator& reset) {
 result<void> check_change(const initial_administrator& first) {
   return check_change(reset_administrator{first.token});
 }
+result<void> check_change(const edit_user& edit) {
+  if (edit.what >= edit_user::action::grant) {
+    if (edit.password) return wrong_change("a change of roles has no password");
+    return check_change(put_user{edit.name, {{edit.role}}});
+  }
+  if (!edit.role.empty()) return wrong_change("only a grant or a revocation names a role");
+  if (edit.what == edit_user::action::set_password && !edit.password)
+    return wrong_change("the password is missing");
+  return validate_name(edit.name, "a user");
+}
+result<void> check_change(const edit_role& edit) {
+  if (edit.what < edit_role::action::revoke && edit.keys != key_ranges::range{})
+    return wrong_change("only a grant or a revocation names keys");
+  if (auto ok = check_range(edit.keys); !ok) return ok;
+  return check_change(remove_role{edit.name});
+}
+result<void> check_change(const switch_access&) {
+  return {};
+}
 
 template <class Items, class Text>
 std::string bracketed_list(const Items& items, Text text_of) {
@@ -83,8 +119,12 @@ std::string bracketed_list(const Items& items, Text text_of) {
 
 std::string change_text(const access_role& role) {
   const auto whole = [](auto& prefix) { return quoted_key(prefix, limits::role_prefix_bytes_max); };
+  const auto ranges = [](const char* label, auto& list) {
+    return list.empty() ? "" : label + bracketed_list(list, range_text);
+  };
   return "put role " + role.name + " read=" + bracketed_list(role.read, whole) +
-         " write=" + bracketed_list(role.write, whole) +
+         " write=" + bracketed_list(role.write, whole) + ranges(" read_ranges=", role.read_ranges) +
+         ranges(" write_ranges=", role.write_ranges) +
          " cluster=" + bracketed_list(role.cluster, [](permission p) { return to_string(p); });
 }
 std::string change_text(const remove_role& role) {
@@ -110,6 +150,31 @@ std::string change_text(const reset_administrator& reset) {
 }
 std::string change_text(const initial_administrator& first) {
   return "create the first administrator, " + change_text(first.token);
+}
+std::string change_text(const edit_user& edit) {
+  switch (edit.what) {
+  case edit_user::action::create:
+    return "create user " + edit.name + (edit.password ? " with a password" : "");
+  case edit_user::action::set_password: return change_text(put_user{edit.name, {}, edit.password});
+  case edit_user::action::grant: return "grant role " + edit.role + " to user " + edit.name;
+  case edit_user::action::revoke: break;
+  }
+  return "revoke role " + edit.role + " from user " + edit.name;
+}
+std::string change_text(const edit_role& edit) {
+  const auto keys = range_text(edit.keys);
+  switch (edit.what) {
+  case edit_role::action::create: return "create role " + edit.name;
+  case edit_role::action::remove: return "remove role " + edit.name + ", also from its users";
+  case edit_role::action::revoke: return "revoke " + keys + " from role " + edit.name;
+  case edit_role::action::grant_read: return "grant read of " + keys + " to role " + edit.name;
+  case edit_role::action::grant_write: return "grant write of " + keys + " to role " + edit.name;
+  case edit_role::action::grant_both: break;
+  }
+  return "grant read and write of " + keys + " to role " + edit.name;
+}
+std::string change_text(const switch_access& change) {
+  return change.on ? "turn access control on" : "turn access control off";
 }
 
 } // namespace

@@ -7,6 +7,7 @@
 #include "base/blob.hpp"
 #include "base/ids.hpp"
 #include "base/result.hpp"
+#include "command/key_ranges.hpp"
 
 #include <array>
 #include <cstdint>
@@ -84,6 +85,9 @@ struct access_role {
   std::vector<std::string> read = {}; ///< prefixes of keys; an empty one stands for all keys
   std::vector<std::string> write = {};
   std::vector<permission> cluster = {};
+  /// Keys beside those of the prefixes. Part of feature level 15.
+  std::vector<key_ranges::range> read_ranges = {};
+  std::vector<key_ranges::range> write_ranges = {};
 
   friend bool operator==(const access_role&, const access_role&) = default;
 };
@@ -132,16 +136,57 @@ struct reset_administrator {
   friend bool operator==(const reset_administrator&, const reset_administrator&) = default;
 };
 
-/// As reset_administrator while access control is off. Afterwards it is applied without effect, so it never
-/// revives a revoked token. Part of feature level 9.
+/// As reset_administrator while there is no administrator. Afterwards it only turns access control on, so it
+/// never revives a revoked token. Part of feature level 9.
 struct initial_administrator {
   add_token token;
   friend bool operator==(const initial_administrator&, const initial_administrator&) = default;
 };
 
+// The next three are part of feature level 15. They take the steps of etcd's protocol, each of which depends
+// on what is there. Only switch_access turns access control on.
+
+struct edit_user {
+  enum class action : std::uint8_t {
+    create = 0,       ///< refused if the user exists
+    set_password = 1, ///< as put_user
+    grant = 2,
+    revoke = 3,
+  };
+  action what = action::create;
+  std::string name;
+  std::string role = {};                      ///< to grant or revoke
+  std::optional<password_hash> password = {}; ///< to create or set_password
+
+  friend bool operator==(const edit_user&, const edit_user&) = default;
+};
+
+struct edit_role {
+  enum class action : std::uint8_t {
+    create = 0, ///< refused if the role exists
+    remove = 1, ///< also from its users
+    // These replace what the role says of exactly these keys. All keys of a prefix are stored as that prefix.
+    revoke = 2, ///< refused if it says nothing
+    grant_read = 3,
+    grant_write = 4,
+    grant_both = 5,
+  };
+  action what = action::create;
+  std::string name;
+  key_ranges::range keys = {};
+
+  friend bool operator==(const edit_role&, const edit_role&) = default;
+};
+
+/// Users, roles and tokens stay. A node proposes `off` only if its configuration allows that.
+struct switch_access {
+  bool on = true;
+  friend bool operator==(const switch_access&, const switch_access&) = default;
+};
+
 struct access_change {
   std::variant<access_role, remove_role, put_user, remove_user, add_token, remove_token, reset_administrator,
-               initial_administrator>
+               initial_administrator, edit_user, edit_role, switch_access>
       what;
 
   friend bool operator==(const access_change&, const access_change&) = default;
@@ -185,6 +230,9 @@ struct access_listing {
   std::vector<access_role> roles;   ///< by name
   std::vector<user_status> users;   ///< by name
   std::vector<token_status> tokens; ///< by id
+  // For etcd's protocol. Never encoded.
+  index_t version = {};     ///< the entry of the last change
+  revision_t revision = {}; ///< of the key space
 
   friend bool operator==(const access_listing&, const access_listing&) = default;
 };

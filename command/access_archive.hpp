@@ -13,6 +13,18 @@ constexpr bool is_valid(permission v) {
   return v <= permission::collections;
 }
 
+constexpr bool is_valid(edit_user::action v) {
+  return v <= edit_user::action::revoke;
+}
+constexpr bool is_valid(edit_role::action v) {
+  return v <= edit_role::action::grant_both;
+}
+
+template <class Archive>
+void serialize(Archive& ar, key_ranges::range& v, unsigned) {
+  ar& v.start;
+  ar& v.end;
+}
 template <class Archive>
 void serialize(Archive& ar, token_hash& v, unsigned) {
   for (auto& word : v.words)
@@ -26,11 +38,14 @@ void serialize(Archive& ar, password_hash& v, unsigned) {
     ar& byte;
 }
 template <class Archive>
-void serialize(Archive& ar, access_role& v, unsigned) {
+void serialize(Archive& ar, access_role& v, unsigned level) {
   ar& v.name;
   ar& v.read;
   ar& v.write;
   ar& v.cluster;
+  if (level < levels::access_edits) return;
+  ar& v.read_ranges;
+  ar& v.write_ranges;
 }
 template <class Archive>
 void serialize(Archive& ar, remove_role& v, unsigned) {
@@ -67,6 +82,23 @@ void serialize(Archive& ar, reset_administrator& v, unsigned) {
 template <class Archive>
 void serialize(Archive& ar, initial_administrator& v, unsigned) {
   ar& v.token;
+}
+template <class Archive>
+void serialize(Archive& ar, edit_user& v, unsigned) {
+  ar& v.what;
+  ar& v.name;
+  ar& v.role;
+  ar& v.password;
+}
+template <class Archive>
+void serialize(Archive& ar, edit_role& v, unsigned) {
+  ar& v.what;
+  ar& v.name;
+  ar& v.keys;
+}
+template <class Archive>
+void serialize(Archive& ar, switch_access& v, unsigned) {
+  ar& v.on;
 }
 template <class Archive>
 void serialize(Archive& ar, access_change& v, unsigned) {

@@ -36,6 +36,7 @@ struct format_of_body {
   format_version operator()(const access_change& change) const { return (*this)(change.what); }
   format_version operator()(const collection_change&) const { return command_format_version_level_11; }
   format_version operator()(const access_role& role) const {
+    if (!role.read_ranges.empty() || !role.write_ranges.empty()) return command_format_version_level_15;
     const bool is_new = std::ranges::count(role.cluster, permission::collections) > 0;
     return is_new ? command_format_version_level_11 : command_format_version_access;
   }
@@ -49,6 +50,9 @@ struct format_of_body {
   format_version operator()(const one_of<initial_administrator, retry_embeddings> auto&) const {
     return command_format_version_level_9;
   }
+  format_version operator()(const one_of<edit_user, edit_role, switch_access, skip_to_revision> auto&) const {
+    return command_format_version_level_15;
+  }
 };
 
 struct body_may_grow {
@@ -60,7 +64,7 @@ struct body_may_grow {
   }
   bool operator()(const one_of<open_session, close_session, compact_history, set_embedding, set_memory_alarm,
                                raise_feature_level, hold_feature_level, revoke_lease, expire_keys,
-                               access_change, retry_embeddings> auto&) const {
+                               access_change, retry_embeddings, skip_to_revision> auto&) const {
     return false;
   }
 };

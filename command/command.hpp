@@ -54,6 +54,16 @@ struct compact_history {
   friend bool operator==(const compact_history&, const compact_history&) = default;
 };
 
+/// Raises the revision to `revision`, unless it is higher, without a change of any key. Then it compacts as a
+/// client's compact_history with keep_changes does, so whoever knows an older revision has to read again. It
+/// needs write permission on all keys. Part of feature level 15.
+struct skip_to_revision {
+  /// Half of what JavaScript's numbers hold.
+  static constexpr revision_t revision_max{std::uint64_t{1} << 52};
+  revision_t revision;
+  friend bool operator==(const skip_to_revision&, const skip_to_revision&) = default;
+};
+
 /// Turns the memory alarm on or off. It is replicated so that every node, also a new leader or a restarted
 /// node, has it from the log. Writes are refused because of it before they are proposed
 /// (docs/internals/decisions/0008). Without effect when nothing changes.
@@ -80,7 +90,7 @@ struct command {
   std::optional<idempotency_stamp> idempotency;
   std::variant<transaction, open_session, close_session, compact_history, set_embedding, set_memory_alarm,
                raise_feature_level, hold_feature_level, grant_lease, revoke_lease, expire_keys, access_change,
-               retry_embeddings, collection_change>
+               retry_embeddings, collection_change, skip_to_revision>
       body;
   /// The node that received the command adds it (with_author() in command/codec.hpp), never a client.
   caller_id author = anonymous_caller;

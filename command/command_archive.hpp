@@ -83,6 +83,12 @@ void serialize(Archive& ar, compact_history& v, unsigned level) {
   if (level >= levels::compaction_records) ar& v.keep_changes;
 }
 template <class Archive>
+void serialize(Archive& ar, skip_to_revision& v, unsigned) {
+  ar& v.revision;
+  if constexpr (Archive::is_loading::value)
+    if (v.revision > skip_to_revision::revision_max) throw archive_error("a revision that is too high");
+}
+template <class Archive>
 void serialize(Archive& ar, embedding_model& v, unsigned level) {
   ar& v.provider;
   ar& v.name;

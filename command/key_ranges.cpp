@@ -3,6 +3,7 @@
 #include "command/query.hpp"
 
 #include <algorithm>
+#include <cstdint>
 
 namespace troupe {
 
@@ -82,6 +83,10 @@ std::string quoted_key(std::string_view key, std::size_t bytes_max) {
     }
   }
   return out + (key.size() > bytes_max ? "\"..." : "\"");
+}
+
+std::string range_text(const key_ranges::range& keys) {
+  return quoted_key(keys.start, SIZE_MAX) + ".." + (keys.end.empty() ? "" : quoted_key(keys.end, SIZE_MAX));
 }
 
 } // namespace troupe

@@ -44,5 +44,7 @@ private:
 
 /// A key for a message, in quotes: printable ASCII unchanged, other bytes as \xNN, cut after `bytes_max`.
 std::string quoted_key(std::string_view key, std::size_t bytes_max = 64);
+/// Both bounds, whole and quoted: "a".."b", or "a".. without an upper bound.
+std::string range_text(const key_ranges::range& keys);
 
 } // namespace troupe

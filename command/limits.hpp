@@ -96,7 +96,7 @@ inline constexpr std::size_t idempotency_results_bytes_max = 256 * 1024 * 1024;
 /// Access control. Names are those of users, roles and tokens.
 inline constexpr std::size_t access_name_bytes_max = 64;
 inline constexpr std::size_t roles_max = 1'000;
-/// Prefixes that one role may read. It may write as many.
+/// Prefixes that one role may read. It may write as many, and have as many ranges for each.
 inline constexpr std::size_t role_prefixes_max = 64;
 inline constexpr std::size_t role_prefix_bytes_max = 256;
 inline constexpr std::size_t users_max = 1'000;

@@ -49,6 +49,12 @@ enum class outcome : std::uint8_t {
   collection_unknown,
   collections_overlap,
   collections_full,
+  // From feature level 15 on; likewise.
+  user_exists,
+  role_exists,
+  role_not_granted,
+  keys_not_granted,
+  grants_full,
 };
 
 struct refusal_explanation {
@@ -86,6 +92,13 @@ constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
     return {{kind::conflict,
              "there would be more than 4,096 collections, or more than 8 MiB of their settings; "
              "nothing was applied"}};
+  case outcome::user_exists: return {{kind::conflict, "a user of this name exists"}};
+  case outcome::role_exists: return {{kind::conflict, "a role of this name exists"}};
+  case outcome::role_not_granted: return {{kind::conflict, "the user does not have this role"}};
+  case outcome::keys_not_granted: return {{kind::conflict, "the role has no such prefix or range"}};
+  case outcome::grants_full:
+    return {{kind::conflict, "a user may have 16 roles, and a role 64 prefixes and 64 ranges to read, and as "
+                             "many to write; nothing was applied"}};
   case outcome::applied:
   case outcome::session_unknown:
   case outcome::sequence_forgotten:

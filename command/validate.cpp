@@ -176,6 +176,11 @@ struct body_check {
   result<void> operator()(const revoke_lease& revoke) const { return validate_lease(revoke.id); }
   result<void> operator()(const access_change& change) const { return validate(change); }
   result<void> operator()(const collection_change& change) const { return validate(change); }
+  result<void> operator()(const skip_to_revision& skip) const {
+    if (skip.revision <= skip_to_revision::revision_max) return {};
+    return error{errc::invalid_argument, "the revision can be raised to at most " +
+                                             std::to_string(skip_to_revision::revision_max.value)};
+  }
   result<void> operator()(const one_of<open_session, close_session, compact_history, set_memory_alarm,
                                        hold_feature_level, retry_embeddings> auto&) const {
     return {};

@@ -44,6 +44,9 @@ struct raft_settings {
   friend bool operator==(const raft_settings&, const raft_settings&) = default;
 };
 
+/// The value of a size that the file gives as "auto".
+inline constexpr std::uint64_t automatic_size = UINT64_MAX;
+
 /// [storage]: the log, snapshots and history. Syncing cannot be turned off: acknowledged writes are synced.
 struct storage_settings {
   std::uint64_t segment_bytes = 64u << 20;          ///< of one log file, preallocated
@@ -90,6 +93,7 @@ struct http_settings {
 struct etcd_settings {
   std::optional<tls_settings> tls; ///< absent: no encryption
   bool certificate_users = false;  ///< the common name of a client's certificate is its user
+  bool allow_auth_disable = false;
   /// These two have etcd's defaults, and hold for its JSON on the HTTP port too.
   std::uint64_t request_bytes = 1536u << 10; ///< of one message
   std::uint64_t txn_operations = 128;        ///< in each list of a transaction

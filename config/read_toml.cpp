@@ -264,6 +264,8 @@ private:
                    const source_location& where) {
     const auto row = std::ranges::find_if(
         scalar_settings(), [&](const setting& s) { return s.section == section && s.key == key; });
+    if (row->may_be_auto && value.value_exact<std::string_view>() == "auto")
+      return row->set(draft_.shared, automatic_size);
     const auto number = row->kind == quantity::flag       ? flag_of(value, where)
                         : row->kind == quantity::fraction ? thousandths_of(value, where)
                         : row->kind == quantity::count    ? count_of(value, where)

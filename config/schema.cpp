@@ -84,6 +84,11 @@ constexpr setting by(setting row, std::string_view fallback) {
   return row;
 }
 
+constexpr setting or_auto(setting row) {
+  row.may_be_auto = true;
+  return row;
+}
+
 using r = raft_settings;
 using s = storage_settings;
 using l = limit_settings;
@@ -145,9 +150,11 @@ constexpr std::array table{
                                    "or `history_keep_bytes` is reached first."),
     storage<&s::history_keep_revisions>("history_keep_revisions", 1, billion,
                                         "The number of old revisions that can be read."),
-    by(storage<&s::history_keep_bytes>(
+    by(or_auto(storage<&s::history_keep_bytes>(
            "history_keep_bytes", 4 * KiB, 16 * 1024 * GiB,
-           "The bytes of old values that are kept. History takes room in memory and in snapshots."),
+           "The bytes of old values that are kept. History takes room in memory and in snapshots. With "
+           "`\"auto\"` it may fill `memory_quota_bytes` up to three quarters, and always has at least the "
+           "default.")),
        "a tenth of `memory_quota_bytes`"),
     storage<&s::reserve_bytes>("reserve_bytes", 128 * KiB, 1024 * GiB,
                                "Disk space that is set aside, so that a node with a full disk can still "
@@ -248,6 +255,9 @@ constexpr std::array table{
                            "Drop the vectors that clients supplied if this file names another model, and "
                            "drop all vectors if `provider` is `\"none\"`."),
 
+    etcd<&etcd_settings::allow_auth_disable>(
+        "allow_auth_disable", 0, 1,
+        "An administrator may turn access control off with `etcdctl auth disable`. Otherwise it stays on."),
     etcd<&etcd_settings::certificate_users>(
         "certificate_users", 0, 1,
         "A call without a token acts as the user whose name is the common name of the client's certificate. "
@@ -326,7 +336,7 @@ std::span<const renamed_key> renamed_keys() {
 std::string format_quantity(quantity kind, std::uint64_t value) {
   switch (kind) {
   case quantity::time: return format_duration(milliseconds{static_cast<std::int64_t>(value)});
-  case quantity::size: return format_size(value);
+  case quantity::size: return value == automatic_size ? "auto" : format_size(value);
   case quantity::count: return std::to_string(value);
   case quantity::fraction: return format_thousandths(value);
   case quantity::flag: return value > 1 ? std::to_string(value) : value == 1 ? "true" : "false";

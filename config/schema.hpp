@@ -28,6 +28,7 @@ struct setting {
   void (*set)(settings&, std::uint64_t);
   std::string_view fallback = {}; ///< the default in words, when it depends on something else
   std::string_view meaning = {};  ///< for the manual, in Markdown
+  bool may_be_auto = false;       ///< "auto" stands for automatic_size
 };
 
 /// In the order in which describe() prints them.

@@ -7,6 +7,7 @@
 #include "actors/storage/storage_actor.hpp"
 #include "actors/storage/wal_writer_actor.hpp"
 #include "actors/watch/watch_hub_actor.hpp"
+#include "config/memory.hpp"
 #include "net/peers/actor_loop.hpp"
 #include "net/secrets/secrets.hpp"
 #include "node/client_port.hpp"
@@ -93,11 +94,15 @@ raft_options options_of_raft(node_parts& p) {
   o.snapshots.heard_ticks_max = static_cast<std::uint64_t>(follower_silence_ms / o.tick_ms);
   o.history.keep_ms = c.storage.history_keep_time.count();
   o.history.keep_revisions = c.storage.history_keep_revisions;
-  o.history.keep_bytes = c.storage.history_keep_bytes;
+  o.history.uses_free_quota = c.storage.history_keep_bytes == config::automatic_size;
+  o.history.keep_bytes = o.history.uses_free_quota
+                             ? config::default_history_bytes(c.limits.memory_quota_bytes)
+                             : c.storage.history_keep_bytes;
   o.history.keep_newest_deletions = c.etcd.has_value();
   o.memory_quota_bytes = c.limits.memory_quota_bytes;
   o.cluster = p.cluster;
   o.initial_token = p.initial_token;
+  o.allow_auth_disable = c.etcd_port.allow_auth_disable;
   o.memory = p.memory;
   o.report = [metrics = p.metrics, memory = p.memory_gauges, gateway = p.gateway](const raft_report& now) {
     metrics->show(now);

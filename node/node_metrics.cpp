@@ -117,6 +117,9 @@ struct node_metrics::metrics {
                           "write; 0 if none is pending")),
         leader_changes(net::counter(r, "troupe_raft_leader_changes_total",
                                     "Leader changes seen since this node started")),
+        history_cuts(net::counter(
+            r, "troupe_history_cut_short_total",
+            "Compactions by this node as the leader that dropped revisions younger than history_keep_time")),
         syncs(r, "troupe_log_sync_duration_seconds",
               "Time to write and sync (fdatasync) a batch of log entries"),
         commits(r, "troupe_raft_commit_duration_seconds",
@@ -179,6 +182,7 @@ struct node_metrics::metrics {
   prometheus::Gauge& level;
   prometheus::Gauge& log_stalled;
   prometheus::Counter& leader_changes;
+  prometheus::Counter& history_cuts;
   shown_durations syncs;
   shown_durations commits;
   member_gauges lags;
@@ -249,6 +253,7 @@ void node_metrics::show(const raft_report& report) {
   set(g.processes, f.proposers);
   set(g.process_bytes, f.proposer_bytes);
   net::raise_to(g.leader_changes, static_cast<double>(report.leader_changes));
+  net::raise_to(g.history_cuts, static_cast<double>(report.history_cuts));
   for (std::size_t cause = 0; cause < g.warned.size(); ++cause)
     net::raise_to(*g.warned[cause], static_cast<double>(report.warned[cause]));
   net::raise_to(*g.damaged_snapshots, static_cast<double>(report.damaged.snapshots));

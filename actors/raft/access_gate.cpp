@@ -111,9 +111,10 @@ bool access_gate::admit(request& r, const answer_sink_actor& caller) {
   auto why = check(r);
   const bool too_early = joins_ && shows_keys(r) && r.from.caller != member_caller;
   if (!why && !too_early && !needs_newest_table(r)) return true;
-  // Access control is never turned off, so a newer table would not help a request without credentials. The
+  // Unless access control can be turned off, a newer table would not help a request without credentials. The
   // only token that does not look like one came with the entry that turned it on.
-  if (why && (r.from.token ? r.from.maybe_for_proxy : r.from.certified_name.empty()))
+  const bool may_be_open = ctx_.options.allow_auth_disable && ctx_.has_leader();
+  if (why && !may_be_open && (r.from.token ? r.from.maybe_for_proxy : r.from.certified_name.empty()))
     ctx_.answers.refuse(caller, r.id, *std::move(why));
   else
     wait(std::move(r), caller, why || needs_no_permission(r));

@@ -53,6 +53,19 @@ std::size_t computed_bytes_of(std::string_view command) {
   return std::min(bytes, limits::scanned_keys_max * limits::scanned_key_bytes);
 }
 
+/// The setting belongs to the node, so the state cannot check it.
+std::optional<refusal> why_access_stays_on(const raft_options& options, std::string_view command) {
+  if (!command.starts_with(static_cast<char>(command_format_version_level_15))) return std::nullopt;
+  const auto decoded = decode_command(command);
+  const auto* change = decoded ? std::get_if<access_change>(&decoded->body) : nullptr;
+  if (!change || *change != access_change{switch_access{false}}) return std::nullopt;
+  if (!options.allow_auth_disable)
+    return not_possible("access control stays on, unless allow_auth_disable in [etcd] is true");
+  if (options.initial_token)
+    return not_possible("access control stays on while this node runs with --initial-admin-token-file");
+  return std::nullopt;
+}
+
 } // namespace
 
 client_writes::client_writes(raft_context& ctx)
@@ -66,6 +79,8 @@ void client_writes::accept(const request& r, const write_request& w, const answe
         caller, r.id,
         not_possible("the cluster is at feature level " + std::to_string(level) +
                      ", which does not support this command; troupe upgrade shows why"));
+  if (auto why = why_access_stays_on(ctx_.options, w.command.view()))
+    return ctx_.answers.refuse(caller, r.id, *std::move(why));
   pending_write p;
   p.caller = caller;
   p.id = r.id;

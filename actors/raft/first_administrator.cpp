@@ -10,10 +10,9 @@
 namespace troupe {
 
 void first_administrator::advance() {
-  if (settled_ || !ctx_.options.initial_token || !has_caught_up()) return;
+  if (!ctx_.options.initial_token || !has_caught_up()) return;
   if (ctx_.facts.access.on_since()) {
-    settled_ = true;
-    log_outcome();
+    if (!std::exchange(settled_, true)) log_outcome();
   } else if (ctx_.facts.level >= level) {
     propose();
   } else if (level_is_kept_below(ctx_, level) && !std::exchange(warned_, true)) {

@@ -72,7 +72,7 @@ void memory_space::watch_memory() {
                      (facts.memory_alarm && ctx_.memory.indexes_are_building());
   if (alarm == facts.memory_alarm) {
     // Not only once a second: fast writes can fill what lies between the two thresholds in less.
-    if (drops_history()) compact(facts.revision);
+    if (drops_history()) compact(facts.revision, "memory is short");
     return;
   }
   command c;
@@ -100,8 +100,11 @@ void memory_space::watch_history() {
   auto& facts = ctx_.facts;
   // On every node, so that any of them can lead.
   auto due =
-      history_.due_by_bytes(facts.history_bytes_ever, facts.history_bytes, facts.revision, facts.compacted);
-  if (due && may_propose()) compact(*due);
+      history_.due_by_bytes(facts.history_bytes_ever, facts.history_bytes, facts.revision, facts.compacted,
+                            policy_.room_for_history(facts.logical_bytes - facts.history_bytes));
+  if (due && may_propose())
+    compact(*due, ctx_.options.history.uses_free_quota ? "memory_quota_bytes has no more room for it"
+                                                       : "it has reached history_keep_bytes");
 }
 
 void memory_space::maintain() {
@@ -114,26 +117,37 @@ void memory_space::maintain() {
 void memory_space::compact_by_age() {
   auto& facts = ctx_.facts;
   // A snapshot holds history too: without history the next snapshot needs less of the full disk.
-  if (ctx_.log.disk_full) return compact(facts.revision);
+  if (ctx_.log.disk_full) return compact(facts.revision, "the disk is full");
   if (drops_history()) return; // watch_memory() does
   const bool keeps = ctx_.options.history.keep_newest_deletions && facts.newest_may_delete;
   const auto newest = keeps && facts.revision ? facts.revision - 1 : facts.revision;
   // Not compact(): the memory alarm must not wait until this entry is applied.
-  if (auto due = history_.due(ctx_.now_ms, newest, facts.compacted)) propose_compaction(*due);
+  if (auto due = history_.due(ctx_.now_ms, newest, facts.compacted))
+    propose_compaction(*due, "it has reached history_keep_revisions");
 }
 
-void memory_space::compact(revision_t below) {
-  if (auto index = propose_compaction(below)) proposed_ = *index;
+void memory_space::compact(revision_t below, std::string_view cause) {
+  if (auto index = propose_compaction(below, cause)) proposed_ = *index;
 }
 
-std::optional<index_t> memory_space::propose_compaction(revision_t below) {
+std::optional<index_t> memory_space::propose_compaction(revision_t below, std::string_view cause) {
   if (ctx_.facts.compacted >= below) return std::nullopt;
   command c;
   c.body = compact_history{below};
   auto index = ctx_.propose(c);
-  if (index)
-    spdlog::debug("history: {} bytes, compacting below revision {}", ctx_.facts.history_bytes, below.value);
+  if (!index) return index;
+  spdlog::debug("history: {} bytes, compacting below revision {}", ctx_.facts.history_bytes, below.value);
+  if (const auto left_ms = history_.cut_short_to(below, ctx_.now_ms)) report_history_cut(*left_ms, cause);
   return index;
+}
+
+void memory_space::report_history_cut(std::int64_t left_ms, std::string_view cause) {
+  constexpr std::int64_t warn_every_ms = std::int64_t{10} * 60 * 1000;
+  ++history_cuts_;
+  if (next_cut_warning_ && !next_cut_warning_->passed(ctx_.now_ms)) return;
+  next_cut_warning_ = ctx_.due_in(warn_every_ms);
+  spdlog::warn("history: cut to at most {} s instead of history_keep_time, {} s, because {}",
+               left_ms / 1000 + 1, ctx_.options.history.keep_ms / 1000, cause);
 }
 
 } // namespace troupe

@@ -31,6 +31,8 @@ public:
 
   /// Logical bytes that the state may have: the smallest quota of all voters.
   std::uint64_t quota() const { return policy_.quota(); }
+  /// Compactions that this process has proposed for revisions younger than history_limits::keep_ms.
+  std::uint64_t history_cuts() const { return history_cuts_; }
 
 private:
   void agree_on_quota();
@@ -39,8 +41,10 @@ private:
   void watch_history();
   void compact_by_age();
   /// As propose_compaction(); the next proposal of this class waits until the entry is applied.
-  void compact(revision_t below);
-  std::optional<index_t> propose_compaction(revision_t below);
+  void compact(revision_t below, std::string_view cause);
+  /// `cause`: why, if the revisions are not old enough.
+  std::optional<index_t> propose_compaction(revision_t below, std::string_view cause);
+  void report_history_cut(std::int64_t left_ms, std::string_view cause);
   /// One entry at a time: its effect is unknown until it is applied.
   bool may_propose() const { return ctx_.leads() && ctx_.facts.applied >= proposed_; }
 
@@ -48,6 +52,8 @@ private:
   history_policy history_;
   memory_policy policy_;
   std::map<node_id, std::uint64_t> quotas_; ///< of the other members, by their last report
+  std::uint64_t history_cuts_ = 0;
+  std::optional<deadline> next_cut_warning_;
   bool warned_ = false;
   bool facts_requested_ = false;
   index_t proposed_; ///< the newest entry that this leader proposed here

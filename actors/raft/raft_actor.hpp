@@ -38,6 +38,7 @@ struct raft_report {
   const warning_counts& warned;           ///< values that search will not find, written through this process
   const node_usage& usage;
   damage_counts damaged = {};
+  std::uint64_t history_cuts = 0; ///< memory_space::history_cuts()
 };
 
 struct raft_options {
@@ -72,6 +73,7 @@ struct raft_options {
   std::shared_ptr<known_cluster> cluster; ///< is set when the cluster has formed; may be null
   /// Makes the token for the first administrator, valid from the call on. Empty: the node waits for none.
   std::function<add_token()> initial_token;
+  bool allow_auth_disable = false; ///< it proposes to turn access control off when an administrator asks
 
   /// Called about once a second, on the Raft actor's thread; must not block.
   std::function<void(const raft_report&)> report = [](const raft_report&) {};

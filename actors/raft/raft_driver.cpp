@@ -53,7 +53,9 @@ struct request_dispatch {
     to.members.accept(r, change, caller);
   }
   void operator()(const access_request& asked) const {
-    to.ctx.answers.add(caller, answer{r.id, to.ctx.facts.access.list(asked, r.from.caller)});
+    auto listing = to.ctx.facts.access.list(asked, r.from.caller);
+    listing.revision = to.ctx.facts.revision;
+    to.ctx.answers.add(caller, answer{r.id, std::move(listing)});
   }
   void operator()(const renew_leases_request& renewal) const { to.expiry.accept(r, renewal, caller); }
   void operator()(const watch_request& watch) const { to.reads.accept(r, watch, caller); }
@@ -198,7 +200,7 @@ void raft_driver::time_passed(std::int64_t now_ms) {
     const auto now = status();
     ctx.own_report = make_node_report(ctx, stall, now);
     ctx.options.report({now, ctx.facts, ctx.log, stall.waiting_ms(), commits_.times(), leader_changes_,
-                        writes.warned(), ctx.own_report->usage, snapshots.damaged()});
+                        writes.warned(), ctx.own_report->usage, snapshots.damaged(), memory.history_cuts()});
     if (ctx.core) maintain();
   } else if (ctx.own_report && ctx.own_report->usage.memory.full != ctx.memory.full()) {
     // The other nodes must learn of that at once.

@@ -10,7 +10,7 @@ from compare_lib.systems import Etcd, Troupe
 
 # Tables of troupe's configuration file, as docs/guides/kubernetes.md recommends them.
 TROUPE_SETTINGS = {
-    "storage": {"history_keep_time": "15m"},
+    "storage": {"history_keep_time": "15m", "history_keep_bytes": "auto"},
 }
 
 NAMES = ("etcd", "troupe")

@@ -19,6 +19,8 @@ struct access_arguments {
   std::string name; ///< of the user or role, or the id of a token
   std::vector<std::string> read;
   std::vector<std::string> write;
+  std::vector<std::pair<std::string, std::string>> read_ranges;
+  std::vector<std::pair<std::string, std::string>> write_ranges;
   bool read_all = false;
   bool write_all = false;
   std::vector<std::string> cluster;
@@ -54,6 +56,10 @@ exit_code change_access(const cli_options& o, access_change change, const std::s
 
 exit_code run_role_put(const cli_options& o, const access_arguments& a) {
   access_role role{a.name, a.read, a.write};
+  for (auto& [start, end] : a.read_ranges)
+    role.read_ranges.push_back({start, end});
+  for (auto& [start, end] : a.write_ranges)
+    role.write_ranges.push_back({start, end});
   if (a.read_all) role.read.emplace_back();
   if (a.write_all) role.write.emplace_back();
   for (auto& text : a.cluster) {
@@ -108,8 +114,18 @@ exit_code run_listing(const cli_options& o, const access_arguments&) {
   const auto listing = client{o.endpoints, o.client}.access({own});
   if (!listing) return say(o, listing.error());
   if (o.json_output) return show(o, net::access_document(*listing, view) + "\n");
-  if (!listing->on) report(o, "note", "access control is off until there is an administrator");
+  const auto is_admin = [](const user_status& user) {
+    return std::ranges::count(user.roles, admin_name) > 0;
+  };
+  if (!listing->on)
+    report(o, "note",
+           std::ranges::any_of(listing->users, is_admin)
+               ? "access control is off until `etcdctl auth enable`, or `troupe user put` of an administrator"
+               : "access control is off until there is an administrator");
   const auto whole = [](auto& prefix) { return quoted_key(prefix, prefix.size()); };
+  const auto ranges = [](const char* name, auto& list) {
+    return list.empty() ? "" : list_column(name, list, range_text);
+  };
   std::string lines = own && listing->users.empty() ? "a member of the cluster, who may do everything\n" : "";
   if (own || view == access_view::users)
     for (auto& user : listing->users)
@@ -118,7 +134,8 @@ exit_code run_listing(const cli_options& o, const access_arguments&) {
   if (own || view == access_view::roles)
     for (auto& role : listing->roles)
       lines += role.name + list_column("read", role.read, whole) + list_column("write", role.write, whole) +
-               list_column("cluster", role.cluster, [](permission p) { return to_string(p); }) + "\n";
+               list_column("cluster", role.cluster, [](permission p) { return to_string(p); }) +
+               ranges("read_ranges", role.read_ranges) + ranges("write_ranges", role.write_ranges) + "\n";
   if (view == access_view::tokens)
     for (auto& token : listing->tokens)
       lines += token_id_text(token.id) + "\t" + token.user + "\t" + token.name + "\t" +
@@ -167,6 +184,14 @@ void add_access_commands(CLI::App& app, cli_actions& actions) {
            "allow reading keys with this prefix, which is literal: * is no wildcard")
       ->type_name("PREFIX");
   repeated(role_put, "--write", a->write, "allow writing keys with this prefix")->type_name("PREFIX");
+  role_put
+      ->add_option("--read-range", a->read_ranges,
+                   "allow reading the keys from START up to, but without, END; an empty END is no bound")
+      ->type_name("START END")
+      ->allow_extra_args(false);
+  role_put->add_option("--write-range", a->write_ranges, "allow writing the keys of this range")
+      ->type_name("START END")
+      ->allow_extra_args(false);
   role_put->add_flag("--read-all", a->read_all, "allow reading all keys");
   role_put->add_flag("--write-all", a->write_all, "allow writing all keys");
   repeated(role_put, "--cluster", a->cluster,

@@ -38,26 +38,9 @@ result<importer::etcd_copy> copy_etcd(const cli_options& o, const etcd_flags& fl
   return *std::move(copy);
 }
 
-struct etcd_sizes {
-  std::uint64_t keys = 0;
-  const put_operation* longest_key = nullptr;
-  const put_operation* largest_value = nullptr;
-
-  void add(const std::vector<put_operation>& puts) {
-    keys += puts.size();
-    for (const auto& put : puts) {
-      if (!longest_key || put.key.size() > longest_key->key.size()) longest_key = &put;
-      if (!largest_value || put.value.size() > largest_value->value.size()) largest_value = &put;
-    }
-  }
-};
-
 /// Returns the number of keys.
 result<std::uint64_t> check_etcd_copy(const cli_options& o, client& to, const importer::etcd_copy& copy) {
-  etcd_sizes sizes;
-  sizes.add(copy.keys);
   for (const auto& lease : copy.leases) {
-    sizes.add(lease.keys);
     if (lease.keys.size() > limits::lease_keys_max)
       return failure{failure_kind::invalid, "the lease " + std::to_string(lease.id) + " has " +
                                                 std::to_string(lease.keys.size()) + " keys; the limit is " +
@@ -65,11 +48,11 @@ result<std::uint64_t> check_etcd_copy(const cli_options& o, client& to, const im
   }
   if (!o.replace)
     if (auto empty = check_empty(to, o.prefix, "etcd"); !empty) return empty.error();
-  for (const auto* put : {sizes.longest_key, sizes.largest_value})
-    if (put)
+  for (const auto* put : {&copy.longest_key, &copy.largest_value})
+    if (!put->key.empty())
       if (auto fits = check_fits(to, {*put}, "the key " + importer::in_quotes(put->key) + ": "); !fits)
         return fits.error();
-  return sizes.keys;
+  return copy.keys;
 }
 
 class etcd_writer {
@@ -79,12 +62,16 @@ public:
 
   /// Keys with a lease come last, because its time runs from its grant.
   result<void> write(importer::etcd_copy& copy) {
-    if (auto done = write_keys(copy.keys, {}); !done) return done;
+    for (importer::key_spool::place at = 0; at < copy.plain.end();)
+      if (auto done = write_key(copy.plain, at, {}); !done) return done;
+    if (auto done = flush(); !done) return done;
     for (auto& lease : copy.leases) {
       const auto id = grant(lease);
       if (!id) return id.error();
       if (std::cmp_not_equal(id->value, lease.id)) ++renumbered_;
-      if (auto done = write_keys(lease.keys, *id); !done) return done;
+      for (auto at : lease.keys)
+        if (auto done = write_key(copy.leased, at, *id); !done) return done;
+      if (auto done = flush(); !done) return done;
     }
     return {};
   }
@@ -92,16 +79,21 @@ public:
   std::uint64_t renumbered() const { return renumbered_; }
 
 private:
-  result<void> write_keys(std::vector<put_operation>& puts, lease_id lease) {
-    for (auto& put : puts) {
-      if (lease) put.end = key_end::with(lease);
-      const auto before = loader_->written();
-      if (auto added = loader_->add({std::move(put)}); !added) return added;
-      if (loader_->written() == before) continue;
-      line_.show(loader_->written(), keys_);
-      if (lease)
-        if (auto renewed = to_->renew_leases({lease}); !renewed) return renewed.error();
-    }
+  /// Moves `at` to the next key.
+  result<void> write_key(importer::key_spool& from, importer::key_spool::place& at, lease_id lease) {
+    auto put = from.read(at);
+    if (!put) return etcd_failure(put.error());
+    if (lease) put->end = key_end::with(lease);
+    const auto before = loader_->written();
+    if (auto added = loader_->add({*std::move(put)}); !added) return added;
+    if (loader_->written() == before) return {};
+    line_.show(loader_->written(), keys_);
+    if (lease)
+      if (auto renewed = to_->renew_leases({lease}); !renewed) return renewed.error();
+    return {};
+  }
+
+  result<void> flush() {
     line_.show(loader_->written(), keys_);
     return loader_->flush();
   }
@@ -132,11 +124,12 @@ private:
 };
 
 /// As show_written() takes it.
-std::string etcd_summary(const cli_options& o, const importer::etcd_copy& copy) {
+std::string etcd_summary(const cli_options& o, const importer::etcd_copy& copy, bool continues) {
   const auto revision = std::to_string(copy.revision);
   const auto leases = std::to_string(copy.leases.size());
   if (o.json_output) return ",\"etcd_revision\":" + revision + ",\"leases\":" + leases;
-  return "source   etcd at revision " + revision + "; keys get new revisions\n" +
+  return "source   etcd at revision " + revision + "; keys get new revisions" +
+         (continues ? " above it\n" : "\n") +
          (copy.leases.empty() ? "" : "leases   " + leases + ", each with its full TTL again\n");
 }
 
@@ -153,11 +146,17 @@ exit_code run_import_etcd(const cli_options& o, const etcd_flags& flags, bool dr
   if (!keys) return say(o, keys.error());
   if (*keys == 0)
     report(o, "warning", o.prefix.empty() ? "etcd has no keys" : "etcd has no keys with this prefix");
-  const auto summary = etcd_summary(o, *copy);
+  const auto summary = etcd_summary(o, *copy, flags.continue_revisions);
   if (dry_run)
     return show(o, o.json_output ? "{\"written\":0,\"items\":" + std::to_string(*keys) + summary + "}\n"
                                  : summary + std::to_string(*keys) + " items checked; nothing was written\n");
 
+  if (flags.continue_revisions) {
+    // In etcd's numbers this is two above the source, so even a watch that has seen all is told to read
+    // again.
+    const auto skipped = to.skip_to_revision(revision_t{static_cast<std::uint64_t>(copy->revision)} + 1);
+    if (!skipped) return say(o, skipped.error());
+  }
   bulk_loader loader{to, !o.replace};
   std::optional<etcd_writer> writer{std::in_place, o, to, loader, *keys};
   const auto done = writer->write(*copy);
@@ -192,6 +191,10 @@ CLI::Option* add_etcd_options(CLI::App& command, etcd_flags& flags) {
                        "read the password from the first line of this file; - is standard input");
   user->needs(password);
   password->needs(user);
+  command
+      .add_flag("--continue-revisions", flags.continue_revisions,
+                "first raise the cluster's revision above etcd's; this drops the cluster's history")
+      ->needs(etcd);
   return etcd;
 }
 

@@ -15,6 +15,7 @@ namespace troupe::client {
 struct etcd_flags {
   importer::etcd_options reading; ///< without password, prefix and timeout
   std::string password_file;
+  bool continue_revisions = false;
 };
 
 /// Returns the option --etcd, which the others need.

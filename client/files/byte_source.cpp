@@ -1,5 +1,7 @@
 #include "client/files/byte_source.hpp"
 
+#include "client/files/unnamed_file.hpp"
+
 #include "base/assert.hpp"
 
 #include <sys/stat.h>
@@ -23,17 +25,6 @@ bool standard_input_is_piped() {
 
 std::string errno_text() {
   return std::generic_category().message(errno);
-}
-
-/// Null, with errno set, if there is none. The file ends with the process, however that ends.
-std::FILE* unnamed_file_in(const std::string& directory) {
-  auto path = directory + "/troupe-input-XXXXXX";
-  const int descriptor = ::mkstemp(path.data());
-  if (descriptor < 0) return nullptr;
-  ::unlink(path.c_str());
-  auto* file = ::fdopen(descriptor, "w+b");
-  if (!file) ::close(descriptor);
-  return file;
 }
 
 } // namespace
@@ -126,8 +117,7 @@ result<int> byte_source::copy_to_descriptor() {
 }
 
 result<void> byte_source::copy_to_unnamed_file() {
-  const char* variable = std::getenv("TMPDIR");
-  const std::string directory = variable && *variable != '\0' ? variable : "/tmp";
+  const auto directory = temporary_directory();
   const auto no_copy = [&] {
     return error{errc::io_error, name_ + ": cannot be copied to " + directory + ": " + errno_text() +
                                      "; TMPDIR names another directory"};

@@ -103,6 +103,10 @@ public:
   result<etcd_copy> run(const std::string& prefix, const progress_sink& progress) && {
     if (auto read = read_keys(prefix, progress); !read) return read.error();
     if (auto read = read_leases(); !read) return read.error();
+    // A full disk may show only when the last bytes are written.
+    for (auto* spool : {&copy_.plain, &copy_.leased})
+      if (key_spool::place first = 0; spool->end() > 0)
+        if (auto read = spool->read(first); !read) return read.error();
     return std::move(copy_);
   }
 
@@ -131,7 +135,7 @@ private:
       if (copy_.revision <= 0 || (page->more() && (keys == 0 || page->kvs(keys - 1).key() < request.key())))
         return refusal("its response is not that of etcd 3");
       for (const auto& one : page->kvs())
-        add(one.key(), one.value(), one.lease(), one.create_revision());
+        if (auto added = add(one); !added) return added;
       progress(done + static_cast<std::uint64_t>(keys), done + static_cast<std::uint64_t>(page->count()));
       done += static_cast<std::uint64_t>(keys);
       if (!page->more()) return {};
@@ -141,13 +145,21 @@ private:
     }
   }
 
-  void add(const std::string& key, std::string_view value, std::int64_t lease, std::int64_t created) {
-    put_operation put{key, blob{value}, net::media_type_of_value(value)};
-    if (lease == 0) return copy_.keys.push_back(std::move(put));
-    auto& seen = leases_[lease];
-    seen.lease.id = lease;
-    seen.lease.keys.push_back(std::move(put));
-    seen.oldest_key = std::min(seen.oldest_key, created);
+  result<void> add(const etcd_pb::KeyValue& one) {
+    const auto as_put = [&] {
+      return put_operation{one.key(), blob{one.value()}, net::media_type_of_value(one.value())};
+    };
+    if (one.key().size() > copy_.longest_key.key.size()) copy_.longest_key = as_put();
+    if (one.value().size() > copy_.largest_value.value.size()) copy_.largest_value = as_put();
+    const auto place = (one.lease() == 0 ? copy_.plain : copy_.leased).add(one.key(), one.value());
+    if (!place) return place.error();
+    ++copy_.keys;
+    if (one.lease() == 0) return {};
+    auto& seen = leases_[one.lease()];
+    seen.lease.id = one.lease();
+    seen.lease.keys.push_back(*place);
+    seen.oldest_key = std::min(seen.oldest_key, one.create_revision());
+    return {};
   }
 
   /// Leases have no history, so these are the leases of now.
@@ -165,6 +177,7 @@ private:
       else
         copy_.expired += seen.lease.keys.size();
     }
+    copy_.keys -= copy_.expired;
     for (auto& one : by_age)
       copy_.leases.push_back(std::move(one.second));
     return {};

@@ -64,15 +64,40 @@ result<std::vector<std::string>> strings_in_body(const json_node* list, const st
   return out;
 }
 
+/// Empty if the member is missing.
+result<std::vector<key_ranges::range>> ranges_in_body(json_node* list, const std::string& where) {
+  std::vector<key_ranges::range> out;
+  if (!list) return out;
+  if (list->tag != json_node::kind::array) return wrong(where, "must be an array of objects");
+  for (auto& child : list->children) {
+    const auto found = members(child, std::array<std::string_view, 2>{"start", "end"}, where);
+    if (!found) return found.error();
+    // A forgotten end must not grant all later keys.
+    const auto [start, end] = *found;
+    if (!start || !end) return wrong(where, "a range needs a start and an end; the empty end is no bound");
+    auto first = read_json_bytes(*start);
+    auto behind = read_json_bytes(*end);
+    if (!first || !behind) return wrong(where, "start and end must be strings");
+    out.push_back({*std::move(first), *std::move(behind)});
+  }
+  return out;
+}
+
 result<access_role> role_in_body(json_node& body, const std::string& name) {
-  const auto found = members(body, std::array<std::string_view, 3>{"read", "write", "cluster"}, "the body");
+  const auto found = members(
+      body, std::array<std::string_view, 5>{"read", "write", "cluster", "read_ranges", "write_ranges"},
+      "the body");
   if (!found) return found.error();
   const auto read = strings_in_body((*found)[0], "read");
   const auto write = strings_in_body((*found)[1], "write");
   const auto cluster = strings_in_body((*found)[2], "cluster");
   for (auto* list : {&read, &write, &cluster})
     if (!*list) return list->error();
-  access_role role{name, *read, *write};
+  const auto read_ranges = ranges_in_body((*found)[3], "read_ranges");
+  if (!read_ranges) return read_ranges.error();
+  const auto write_ranges = ranges_in_body((*found)[4], "write_ranges");
+  if (!write_ranges) return write_ranges.error();
+  access_role role{name, *read, *write, {}, *read_ranges, *write_ranges};
   for (auto& text : *cluster) {
     const auto one = parse_permission(text);
     if (!one) return one.error();
@@ -174,8 +199,8 @@ parsed<http_call> post_login(route_request& request) {
 constexpr std::string_view put_role_openapi = R"json(
 "put": {
   "operationId": "putRole", "tags": ["access"], "summary": "Create or replace a role",
-  "description": "A role grants read and write permissions on key prefixes; the empty prefix matches all
-    keys. The role `admin` is built in.",
+  "description": "A role grants read and write permissions on key prefixes and ranges; the empty prefix
+    matches all keys. The role `admin` is built in.",
   "parameters": [
     {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
      "example": "reader"}
@@ -218,7 +243,7 @@ constexpr std::string_view put_user_openapi = R"json(
 "put": {
   "operationId": "putUser", "tags": ["access"], "summary": "Create or change a user",
   "description": "What is left out stays as it is. **The first user with the permission `users`, as with the
-    role `admin`, turns access control on permanently.**",
+    role `admin`, turns access control on.**",
   "parameters": [
     {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
      "example": "ada"}

@@ -14,9 +14,6 @@ struct unserved {
 };
 
 constexpr auto unserved_methods = std::to_array<unserved>({
-    {"/etcdserverpb.Auth/User", "auth/user/", "use `troupe user`"},
-    {"/etcdserverpb.Auth/Role", "auth/role/", "use `troupe role`"},
-    {"/etcdserverpb.Auth/Auth", "auth/", "access control is on from the first `troupe user put`"},
     {"/etcdserverpb.Cluster/Member", "cluster/member/", "use `troupe member`"},
     {"/etcdserverpb.Maintenance/Hash", "maintenance/hash",
      "nodes verify checksums themselves; see `troupe status`"},
@@ -28,8 +25,8 @@ constexpr auto unserved_methods = std::to_array<unserved>({
 const std::vector<method_row>& all_methods() {
   static const auto rows = [] {
     std::vector all{range_method(), watch_method(), authenticate_method(), snapshot_method()};
-    for (const auto& more :
-         {write_methods(), lease_methods(), lock_and_election_methods(), cluster_methods(), health_methods()})
+    for (const auto& more : {write_methods(), lease_methods(), lock_and_election_methods(), cluster_methods(),
+                             health_methods(), user_and_role_methods()})
       all.insert(all.end(), more.begin(), more.end());
     return all;
   }();

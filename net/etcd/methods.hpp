@@ -35,6 +35,7 @@ std::vector<method_row> lease_methods();
 std::vector<method_row> lock_and_election_methods();
 std::vector<method_row> cluster_methods();
 method_row authenticate_method();
+std::vector<method_row> user_and_role_methods();
 method_row snapshot_method();
 std::vector<method_row> health_methods();
 

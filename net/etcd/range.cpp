@@ -1,6 +1,7 @@
 // KV/Range. A node reads a range in pages, so that writes go on; they are joined here, at one revision.
 
 #include "net/etcd/methods.hpp"
+#include "net/etcd/range_pieces.hpp"
 #include "net/etcd/translation/operations.hpp"
 
 namespace troupe::net::etcd {
@@ -10,9 +11,12 @@ namespace {
 class range_handler final : public unary_handler<pb::RangeRequest> {
 public:
   using unary_handler::unary_handler;
-  ~range_handler() override { take_items(); }
+  ~range_handler() override { discharge(); }
 
 private:
+  /// Below the 2 GiB of a protobuf message.
+  static constexpr std::size_t response_bytes_max = 2'000'000'000;
+
   void run() override {
     range_ = range_of(request_, context().compacted_by_client);
     const auto mode = request_.serializable() ? consistency::stale : consistency::linearizable;
@@ -108,31 +112,25 @@ private:
     read_page(consistency::stale, false); // this node has the revision
   }
 
-  /// Encoded messages of one type merge when they are joined.
   void add_items(const std::vector<key_value>& items) {
     auto& memory = front().budget()->memory;
-    const auto before = items_.size();
-    pb::RangeResponse part;
-    auto& encoded = *part.add_kvs();
-    for (const auto& item : items) {
-      encoded.Clear();
-      fill(encoded, item);
-      part.AppendToString(&items_);
-    }
-    memory.used += items_.size() - before;
-    // Leaves room for the next page, and stays below the 2 GiB of a protobuf message.
-    const auto bytes_max = std::min<std::size_t>(memory.limit() / 4 * 3, std::size_t{1} << 30);
-    if (items_.size() > bytes_max)
+    items_.add(items);
+    // JSON is made of a copy of the whole.
+    const auto charge = call().metadata().as_json ? items_.bytes() : items_.charge();
+    memory.used += charge - std::exchange(charged_, charge);
+    if (items_.bytes() > response_bytes_max)
+      throw bad_request{
+          {rpc_code::resource_exhausted,
+           "the range has more than " + std::to_string(response_bytes_max) + " bytes; read it with a limit"}};
+    // Leaves room for the next page.
+    if (const auto most = memory.limit() / 4 * 3; charge > most)
       throw bad_request{{rpc_code::resource_exhausted,
-                         "the range has more than " + std::to_string(bytes_max) +
+                         "the range needs more than " + std::to_string(most) +
                              " bytes; read it with a limit, or raise [limits] requests_in_flight_bytes" +
                              (memory.limit() < memory.max ? " and memory_limit_bytes" : "")}};
   }
 
-  std::string take_items() {
-    front().budget()->memory.used -= items_.size();
-    return std::exchange(items_, {});
-  }
+  void discharge() { front().budget()->memory.used -= std::exchange(charged_, 0); }
 
   /// The header has the newest revision, whichever was asked for.
   void finish(revision_t read) {
@@ -143,13 +141,17 @@ private:
   }
 
   void send_all(revision_t revision) {
-    respond(response_, revision, items_.empty() ? nullptr : front().budget()->share(take_items()));
+    fill_header(*response_.mutable_header(), revision);
+    discharge();
+    call().send_pieces(items_.take(response_.SerializeAsString()));
+    call().finish({});
   }
 
   range_operation range_; ///< what is left to read
   std::shared_ptr<const void> pages_; ///< as in local_options
   pb::RangeResponse response_;
-  std::string items_; ///< of the pages so far, encoded, and counted in the node's memory
+  range_pieces items_;      ///< of the pages so far
+  std::size_t charged_ = 0; ///< for them, in the node's memory
 };
 
 } // namespace

@@ -17,6 +17,8 @@ struct login_request {
 struct password_change {
   put_user user;
   std::string password;
+  /// In place of put_user, which creates or changes: one of the first two actions.
+  std::optional<edit_user::action> edit = {};
 };
 
 struct password_result {

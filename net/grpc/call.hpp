@@ -12,6 +12,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace troupe::net {
 
@@ -56,6 +57,20 @@ struct rpc_metadata {
   std::chrono::steady_clock::time_point received = {};
 };
 
+/// Of a message that is sent from stored values, without a copy of them: `text`, followed by `value`.
+struct message_piece {
+  std::string text;
+  blob value = {};
+
+  std::size_t bytes() const { return text.size() + value.size(); }
+  /// What it counts in the node's memory. The value takes memory of its own only if it is overwritten before
+  /// it is sent, so a share is enough to bound how much slow clients can hold on to.
+  std::size_t charge() const { return piece_overhead + text.size() + value.size() / value_share; }
+
+  static constexpr std::size_t piece_overhead = 128;
+  static constexpr std::size_t value_share = 16;
+};
+
 /// The server's side of a call. It outlives the handler, and none of its functions calls or destroys the
 /// handler before it returns.
 class rpc_call {
@@ -68,6 +83,13 @@ public:
 
   /// Queues one message: `start`, followed by `rest` if that is not null. Ignored after finish().
   virtual void send(std::string&& start, shared_bytes rest) = 0;
+  /// Likewise. Without an override, the pieces are copied.
+  virtual void send_pieces(std::vector<message_piece>&& pieces) {
+    std::string whole;
+    for (const auto& piece : std::vector{std::move(pieces)})
+      whole.append(piece.text).append(piece.value.view());
+    send(std::move(whole), nullptr);
+  }
   /// Ends the call after the queued messages. The handler is called no more, and is destroyed soon.
   virtual void finish(rpc_status status) = 0;
   /// Whether so much is queued that a stream should wait for rpc_handler::on_writable().

@@ -12,16 +12,22 @@ void grpc_send_queue::push(part&& next) {
   parts_.push_back(std::move(next));
 }
 
+void grpc_send_queue::push_message(std::vector<message_piece>&& pieces, std::uint32_t bytes) {
+  std::optional begins{bytes};
+  for (auto& piece : std::vector{std::move(pieces)})
+    if (begins || piece.bytes() > 0) push({std::move(piece), nullptr, std::exchange(begins, std::nullopt)});
+}
+
 void grpc_send_queue::take(std::size_t count, std::string& out) {
   bytes_ -= count;
   while (count > 0) {
     const auto& next = parts_[first_];
-    const auto size = next.body_bytes();
+    const auto size = next.begins.value_or(0);
     const std::array prefix{'\0', static_cast<char>(size >> 24), static_cast<char>(size >> 16),
                             static_cast<char>(size >> 8), static_cast<char>(size)};
-    const std::array<std::string_view, 3> pieces{
-        std::string_view{prefix.data(), next.prefixed ? prefix.size() : 0}, next.start,
-        next.rest ? std::string_view{*next.rest} : std::string_view{}};
+    const std::array<std::string_view, 4> pieces{
+        std::string_view{prefix.data(), next.begins ? prefix.size() : 0}, next.start.text,
+        next.start.value.view(), next.rest ? std::string_view{*next.rest} : std::string_view{}};
     auto skipped = offset_;
     for (const auto piece : pieces) {
       const auto from = std::min(skipped, piece.size());

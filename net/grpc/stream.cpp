@@ -187,17 +187,33 @@ void grpc_stream::discount_input(std::size_t bytes) {
   link_.context.memory.used -= bytes;
 }
 
-void grpc_stream::send(std::string&& start, shared_bytes rest) {
-  if (status_) return;
-  const auto bytes = start.size() + (rest ? rest->size() : 0);
+bool grpc_stream::admit_output(std::size_t bytes) {
   if (bytes > INT32_MAX)
-    return finish(
-        {rpc_code::resource_exhausted, "the response is larger than the 2 GiB that gRPC can carry"});
+    finish({rpc_code::resource_exhausted, "the response is larger than the 2 GiB that gRPC can carry"});
+  if (status_) return false;
   answer_bytes_ += bytes;
   link_.context.sent_bytes += bytes;
-  output_.push_message(std::move(start), std::move(rest));
+  return true;
+}
+
+void grpc_stream::on_queued() {
   congested_ = congested_ || output_.bytes() >= grpc_limits::congestion_bytes || link_.context.memory.full();
   touch();
+}
+
+void grpc_stream::send(std::string&& start, shared_bytes rest) {
+  if (!admit_output(start.size() + (rest ? rest->size() : 0))) return;
+  output_.push_message(std::move(start), std::move(rest));
+  on_queued();
+}
+
+void grpc_stream::send_pieces(std::vector<message_piece>&& pieces) {
+  std::size_t bytes = 0;
+  for (const auto& piece : pieces)
+    bytes += piece.bytes();
+  if (!admit_output(bytes)) return;
+  output_.push_message(std::move(pieces), static_cast<std::uint32_t>(bytes));
+  on_queued();
 }
 
 void grpc_stream::finish(rpc_status status) {

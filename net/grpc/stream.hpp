@@ -33,6 +33,7 @@ public:
   const rpc_metadata& metadata() const override { return head_.metadata; }
   std::string client_address() const override { return link_.client.address(); }
   void send(std::string&& start, shared_bytes rest) override;
+  void send_pieces(std::vector<message_piece>&& pieces) override;
   void finish(rpc_status status) override;
   bool congested() const override { return congested_; }
   bool given_up() const override { return status_.has_value(); }
@@ -80,6 +81,9 @@ private:
   /// The first of the unread messages, if it is whole. May finish the call.
   std::optional<std::string_view> next_message();
   void serve_page();
+  /// Counts a message that is about to be queued. False: the call is over, perhaps because of its size.
+  bool admit_output(std::size_t bytes);
+  void on_queued();
   /// Gives the handler a message of next_message(), decompressed. Returns what that has added to charge_.
   std::size_t deliver(std::string_view message, bool compressed);
   void deliver_single();

@@ -18,11 +18,21 @@ void append_array(std::string& out, std::string_view name, const std::vector<Ite
   out += ']';
 }
 
+void append_range(std::string& out, const key_ranges::range& keys) {
+  out += "{\"start\":";
+  append_json_bytes(out, keys.start);
+  out += ",\"end\":";
+  append_json_bytes(out, keys.end);
+  out += '}';
+}
+
 void append_role(std::string& out, const access_role& role) {
   out += "{\"name\":";
   append_json_text(out, role.name);
   append_array(out, "read", role.read, append_json_bytes);
   append_array(out, "write", role.write, append_json_bytes);
+  if (!role.read_ranges.empty()) append_array(out, "read_ranges", role.read_ranges, append_range);
+  if (!role.write_ranges.empty()) append_array(out, "write_ranges", role.write_ranges, append_range);
   append_array(out, "cluster", role.cluster,
                [](auto& to, permission p) { append_json_text(to, to_string(p)); });
   out += '}';

@@ -238,6 +238,9 @@ void snapshot_loader::impl::read_access_item(input_archive& in) {
   if (auto* token = std::get_if<add_token>(&access_items.back());
       token && parts->level >= levels::evictable_tokens)
     in >> token->evictable;
+  if (auto* role = std::get_if<access_role>(&access_items.back());
+      role && parts->level >= levels::access_edits)
+    in >> role->read_ranges >> role->write_ranges;
 }
 
 void snapshot_loader::impl::read_collections(input_archive& in) {
@@ -343,7 +346,7 @@ void snapshot_loader::impl::read_end(input_archive& in) {
   for (auto& [id, lease] : parts->keys->ends().leases())
     require(lease.keys <= limits::lease_keys_max && lease.key_bytes <= limits::lease_bytes_max,
             "more keys than a lease holds");
-  auto table = access_table::load(access.version, access.on_since, std::move(access_items));
+  auto table = access_table::load(access.version, access.on_since, std::move(access_items), parts->level);
   if (!table) throw archive_error(table.error().detail);
   parts->access = *std::move(table);
   parts->sessions.finish_load();

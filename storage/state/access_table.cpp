@@ -1,8 +1,11 @@
 #include "storage/state/access_table.hpp"
 
+#include "base/one_of.hpp"
 #include "command/limits.hpp"
+#include "command/role_keys.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 namespace troupe::storage {
 
@@ -113,13 +116,14 @@ struct access_rows {
     for (auto& name : user.roles) {
       const auto* one = role(name);
       if (!one) return false;
-      sum.read.insert(sum.read.end(), one->read.begin(), one->read.end());
-      sum.write.insert(sum.write.end(), one->write.begin(), one->write.end());
+      std::ranges::move(readable_ranges(*one), std::back_inserter(sum.read_ranges));
+      std::ranges::move(writable_ranges(*one), std::back_inserter(sum.write_ranges));
       sum.cluster.insert(sum.cluster.end(), one->cluster.begin(), one->cluster.end());
     }
     auto& all = all_rights();
     users.put({user,
-               {user.id, user.name, key_ranges{sum.read}, key_ranges{sum.write}, sum.cluster},
+               {user.id, user.name, key_ranges::union_of(std::move(sum.read_ranges)),
+                key_ranges::union_of(std::move(sum.write_ranges)), sum.cluster},
                {user.id, user.name, all.read, all.write, all.cluster}});
     return true;
   }
@@ -210,7 +214,56 @@ struct access_rows {
     return outcome::applied;
   }
   outcome apply(const initial_administrator& first, index_t entry) {
-    return apply(reset_administrator{first.token}, entry);
+    return can_be_administered() ? outcome::applied : apply(reset_administrator{first.token}, entry);
+  }
+
+  outcome apply(const edit_user& edit, index_t entry) {
+    using enum edit_user::action;
+    const auto* user = users.find(edit.name);
+    if (edit.what == create && user) return outcome::user_exists;
+    if (edit.what != create && !user) return outcome::user_unknown;
+    if (edit.what == create || edit.what == set_password)
+      return apply(put_user{edit.name, {}, edit.password}, entry);
+    auto held = user->roles;
+    if (edit.what == revoke && std::erase(held, edit.role) == 0) return outcome::role_not_granted;
+    if (edit.what == grant && !user->has_role(edit.role)) held.push_back(edit.role);
+    if (held.size() > limits::user_roles_max) return outcome::grants_full;
+    return apply(put_user{edit.name, std::move(held)}, entry);
+  }
+  outcome apply(const edit_role& edit, index_t entry) {
+    using enum edit_role::action;
+    const auto* known = roles.find(edit.name);
+    if (edit.what == create) return known ? outcome::role_exists : apply(access_role{edit.name}, entry);
+    if (!known) return outcome::role_unknown;
+    if (edit.what == remove) {
+      for (auto& user : std::vector{users.rows})
+        if (user->has_role(edit.name))
+          apply(edit_user{edit_user::action::revoke, user->name, edit.name}, entry);
+      return apply(remove_role{edit.name}, entry);
+    }
+    auto changed = *known;
+    const bool had = set_role_keys(changed, edit.keys, edit.what == grant_read || edit.what == grant_both,
+                                   edit.what == grant_write || edit.what == grant_both);
+    if (edit.what == revoke && !had) return outcome::keys_not_granted;
+    return validate({changed}) ? apply(changed, entry) : outcome::grants_full;
+  }
+  outcome apply(const switch_access&, index_t) { return outcome::applied; }
+
+  // Whether access control is on after a change that was applied. While it is off, only edits can have made
+  // administrators, and those wait for a change that is about them.
+  bool is_on_after(const switch_access& change, bool) const { return change.on; }
+  bool is_on_after(const one_of<reset_administrator, initial_administrator> auto&, bool) const {
+    return true;
+  }
+  bool is_on_after(const put_user& user, bool on) const { return on || administers(*users.find(user.name)); }
+  bool is_on_after(const access_role& role, bool on) const {
+    return on ||
+           users.count_if([&](auto& user) { return user.has_role(role.name) && administers(user); }) > 0;
+  }
+  bool
+  is_on_after(const one_of<remove_role, remove_user, add_token, remove_token, edit_user, edit_role> auto&,
+              bool on) const {
+    return on;
   }
 
   bool load(access_role&& one, index_t) {
@@ -281,6 +334,7 @@ access_listing access_table::list(const access_request& asked, caller_id caller)
   const auto* chosen = c.users.find(only);
   access_listing out;
   out.on = static_cast<bool>(on_since_);
+  out.version = version_;
   auto roles = c.roles;
   roles.put(admin_role());
   for (auto& role : roles.rows)
@@ -300,12 +354,13 @@ outcome access_table::apply(const access_change& change, index_t entry) {
   auto next = std::make_shared<content>(now());
   const auto code = std::visit([&](auto& what) { return next->apply(what, entry); }, change.what);
   if (code != outcome::applied) return code;
-  const bool on = on_since_ || next->users.count_if(content::administers) > 0;
+  const bool was_on = static_cast<bool>(on_since_);
+  const bool on = std::visit([&](auto& what) { return next->is_on_after(what, was_on); }, change.what);
   if (on && !next->can_be_administered()) return outcome::last_administrator;
   next->index_users();
   content_ = std::move(next);
   version_ = entry;
-  if (on && !on_since_) on_since_ = entry;
+  if (on != was_on) on_since_ = on ? entry : index_t{};
   return outcome::applied;
 }
 
@@ -321,13 +376,14 @@ access_table::item access_table::item_at(std::size_t place) const {
   return static_cast<const add_token&>(*c.tokens.rows[place - c.users.rows.size()]);
 }
 
-result<access_table> access_table::load(index_t version, index_t on_since, std::vector<item> items) {
+result<access_table> access_table::load(index_t version, index_t on_since, std::vector<item> items,
+                                        feature_level level) {
   auto loaded = std::make_shared<content>();
   for (auto& one : items)
     if (!std::visit([&](auto& row) { return loaded->load(std::move(row), version); }, one))
       return error{errc::corrupt, "an invalid role, user or token"};
-  if (on_since > version ||
-      (on_since ? !loaded->can_be_administered() : loaded->users.count_if(content::administers) > 0))
+  const bool must_be_on = level < levels::access_edits && loaded->users.count_if(content::administers) > 0;
+  if (on_since > version || (on_since ? !loaded->can_be_administered() : must_be_on))
     return error{errc::corrupt, "access control does not fit the administrators"};
   loaded->index_users();
   access_table table;

@@ -2,6 +2,7 @@
 
 // Users, roles and tokens: a part of the replicated state that other actors need too. It looks at no clock.
 
+#include "base/feature_level.hpp"
 #include "command/access.hpp"
 #include "command/key_ranges.hpp"
 #include "command/outcome.hpp"
@@ -65,7 +66,8 @@ public:
   std::size_t items() const;
   item item_at(std::size_t place) const;
   /// errc::corrupt for items that no table has.
-  static result<access_table> load(index_t version, index_t on_since, std::vector<item> items);
+  static result<access_table> load(index_t version, index_t on_since, std::vector<item> items,
+                                   feature_level level = feature_level_newest);
 
 private:
   struct content;

@@ -94,6 +94,8 @@ public:
   std::size_t erase_ended(end_mark from, end_mark to, std::size_t keys_max, std::size_t bytes_max,
                           const erase_visitor& before);
   void commit() { ++revision_; }
+  /// Precondition: all writes are committed.
+  void skip_to(revision_t later) { revision_ = std::max(revision_, later); }
   /// Undoes the writes since the last commit(), with their expiries, counts and bytes. `written` has all
   /// their keys, and may have others and repetitions.
   void rollback(const std::vector<std::string_view>& written);

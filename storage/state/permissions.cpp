@@ -49,9 +49,11 @@ public:
                         reset_administrator, initial_administrator> auto&) {
     return is_member();
   }
+  bool may(const skip_to_revision&) { return rights_.write.all() || lacks("may not write all keys"); }
   bool may(const collection_change&) { return has(permission::collections); }
   bool may(const access_change& change) { return may(change.what); }
-  bool may(const one_of<access_role, remove_role, put_user, remove_user, add_token> auto&) {
+  bool may(const one_of<access_role, remove_role, put_user, remove_user, add_token, edit_user, edit_role,
+                        switch_access> auto&) {
     return has(permission::users);
   }
   bool may(const remove_token& gone) {

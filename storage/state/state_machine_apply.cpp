@@ -134,6 +134,10 @@ struct state_parts::executor {
     s.keys->compact(compact.revision);
     return applied();
   }
+  command_result operator()(const skip_to_revision& skip) const {
+    s.keys->skip_to(skip.revision);
+    return s.keys->revision() > s.compacted_by_client ? compact_before(s.keys->revision()) : applied();
+  }
   command_result operator()(const set_embedding& set) const {
     s.embedding->set(model_id{s.index.value}, set.model, *s.keys);
     return applied();

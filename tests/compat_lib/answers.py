@@ -18,7 +18,8 @@ import json
 from support.cluster import http_connection
 
 UNRECORDED_HEADERS = {"connection", "content-length", "date", "transfer-encoding"}
-ALWAYS_VARIES = {"detail", "title", "took_ms", "cursor"}  # message texts, times and opaque strings
+# Message texts, times, opaque strings, and the version of etcd, which has to rise with what kubeadm requires.
+ALWAYS_VARIES = {"detail", "title", "took_ms", "cursor", "etcdserver"}
 TIMES_LEFT = {"ttl_ms", "troupe-ttl-ms", "remaining_ms"}
 SLACK_MS = 600_000  # for the time that a node has run; the recorded TTLs are days
 USERS_DATA = "value"  # not one member may be added to it

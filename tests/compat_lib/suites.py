@@ -83,6 +83,10 @@ CORRECTED = {
        for suite in ("python", "python-new-library") for client in ("blocking", "asyncio")},
     ("etcd", "test_etcd_ctl.py::test_what_is_not_implemented_names_the_command_for_it[snapshot"):
         "etcd's tools work",
+    **{("etcd", test): "`etcdctl user`, `role` and `auth`"
+       for test in (*(f"test_etcd_ctl.py::test_what_is_not_implemented_names_the_command_for_it[{command} "
+                      for command in ("user", "role", "auth")),
+                    "test_etcd_replay.py::test_the_answers_are_those_of_etcd[semantics]")},
 }
 # Earlier tests that expect the former text of a message, which is no promise.
 REWORDED = {

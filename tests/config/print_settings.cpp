@@ -21,7 +21,8 @@ std::string default_of(const setting& row) {
 }
 
 std::string range_of(const setting& row) {
-  return shown(row, row.least) + (row.kind == quantity::flag ? " or " : " to ") + shown(row, row.most);
+  return shown(row, row.least) + (row.kind == quantity::flag ? " or " : " to ") + shown(row, row.most) +
+         (row.may_be_auto ? ", or " + shown(row, automatic_size) : "");
 }
 
 void print_tables() {

@@ -3,6 +3,7 @@
   storage    23 checks of what Kubernetes needs of its store; troupe's leader is killed in one
   secure     the same with TLS and access control by certificate
   search     objects can be searched, and Secrets stay out of indexes and embedding endpoints
+  kubeadm    its preflight check accepts troupe as an external etcd, with TLS and a client certificate (needs root)
   manifests  the API server validates deploy/kubernetes; its Pods form a cluster in namespaces, and are repaired and
              updated (needs root)
 
@@ -25,9 +26,10 @@ from support.cluster import Cluster
 from support.embedding_endpoint import Endpoint
 from support.programs import CHECKOUT, build_missing
 
-from . import access_checks, manifest_checks, programs, repair_checks, search_checks, storage_checks
+from . import access_checks, kubeadm_checks, manifest_checks, programs, repair_checks, search_checks, storage_checks
 from .checking import Check
 from .control_plane import ControlPlane
+from .loopback import only_loopback
 
 Tally = tuple[int, int]  # checks that passed, and all
 
@@ -74,6 +76,15 @@ def search(directory: Path, folder: Path) -> Tally:
                 return carry_out(search_checks.CHECKS, search_checks.Run(cluster, plane, endpoint), 1)
 
 
+def kubeadm(directory: Path, folder: Path) -> Tally:
+    programs.require(directory, ["kubeadm"])
+    settings = access_checks.settings(folder / "troupe")
+    with only_loopback(), Cluster(folder / "troupe", settings=settings, etcd=True) as cluster:
+        access_checks.start(cluster)
+        run = kubeadm_checks.Run(cluster, directory / "kubeadm", folder / "kubeadm")
+        return carry_out(kubeadm_checks.CHECKS, run, 0)
+
+
 def manifests(directory: Path, folder: Path) -> Tally:
     checks = manifest_checks.CHECKS + repair_checks.CHECKS
     with Cluster(folder / "troupe", size=1, etcd=True) as cluster:
@@ -82,14 +93,15 @@ def manifests(directory: Path, folder: Path) -> Tally:
                 return carry_out(checks, run, len(checks))
 
 
-RUNS = {run.__name__: run for run in (storage, secure, search, manifests)}
+RUNS = {run.__name__: run for run in (storage, secure, search, kubeadm, manifests)}
 
 
 def parse(arguments: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="tests/kubernetes", description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("runs", nargs="*", metavar="RUN", help="default: all")
-    parser.add_argument("--programs", type=Path, metavar="DIRECTORY", help=programs.HELP)
+    parser.add_argument("--programs", type=Path, metavar="DIRECTORY",
+                        help=f"{programs.HELP}; the run kubeadm needs kubeadm too")
     parser.add_argument("--keep", action="store_true", help="keep the logs also if all checks pass")
     options = parser.parse_args(arguments)
     if unknown := [name for name in options.runs if name not in RUNS]:

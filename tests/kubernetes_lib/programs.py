@@ -3,6 +3,7 @@
 import shutil
 import subprocess
 from pathlib import Path
+from typing import Sequence
 
 from support.programs import CHECKOUT
 
@@ -16,17 +17,21 @@ class NoPrograms(RuntimeError):
     pass
 
 
-def missing_in(directory: Path) -> list[str]:
-    return [name for name in NEEDED if not (directory / name).is_file()]
+def missing_in(directory: Path, names: Sequence[str]) -> list[str]:
+    return [name for name in names if not (directory / name).is_file()]
+
+
+def require(directory: Path, names: Sequence[str]) -> None:
+    if missing := missing_in(directory, names):
+        raise NoPrograms(f"{directory} lacks {', '.join(missing)}")
 
 
 def find(given: Path | None) -> Path:
     """The directory of the programs: `given`, or else one that is filled from conda-forge at the first call."""
     directory = given.resolve() if given else PREFIX / "bin"
-    if not given and missing_in(directory):
+    if not given and missing_in(directory, NEEDED):
         install()
-    if missing := missing_in(directory):
-        raise NoPrograms(f"{directory} lacks {', '.join(missing)}")
+    require(directory, NEEDED)
     return directory
 
 

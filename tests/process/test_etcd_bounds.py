@@ -101,3 +101,18 @@ def test_large_ranges_at_once_are_answered_or_may_be_repeated(node):
         calls = [client.start("Range", **prefix(b"wide/")) for _ in range(12)]
         assert {call.code().name for call in calls} <= {"OK", "UNAVAILABLE"}
         assert len(client.Range(**prefix(b"wide/")).kvs) == 16
+
+
+def test_a_range_is_sent_from_the_stored_values(node):
+    sizes = [0, 1, 127, 511, 512, 16_384, *[24_000] * (2 * BUDGET // 24_000)]
+    pairs = [(b"pods/%05d" % number, bytes([128 + number % 100]) * size) for number, size in enumerate(sizes)]
+    with GrpcClient(node.etcd_address) as client:
+        client.put_all(pairs, each=50)
+        client.Put(key=pairs[7][0], value=pairs[7][1], lease=client.LeaseGrant(ID=77, TTL=600).ID)
+        for limit in (0, 10_000, len(pairs) - 1):
+            read = client.Range(key=b"pods/", range_end=b"pods0", limit=limit)
+            assert [(one.key, one.value) for one in read.kvs] == pairs[:limit or None]
+            assert (read.count, read.more, read.kvs[7].lease) == (len(pairs), limit == len(pairs) - 1, 77)
+        status, answer = post_json(node.http_port, "/v3/kv/range", {"key": "cG9kcy8=", "range_end": "cG9kczA="})
+        assert status == 429 and "read it with a limit" in answer["message"]
+        client.DeleteRange(key=b"pods/", range_end=b"pods0")

@@ -124,7 +124,6 @@ def test_defrag_and_alarms(ctl):
 
 @pytest.mark.parametrize("arguments, instead", [
     ("member remove 1234", "troupe member"), ("member promote 1234", "troupe member"),
-    ("user list", "troupe user"), ("role add readers", "troupe role"), ("auth enable", "troupe user put"),
 ])
 def test_what_is_not_implemented_names_the_command_for_it(cluster, arguments, instead):
     said = Etcdctl(cluster.nodes[0].etcd_address).refusal(*arguments.split())

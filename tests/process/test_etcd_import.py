@@ -196,3 +196,32 @@ def test_certificates_and_passwords(tmp_path, target, cli):
         assert "invalid user ID or password" in cli.refused(*login, stdin=b"wrong\n", code=DENIED)
         assert b"40 items written" in cli.ok(*login, stdin=b"secret\n")
     assert len(content(target)) == 40
+
+
+def test_revisions_continue_above_those_of_etcd(tmp_path, etcd, source):
+    for _ in range(50):
+        revision = source.put_all([(b"a", b"1"), (b"b", b"2")])
+    with Cluster(tmp_path, etcd=True) as cluster:
+        cluster.start().wait_feature_level(15)
+        command = "import", "--etcd", etcd.url, "--continue-revisions"
+        Cli(peers(cluster)).ok(*command, "--dry-run")
+        assert Etcdctl(cluster.nodes[0].etcd_address).json("get", "a")["header"]["revision"] == 1
+        Cli(peers(cluster)).ok(*command)
+        for node in cluster.nodes:
+            with GrpcClient(node.etcd_address) as client:
+                read = client.Range(key=b"a", range_end=b"c")
+                assert [one.create_revision > revision for one in read.kvs] == [True, True]
+                assert client.refusal("Range", key=b"a", revision=revision)[1].endswith("has been compacted")
+                for known in (revision - 5, revision):
+                    with client.watch(key=b"gone", start_revision=known + 1) as stream:
+                        assert stream.next().compact_revision > revision
+
+
+def test_the_copy_waits_in_a_file(tmp_path, etcd, source, target, cli):
+    source.put_all([(b"key", b"value")])
+    cli.environment["TMPDIR"] = str(tmp_path / "missing")
+    assert "TMPDIR" in cli.refused("import", "--etcd", etcd.url, code=INVALID)
+    assert content(target) == []
+    cli.environment["TMPDIR"] = str(tmp_path)
+    cli.ok("import", "--etcd", etcd.url)
+    assert content(target) == content(source) and not list(tmp_path.iterdir())

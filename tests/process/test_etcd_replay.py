@@ -28,8 +28,7 @@ DIFFERENT = {
     "wrong type": (400, "the field key must be base64"),
     "grant TTL largest": (200, '"TTL": "315360000"'),
     "hash": (501, "troupe status"),
-    "auth status": (501, "troupe user"),
-    "users": (501, "troupe user"),
+    "auth status": (200, '"header"'),
 }
 
 

@@ -36,6 +36,23 @@ TEST(compaction_records, a_clients_compaction_is_recorded_and_keeps_the_changes_
   EXPECT_EQ(copy_of(d.m)->run(get_query{"k", {}}).compacted_by_client.value, 4u);
 }
 
+TEST(compaction_records, a_skip_raises_the_revision_and_leaves_the_keys) {
+  auto d = at_level(levels::revision_skips);
+  d.apply(putting("k", "old"));
+  d.apply(putting("k", "v"));
+  EXPECT_EQ(d.apply({{}, {}, skip_to_revision{skip_to_revision::revision_max}}).revision,
+            skip_to_revision::revision_max);
+  const auto written = d.apply(putting("l", "v")).revision;
+  EXPECT_EQ(written, skip_to_revision::revision_max + 1);
+  EXPECT_EQ(d.apply({{}, {}, skip_to_revision{revision_t{5}}}).revision, written);
+  EXPECT_EQ(d.m.run(get_query{"k", revision_t{2}}).code, query_outcome::compacted);
+  EXPECT_EQ(d.m.events_after(written - 1, 1'000).events.at(0).revision, written);
+  const auto copy = copy_of(d.m).value();
+  EXPECT_EQ(copy.run(get_query{"k", {}}).items.at(0).mod_revision.value, 2u);
+  EXPECT_EQ(digest_of(copy), digest_of(d.m));
+  EXPECT_FALSE(decode_command(encode_command({{}, {}, skip_to_revision{written}}).view()));
+}
+
 TEST(compaction_records, nothing_is_known_of_deletions_before_the_level_was_raised) {
   auto d = at_level(levels::compaction_records - 1);
   d.apply(putting("k", "v"));

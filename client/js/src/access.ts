@@ -1,5 +1,6 @@
 // Users, roles and tokens.
 
+import { InvalidRequest } from "./errors.js";
 import { type CallOptions, checkNames, type Duration, durationText, listOf } from "./options.js";
 import { type Request, segment, withJson } from "./protocol.js";
 import type { Transport } from "./transport.js";
@@ -7,12 +8,18 @@ import { boundInJson, bytesFromJson, type Key, type WireBytes } from "./values.j
 
 export type Permission = "monitor" | "members" | "snapshots" | "users" | "collections";
 
+/** The first key, and the key behind the last one, or "" for no bound. */
+export type KeyRange = [start: Key, end: Key];
+
 export interface Role {
   name: string;
   /** Prefixes of keys. "" is that of all. */
   read: Key[];
   write: Key[];
   cluster: Permission[];
+  /** Keys beside those of the prefixes. Absent if there are none. */
+  readRanges?: KeyRange[];
+  writeRanges?: KeyRange[];
 }
 
 export interface User {
@@ -47,7 +54,10 @@ export interface Identity {
   tokens: TokenInfo[];
 }
 
-type WireRole = Omit<Role, "read" | "write"> & Record<"read" | "write", WireBytes[]>;
+type WireRange = Record<"start" | "end", WireBytes>;
+type WireRole = Pick<Role, "name" | "cluster"> &
+  Record<"read" | "write", WireBytes[]> &
+  Partial<Record<"read_ranges" | "write_ranges", WireRange[]>>;
 type WireToken = Record<keyof TokenInfo, string>;
 
 interface Listing {
@@ -58,8 +68,25 @@ interface Listing {
   tokens: WireToken[];
 }
 
-function roleOf(role: WireRole): Role {
-  return { ...role, read: role.read.map(bytesFromJson), write: role.write.map(bytesFromJson) };
+function roleOf({ read_ranges, write_ranges, ...role }: WireRole): Role {
+  const rangeOf = ({ start, end }: WireRange): KeyRange => [bytesFromJson(start), bytesFromJson(end)];
+  return {
+    ...role,
+    read: role.read.map(bytesFromJson),
+    write: role.write.map(bytesFromJson),
+    ...(read_ranges && { readRanges: read_ranges.map(rangeOf) }),
+    ...(write_ranges && { writeRanges: write_ranges.map(rangeOf) }),
+  };
+}
+
+/** Undefined without any, because earlier servers do not know the member. */
+function rangesInJson(name: string, given: KeyRange[] = []): WireRange[] | undefined {
+  const ranges = listOf(name, given).map((pair) => {
+    if (!Array.isArray(pair) || (pair as unknown[]).length !== 2)
+      throw new InvalidRequest(`${name} must be an array of pairs like [["a", "n"]]`);
+    return { start: boundInJson(pair[0]), end: boundInJson(pair[1]) };
+  });
+  return ranges.length > 0 ? ranges : undefined;
 }
 
 function tokenOf({ id, user, name, created, expires }: WireToken): TokenInfo {
@@ -124,9 +151,15 @@ export class Access {
 
   /** Creates or replaces a role. */
   async putRole(name: string, role: Partial<Omit<Role, "name">> & CallOptions): Promise<void> {
-    checkNames(role, "read", "write", "cluster");
+    checkNames(role, "read", "write", "cluster", "readRanges", "writeRanges");
     const prefixes = (list: "read" | "write") => listOf(list, role[list] ?? []).map(boundInJson);
-    const body = { read: prefixes("read"), write: prefixes("write"), cluster: role.cluster };
+    const body = {
+      read: prefixes("read"),
+      write: prefixes("write"),
+      cluster: role.cluster,
+      read_ranges: rangesInJson("readRanges", role.readRanges),
+      write_ranges: rangesInJson("writeRanges", role.writeRanges),
+    };
     await this.transport.json(change(withJson("PUT", `/v1/roles/${segment(name)}`, body)), role);
   }
 

@@ -1,4 +1,4 @@
-export type { Access, Identity, Permission, Role, Token, TokenInfo, TokenOptions, User } from "./access.js";
+export type { Access, Identity, KeyRange, Permission, Role, Token, TokenInfo, TokenOptions, User } from "./access.js";
 export type { DirectoryOptions, DirectoryPage, Version, Versions, VersionsOptions } from "./browse.js";
 export type { BulkOptions, BulkSetOptions, Entry, Vector } from "./bulk.js";
 export { Client, type RequestOptions } from "./client.js";

@@ -236,7 +236,10 @@ describe("keys", LIMIT, () => {
 
   // The last test, because access control stays on.
   it("manages users, and sends its token with watches", async () => {
-    await db.access.putRole("shop", { read: ["shop/"] });
+    await db.access.putRole("shop", { read: ["shop/"], writeRanges: [["x", ""]] });
+    const [, shop] = await db.access.roles();
+    assert.deepEqual(shop, { name: "shop", read: ["shop/"], write: [], cluster: [], writeRanges: [["x", ""]] });
+    await assert.rejects(db.access.putRole("other", { readRanges: ["an"] }), /pairs/);
     await db.access.putUser("page", { roles: ["shop"] });
     await db.access.putUser("ada", { roles: ["admin"], password: "correct horse battery" });
     await assert.rejects(db.get("shop/1"), Unauthenticated);

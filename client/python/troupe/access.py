@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 from datetime import datetime
-from typing import Any, List, Optional, Sequence
+from typing import Any, List, Optional, Sequence, Tuple
 from urllib.parse import quote
 
 from .ends import Duration, duration
@@ -24,8 +24,10 @@ class Token:
     expires: datetime
 
 
-def put_role(name: str, read: Sequence[Key], write: Sequence[Key], cluster: Sequence[str]) -> Request:
-    return _change("PUT", _path("roles", name), read=_prefixes("read", read), write=_prefixes("write", write), cluster=_list("cluster", cluster))
+def put_role(name: str, read: Sequence[Key], write: Sequence[Key], cluster: Sequence[str],
+             read_ranges: Sequence[Tuple[Key, Key]] = (), write_ranges: Sequence[Tuple[Key, Key]] = ()) -> Request:
+    return _change("PUT", _path("roles", name), read=_prefixes("read", read), write=_prefixes("write", write), cluster=_list("cluster", cluster),
+                   read_ranges=_ranges("read_ranges", read_ranges), write_ranges=_ranges("write_ranges", write_ranges))
 
 
 def put_user(name: str, roles: Optional[Sequence[str]], password: Optional[str]) -> Request:
@@ -64,3 +66,11 @@ def _list(name: str, items: Sequence[Any]) -> List[Any]:
 
 def _prefixes(name: str, prefixes: Sequence[Key]) -> List[Any]:
     return ["" if prefix in ("", b"") else key_in_json(prefix) for prefix in _list(name, prefixes)]
+
+
+def _ranges(name: str, ranges: Sequence[Tuple[Key, Key]]) -> Optional[List[Any]]:
+    """None without any, because earlier servers do not know the member."""
+    pairs = _list(name, ranges)
+    if not all(isinstance(pair, (tuple, list)) and len(pair) == 2 for pair in pairs):
+        raise InvalidRequest(f'{name} must be a list of pairs, such as [("a", "n")]')
+    return [dict(zip(("start", "end"), _prefixes(name, pair))) for pair in pairs] or None

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, Optional, Sequence
+from typing import Any, Dict, Optional, Sequence, Tuple
 
 from . import access, protocol
 from .access import Token
@@ -59,10 +59,15 @@ class AsyncAdminMethods(AsyncClientBase):
         return protocol.json_in(await self._transport.call(Request("GET", "/v1/whoami")))
 
     async def put_role(
-        self, name: str, read: Sequence[Key] = (), write: Sequence[Key] = (), cluster: Sequence[str] = ()
+        self, name: str, read: Sequence[Key] = (), write: Sequence[Key] = (), cluster: Sequence[str] = (), *,
+        read_ranges: Sequence[Tuple[Key, Key]] = (), write_ranges: Sequence[Tuple[Key, Key]] = ()
     ) -> None:
-        """Creates or replaces a role. ``read`` and ``write`` are prefixes of keys; "" is that of all."""
-        protocol.json_in(await self._transport.call(access.put_role(name, read, write, cluster)))
+        """Creates or replaces a role. ``read`` and ``write`` are prefixes of keys; "" is that of all.
+
+        A range is a pair: its first key, and the key behind it, or "" for no bound.
+        """
+        request = access.put_role(name, read, write, cluster, read_ranges, write_ranges)
+        protocol.json_in(await self._transport.call(request))
 
     async def put_user(self, name: str, roles: Optional[Sequence[str]] = None, password: Optional[str] = None) -> None:
         """Creates a user, or changes what is given. The first administrator turns access control on for good."""

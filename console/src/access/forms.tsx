@@ -3,7 +3,7 @@
 import { useState } from "preact/hooks";
 import { type Bytes, fromText, fromWire, shown, type WireKey } from "../lib/bytes";
 import * as actions from "../node/actions";
-import type { Role, User } from "../node/documents";
+import type { Role, RoleRange, User } from "../node/documents";
 import { signIn } from "../node/monitor";
 import { useSession } from "../node/session";
 import { ActionDialog } from "../ui/action_dialog";
@@ -11,6 +11,7 @@ import { Check, Field, Select, toggled } from "../ui/controls";
 import { Copyable } from "../ui/copy";
 import { Dialog } from "../ui/dialog";
 import { Notice, Replacing } from "../ui/feedback";
+import { rangeShown } from "./ranges";
 
 export interface Ends {
   onDone: () => void;
@@ -92,7 +93,8 @@ export function UserForm({ old, users, roles, preset = [], onDone, onClose }: Us
 }
 
 /** The prefixes of one right: all keys, or one on each line. */
-function usePrefixes(verb: string, old: WireKey[] = []) {
+function useRoleKeys(verb: string, old: WireKey[] = [], oldRanges: RoleRange[] = []) {
+  const [dropped, setDropped] = useState<string[]>([]);
   const known = new Map(old.map(fromWire).map((prefix) => [shown(prefix), prefix]));
   const [all, setAll] = useState(known.has(""));
   const [text, setText] = useState([...known.keys()].filter(Boolean).join("\n"));
@@ -112,17 +114,29 @@ function usePrefixes(verb: string, old: WireKey[] = []) {
           onInput={setText}
         />
       )}
+      {oldRanges.map(rangeShown).map((range) => (
+        <Check
+          key={range}
+          checked={!dropped.includes(range)}
+          onChange={(on) => setDropped(toggled(dropped, range, !on))}
+        >
+          May {verb} {range}
+        </Check>
+      ))}
     </div>
   );
-  return { prefixes, fields };
+  const ranges = oldRanges
+    .filter((range) => !dropped.includes(rangeShown(range)))
+    .map(({ start, end }): [Bytes, Bytes] => [fromWire(start), fromWire(end)]);
+  return { prefixes, ranges, fields };
 }
 
 export function RoleForm({ old, roles, ...ends }: Ends & { old?: Role; roles: Role[] }) {
   const [name, setName] = useState(old?.name ?? "");
   const [cluster, setCluster] = useState(old?.cluster ?? []);
-  const read = usePrefixes("read", old?.read);
-  const write = usePrefixes("write", old?.write);
-  const action = actions.putRole(name, read.prefixes, write.prefixes, cluster);
+  const read = useRoleKeys("read", old?.read, old?.read_ranges);
+  const write = useRoleKeys("write", old?.write, old?.write_ranges);
+  const action = actions.putRole(name, read, write, cluster);
   return (
     <ActionDialog title={old ? `Role ${old.name}` : "New role"} verb="Save" action={action} {...ends}>
       {!old && <Field label="Name" required autofocus value={name} onInput={setName} />}

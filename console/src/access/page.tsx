@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { fromWire, shown, type WireKey } from "../lib/bytes";
 import { counted, dateAndTime } from "../lib/format";
 import * as actions from "../node/actions";
-import type { Identity, Role, Token, User } from "../node/documents";
+import type { Identity, Role, RoleRange, Token, User } from "../node/documents";
 import { useLoad, useTask } from "../node/hooks";
 import { identifyAgain, signOut } from "../node/monitor";
 import { ask } from "../node/send";
@@ -14,6 +14,7 @@ import { CopyAsCode } from "../ui/copy";
 import { Badge, Failed, Notice, WhenLoaded } from "../ui/feedback";
 import { Table } from "../ui/table";
 import { type Ends, RoleForm, TokenForm, UserForm } from "./forms";
+import { rangeShown } from "./ranges";
 
 const ADMIN_ROLE = "admin";
 const PAGE = 50;
@@ -131,12 +132,13 @@ function Users({ users, roles, open }: Props) {
   );
 }
 
-function prefixesShown(prefixes: WireKey[]) {
+function keysShown(prefixes: WireKey[], ranges: RoleRange[] = []) {
   if (prefixes.includes("")) return "All keys";
-  return prefixes.length === 0 ? (
+  const parts = [...prefixes.map((prefix) => shown(fromWire(prefix))), ...ranges.map(rangeShown)];
+  return parts.length === 0 ? (
     "–"
   ) : (
-    <span class="key">{prefixes.map((prefix) => shown(fromWire(prefix))).join(", ")}</span>
+    <span class="key">{parts.join(", ")}</span>
   );
 }
 
@@ -148,8 +150,8 @@ function Roles({ users, roles, open }: Props) {
     id: role.name,
     cells: [
       role.name,
-      prefixesShown(role.read),
-      prefixesShown(role.write),
+      keysShown(role.read, role.read_ranges),
+      keysShown(role.write, role.write_ranges),
       role.cluster.join(", ") || "–",
       role.name === ADMIN_ROLE ? (
         <div class="row end muted">Built in</div>

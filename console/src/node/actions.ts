@@ -238,14 +238,25 @@ export function putUser(name: string, roles: string[], password: string): Action
   return { ...withPassword(password), shownAs: withPassword(password && PASSWORD_SHOWN) };
 }
 
-export const putRole = (name: string, read: Bytes[], write: Bytes[], cluster: string[]): Action => ({
-  ...withJson("PUT", named("/v1/roles", name), { read: read.map(toWire), write: write.map(toWire), cluster }),
-  ...calls(
-    "put_role",
-    "access.putRole",
-    argumentsOf([name], { read: read.map(keyCode), write: write.map(keyCode), cluster }),
-  ),
-});
+export interface RoleKeys {
+  prefixes: Bytes[];
+  ranges: [start: Bytes, end: Bytes][];
+}
+
+export function putRole(name: string, read: RoleKeys, write: RoleKeys, cluster: string[]): Action {
+  const members = <T>(key: (bytes: Bytes) => T, range: (start: T, end: T) => object) => {
+    const listed = ({ ranges }: RoleKeys) =>
+      ranges.length > 0 ? ranges.map(([start, end]) => range(key(start), key(end))) : undefined;
+    const prefixes = { read: read.prefixes.map(key), write: write.prefixes.map(key) };
+    return { ...prefixes, cluster, read_ranges: listed(read), write_ranges: listed(write) };
+  };
+  const body = members(toWire, (start, end) => ({ start, end }));
+  const options = members(keyCode, (start, end) => [start, end]);
+  return {
+    ...withJson("PUT", named("/v1/roles", name), body),
+    ...calls("put_role", "access.putRole", argumentsOf([name], options)),
+  };
+}
 
 export const createToken = (user: string, name: string, ttl: string): Action => ({
   ...withJson("POST", "/v1/tokens", { user, name, ttl }),

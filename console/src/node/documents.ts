@@ -156,10 +156,18 @@ export interface Sample {
   leader_changes: number;
 }
 
+/** The empty `end` is no bound. */
+export interface RoleRange {
+  start: WireKey;
+  end: WireKey;
+}
+
 export interface Role {
   name: string;
   read: WireKey[];
   write: WireKey[];
+  read_ranges?: RoleRange[];
+  write_ranges?: RoleRange[];
   cluster: string[];
 }
 

@@ -40,6 +40,15 @@ rpc_status status_of(outcome code) {
   case outcome::lease_unknown: return errors::lease_not_found;
   case outcome::lease_exists: return errors::lease_exists;
   case outcome::denied: return errors::denied;
+  case outcome::user_exists: return errors::user_exists;
+  case outcome::user_unknown: return errors::user_not_found;
+  case outcome::role_exists: return errors::role_exists;
+  case outcome::role_unknown: return errors::role_not_found;
+  case outcome::role_not_granted: return errors::role_not_granted;
+  case outcome::keys_not_granted: return errors::permission_not_granted;
+  case outcome::last_administrator: return errors::invalid_auth_management;
+  case outcome::access_full:
+    return {rpc_code::resource_exhausted, std::string{describe_access_outcome(code)}};
   case outcome::proposal_forgotten: return errors::timed_out;
   case outcome::sessions_full: return errors::too_many_requests;
   case outcome::range_too_large: return {rpc_code::resource_exhausted, describe_range_too_large()};

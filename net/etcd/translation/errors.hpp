@@ -51,6 +51,20 @@ inline constexpr known_error auth_not_enabled{failed_precondition,
                                               "etcdserver: authentication is not enabled"};
 inline constexpr known_error auth_failed{invalid_argument,
                                          "etcdserver: authentication failed, invalid user ID or password"};
+inline constexpr known_error user_exists{failed_precondition, "etcdserver: user name already exists"};
+inline constexpr known_error user_not_found{failed_precondition, "etcdserver: user name not found"};
+inline constexpr known_error no_role{invalid_argument, "etcdserver: role name is empty"};
+inline constexpr known_error role_exists{failed_precondition, "etcdserver: role name already exists"};
+inline constexpr known_error role_not_found{failed_precondition, "etcdserver: role name not found"};
+inline constexpr known_error role_not_granted{failed_precondition,
+                                              "etcdserver: role is not granted to the user"};
+inline constexpr known_error no_permission{invalid_argument, "etcdserver: permission not given"};
+inline constexpr known_error permission_not_granted{failed_precondition,
+                                                    "etcdserver: permission is not granted to the role"};
+inline constexpr known_error no_root_user{failed_precondition, "etcdserver: root user does not exist"};
+inline constexpr known_error no_root_role{failed_precondition,
+                                          "etcdserver: root user does not have root role"};
+inline constexpr known_error invalid_auth_management{invalid_argument, "etcdserver: invalid auth management"};
 inline constexpr known_error session_expired{unknown, "mutex: session is expired"};
 inline constexpr known_error not_elected{unknown, "election: not leader"};
 inline constexpr known_error nobody_elected{unknown, "election: no leader"};

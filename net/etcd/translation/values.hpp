@@ -14,8 +14,8 @@ namespace troupe::net::etcd {
 
 namespace pb = etcdserverpb;
 
-/// The release of etcd whose behaviour clients may expect. Kubernetes asks for progress from this one on.
-inline constexpr std::string_view server_version = "3.5.13";
+/// The release of etcd whose behaviour clients may expect. kubeadm requires a recent one.
+inline constexpr std::string_view server_version = "3.5.30";
 inline constexpr std::string_view cluster_version = "3.5.0";
 
 /// An empty troupe is at revision 0 and an empty etcd at 1, where 0 means "none".

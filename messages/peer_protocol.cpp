@@ -109,9 +109,28 @@ void serialize(Archive& ar, lease_times_answer& v, unsigned) {
 
 namespace {
 
+/// About the size of the encoded entries. A string that grew to it would copy them twice more.
+std::size_t room_for_entries(const std::vector<peer_message>& batch) {
+  constexpr std::size_t head_bytes = 64; // of a message or an entry
+  std::size_t bytes = 0;
+  const auto add = [&](const auto& entries) {
+    bytes += head_bytes;
+    for (const auto& one : entries)
+      bytes += head_bytes + one.payload.size();
+  };
+  for (const auto& message : batch) {
+    if (const auto* append = std::get_if<raft::append_request>(std::get_if<raft::message>(&message)))
+      add(append->entries);
+    if (const auto* forwarded = std::get_if<forward_proposals>(&message)) add(forwarded->proposals);
+  }
+  return bytes;
+}
+
 template <class T>
-std::string encode_at(const T& value, feature_level level) {
-  std::string out(1, static_cast<char>(level));
+std::string encode_at(const T& value, feature_level level, std::size_t room = 0) {
+  std::string out;
+  out.reserve(room);
+  out.push_back(static_cast<char>(level));
   encode_to(out, value, level);
   return out;
 }
@@ -135,7 +154,7 @@ result<T> decode_up_to(std::string_view bytes, feature_level known, std::string_
 } // namespace
 
 std::string encode_peer_messages(const std::vector<peer_message>& batch, feature_level level) {
-  return encode_at(batch, level);
+  return encode_at(batch, level, room_for_entries(batch));
 }
 result<std::vector<peer_message>> decode_peer_messages(std::string_view bytes, feature_level known) {
   return decode_up_to<std::vector<peer_message>>(bytes, known, "peer messages");

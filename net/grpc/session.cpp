@@ -152,8 +152,12 @@ struct grpc_session::callbacks {
   static int send_data(nghttp2_session*, nghttp2_frame*, const std::uint8_t* header, std::size_t bytes,
                        nghttp2_data_source* source, void* self) {
     auto& out = *of(self).out_;
+    auto& stream = *static_cast<grpc_stream*>(source->ptr);
+    // Once for a large message, so that its start is not copied with each doubling.
+    if (stream.unsent_bytes() > bytes && out.capacity() < out.size() + frame_header_bytes + bytes)
+      out.reserve(std::min(out.size() + stream.unsent_bytes(), of(self).out_max_) + 2 * bytes);
     out += text_at(header, frame_header_bytes);
-    static_cast<grpc_stream*>(source->ptr)->take_output(bytes, out);
+    stream.take_output(bytes, out);
     return out.size() < of(self).out_max_ ? 0 : NGHTTP2_ERR_PAUSE;
   }
 

@@ -20,6 +20,11 @@ constexpr std::size_t zeros_per_write = 32u << 10;
 segment_allocator::segment_allocator(file_system& fs, std::string folder, space_reserve& reserve)
     : fs_(fs), folder_(std::move(folder)), reserve_(reserve) {}
 
+void segment_allocator::note_sync(std::uint64_t bytes) {
+  ++syncs_;
+  synced_bytes_ += bytes;
+}
+
 result<void> segment_allocator::step() {
   if (!files_.empty()) return write_zeros();
   if (auto allowed = reserve_.check_entry_budget(segment_bytes()); !allowed) return allowed;
@@ -51,7 +56,11 @@ result<void> segment_allocator::allocate(std::uint64_t bytes) {
   files_.push_front(std::move(s));
   // Allocate the whole file first, so that a full disk is detected before any zeros are written.
   auto allocated = files_.front().content->allocate(bytes);
+  const bool without_zeros = syncs_ > 0 && synced_bytes_ / syncs_ >= large_sync_bytes;
+  if (allocated && without_zeros) allocated = files_.front().content->sync();
   if (!allocated) return discard_front(allocated.error());
+  if (without_zeros) files_.front().zeroed = bytes;
+  syncs_ = synced_bytes_ = 0;
   reserve_.note_allocated(bytes);
   return {};
 }

@@ -17,7 +17,7 @@ struct preallocated_segment {
   std::unique_ptr<file> content;
   std::string path;
   std::uint64_t bytes = 0;  ///< size of the file when it is complete
-  std::uint64_t zeroed = 0; ///< bytes written and synced so far
+  std::uint64_t zeroed = 0; ///< bytes that need no more zeros
 
   bool is_complete() const { return zeroed == bytes; }
 };
@@ -27,11 +27,18 @@ struct preallocated_segment {
 /// The files are filled with zeros and not only allocated, because an fdatasync after a write to blocks that
 /// were never written must also journal their new state. Measured on ext4 (virtual disk, similar to NVMe):
 /// 100 us instead of 180 us for 8 KiB records, 80 us instead of 100 us for 200-byte records, and a quarter of
-/// the worst latencies.
+/// the worst latencies. But the zeros double the bytes that are written, which costs more than that when each
+/// sync writes much. Then the file is only allocated, and reads as zeros all the same.
 class segment_allocator {
 public:
   /// `fs` and `reserve` must outlive the allocator.
   segment_allocator(file_system& fs, std::string folder, space_reserve& reserve);
+
+  /// From this mean size of the recent syncs on, no zeros are written.
+  static constexpr std::uint64_t large_sync_bytes = 32u << 10;
+
+  /// The log has synced so many bytes at once.
+  void note_sync(std::uint64_t bytes);
 
   /// Size of the next segment file, unless an entry needs a larger one.
   std::uint64_t segment_bytes() const { return reserve_.segment_bytes(); }
@@ -64,6 +71,8 @@ private:
   /// The first one is finished and used first. There is more than one only after put_back(), or when an entry
   /// needed a larger file.
   std::deque<preallocated_segment> files_;
+  std::uint64_t syncs_ = 0; ///< since the last file was allocated, like the next
+  std::uint64_t synced_bytes_ = 0;
   std::uint64_t created_ = 0; ///< number of files so far, for their names
 };
 

@@ -129,6 +129,7 @@ result<void> segment_writer::sync_part(part& p) {
     if (auto done = fs_.sync_folder(folder_); !done) return done;
     p.temporary_path.clear();
   }
+  allocator_.note_sync(p.buffer.size());
   p.offset += p.buffer.size();
   p.buffer.clear();
   if (p.buffer.capacity() > kept_buffer_bytes) p.buffer.shrink_to_fit();

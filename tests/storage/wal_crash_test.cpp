@@ -63,7 +63,29 @@ void history(driven_log& log) {
   must(log.reset_to({log.now().last() + 50, source.term, members_of(7)}));
   source.add(log, 2, 100);
   must(log.sync());
+  for (int i = 0; i < 3; ++i) { // so large that the later segments are not filled with zeros
+    source.add(log, 1, 100'000);
+    must(log.sync());
+  }
   source.add(log, 2, 100);
+}
+
+TEST(wal_crash, segments_get_zeros_only_while_the_syncs_are_small) {
+  fault_file_system disk;
+  driven_log log{disk};
+  must(log.open());
+  const auto writes_for = [&](std::size_t bytes) {
+    const auto before = disk.operations(file_op::write);
+    must(log.append({make_entry(log.now().last() + 1, term_t{1}, bytes)}));
+    must(log.sync());
+    return disk.operations(file_op::write) - before;
+  };
+  constexpr std::size_t large = 1'000'000;
+  EXPECT_GT(writes_for(large), 30u);
+  EXPECT_LT(writes_for(large), 5u);
+  for (int i = 0; i < 200; ++i)
+    writes_for(100);
+  EXPECT_GT(writes_for(large), 30u);
 }
 
 /// Checks that the recovered log accepts entries and keeps them.

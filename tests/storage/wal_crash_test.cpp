@@ -76,7 +76,7 @@ TEST(wal_crash, segments_get_zeros_only_while_the_syncs_are_small) {
   must(log.open());
   const auto writes_for = [&](std::size_t bytes) {
     const auto before = disk.operations(file_op::write);
-    must(log.append({make_entry(log.now().last() + 1, term_t{1}, bytes)}));
+    must(log.append(std::vector{make_entry(log.now().last() + 1, term_t{1}, bytes)}));
     must(log.sync());
     return disk.operations(file_op::write) - before;
   };

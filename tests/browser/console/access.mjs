@@ -43,9 +43,24 @@ async function makeTill(page) {
   return token;
 }
 
+async function keepsTheRangesOfARole(visit, page) {
+  await sees(region(page, "Roles"), "keys from a to before n, the key x");
+  await button(page, "Edit role ranged").click();
+  await dialog(page).getByRole("checkbox", { name: "May read the key x" }).uncheck();
+  await confirm(page, "Save");
+  const { roles } = (await visit.request("GET", "/v1/roles")).json();
+  assert.deepEqual(roles.find((role) => role.name === "ranged").read_ranges, [{ start: "a", end: "n" }]);
+}
+
 export async function usersRolesAndTokens(visit) {
+  const ranges = [
+    { start: "a", end: "n" },
+    { start: "x", end: "x\0" },
+  ];
+  await visit.request("PUT", "/v1/roles/ranged", { read_ranges: ranges });
   const admin = await visit.open("n1", "access");
   await sees(admin, "This cluster is open");
+  await keepsTheRangesOfARole(visit, admin);
   await button(admin, "Create an administrator").click();
   await field(dialog(admin), "Name").fill("ada");
   await field(dialog(admin), "Password").fill(PASSWORD);

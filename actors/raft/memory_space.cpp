@@ -59,13 +59,15 @@ void memory_space::state_replaced() {
 
 void memory_space::watch_memory() {
   auto& facts = ctx_.facts;
-  bool warned = policy_.warns(facts.logical_bytes);
+  // History that fills the free quota must not stop a burst of writes that outruns its compaction.
+  const auto counted = facts.logical_bytes - (ctx_.options.history.uses_free_quota ? facts.history_bytes : 0);
+  bool warned = policy_.warns(counted);
   if (std::exchange(warned_, warned) != warned) {
     auto percent = facts.logical_bytes / (policy_.quota() / 100 + 1);
     spdlog::log(warned ? spdlog::level::warn : spdlog::level::info,
                 "memory: {} logical bytes, {} percent of the quota", facts.logical_bytes, percent);
   }
-  ctx_.quota_reached = policy_.alarms(facts.logical_bytes, facts.memory_alarm);
+  ctx_.quota_reached = policy_.alarms(counted, facts.memory_alarm);
   if (!may_propose()) return;
   // After a restart there only seems to be room, until the indexes are back.
   const bool alarm = ctx_.quota_reached || ctx_.memory.any_full() ||

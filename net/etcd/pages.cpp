@@ -80,8 +80,8 @@ void check_own_copy(frontend& front, verdict_handler then) {
 
 constexpr std::array<probe_check, 1> liveness_checks{{{"serializable_read", check_own_copy}}};
 constexpr std::array<probe_check, 4> readiness_checks{{
-    // A node that cannot trust its data stops, so one that answers has found no such damage.
-    {"data_corruption", [](frontend&, verdict_handler then) { then(std::nullopt); }},
+    // A node that cannot trust its data stops, so one that can read has found no such damage.
+    {"data_corruption", check_own_copy},
     {"serializable_read", check_own_copy},
     {"linearizable_read",
      [](frontend& front, verdict_handler then) {

@@ -1,5 +1,6 @@
 """How much memory the history may take, and what tells that it was cut short."""
 
+import concurrent.futures
 import os
 
 import pytest
@@ -33,3 +34,11 @@ def test_history_uses_free_quota_only_on_request_and_yields_it(tmp_path, automat
         warnings = [line for line in node.process.log(1 << 20).splitlines() if "history: cut" in line]
         assert len(warnings) == 1
         assert ("memory_quota_bytes" if automatic else "history_keep_bytes") in warnings[0]
+
+
+def test_a_burst_that_outruns_the_compaction_is_not_refused(tmp_path):
+    settings = {"limits": {"memory_quota_bytes": "32MiB"}, "storage": {"history_keep_bytes": "auto"}}
+    with Cluster(tmp_path, size=1, settings=settings) as cluster, concurrent.futures.ThreadPoolExecutor(20) as pool:
+        node, value = cluster.start().nodes[0], os.urandom(1_000_000)
+        statuses = pool.map(lambda number: node.request("PUT", f"/v1/kv/{number % 10}", value).status, range(300))
+        assert set(statuses) == {200, 201}

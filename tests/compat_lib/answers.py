@@ -124,6 +124,8 @@ def _unranked(answer):
 
 def differences(request, recorded, got):
     """A line for each difference that a program written for the recorded answer could notice. New members are none."""
+    if (recorded["status"], got["status"]) == (501, 200):
+        return []  # a method that was not implemented has been added
     if recorded["status"] != got["status"]:
         return [f"status is {got['status']} with {json.dumps(got['body'])[:300]}; recorded {recorded['status']}"]
     varies = ALWAYS_VARIES | set(request.get("varies", ()))

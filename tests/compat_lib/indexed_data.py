@@ -140,7 +140,7 @@ def speak_etcd(call):
     call("POST /v3/kv/range", etcd_range("etcd"))
     call("POST /v3/kv/put", {"key": key, "lease": 999}, status=404)
     call("POST /v3/kv/put", {}, status=400)
-    call("POST /v3/auth/user/list", {}, status=501, varies=["error", "message"])
+    call("POST /v3/maintenance/hash", {}, status=501, varies=["error", "message"])
     call("PUT /v1/users/root", {"roles": ["admin"], "password": "recorded password"})
     call("POST /v3/auth/authenticate", {"name": "root", "password": "recorded password"}, varies=["token"])
     call("POST /v3/auth/authenticate", {"name": "root", "password": "another password"}, status=400)

@@ -246,7 +246,7 @@ describe("keys", LIMIT, () => {
     await db.login("ada", "correct horse battery");
     const token = await db.access.createToken("page", { ttl: "1h" });
     const page = cluster.connect({ token: `${token.secret}\n` });
-    assert.deepEqual((await page.whoami()).roles, [{ name: "shop", read: ["shop/"], write: [], cluster: [] }]);
+    assert.deepEqual((await page.whoami()).roles, [shop]);
     assert.deepEqual(
       (await db.access.users()).map((user) => user.hasPassword),
       [true, false],

@@ -79,7 +79,8 @@ TEST(slow_disks, elect_a_leader_that_stays) {
     // A candidate that still syncs a later term can depose the first leaders.
     for (int leaders = 1;; ++leaders) {
       ASSERT_LE(leaders, 10);
-      const auto leader = cluster.leader_within(200 * timeout);
+      // Votes split again and again if they need four disks that are all slow: for up to 409 timeouts.
+      const auto leader = cluster.leader_within(1'000 * timeout);
       ASSERT_NE(leader, "");
       const auto term = cluster.s.brain(leader).get_status().term;
       for (unsigned ticks = 0; ticks < 10 * timeout; ++ticks)

@@ -1,5 +1,6 @@
 #include "net/etcd/json_call.hpp"
 
+#include "net/etcd/translation/errors.hpp"
 #include "net/etcd/translation/json_messages.hpp"
 #include "net/json/text.hpp"
 
@@ -132,7 +133,7 @@ void json_call::watch_client() {
   client_timer_ = front_.after(client_poll, [this] {
     if (output_ != output::not_begun) return;
     if (!gateway_.server(exchange_).client_has_closed(exchange_.token)) return watch_client();
-    finish({rpc_code::cancelled, "the client has closed its side of the connection"});
+    finish(errors::client_gone);
   });
 }
 

@@ -88,7 +88,13 @@ protected:
   virtual void on_first(const key_value& own, revision_t now) = 0;
 
 private:
+  /// Over JSON, a call that is given up goes on until the connection is looked at.
+  void check_client() const {
+    if (this->call().given_up()) throw bad_request{errors::client_gone};
+  }
+
   void run() override {
+    check_client();
     if (this->request_.lease() != 0) return join();
     this->apply(command{{}, {}, grant_lease{{}, session_ttl_ms}}, [this](const command_result& granted) {
       this->request_.set_lease(to_etcd(std::get<lease_result>(granted.results.front()).id));
@@ -161,9 +167,9 @@ private:
     this->submit(this->reading(std::move(looking)), [this](answer_body& body) {
       if (this->repeats_after(body, [this] { look(); })) return;
       const auto& seen = this->template expect<command_result>(body);
+      check_client();
       if (!seen.succeeded) return on_key_gone();
-      const auto* other = found_in(seen);
-      if (other && (has_written_ || this->call().given_up()))
+      if (const auto* other = found_in(seen); other && has_written_)
         return this->wait_for_change(other->key, other->key + '\0', seen.revision, [this](auto) { look(); });
       if (!has_written_ || own_key_in(seen).mod_revision != own_.mod_revision) return take_over();
       owner_.keep();

@@ -2,7 +2,6 @@
 
 #include "command/codec.hpp"
 #include "net/etcd/translation/errors.hpp"
-#include "net/secrets/secrets.hpp"
 
 namespace troupe::net::etcd {
 
@@ -27,7 +26,6 @@ queue_keys::owner::~owner() {
 
 void queue_keys::owner::write(request&& asked, removable_key removable,
                               std::function<void(answer_body&)> then) {
-  entry_->from = asked.from;
   entry_->then = std::move(then);
   asked.timeout_ms = queue_write_timeout_ms;
   all_.front_.submit(std::move(asked), {.whole_answer = true},
@@ -45,14 +43,14 @@ void queue_keys::owner::write(request&& asked, removable_key removable,
                      });
 }
 
-/// If the node stops, or the user may no longer write, the key is left to its lease.
+/// In the name of the node, because the call may have failed for its token. If the node stops, the key is
+/// left to its lease.
 void queue_keys::remove(std::list<entry>::iterator ended) {
   if (!ended->removal) {
     entries_.erase(ended);
     return;
   }
-  if (ended->from.token) ended->from.unix_ms = unix_now_ms();
-  front_.submit({0, front_.timeout_ms(), *ended->removal, ended->from}, {},
+  front_.submit({0, front_.timeout_ms(), *ended->removal, {member_caller}}, {},
                 [this, ended](const answer_body& body) {
                   const auto* why = std::get_if<refusal>(&body);
                   if (why && (is_outage(*why) || why->kind == refusal_kind::disk_full))

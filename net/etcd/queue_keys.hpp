@@ -44,7 +44,6 @@ public:
 
 private:
   struct entry {
-    credentials from;
     std::optional<write_request> removal;
     std::function<void(answer_body&)> then; ///< set while a write is open
     bool given_up = false;

@@ -110,6 +110,15 @@ def test_a_call_that_a_halted_node_reads_late_leaves_the_waiting_one_alone(queue
     assert set(queue.keys()) == {queue.own}
 
 
+@pytest.mark.parametrize("method, over_json", [("Lock", True), ("Campaign", True)])
+def test_a_call_that_a_halted_node_reads_after_its_client_has_left_writes_nothing(queue):
+    with halted(queue.follower):
+        queue.caller.timeout = 0.5
+        assert queue.caller.call(queue.method, name=queue.name, lease=queue.own) == "unavailable"
+    queue.wait_for_the_follower()
+    assert queue.keys() == {}
+
+
 @EACH_WAY
 def test_the_repeated_call_removes_the_key_when_it_is_given_up_too(queue):
     queue.hold()

@@ -36,6 +36,7 @@ inline constexpr known_error no_space{resource_exhausted, "etcdserver: mvcc: dat
 inline constexpr known_error too_many_requests{resource_exhausted, "etcdserver: too many requests"};
 /// Clients repeat a call after UNAVAILABLE, but not if it has the text of the error before.
 inline constexpr known_error busy{unavailable, "this node is overloaded; try again"};
+inline constexpr known_error client_gone{cancelled, "the client has closed its side of the connection"};
 inline constexpr known_error lease_not_found{not_found, "etcdserver: requested lease not found"};
 inline constexpr known_error lease_exists{failed_precondition, "etcdserver: lease already exists"};
 inline constexpr known_error ttl_too_large{out_of_range, "etcdserver: too large lease TTL"};

@@ -101,7 +101,7 @@ struct renew_leases_request {
 
 /// What a protocol within the node may add to a request. Never encoded.
 struct local_options {
-  /// A transaction that only reads is a stale read, and a watch goes on while there is no leader.
+  /// A transaction that only reads is a stale read. Neither a watch nor a denial needs a leader.
   bool without_leader = false;
   /// With a range_query: asks for query_result::compacted_writes if this revision is compacted.
   revision_t resumes_from = {};

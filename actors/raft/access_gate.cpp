@@ -182,8 +182,22 @@ bool access_gate::advance() {
   return decided > 0;
 }
 
+/// Not for a token that is unknown here: its client should ask another node, and not log in again.
+std::optional<refusal> access_gate::denial_without_leader(waiting_request& w) const {
+  if (!w.what.local.without_leader || ctx_.has_leader()) return std::nullopt;
+  const auto& cluster = ctx_.options.cluster;
+  if (!w.due.passed(ctx_.now_ms) && !(cluster && cluster->leader() == leader_state::missing))
+    return std::nullopt;
+  auto why = check(w.what);
+  return why && why->kind == refusal_kind::forbidden ? why : std::nullopt;
+}
+
 void access_gate::refuse_overdue() {
   std::erase_if(waiting_, [this](auto& w) {
+    if (auto why = denial_without_leader(w)) {
+      ctx_.answers.refuse(w.caller, w.what.id, *std::move(why));
+      return true;
+    }
     if (!w.due.passed(ctx_.now_ms)) return false;
     const refusal behind{refusal_kind::not_ready, 1'000,
                          "this node could not fetch the current permissions in time; ask another node"};

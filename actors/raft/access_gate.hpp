@@ -5,7 +5,8 @@
 // (docs/internals/decisions/0021).
 //
 // The access table of this node may be behind the cluster's. So a request is refused, and one that changes
-// the cluster is let in, only by a table that is as new as a linearizable read.
+// the cluster is let in, only by a table that is as new as a linearizable read. Only in an outage, and for
+// local_options::without_leader, a denial by the node's own table stands.
 // A write with embed=sync waits likewise: the embedder must know every collection that forbids it.
 
 #include "actors/raft/client_reads.hpp"
@@ -54,6 +55,7 @@ private:
   std::optional<refusal> check(request& r) const;
   std::optional<refusal> find_certified(credentials& from) const;
   void wait(request&& r, const answer_sink_actor& caller, bool doubtful);
+  std::optional<refusal> denial_without_leader(waiting_request& w) const;
   void ask_read_index();
   void end_joining();
   void decide(waiting_request& w);

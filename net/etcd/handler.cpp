@@ -35,6 +35,9 @@ request handler::request_of(request_body body) const {
       std::min(metadata.timeout_ms == 0 ? UINT32_MAX : metadata.timeout_ms, front().timeout_ms());
   request asked{0, timeout_ms, std::move(body), metadata.from};
   if (asked.from.token) asked.from.unix_ms = unix_now_ms(); // a stream may outlive its token
+  const auto* read = std::get_if<read_request>(&asked.body);
+  asked.local.without_leader =
+      read ? read->mode == consistency::stale : std::holds_alternative<status_request>(asked.body);
   return asked;
 }
 

@@ -56,6 +56,7 @@ void watch_stream::stop_feeding(const watch& one) {
 void watch_stream::read_newest(request asked, const std::function<void(answer_body&)>& then) {
   auto locally = asked;
   std::get<read_request>(locally.body).mode = consistency::stale;
+  locally.local.without_leader = true;
   if (front().leader() != leader_state::known) return submit(std::move(locally), then);
   asked.timeout_ms = std::min(asked.timeout_ms, leader_patience_ms);
   // On the heap, because a reply_handler has little room.

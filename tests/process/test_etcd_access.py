@@ -10,7 +10,7 @@ from support.access import ask, manage, start_with_access_control
 from support.certificates import certificates, https, tls
 from support.cluster import Cluster, http_request
 from support.deadline import wait_until
-from support.etcd_clients import Etcdctl, GrpcClient
+from support.etcd_clients import Etcdctl, GrpcClient, prefix
 
 PASSWORD = "correct horse"
 DENIED = "etcdserver: permission denied"
@@ -155,6 +155,35 @@ def test_any_user_sees_members_and_status_and_few_may_compact(plain):
         for client in (reader, shop):
             assert client.refusal("Compact", revision=revision) == ("PERMISSION_DENIED", DENIED)
         root.Compact(revision=revision)
+
+
+def test_a_waiter_whose_login_has_ended_leaves_no_key(plain):
+    manage(plain, "PUT /v1/users/waiter", {"roles": ["shop"], "password": PASSWORD})
+    with logged_in(plain, "root") as root, logged_in(plain, "waiter") as waiter:
+        def queued():
+            return root.Range(**prefix(b"shop/lock/")).count
+
+        held = root.Lock(name=b"shop/lock", lease=root.LeaseGrant(TTL=600).ID).key
+        waiting = waiter.start("Lock", name=b"shop/lock", lease=waiter.LeaseGrant(TTL=600).ID)
+        wait_until(lambda: queued() == 2, 30, "the waiter's key")
+        manage(plain, "PUT /v1/users/waiter", {"password": PASSWORD + "2"})
+        root.Unlock(key=held)
+        assert waiting.exception(30).details() == "etcdserver: invalid auth token"
+        wait_until(lambda: queued() == 0, 10, "its removal")
+
+
+def test_without_a_quorum_the_permissions_of_the_node_decide(tmp_path):
+    with Cluster(tmp_path, etcd=True) as cluster:
+        add_users(start_with_access_control(cluster))
+        with logged_in(cluster, "shop") as shop, shop.watch(key=b"shop/1") as stream:
+            for node in cluster.nodes[1:]:
+                node.kill()
+            wait_until(lambda: shop.Status().leader == 0, 30, "no leader")
+            assert len(shop.MemberList().members) == 3
+            assert shop.refusal("Range", key=b"other", serializable=True) == ("PERMISSION_DENIED", DENIED)
+            assert shop.refusal("Range", key=b"other")[0] == "UNAVAILABLE"
+            assert DENIED in stream.send(create_request={"key": b"other"}).next().cancel_reason
+            assert not stream.send(create_request={"key": b"shop/2"}).next().canceled
 
 
 def test_the_size_of_the_data_is_exact_only_for_a_monitor(plain):

@@ -179,7 +179,11 @@ command_result state_parts::apply(const access_change& changed, caller_id author
   const auto before = access;
   if (auto code = access.apply(changed, index); code != outcome::applied) return answer(code);
   disown_leases(before);
-  audit = "by=" + before.name_of(author) + " " + describe(changed) +
+  const auto* first = std::get_if<initial_administrator>(&changed.what);
+  const bool only_turned_on =
+      first && (before.token(first->token.hash.id()) || !access.token(first->token.hash.id()));
+  audit = "by=" + before.name_of(author) + " " +
+          describe(only_turned_on ? access_change{switch_access{true}} : changed) +
           (access.on_since() == index ? "; access control is on" : "");
   return answer(outcome::applied);
 }

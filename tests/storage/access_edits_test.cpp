@@ -60,6 +60,11 @@ TEST_F(access_edits, the_initial_token_is_not_revived_when_access_control_was_tu
   EXPECT_EQ(change(first), outcome::applied);
   EXPECT_TRUE(is_on());
   EXPECT_FALSE(d.m.access().token(caller_id{7}));
+
+  change(switch_access{false});
+  d.apply({{}, {}, access_change{first}});
+  EXPECT_EQ(d.m.audit().find("token"), std::string::npos) << d.m.audit();
+  EXPECT_NE(d.m.audit().find("turn access control on"), std::string::npos) << d.m.audit();
 }
 
 TEST_F(access_edits, ranges_and_prefixes_add_up_and_leave_with_their_role) {

@@ -1,8 +1,9 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { rangeShown } from "../access/ranges";
 import { type Bytes, fromText, shown, toText } from "../lib/bytes";
 import { allowLeaving, go, link, type Route } from "../lib/route";
 import * as actions from "../node/actions";
-import { prefixes, useSession } from "../node/session";
+import { prefixes, ranges, useSession } from "../node/session";
 import { Button } from "../ui/controls";
 import { CopyAsCode } from "../ui/copy";
 import { Empty } from "../ui/feedback";
@@ -15,6 +16,7 @@ export function KeysPage({ parameters: { key, create, tab } }: Route) {
   const identity = useSession((now) => now.identity);
   const epoch = useSession((now) => now.epoch);
   const readable = prefixes(identity, "read");
+  const readableRanges = [...new Set(ranges(identity, "read").map(rangeShown))];
   const [root, setRoot] = useState<Bytes>(readable.find((one) => key?.startsWith(one)) ?? readable[0] ?? "");
   const tree = useMemo(() => new Tree(root), [root]);
   useEffect(() => () => tree.cancel(), [tree]);
@@ -43,17 +45,20 @@ export function KeysPage({ parameters: { key, create, tab } }: Route) {
         </div>
         {readable[0] !== "" && (
           <div class="row tools">
-            <span class="muted">{readable.length > 0 ? "You may read" : "You may read no key."}</span>
+            <span class="muted">
+              {readable.length + readableRanges.length > 0 ? "You may read" : "You may read no key."}
+            </span>
             {readable.map((prefix) => (
               <Button key={prefix} onClick={() => setRoot(prefix)}>
                 {shown(prefix)}
               </Button>
             ))}
+            {readableRanges.length > 0 && <span class="key">{readableRanges.join(", ")}</span>}
           </div>
         )}
         <TreeView key={root} tree={tree} selected={key} onSelect={(chosen) => go("keys", { key: chosen })} />
         <div class="row tools foot">
-          {prefixes(identity, "write").length > 0 && (
+          {prefixes(identity, "write").length + ranges(identity, "write").length > 0 && (
             <Button icon="plus" onClick={() => go("keys", { create: "1" })}>
               New key
             </Button>

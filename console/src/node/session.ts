@@ -2,7 +2,7 @@
 
 import { type Bytes, fromWire } from "../lib/bytes";
 import { Store, useStore } from "../lib/store";
-import type { Identity, Status } from "./documents";
+import type { Identity, RoleRange, Status } from "./documents";
 
 export type Reach = "ok" | "down" | "silent" | "no-quorum";
 
@@ -57,8 +57,12 @@ export function prefixes(identity: Identity | null, right: "read" | "write"): By
   return all.filter((one) => !all.some((other) => other !== one && one.startsWith(other)));
 }
 
+export const ranges = (identity: Identity | null, right: "read" | "write"): RoleRange[] =>
+  identity?.roles.flatMap((role) => role[`${right}_ranges`] ?? []) ?? [];
+
 export const mayWrite = (identity: Identity | null, key: Bytes): boolean =>
-  prefixes(identity, "write").some((prefix) => key.startsWith(prefix));
+  prefixes(identity, "write").some((prefix) => key.startsWith(prefix)) ||
+  ranges(identity, "write").some(({ start, end }) => fromWire(start) <= key && (end === "" || key < fromWire(end)));
 
 /** Every permission includes `monitor`. */
 export function may(identity: Identity | null, permission: string): boolean {

@@ -52,6 +52,18 @@ async function keepsTheRangesOfARole(visit, page) {
   assert.deepEqual(roles.find((role) => role.name === "ranged").read_ranges, [{ start: "a", end: "n" }]);
 }
 
+async function worksWithinRanges(visit, admin) {
+  visit.token = JSON.parse(await admin.evaluate(() => sessionStorage.getItem("troupe.token"))).secret;
+  const ranges = [{ start: "help/p", end: "help/s" }];
+  await visit.request("PUT", "/v1/roles/ranged", { read_ranges: ranges, write_ranges: ranges });
+  await visit.request("PUT", "/v1/users/ranger", { roles: ["ranged"], password: PASSWORD });
+  const page = await visit.open("n2", "keys?key=help/password");
+  await signIn(page, "ranger");
+  await sees(page, "keys from help/p to before help/s");
+  await button(page, "Edit").waitFor();
+  await button(page, "New key").waitFor();
+}
+
 export async function usersRolesAndTokens(visit) {
   const ranges = [
     { start: "a", end: "n" },
@@ -91,6 +103,7 @@ export async function usersRolesAndTokens(visit) {
   await button(admin, "Edit role reader").click();
   await field(admin, "Prefixes to write").fill("help/");
   await confirm(admin, "Save");
+  await worksWithinRanges(visit, admin);
   await button(admin, "Revoke token shop").click();
   await confirm(admin, "Revoke");
   await sees(till, "Your token has expired, or was revoked.");

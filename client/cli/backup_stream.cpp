@@ -65,6 +65,11 @@ result<std::string> unless_other_format(const std::string& path, const std::stri
   if (storage::snapshot_reader::open(real_file_system(), path)) return path;
   if (head.starts_with("{\""))
     return failure{failure_kind::invalid, name + ": is JSON, not a backup; troupe import reads it"};
+  // The magic number of bbolt, behind the header of its first page.
+  if (head.size() >= 20 && head.compare(16, 4, "\xed\xda\x0c\xed") == 0)
+    return failure{failure_kind::invalid,
+                   name + ": is a snapshot of etcd, not a backup of troupe; restore it with etcdutl, and "
+                          "copy that etcd with troupe import --etcd"};
   const auto format = files::binary_format_of(head);
   if (!format || format->unpacker.empty()) return path;
   return failure{failure_kind::invalid, name + ": is " + std::string{format->name} +

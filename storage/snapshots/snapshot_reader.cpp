@@ -40,7 +40,9 @@ struct snapshot_reader::impl {
     constexpr std::uint64_t sector_bytes = 512;
     constexpr std::uint64_t digest_bytes = 32;
     std::string padding((sector_bytes - end % sector_bytes) % sector_bytes, '?');
-    if (info.bytes != end + padding.size() + digest_bytes) return corrupt("data after the footer");
+    if (info.bytes < end + padding.size() + digest_bytes)
+      return corrupt("data after the footer, or a trailer that is cut short,");
+    if (info.bytes > end + padding.size() + digest_bytes) return corrupt("data after the footer");
     if (auto count = in->read(end, padding.data(), padding.size()); !count) return count.error();
     if (padding.find_first_not_of('\0') != std::string::npos) return corrupt("data after the footer");
     return {};

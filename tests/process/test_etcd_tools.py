@@ -18,6 +18,7 @@ from support.cluster import Cluster, http_request
 from support.deadline import wait_until
 from support.etcd_clients import Etcdctl, GrpcClient, JsonStream, post_json
 from support.etcd_schema import methods, request_of
+from support.etcd_server import Etcd
 from support.programs import build_folder
 
 PASSWORD = "correct horse"
@@ -242,11 +243,17 @@ def test_a_snapshot_is_a_backup(node, tmp_path):
     with Cluster(tmp_path / "other", size=1, etcd=True) as other:
         target = other.start().nodes[0]
         (tmp_path / "short.db").write_bytes(saved[:-1])
-        assert troupe(target, "restore", tmp_path / "short.db").returncode != 0
+        assert "cut short" in str(troupe(target, "restore", tmp_path / "short.db").stderr)
         restored = troupe(target, "restore", file)
         assert restored.returncode == 0, restored.stderr
         with GrpcClient(target.etcd_address) as client:
             assert [(kv.key, kv.value) for kv in client.Range(key=b"saved/", range_end=b"saved0").kvs] == sorted(pairs)
+
+
+def test_a_snapshot_of_etcd_is_named_as_such(node, tmp_path):
+    with Etcd(tmp_path / "etcd") as etcd:
+        Etcdctl(etcd.etcd_address)("snapshot", "save", str(tmp_path / "etcd.db"))
+    assert "troupe import --etcd" in str(troupe(node, "restore", tmp_path / "etcd.db").stderr)
 
 
 def test_a_snapshot_needs_its_permission(secured, files, tmp_path):

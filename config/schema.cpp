@@ -153,8 +153,8 @@ constexpr std::array table{
     by(or_auto(storage<&s::history_keep_bytes>(
            "history_keep_bytes", 4 * KiB, 16 * 1024 * GiB,
            "The bytes of old values that are kept. History takes room in memory and in snapshots. With "
-           "`\"auto\"` it may fill `memory_quota_bytes` up to three quarters, and always has at least the "
-           "default.")),
+           "`\"auto\"` it may fill `memory_quota_bytes` up to three quarters. Beyond that it has the "
+           "default, until memory is short.")),
        "a tenth of `memory_quota_bytes`"),
     storage<&s::reserve_bytes>("reserve_bytes", 128 * KiB, 1024 * GiB,
                                "Disk space that is set aside, so that a node with a full disk can still "

@@ -63,9 +63,9 @@ void memory_space::watch_memory() {
   const auto counted = facts.logical_bytes - (ctx_.options.history.uses_free_quota ? facts.history_bytes : 0);
   bool warned = policy_.warns(counted);
   if (std::exchange(warned_, warned) != warned) {
-    auto percent = facts.logical_bytes / (policy_.quota() / 100 + 1);
+    auto percent = counted / (policy_.quota() / 100 + 1);
     spdlog::log(warned ? spdlog::level::warn : spdlog::level::info,
-                "memory: {} logical bytes, {} percent of the quota", facts.logical_bytes, percent);
+                "memory: {} logical bytes, {} percent of the quota", counted, percent);
   }
   ctx_.quota_reached = policy_.alarms(counted, facts.memory_alarm);
   if (!may_propose()) return;

@@ -83,7 +83,7 @@ public:
 
   bool reads(std::string_view start, std::string_view end) {
     return rights_.read.covers(start, end) ||
-           lacks("may not read all keys of this range; name a prefix that its roles allow");
+           lacks("may not read all keys of this range; name a prefix or range that its roles allow");
   }
 
 private:

@@ -168,6 +168,8 @@ def test_ranges_are_the_same_in_all_interfaces(tmp_path):
             db.put_role("python", read_ranges=[("a", "n"), (b"x", "")], write_ranges=[("", "c")])
             with pytest.raises(InvalidRequest, match="pairs"):
                 db.put_role("python", read_ranges=("an", "xz"))
+            with pytest.raises(InvalidRequest, match="no bound"):
+                db.put_role("python", read_ranges=[("a", None)])
         roles = ask(node, None, "GET /v1/roles", status=200)["roles"]
         assert roles[1:] == [{"name": name, "read": [], "write": [], "cluster": [], **ranges}
                              for name in ("cli", "http", "python")]

@@ -163,7 +163,7 @@ export class Access {
     await this.transport.json(change(withJson("PUT", `/v1/roles/${segment(name)}`, body)), role);
   }
 
-  /** Creates a user, or changes what is given. The first administrator turns access control on for good. */
+  /** Creates a user, or changes what is given. The first administrator turns access control on. */
   async putUser(
     name: string,
     user: { roles?: string[] | undefined; password?: string | undefined } & CallOptions = {},

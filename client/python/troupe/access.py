@@ -73,4 +73,6 @@ def _ranges(name: str, ranges: Sequence[Tuple[Key, Key]]) -> Optional[List[Any]]
     pairs = _list(name, ranges)
     if not all(isinstance(pair, (tuple, list)) and len(pair) == 2 for pair in pairs):
         raise InvalidRequest(f'{name} must be a list of pairs, such as [("a", "n")]')
+    if any(None in pair for pair in pairs):
+        raise InvalidRequest(f'{name} cannot hold None; "" stands for no bound')
     return [dict(zip(("start", "end"), _prefixes(name, pair))) for pair in pairs] or None

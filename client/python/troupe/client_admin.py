@@ -70,7 +70,7 @@ class AdminMethods(ClientBase):
         protocol.json_in(self._transport.call(request))
 
     def put_user(self, name: str, roles: Optional[Sequence[str]] = None, password: Optional[str] = None) -> None:
-        """Creates a user, or changes what is given. The first administrator turns access control on for good."""
+        """Creates a user, or changes what is given. The first administrator turns access control on."""
         protocol.json_in(self._transport.call(access.put_user(name, roles, password)))
 
     def create_token(self, user: str, name: Optional[str] = None, ttl: Optional[Duration] = None) -> Token:

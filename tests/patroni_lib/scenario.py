@@ -1,5 +1,6 @@
 """The steps of tests/patroni. Each raises AssertionError, or returns what it has to say."""
 
+import json
 import secrets
 import signal
 import time
@@ -11,7 +12,7 @@ from support.cluster import Cluster
 from support.deadline import wait_until
 
 from .clients import Clients
-from .members import RETRY_TIMEOUT, Member
+from .members import RETRY_TIMEOUT, SCOPE, Member
 
 
 def until(what: str, condition: Callable[[], Any]) -> Any:
@@ -55,8 +56,15 @@ class Scenario:
 
     def standby(self) -> Member:
         """One that may take over."""
-        role = "synchronous" if self.synchronous else "replica"
-        return until(f"a {role} standby", lambda: next((member for member in self.others() if member.is_(role)), None))
+        return until("a standby", lambda: next(filter(self.may_take_over, self.others()), None))
+
+    def may_take_over(self, member: Member) -> bool:
+        if not self.synchronous:
+            return bool(member.is_("replica"))
+        # A promotion clears the standby in the store, while that member may still call itself synchronous.
+        stored = self.store.leader().request("GET", f"/v1/kv?key=/service/{SCOPE}/sync")
+        named = stored.status == 200 and json.loads(stored.body)["sync_standby"] == member.name
+        return bool(named and member.is_("synchronous"))
 
     def wait_writes(self) -> None:
         before = len(self.clients.acknowledged)

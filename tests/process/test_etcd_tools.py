@@ -243,7 +243,8 @@ def test_a_snapshot_is_a_backup(node, tmp_path):
     with Cluster(tmp_path / "other", size=1, etcd=True) as other:
         target = other.start().nodes[0]
         (tmp_path / "short.db").write_bytes(saved[:-1])
-        assert "cut short" in str(troupe(target, "restore", tmp_path / "short.db").stderr)
+        refused = troupe(target, "restore", tmp_path / "short.db")
+        assert refused.returncode != 0 and "cut short" in refused.stderr
         restored = troupe(target, "restore", file)
         assert restored.returncode == 0, restored.stderr
         with GrpcClient(target.etcd_address) as client:
@@ -253,7 +254,8 @@ def test_a_snapshot_is_a_backup(node, tmp_path):
 def test_a_snapshot_of_etcd_is_named_as_such(node, tmp_path):
     with Etcd(tmp_path / "etcd") as etcd:
         Etcdctl(etcd.etcd_address)("snapshot", "save", str(tmp_path / "etcd.db"))
-    assert "troupe import --etcd" in str(troupe(node, "restore", tmp_path / "etcd.db").stderr)
+    refused = troupe(node, "restore", tmp_path / "etcd.db")
+    assert refused.returncode != 0 and "troupe import --etcd" in refused.stderr
 
 
 def test_a_snapshot_needs_its_permission(secured, files, tmp_path):

@@ -128,6 +128,16 @@ void json_call::on_stream_taken(std::uint64_t) {
   if (was_congested && !congested() && !status_) handler_->on_writable();
 }
 
+/// Some clients close their sending side with the request, and still read the answer. So a close counts only
+/// once the call has waited, here or unread in the socket.
+bool json_call::given_up() const {
+  if (status_) return true;
+  const auto& server = gateway_.server(exchange_);
+  return server.client_has_closed(exchange_.token) &&
+         (frontend::clock::now() - exchange_.since >= client_poll ||
+          server.client_silence(exchange_.token) >= client_poll);
+}
+
 /// Once a stream has begun, the server watches the connection.
 void json_call::watch_client() {
   client_timer_ = front_.after(client_poll, [this] {

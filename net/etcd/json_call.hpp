@@ -31,9 +31,7 @@ public:
   void send(std::string&& start, shared_bytes rest) override;
   void finish(rpc_status status) override;
   bool congested() const override { return !lines_.empty(); }
-  bool given_up() const override {
-    return status_ || gateway_.server(exchange_).client_has_closed(exchange_.token);
-  }
+  bool given_up() const override;
   void pause_reading(bool paused) override;
 
 private:

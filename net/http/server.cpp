@@ -91,6 +91,11 @@ bool http_server::client_has_closed(request_token token) const {
   return !open || open->client_has_closed();
 }
 
+std::chrono::milliseconds http_server::client_silence(request_token token) const {
+  auto* open = impl_->find(token);
+  return open ? open->client_silence() : std::chrono::milliseconds::max();
+}
+
 std::string http_server::client_address(request_token token) const {
   auto* open = impl_->find(token);
   return open ? open->client_address() : std::string{};

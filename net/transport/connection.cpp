@@ -27,6 +27,13 @@ bool connection::client_has_closed() {
   return ::poll(&state, 1, 0) > 0;
 }
 
+std::chrono::milliseconds connection::client_silence() {
+  tcp_info state{};
+  socklen_t size = sizeof state;
+  if (::getsockopt(socket_.descriptor(), IPPROTO_TCP, TCP_INFO, &state, &size) != 0) return {};
+  return std::chrono::milliseconds{state.tcpi_last_data_recv};
+}
+
 std::string connection::client_address() const {
   namespace ip = boost::asio::ip;
   ip::tcp::endpoint client;

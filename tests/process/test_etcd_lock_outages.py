@@ -1,15 +1,19 @@
 """Lock and Campaign calls that are given up, or repeated, while nodes are halted."""
 
 import contextlib
+import http.client
+import json
 import os
 import signal
+import socket
 
 import grpc
 import pytest
 from support.cluster import Cluster
 from support.deadline import wait_until
-from support.etcd_caller import Caller
+from support.etcd_caller import JSON_PATHS, Caller, as_json
 from support.etcd_clients import TIMEOUT, GrpcClient, prefix
+from support.etcd_schema import request_of
 
 EACH_WAY = pytest.mark.parametrize("method, over_json", [("Lock", False), ("Lock", True), ("Campaign", False)])
 
@@ -113,10 +117,23 @@ def test_a_call_that_a_halted_node_reads_late_leaves_the_waiting_one_alone(queue
 @pytest.mark.parametrize("method, over_json", [("Lock", True), ("Campaign", True)])
 def test_a_call_that_a_halted_node_reads_after_its_client_has_left_writes_nothing(queue):
     with halted(queue.follower):
-        queue.caller.timeout = 0.5
+        queue.caller.timeout = 0.7
         assert queue.caller.call(queue.method, name=queue.name, lease=queue.own) == "unavailable"
     queue.wait_for_the_follower()
     assert queue.keys() == {}
+
+
+@pytest.mark.parametrize("method, over_json", [("Lock", True), ("Campaign", True)])
+def test_a_client_that_closes_its_sending_side_with_the_request_gets_a_free_lock(queue):
+    body = json.dumps(as_json(request_of(queue.method, name=queue.name, lease=queue.own)))
+    head = f"POST /v3/{JSON_PATHS[queue.method]} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(body)}\r\n\r\n"
+    with socket.create_connection(("127.0.0.1", queue.follower.http_port), TIMEOUT) as client:
+        client.sendall((head + body).encode(), socket.MSG_MORE)  # in one segment with the close
+        client.shutdown(socket.SHUT_WR)
+        with http.client.HTTPResponse(client) as answer:
+            answer.begin()
+            assert answer.status == 200, answer.read()
+    assert set(queue.keys()) == {queue.own}
 
 
 @EACH_WAY

@@ -128,14 +128,11 @@ void json_call::on_stream_taken(std::uint64_t) {
   if (was_congested && !congested() && !status_) handler_->on_writable();
 }
 
-/// Some clients close their sending side with the request, and still read the answer. So a close counts only
-/// once the call has waited, here or unread in the socket.
 bool json_call::given_up() const {
-  if (status_) return true;
-  const auto& server = gateway_.server(exchange_);
-  return server.client_has_closed(exchange_.token) &&
-         (frontend::clock::now() - exchange_.since >= client_poll ||
-          server.client_silence(exchange_.token) >= client_poll);
+  // Once the call has waited, any close ends it, as in watch_client().
+  const bool has_waited = frontend::clock::now() - exchange_.since >= client_poll;
+  const auto patience = has_waited ? std::chrono::milliseconds{0} : client_poll;
+  return status_ || gateway_.server(exchange_).client_has_left(exchange_.token, patience);
 }
 
 /// Once a stream has begun, the server watches the connection.

@@ -91,9 +91,9 @@ bool http_server::client_has_closed(request_token token) const {
   return !open || open->client_has_closed();
 }
 
-std::chrono::milliseconds http_server::client_silence(request_token token) const {
+bool http_server::client_has_left(request_token token, std::chrono::milliseconds patience) const {
   auto* open = impl_->find(token);
-  return open ? open->client_silence() : std::chrono::milliseconds::max();
+  return !open || open->client_has_left(patience);
 }
 
 std::string http_server::client_address(request_token token) const {

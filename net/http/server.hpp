@@ -106,8 +106,8 @@ public:
   void complete(request_token token, http_response&& response);
   /// Whether the client of an open request has closed the connection, or its sending side. One system call.
   bool client_has_closed(request_token token) const;
-  /// As connection::client_silence(); the maximum if the client is gone.
-  std::chrono::milliseconds client_silence(request_token token) const;
+  /// As connection::client_has_left().
+  bool client_has_left(request_token token, std::chrono::milliseconds patience) const;
   /// For IPv6 its network, in which one machine can choose any address. Empty if the client is gone.
   std::string client_address(request_token token) const;
   /// As connection::client_name().

@@ -27,11 +27,16 @@ bool connection::client_has_closed() {
   return ::poll(&state, 1, 0) > 0;
 }
 
-std::chrono::milliseconds connection::client_silence() {
+bool connection::client_has_left(std::chrono::milliseconds patience) {
+  // A close that belongs to the request follows it within this time.
+  constexpr std::chrono::milliseconds close_delay_max{100};
   tcp_info state{};
   socklen_t size = sizeof state;
-  if (::getsockopt(socket_.descriptor(), IPPROTO_TCP, TCP_INFO, &state, &size) != 0) return {};
-  return std::chrono::milliseconds{state.tcpi_last_data_recv};
+  if (!client_has_closed()) return false;
+  if (::getsockopt(socket_.descriptor(), IPPROTO_TCP, TCP_INFO, &state, &size) != 0) return true;
+  // The segment with the close is the last one, and like each it counts as an acknowledgement.
+  const std::chrono::milliseconds data_age{state.tcpi_last_data_recv}, close_age{state.tcpi_last_ack_recv};
+  return data_age >= patience || data_age - close_age >= close_delay_max;
 }
 
 std::string connection::client_address() const {

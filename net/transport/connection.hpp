@@ -54,9 +54,9 @@ public:
   bool closed() const { return closed_; }
   /// Whether the client has closed the connection, or its sending side. One system call.
   bool client_has_closed();
-  /// How long ago the system received the client's last bytes, whether they were read or not. One system
-  /// call.
-  std::chrono::milliseconds client_silence();
+  /// Whether it has closed because it waits no longer: some time after its last bytes, or with bytes that
+  /// came `patience` ago. Other clients close their sending side with the request, and still read the answer.
+  bool client_has_left(std::chrono::milliseconds patience);
   /// For IPv6 its network, in which one machine can choose any address. Empty if the client is gone.
   std::string client_address() const;
   /// The common name in the client's certificate, if it has shown one, which the handshake has verified.

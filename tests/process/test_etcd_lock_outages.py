@@ -115,9 +115,10 @@ def test_a_call_that_a_halted_node_reads_late_leaves_the_waiting_one_alone(queue
 
 
 @pytest.mark.parametrize("method, over_json", [("Lock", True), ("Campaign", True)])
-def test_a_call_that_a_halted_node_reads_after_its_client_has_left_writes_nothing(queue):
+@pytest.mark.parametrize("timeout", [0.2, 0.7])
+def test_a_call_that_a_halted_node_reads_after_its_client_has_left_writes_nothing(queue, timeout):
     with halted(queue.follower):
-        queue.caller.timeout = 0.7
+        queue.caller.timeout = timeout
         assert queue.caller.call(queue.method, name=queue.name, lease=queue.own) == "unavailable"
     queue.wait_for_the_follower()
     assert queue.keys() == {}

@@ -144,6 +144,13 @@ def until_it_is_replaced_it_is_alive_and_not_ready_and_names_the_command(run: Ru
     expect(pod.passes("startupProbe") and pod.passes("livenessProbe"), "it would be restarted")
     expect(not pod.passes("readinessProbe"), "it would get requests")
 
+    def is_noticed() -> bool:
+        """For two seconds the leader still counts the former troupe-0."""
+        status = run.ask(run.pods[1], "GET /v1/cluster")[1]
+        return "troupe member replace troupe-0" in status.get("leader_health", status["health"])["summary"]
+
+    run.kubelet.until(30, "the status names the command", is_noticed)
+
 
 @CHECKS.add
 def meanwhile_a_drain_takes_no_other_pod(run: Run) -> None:

@@ -11,13 +11,13 @@
 #include "net/peers/actor_loop.hpp"
 #include "net/secrets/secrets.hpp"
 #include "node/client_port.hpp"
+#include "node/machine_cores.hpp"
 #include "raft/lease.hpp"
 #include "raft/membership.hpp"
 
 #include <caf/all.hpp>
 
 #include <cmath>
-#include <thread>
 
 namespace troupe {
 
@@ -44,7 +44,7 @@ constexpr std::int64_t indexer_end_ms = 20'000;
 template <class... Ts>
 auto spawn_apart_if_cores(node_parts& p, Ts&&... behavior_and_arguments) {
   constexpr unsigned cores_min = 4;
-  return std::thread::hardware_concurrency() >= cores_min
+  return cores_of_process() >= cores_min
              ? p.system->spawn<caf::detached>(std::forward<Ts>(behavior_and_arguments)...)
              : p.system->spawn(std::forward<Ts>(behavior_and_arguments)...);
 }

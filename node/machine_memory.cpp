@@ -1,12 +1,12 @@
 #include "node/machine_memory.hpp"
 
 #include "config/read_file.hpp"
+#include "node/control_groups.hpp"
 
 #include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
-#include <sstream>
 #include <string>
 
 namespace troupe {
@@ -21,36 +21,13 @@ void lower_to(std::uint64_t& bytes, const result<std::string>& text) {
   if (read.ec == std::errc{} && limit != 0) bytes = std::min(bytes, limit);
 }
 
-/// Applies the limits of a group and of all its parents. Inside a container the path may belong to another
-/// view of the hierarchy; then only the root folder of this view exists, and it has the limits.
-void lower_by_groups(std::uint64_t& bytes, const config::file_reader& read, const std::string& root,
-                     std::string path, std::initializer_list<const char*> names) {
-  for (;; path.resize(path.rfind('/'))) {
-    while (path.ends_with('/'))
-      path.pop_back();
-    for (auto name : names)
-      lower_to(bytes, read(root + path + "/" + name));
-    if (path.empty()) return;
-  }
-}
-
 } // namespace
 
 config::available_memory find_memory(std::uint64_t physical, const config::file_reader& read) {
   auto bytes = physical != 0 ? physical : UINT64_MAX;
-  auto groups = read("/proc/self/cgroup");
-  std::istringstream lines{groups ? *groups : std::string{}};
-  // "0::/path" is a version 2 group; "4:cpu,memory:/path" is a version 1 group and names its controllers.
-  for (std::string line; std::getline(lines, line);) {
-    auto first = line.find(':');
-    auto second = line.find(':', first + 1);
-    if (first == std::string::npos || second == std::string::npos || line[second + 1] != '/') continue;
-    auto controllers = "," + line.substr(first + 1, second - first - 1) + ",";
-    auto path = line.substr(second + 1);
-    if (controllers == ",,")
-      lower_by_groups(bytes, read, "/sys/fs/cgroup", path, {"memory.max", "memory.high"});
-    else if (controllers.find(",memory,") != std::string::npos)
-      lower_by_groups(bytes, read, "/sys/fs/cgroup/memory", path, {"memory.limit_in_bytes"});
+  for (const auto& group : control_groups("memory", read)) {
+    lower_to(bytes, read(group.directory + (group.is_version_2 ? "memory.max" : "memory.limit_in_bytes")));
+    if (group.is_version_2) lower_to(bytes, read(group.directory + "memory.high"));
   }
   if (bytes == UINT64_MAX) return {};
   return {bytes, bytes < physical || physical == 0};

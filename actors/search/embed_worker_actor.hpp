@@ -1,8 +1,8 @@
 #pragma once
 
 // An actor around an embedding model: receives texts and answers with their vectors. It blocks while the
-// model runs, so it has a thread of its own. A model that waits for the network is run by helpers instead,
-// each with a thread and a model of its own, so that one request does not wait for another.
+// model runs, so it has a thread of its own. Or it has helpers run the model, each with a thread and a model
+// of its own, so that one request does not wait for another.
 
 #include "actors/messages/embedder_messages.hpp"
 #include "actors/search/model_runner.hpp"

@@ -109,44 +109,85 @@ void on_embedded(embedder_pointer self, const std::vector<key_value>& values,
   propose(self, std::move(c));
 }
 
+/// A batch whose texts are with the worker, in one request for each thread.
+struct open_batch {
+  std::vector<key_value> values;
+  std::vector<embedding_attempt> attempts;
+  std::size_t open_requests = 0;
+  bool outage = false;
+  std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
+};
+
+struct batch_share {
+  embed_texts asked;
+  std::vector<std::size_t> places; ///< of its texts in the batch
+  std::size_t bytes = 0;
+};
+
+/// Each text goes to the share that has the fewest bytes so far.
+std::vector<batch_share> shares_of(const embedder_state& s, const std::vector<key_value>& values) {
+  std::vector<batch_share> shares(s.threads);
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    const auto& v = values[i];
+    auto text = text_to_embed(s.options.scope, s.collections, v.key, v.value.view(), v.type);
+    if (!text) continue;
+    auto& least = *std::ranges::min_element(shares, {}, &batch_share::bytes);
+    least.bytes += text->size();
+    least.asked.texts.push_back(std::move(*text));
+    least.places.push_back(i);
+  }
+  std::erase_if(shares, [](const batch_share& one) { return one.places.empty(); });
+  return shares;
+}
+
+void on_share_embedded(embedder_pointer self, open_batch& batch, const std::vector<std::size_t>& places,
+                       embedded_texts& made) {
+  auto& s = self->state;
+  note_time(s);
+  for (std::size_t i = 0; i < places.size(); ++i)
+    batch.attempts[places[i]] = std::move(made.attempts[i]);
+  s.rest_ms = std::max(s.rest_ms, made.rest_ms);
+  if (!made.outage.empty()) {
+    batch.outage = true;
+    s.resume_ms = s.now_ms + std::max(s.options.pause_ms, made.retry_after_ms);
+    // One of these texts may be what brings the endpoint down, so the later values go first.
+    if (made.retry_after_ms == 0) s.skip_to = {batch.values.back().mod_revision, batch.values.back().key};
+  }
+  if (--batch.open_requests > 0) return;
+  const bool gives_way = s.are_writes && s.rest_ms > 0;
+  s.threads = gives_way ? (s.threads + 1) / 2 : std::min(s.threads + 1, s.options.threads);
+  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - batch.began;
+  on_embedded(self, batch.values, batch.attempts, batch.outage, took.count());
+}
+
 void embed(embedder_pointer self, std::vector<key_value> values) {
   auto& s = self->state;
+  auto shares = shares_of(s, values);
   std::vector<embedding_attempt> attempts(values.size(), {attempt_result::nothing, {}, {}});
-  std::vector<std::size_t> places;
-  embed_texts texts;
-  for (std::size_t i = 0; i < values.size(); ++i) {
-    auto& v = values[i];
-    if (auto text = text_to_embed(s.options.scope, s.collections, v.key, v.value.view(), v.type)) {
-      texts.texts.push_back(std::move(*text));
-      places.push_back(i);
-    }
-  }
-  if (places.empty()) return on_embedded(self, values, attempts, false, 0);
+  if (shares.empty()) return on_embedded(self, values, attempts, false, 0);
+  auto batch =
+      std::make_shared<open_batch>(open_batch{std::move(values), std::move(attempts), shares.size()});
   auto epoch = s.epoch;
-  auto began = std::chrono::steady_clock::now();
   // No time-out: the worker always answers, since embedding each text is bounded in time.
-  self->request(s.background, caf::infinite, std::move(texts))
-      .then(
-          [=](embedded_texts& made) mutable {
-            auto& s = self->state;
-            if (s.epoch != epoch) return;
-            note_time(s);
-            for (std::size_t i = 0; i < places.size(); ++i)
-              attempts[places[i]] = std::move(made.attempts[i]);
-            s.rest_ms = made.rest_ms;
-            const bool outage = !made.outage.empty();
-            if (outage) s.resume_ms = s.now_ms + std::max(s.options.pause_ms, made.retry_after_ms);
-            // One of these texts may be what brings the endpoint down, so the later values go first.
-            if (outage && made.retry_after_ms == 0)
-              s.skip_to = {values.back().mod_revision, values.back().key};
-            std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-            on_embedded(self, values, attempts, outage, took.count());
-          },
-          [=](const caf::error& e) {
-            if (self->state.epoch != epoch) return;
-            spdlog::error("embedding: the worker did not respond: {}", self->system().render(e));
-            pause(self);
-          });
+  for (auto& share : shares)
+    self->request(s.background, caf::infinite, std::move(share.asked))
+        .then(
+            [=, places = std::move(share.places)](embedded_texts& made) {
+              if (self->state.epoch == epoch) on_share_embedded(self, *batch, places, made);
+            },
+            [=](const caf::error& e) {
+              if (self->state.epoch != epoch) return;
+              ++self->state.epoch; // the other answers of this batch no longer count
+              spdlog::error("embedding: the worker did not respond: {}", self->system().render(e));
+              pause(self);
+            });
+}
+
+/// A batch is so many times as large as the options say. Between two batches all threads wait for the log, so
+/// they are long while there are no writes to give way to.
+std::size_t batch_scale(const embedder_state& s) {
+  constexpr std::size_t without_writes = 4;
+  return s.threads * (s.are_writes || s.threads == 1 ? 1 : without_writes);
 }
 
 /// Whether the model of the cluster file would drop vectors that only clients can make again, or all vectors
@@ -241,7 +282,8 @@ void next_batch(embedder_pointer self) {
   // Nor must one whose last answer had another model, which may be proposed again.
   bool wait = s.has_model || (!s.model && s.options.model.provider == embedding_provider::none);
   self->request(s.storage, caf::infinite,
-                pending_request{s.model, wait, s.options.batch_bytes, s.skip_to.first, s.skip_to.second})
+                pending_request{s.model, wait, s.options.batch_bytes * batch_scale(s), s.skip_to.first,
+                                s.skip_to.second})
       .then(
           [=](pending_values& p) {
             auto& s = self->state;
@@ -250,8 +292,9 @@ void next_batch(embedder_pointer self) {
             s.collections = std::move(p.collections);
             if (set_model(self, p)) return;
             const auto rest_ms = std::exchange(s.rest_ms, 0);
-            const bool are_writes = std::exchange(s.written, p.revision) != p.revision;
-            if (are_writes && rest_ms > 0) {
+            const auto values_max = s.options.batch_values * batch_scale(s);
+            s.are_writes = std::exchange(s.written, p.revision) != p.revision;
+            if (s.are_writes && rest_ms > 0) {
               s.resume_ms = s.now_ms + rest_ms;
               return await_tick(self);
             }
@@ -260,7 +303,7 @@ void next_batch(embedder_pointer self) {
               return await_tick(self);
             }
             std::pair last{p.values.back().mod_revision, p.values.back().key};
-            auto batch = s.suspects.next_batch(std::move(p.values), s.options.batch_values, s.now_ms);
+            auto batch = s.suspects.next_batch(std::move(p.values), values_max, s.now_ms);
             if (batch.empty()) {
               s.busy = false;
               s.skip_to = std::move(last);

@@ -32,6 +32,8 @@ struct embedder_options {
   search::index_scope scope; ///< values outside it are skipped
   std::size_t batch_values = 16;
   std::size_t batch_bytes = 256 * 1024; ///< of values in one batch; a single larger value is a batch
+  /// Into so many requests a batch may be divided; it then has that many times the values and bytes.
+  std::size_t threads = 1;
   /// A value that was tried alone and refused this many times is marked as failed.
   unsigned tries_max = 5;
   std::int64_t pause_ms = 1'000;       ///< after an outage, a refusal, or a batch that was not applied
@@ -59,7 +61,8 @@ struct embedder_state {
   embed_worker_actor background; ///< for stored values
 
   bool leads = false;
-  std::uint64_t epoch = 0;      ///< counts changes of leadership; answers of an earlier epoch are ignored
+  /// Counts changes of leadership and failed batches; answers of an earlier epoch are ignored.
+  std::uint64_t epoch = 0;
   model_id model;               ///< as last seen
   collection_table collections; ///< likewise, with the values of the batch
   bool has_model = false;       ///< that was the model of the options
@@ -69,6 +72,8 @@ struct embedder_state {
   std::int64_t own_tick_due_ms = 0;
   std::int64_t resume_ms = 0; ///< earliest begin of the next batch
   std::int64_t rest_ms = 0;   ///< how long the embedder gives way after the last batch, if there are writes
+  std::size_t threads = 1;    ///< of the next batch: fewer than the options allow while writes need the cores
+  bool are_writes = false;    ///< there were some before the last batch
   revision_t written;         ///< the newest write when the last batch began
   std::uint64_t proposed = 0; ///< id of the open request; 0: none
   std::uint64_t last_request = 0;

@@ -35,6 +35,27 @@ TEST_F(embedder_test, every_value_gets_its_vector_or_the_word_that_it_has_none) 
   EXPECT_EQ(machine->vector_revision(), machine->revision());
 }
 
+TEST_F(embedder_test, several_threads_share_a_batch_and_each_vector_belongs_to_its_value) {
+  auto o = options_of(test_model());
+  o.threads = 4;
+  o.batch_values = 2;
+  start(o);
+  const auto text_of = [](std::size_t i) { return "text " + std::string(1 + i * 7 % 40, 'x'); };
+  for (std::size_t i = 0; i < 100; ++i)
+    apply(putting_text(std::to_string(i), text_of(i)));
+  lead();
+  std::size_t largest = 0;
+  for (const auto& batch : settle()) {
+    largest = std::max(largest, batch.success.size());
+    for (const auto& op : batch.success) {
+      const auto& made = std::get<put_embedding_operation>(op);
+      EXPECT_EQ(made.vectors, encode_vectors(*fake_model{16}.embed(text_of(std::stoul(made.key)))));
+    }
+  }
+  EXPECT_EQ(largest, 32u);
+  EXPECT_EQ(machine->pending_vectors(), 0u);
+}
+
 TEST_F(embedder_test, gives_way_to_writes_between_two_batches) {
   std::int64_t now = 0, worked = 0;
   worker_options.now_ms = [&] { return now += 40; };

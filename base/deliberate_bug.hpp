@@ -38,6 +38,7 @@ enum class bug {
   rollback_keeps_expiry,        ///< a rollback leaves the TTLs that the transaction set in the expiry index
   search_before_indexed,        ///< a linearizable search does not wait for the index
   index_misses_deletes,         ///< the index keeps deleted values
+  search_sees_half_a_batch,     ///< half of a batch goes into the index without waiting for its readers
   change_members_before_commit, ///< a new leader changes the membership before it has committed an entry
   change_members_twice,         ///< the membership changes again before the last change is committed
   let_in_copies,                ///< a process with a copied data folder takes part beside the original
@@ -80,6 +81,7 @@ inline constexpr std::array bug_names{
     std::pair{bug::rollback_keeps_expiry, std::string_view{"rollback_keeps_expiry"}},
     std::pair{bug::search_before_indexed, std::string_view{"search_before_indexed"}},
     std::pair{bug::index_misses_deletes, std::string_view{"index_misses_deletes"}},
+    std::pair{bug::search_sees_half_a_batch, std::string_view{"search_sees_half_a_batch"}},
     std::pair{bug::change_members_before_commit, std::string_view{"change_members_before_commit"}},
     std::pair{bug::change_members_twice, std::string_view{"change_members_twice"}},
     std::pair{bug::let_in_copies, std::string_view{"let_in_copies"}},

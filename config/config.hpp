@@ -119,6 +119,7 @@ struct search_settings {
   std::uint64_t hnsw_ef_construction = 200; ///< efConstruction of HNSW: candidates when a vector is linked
   std::uint64_t hnsw_ef = 64;               ///< ef of HNSW: candidates of a search
   search_syntax default_syntax = search_syntax::plain; ///< of HTTP searches that name none
+  std::uint64_t threads = 0;                           ///< 0: as many as the node may use cores
 
   friend bool operator==(const search_settings&, const search_settings&) = default;
 };
@@ -153,6 +154,7 @@ struct embedding_settings {
   std::string ca_file;        ///< http: the authorities to trust, as PEM; empty: those of the system
   std::string model_dir = {}; ///< builtin: a BERT model in the Hugging Face layout, in place of model_file
   bool bundled = false;       ///< no setting: nothing names a model, and model_dir is the archive's
+  std::uint64_t threads = 0;  ///< builtin; 0: as many as the node may use cores
 
   friend bool operator==(const embedding_settings&, const embedding_settings&) = default;
 };

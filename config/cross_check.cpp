@@ -136,6 +136,7 @@ void check_embedding(draft& all) {
                                {"send_dimensions", {http}, false},
                                {"batch_values", {http}, false},
                                {"concurrent_requests", {http}, false},
+                               {"threads", {builtin}, false},
                                {"api_key_header", {http}, false},
                                {"proxy", {http}, false},
                                {"ca_file", {http}, false}};

@@ -97,8 +97,9 @@ std::string embedding_of(const settings& all) {
     text("metric", to_string(e.metric));
   }
   for (const auto& row : scalar_settings()) {
-    const bool own =
-        row.key == "replace" || e.provider == http || (e.provider == client && row.key == "dimension");
+    const bool own = row.key == "threads" ? e.provider == builtin
+                                          : row.key == "replace" || e.provider == http ||
+                                                (e.provider == client && row.key == "dimension");
     if (row.section == "embedding" && own) append_scalar(out, row, all);
   }
   return out;

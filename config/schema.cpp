@@ -234,6 +234,10 @@ constexpr std::array table{
     search<&f::hnsw_ef>(
         "hnsw_ef", 10, 10'000,
         "HNSW `ef`: the candidates that a search examines. More give better recall and slower searches."),
+    search<&f::threads>(
+        "threads", 0, 256,
+        "How many searches run at the same time. `0`: one for each core that the node may use, "
+        "by its CPU affinity and the CPU limit of its container."),
 
     embedding<&e::dimension>("dimension", 1, troupe::limits::vector_dimension_max,
                              "Required for `client` and `http`: how many numbers a vector has."),
@@ -251,6 +255,10 @@ constexpr std::array table{
     embedding<&e::concurrent_requests>("concurrent_requests", 1, 256,
                                        "For `http`: the most requests that a node has open for queries, and "
                                        "as many for writes with `embed=sync`. Each takes a thread."),
+    embedding<&e::threads>(
+        "threads", 0, 256,
+        "For `builtin`: how many stored values are embedded at the same time, and how many "
+        "queries. `0`: one for each core that the node may use."),
     embedding<&e::replace>("replace", 0, 1,
                            "Drop the vectors that clients supplied if this file names another model, and "
                            "drop all vectors if `provider` is `\"none\"`."),

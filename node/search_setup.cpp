@@ -5,6 +5,7 @@
 #include "config/read_file.hpp"
 #include "net/embedding/http_embedder.hpp"
 #include "node/builtin_model.hpp"
+#include "node/machine_cores.hpp"
 #include "search/documents/value_review.hpp"
 
 #include <spdlog/spdlog.h>
@@ -30,6 +31,10 @@ std::function<void()> niceness(int nice) {
     if (::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), nice) != 0)
       spdlog::warn("the priority of a background thread could not be lowered");
   };
+}
+
+std::size_t threads_of(std::uint64_t setting) {
+  return setting != 0 ? setting : cores_of_process();
 }
 
 /// Files may come and go meanwhile, so one that cannot be opened does not count.
@@ -159,6 +164,9 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
     // Short batches, so that the embedder can give way between them.
     out.embedder.batch_bytes = 4 * 1024;
     out.background.worked_ms = thread_worked_ms;
+    out.embedder.threads = threads_of(config.embedding.threads);
+    if (out.embedder.threads > 1) out.background.helpers_max = out.queries.helpers_max = out.embedder.threads;
+    out.queries.on_thread = niceness(indexer_niceness);
   } else {
     out.embedder.batch_values = config.embedding.batch_values;
     out.queries.helpers_max = out.writes.helpers_max = config.embedding.concurrent_requests;
@@ -181,6 +189,8 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
   i.snapshot_bytes = [snapshots = config.data_dir + "/snapshots"] { return largest_file_bytes(snapshots); };
   i.own_tick_ms = 100;
   i.rest_ms = 50;
+  i.threads = threads_of(s.threads);
+  i.own_threads = true;
   i.on_thread = niceness(indexer_niceness);
   i.now_ms = steady_now_ms;
   if (i.text) {

@@ -12,6 +12,8 @@
 #include <caf/typed_actor.hpp>
 
 #include <cstdint>
+#include <future>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -38,6 +40,13 @@ struct search_batch {
 /// From the indexer to itself: do a bounded part of the background work of the indexes.
 struct merge_index {};
 
+/// A search worker or the saver has used up its turn, and waits for the answer. False, or a broken promise:
+/// it must give up its job without reading the index again.
+struct turn_request {
+  std::uint64_t reader = 0; ///< from its job
+  std::shared_ptr<std::promise<bool>> answer;
+};
+
 /// From the indexer to the Raft actor, for status reports.
 struct search_report {
   search_status status;
@@ -48,6 +57,8 @@ using indexer_actor = caf::typed_actor<
     caf::reacts_to<search_batch>,
     // from itself
     caf::reacts_to<merge_index>,
+    // from search workers and the saver
+    caf::reacts_to<turn_request>,
     // from the ticker: deadlines of pending searches, reports, retries of the start
     caf::reacts_to<tick>>;
 
@@ -55,4 +66,5 @@ using indexer_actor = caf::typed_actor<
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_batch)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::merge_index)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::turn_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_report)

@@ -3,14 +3,14 @@
 // The indexer: a search engine that follows this node's key space. It pulls the changes after the log index
 // that it has reached, in bounded portions, and rebuilds the index from a read view when storage no longer
 // keeps these changes. So it never slows a write, and its state always corresponds to one log index.
+// Searches run in workers that it starts, and a saver writes the index to disk.
 
 #include "actors/messages/embedder_messages.hpp"
 #include "actors/messages/indexer_messages.hpp"
 #include "actors/messages/storage_messages.hpp"
-#include "actors/search/search_runner.hpp"
 #include "base/file.hpp"
 #include "messages/node_memory.hpp"
-#include "search/engine/engine.hpp"
+#include "search/engine/catalog.hpp"
 
 #include <caf/all.hpp>
 
@@ -19,6 +19,13 @@
 #include <string>
 
 namespace troupe {
+
+/// The work of a reader's turn (search/documents/pace.hpp).
+struct reader_turns {
+  std::int64_t first = 2'000'000; ///< enough for most searches
+  std::int64_t further = 2'000'000;
+  std::int64_t saver = 4'000'000;
+};
 
 struct indexer_options {
   search::index_scope scope;
@@ -33,36 +40,45 @@ struct indexer_options {
   file_system* files = nullptr;             ///< null: no index is saved
   std::string vector_file;                  ///< path of the saved vector graph
   std::uint64_t save_after_changes = 1'000; ///< changed vectors before it is saved again
-  std::int64_t save_period_ms = 5 * 60 * 1000;
+  std::int64_t save_period_ms = 5 * 60 * 1000; ///< at least, between two saves of the graph
   std::string text_file; ///< path of the saved text index; empty: it is not saved
   /// The saved indexes give way if less space is free: the log's reserve and two segments.
   std::uint64_t log_room_bytes = 0;
   std::function<std::uint64_t()> snapshot_bytes = [] { return std::uint64_t{0}; }; ///< of the largest one
   std::function<cluster_id()> cluster = [] { return cluster_id{}; };
-  index_t log_end;                    ///< of this node's log when it started
-  std::int64_t task_turn = 4'000'000; ///< of saving and loading the text index, between two messages
+  index_t log_end; ///< of this node's log when it started
   /// While searches wait, it sends itself ticks so often; then a tick a second is enough. 0: it does not.
   std::int64_t own_tick_ms = 0;
   /// While nobody searches, it pulls changes only so often, and wakes once for many writes. 0: at once.
   std::int64_t rest_ms = 0;
-  std::function<void()> on_thread = [] {}; ///< called once on the indexer's thread, to set its priority
+  std::function<void()> on_thread = [] {}; ///< called once on each of its threads, to set the priority
   /// The node's steady clock in milliseconds; null: the time is that of the last tick.
   std::function<std::int64_t()> now_ms = {};
 
   /// Called about once a second; must not block.
   std::function<void(const search_status&, const search::engine::sizes&)> report =
       [](const search_status&, const search::engine::sizes&) {};
-  /// Called for each answered search, with the time it took without waiting; must not block.
+  /// Called by the workers for each answered search, with the time it took without waiting; must not block.
   std::function<void(search_mode mode, double seconds)> observe = [](search_mode, double) {};
-  search_turns turns = {};
+  std::size_t threads = 2; ///< searches that run at a time; see index_gate
+  /// Workers and saver have threads of their own. False: they share the scheduler's, and so cannot pause.
+  bool own_threads = false;
+  reader_turns turns = {};
   std::shared_ptr<node_memory> memory = std::make_shared<node_memory>();
+
+  const std::string& file_of(search::index_kind index) const {
+    return index == search::index_kind::text ? text_file : vector_file;
+  }
 };
 
-class indexer_driver;
+class indexer_parts;
 
 struct indexer_state {
   static inline const char* name = "indexer";
-  std::shared_ptr<indexer_driver> driver;
+  std::shared_ptr<indexer_parts> parts;
+
+  /// For tests that compare indexes; null before the start.
+  const search::catalog* index() const;
 };
 using indexer_pointer = indexer_actor::stateful_pointer<indexer_state>;
 

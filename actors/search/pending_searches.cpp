@@ -35,13 +35,17 @@ bool pending_searches::wants_vectors() const {
   return std::any_of(waiting_.begin(), waiting_.end(), [](auto& w) { return w.search.request.wait_vectors; });
 }
 
+search_result with_progress(search_result failed, const index_progress& now) {
+  failed.indexed_revision = now.indexed;
+  failed.vector_revision = now.vectors;
+  return failed;
+}
+
 search_result not_yet(const index_progress& now) {
-  auto out = failed_search(search_outcome::not_yet,
-                           now.ready ? "the index did not reach the requested revision in time"
-                                     : "this node's index is still being built");
-  out.indexed_revision = now.indexed;
-  out.vector_revision = now.vectors;
-  return out;
+  return with_progress(failed_search(search_outcome::not_yet,
+                                     now.ready ? "the index did not reach the requested revision in time"
+                                               : "this node's index is still being built"),
+                       now);
 }
 
 } // namespace troupe

@@ -50,6 +50,8 @@ private:
   std::vector<waiting> waiting_;
 };
 
+/// A failed search tells how far the index is.
+search_result with_progress(search_result failed, const index_progress& now);
 /// The answer to a search whose deadline has passed.
 search_result not_yet(const index_progress& now);
 

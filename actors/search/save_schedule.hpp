@@ -1,6 +1,6 @@
 #pragma once
 
-// When the text index is saved. The file is written whole, so a save has to be paid for by writes of a fixed
+// When an index is saved. The file is written whole, so a save has to be paid for by writes of a fixed
 // share of its size. That share is also about what a restart has to index again.
 
 #include <algorithm>
@@ -19,6 +19,9 @@ public:
   /// After so long without a change, the writes have paused.
   static constexpr std::int64_t quiet_ms = 3'000;
   static constexpr std::int64_t period_ms = 60'000;
+
+  /// `gap_ms`: the least time from one save to the next.
+  explicit save_schedule(std::int64_t gap_ms = 0) : gap_ms_(gap_ms) {}
 
   /// Ask about once a second. `unsaved`: bytes written since the last save; `size`: of the index.
   bool is_due(std::int64_t now_ms, std::uint64_t unsaved, std::uint64_t size) {
@@ -40,11 +43,12 @@ public:
 
   void ended(std::int64_t began_ms, std::int64_t now_ms, bool saved) {
     took_ms_ = now_ms - began_ms;
-    earliest_ms_ = now_ms + (saved ? 4 * took_ms_ : 5 * period_ms);
+    earliest_ms_ = now_ms + std::max(gap_ms_, saved ? 4 * took_ms_ : 5 * period_ms);
     worthwhile_ms_ = 0;
   }
 
 private:
+  std::int64_t gap_ms_;
   std::uint64_t unsaved_ = 0;
   std::int64_t changed_ms_ = 0;
   std::int64_t worthwhile_ms_ = 0; ///< since when enough is unsaved; 0: it is not

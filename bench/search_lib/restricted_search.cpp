@@ -1,6 +1,7 @@
 #include "restricted_search.hpp"
 
 #include "search/engine/catalog.hpp"
+#include "search/engine/workspace.hpp"
 
 #include <algorithm>
 #include <cstdio>
@@ -55,6 +56,7 @@ bool measure_restricted_search(std::span<const float> vectors, std::uint32_t dim
                               {"administrator_in_collection_us", key_ranges{{""}}, "a"},
                               {"reader_of_collection_us", key_ranges{{"a/"}}, ""},
                               {"reader_of_most_of_collection_us", key_ranges{{"a/open/"}}, ""}};
+  search::workspace space;
   search_request request;
   request.mode = search_mode::semantic;
   request.limit = 10;
@@ -65,7 +67,7 @@ bool measure_restricted_search(std::span<const float> vectors, std::uint32_t dim
       for (std::size_t n = 0; n < queries; ++n) {
         const auto query = vectors.subspan((values + n) * dimension, dimension);
         request.vector.assign(query.begin(), query.end());
-        if (index->search(request, &who.readable).hits.size() != request.limit) return false;
+        if (index->search(request, &who.readable, &space).hits.size() != request.limit) return false;
       }
       const auto seconds = static_cast<double>(std::clock() - start) / CLOCKS_PER_SEC;
       who.micros.push_back(1e6 * seconds / static_cast<double>(queries));

@@ -14,6 +14,7 @@
 #include "command/vectors.hpp"
 #include "restricted_search.hpp"
 #include "search/vectors/vector_distance.hpp"
+#include "search/vectors/vector_graph.hpp"
 #include "search/vectors/vector_index.hpp"
 
 #include <algorithm>
@@ -247,10 +248,11 @@ void measure_graph(const options& o, std::span<const float> all) {
   std::vector<double> our_rounds, bare_rounds;
   std::size_t our_right = 0, bare_right = 0;
   std::vector<std::size_t> labels;
+  graph_walk walk;
   for (int round = 0; round < o.rounds; ++round) {
     our_rounds.push_back(
         round_of(o.queries, truth, our_right, [&](std::size_t i, std::vector<doc_id>& answer) {
-          for (auto& hit : *index.search(at(indexed + i), k))
+          for (auto& hit : *index.search(at(indexed + i), k, nullptr, {}, &walk))
             answer.push_back(hit.doc);
         }));
     bare_rounds.push_back(

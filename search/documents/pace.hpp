@@ -1,7 +1,7 @@
 #pragma once
 
-// Lets the caller of a long search interrupt it. The search reports its work as it goes; after a certain
-// amount the caller gets control, and may answer other searches from the same indexes before it returns.
+// Lets the caller of a long search pause or end it. The search reports its work as it goes, and after a
+// certain amount the caller gets control.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,17 +23,16 @@ public:
 
 protected:
   void allow(std::int64_t work) { left_ = work; }
-  /// May search, but must not change an index. May throw, which ends the search and leaves the indexes
-  /// intact.
+  /// Must neither change an index nor use the workspace of this search. May throw, which ends the search and
+  /// leaves both intact.
   virtual void used_up() = 0;
 
 private:
   std::int64_t left_ = INT64_MAX;
 };
 
-/// Where an index reports its work. A unit is roughly a nanosecond; nothing reads a clock, so a search is
-/// interrupted at the same places each time. Do not call spend() while holding the analyzer's tokens or other
-/// scratch space that searches share.
+/// Where a search reports its work. A unit is roughly a nanosecond; nothing reads a clock, so a search is
+/// interrupted at the same places each time.
 struct pace {
   work_meter* meter = nullptr; ///< null: searches are never interrupted
 

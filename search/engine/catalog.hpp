@@ -25,7 +25,8 @@ struct scan_position {
   friend bool operator==(const scan_position&, const scan_position&) = default;
 };
 
-/// Not thread-safe. Functions without a comment are those of `engine`, for all keys.
+/// Threads may call const member functions at the same time. Functions without a comment are those of
+/// `engine`, for all keys.
 class catalog {
 public:
   /// `settings`: of the keys outside of collections, and what collections do not set. Errors as engine::make.
@@ -35,6 +36,8 @@ public:
   /// Call it before putting values that were read together with this table.
   void use(const collection_table& collections);
   const collection_table& table() const { return table_; }
+  bool has_text() const { return settings_.text.has_value(); }
+  bool has_vectors() const { return settings_.vectors.has_value(); }
   /// Whether the engines are those of the table. Until then call next_scan() and merge_some().
   bool settled() const { return settled_; }
   /// None: no values are needed now.
@@ -58,7 +61,13 @@ public:
   engine::sizes size() const;
   std::string digest() const;
 
-  // catalog_save.cpp: the vectors of collections are in a second file.
+  // catalog_save.cpp
+  /// About what a restart would have to index again: bytes of text, or vectors.
+  std::uint64_t unsaved(index_kind of) const;
+  /// From one of these calls to the other, no space is reclaimed.
+  void begin_save(index_kind of);
+  void end_save(bool saved);
+  /// The vectors of collections are in a second file.
   static std::string collections_path(const std::string& path);
   result<void> save_vectors(file_system& disk, const std::string& path) const;
   result<void> load_vectors(file_system& disk, const std::string& path);
@@ -67,27 +76,30 @@ public:
 
   // catalog_save_text.cpp. Precondition: there are text indexes.
   /// Writes them into one file, atomically. Inside `pacing` anything may be called but use() with another
-  /// table; values that are written meanwhile may be left out. Precondition: settled().
+  /// table; values that are written meanwhile may be left out. After that use(), `pacing` has to throw.
+  /// Precondition: settled(), and begin_save() if anything is written meanwhile.
   result<void> save_text(file_system& disk, const std::string& path, const saved_text_origin& origin,
-                         const pace& pacing = {});
+                         const pace& pacing = {}) const;
   /// Fills an empty catalog, after use(). Before it is searched, put all values of the key space and call
-  /// drop_unconfirmed(): a put costs little if the file has that key, mod_revision and value. Returns why
-  /// parts of the file are not used. Errors as read_saved_text_origin(); then the catalog can only be
+  /// drop_some_unconfirmed(): a put costs little if the file has that key, mod_revision and value. Returns
+  /// why parts of the file are not used. Errors as read_saved_text_origin(); then the catalog can only be
   /// destroyed.
   result<std::vector<std::string>> load_text(file_system& disk, const std::string& path,
                                              const pace& pacing = {});
-  /// Erases the loaded documents that were not put. Returns how many values did not have to be indexed.
-  std::uint64_t drop_unconfirmed(const pace& pacing = {});
-  /// About the bytes that a restart would have to index again.
-  std::uint64_t unsaved_text_bytes() const;
+  /// Erases some of the loaded documents that were not put. Call it until it returns false.
+  bool drop_some_unconfirmed();
+  /// How many values did not have to be indexed.
+  std::uint64_t confirmed() const;
 
   // catalog_search.cpp
   /// Also bad_request with the `part` "collection".
-  search_result search(const search_request& request, const key_ranges* readable = nullptr) const;
+  search_result search(const search_request& request, const key_ranges* readable = nullptr,
+                       workspace* space = nullptr) const;
   std::vector<mistyped_word> mistyped_words(const search_request& request,
-                                            const key_ranges* readable = nullptr) const;
+                                            const key_ranges* readable = nullptr,
+                                            workspace* space = nullptr) const;
   void add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left,
-                      const key_ranges* readable = nullptr) const;
+                      const key_ranges* readable = nullptr, workspace* space = nullptr) const;
   /// Whether the search concerns keys that were not indexed, and whose engine is not complete yet.
   bool lacks_values_for(const search_request& request, const key_ranges& readable) const;
   /// `sees_all`: also the collections of which no key is readable.

@@ -13,6 +13,22 @@ constexpr block_file_kind collection_vectors_file{"troupeVC", 1};
 
 } // namespace
 
+std::uint64_t catalog::unsaved(index_kind of) const {
+  std::uint64_t sum = 0;
+  each_engine(*this, [&](const engine& one) { sum += one.unsaved(of); });
+  return sum;
+}
+
+void catalog::begin_save(index_kind of) {
+  each_engine(*this, [&](engine& one) { one.begin_save(of); });
+}
+
+void catalog::end_save(bool saved) {
+  each_engine(*this, [&](engine& one) { one.end_save(saved); });
+  for (auto& one : parts_)
+    note_work(one.second);
+}
+
 std::string catalog::collections_path(const std::string& path) {
   return path + ".collections";
 }

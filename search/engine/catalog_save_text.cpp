@@ -57,27 +57,24 @@ result<void> make_room_for_index_file(file_system& disk, const std::string& path
 }
 
 result<void> catalog::save_text(file_system& disk, const std::string& path, const saved_text_origin& origin,
-                                const pace& pacing) {
-  std::vector<std::pair<part*, std::uint64_t>> saved{{&rest_, 0}};
+                                const pace& pacing) const {
+  std::vector<const part*> saved{&rest_};
   for (auto& one : parts_)
-    if (one.second.index) saved.emplace_back(&one.second, 0);
+    if (one.second.index) saved.push_back(&one.second);
   block_writer file{disk, path, saved_text_file};
   index_writer out{file, pacing};
   for (const auto number : {origin.cluster.high, origin.cluster.low, origin.applied.value})
     out.value(number);
   out.number(saved.size() - 1);
-  for (auto& [one, changes] : saved) {
+  for (const auto* one : saved) {
     if (file.failed()) break;
     if (one->of) out.text(one->of->settings.prefix);
     for (const auto& dependency : one->index->text_dependencies())
       out.text(dependency.value);
-    changes = one->index->write_text(out);
+    one->index->write_text(out);
     out.may_pause(100'000);
   }
-  if (auto done = file.finish(); !done) return done;
-  for (const auto& [one, changes] : saved)
-    one->index->text_was_saved(changes);
-  return {};
+  return file.finish();
 }
 
 result<std::vector<std::string>> catalog::load_text(file_system& disk, const std::string& path,
@@ -110,17 +107,22 @@ result<std::vector<std::string>> catalog::load_text(file_system& disk, const std
   return unused;
 }
 
-std::uint64_t catalog::drop_unconfirmed(const pace& pacing) {
-  std::uint64_t confirmed = 0;
-  each_engine(*this, [&](engine& one) { confirmed += one.drop_unconfirmed(pacing); });
+bool catalog::drop_some_unconfirmed() {
+  // A step in each engine, up to a few milliseconds of small ones.
+  constexpr std::uint64_t documents_at_once = 2'000;
+  std::uint64_t documents = 0;
+  each_engine(*this, [&](engine& one) {
+    if (documents < documents_at_once && one.drop_some_unconfirmed()) documents += 1 + one.size().documents;
+  });
+  if (documents > 0) return true;
   for (auto& one : parts_)
     note_work(one.second);
-  return confirmed;
+  return false;
 }
 
-std::uint64_t catalog::unsaved_text_bytes() const {
+std::uint64_t catalog::confirmed() const {
   std::uint64_t sum = 0;
-  each_engine(*this, [&](const engine& one) { sum += one.unsaved_text_bytes(); });
+  each_engine(*this, [&](const engine& one) { sum += one.confirmed(); });
   return sum;
 }
 

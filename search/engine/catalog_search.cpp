@@ -3,6 +3,7 @@
 #include "command/check_search.hpp"
 #include "command/query.hpp"
 #include "search/engine/catalog.hpp"
+#include "search/engine/workspace.hpp"
 
 #include <algorithm>
 
@@ -94,8 +95,9 @@ merged_search::source catalog::source_of(const part& in, const search_request& r
   return out;
 }
 
-search_result catalog::search(const search_request& request, const key_ranges* readable) const {
-  if (is_plain(request)) return rest_.index->search(request, readable);
+search_result catalog::search(const search_request& request, const key_ranges* readable,
+                              workspace* space) const {
+  if (is_plain(request)) return rest_.index->search(request, readable, space);
   const auto keys = keys_of(request, readable);
   if (!keys) return bad_search("collection", "there is no collection " + quoted_key(request.collection));
   if (const auto* named = table_.named(request.collection))
@@ -106,24 +108,25 @@ search_result catalog::search(const search_request& request, const key_ranges* r
   // A search that can find nothing may still be wrong.
   if (sources.empty()) {
     const key_ranges none;
-    return rest_.index->search(request, &none);
+    return rest_.index->search(request, &none, space);
   }
   const auto& first = sources.front();
-  auto found = sources.size() > 1 ? merged_search::run(request, sources)
-                                  : first.index->search(first.request, first.readable_keys());
+  workspace own;
+  auto found = sources.size() > 1 ? merged_search::run(request, sources, space ? *space : own)
+                                  : first.index->search(first.request, first.readable_keys(), space);
   // The caller has not named the fields of a collection, so it is not warned of them.
   if (request.fields.empty())
     std::erase_if(found.warnings, [](const std::string& warning) { return warning.starts_with("fields: "); });
   return found;
 }
 
-std::vector<mistyped_word> catalog::mistyped_words(const search_request& request,
-                                                   const key_ranges* readable) const {
-  if (is_plain(request)) return rest_.index->mistyped_words(request, readable);
+std::vector<mistyped_word> catalog::mistyped_words(const search_request& request, const key_ranges* readable,
+                                                   workspace* space) const {
+  if (is_plain(request)) return rest_.index->mistyped_words(request, readable, space);
   std::optional<std::vector<mistyped_word>> everywhere;
   for (const auto& one : select(keys_of(request, readable).value_or(key_ranges{}))) {
     const auto source = source_of(*one.in, request, readable);
-    auto here = source.index->mistyped_words(source.request, source.readable_keys());
+    auto here = source.index->mistyped_words(source.request, source.readable_keys(), space);
     const auto is_fine_here = [&](const mistyped_word& word) {
       return std::ranges::find(here, word.begin, &mistyped_word::begin) == here.end();
     };
@@ -137,12 +140,12 @@ std::vector<mistyped_word> catalog::mistyped_words(const search_request& request
 }
 
 void catalog::add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left,
-                             const key_ranges* readable) const {
-  if (is_plain(request)) return rest_.index->add_highlights(request, hit, bytes_left, readable);
+                             const key_ranges* readable, workspace* space) const {
+  if (is_plain(request)) return rest_.index->add_highlights(request, hit, bytes_left, readable, space);
   const auto& owner = owner_of(hit.key);
   if (!owner.index || asks_for_all(request)) return;
   const auto source = source_of(owner, request, readable);
-  owner.index->add_highlights(source.request, hit, bytes_left, source.readable_keys());
+  owner.index->add_highlights(source.request, hit, bytes_left, source.readable_keys(), space);
 }
 
 bool catalog::lacks_values_for(const search_request& request, const key_ranges& readable) const {

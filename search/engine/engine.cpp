@@ -50,6 +50,7 @@ void engine::impl::set_embedding(doc_id d, value_embedding embedding) {
 }
 
 void engine::impl::drop_vectors(doc_id d) {
+  if (vectors && (vectors->contains(d) || reserve.contains(d))) ++vector_changes;
   if (vectors) vectors->erase(d);
   reserve.erase(d);
   if (d < value_embeddings.size()) set_embedding(d, {});
@@ -58,7 +59,7 @@ void engine::impl::drop_vectors(doc_id d) {
 void engine::impl::set_synonyms(std::optional<synonyms> rules, revision_t revision) {
   synonym_rules = std::move(rules);
   synonyms_revision = revision;
-  last_marked.reset();
+  forget_caches();
 }
 
 void engine::put(std::string_view key, blob value, media_type type, revision_t mod_revision) {
@@ -141,6 +142,8 @@ result<void> engine::put_embedding(std::string_view key, revision_t mod_revision
     i.vectors->show(*d);
   } else if (auto done = i.vectors->put(*d, vectors, stored); !done) {
     return done;
+  } else {
+    ++i.vector_changes;
   }
   i.reserve.erase(*d);
   i.set_embedding(*d, {mod_revision, std::move(passages)});
@@ -168,9 +171,9 @@ void engine::drop_unadopted() {
 }
 
 bool engine::merge_some() {
-  auto more_text = impl_->text && impl_->text->reclaim_some(reclaim_work);
-  // Reclaiming comes first: it frees memory, and waits while the index is saved.
-  if (!more_text) more_text = impl_->renew_some();
+  // Reclaiming comes first, because it frees memory. An index that is being saved may only grow.
+  const bool more_text =
+      !impl_->saving && ((impl_->text && impl_->text->reclaim_some(reclaim_work)) || impl_->renew_some());
   auto more_vectors = impl_->vectors && impl_->vectors->link_some(link_work);
   return more_text || more_vectors;
 }
@@ -185,7 +188,7 @@ engine::sizes engine::size() const {
   s.documents = i.docs.size();
   if (i.text) {
     s.terms = i.text->terms();
-    s.text_bytes = i.text->memory_bytes() + i.views.memory_bytes() + capacity_bytes(i.unconfirmed);
+    s.text_bytes = i.text->memory_bytes() + capacity_bytes(i.unconfirmed);
   }
   if (i.renewal) s.text_bytes += i.renewal->index.memory_bytes();
   if (i.synonym_rules) s.text_bytes += i.synonym_rules->memory_bytes();

@@ -15,6 +15,7 @@
 #include "search/words/mistyped_word.hpp"
 #include "search/words/synonyms.hpp"
 
+#include <experimental/propagate_const>
 #include <optional>
 #include <span>
 
@@ -24,6 +25,7 @@ class block_reader;
 class block_writer;
 class index_reader;
 class index_writer;
+class workspace;
 
 struct engine_settings {
   index_scope scope;
@@ -41,8 +43,10 @@ inline constexpr std::size_t highlight_bytes_max = 4 * 1024 * 1024;
 /// counted, in semantic mode too.
 inline constexpr std::uint32_t fusion_depth = 1'000;
 
-/// Not thread-safe, const member functions included: they use the analyzer's buffers. While a search is
-/// interrupted (search/documents/pace.hpp), const member functions may be called.
+enum class index_kind : std::uint8_t { text, vectors };
+
+/// Threads may call const member functions at the same time. Those that take a workspace make one if it is
+/// null, and then remember nothing for the next call.
 class engine {
 public:
   /// errc::invalid_argument: settings of one of the indexes. `words` as for text_index::make().
@@ -99,14 +103,16 @@ public:
     std::string value;
   };
   std::vector<text_dependency> text_dependencies() const;
-  /// Returns unsaved_text_bytes() as they were when it began.
-  std::uint64_t write_text(index_writer& out) const;
+  void write_text(index_writer& out) const;
   /// For an empty engine, which can only be destroyed if the reader fails.
   void read_text(index_reader& in);
-  std::uint64_t drop_unconfirmed(const pace& pacing);
-  std::uint64_t unsaved_text_bytes() const;
-  /// `unsaved_bytes`: what write_text() has returned.
-  void text_was_saved(std::uint64_t unsaved_bytes);
+  bool drop_some_unconfirmed();
+  std::uint64_t confirmed() const;
+
+  // engine_save.cpp: see catalog::begin_save().
+  std::uint64_t unsaved(index_kind of) const;
+  void begin_save(index_kind of);
+  void end_save(bool saved);
 
   /// Does a bounded part of the background work (merging, linking, rebuilding). Returns whether there is
   /// more.
@@ -120,17 +126,19 @@ public:
   /// the revisions of the result are up to the caller.
   ///
   /// With `readable`, here and below, the answer is that of an engine which has only these keys.
-  search_result search(const search_request& request, const key_ranges* readable = nullptr) const;
+  search_result search(const search_request& request, const key_ranges* readable = nullptr,
+                       workspace* space = nullptr) const;
 
   /// In the order of the text; empty unless the query is plain.
   std::vector<mistyped_word> mistyped_words(const search_request& request,
-                                            const key_ranges* readable = nullptr) const;
+                                            const key_ranges* readable = nullptr,
+                                            workspace* space = nullptr) const;
 
   /// Fills in the highlights of a hit that was found without them: marks the words of the request's query in
   /// the value that the hit holds, even if the engine holds a newer one by now. `bytes_left` is the number of
   /// bytes of texts that may still be read; the call reduces it.
   void add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left,
-                      const key_ranges* readable = nullptr) const;
+                      const key_ranges* readable = nullptr, workspace* space = nullptr) const;
 
   struct sizes {
     std::uint64_t documents = 0;
@@ -157,7 +165,7 @@ private:
   friend class merged_search;
   struct impl;
   explicit engine(std::unique_ptr<impl> parts);
-  std::unique_ptr<impl> impl_;
+  std::experimental::propagate_const<std::unique_ptr<impl>> impl_;
 };
 
 } // namespace troupe::search

@@ -14,12 +14,12 @@ bool engine::impl::plan::wants_relevant() const {
 result<std::vector<engine::impl::ranked>> engine::impl::vector_hits(plan& p, std::size_t depth) const {
   // What is relevant does not depend on the filter, or a facet would not find as many as it has counted.
   std::optional<doc_set> passing;
-  if (p.filter && !p.wants_relevant()) passing = documents_of(*p.among, slots());
+  if (p.filter && !p.wants_relevant()) passing = documents_of(*p.among, slots(), p.pacing);
   const auto* allowed = passing ? &*passing : p.allowed();
   if (p.wants_relevant()) depth = fusion_depth;
   // What a walk through the graph misses depends on all vectors in it.
-  auto found = p.restricted ? vectors->search_exactly(p.request.vector, depth, allowed)
-                            : vectors->search(p.request.vector, depth, allowed);
+  auto found = p.restricted ? vectors->search_exactly(p.request.vector, depth, allowed, p.pacing)
+                            : vectors->search(p.request.vector, depth, allowed, p.pacing, &p.space.walk());
   if (!found) return found.error();
   if (p.request.min_similarity || p.wants_relevant()) {
     const auto middle = found->empty() ? 0 : (found->front().score + found->back().score) / 2;
@@ -47,7 +47,7 @@ doc_set engine::impl::found_by_meaning(const plan& p) const {
   if (p.near) return *p.near;
   auto near = vectors->contained();
   if (p.filter)
-    near.intersect(documents_of(*p.among, slots()));
+    near.intersect(documents_of(*p.among, slots(), p.pacing));
   else if (const auto* allowed = p.allowed())
     near.intersect(*allowed);
   return near;

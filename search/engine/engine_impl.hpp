@@ -4,7 +4,7 @@
 
 #include "search/engine/corpus.hpp"
 #include "search/engine/engine.hpp"
-#include "search/engine/readable_views.hpp"
+#include "search/engine/workspace.hpp"
 #include "search/text/field_counts.hpp"
 #include "search/text/leading_slots.hpp"
 #include "search/text/sort_value.hpp"
@@ -37,11 +37,18 @@ struct engine::impl {
   };
   /// A request with its parsed query and filter.
   struct plan {
-    plan(const impl& engine, const search_request& asked, const key_ranges* readable);
+    plan(const impl& engine, const search_request& asked, const key_ranges* readable, workspace& used);
+    plan(const plan&) = delete;
+    plan& operator=(const plan&) = delete;
 
     const search_request& request;
+    workspace& space;
+    pace pacing;
     bool restricted = false;                 ///< the caller may not read all keys
-    std::shared_ptr<const index_view> view;  ///< of those that it may; null: all, or there is no text index
+    // Null without a text index.
+    workspace::caches* caches = nullptr;
+    const index_view* view = nullptr;        ///< of the keys that the caller may read
+    std::optional<index_view> all;           ///< that view, if it may read all
     const synonyms* synonym_rules = nullptr; ///< null: there are none that the caller may read
     std::vector<weighted_field> fields;
     std::optional<query_node> query; ///< text and hybrid; semantic if the query can be parsed
@@ -123,8 +130,9 @@ struct engine::impl {
   std::vector<ranked>
   first_of_groups(const plan& p, slot_set left, const slot_groups& groups,
                   const std::function<std::vector<ranked>(const slot_set&, std::size_t)>& first) const;
-  void narrow(const sort_key& key, std::span<const scored_doc> scored, slot_choice& choice) const;
-  void choose_by_key(slot_choice& choice) const;
+  void narrow(const plan& p, const sort_key& key, std::span<const scored_doc> scored,
+              slot_choice& choice) const;
+  void choose_by_key(const plan& p, slot_choice& choice) const;
 
   // engine_warnings.cpp
   /// Precondition: there is a text index.
@@ -163,15 +171,15 @@ struct engine::impl {
   /// Adds explanations to the last hits, which have these ranks.
   void explain(const plan& p, std::span<const ranked> ranks, std::vector<search_hit>& hits) const;
   std::vector<search_snippet> highlights(const plan& p, const ranked& r) const;
-  std::vector<search_snippet> marked_words(const document& d, const search_request& request,
-                                           const query_node& query, std::size_t& bytes_left) const;
+  std::vector<search_snippet> marked_words(const plan& p, const document& d, const query_node& query,
+                                           std::size_t& bytes_left) const;
 
   document document_of(doc_id d) const {
     const auto e = docs.at(d);
     return {e.key, e.value.view(), e.type, e.mod_revision};
   }
 
-  pace pacing() const { return text ? slots().pacing() : pace{}; }
+  void forget_caches() { cache_owner = std::make_shared<char>(); }
   // Precondition: there is a text index.
   const slot_table& slots() const { return text->inverted().slots(); }
   slot_t slot_of(doc_id d) const { return slots().slot_of(d).value(); }
@@ -179,26 +187,11 @@ struct engine::impl {
   /// How both indexes order documents of equal score.
   vector_tie_break by_key() const { return {corpus::key_of, &docs}; }
 
-  /// What add_highlights() marks, kept from one hit of a page to the next.
-  struct marked_query {
-    std::string text;
-    search_syntax syntax;
-    bool typos;
-    bool as_you_type;
-    std::optional<key_ranges> readable;
-    std::optional<query_node> query;
-
-    friend bool operator==(const marked_query& a, const search_request& b) {
-      return a.text == b.query && a.syntax == b.syntax && a.typos == b.typos &&
-             a.as_you_type == b.as_you_type;
-    }
-  };
-  mutable std::shared_ptr<const marked_query> last_marked;
-
   engine_settings settings;
   corpus docs;
   std::optional<text_index> text;
-  mutable readable_views views; ///< of `text`
+  /// Of what workspaces remember of `text` and of the synonyms; see forget_caches().
+  std::shared_ptr<const void> cache_owner = std::make_shared<char>();
   struct renewed_text {
     text_index index;
     doc_id next = 0; ///< it has the documents before this one
@@ -221,9 +214,17 @@ struct engine::impl {
   std::vector<loaded_value> unconfirmed; ///< by document
   doc_id next_unconfirmed = 0;           ///< follows the one that was put last
   std::uint64_t confirmed = 0;
+  doc_id dropped_until = 0; ///< drop_some_unconfirmed() has passed the documents before this one
   /// What a put or an erase counts for beside the bytes of its value.
   static constexpr std::uint64_t text_change_bytes = 32;
-  std::uint64_t text_changes = 0; ///< see catalog::unsaved_text_bytes()
+  std::uint64_t text_changes = 0;   ///< see catalog::unsaved()
+  std::uint64_t vector_changes = 0; ///< likewise
+  std::uint64_t& changes(index_kind of) { return of == index_kind::text ? text_changes : vector_changes; }
+  struct running_save {
+    index_kind of;
+    std::uint64_t changes; ///< that the file will have
+  };
+  std::optional<running_save> saving;
 };
 
 } // namespace troupe::search

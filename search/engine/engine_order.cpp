@@ -40,7 +40,7 @@ std::optional<search_result> read_order(const search_request& request, const kno
 } // namespace
 
 std::optional<search_result> engine::impl::choose_order(plan& p) const {
-  if (auto wrong = read_order(p.request, {text->inverted(), p.view.get()}, p.order)) return wrong;
+  if (auto wrong = read_order(p.request, {text->inverted(), p.view}, p.order)) return wrong;
   p.keys = p.order;
   if (!settings.tie_break) return std::nullopt;
   if (p.keys.empty()) p.keys.push_back({std::string{sort_by_score}, true});
@@ -52,28 +52,29 @@ bool engine::impl::plan::has_scores() const {
   return order.empty() || std::ranges::any_of(order, is_score);
 }
 
-void engine::impl::narrow(const sort_key& key, std::span<const scored_doc> scored,
+void engine::impl::narrow(const plan& p, const sort_key& key, std::span<const scored_doc> scored,
                           slot_choice& choice) const {
-  if (!is_score(key) && key.field != sort_by_revision) return narrow_by_field(text->inverted(), key, choice);
+  if (!is_score(key) && key.field != sort_by_revision)
+    return narrow_by_field(text->inverted(), p.pacing, key, choice);
   if (is_score(key) && scored.empty()) return;
   leading_slots<double> leading{choice.wanted, key.descending};
   auto next = scored.begin();
   choice.undecided.each([&](slot_t s) {
-    pacing().spend(20);
+    p.pacing.spend(20);
     if (!is_score(key))
       return leading.offer(s, static_cast<double>(docs.at(slots().doc(s)).mod_revision.value));
     for (; next != scored.end() && slot_of(next->doc) < s; ++next)
-      pacing().spend(5);
+      p.pacing.spend(5);
     leading.offer(s, next != scored.end() && next->doc == slots().doc(s) ? next->score : 0.0);
   });
   leading.decide(choice);
 }
 
 /// The key decides last, so that pages neither repeat nor skip a hit.
-void engine::impl::choose_by_key(slot_choice& choice) const {
+void engine::impl::choose_by_key(const plan& p, slot_choice& choice) const {
   leading_slots<std::string_view> leading{choice.wanted, false};
   choice.undecided.each([&](slot_t s) {
-    pacing().spend(20);
+    p.pacing.spend(20);
     leading.offer(s, docs.at(slots().doc(s)).key);
   });
   leading.decide(choice);
@@ -82,18 +83,18 @@ void engine::impl::choose_by_key(slot_choice& choice) const {
 
 void engine::impl::sort_hits(const plan& p, std::vector<ranked>& hits) const {
   for (auto& r : hits) {
-    pacing().spend(100);
+    p.pacing.spend(100);
     r.order_values.clear();
     for (const auto& key : p.keys) {
       const auto revision = static_cast<double>(docs.at(r.doc).mod_revision.value);
       if (is_score(key) || key.field == sort_by_revision)
         r.order_values.push_back({sort_value::kind::number, is_score(key) ? r.score : revision});
       else
-        r.order_values.push_back(sort_value_of(text->inverted(), key, slot_of(r.doc)));
+        r.order_values.push_back(sort_value_of(text->inverted(), p.pacing, key, slot_of(r.doc)));
     }
   }
   std::sort(hits.begin(), hits.end(), [&](const ranked& a, const ranked& b) {
-    pacing().spend(40);
+    p.pacing.spend(40);
     if (p.keys.empty() && a.score != b.score) return a.score > b.score;
     for (std::size_t i = 0; i < p.keys.size(); ++i)
       if (const auto order = compare(a.order_values[i], b.order_values[i], p.keys[i].descending);
@@ -108,11 +109,11 @@ std::vector<engine::impl::ranked> engine::impl::first_by_keys(const plan& p, slo
                                                               std::span<const scored_doc> scored) const {
   slot_choice choice{depth, std::move(among)};
   for (const auto& key : p.keys)
-    if (choice.undecided.count() > choice.wanted) narrow(key, scored, choice);
-  choose_by_key(choice);
+    if (choice.undecided.count() > choice.wanted) narrow(p, key, scored, choice);
+  choose_by_key(p, choice);
   std::vector<ranked> hits(choice.chosen.size());
   for (std::size_t i = 0; i < hits.size(); ++i) {
-    pacing().spend(200);
+    p.pacing.spend(200);
     const auto s = choice.chosen[i];
     hits[i].doc = slots().doc(s);
     const auto known =
@@ -135,7 +136,7 @@ std::vector<engine::impl::ranked> engine::impl::first_matches(const plan& p, con
     if (!by_score) ask.hits_max = SIZE_MAX;
     scored = text->best_with_ties(ask);
     for (const auto& one : scored.hits) {
-      pacing().spend(5);
+      p.pacing.spend(5);
       found.insert(slot_of(one.doc));
     }
     total = scored.total;
@@ -165,13 +166,13 @@ std::vector<engine::impl::ranked> engine::impl::first_of_groups(
       const auto group = groups.of(slot_of(r.doc));
       if (seen[group]) continue;
       seen[group] = true;
-      r.group = sort_value_of(text->inverted(), {p.request.distinct}, slot_of(r.doc));
+      r.group = sort_value_of(text->inverted(), p.pacing, {p.request.distinct}, slot_of(r.doc));
       hits.push_back(std::move(r));
       if (hits.size() == p.depth()) return hits;
     }
     if (next.size() < round) return hits;
     left.each([&](slot_t s) {
-      pacing().spend(3);
+      p.pacing.spend(3);
       if (seen[groups.of(s)]) left.erase(s);
     });
   }

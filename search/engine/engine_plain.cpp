@@ -24,20 +24,21 @@ query_node prefer(query_node found, query_node preferred) {
 } // namespace
 
 void engine::impl::mark_typed_words(plan& p) const {
-  auto words = typed_query{p.request, *text, p.view.get(), p.synonym_rules}.words();
+  auto words = typed_query{p.request, *text, *p.caches->words, *p.view, p.synonym_rules}.words();
   if (!words.empty()) p.query = group_of(type::any_of, std::move(words));
 }
 
-std::vector<mistyped_word> engine::mistyped_words(const search_request& request,
-                                                  const key_ranges* readable) const {
+std::vector<mistyped_word> engine::mistyped_words(const search_request& request, const key_ranges* readable,
+                                                  workspace* space) const {
   auto& i = *impl_;
   if (!i.text || !request.typos || request.syntax != search_syntax::plain) return {};
-  const impl::plan p{i, request, readable};
-  return typed_query{request, *i.text, p.view.get(), p.synonym_rules}.mistyped();
+  workspace own;
+  const impl::plan p{i, request, readable, space ? *space : own};
+  return typed_query{request, *i.text, *p.caches->words, *p.view, p.synonym_rules}.mistyped();
 }
 
 void engine::impl::find_typed_words(plan& p) const {
-  const typed_query typed{p.request, *text, p.view.get(), p.synonym_rules};
+  const typed_query typed{p.request, *text, *p.caches->words, *p.view, p.synonym_rules};
   auto words = typed.words();
   if (words.empty()) {
     p.query.emplace().tag = type::nothing;

@@ -46,7 +46,7 @@ bool engine::impl::renew_some() {
   if (text) {
     if (!renewal) renewal = std::make_unique<renewed_text>(renewed_text{text->empty_like()});
     if (!fill_renewal()) return true;
-    views = {};
+    forget_caches();
     text = std::move(renewal->index);
     renewal.reset();
   }

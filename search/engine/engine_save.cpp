@@ -105,6 +105,19 @@ result<void> engine::read_vectors(block_reader& in, bool last) {
   return {};
 }
 
+std::uint64_t engine::unsaved(index_kind of) const {
+  return of == index_kind::text ? impl_->text_changes : impl_->vector_changes;
+}
+
+void engine::begin_save(index_kind of) {
+  impl_->saving = {of, unsaved(of)};
+}
+
+void engine::end_save(bool saved) {
+  const auto ended = std::exchange(impl_->saving, std::nullopt);
+  if (ended && saved) impl_->changes(ended->of) -= ended->changes;
+}
+
 revision_t engine::loaded_revision() const {
   return impl_->loaded;
 }

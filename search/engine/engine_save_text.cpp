@@ -12,6 +12,10 @@ namespace troupe::search {
 
 namespace {
 
+/// Of one drop_some_unconfirmed(), which takes a few milliseconds.
+constexpr std::size_t dropped_at_once = 1'000;
+constexpr std::size_t keywords_at_once = 32'768;
+
 std::uint32_t checksum_of(const document& d) {
   return d.type == media_type::bytes ? 0 : crc32c(d.value, static_cast<std::uint32_t>(d.type));
 }
@@ -47,6 +51,7 @@ std::string analysis_of_sample(analyzer& words) {
 
 std::vector<engine::text_dependency> engine::text_dependencies() const {
   const auto& settings = impl_->settings;
+  auto words = analyzer::make(settings.text->words).value();
   std::string fields;
   for (const auto& name : settings.searched)
     fields += (fields.empty() ? "" : ",") + std::to_string(name.size()) + ":" + name;
@@ -55,12 +60,11 @@ std::vector<engine::text_dependency> engine::text_dependencies() const {
           {"fields", std::move(fields)},
           {"the Unicode library", unicode_library_version()},
           {"the stemmer library", stemmer_library_version()},
-          {"the analyzer", analysis_of_sample(impl_->text->words())}};
+          {"the analyzer", analysis_of_sample(words)}};
 }
 
-std::uint64_t engine::write_text(index_writer& out) const {
+void engine::write_text(index_writer& out) const {
   const auto& i = *impl_;
-  const auto changes = i.text_changes;
   i.text->inverted().write(out, i.values(), [&](slot_t end) {
     std::vector<doc_id> by_key;
     by_key.reserve(i.docs.size());
@@ -84,7 +88,6 @@ std::uint64_t engine::write_text(index_writer& out) const {
     }
     out.number(0);
   });
-  return changes;
 }
 
 void engine::read_text(index_reader& in) {
@@ -144,28 +147,29 @@ void engine::impl::erase_text(doc_id d) {
   if (renewal) renewal->index.erase(d);
 }
 
-std::uint64_t engine::drop_unconfirmed(const pace& pacing) {
+bool engine::drop_some_unconfirmed() {
   auto& i = *impl_;
-  for (doc_id d = 0; d < i.unconfirmed.size(); ++d) {
-    if (!i.unconfirmed[d].is_loaded) continue;
-    i.erase_text(d);
-    if (!i.reserve.contains(d)) i.docs.release(d);
-    pacing.spend(3'000);
+  if (!i.unconfirmed.empty()) {
+    std::size_t dropped = 0;
+    for (auto& d = i.dropped_until; d < i.unconfirmed.size(); ++d) {
+      if (!i.unconfirmed[d].is_loaded) continue;
+      if (dropped++ == dropped_at_once) return true;
+      i.erase_text(d);
+      if (!i.reserve.contains(d)) i.docs.release(d);
+    }
+    i.unconfirmed = std::vector<impl::loaded_value>{};
+  } else if (i.text->inverted().awaits_values()) {
+    i.text->inverted().read_keywords_in_values(i.values(), keywords_at_once);
+  } else {
+    return false;
   }
-  i.unconfirmed = std::vector<impl::loaded_value>{};
-  i.text->inverted().read_keywords_in_values(i.values(), pacing);
   // A view that was made meanwhile would never learn of the documents in older slots.
-  i.views = {};
-  i.last_marked.reset();
-  return std::exchange(i.confirmed, 0);
+  i.forget_caches();
+  return true;
 }
 
-std::uint64_t engine::unsaved_text_bytes() const {
-  return impl_->text_changes;
-}
-
-void engine::text_was_saved(std::uint64_t unsaved_bytes) {
-  impl_->text_changes -= unsaved_bytes;
+std::uint64_t engine::confirmed() const {
+  return impl_->confirmed;
 }
 
 } // namespace troupe::search

@@ -46,34 +46,39 @@ void drop_conditions_without_field(query_node& filter, const known_fields& known
 
 } // namespace
 
-engine::impl::plan::plan(const impl& engine, const search_request& asked, const key_ranges* readable)
-    : request(asked), restricted(readable && !readable->all()) {
+engine::impl::plan::plan(const impl& engine, const search_request& asked, const key_ranges* readable,
+                         workspace& used)
+    : request(asked), space(used), pacing(used.pacing()), restricted(readable && !readable->all()) {
   for (auto& f : asked.fields)
     fields.push_back(read_weighted_field(f));
   const auto& synonyms_key = engine.settings.scope.synonyms_key;
   if (engine.synonym_rules && (!restricted || synonyms_key.empty() || readable->contains(synonyms_key)))
     synonym_rules = &*engine.synonym_rules;
-  if (!restricted) return;
-  if (engine.text)
-    view = engine.views.of(*readable, engine.docs, engine.text->inverted());
-  else
-    within = engine.docs.with_keys(*readable);
+  if (!engine.text) {
+    if (restricted) within = engine.docs.with_keys(*readable, pacing);
+    return;
+  }
+  caches = &space.caches_of(engine.cache_owner, engine.settings.text->words);
+  const auto& index = engine.text->inverted();
+  view = restricted ? &caches->views.of(*readable, engine.docs, index, pacing, caches->unions)
+                    : &all.emplace(index, pacing, &caches->unions);
 }
 
 text_request engine::impl::plan::matching(const query_node& wanted) const {
   text_request ask;
   ask.query = &wanted;
   ask.among = among ? &*among : nullptr;
-  ask.view = view.get();
+  ask.view = view;
   return ask;
 }
 
 /// Marks the words of the query in the document, in the fields that the request names.
-std::vector<search_snippet> engine::impl::marked_words(const document& d, const search_request& request,
+std::vector<search_snippet> engine::impl::marked_words(const plan& p, const document& d,
                                                        const query_node& query,
                                                        std::size_t& bytes_left) const {
   if (bytes_left == 0) return {};
-  pacing().spend(2'000 + (30 + 10 * nodes_in(query)) * std::min(d.value.size(), bytes_left));
+  const auto& request = p.request;
+  p.pacing.spend(2'000 + (30 + 10 * nodes_in(query)) * std::min(d.value.size(), bytes_left));
   auto content = extract(d, settings.searched);
   if (!request.fields.empty())
     std::erase_if(content.texts, [&](const search::text_part& part) {
@@ -83,7 +88,7 @@ std::vector<search_snippet> engine::impl::marked_words(const document& d, const 
   snippet_settings snippets;
   snippets.text_bytes_max = std::min(snippets.text_bytes_max, bytes_left);
   bytes_left -= std::min(bytes_left, std::max<std::size_t>(d.value.size(), 1));
-  return highlight(content, query, text->words(), snippets);
+  return highlight(content, query, *p.caches->words, snippets);
 }
 
 /// Checks that the engine has what the request needs, without parsing the query.
@@ -103,7 +108,7 @@ std::optional<search_result> engine::impl::problem_with(const search_request& re
 }
 
 std::variant<query_node, query_problem> engine::impl::read_query(const plan& p) const {
-  auto read = parse_query(p.request.query, text->words());
+  auto read = parse_query(p.request.query, *p.caches->words);
   if (auto* tree = std::get_if<query_node>(&read); tree && p.synonym_rules) p.synonym_rules->add_to(*tree);
   return read;
 }
@@ -124,16 +129,16 @@ std::optional<search_result> engine::impl::parse(plan& p) const {
       return bad_syntax("q", std::get<query_problem>(query));
   }
   if (!request.prefix.empty()) {
-    auto found = docs.with_keys(key_ranges{{request.prefix}}, pacing());
+    auto found = docs.with_keys(key_ranges{{request.prefix}}, p.pacing);
     if (const auto* allowed = p.allowed()) found.intersect(*allowed);
-    if (text) p.among = slots_of(found, slots());
+    if (text) p.among = slots_of(found, slots(), p.pacing);
     p.within = std::move(found);
   }
   if (!request.filter.empty()) {
-    auto filter = parse_filter(request.filter, text->words(), &p.filter_words);
+    auto filter = parse_filter(request.filter, *p.caches->words, &p.filter_words);
     if (auto wrong = std::get_if<query_problem>(&filter)) return bad_syntax("filter", *wrong);
     p.filter = std::get<query_node>(std::move(filter));
-    drop_conditions_without_field(*p.filter, {text->inverted(), p.view.get()});
+    drop_conditions_without_field(*p.filter, {text->inverted(), p.view});
     p.among = text->slots_matching(p.matching(*p.filter));
   }
   if (text)
@@ -175,14 +180,14 @@ std::vector<engine::impl::ranked> engine::impl::text_hits(const text_request& as
 /// All documents that match the request: `total` counts them, and facets are computed over them.
 slot_set engine::impl::found_by(const plan& p) const {
   auto found = wants_text(p.request) ? text->slots_matching(text_part(p, 0)) : slot_set(slots().end());
-  if (wants_vectors(p.request)) found.unite(slots_of(found_by_meaning(p), slots()));
+  if (wants_vectors(p.request)) found.unite(slots_of(found_by_meaning(p), slots(), p.pacing));
   return found;
 }
 
 void engine::impl::add_facets(const plan& p, const slot_set& found, const slot_groups* groups,
                               search_result& out) const {
   for (auto& facet : p.request.facets) {
-    auto counts = count_facet(text->inverted(), facet.field, found, facet.limit, groups);
+    auto counts = count_facet(text->inverted(), p.pacing, facet.field, found, facet.limit, groups);
     out.facets.push_back({facet.field, std::move(counts.values)});
     if (counts.range) out.facet_stats.push_back({facet.field, counts.range->first, counts.range->second});
   }
@@ -191,7 +196,7 @@ void engine::impl::add_facets(const plan& p, const slot_set& found, const slot_g
 std::vector<search_snippet> engine::impl::highlights(const plan& p, const ranked& r) const {
   auto d = document_of(r.doc);
   if (p.query && p.query->tag != query_node::type::everything) {
-    auto marked = marked_words(d, p.request, *p.query, p.highlight_bytes);
+    auto marked = marked_words(p, d, *p.query, p.highlight_bytes);
     if (!marked.empty()) return marked;
   }
   if (r.vector_rank == 0 || r.passage >= value_embeddings[r.doc].passages.size()) return {};
@@ -210,7 +215,7 @@ search_hit engine::impl::hit_of(const plan& p, const ranked& r) const {
   hit.score = r.score;
   if (p.request.values) {
     hit.value = e.value;
-    pacing().spend(p.request.select.empty() ? 100 : 5 * e.value.size());
+    p.pacing.spend(p.request.select.empty() ? 100 : 5 * e.value.size());
     select_members(hit, p.request.select);
   }
   if (p.request.highlights) hit.highlights = highlights(p, r);
@@ -261,7 +266,7 @@ std::vector<engine::impl::ranked> engine::impl::rank_among(plan& p, std::size_t 
   if (needs_set) {
     const auto found = found_by(p);
     std::optional<slot_groups> groups;
-    if (is_grouped) groups.emplace(text->inverted(), request.distinct, found);
+    if (is_grouped) groups.emplace(text->inverted(), p.pacing, request.distinct, found);
     hits = groups ? first_of_groups(p, found, *groups, first) : first(found, p.depth());
     out.total = groups ? groups->count() : found.count();
     add_facets(p, found, groups ? &*groups : nullptr, out);
@@ -294,10 +299,12 @@ void engine::impl::present(const plan& p, std::span<const ranked> page, search_r
   if (p.request.explain) explain(p, page, out.hits);
 }
 
-search_result engine::search(const search_request& request, const key_ranges* readable) const {
+search_result engine::search(const search_request& request, const key_ranges* readable,
+                             workspace* space) const {
   auto& i = *impl_;
   if (auto wrong = i.problem_with(request)) return std::move(*wrong);
-  impl::plan p{i, request, readable};
+  workspace own;
+  impl::plan p{i, request, readable, space ? *space : own};
   if (auto wrong = i.parse(p)) return std::move(*wrong);
   search_result out;
   const auto hits = i.rank(p, out);
@@ -306,22 +313,22 @@ search_result engine::search(const search_request& request, const key_ranges* re
 }
 
 void engine::add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left,
-                            const key_ranges* readable) const {
+                            const key_ranges* readable, workspace* space) const {
   if (!impl_->text || request.query.empty()) return;
-  auto last = impl_->last_marked; // another search may replace it while this one is interrupted
+  workspace own;
+  impl::plan p{*impl_, request, readable, space ? *space : own};
+  auto& last = p.caches->last_marked;
   if (!last || *last != request || (readable ? last->readable != *readable : last->readable.has_value())) {
-    impl::plan p{*impl_, request, readable};
     if (request.syntax == search_syntax::plain)
       impl_->mark_typed_words(p);
     else if (auto query = impl_->read_query(p); query.index() == 0)
       p.query = std::move(std::get<query_node>(query));
-    impl::marked_query made{request.query,       request.syntax, request.typos,
-                            request.as_you_type, std::nullopt,   std::move(p.query)};
-    if (readable) made.readable = *readable;
-    impl_->last_marked = last = std::make_shared<const impl::marked_query>(std::move(made));
+    last = {request.query,       request.syntax, request.typos,
+            request.as_you_type, std::nullopt,   std::move(p.query)};
+    if (readable) last->readable = *readable;
   }
   if (last->query)
-    hit.highlights = impl_->marked_words({hit.key, hit.value.view(), hit.type, hit.mod_revision}, request,
+    hit.highlights = impl_->marked_words(p, {hit.key, hit.value.view(), hit.type, hit.mod_revision},
                                          *last->query, bytes_left);
 }
 

@@ -127,7 +127,7 @@ private:
 
 std::vector<std::string> engine::impl::warnings(const plan& p) const {
   const auto& request = p.request;
-  warning_list list{text->inverted(), p.view.get()};
+  warning_list list{text->inverted(), p.view};
   const bool by_words = request.mode != search_mode::semantic;
   if (p.filter) list.check_fields("filter", *p.filter);
   for (const auto& key : p.order)

@@ -23,7 +23,7 @@ std::pair<double, double> similarity_range(std::vector<double> scores) {
 }
 
 /// What is near has to be judged among all values: the nearest of a collection may all be far.
-double least_relevant_similarity(std::span<const merged_search::source> sources) {
+double least_relevant_similarity(std::span<const merged_search::source> sources, workspace& space) {
   std::vector<double> scores;
   for (const auto& one : sources) {
     search_request nearest;
@@ -32,7 +32,7 @@ double least_relevant_similarity(std::span<const merged_search::source> sources)
     nearest.prefix = one.request.prefix;
     nearest.limit = fusion_depth;
     nearest.values = nearest.highlights = false;
-    for (const auto& hit : one.index->search(nearest, one.readable_keys()).hits)
+    for (const auto& hit : one.index->search(nearest, one.readable_keys(), &space).hits)
       scores.push_back(hit.score);
   }
   const auto [best, last] = similarity_range(std::move(scores));
@@ -45,8 +45,8 @@ struct merged_search::state {
   using ranked = engine::impl::ranked;
   /// The search in one engine.
   struct part {
-    explicit part(const source& from)
-        : index(*from.index->impl_), plan(index, from.request, from.readable_keys()) {}
+    part(const source& from, workspace& space)
+        : index(*from.index->impl_), plan(index, from.request, from.readable_keys(), space) {}
 
     const engine::impl& index;
     engine::impl::plan plan;
@@ -57,6 +57,7 @@ struct merged_search::state {
 
   const search_request& request;
   std::span<source> sources;
+  workspace& space;
   std::deque<part> parts = {};
   bool same_keys = true; ///< all engines break ties alike
 
@@ -79,7 +80,7 @@ struct merged_search::state {
 void merged_search::state::prepare_requests() {
   const bool wants_relevant = request.mode != search_mode::text && !request.min_similarity &&
                               (request.relevant || !request.sort.empty());
-  const auto least = wants_relevant ? least_relevant_similarity(sources) : request.min_similarity;
+  const auto least = wants_relevant ? least_relevant_similarity(sources, space) : request.min_similarity;
   for (auto& one : sources) {
     one.request.min_similarity = least;
     one.request.offset = 0;
@@ -95,8 +96,8 @@ std::optional<search_result> merged_search::state::parse(std::uint32_t fill) {
   for (auto& one : sources) {
     one.request.fill = fill;
     if (auto wrong = one.index->impl_->problem_with(one.request)) return wrong;
-    auto& made = parts.emplace_back(one);
-    made.index.pacing().spend(10'000);
+    auto& made = parts.emplace_back(one, space);
+    space.pacing().spend(10'000);
     if (auto wrong = made.index.parse(made.plan)) return wrong;
     same_keys = same_keys && made.plan.keys == parts.front().plan.keys;
   }
@@ -121,7 +122,7 @@ search_result merged_search::state::rank() {
     if (found.code != search_outcome::ok) return found;
     if (request.mode == search_mode::text) one.index.mark_all_words(one.plan, one.hits);
     one.corrections = std::move(found.corrections);
-    counts.add(found, one.index.pacing());
+    counts.add(found, space.pacing());
   }
   return counts.sum();
 }
@@ -174,7 +175,7 @@ void merged_search::state::merge(search_result& out) {
   for (std::size_t place = 0; place < depth() && !heap.empty();) {
     std::pop_heap(heap.begin(), heap.end(), follows);
     auto& from = *heap.back();
-    from.index.pacing().spend(200);
+    space.pacing().spend(200);
     const auto& hit = from.hits[from.next++];
     const bool is_new = hit.group.tag == sort_value::kind::none || groups.insert(hit.group).second;
     if (is_new && place++ >= request.offset) {
@@ -189,8 +190,8 @@ void merged_search::state::merge(search_result& out) {
   }
 }
 
-search_result merged_search::run(const search_request& request, std::span<source> sources) {
-  state s{request, sources};
+search_result merged_search::run(const search_request& request, std::span<source> sources, workspace& space) {
+  state s{request, sources, space};
   s.prepare_requests();
   // Values with some of the words follow only if all engines together have too few with all of them.
   auto wrong = s.parse(0);

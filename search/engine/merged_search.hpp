@@ -20,7 +20,7 @@ public:
   };
 
   /// As engine::search. Each engine scores words by its own statistics. Changes the requests of the sources.
-  static search_result run(const search_request& request, std::span<source> sources);
+  static search_result run(const search_request& request, std::span<source> sources, workspace& space);
 
 private:
   struct state;

@@ -4,16 +4,16 @@
 
 namespace troupe::search {
 
-std::shared_ptr<const index_view> readable_views::of(const key_ranges& keys, const corpus& docs,
-                                                     const inverted_index& index) {
+const index_view& readable_views::of(const key_ranges& keys, const corpus& docs, const inverted_index& index,
+                                     pace pacing, term_unions& unions) {
   if (const auto found = std::ranges::find(views_, keys, &kept::keys); found != views_.end()) {
-    if (found->view->catch_up([&](doc_id d) { return keys.contains(docs.at(d).key); })) {
+    if (found->view.catch_up([&](doc_id d) { return keys.contains(docs.at(d).key); })) {
       views_.splice(views_.begin(), views_, found);
       return found->view;
     }
     views_.erase(found);
   }
-  auto made = std::make_shared<index_view>(index, docs.with_keys(keys, index.slots().pacing()));
+  index_view made{index, docs.with_keys(keys, pacing), pacing, &unions};
   if (views_.size() == views_max) views_.pop_back();
   views_.push_front({keys, std::move(made)});
   return views_.front().view;
@@ -22,7 +22,7 @@ std::shared_ptr<const index_view> readable_views::of(const key_ranges& keys, con
 std::uint64_t readable_views::memory_bytes() const {
   std::uint64_t bytes = 0;
   for (const auto& one : views_)
-    bytes += sizeof one + one.view->memory_bytes();
+    bytes += sizeof one.keys + one.view.memory_bytes();
   return bytes;
 }
 

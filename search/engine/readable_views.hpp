@@ -8,7 +8,6 @@
 #include "search/text/index_view.hpp"
 
 #include <list>
-#include <memory>
 
 namespace troupe::search {
 
@@ -18,16 +17,16 @@ public:
   /// for each field of its documents.
   static constexpr std::size_t views_max = 64;
 
-  /// The documents with these keys, as they are now. Valid until the index changes. All
-  /// calls must pass the same corpus and index, which have the same documents.
-  std::shared_ptr<const index_view> of(const key_ranges& keys, const corpus& docs,
-                                       const inverted_index& index);
+  /// The documents with these keys, as they are now. Valid until the next call, or a change of the index. The
+  /// other arguments must be the same in all calls.
+  const index_view& of(const key_ranges& keys, const corpus& docs, const inverted_index& index, pace pacing,
+                       term_unions& unions);
   std::uint64_t memory_bytes() const;
 
 private:
   struct kept {
     key_ranges keys;
-    std::shared_ptr<index_view> view; ///< an interrupted search may still use one that was dropped
+    index_view view;
   };
   std::list<kept> views_; ///< the most recently used first
 };

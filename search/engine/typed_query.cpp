@@ -1,7 +1,7 @@
 #include "search/engine/typed_query.hpp"
 
 #include "base/utf8.hpp"
-#include "search/text/inverted_index.hpp"
+#include "search/text/index_view.hpp"
 #include "search/words/stop_words.hpp"
 #include "search/words/word_parts.hpp"
 
@@ -85,10 +85,10 @@ query_node group_of(type tag, std::vector<query_node> children) {
   return node;
 }
 
-typed_query::typed_query(const search_request& request, const text_index& index, const index_view* view,
-                         const synonyms* rules)
-    : request_(request), index_(index), view_(view) {
-  auto typed = read_plain(request.query, index.words());
+typed_query::typed_query(const search_request& request, const text_index& index, analyzer& words,
+                         const index_view& view, const synonyms* rules)
+    : request_(request), index_(index), analyzer_(words), view_(&view) {
+  auto typed = read_plain(request.query, words);
   if (typed.words.empty()) return;
   keep_rarest(typed);
   tokens_ = std::move(typed.tokens);
@@ -116,7 +116,7 @@ void typed_query::keep_rarest(plain_query& typed) const {
   if (typed.words.size() <= plain_words_max) return;
   std::vector<std::pair<std::uint64_t, std::size_t>> by_documents;
   for (const auto& node : typed.words) {
-    index_.inverted().slots().pacing().spend(200);
+    view_->pacing().spend(200);
     auto documents = node.tag == type::word ? index_.documents_with(node.text, view_) : UINT64_MAX;
     for (const auto& term : node.terms)
       documents = std::min(documents, index_.documents_with(term, view_));
@@ -154,8 +154,8 @@ void typed_query::split_names() {
     reading in_parts{w.node.begin, w.node.end, {}, {}, respaced_text_weight};
     const auto name = is_known(w) ? "" : name_of(w);
     each_part(name, [&](std::size_t begin, std::size_t end) {
-      auto spelling = index_.words().fold(name.substr(begin, end - begin));
-      auto part = leaf_at(w.node, type::word, index_.words().stem(spelling));
+      auto spelling = analyzer_.fold(name.substr(begin, end - begin));
+      auto part = leaf_at(w.node, type::word, analyzer_.stem(spelling));
       part.begin = w.node.begin + static_cast<std::uint32_t>(begin);
       part.end = w.node.begin + static_cast<std::uint32_t>(end);
       if (part.text.empty()) return;
@@ -184,7 +184,7 @@ void typed_query::join_neighbours() {
     if (first.end == second.begin || !(is_name || may_be_compound(first.spelling, second.spelling))) continue;
     const auto spelling = first.spelling + second.spelling;
     if (spelling.size() > term_bytes_max) continue;
-    auto term = index_.words().stem(spelling);
+    auto term = analyzer_.stem(spelling);
     if (term == first.term) continue; // "cat s"
     std::vector<query_node> forms;
     if (index_.contains(term, view_)) {
@@ -215,9 +215,9 @@ void typed_query::split_compound(word& w) {
   for (std::size_t at = 1; at < spelling.size(); ++at) {
     const bool is_inside_letter = (static_cast<unsigned char>(spelling[at]) & 0xC0) == 0x80;
     if (is_inside_letter || !may_be_compound(spelling.substr(0, at), spelling.substr(at))) continue;
-    auto first = index_.words().stem(spelling.substr(0, at));
+    auto first = analyzer_.stem(spelling.substr(0, at));
     if (first == w.node.text || !index_.contains(first, view_)) continue;
-    auto second = index_.words().stem(spelling.substr(at));
+    auto second = analyzer_.stem(spelling.substr(at));
     const auto documents =
         std::min(index_.documents_with(first, view_), index_.documents_with(second, view_));
     if (documents > 0 && (!has_word || documents <= split_documents_max))
@@ -255,7 +255,7 @@ std::vector<std::string> typed_query::known_swaps(const word& w) const {
     auto swapped = w.spelling;
     std::swap(swapped[at - 1], swapped[at]);
     if (w.unfinished ? index_.contains_beginning(swapped, view_)
-                     : index_.contains(index_.words().stem(swapped), view_))
+                     : index_.contains(analyzer_.stem(swapped), view_))
       known.push_back(std::move(swapped));
   }
   return known;
@@ -279,7 +279,7 @@ void typed_query::correct(word& w) {
     meant.push_back(leaf_at(w.node, type::prefix, beginning));
   }
   for (std::size_t i = 0; i < near.words.size() && near.beginnings.empty(); ++i) {
-    auto term = index_.words().stem(near.words[i]);
+    auto term = analyzer_.stem(near.words[i]);
     if (std::ranges::any_of(meant, [&](const query_node& n) { return n.text == term; })) continue;
     readings_.push_back(
         {w.node.begin, w.node.end, {term}, {}, weight_of_correction(w.spelling, near.words[i]), true});

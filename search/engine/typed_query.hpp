@@ -15,8 +15,8 @@ query_node group_of(query_node::type tag, std::vector<query_node> children);
 /// The arguments of the constructor must outlive it.
 class typed_query {
 public:
-  /// `view`: null for all documents. `rules`: null without synonyms.
-  typed_query(const search_request& request, const text_index& index, const index_view* view,
+  /// `rules`: null without synonyms.
+  typed_query(const search_request& request, const text_index& index, analyzer& words, const index_view& view,
               const synonyms* rules);
 
   /// A node for each word; empty if the query has neither letters nor digits.
@@ -67,6 +67,7 @@ private:
 
   const search_request& request_;
   const text_index& index_;
+  analyzer& analyzer_;
   const index_view* view_;
   std::vector<typed_token> tokens_;
   std::vector<word> words_;

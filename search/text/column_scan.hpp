@@ -119,9 +119,10 @@ inline std::uint64_t bits_equal(std::span<const std::uint32_t> chunk, std::uint3
 
 /// Inserts the slots, live or not, of the values for which choose(chunk) sets a bit.
 template <class T, class Choose>
-void insert_chosen(const column_of<T>& column, const slot_table& table, slot_set& out, Choose choose) {
+void insert_chosen(const column_of<T>& column, const slot_table& table, pace pacing, slot_set& out,
+                   Choose choose) {
   for (std::size_t at = 0; at < column.slots.size(); at += chunk_facts) {
-    table.pacing().spend(100);
+    pacing.spend(100);
     const std::uint64_t bits = choose(column.chunk(at));
     if (bits == 0) continue;
     if (column.is_run(at))
@@ -134,10 +135,11 @@ void insert_chosen(const column_of<T>& column, const slot_table& table, slot_set
 /// Calls use(at, bits) for the chunks with facts of these slots; the bits say which facts. Skips long
 /// stretches without any.
 template <class T, class Use>
-void each_chunk_among(const column_of<T>& column, const slot_table& table, const slot_set& among, Use use) {
+void each_chunk_among(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
+                      Use use) {
   const auto slot = [&](std::size_t i) { return table.from_stored(column.slots[i]); };
   for (std::size_t at = 0; at < column.slots.size();) {
-    table.pacing().spend(200);
+    pacing.spend(200);
     const auto size = column.chunk(at).size();
     if (const auto next = among.next(slot(at)); next > slot(at + size - 1)) {
       const auto following = at + size;
@@ -159,10 +161,10 @@ void each_chunk_among(const column_of<T>& column, const slot_table& table, const
 
 /// Calls use(slot, value) for the facts of these slots, in their order. `work`: of each call.
 template <class T, class Use>
-void each_among(const column_of<T>& column, const slot_table& table, const slot_set& among, std::size_t work,
-                Use use) {
-  each_chunk_among(column, table, among, [&](std::size_t at, std::uint64_t bits) {
-    table.pacing().spend(work * static_cast<std::size_t>(std::popcount(bits)));
+void each_among(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
+                std::size_t work, Use use) {
+  each_chunk_among(column, table, pacing, among, [&](std::size_t at, std::uint64_t bits) {
+    pacing.spend(work * static_cast<std::size_t>(std::popcount(bits)));
     each_bit(at, bits, [&](std::size_t i) { use(table.from_stored(column.slots[i]), column.values[i]); });
   });
 }

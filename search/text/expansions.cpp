@@ -12,7 +12,7 @@ template <class Use>
 void each_near(const index_view& view, std::string_view word, unsigned distance, Use use) {
   edit_distances distances{word, distance};
   view.index().words().each_until([&](term_id w) -> std::size_t {
-    view.index().slots().pacing().spend(200);
+    view.pacing().spend(200);
     const auto apart = distances.to(view.index().words().text(w));
     if (apart > distance) return distances.hopeless_bytes();
     if (view.term_of(w) != no_term) use(w, apart);
@@ -35,7 +35,7 @@ std::vector<completion> complete(const index_view& view, std::string_view front)
   std::vector<completion> found;
   const auto& words = view.index().words();
   words.each_with_prefix(front, [&](term_id w) {
-    view.index().slots().pacing().spend(30);
+    view.pacing().spend(30);
     if (const auto t = view.term_of(w); t != no_term)
       found.push_back({t, static_cast<std::uint32_t>(words.text(w).size() - front.size())});
   });
@@ -46,7 +46,7 @@ std::vector<expansion> expand_prefix(const index_view& view, std::string_view fr
   std::vector<expansion> found;
   for (const auto& word : complete(view, front))
     found.push_back({word.term, 0});
-  return each_once(std::move(found), view.index().slots().pacing());
+  return each_once(std::move(found), view.pacing());
 }
 
 std::vector<expansion> expand_fuzzy(const index_view& view, std::string_view word, unsigned distance) {
@@ -54,7 +54,7 @@ std::vector<expansion> expand_fuzzy(const index_view& view, std::string_view wor
   each_near(view, word, distance, [&](term_id w, unsigned apart) {
     found.push_back({view.index().term_of(w), apart});
   });
-  return each_once(std::move(found), view.index().slots().pacing());
+  return each_once(std::move(found), view.pacing());
 }
 
 std::vector<std::pair<std::uint64_t, std::string_view>> words_near(const index_view& view,
@@ -71,7 +71,7 @@ std::vector<std::string_view> beginnings_near(const index_view& view, std::strin
   std::vector<std::string_view> found;
   edit_distances distances{typed, distance};
   view.index().words().each_until([&](term_id w) {
-    view.index().slots().pacing().spend(200);
+    view.pacing().spend(200);
     const auto word = view.index().words().text(w);
     const auto bytes = distances.near_beginning(word);
     if (bytes == 0) return distances.hopeless_bytes();

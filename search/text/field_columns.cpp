@@ -54,20 +54,20 @@ std::pair<double, double> bounds_of(query_node::comparison op, double number) {
 
 /// For insert_chosen().
 template <class Fits>
-auto one_by_one(const slot_table& table, std::size_t work, Fits fits) {
-  return [&table, work, fits](auto chunk) mutable {
-    table.pacing().spend(work * chunk.size());
+auto one_by_one(pace pacing, std::size_t work, Fits fits) {
+  return [pacing, work, fits](auto chunk) mutable {
+    pacing.spend(work * chunk.size());
     return bits_where(chunk, fits);
   };
 }
 
-void match_numbers(const slot_table& table, const field_columns::column& c, const query_node& node,
-                   slot_set& out) {
-  const auto exactly = one_by_one(table, 3, [&](json_number v) { return holds(node.op, v, node.number); });
-  insert_chosen(c.large_numbers, table, out, exactly);
-  if (node.number.beyond != 0) return insert_chosen(c.numbers, table, out, exactly);
+void match_numbers(const slot_table& table, pace pacing, const field_columns::column& c,
+                   const query_node& node, slot_set& out) {
+  const auto exactly = one_by_one(pacing, 3, [&](json_number v) { return holds(node.op, v, node.number); });
+  insert_chosen(c.large_numbers, table, pacing, out, exactly);
+  if (node.number.beyond != 0) return insert_chosen(c.numbers, table, pacing, out, exactly);
   const auto bounds = bounds_of(node.op, node.number.nearest);
-  insert_chosen(c.numbers, table, out, [&](std::span<const double> chunk) {
+  insert_chosen(c.numbers, table, pacing, out, [&](std::span<const double> chunk) {
     const auto bits = bits_between(chunk, bounds.first, bounds.second);
     return node.op == query_node::comparison::not_equal ? bits ^ all_bits(chunk.size()) : bits;
   });
@@ -94,28 +94,28 @@ void reclaim_facts(column_of<T>& c, const slot_table& table, Dropped dropped) {
 
 } // namespace
 
-void field_columns::match_keywords(const slot_table& slots, const column& c, const query_node& node,
-                                   slot_set& out) const {
+void field_columns::match_keywords(const slot_table& slots, pace pacing, const column& c,
+                                   const query_node& node, slot_set& out) const {
   using op_t = query_node::comparison;
   if (node.op != op_t::equal && node.op != op_t::not_equal) {
     const std::string_view text = node.text;
-    return insert_chosen(c.keywords, slots, out,
-                         one_by_one(slots, 10, [&](term_id v) { return holds(node.op, keyword(v), text); }));
+    return insert_chosen(c.keywords, slots, pacing, out,
+                         one_by_one(pacing, 10, [&](term_id v) { return holds(node.op, keyword(v), text); }));
   }
   const auto id = keywords_.find(node.text);
   if (id == term_dictionary::none && node.op == op_t::equal) return;
-  insert_chosen(c.keywords, slots, out, [&](std::span<const term_id> chunk) {
+  insert_chosen(c.keywords, slots, pacing, out, [&](std::span<const term_id> chunk) {
     const auto bits = bits_equal(chunk, id);
     return node.op == op_t::equal ? bits : bits ^ all_bits(chunk.size());
   });
 }
 
-void field_columns::matches(const slot_table& slots, field_number f, const query_node& node,
+void field_columns::matches(const slot_table& slots, pace pacing, field_number f, const query_node& node,
                             slot_set& out) const {
   if (f >= limit()) return;
   if (node.tag == query_node::type::has_field && unpacked(f) == nullptr) {
     // It may be asked for each of millions of fields inside an object.
-    slots.pacing().spend(20 + packed_[f].bytes());
+    pacing.spend(20 + packed_[f].bytes());
     return packed_[f].each([&](const packed_fact& fact) { out.insert(slots.from_stored(fact.stored)); });
   }
   const auto found = find(f);
@@ -123,13 +123,13 @@ void field_columns::matches(const slot_table& slots, field_number f, const query
   const auto& c = *found;
   switch (node.tag) {
   case query_node::type::number:
-    match_numbers(slots, c, node, out);
-    if (!node.text.empty()) match_keywords(slots, c, node, out);
+    match_numbers(slots, pacing, c, node, out);
+    if (!node.text.empty()) match_keywords(slots, pacing, c, node, out);
     break;
   case query_node::type::time: {
     // Texts repeat, and reading a time takes longer than a comparison.
     std::vector<std::pair<term_id, bool>> known(4096, {term_dictionary::none, false});
-    insert_chosen(c.keywords, slots, out, one_by_one(slots, 40, [&](term_id v) {
+    insert_chosen(c.keywords, slots, pacing, out, one_by_one(pacing, 40, [&](term_id v) {
                     auto& cached = known[v % known.size()];
                     if (cached.first != v) cached = {v, holds_for_time(node, keyword(v))};
                     return cached.second;
@@ -138,18 +138,19 @@ void field_columns::matches(const slot_table& slots, field_number f, const query
   }
   case query_node::type::boolean: {
     const std::array fits{holds(node.op, false, node.number != 0), holds(node.op, true, node.number != 0)};
-    insert_chosen(c.booleans, slots, out, one_by_one(slots, 1, [&](std::uint8_t v) { return fits[v]; }));
-    if (!node.text.empty()) match_keywords(slots, c, node, out);
+    insert_chosen(c.booleans, slots, pacing, out,
+                  one_by_one(pacing, 1, [&](std::uint8_t v) { return fits[v]; }));
+    if (!node.text.empty()) match_keywords(slots, pacing, c, node, out);
     break;
   }
-  case query_node::type::keyword: match_keywords(slots, c, node, out); break;
+  case query_node::type::keyword: match_keywords(slots, pacing, c, node, out); break;
   case query_node::type::has_field: {
     const auto any = [](auto chunk) { return all_bits(chunk.size()); };
-    insert_chosen(c.numbers, slots, out, any);
-    insert_chosen(c.large_numbers, slots, out, any);
-    insert_chosen(c.booleans, slots, out, any);
-    insert_chosen(c.keywords, slots, out, any);
-    insert_chosen(c.long_strings, slots, out, any);
+    insert_chosen(c.numbers, slots, pacing, out, any);
+    insert_chosen(c.large_numbers, slots, pacing, out, any);
+    insert_chosen(c.booleans, slots, pacing, out, any);
+    insert_chosen(c.keywords, slots, pacing, out, any);
+    insert_chosen(c.long_strings, slots, pacing, out, any);
     break;
   }
   default: break;

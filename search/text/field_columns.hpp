@@ -46,7 +46,8 @@ public:
 
   /// Adds to `out` the slots, live or not, that have a fact of this field that satisfies the comparison in
   /// `node` and has its type; with type has_field, those that have any fact of this field.
-  void matches(const slot_table& slots, field_number f, const query_node& node, slot_set& out) const;
+  void matches(const slot_table& slots, pace pacing, field_number f, const query_node& node,
+               slot_set& out) const;
   /// Null: the field has no facts. Valid until the next reclaim(); may lack facts that are added later.
   std::shared_ptr<const column> find(std::optional<field_number> f) const;
   std::string_view keyword(term_id id) const { return keywords_.text(id); }
@@ -63,9 +64,10 @@ public:
   // saved_columns.cpp: the slots in front of `end`.
   void write(index_writer& out, const slot_table& slots, slot_t end, const value_finder& value_of) const;
   void read(index_reader& in, const slot_table& slots, slot_t end);
-  /// Of a keyword that refers to its document's value, only the place is saved. Call this when the values are
-  /// there again, and before that neither matches() nor reclaim().
-  void read_keywords_in_values(const slot_table& slots, const value_finder& value_of, const pace& pacing);
+  /// Of a keyword that refers to its document's value, only the place is saved. When the values are there
+  /// again, call this for `most` keywords at a time, and neither matches() nor reclaim() while
+  /// awaits_values().
+  void read_keywords_in_values(const slot_table& slots, const value_finder& value_of, std::size_t most);
   bool awaits_values() const { return !in_values_.empty(); }
 
 private:
@@ -92,7 +94,8 @@ private:
   term_id replace(const keyword_in_value& keyword, term_id id);
 
   term_id read_keyword(index_reader& in, field_number f, std::size_t fact, std::vector<term_id>& by_code);
-  void match_keywords(const slot_table& slots, const column& c, const query_node& node, slot_set& out) const;
+  void match_keywords(const slot_table& slots, pace pacing, const column& c, const query_node& node,
+                      slot_set& out) const;
 
   paged_array<packed_facts> packed_; ///< by field number; empty for those in unpacked_
   absl::flat_hash_map<field_number, std::unique_ptr<column>> unpacked_;

@@ -92,10 +92,10 @@ private:
 
 /// Calls use(key, count) for each different value.
 template <class T, class Use>
-void count_values(const column_of<T>& column, const slot_table& table, const slot_set& among,
+void count_values(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
                   const slot_groups* groups, Use use) {
   if (column.slots.empty()) return;
-  key_numbers values{table.pacing()};
+  key_numbers values{pacing};
   std::vector<std::uint32_t> counts;
   const auto number_of = [&](T v) {
     const auto number = values.of(key_of_fact(v));
@@ -103,10 +103,10 @@ void count_values(const column_of<T>& column, const slot_table& table, const slo
     return number;
   };
   if (groups == nullptr) {
-    each_among(column, table, among, 30, [&](slot_t, T v) { ++counts[number_of(v)]; });
+    each_among(column, table, pacing, among, 30, [&](slot_t, T v) { ++counts[number_of(v)]; });
   } else {
-    key_numbers pairs{table.pacing()};
-    each_among(column, table, among, 100, [&](slot_t s, T v) {
+    key_numbers pairs{pacing};
+    each_among(column, table, pacing, among, 100, [&](slot_t s, T v) {
       const auto number = number_of(v);
       const auto known = pairs.size();
       if (pairs.of({groups->of(s), number}) == known) ++counts[number];
@@ -149,13 +149,14 @@ private:
 
 } // namespace
 
-slot_groups::slot_groups(const inverted_index& index, std::string_view field, const slot_set& among)
+slot_groups::slot_groups(const inverted_index& index, pace pacing, std::string_view field,
+                         const slot_set& among)
     : groups_(index.slots().end()) {
   const auto& table = index.slots();
   const auto group = [&]<class T>(const column_of<T>& column) {
     if (column.slots.empty()) return;
-    key_numbers values{table.pacing()};
-    each_among(column, table, among, 50, [&](slot_t s, T v) {
+    key_numbers values{pacing};
+    each_among(column, table, pacing, among, 50, [&](slot_t s, T v) {
       if (groups_[s] == 0) groups_[s] = count_ + 1 + values.of(key_of_fact(v));
     });
     count_ += values.size();
@@ -167,20 +168,22 @@ slot_groups::slot_groups(const inverted_index& index, std::string_view field, co
     group(c->keywords);
   }
   among.each([&](slot_t s) {
-    table.pacing().spend(2);
+    pacing.spend(2);
     if (groups_[s] == 0) groups_[s] = ++count_;
   });
 }
 
-facet_counts count_facet(const inverted_index& index, std::string_view field, const slot_set& among,
-                         std::size_t limit, const slot_groups* groups) {
+facet_counts count_facet(const inverted_index& index, pace pacing, std::string_view field,
+                         const slot_set& among, std::size_t limit, const slot_groups* groups) {
   facet_counts out;
   const auto c = index.columns().find(index.fields().find(field));
   if (c == nullptr) return out;
   const auto& table = index.slots();
-  const auto count = [&](const auto& column, auto use) { count_values(column, table, among, groups, use); };
+  const auto count = [&](const auto& column, auto use) {
+    count_values(column, table, pacing, among, groups, use);
+  };
 
-  most_frequent<json_number> numbers{limit, table.pacing()};
+  most_frequent<json_number> numbers{limit, pacing};
   const auto offer_number = [&](counted_key key, std::uint32_t n) {
     const auto v = number_of_key(key);
     numbers.offer(v, n);
@@ -191,12 +194,12 @@ facet_counts count_facet(const inverted_index& index, std::string_view field, co
   count(c->large_numbers, offer_number);
   numbers.append_to(out.values, facet_value::type::number, [](json_number v) { return to_text(v); });
 
-  most_frequent<bool> booleans{limit, table.pacing()};
+  most_frequent<bool> booleans{limit, pacing};
   count(c->booleans, [&](counted_key key, std::uint32_t n) { booleans.offer(key.bits != 0, n); });
   booleans.append_to(out.values, facet_value::type::boolean,
                      [](bool v) { return std::string{v ? "true" : "false"}; });
 
-  most_frequent<std::string_view> strings{limit, table.pacing()};
+  most_frequent<std::string_view> strings{limit, pacing};
   count(c->keywords, [&](counted_key key, std::uint32_t n) {
     strings.offer(index.columns().keyword(static_cast<term_id>(key.bits)), n);
   });

@@ -15,7 +15,7 @@ namespace troupe::search {
 /// without a value is a group of its own.
 class slot_groups {
 public:
-  slot_groups(const inverted_index& index, std::string_view field, const slot_set& among);
+  slot_groups(const inverted_index& index, pace pacing, std::string_view field, const slot_set& among);
 
   std::uint64_t count() const { return count_; }
   /// From 1 to count(). Precondition: the slot is one of those that were grouped.
@@ -33,7 +33,7 @@ struct facet_counts {
 };
 
 /// `among` are live slots. With `groups`, which are of these slots, a value counts once in each group.
-facet_counts count_facet(const inverted_index& index, std::string_view field, const slot_set& among,
-                         std::size_t limit, const slot_groups* groups = nullptr);
+facet_counts count_facet(const inverted_index& index, pace pacing, std::string_view field,
+                         const slot_set& among, std::size_t limit, const slot_groups* groups = nullptr);
 
 } // namespace troupe::search

@@ -9,8 +9,8 @@
 namespace troupe::search {
 
 /// Decides as much of the choice as this key can, in one pass over the field's columns.
-void narrow_by_field(const inverted_index& index, const sort_key& key, slot_choice& choice);
+void narrow_by_field(const inverted_index& index, pace pacing, const sort_key& key, slot_choice& choice);
 
-sort_value sort_value_of(const inverted_index& index, const sort_key& key, slot_t s);
+sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_key& key, slot_t s);
 
 } // namespace troupe::search

@@ -4,10 +4,10 @@
 
 namespace troupe::search {
 
-index_view::index_view(const inverted_index& index, const doc_set& visible)
-    : index_(index), some_(subset{slot_set(index.slots().end())}) {
+index_view::index_view(const inverted_index& index, const doc_set& visible, pace pacing, term_unions* unions)
+    : index_(index), pacing_(pacing), unions_(unions), some_(subset{slot_set(index.slots().end())}) {
   visible.each([&](doc_id d) {
-    index.slots().pacing().spend(50);
+    pacing.spend(50);
     if (const auto s = index.slots().slot_of(d)) add(*s);
   });
   note_slot_table();
@@ -56,11 +56,16 @@ void index_view::note_slot_table() {
   some_->renumberings = index_.slots().renumberings();
 }
 
+slot_set index_view::slots_with_any(const std::string& name, std::span<const term_number> terms) const {
+  return unions_ ? unions_->of(index_, pacing_, name, terms) : term_unions{}.of(index_, pacing_, name, terms);
+}
+
 /// Visible documents with the term, in the form of `word` if that is given. Stops counting at `most`.
 std::uint64_t index_view::count(term_number t, std::optional<term_id> word, std::uint64_t most) const {
   if (t == no_term) return 0;
   std::uint64_t found = 0;
-  for (posting_cursor at(index_.postings(t), index_.slots()); at.slot() != no_slot && found < most;) {
+  for (posting_cursor at(index_.postings(t), index_.slots(), pacing_);
+       at.slot() != no_slot && found < most;) {
     if (!hides(at.slot())) {
       if (!word || index_.has_word(at.slot(), *word)) ++found;
       at.next();

@@ -2,6 +2,7 @@
 
 #include "search/text/inverted_index.hpp"
 #include "search/text/slot_set.hpp"
+#include "search/text/term_unions.hpp"
 
 #include <absl/container/flat_hash_map.h>
 
@@ -11,14 +12,17 @@ namespace troupe::search {
 
 /// The dictionary and the statistics of an index, as they would be if it had only some of its documents. A
 /// search that asks nothing else tells nothing about the other documents, not even by its scores. The index
-/// must outlive its views.
+/// must outlive its views. A view belongs to one thread: it has the meter and the caches of its searches.
 class index_view {
 public:
-  /// All documents, also after the index has changed. Costs nothing, and has no state.
-  explicit index_view(const inverted_index& index) : index_(index) {}
+  /// All documents, also after the index has changed. Costs nothing. `unions` are of this index; null: none
+  /// are kept.
+  explicit index_view(const inverted_index& index, pace pacing = {}, term_unions* unions = nullptr)
+      : index_(index), pacing_(pacing), unions_(unions) {}
   /// Takes time for each visible document. Questions about a word then read its postings. After the index
-  /// has changed, call catch_up() first. Not thread-safe, const member functions included.
-  index_view(const inverted_index& index, const doc_set& visible);
+  /// has changed, call catch_up() first.
+  index_view(const inverted_index& index, const doc_set& visible, pace pacing = {},
+             term_unions* unions = nullptr);
 
   /// Follows the changes of the index, with time for each document that was put since the last call. False
   /// if a new view is needed or takes less time; this one must not be used then. Precondition: the view has
@@ -26,6 +30,9 @@ public:
   bool catch_up(const std::function<bool(doc_id)>& is_visible);
 
   const inverted_index& index() const { return index_; }
+  const pace& pacing() const { return pacing_; }
+  /// As term_unions::of(), hidden slots included.
+  slot_set slots_with_any(const std::string& name, std::span<const term_number> terms) const;
   /// Null: all.
   const slot_set* visible() const { return some_ ? &some_->slots : nullptr; }
   const doc_set* visible_documents() const { return some_ ? &some_->docs : nullptr; }
@@ -66,6 +73,8 @@ private:
   std::uint64_t count(term_number t, std::optional<term_id> word, std::uint64_t most) const;
 
   const inverted_index& index_;
+  pace pacing_;
+  term_unions* unions_;
   std::optional<subset> some_; ///< none: all documents
 };
 

@@ -219,7 +219,7 @@ std::uint64_t inverted_index::memory_bytes() const {
                        capacity_bytes(found_words_) + capacity_bytes(part_fields_) + record_.capacity();
   return slots_.memory_bytes() + words_.memory_bytes() + entries_.memory_bytes() + list_bytes_ +
          fields_.memory_bytes() + field_totals_.memory_bytes() + columns_.memory_bytes() +
-         whole_texts_.memory_bytes() + unions_.memory_bytes() + scratch;
+         whole_texts_.memory_bytes() + scratch;
 }
 
 } // namespace troupe::search

@@ -17,7 +17,6 @@
 #include "search/text/short_texts.hpp"
 #include "search/text/slot_table.hpp"
 #include "search/text/term_dictionary.hpp"
-#include "search/text/term_unions.hpp"
 
 #include <absl/container/flat_hash_map.h>
 #include <absl/container/inlined_vector.h>
@@ -56,8 +55,6 @@ public:
       return documents == 0 ? 0 : static_cast<double>(words) / static_cast<double>(documents);
     }
   };
-
-  explicit inverted_index(pace pacing = {}) : slots_(pacing) {}
 
   /// Adds a document: call add_part() for each of its texts in order, then commit(), which inserts or
   /// replaces it. `term_of` returns the term of a word; it is called once for each word of the dictionary.
@@ -102,7 +99,6 @@ public:
   }
   /// Larger than the number of each term. Never falls.
   term_number term_limit() const { return static_cast<term_number>(entries_.size()); }
-  term_unions& unions() const { return unions_; }
   const slot_table& slots() const { return slots_; }
   /// Words and terms.
   const term_dictionary& words() const { return words_; }
@@ -149,9 +145,10 @@ public:
   bool restore(slot_t s, doc_id d) { return slots_.restore(s, d); }
   void recount(index_reader& in);
   /// See field_columns.
-  void read_keywords_in_values(const value_finder& value_of, const pace& pacing) {
-    columns_.read_keywords_in_values(slots_, value_of, pacing);
+  void read_keywords_in_values(const value_finder& value_of, std::size_t most) {
+    columns_.read_keywords_in_values(slots_, value_of, most);
   }
+  bool awaits_values() const { return columns_.awaits_values(); }
 
 private:
   /// What is known of an entry of the dictionary, which may be a word of documents, a term, or both.
@@ -245,14 +242,12 @@ private:
   field_names fields_;
   field_columns columns_;
   short_texts whole_texts_;
-  mutable term_unions unions_;
   paged_array<field_total> field_totals_; ///< by field number
   std::uint64_t list_bytes_ = 0;
   std::uint64_t live_terms_ = 0;
   std::uint64_t deleted_slots_ = 0; ///< slots deleted since the last pass began
   std::uint64_t deleted_words_ = 0; ///< their lengths
   pass pass_;
-  mutable bool being_saved_ = false;
 
   // The document being added.
   std::vector<found_term> found_;

@@ -30,7 +30,7 @@ constexpr std::size_t lists_per_work = 4;
 /// beginning.
 posting_places posting_of(const posting_list& list, const slot_table& slots, slot_t s) {
   if (const auto found = list.find_in_tail(slots, s)) return *found;
-  posting_cursor at(list, slots, s);
+  posting_cursor at(list, slots, {}, s);
   return {at.count(), at.places()};
 }
 
@@ -38,7 +38,7 @@ posting_places posting_of(const posting_list& list, const slot_table& slots, slo
 
 bool inverted_index::reclaim_some(std::size_t work) {
   using step = pass::step;
-  if (being_saved_ || columns_.awaits_values()) return true;
+  if (columns_.awaits_values()) return true;
   if (pass_.at == step::idle) {
     if (!begin_pass()) {
       if (words_.is_worth_sorting()) words_.sort_new_terms();

@@ -70,8 +70,8 @@ struct leaf_label {
 /// Matches of one term in any field, read from the packed postings. Skips whole blocks in which no posting
 /// can reach the minimum score (Ding and Suel, "Faster top-k document retrieval using block-max indexes",
 /// SIGIR 2011).
-cursor_ptr word_matches(const posting_list& list, const slot_table& slots, double idf, const bm25& rank,
-                        leaf_label label);
+cursor_ptr word_matches(const posting_list& list, const slot_table& slots, pace pacing, double idf,
+                        const bm25& rank, leaf_label label);
 
 /// A match that was computed before the cursor is used.
 struct found_match {
@@ -99,8 +99,8 @@ cursor_ptr listed_matches(std::vector<found_match> found, std::uint64_t document
 /// Cursor over a set, without scores.
 cursor_ptr set_matches(slot_set set);
 /// Cursor over a set of live slots, each scored as if it had one word once.
-cursor_ptr present_matches(slot_set set, const slot_table& slots, std::uint64_t documents, const bm25& rank,
-                           leaf_label label);
+cursor_ptr present_matches(slot_set set, const slot_table& slots, pace pacing, std::uint64_t documents,
+                           const bm25& rank, leaf_label label);
 /// A match that scores a share of the most that a word of this idf can, however long the document is.
 struct weighted_match {
   slot_t slot = 0;

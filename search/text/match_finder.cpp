@@ -33,10 +33,12 @@ double occurrences_in(posting_cursor& at, const field_choice& fields) {
 }
 
 template <class Use>
-void each_match(const inverted_index& index, std::span<const expansion> terms, const field_choice& fields,
+void each_match(const index_view& view, std::span<const expansion> terms, const field_choice& fields,
                 Use use) {
+  const auto& index = view.index();
   for (auto& e : terms)
-    for (posting_cursor at(index.postings(e.term), index.slots()); at.slot() != no_slot; at.next()) {
+    for (posting_cursor at(index.postings(e.term), index.slots(), view.pacing()); at.slot() != no_slot;
+         at.next()) {
       const auto n = occurrences_in(at, fields);
       if (n > 0)
         use(found_match{at.slot(), as_frequency(e.distance == 0 ? n : 1) & found_frequency_max,
@@ -141,8 +143,9 @@ double field_choice::average_length(const index_view& view) const {
   return std::accumulate(parts.begin(), parts.end(), 0.0);
 }
 
-std::vector<found_match> find_any(const inverted_index& index, std::span<const expansion> terms,
+std::vector<found_match> find_any(const index_view& view, std::span<const expansion> terms,
                                   const field_choice& fields) {
+  const auto& index = view.index();
   std::vector<found_match> found;
   if (fields.nowhere()) return found;
   std::uint64_t postings = 0;
@@ -150,14 +153,14 @@ std::vector<found_match> find_any(const inverted_index& index, std::span<const e
     postings += index.postings(e.term).live();
   const auto end = index.slots().end();
   if (terms.size() > 1 && postings > end / dense_share) {
-    const auto& pacing = index.slots().pacing();
+    const auto& pacing = view.pacing();
     std::vector<found_match> dense;
     dense.reserve(end);
     while (dense.size() < end) { // touching so much fresh memory takes milliseconds
       dense.resize(std::min<std::size_t>(end, dense.size() + 4'096));
       pacing.spend(20'000);
     }
-    each_match(index, terms, fields, [&](const found_match& m) { join(dense[m.slot], m); });
+    each_match(view, terms, fields, [&](const found_match& m) { join(dense[m.slot], m); });
     found.reserve(std::min<std::uint64_t>(postings, end));
     for (auto& m : dense) {
       pacing.spend(3);
@@ -166,10 +169,10 @@ std::vector<found_match> find_any(const inverted_index& index, std::span<const e
     return found;
   }
   found.reserve(postings);
-  each_match(index, terms, fields, [&](const found_match& m) { found.push_back(m); });
+  each_match(view, terms, fields, [&](const found_match& m) { found.push_back(m); });
   if (terms.size() <= 1) return found;
   std::sort(found.begin(), found.end(),
-            index.slots().pacing().comparing([](auto& a, auto& b) { return a.slot < b.slot; }));
+            view.pacing().comparing([](auto& a, auto& b) { return a.slot < b.slot; }));
   std::size_t kept = 0;
   for (std::size_t i = 0; i < found.size(); ++i) {
     if (kept > 0 && found[kept - 1].slot == found[i].slot)
@@ -181,8 +184,9 @@ std::vector<found_match> find_any(const inverted_index& index, std::span<const e
   return found;
 }
 
-std::vector<found_match> find_phrase(const inverted_index& index, std::span<const std::string> terms,
+std::vector<found_match> find_phrase(const index_view& view, std::span<const std::string> terms,
                                      std::span<const std::uint32_t> positions, const field_choice& fields) {
+  const auto& index = view.index();
   std::vector<found_match> found;
   if (fields.nowhere() || terms.empty() || terms.size() != positions.size()) return found;
   std::vector<std::pair<term_number, std::uint32_t>> wanted;
@@ -196,14 +200,14 @@ std::vector<found_match> find_phrase(const inverted_index& index, std::span<cons
   for (std::size_t i = 0; i < wanted.size(); ++i) {
     if (i == 0 || wanted[i].first != wanted[i - 1].first) {
       auto& list = index.postings(wanted[i].first);
-      parts.push_back({posting_cursor(list, index.slots()), list.live(), {}, {}});
+      parts.push_back({posting_cursor(list, index.slots(), view.pacing()), list.live(), {}, {}});
     }
     parts.back().offsets.push_back(wanted[i].second);
   }
   std::stable_sort(parts.begin(), parts.end(), [](auto& a, auto& b) { return a.live < b.live; });
   std::vector<place_t> starts;
   for (auto s = align(parts, 0); s != no_slot; s = align(parts, s + 1)) {
-    index.slots().pacing().spend(30 * wanted.size());
+    view.pacing().spend(30 * wanted.size());
     if (const auto n = count_phrases(parts, fields, starts); n > 0)
       found.push_back({s, as_frequency(n) & found_frequency_max, 0});
   }

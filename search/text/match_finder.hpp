@@ -76,12 +76,12 @@ std::vector<std::string_view> beginnings_near(const index_view& view, std::strin
 /// Documents with any of the terms. When terms of several distances occur in one document, the smallest
 /// distance counts. Only exact matches count their occurrences: a word that is misspelt often must not rank
 /// above one that is spelt correctly once.
-std::vector<found_match> find_any(const inverted_index& index, std::span<const expansion> terms,
+std::vector<found_match> find_any(const index_view& view, std::span<const expansion> terms,
                                   const field_choice& fields);
 
 /// Documents in which the terms occur at these relative positions within one text part. `positions` ascend,
 /// one for each term.
-std::vector<found_match> find_phrase(const inverted_index& index, std::span<const std::string> terms,
+std::vector<found_match> find_phrase(const index_view& view, std::span<const std::string> terms,
                                      std::span<const std::uint32_t> positions, const field_choice& fields);
 
 } // namespace troupe::search

@@ -10,10 +10,10 @@ namespace {
 
 class word_cursor final : public match_cursor {
 public:
-  word_cursor(const posting_list& list, const slot_table& slots, double idf, const bm25& rank,
+  word_cursor(const posting_list& list, const slot_table& slots, pace pacing, double idf, const bm25& rank,
               leaf_label label)
-      : at_(list, slots), list_(list), slots_(slots), rank_(rank), label_(std::move(label)),
-        live_(list.live()), idf_(idf), block_bound_(rank.bound(idf_)) {
+      : at_(list, slots, pacing), list_(list), slots_(slots), pacing_(pacing), rank_(rank),
+        label_(std::move(label)), live_(list.live()), idf_(idf), block_bound_(rank.bound(idf_)) {
     slot_ = at_.slot();
   }
 
@@ -36,7 +36,7 @@ public:
   std::uint64_t cost() const override { return live_; }
   std::optional<std::uint64_t> size() const override { return live_; }
   bool insert_all(slot_set& into) const override {
-    list_.insert_slots(slots_, into);
+    list_.insert_slots(slots_, pacing_, into);
     return true;
   }
   double bound_of_all() const override { return rank_.bound(idf_); }
@@ -63,6 +63,7 @@ private:
   posting_cursor at_;
   const posting_list& list_;
   const slot_table& slots_;
+  pace pacing_;
   bm25 rank_;
   leaf_label label_;
   std::uint64_t live_;
@@ -163,10 +164,10 @@ private:
 
 class presence_cursor final : public match_cursor {
 public:
-  presence_cursor(slot_set set, const slot_table& slots, std::uint64_t documents, const bm25& rank,
-                  leaf_label label)
-      : set_(std::move(set)), slots_(slots), rank_(rank), label_(std::move(label)), size_(set_.count()),
-        idf_(bm25::idf(documents, size_)) {
+  presence_cursor(slot_set set, const slot_table& slots, pace pacing, std::uint64_t documents,
+                  const bm25& rank, leaf_label label)
+      : set_(std::move(set)), slots_(slots), pacing_(pacing), rank_(rank), label_(std::move(label)),
+        size_(set_.count()), idf_(bm25::idf(documents, size_)) {
     slot_ = set_.next(0);
   }
 
@@ -177,7 +178,7 @@ public:
   /// The score depends on the length alone, so most matches are skipped without computing it.
   void next_competitive(double min_score, slot_t until) override {
     for (next(); slot_ < until; next()) {
-      slots_.pacing().spend(3);
+      pacing_.spend(3);
       const auto length = slots_.length(slot_);
       if (length >= too_long_ && min_score >= too_long_for_) continue;
       if (score() >= min_score * (1 - rounding)) return;
@@ -205,6 +206,7 @@ private:
 
   slot_set set_;
   const slot_table& slots_;
+  pace pacing_;
   bm25 rank_;
   leaf_label label_;
   std::uint64_t size_;
@@ -264,9 +266,9 @@ private:
 
 } // namespace
 
-cursor_ptr word_matches(const posting_list& list, const slot_table& slots, double idf, const bm25& rank,
-                        leaf_label label) {
-  return std::make_unique<word_cursor>(list, slots, idf, rank, std::move(label));
+cursor_ptr word_matches(const posting_list& list, const slot_table& slots, pace pacing, double idf,
+                        const bm25& rank, leaf_label label) {
+  return std::make_unique<word_cursor>(list, slots, pacing, idf, rank, std::move(label));
 }
 
 cursor_ptr listed_matches(std::vector<found_match> found, std::uint64_t documents,
@@ -276,9 +278,9 @@ cursor_ptr listed_matches(std::vector<found_match> found, std::uint64_t document
                                              std::move(label), fuzzy);
 }
 
-cursor_ptr present_matches(slot_set set, const slot_table& slots, std::uint64_t documents, const bm25& rank,
-                           leaf_label label) {
-  return std::make_unique<presence_cursor>(std::move(set), slots, documents, rank, std::move(label));
+cursor_ptr present_matches(slot_set set, const slot_table& slots, pace pacing, std::uint64_t documents,
+                           const bm25& rank, leaf_label label) {
+  return std::make_unique<presence_cursor>(std::move(set), slots, pacing, documents, rank, std::move(label));
 }
 
 cursor_ptr weighted_matches(std::vector<weighted_match> found, const bm25& rank, leaf_label label) {

@@ -4,14 +4,14 @@
 
 namespace troupe::search {
 
-posting_cursor::posting_cursor(const posting_list& list, const slot_table& slots, slot_t first)
-    : list_(&list), slots_(&slots) {
+posting_cursor::posting_cursor(const posting_list& list, const slot_table& slots, pace pacing, slot_t first)
+    : list_(&list), slots_(&slots), pacing_(pacing) {
   load_block(first == 0 ? 0 : block_with(first, 0));
   find_in_block(first);
 }
 
 void posting_cursor::load_block(std::size_t block) {
-  slots_->pacing().spend(50 + size_ * std::size_t{20}); // mostly for what was done with the last block
+  pacing_.spend(50 + size_ * std::size_t{20}); // mostly for what was done with the last block
   block_ = block;
   at_ = 0;
   entered_ = true;

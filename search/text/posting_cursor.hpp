@@ -13,7 +13,7 @@ inline constexpr slot_t no_slot = UINT32_MAX;
 class posting_cursor {
 public:
   /// Begins at the first live posting at or after `first`.
-  posting_cursor(const posting_list& list, const slot_table& slots, slot_t first = 0);
+  posting_cursor(const posting_list& list, const slot_table& slots, pace pacing = {}, slot_t first = 0);
 
   /// The slot of the current posting; no_slot at the end.
   slot_t slot() const { return slot_; }
@@ -48,6 +48,7 @@ private:
 
   const posting_list* list_;
   const slot_table* slots_;
+  pace pacing_;
   std::size_t block_ = 0;
   std::uint32_t at_ = 0;
   std::uint32_t size_ = 0;

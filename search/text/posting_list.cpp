@@ -135,13 +135,13 @@ std::optional<posting_places> posting_list::find_in_tail(const slot_table& slots
   return std::nullopt;
 }
 
-void posting_list::insert_slots(const slot_table& slots, slot_set& into) const {
+void posting_list::insert_slots(const slot_table& slots, pace pacing, slot_set& into) const {
   std::array<slot_t, block_postings> at;
   std::array<std::uint32_t, block_postings> counts;
   std::array<const std::uint8_t*, block_postings> places;
   const auto insert = [&](std::uint32_t size) {
     std::for_each_n(at.begin(), size, [&](slot_t s) { into.insert(s); });
-    slots.pacing().spend(50 + size * std::size_t{4});
+    pacing.spend(50 + size * std::size_t{4});
   };
   for (std::size_t i = 0; i < blocks(); ++i) {
     block(i).read_slots(slots, at.data());

@@ -60,7 +60,7 @@ public:
   std::optional<posting_places> find_in_tail(const slot_table& slots, slot_t s) const;
 
   /// Inserts the slots of all postings, tombstones among them.
-  void insert_slots(const slot_table& slots, slot_set& into) const;
+  void insert_slots(const slot_table& slots, pace pacing, slot_set& into) const;
 
   /// Whether rewriting is worthwhile: more than a quarter of the postings are tombstones, or there are some
   /// in front of `cutoff`.

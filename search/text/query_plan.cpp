@@ -44,14 +44,15 @@ public:
     if (ask_.query != nullptr) wanted.push_back(node(*ask_.query));
     if (ask_.filter != nullptr && ask_.filter->tag != type::everything)
       unscored.push_back(node(*ask_.filter));
-    if (ask_.within != nullptr) unscored.push_back(set_matches(slots_of(*ask_.within, index_.slots())));
+    if (ask_.within != nullptr)
+      unscored.push_back(set_matches(slots_of(*ask_.within, index_.slots(), view_.pacing())));
     if (wanted.empty() && unscored.empty()) return set_matches(everything());
     return make_conjunction(std::move(wanted), {}, std::move(unscored));
   }
 
 private:
   cursor_ptr node(const query_node& n) {
-    index_.slots().pacing().spend(500 + index_.slots().end() / 64);
+    view_.pacing().spend(500 + index_.slots().end() / 64);
     return has_only_facts(n) ? set_matches(facts(n)) : make_scaled(unscaled(n), n.weight);
   }
   cursor_ptr unscaled(const query_node& n) {
@@ -133,16 +134,16 @@ private:
     for (std::size_t i = 0; i < terms.size() && postings <= counted_variants_max; ++i)
       postings += index_.postings(terms[i]).live();
     if (!fields_asked() && postings > counted_variants_max) {
-      auto set = index_.unions().of(index_, names, terms);
+      auto set = view_.slots_with_any(names, terms);
       if (view_.visible()) set.intersect(*view_.visible());
       if (set.count() > counted_variants_max)
-        return present_matches(std::move(set), index_.slots(), view_.documents(), rank_,
+        return present_matches(std::move(set), index_.slots(), view_.pacing(), view_.documents(), rank_,
                                {std::move(names), {}});
     }
     std::vector<expansion> exact;
     for (const auto t : terms)
       exact.push_back({t, 0});
-    return expanded(n, each_once(std::move(exact), index_.slots().pacing()), std::move(names));
+    return expanded(n, each_once(std::move(exact), view_.pacing()), std::move(names));
   }
 
   /// Scored as if each of them were as rare as all together, so that a rare synonym does not rank above the
@@ -155,7 +156,7 @@ private:
       const bool is_typed = &child == &n.children.front();
       names += (is_typed ? "" : " | ") + (child.tag == type::phrase ? joined(child.terms) : child.text);
       if (child.tag == type::phrase) {
-        lists.push_back(find_phrase(index_, child.terms, child.positions, choice(child)));
+        lists.push_back(find_phrase(view_, child.terms, child.positions, choice(child)));
         for (auto& match : lists.back())
           match.distance = is_typed ? 0 : 1;
       } else if (const auto id = view_.find_term(child.text); id != no_term) {
@@ -163,7 +164,7 @@ private:
       }
     }
     const bool is_phrase = n.children.front().tag == type::phrase;
-    lists.insert(lists.begin() + (is_phrase ? 1 : 0), find_any(index_, words, choice(n)));
+    lists.insert(lists.begin() + (is_phrase ? 1 : 0), find_any(view_, words, choice(n)));
     auto found = std::move(lists.front());
     for (std::size_t i = 1; i < lists.size(); ++i) {
       std::vector<found_match> all;
@@ -180,10 +181,11 @@ private:
     const auto fields = choice(n);
     if (fields.everywhere()) {
       const auto idf = bm25::idf(view_.documents(), view_.documents_with_term(id));
-      return word_matches(index_.postings(id), index_.slots(), idf, rank_, {n.text, label_of(n)});
+      return word_matches(index_.postings(id), index_.slots(), view_.pacing(), idf, rank_,
+                          {n.text, label_of(n)});
     }
     const expansion one{id, 0};
-    return listed(find_any(index_, {&one, 1}, fields), n, n.text);
+    return listed(find_any(view_, {&one, 1}, fields), n, n.text);
   }
   cursor_ptr phrase(const query_node& n) {
     if (n.terms.size() == 1) {
@@ -193,17 +195,17 @@ private:
       single.text = n.terms.front();
       return word(single);
     }
-    return listed(find_phrase(index_, n.terms, n.positions, choice(n)), n, joined(n.terms));
+    return listed(find_phrase(view_, n.terms, n.positions, choice(n)), n, joined(n.terms));
   }
   cursor_ptr fuzzy(const query_node& n) {
     const unsigned distance = std::min<unsigned>(n.distance, std::size(fuzzy_scores) - 1);
     return expanded(n, expand_fuzzy(view_, n.text, distance), n.text + "~" + std::to_string(distance));
   }
   cursor_ptr expanded(const query_node& n, const std::vector<expansion>& terms, std::string name) {
-    return listed(find_any(index_, terms, choice(n)), n, std::move(name));
+    return listed(find_any(view_, terms, choice(n)), n, std::move(name));
   }
   cursor_ptr listed(std::vector<found_match> found, const query_node& n, std::string name) {
-    index_.slots().pacing().spend(found.size() * 4);
+    view_.pacing().spend(found.size() * 4);
     if (view_.visible()) std::erase_if(found, [this](auto& match) { return view_.hides(match.slot); });
     if (found.size() <= listed_max - listed_) {
       listed_ += found.size();
@@ -256,7 +258,9 @@ private:
     return set;
   }
   void add_facts(const query_node& n, slot_set& set) const {
-    const auto add = [&](field_number f) { index_.columns().matches(index_.slots(), f, n, set); };
+    const auto add = [&](field_number f) {
+      index_.columns().matches(index_.slots(), view_.pacing(), f, n, set);
+    };
     if (n.tag == type::any_of) {
       for (auto& child : n.children)
         add_facts(child, set);
@@ -273,7 +277,7 @@ private:
     } else if (auto f = index_.fields().find(n.field)) {
       add(*f);
     }
-    index_.slots().pacing().spend(set.words() * 2);
+    view_.pacing().spend(set.words() * 2);
   }
   slot_set everything() const {
     slot_set set(index_.slots().end());

@@ -132,12 +132,13 @@ void field_columns::read(index_reader& in, const slot_table& slots, slot_t end) 
 }
 
 void field_columns::read_keywords_in_values(const slot_table& slots, const value_finder& value_of,
-                                            const pace& pacing) {
+                                            std::size_t most) {
   // In groups and steps, so that the cache misses overlap.
   constexpr std::size_t group = 32;
   std::array<const blob*, group> values;
   std::array<keyword_table::hashed, group> texts;
-  for (std::size_t first = 0; first < in_values_.size(); first += group) {
+  const auto left = in_values_.size() - std::min(most, in_values_.size());
+  for (std::size_t first = left; first < in_values_.size(); first += group) {
     const auto some = std::span{in_values_}.subspan(first, std::min(group, in_values_.size() - first));
     for (std::size_t i = 0; i < some.size(); ++i) {
       const auto s = slots.from_stored(slot_of(some[i]));
@@ -157,9 +158,9 @@ void field_columns::read_keywords_in_values(const slot_table& slots, const value
       if (values[i] == nullptr) continue;
       keywords_.release(replace(some[i], keywords_.acquire(texts[i], *values[i])));
     }
-    pacing.spend(150 * group);
   }
-  in_values_ = std::vector<keyword_in_value>{};
+  in_values_.resize(left);
+  if (left == 0) in_values_.shrink_to_fit();
 }
 
 } // namespace troupe::search

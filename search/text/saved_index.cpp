@@ -13,17 +13,6 @@ namespace troupe::search {
 
 namespace {
 
-class flag_in_scope {
-public:
-  explicit flag_in_scope(bool& flag) : flag_(flag) { flag_ = true; }
-  flag_in_scope(const flag_in_scope&) = delete;
-  flag_in_scope& operator=(const flag_in_scope&) = delete;
-  ~flag_in_scope() { flag_ = false; }
-
-private:
-  bool& flag_;
-};
-
 /// As inverted_index::each_ascending(), as long as use(number) returns true.
 template <class Use>
 bool all_ascending(checked_varints& record, Use use) {
@@ -37,7 +26,6 @@ bool all_ascending(checked_varints& record, Use use) {
 
 void inverted_index::write(index_writer& out, const value_finder& value_of,
                            const std::function<void(slot_t)>& write_documents) const {
-  const flag_in_scope saving{being_saved_};
   const auto end = slots_.end();
   out.value(slots_.to_stored(0));
   out.number(end);

@@ -48,17 +48,17 @@ std::optional<slot_t> short_texts::live_slot(const slot_table& slots, text t) co
 }
 
 void short_texts::find(const slot_table& slots, std::span<const std::uint32_t> hashes,
-                       const std::function<bool(std::size_t, slot_t)>& use) const {
+                       const std::function<bool(std::size_t, slot_t)>& use, pace pacing) const {
   if (hashes.empty()) return;
   const auto goes_on = [&](std::size_t i, text t) {
-    slots.pacing().spend(20);
+    pacing.spend(20);
     const auto s = live_slot(slots, t);
     return !s || use(i, *s);
   };
   std::vector<bool> ended(hashes.size());
   std::bitset<65'536> maybe; // spares most of the recent texts a binary search
   for (std::size_t i = 0; i < hashes.size(); ++i) {
-    slots.pacing().spend(300);
+    pacing.spend(300);
     maybe[hashes[i] % maybe.size()] = true;
     sorted_.each_from(text{hashes[i]} << 32, [&](text t) {
       if (t >> 32 != hashes[i]) return false;

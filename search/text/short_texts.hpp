@@ -45,7 +45,7 @@ public:
   /// Calls use(i, slot) once for each live slot with a text of hashes[i], until it returns false for that i.
   /// The hashes ascend, and are different.
   void find(const slot_table& slots, std::span<const std::uint32_t> hashes,
-            const std::function<bool(std::size_t, slot_t)>& use) const;
+            const std::function<bool(std::size_t, slot_t)>& use, pace pacing = {}) const;
   /// The texts of slot `from` now belong to `to`. Between two calls of reclaim(), `from` ascends, and no
   /// document moves twice.
   void moved(slot_t from, slot_t to) { moves_.push_back({from, to}); }

@@ -2,6 +2,7 @@
 
 // A set of slots as a bitmap.
 
+#include "search/documents/pace.hpp"
 #include "search/text/slot_table.hpp"
 
 #include <algorithm>
@@ -87,20 +88,20 @@ private:
 };
 
 /// The slots of those documents that the table has.
-inline slot_set slots_of(const doc_set& docs, const slot_table& slots) {
+inline slot_set slots_of(const doc_set& docs, const slot_table& slots, pace pacing = {}) {
   slot_set set(slots.end());
   docs.each([&](doc_id d) {
-    slots.pacing().spend(5);
+    pacing.spend(5);
     if (const auto s = slots.slot_of(d)) set.insert(*s);
   });
   return set;
 }
 
 /// Precondition: the slots are live.
-inline doc_set documents_of(const slot_set& set, const slot_table& slots) {
+inline doc_set documents_of(const slot_set& set, const slot_table& slots, pace pacing = {}) {
   doc_set docs;
   set.each([&](slot_t s) {
-    slots.pacing().spend(5);
+    pacing.spend(5);
     docs.insert(slots.doc(s));
   });
   return docs;

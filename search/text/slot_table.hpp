@@ -11,7 +11,6 @@
 
 #include "search/documents/doc_set.hpp"
 #include "search/documents/document.hpp"
-#include "search/documents/pace.hpp"
 #include "search/documents/paged_array.hpp"
 
 #include <array>
@@ -31,10 +30,6 @@ class slot_table {
 public:
   static constexpr slot_t page_slots = 1024;
   static constexpr slot_t slots_max = slot_t{1} << 31;
-
-  explicit slot_table(pace pacing = {}) : pacing_(pacing) {}
-  /// Every loop of a search has this table at hand, and so reports its work here.
-  const pace& pacing() const { return pacing_; }
 
   /// Adds a document and returns its slot. Precondition: the document has no live slot.
   slot_t add(doc_id d, std::uint32_t length, std::span<const std::uint8_t> record);
@@ -98,7 +93,6 @@ private:
 
   void append(doc_id d, std::uint32_t length, std::span<const std::uint8_t> record);
 
-  pace pacing_;
   std::vector<page> pages_;
   paged_array<slot_t> stored_of_; ///< by doc_id; valid only if that slot is live and holds the document
   slot_t base_ = 0;               ///< stored number of slot 0; a multiple of page_slots

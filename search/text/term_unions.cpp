@@ -39,19 +39,19 @@ void term_unions::keep(kept one) {
   if (kept_.size() > kept_max) kept_.erase(std::ranges::min_element(kept_, {}, &kept::postings));
 }
 
-slot_set term_unions::of(const inverted_index& index, const std::string& name,
+slot_set term_unions::of(const inverted_index& index, pace pacing, const std::string& name,
                          std::span<const std::uint32_t> terms) {
   const auto& table = index.slots();
   slot_set wanted(index.term_limit());
   for (const auto t : terms)
     wanted.insert(t);
-  table.pacing().spend(terms.size() * 2);
+  pacing.spend(terms.size() * 2);
   auto one = take(index, name, wanted);
   const bool is_new = one.terms.words() == 0;
   one.terms.grow(wanted.end());
   one.slots.grow(table.end());
   for (auto s = is_new ? table.end() : one.end; s < table.end(); ++s) {
-    table.pacing().spend(200);
+    pacing.spend(200);
     if (table.live(s))
       index.each_term(s, [&](term_number t) {
         if (wanted.contains(t)) one.slots.insert(s);
@@ -60,7 +60,7 @@ slot_set term_unions::of(const inverted_index& index, const std::string& name,
   auto further = wanted;
   further.subtract(one.terms);
   further.each([&](term_number t) {
-    index.postings(t).insert_slots(table, one.slots);
+    index.postings(t).insert_slots(table, pacing, one.slots);
     one.postings += index.postings(t).live();
   });
   one.slots.keep_live(table);

@@ -21,7 +21,8 @@ public:
 
   /// The live slots with any of these terms. `name` only says which former result is likely to be similar.
   /// All calls must pass the same index.
-  slot_set of(const inverted_index& index, const std::string& name, std::span<const std::uint32_t> terms);
+  slot_set of(const inverted_index& index, pace pacing, const std::string& name,
+              std::span<const std::uint32_t> terms);
   std::uint64_t memory_bytes() const;
 
 private:
@@ -35,7 +36,7 @@ private:
     std::uint64_t renumberings = 0;
   };
 
-  /// Removes it from the list, where an interrupted search must leave nothing half done. An empty one if
+  /// Removes it from the list, where a search that is given up must leave nothing half done. An empty one if
   /// there is none that can be brought up to date.
   kept take(const inverted_index& index, const std::string& name, const slot_set& terms);
   void keep(kept one);

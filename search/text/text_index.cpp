@@ -42,7 +42,7 @@ std::size_t letters_in(std::string_view word) {
 similar_words begun_near(const index_view& view, std::string_view typed, std::uint8_t distance,
                          std::size_t words_max) {
   const auto& dictionary = view.index().words();
-  const auto& pacing = view.index().slots().pacing();
+  const auto& pacing = view.pacing();
   edit_distances distances{typed, distance};
   std::vector<std::tuple<bool, std::uint64_t, std::string_view, std::string_view>> found;
   for (const auto beginning : beginnings_near(view, typed, distance))
@@ -67,8 +67,7 @@ similar_words begun_near(const index_view& view, std::string_view typed, std::ui
 } // namespace
 
 struct text_index::impl {
-  impl(const text_settings& s, std::shared_ptr<analyzer> a)
-      : settings(s), words(std::move(a)), index(s.pacing) {}
+  impl(const text_settings& s, std::shared_ptr<analyzer> a) : settings(s), words(std::move(a)) {}
   const index_view& or_all(const index_view* view) const { return view ? *view : all; }
 
   text_settings settings;
@@ -195,7 +194,7 @@ similar_words text_index::nearest_beginning(std::string_view beginning, std::siz
 
 std::vector<facet_value> text_index::facets(std::string_view field, const doc_set& over,
                                             std::size_t limit) const {
-  return count_facet(impl_->index, field, slots_of(over, impl_->index.slots()), limit).values;
+  return count_facet(impl_->index, {}, field, slots_of(over, impl_->index.slots()), limit).values;
 }
 
 std::vector<std::vector<score_addend>> text_index::explain(const text_request& ask,
@@ -212,7 +211,7 @@ std::uint64_t text_index::terms() const {
 std::uint64_t text_index::memory_bytes() const {
   return sizeof(impl) + impl_->index.memory_bytes() + capacity_bytes(impl_->tokens);
 }
-analyzer& text_index::words() const {
+analyzer& text_index::words() {
   return *impl_->words;
 }
 

@@ -7,10 +7,10 @@
 #include "command/search.hpp"
 #include "search/documents/doc_set.hpp"
 #include "search/documents/document.hpp"
-#include "search/documents/pace.hpp"
 #include "search/words/analyzer.hpp"
 #include "search/words/query_tree.hpp"
 
+#include <experimental/propagate_const>
 #include <memory>
 #include <span>
 #include <string>
@@ -27,7 +27,6 @@ struct text_settings {
   analyzer_settings words;
   double k1 = 1.2;
   double b = 0.75;
-  pace pacing = {};
 };
 
 struct scored_doc {
@@ -62,7 +61,7 @@ struct similar_words {
   std::vector<std::string> beginnings = {}; ///< of those words, if the typed one was not finished
 };
 
-/// Not thread-safe, const member functions included.
+/// Threads may call const member functions at the same time, each with views of its own.
 class text_index {
 public:
   /// errc::invalid_argument: an unknown language. `words`: an analyzer with these settings that other indexes
@@ -120,13 +119,13 @@ public:
   /// yet. Without the analyzer.
   std::uint64_t memory_bytes() const;
 
-  /// The analyzer of the documents; queries must use it too.
-  analyzer& words() const;
+  /// The analyzer of the documents. Queries need one with the same settings.
+  analyzer& words();
 
 private:
   struct impl;
   explicit text_index(std::unique_ptr<impl> parts);
-  std::unique_ptr<impl> impl_;
+  std::experimental::propagate_const<std::unique_ptr<impl>> impl_;
 };
 
 } // namespace troupe::search

@@ -127,7 +127,7 @@ text_answer collect(const index_view& view, const text_settings& settings, const
   if (ask.hits_max == 0 && known) return answer;
   const auto work = 2 * work_of_match(ask.query);
   while (matches->slot() != no_slot) {
-    view.index().slots().pacing().spend(work);
+    view.pacing().spend(work);
     const bool selects = best.full();
     if (!known) ++answer.total;
     if (ask.hits_max > 0 && !(selects && matches->bound() < best.min_score() * (1 - rounding))) {
@@ -166,7 +166,7 @@ slot_set find_all(const index_view& view, const text_settings& settings, const t
   }
   all.clear();
   for (const auto work = work_of_match(ask.query); matches->slot() != no_slot; matches->next()) {
-    slots.pacing().spend(work);
+    view.pacing().spend(work);
     all.insert(matches->slot());
   }
   return all;

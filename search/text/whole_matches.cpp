@@ -45,12 +45,12 @@ std::vector<whole_text> texts_of(const index_view& view, const query_node& whole
     const auto& completions = completions_of(child.text);
     for (const auto& last : completions) {
       if (completions.size() > few_completions && last.added_bytes > few_added_bytes) continue;
-      view.index().slots().pacing().spend(30);
+      view.pacing().spend(30);
       const auto completed = short_texts::add_term(hash, view.index().hash_of(last.term));
       texts.push_back({static_cast<std::uint32_t>(completed), words + 1, child.weight * share_of(last)});
     }
   }
-  std::sort(texts.begin(), texts.end(), view.index().slots().pacing().comparing([](auto& a, auto& b) {
+  std::sort(texts.begin(), texts.end(), view.pacing().comparing([](auto& a, auto& b) {
     return a.hash != b.hash ? a.hash < b.hash : a.weight > b.weight;
   }));
   texts.erase(std::unique(texts.begin(), texts.end(), [](auto& a, auto& b) { return a.hash == b.hash; }),
@@ -63,7 +63,7 @@ std::vector<whole_text> texts_of(const index_view& view, const query_node& whole
 std::vector<weighted_match> find_wholes(const index_view& view, const query_node& whole,
                                         const field_choice& fields, const completer& completions_of) {
   const auto& index = view.index();
-  const auto& pacing = index.slots().pacing();
+  const auto& pacing = view.pacing();
   const auto texts = texts_of(view, whole, completions_of);
   std::vector<std::uint32_t> hashes(texts.size());
   std::ranges::transform(texts, hashes.begin(), &whole_text::hash);
@@ -72,12 +72,15 @@ std::vector<weighted_match> find_wholes(const index_view& view, const query_node
     return texts[i].weight == 1 || documents[i] <= guessed_text_documents_max;
   };
   std::vector<std::pair<slot_t, std::uint32_t>> having; // and the number of the text
-  index.whole_texts().find(index.slots(), hashes, [&](std::size_t i, slot_t s) {
-    if (view.hides(s)) return true;
-    ++documents[i];
-    having.emplace_back(s, static_cast<std::uint32_t>(i));
-    return counts(i);
-  });
+  index.whole_texts().find(
+      index.slots(), hashes,
+      [&](std::size_t i, slot_t s) {
+        if (view.hides(s)) return true;
+        ++documents[i];
+        having.emplace_back(s, static_cast<std::uint32_t>(i));
+        return counts(i);
+      },
+      pacing);
   if (!std::ranges::is_sorted(having)) std::sort(having.begin(), having.end(), pacing.comparing(std::less{}));
 
   std::vector<weighted_match> found;

@@ -15,14 +15,14 @@ bool farther(const vector_graph::neighbour& a, const vector_graph::neighbour& b)
 
 } // namespace
 
-void vector_graph::impl::seen_set::reset(std::uint32_t size) {
+void graph_walk::reset(std::uint32_t size) {
   for (auto id : ids_)
     words_[id / 64] = 0;
   ids_.clear();
   if (words_.size() * 64 < size) words_.resize(std::max<std::size_t>(size / 64 + 1, words_.size() * 2));
 }
 
-bool vector_graph::impl::seen_set::insert(std::uint32_t id) {
+bool graph_walk::see(std::uint32_t id) {
   auto bit = std::uint64_t{1} << id % 64;
   if ((words_[id / 64] & bit) != 0) return false;
   words_[id / 64] |= bit;
@@ -30,7 +30,7 @@ bool vector_graph::impl::seen_set::insert(std::uint32_t id) {
   return true;
 }
 
-std::uint64_t vector_graph::impl::seen_set::memory_bytes() const {
+std::uint64_t graph_walk::memory_bytes() const {
   return words_.capacity() * sizeof words_[0] + ids_.capacity() * sizeof ids_[0];
 }
 
@@ -68,6 +68,11 @@ vector_graph::impl::link_list vector_graph::impl::links(std::uint32_t id, std::u
   return {list, list + 1, settings.m};
 }
 
+vector_graph::impl::const_link_list vector_graph::impl::links(std::uint32_t id, std::uint32_t level) const {
+  const auto list = const_cast<impl*>(this)->links(id, level);
+  return {list.parent, list.first, list.links_max};
+}
+
 /// Appends a vector without links.
 std::uint32_t vector_graph::impl::append(stored_vector v, std::uint32_t levels) {
   TROUPE_ASSERT(vectors.size() < size_max, "ids have 32 bits");
@@ -95,7 +100,7 @@ float vector_graph::impl::distance(const target& to, std::uint32_t id) const {
 }
 
 /// Greedy search from the highest level down to the one above `level`; returns where to search `level`.
-vector_graph::neighbour vector_graph::impl::descend(const target& to, std::uint32_t level) {
+vector_graph::neighbour vector_graph::impl::descend(const target& to, std::uint32_t level) const {
   neighbour at{distance(to, entry), entry};
   for (auto above = levels_of(entry); above > level; --above) {
     for (bool moved = true; moved;) {
@@ -113,12 +118,14 @@ vector_graph::neighbour vector_graph::impl::descend(const target& to, std::uint3
 
 /// Algorithm 2 of the paper, on one level: vector_graph::search() explains the arguments.
 bool vector_graph::impl::explore(const target& to, neighbour start, std::uint32_t level, std::size_t ef,
-                                 const id_filter& filter, std::size_t work_max,
-                                 std::vector<neighbour>& found) {
+                                 const id_filter& filter, std::size_t work_max, graph_walk& walk,
+                                 std::vector<neighbour>& found) const {
+  auto& candidates = walk.candidates;
+  auto& unvisited = walk.unvisited;
   found.clear();
   ef = std::min<std::size_t>(ef, vectors.size());
   found.reserve(ef + 1);
-  seen.reset(vectors.size());
+  walk.reset(vectors.size());
   // A heap with the nearest on top: vectors whose links are still to be read, accepted by the filter or not.
   candidates.clear();
   std::size_t work = 0;
@@ -136,7 +143,7 @@ bool vector_graph::impl::explore(const target& to, neighbour start, std::uint32_
     std::pop_heap(found.begin(), found.end());
     found.pop_back();
   };
-  seen.insert(start.id);
+  walk.see(start.id);
   consider(start);
   while (!candidates.empty()) {
     auto next = candidates.front();
@@ -146,7 +153,7 @@ bool vector_graph::impl::explore(const target& to, neighbour start, std::uint32_
     candidates.pop_back();
     unvisited.clear();
     for (auto id : links(next.id, level)) {
-      if (!seen.insert(id)) continue;
+      if (!walk.see(id)) continue;
       vectors.prefetch_code(id);
       unvisited.push_back({0, id});
     }
@@ -176,20 +183,22 @@ bool vector_graph::impl::rescore(const target& to, std::vector<neighbour>& found
 }
 
 bool vector_graph::search(const vector_probe& query, std::size_t ef, const id_filter& filter,
-                          std::size_t work_max, std::vector<neighbour>& found) const {
+                          std::size_t work_max, graph_walk& walk, std::vector<neighbour>& found) const {
   found.clear();
   if (size() == 0 || ef == 0) return true;
   impl::target to{query, impl_->settings.distance};
-  auto walk = [&] { return impl_->explore(to, impl_->descend(to, 0), 0, ef, filter, work_max, found); };
-  if (!walk()) return false;
+  auto explore = [&] {
+    return impl_->explore(to, impl_->descend(to, 0), 0, ef, filter, work_max, walk, found);
+  };
+  if (!explore()) return false;
   if (impl_->rescore(to, found)) return true;
   to.is_exact = true;
-  return walk();
+  return explore();
 }
 
 std::uint64_t vector_graph::memory_bytes() const {
   return sizeof(impl) + impl_->vectors.memory_bytes() + impl_->ground.memory_bytes() +
-         impl_->upper.capacity() * sizeof(std::uint32_t) + impl_->seen.memory_bytes();
+         impl_->upper.capacity() * sizeof(std::uint32_t) + impl_->own_walk.memory_bytes();
 }
 
 } // namespace troupe::search

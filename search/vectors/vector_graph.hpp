@@ -9,6 +9,7 @@
 #include "search/vectors/vector_store.hpp"
 
 #include <cstdint>
+#include <experimental/propagate_const>
 #include <limits>
 #include <memory>
 #include <vector>
@@ -18,8 +19,8 @@ namespace troupe::search {
 class block_reader;
 class block_writer;
 
-/// Vectors get ids from 0 in the order of add() and are never removed. Not thread-safe,
-/// const member functions included: searches share memory. Running out of memory ends the process.
+/// Vectors get ids from 0 in the order of add() and are never removed. Threads may call const
+/// member functions at the same time. Running out of memory ends the process.
 class vector_graph {
 public:
   struct neighbour {
@@ -60,7 +61,7 @@ public:
   /// with an incomplete `found`, when it has compared more than about `work_max` vectors. The walk goes by
   /// int8, but the distances in `found` are those of the floats.
   bool search(const vector_probe& query, std::size_t ef, const id_filter& filter, std::size_t work_max,
-              std::vector<neighbour>& found) const;
+              graph_walk& walk, std::vector<neighbour>& found) const;
 
   /// Without the floats.
   std::uint64_t memory_bytes() const;
@@ -72,7 +73,23 @@ public:
 
 private:
   struct impl;
-  std::unique_ptr<impl> impl_;
+  std::experimental::propagate_const<std::unique_ptr<impl>> impl_;
+};
+
+/// The memory of one walk, which the next one uses again, in any graph.
+class graph_walk {
+public:
+  /// Forgets the last walk; this one may see ids below `size`.
+  void reset(std::uint32_t size);
+  /// Returns whether this walk had not seen the vector.
+  bool see(std::uint32_t id);
+  std::uint64_t memory_bytes() const;
+
+  std::vector<vector_graph::neighbour> candidates, unvisited;
+
+private:
+  std::vector<std::uint64_t> words_; ///< a bit for each vector
+  std::vector<std::uint32_t> ids_;   ///< so that reset() takes no longer than the search before
 };
 
 } // namespace troupe::search

@@ -21,38 +21,30 @@ struct vector_graph::impl {
     bool is_exact = false; ///< false: by vector_store::estimate()
   };
   /// The links of a vector on one level, in the graph's memory.
-  struct link_list {
-    std::uint32_t* parent; ///< an older vector (with a lower id); none: this is the oldest of the level
-    std::uint32_t* first;  ///< `none` ends a list that is not full
+  template <class Id>
+  struct basic_link_list {
+    Id* parent; ///< an older vector (with a lower id); none: this is the oldest of the level
+    Id* first;  ///< `none` ends a list that is not full
     std::size_t links_max;
 
-    std::uint32_t* begin() const { return first; }
-    std::uint32_t* end() const { return std::find(first, first + links_max, none); }
+    Id* begin() const { return first; }
+    Id* end() const { return std::find(first, first + links_max, none); }
   };
-  /// The vectors that one search has seen.
-  class seen_set {
-  public:
-    /// Removes all; the set can then hold ids below `size`.
-    void reset(std::uint32_t size);
-    /// Returns whether the vector was not in the set.
-    bool insert(std::uint32_t id);
-    std::uint64_t memory_bytes() const;
-
-  private:
-    std::vector<std::uint64_t> words_; ///< a bit for each vector
-    std::vector<std::uint32_t> ids_;   ///< so that reset() takes no longer than the search before
-  };
+  using link_list = basic_link_list<std::uint32_t>;
+  using const_link_list = basic_link_list<const std::uint32_t>;
 
   explicit impl(const vector_settings& s);
 
   // vector_graph.cpp
   std::uint32_t levels_of(std::uint32_t id) const;
   link_list links(std::uint32_t id, std::uint32_t level);
+  const_link_list links(std::uint32_t id, std::uint32_t level) const;
   std::uint32_t append(stored_vector v, std::uint32_t levels);
   float distance(const target& to, std::uint32_t id) const;
-  neighbour descend(const target& to, std::uint32_t level);
+  neighbour descend(const target& to, std::uint32_t level) const;
   bool explore(const target& to, neighbour start, std::uint32_t level, std::size_t ef,
-               const id_filter& filter, std::size_t work_max, std::vector<neighbour>& found);
+               const id_filter& filter, std::size_t work_max, graph_walk& walk,
+               std::vector<neighbour>& found) const;
   bool rescore(const target& to, std::vector<neighbour>& found) const;
 
   // vector_graph_links.cpp
@@ -80,9 +72,9 @@ struct vector_graph::impl {
   /// For each vector that exists above level 0: the number of levels above 0, then the links of each.
   std::vector<std::uint32_t> upper;
   std::uint32_t entry = none; ///< where searches begin: the oldest vector of the highest level
-  seen_set seen;
   // Of one call; members so that their memory is reused.
-  std::vector<neighbour> candidates, unvisited;
+  graph_walk own_walk;
+  std::vector<neighbour> choices;
   std::vector<std::pair<std::uint32_t, neighbour>> passed_on; ///< links to be added: from, to
 };
 

@@ -63,7 +63,7 @@ std::uint32_t vector_graph::add(const stored_vector& added, const id_filter& sta
     auto start = i.descend({v, impl::to_vector}, levels);
     for (auto level = static_cast<std::uint32_t>(near.size()); level-- > 0; start = near[level].front())
       i.explore({v, impl::to_vector}, start, level, std::max(i.settings.ef_construction, i.settings.m), {},
-                no_limit, near[level]);
+                no_limit, i.own_walk, near[level]);
     auto alike = alike_below(v.numbers());
     for (auto each = near[0].begin(); each != near[0].end() && each->distance <= alike; ++each)
       if (stands_for.accepts != nullptr && stands_for.accepts(stands_for.context, each->id)) return each->id;
@@ -86,7 +86,7 @@ void vector_graph::impl::connect(std::uint32_t id, const vector_probe& v, std::u
   auto parent = find_parent();
   // A level has fewer children than vectors, so one that may have another child is found at last.
   for (auto ef = 2 * found.size(); parent == found.end(); ef *= 2) {
-    explore({v, to_vector}, neighbour{found.front()}, level, ef, {}, no_limit, found);
+    explore({v, to_vector}, neighbour{found.front()}, level, ef, {}, no_limit, own_walk, found);
     parent = find_parent();
   }
   std::vector<neighbour> chosen{*parent};
@@ -112,7 +112,7 @@ bool vector_graph::impl::may_be_parent(std::uint32_t id, std::uint32_t level) {
 void vector_graph::impl::link_answers(std::uint32_t id, const vector_probe& v) {
   std::vector<neighbour> found;
   auto start = descend({v, settings.distance}, 0);
-  explore({v, settings.distance}, start, 0, settings.ef_construction, {}, no_limit, found);
+  explore({v, settings.distance}, start, 0, settings.ef_construction, {}, no_limit, own_walk, found);
   std::erase_if(found, [&](auto& each) { return each.id == id; });
   std::vector<neighbour> chosen;
   choose(found, settings.distance, chosen);
@@ -157,21 +157,21 @@ void vector_graph::impl::link(std::uint32_t from, const neighbour& to, std::uint
 /// Chooses the links of a vector whose list is full from those and the added one.
 void vector_graph::impl::choose_again(std::uint32_t from, const neighbour& added, std::uint32_t level) {
   auto list = links(from, level);
-  candidates.assign(1, added);
+  choices.assign(1, added);
   for (auto id : list) {
     vectors.prefetch_code(id);
-    candidates.push_back({0, id});
+    choices.push_back({0, id});
   }
-  for (auto each = candidates.begin() + 1; each != candidates.end(); ++each)
+  for (auto each = choices.begin() + 1; each != choices.end(); ++each)
     each->distance = vectors.estimate(to_vector, from, each->id);
-  std::sort(candidates.begin(), candidates.end());
+  std::sort(choices.begin(), choices.end());
   auto must_stay = [&](const neighbour& each) {
     return each.id == *list.parent || *links(each.id, level).parent == from;
   };
-  auto reserved = std::count_if(candidates.begin(), candidates.end(), must_stay);
+  auto reserved = std::count_if(choices.begin(), choices.end(), must_stay);
   auto room = list.links_max - static_cast<std::size_t>(reserved);
   std::vector<neighbour> kept;
-  for (auto& each : candidates) {
+  for (auto& each : choices) {
     if (!must_stay(each)) {
       auto nearer = nearer_to(each, to_vector, kept);
       if (nearer != none && passed_on.size() < passed_on_max)

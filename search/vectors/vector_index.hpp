@@ -12,6 +12,7 @@
 #include "search/documents/document.hpp"
 #include "search/documents/pace.hpp"
 
+#include <experimental/propagate_const>
 #include <memory>
 #include <span>
 #include <string>
@@ -22,6 +23,7 @@ namespace troupe::search {
 
 class block_reader;
 class block_writer;
+class graph_walk;
 
 struct vector_settings {
   std::uint32_t dimension = 0; ///< 1 to limits::vector_dimension_max
@@ -34,7 +36,6 @@ struct vector_settings {
                                   ///< of them exactly
   double rebuild_at = 0.5; ///< share of tombstones in the graph at which it is rebuilt; above 0, up to 1
   std::uint64_t seed = 1;  ///< of the random levels of the graph
-  pace pacing = {};        ///< of exact comparisons; a walk through the graph is not interrupted
 };
 
 /// errc::invalid_argument, with a sentence that names the setting.
@@ -54,7 +55,7 @@ struct vector_tie_break {
   const void* keys = nullptr;
 };
 
-/// Not thread-safe, const member functions included: searches share memory.
+/// Threads may call const member functions at the same time.
 class vector_index {
 public:
   /// Precondition: check(settings) succeeds. The keys that `ties` refers to must outlive the index, and the
@@ -84,12 +85,14 @@ public:
 
   /// The k best documents by their nearest passage, best first. `within` restricts the search to a set of
   /// documents; the result has fewer than k hits only when fewer documents exist. errc::invalid_argument as
-  /// for put().
+  /// for put(). `pacing` is for exact comparisons; a walk through the graph is not interrupted. `walk`: null
+  /// takes new memory.
   result<std::vector<vector_hit>> search(std::span<const float> query, std::size_t k,
-                                         const doc_set* within = nullptr) const;
+                                         const doc_set* within = nullptr, pace pacing = {},
+                                         graph_walk* walk = nullptr) const;
   /// The same result computed exactly, by comparing every vector.
   result<std::vector<vector_hit>> search_exactly(std::span<const float> query, std::size_t k,
-                                                 const doc_set* within = nullptr) const;
+                                                 const doc_set* within = nullptr, pace pacing = {}) const;
 
   /// A hidden document keeps its id and its vectors but is excluded from results and counts.
   void hide(doc_id d);
@@ -126,7 +129,7 @@ public:
 private:
   struct impl;
   explicit vector_index(std::unique_ptr<impl> parts);
-  std::unique_ptr<impl> impl_;
+  std::experimental::propagate_const<std::unique_ptr<impl>> impl_;
 };
 
 } // namespace troupe::search

@@ -50,10 +50,11 @@ struct vector_index::impl {
   template <class Use>
   void each_vector(doc_id d, Use use) const;
   vector_hit nearest_passage(const vector_probe& query, doc_id d, double least, bool waiting_only) const;
-  std::vector<vector_hit> scan(const vector_probe& query, std::size_t k, const doc_set& among) const;
+  std::vector<vector_hit> scan(const vector_probe& query, std::size_t k, const doc_set& among,
+                               pace pacing) const;
   void add_hits(const vector_probe& query, const vector_graph::neighbour& found, std::size_t k,
                 const doc_set& among, std::vector<vector_hit>& hits) const;
-  bool search_graph(const vector_probe& query, std::size_t k, const doc_set& among,
+  bool search_graph(const vector_probe& query, std::size_t k, const doc_set& among, graph_walk& walk,
                     std::vector<vector_hit>& hits) const;
 
   // vector_index_file.cpp

@@ -67,12 +67,12 @@ vector_hit vector_index::impl::nearest_passage(const vector_probe& query, doc_id
 }
 
 std::vector<vector_hit> vector_index::impl::scan(const vector_probe& query, std::size_t k,
-                                                 const doc_set& among) const {
+                                                 const doc_set& among, pace pacing) const {
   std::vector<vector_hit> hits; // a heap with the worst hit on top
   hits.reserve(k + 1);
   better before{ties};
   among.each([&](doc_id d) {
-    settings.pacing.spend(docs[d].passages * (20 + floats / 4));
+    pacing.spend(docs[d].passages * (20 + floats / 4));
     auto hit = nearest_passage(query, d, hits.size() == k ? hits.front().score : below_all_scores, false);
     if (hits.size() == k && !before(hit, hits.front())) return;
     hits.push_back(hit);
@@ -102,7 +102,7 @@ void vector_index::impl::add_hits(const vector_probe& query, const vector_graph:
 /// Searches the graph and doubles ef until k documents are found. Returns false when comparing all of `among`
 /// exactly is cheaper.
 bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, const doc_set& among,
-                                      std::vector<vector_hit>& hits) const {
+                                      graph_walk& walk, std::vector<vector_hit>& hits) const {
   // Estimate the number of candidate vectors from the average number of vectors per document; an estimate is
   // good enough to choose between graph and scan.
   auto per_doc = vectors_per_doc();
@@ -136,7 +136,8 @@ bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, 
     if (static_cast<double>(ef) * settings.m / share > candidates) return false;
     vector_graph::id_filter filter;
     if (!everyone) filter = {accepts, &context};
-    if (!places.graph().search(query, ef, filter, static_cast<std::size_t>(candidates), found)) return false;
+    if (!places.graph().search(query, ef, filter, static_cast<std::size_t>(candidates), walk, found))
+      return false;
     hits = certain;
     for (auto& each : found)
       add_hits(query, each, k, among, hits);
@@ -146,7 +147,8 @@ bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, 
 }
 
 result<std::vector<vector_hit>> vector_index::search(std::span<const float> query, std::size_t k,
-                                                     const doc_set* within) const {
+                                                     const doc_set* within, pace pacing,
+                                                     graph_walk* walk) const {
   auto q = impl_->prepared(query, 1);
   if (!q) return q.error();
   auto narrowed = within == nullptr ? doc_set{} : impl_->shown;
@@ -158,19 +160,21 @@ result<std::vector<vector_hit>> vector_index::search(std::span<const float> quer
   const vector_probe probe{std::move(*q)};
   auto few = static_cast<double>(among.size()) * impl_->vectors_per_doc() <=
              static_cast<double>(impl_->settings.scan_below);
-  if (few || !impl_->search_graph(probe, k, among, hits)) return impl_->scan(probe, k, among);
+  graph_walk own;
+  if (few || !impl_->search_graph(probe, k, among, walk ? *walk : own, hits))
+    return impl_->scan(probe, k, among, pacing);
   return hits;
 }
 
 result<std::vector<vector_hit>> vector_index::search_exactly(std::span<const float> query, std::size_t k,
-                                                             const doc_set* within) const {
+                                                             const doc_set* within, pace pacing) const {
   auto q = impl_->prepared(query, 1);
   if (!q) return q.error();
   auto among = impl_->shown;
   if (within != nullptr) among.intersect(*within);
   k = std::min(k, among.size());
   if (k == 0) return std::vector<vector_hit>{};
-  return impl_->scan(vector_probe{std::move(*q)}, k, among);
+  return impl_->scan(vector_probe{std::move(*q)}, k, among, pacing);
 }
 
 } // namespace troupe::search

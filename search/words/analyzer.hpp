@@ -18,6 +18,8 @@ struct analyzer_settings {
   std::string language = "english"; ///< a libstemmer algorithm, or "none": no stemming
   bool stop_words = false;          ///< leave the language's stop words out of queries (English only)
   bool fold_accents = true;         ///< "cafe" is "café", where readers of the language think so
+
+  friend bool operator==(const analyzer_settings&, const analyzer_settings&) = default;
 };
 
 /// Longer words are cut to this many bytes after folding, between two code points.

@@ -4,6 +4,7 @@
 #include "actors/search/save_schedule.hpp"
 #include "actors/storage/storage_actor.hpp"
 #include "base/fault_file.hpp"
+#include "command/vectors.hpp"
 #include "tests/actors/captured_log.hpp"
 #include "tests/actors/search_samples.hpp"
 
@@ -18,7 +19,6 @@ protected:
     EXPECT_TRUE(disk.make_folder("data"));
     options.files = &disk;
     options.text_file = path;
-    options.task_turn = 100;
     options.cluster = [this] { return cluster; };
     options.report = [this](const search_status& now, auto&) { status = now; };
   }
@@ -197,12 +197,21 @@ TEST_F(indexer_saved_text, the_file_gives_way_on_a_full_disk) {
 TEST_F(indexer_saved_text, the_saved_vector_graph_leaves_the_disk_to_the_log_too) {
   options.text_file.clear();
   options.vector_file = "data/vectors.index";
-  options.save_after_changes = 0;
+  options.save_after_changes = 1;
   options.log_room_bytes = 1 << 20;
   disk.set_capacity(2 << 20);
   start();
   write({{}, {}, set_embedding{test_model()}});
+  write(putting_text("a", "red shoes"));
+  std::vector<float> vector(test_model().dimension, 1);
+  write(command_of(
+      transaction{{},
+                  {put_embedding_operation{"a", machine->revision(), machine->embedding().id,
+                                           embedding_outcome::embedded, encode_vectors({{{0, 1}}, vector})}},
+                  {}}));
   pass(1'000);
+  ASSERT_EQ(status.vectors, 1U);
+  pass(save_schedule::quiet_ms);
   expect_logged("the vector graph was not saved");
   EXPECT_EQ(disk.files(), keys{});
   disk.set_capacity(fault_file_system::unlimited);

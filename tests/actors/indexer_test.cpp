@@ -4,7 +4,7 @@
 
 #include "actors/messages/raft_messages.hpp"
 #include "actors/search/embed_worker_actor.hpp"
-#include "actors/search/indexer_driver.hpp"
+#include "actors/search/kept_results.hpp"
 #include "actors/storage/storage_actor.hpp"
 #include "base/fault_file.hpp"
 #include "command/several_searches.hpp"
@@ -99,32 +99,6 @@ TEST_F(indexer_test, follows_puts_updates_and_deletes) {
   auto r = search(words("shoes"));
   EXPECT_TRUE(r.hits.empty());
   EXPECT_EQ(r.indexed_revision, revision_t{4});
-}
-
-TEST_F(indexer_test, a_quick_search_overtakes_a_slow_one_which_sees_no_later_write) {
-  start_storage();
-  for (int i = 0; i < 300; ++i)
-    apply(putting_text("k" + std::to_string(i), "common word" + std::to_string(i)));
-  indexer_options o;
-  o.turns = {20'000, 100};
-  start(o);
-  auto slow = words("common");
-  slow.limit = 300;
-  search_batch b{index_t{}, {}};
-  b.searches.push_back({sink.as<answer_sink_actor>(), 1, join_searches({slow, slow}), {now, 60'000}});
-  b.searches.push_back({sink.as<answer_sink_actor>(), 2, words("word7"), {now, 60'000}});
-  raft.tell(actor, std::move(b));
-  apply(deleting_key("k7"));
-  const auto batches = sink.take<answer_batch>();
-  ASSERT_EQ(batches.size(), 2u);
-  EXPECT_EQ(keys_of(std::get<search_result>(batches[0].answers.at(0).body)), keys{"k7"});
-  const auto results = split_results(std::get<search_result>(batches[1].answers.at(0).body));
-  ASSERT_EQ(results.size(), 2u);
-  for (const auto& one : results) {
-    EXPECT_EQ(one.hits.size(), 300u);
-    EXPECT_EQ(one.indexed_revision, revision_t{300});
-  }
-  EXPECT_EQ(search(slow).total, 299u);
 }
 
 TEST_F(indexer_test, several_searches_get_their_vectors_and_fail_together) {

@@ -9,7 +9,6 @@
 #include "actors/search/embed_worker_actor.hpp"
 #include "actors/search/embedder_actor.hpp"
 #include "actors/search/indexer_actor.hpp"
-#include "actors/search/indexer_driver.hpp"
 #include "actors/storage/log_reader_actor.hpp"
 #include "actors/storage/snapshotter_actor.hpp"
 #include "actors/storage/storage_actor.hpp"
@@ -207,7 +206,7 @@ public:
   std::string index_digest() const {
     using indexer_base = indexer_actor::stateful_base<indexer_state>;
     auto* self = static_cast<indexer_base*>(caf::actor_cast<caf::abstract_actor*>(indexer_));
-    return self->state.driver->engine()->digest();
+    return self->state.index()->digest();
   }
 
   fault_file_system disk;

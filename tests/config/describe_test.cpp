@@ -90,12 +90,13 @@ TEST(describe, what_it_prints_of_search_can_be_read_back) {
 }
 
 TEST(describe, prints_every_number_once) {
-  const auto text = describe(node_of("[embedding]\nprovider = \"http\"\nurl = "
-                                     "\"http://h/v1/embeddings\"\nname = \"m\"\ndimension = 3\n" +
-                                     three_nodes)
-                                 .load()
-                                 .value());
+  const auto with = [](const std::string& provider) {
+    return describe(node_of("[embedding]\nprovider = " + provider + "\n" + three_nodes).load().value());
+  };
+  const auto http = with("\"http\"\nurl = \"http://h/v1/embeddings\"\nname = \"m\"\ndimension = 3");
+  const auto builtin = with("\"builtin\"\nmodel_file = \"model\"");
   for (const auto& row : scalar_settings()) {
+    const auto& text = row.key == "threads" ? builtin : http;
     const auto begin = text.find("\n[" + std::string(row.section) + "]\n");
     ASSERT_NE(begin, std::string::npos) << row.section;
     const auto section = text.substr(begin, text.find("\n\n", begin + 1) - begin + 1);

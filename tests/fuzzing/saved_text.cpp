@@ -36,7 +36,8 @@ void run(std::string_view input) {
       return require(loaded.error().code == errc::corrupt, "damage is called so");
   }
   put_saved_text_samples(index);
-  index.drop_unconfirmed();
+  while (index.drop_some_unconfirmed()) {
+  }
   require(index.size().documents == saved_text_documents, "the index has the keys of the key space");
   search_in_all_ways(index);
   require_success(index.save_text(disk, saved_text_path, {}), "a loaded index can be saved");

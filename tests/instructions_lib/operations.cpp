@@ -2,6 +2,7 @@
 
 #include "raft/random.hpp"
 #include "search/engine/engine.hpp"
+#include "search/engine/workspace.hpp"
 #include "tests/instructions_lib/replicas.hpp"
 
 #include <gnu/libc-version.h>
@@ -112,9 +113,10 @@ std::size_t search(std::size_t count, search_syntax syntax) {
     requests[i].syntax = syntax;
   }
   std::size_t hits = 0;
+  search::workspace space;
   counted([&] {
     for (auto& request : requests)
-      hits += engine.search(request).hits.size();
+      hits += engine.search(request, nullptr, &space).hits.size();
   });
   if (hits < count) throw std::runtime_error("most searches found nothing");
   return count;

@@ -68,7 +68,7 @@ struct store {
     asked.query = std::move(query);
     asked.collection = std::move(collection);
     asked.limit = 100;
-    const auto found = index.search(asked);
+    const auto found = index.search(asked, nullptr, kept_space());
     EXPECT_EQ(found.code, search_outcome::ok) << found.detail;
     return keys_of(found);
   }
@@ -171,7 +171,7 @@ TEST(catalog, a_caller_learns_nothing_of_other_keys) {
       asked.syntax = search_syntax::plain;
       asked.collection = collection;
       asked.facets = {{"a"}, {"b"}};
-      results.push_back(s.index.search(asked, &readable));
+      results.push_back(s.index.search(asked, &readable, kept_space()));
     }
     return std::pair{results, s.index.list({}, readable, false)};
   };
@@ -218,7 +218,7 @@ struct poor_graphs : store {
       auto asked = semantic_ask_of(source.draw());
       asked.limit = 3;
       asked.collection = collection;
-      const auto found = index.search(asked, &readable);
+      const auto found = index.search(asked, &readable, kept_space());
       all.emplace_back("total", found.total);
       for (const auto& hit : found.hits)
         all.emplace_back(hit.key, hit.score);

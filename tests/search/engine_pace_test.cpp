@@ -1,9 +1,11 @@
-// Searches that are interrupted, while others use the same engine.
+// Searches that are interrupted, and searches on many threads.
 
+#include "base/fault_file.hpp"
 #include "engine_support.hpp"
-#include "search/engine/readable_views.hpp"
+#include "search/text/saved_stream.hpp"
 
 #include <functional>
+#include <thread>
 #include <utility>
 
 namespace troupe::search::engine_pace_tests {
@@ -34,14 +36,17 @@ class interrupted_search : public testing::Test {
 protected:
   interrupted_search() {
     auto settings = plain_settings();
-    settings.text->pacing = settings.vectors->pacing = {&meter_};
+    settings.text->words.language = "english";
+    settings.vectors->scan_below = 0;
     engine_ = make_engine(settings);
     const std::string names[]{"red running shoes", "blue walking boots", "wi-fi router", "wifi shoe rack"};
     for (std::uint64_t i = 0; i < 300; ++i) {
       const auto key = "k" + std::to_string(1'000 + i);
       put_json(engine_, key, R"({"name":")" + names[i % 4] + R"(","price":)" + std::to_string(i % 37) + "}",
                i + 1);
-      put_embedding(engine_, key, i + 1, {1, static_cast<float>(i % 11), 0, 0});
+      put_embedding(engine_, key, i + 1, {1, static_cast<float>(i), 0, 0});
+    }
+    while (engine_.merge_some()) {
     }
     for (const auto* typed : {"runnign sh", "wifi", "walkn"}) {
       requests_.emplace_back().query = typed;
@@ -60,27 +65,58 @@ protected:
   }
 
   interrupter meter_;
+  workspace space_{{&meter_}};
   engine engine_ = make_engine();
   std::vector<search_request> requests_;
   const key_ranges readable_{{"k11"}};
 };
 
-TEST_F(interrupted_search, finds_the_same_whatever_is_searched_meanwhile) {
+TEST_F(interrupted_search, finds_the_same_after_its_pauses) {
   for (const auto& request : requests_) {
     const auto wanted = engine_.search(request, &readable_);
     ASSERT_FALSE(wanted.hits.empty()) << request.query;
-    std::size_t others = 0;
-    meter_.interrupt(5'000, [&] {
-      // So many callers push the view of the interrupted one out.
-      for (std::size_t i = 0; i <= (others < 100 ? readable_views::views_max : 0); ++i, ++others) {
-        const key_ranges own{{"k" + std::to_string(1'000 + others % 300)}};
-        engine_.search(requests_[others % requests_.size()], &own);
-      }
-    });
-    EXPECT_EQ(engine_.search(request, &readable_), wanted) << request.query;
-    meter_.stop();
-    EXPECT_GT(others, 0U);
+    std::size_t pauses = 0;
+    meter_.interrupt(5'000, [&] { ++pauses; });
+    EXPECT_EQ(engine_.search(request, &readable_, &space_), wanted) << request.query;
+    EXPECT_GT(pauses, 0U);
   }
+}
+
+/// The thread sanitizer runs this too.
+TEST_F(interrupted_search, sixteen_threads_find_the_same_while_the_index_is_saved) {
+  std::vector<workspace> spaces(16);
+  requests_.push_back(semantic_ask_of({1, 5, 0, 0}));
+  requests_.back().limit = 1; // so few that it walks through the graph
+  for (std::uint64_t round = 0; round < 3; ++round) {
+    for (std::uint64_t i = 0; i < 600; ++i) // enough for the unions of terms to be kept
+      put_json(engine_, "k11x" + std::to_string(round * 600 + i), R"({"name":"shirt wifi"})", 1'000 + round);
+    std::vector<search_result> wanted;
+    for (const auto& request : requests_)
+      wanted.insert(wanted.end(), {engine_.search(request), engine_.search(request, &readable_)});
+    std::vector<std::jthread> threads;
+    threads.reserve(spaces.size());
+    for (auto& space : spaces)
+      threads.emplace_back([&] {
+        for (std::size_t i = 0; i < wanted.size(); ++i)
+          EXPECT_EQ(engine_.search(requests_[i / 2], i % 2 == 0 ? nullptr : &readable_, &space), wanted[i]);
+      });
+    fault_file_system disk;
+    ASSERT_TRUE(disk.make_folder("data"));
+    block_writer file{disk, "data/text", {"troupeTX", 1}};
+    index_writer out{file, {}};
+    EXPECT_FALSE(engine_.text_dependencies().empty());
+    engine_.write_text(out);
+    EXPECT_TRUE(engine_.save_vectors(disk, "data/vectors"));
+  }
+}
+
+TEST_F(interrupted_search, a_workspace_frees_what_it_knows_of_an_engine_that_is_gone) {
+  engine_.search(requests_.front(), &readable_, &space_);
+  const auto bytes = space_.trim(UINT64_MAX);
+  EXPECT_EQ(space_.trim(bytes), bytes);
+  engine_ = make_engine();
+  EXPECT_LT(space_.trim(bytes), bytes);
+  EXPECT_EQ(space_.trim(1), 0U);
 }
 
 TEST_F(interrupted_search, can_be_given_up_anywhere) {
@@ -89,8 +125,8 @@ TEST_F(interrupted_search, can_be_given_up_anywhere) {
     const auto wanted = engine_.search(request, &readable_);
     for (std::int64_t work = 1; work < 10'000; work *= 2) {
       meter_.interrupt(work, [] { throw given_up{}; });
-      EXPECT_THROW(engine_.search(request, &readable_), given_up);
-      EXPECT_EQ(engine_.search(request, &readable_), wanted) << request.query;
+      EXPECT_THROW(engine_.search(request, &readable_, &space_), given_up);
+      EXPECT_EQ(engine_.search(request, &readable_, &space_), wanted) << request.query;
     }
   }
 }

@@ -95,16 +95,17 @@ protected:
 TEST_F(engine_readable, answers_are_bit_for_bit_those_without_the_other_keys) {
   for (int round = 0; round < 1'000; ++round) {
     const auto r = any_request();
-    auto found = mixed.search(r, &readable);
+    auto found = mixed.search(r, &readable, kept_space());
     ASSERT_EQ(found.code, search_outcome::ok) << r.query << ": " << found.detail;
     ASSERT_TRUE(found == alone.search(r, &readable)) << r.query;
-    ASSERT_EQ(mixed.mistyped_words(r, &readable).size(), alone.mistyped_words(r).size()) << r.query;
+    ASSERT_EQ(mixed.mistyped_words(r, &readable, kept_space()).size(), alone.mistyped_words(r).size())
+        << r.query;
     if (found.hits.empty()) continue;
     // Later pages, after somebody who may read more has asked the same.
     auto hit = found.hits.front(), expected = hit;
     auto bytes = highlight_bytes_max;
-    mixed.add_highlights(r, hit, bytes);
-    mixed.add_highlights(r, hit, bytes, &readable);
+    mixed.add_highlights(r, hit, bytes, nullptr, kept_space());
+    mixed.add_highlights(r, hit, bytes, &readable, kept_space());
     alone.add_highlights(r, expected, bytes);
     ASSERT_TRUE(hit == expected) << r.query;
   }
@@ -114,7 +115,7 @@ TEST_F(engine_readable, ranks_as_an_index_of_these_keys_does) {
   for (int round = 0; round < 500; ++round) {
     const auto r = any_request();
     if (r.mode != search_mode::text) continue;
-    const auto found = mixed.search(r, &readable), expected = alone.search(r);
+    const auto found = mixed.search(r, &readable, kept_space()), expected = alone.search(r);
     ASSERT_EQ(found.total, expected.total) << r.query;
     ASSERT_TRUE(found.corrections == expected.corrections) << r.query;
     ASSERT_EQ(found.warnings, expected.warnings) << r.query;
@@ -130,11 +131,11 @@ TEST_F(engine_readable, follows_changes_between_searches) {
     change(random() % 50 == 0 ? 200 : random() % 4);
     for (auto others = random() % 100 == 0 ? 70 : random() % 2; others > 0; --others) {
       const key_ranges other{{"b/" + std::to_string(others)}};
-      for (auto& hit : mixed.search(text_ask_of("*"), &other).hits)
+      for (auto& hit : mixed.search(text_ask_of("*"), &other, kept_space()).hits)
         ASSERT_TRUE(other.contains(hit.key));
     }
     const auto r = any_request();
-    const auto found = mixed.search(r, &readable);
+    const auto found = mixed.search(r, &readable, kept_space());
     const key_ranges never_asked{{"a/", "c/", "unused" + std::to_string(round)}};
     ASSERT_TRUE(found == alone.search(r, &never_asked)) << round << ": " << r.query;
   }

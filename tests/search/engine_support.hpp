@@ -3,6 +3,7 @@
 // Small engines, and short forms of requests to them.
 
 #include "search/engine/engine.hpp"
+#include "search/engine/workspace.hpp"
 #include "vector_support.hpp"
 
 #include <gtest/gtest.h>
@@ -11,6 +12,12 @@
 #include <vector>
 
 namespace troupe::search {
+
+/// Like a search worker's, it outlives changes and engines.
+inline workspace* kept_space() {
+  static workspace space;
+  return &space;
+}
 
 inline engine_settings plain_settings(std::uint32_t dimension = 4) {
   engine_settings s;
@@ -65,7 +72,7 @@ inline search_request hybrid_ask_of(std::string query, std::vector<float> vector
 }
 
 inline search_result answer_of(const engine& e, const search_request& ask) {
-  auto found = e.search(ask);
+  auto found = e.search(ask, nullptr, kept_space());
   EXPECT_EQ(found.code, search_outcome::ok) << found.part << ": " << found.detail;
   return found;
 }

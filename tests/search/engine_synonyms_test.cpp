@@ -119,10 +119,10 @@ TEST_F(engine_synonyms, are_marked_as_they_are_now_in_later_pages) {
   search_hit hit;
   hit.value = blob{"disk usage"};
   std::size_t bytes = 1'000;
-  engine_.add_highlights(request, hit, bytes);
+  engine_.add_highlights(request, hit, bytes, nullptr, kept_space());
   EXPECT_THAT(marked(hit), IsEmpty());
   put("config/synonyms", "df, disk usage");
-  engine_.add_highlights(request, hit, bytes);
+  engine_.add_highlights(request, hit, bytes, nullptr, kept_space());
   EXPECT_THAT(marked(hit), ElementsAre("disk", "usage"));
 }
 

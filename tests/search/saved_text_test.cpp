@@ -3,6 +3,7 @@
 #include "base/fault_file.hpp"
 #include "search/documents/block_file.hpp"
 #include "search/engine/catalog.hpp"
+#include "search/engine/workspace.hpp"
 #include "tests/seed.hpp"
 
 #include <gtest/gtest.h>
@@ -28,6 +29,12 @@ struct pauses final : work_meter {
   std::int64_t turn;
   std::function<void()> act;
 };
+
+std::uint64_t drop_unconfirmed(catalog& index) {
+  while (index.drop_some_unconfirmed()) {
+  }
+  return index.confirmed();
+}
 
 class saved_text : public testing::Test {
 protected:
@@ -94,7 +101,11 @@ protected:
     for (const auto& [key, one] : values)
       index.put(key, one.value, one.type, one.revision);
   }
-  void save(const pace& pacing = {}) { ASSERT_TRUE(live->save_text(disk, path, {}, pacing)); }
+  void save(const pace& pacing = {}) {
+    live->begin_save(index_kind::text);
+    ASSERT_TRUE(live->save_text(disk, path, {}, pacing));
+    live->end_save(true);
+  }
   /// Returns how many values were not indexed again.
   std::uint64_t restart() {
     live = empty();
@@ -102,7 +113,7 @@ protected:
     if (!loaded) throw std::runtime_error(loaded.error().detail);
     unused = *loaded;
     fill(*live);
-    return live->drop_unconfirmed();
+    return drop_unconfirmed(*live);
   }
 
   search_request request() {
@@ -136,13 +147,14 @@ protected:
       const auto* readable = n % 4 == 3 ? &some : nullptr;
       const auto expected = rebuilt.search(asked, readable);
       ASSERT_EQ(expected.code, search_outcome::ok) << expected.detail;
-      ASSERT_TRUE(live->search(asked, readable) == expected) << asked.query << " | " << asked.filter;
+      ASSERT_TRUE(live->search(asked, readable, &space) == expected) << asked.query << " | " << asked.filter;
       found += expected.total;
     }
     EXPECT_GT(found, 0u);
   }
 
   std::mt19937_64 random{test_seed()};
+  workspace space;
   fault_file_system disk;
   engine_settings settings;
   collection_table table;
@@ -221,18 +233,18 @@ TEST_F(saved_text, a_file_whose_values_are_gone_leaves_no_memory_in_use) {
 TEST_F(saved_text, only_what_has_changed_is_indexed_again) {
   for (const auto* key : {"kept", "changed", "deleted", "same revision", "other type"})
     put(key, R"({"a":"red shoes"})");
-  EXPECT_GT(live->unsaved_text_bytes(), 0u);
+  EXPECT_GT(live->unsaved(index_kind::text), 0u);
   save();
-  EXPECT_EQ(live->unsaved_text_bytes(), 0u);
+  EXPECT_EQ(live->unsaved(index_kind::text), 0u);
   EXPECT_EQ(restart(), 5u);
-  EXPECT_EQ(live->unsaved_text_bytes(), 0u);
+  EXPECT_EQ(live->unsaved(index_kind::text), 0u);
   put("changed", "running");
   put("new", "the shoe");
   values.erase("deleted");
   values.at("same revision").value = blob{"runs"}; // as in a directory that was put together by hand
   values.at("other type").type = media_type::json;
   EXPECT_EQ(restart(), 1u);
-  EXPECT_GT(live->unsaved_text_bytes(), 0u);
+  EXPECT_GT(live->unsaved(index_kind::text), 0u);
   expect_answers_of_a_rebuild();
 }
 
@@ -243,7 +255,7 @@ TEST_F(saved_text, a_deleted_value_counts_by_its_size) {
   put("a", text);
   save();
   live->erase("a");
-  EXPECT_GE(live->unsaved_text_bytes(), text.size());
+  EXPECT_GE(live->unsaved(index_kind::text), text.size());
 }
 
 TEST_F(saved_text, a_key_space_that_is_older_than_the_file_has_its_own_answers) {
@@ -271,10 +283,10 @@ TEST_F(saved_text, highlights_during_the_start_leave_no_incomplete_view) {
   hit.key = "z1";
   hit.value = values.at("z1").value;
   auto bytes_left = highlight_bytes_max;
-  live->add_highlights(red, hit, bytes_left, &some);
+  live->add_highlights(red, hit, bytes_left, &some, &space);
   fill(*live);
-  live->drop_unconfirmed();
-  EXPECT_EQ(live->search(red, &some).total, 2u);
+  drop_unconfirmed(*live);
+  EXPECT_EQ(live->search(red, &some, &space).total, 2u);
 }
 
 TEST_F(saved_text, an_engine_with_other_settings_is_rebuilt_and_the_others_are_not) {
@@ -369,7 +381,7 @@ TEST_F(saved_text, damage_with_right_checksums_is_refused_or_does_no_harm) {
       continue;
     }
     fill(index);
-    index.drop_unconfirmed();
+    drop_unconfirmed(index);
     ASSERT_EQ(index.size().documents, values.size());
     EXPECT_EQ(index.search(request()).code, search_outcome::ok);
     for (const auto& one : values)
@@ -386,13 +398,15 @@ TEST_F(saved_text, a_save_that_fails_or_loses_power_leaves_a_whole_file) {
   save();
   const auto former = disk.content(path);
   write_some(100);
-  const auto unsaved = live->unsaved_text_bytes();
+  const auto unsaved = live->unsaved(index_kind::text);
   for (const auto op : {file_op::open, file_op::write, file_op::sync, file_op::rename}) {
     disk.fail(op, 1, errc::io_error);
+    live->begin_save(index_kind::text);
     EXPECT_FALSE(live->save_text(disk, path, {}));
+    live->end_save(false);
     EXPECT_EQ(disk.files(), keys{path});
     EXPECT_EQ(disk.content(path), former);
-    EXPECT_EQ(live->unsaved_text_bytes(), unsaved);
+    EXPECT_EQ(live->unsaved(index_kind::text), unsaved);
   }
   pauses giving_up{1'000, [] { throw std::runtime_error("cancelled"); }};
   EXPECT_THROW(save({&giving_up}), std::runtime_error);

@@ -190,7 +190,8 @@ TEST(vector_graph, every_vector_can_be_reached_from_every_other) {
       graph.add(stored_vector{source.draw(i % 3 == 0 ? 0.5f : 0.01f)});
     std::vector<vector_graph::neighbour> found;
     for (int i = 0; i < 20; ++i) {
-      ASSERT_TRUE(graph.search(vector_probe{source.draw(0.5f)}, graph.size(), {}, 10'000'000, found));
+      graph_walk walk;
+      ASSERT_TRUE(graph.search(vector_probe{source.draw(0.5f)}, graph.size(), {}, 10'000'000, walk, found));
       EXPECT_EQ(found.size(), graph.size());
     }
   }

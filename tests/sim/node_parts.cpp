@@ -248,7 +248,7 @@ void node::add_search(std::vector<child_spec>& out) {
                  [=, this](const supervisor_actor&) {
                    indexer_options o;
                    o.model = *plan_.model;
-                   o.pull_bytes = 2 * 1024;
+                   o.pull_bytes = indexes_all_changes_at_once() ? SIZE_MAX : 2 * 1024;
                    o.seed = generation_ * 100 + number_;
                    p->indexer = spawn(part::indexer, indexer_behavior, o, p->storage, p->queries, raft());
                    announce();

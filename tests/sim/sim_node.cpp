@@ -1,7 +1,6 @@
 #include "tests/sim/sim_node.hpp"
 
 #include "actors/raft/raft_driver.hpp"
-#include "actors/search/indexer_driver.hpp"
 #include "actors/storage/wal_writer_actor.hpp"
 
 #include <algorithm>
@@ -221,7 +220,7 @@ const storage::state_machine* node::machine() const {
 
 const search::catalog* node::index() const {
   auto* s = state_of<indexer_state>(parts_->indexer);
-  return s && s->driver ? s->driver->engine() : nullptr;
+  return s ? s->index() : nullptr;
 }
 
 void node::turn_ended(stage::player& p) {

@@ -121,6 +121,8 @@ public:
   const storage::state_machine* machine() const;
   /// Null: the node has no index yet.
   const search::catalog* index() const;
+  /// Other nodes take small batches, which may bring values of a later revision.
+  bool indexes_all_changes_at_once() const { return number_ == 0; }
 
   fault_file_system disk;
   /// Its disk has a fault that may make the node stop or refuse to start.

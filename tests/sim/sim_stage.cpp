@@ -46,7 +46,12 @@ void stage::take_turn(std::size_t place) {
   log_.add(before.owner);
   log_.add(static_cast<std::uint64_t>(before.what));
   ++turns_;
+  const auto newest = system.latest_actor_id();
   scheduler().run_once();
+  // The indexer starts its search workers itself.
+  for (auto started = newest + 1; before.what == part::indexer && started <= system.latest_actor_id();
+       ++started)
+    enter(started, before.owner, part::worker);
   if (before.owner != nobody) turn_ended(players_[id]);
 }
 

@@ -1,0 +1,54 @@
+#include "actors/search/index_changes.hpp"
+
+#include "base/deliberate_bug.hpp"
+#include "command/vectors.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe {
+
+namespace {
+
+void log_synonym_problems(const search::catalog& index) {
+  constexpr std::size_t lines_max = 10;
+  const auto problems = index.synonym_problems();
+  for (const auto& p : problems.first(std::min(problems.size(), lines_max)))
+    spdlog::warn("indexer: line {} of the synonyms is not used: {}", p.line, p.detail);
+  if (problems.size() <= lines_max) return;
+  std::string numbers; // at most search::synonym_lines_max
+  for (const auto& p : problems.subspan(lines_max))
+    numbers += " " + std::to_string(p.line);
+  spdlog::warn("indexer: {} further lines of the synonyms are not used:{}", problems.size() - lines_max,
+               numbers);
+}
+
+void put_vectors(search::catalog& index, const storage::key_change& change, std::uint32_t dimension) {
+  // The state machine has checked the bytes, so an error is a bug; the value then has no vector in the index.
+  auto decoded = decode_vectors(change.embedding->vectors.view(), dimension);
+  if (!decoded) return spdlog::error("indexer: vectors that cannot be read: {}", decoded.error().detail);
+  if (auto done = index.put_embedding(change.key, change.mod_revision, std::move(decoded->passages),
+                                      decoded->vectors, change.embedding->vectors);
+      !done)
+    spdlog::warn("indexer: a value is found by words only: {}", done.error().detail);
+}
+
+} // namespace
+
+bool index_changes::put_all(std::span<storage::key_change> changes) const {
+  for (auto& change : changes) {
+    if (!memory.may_index(change.cost())) return false;
+    if (!change.exists) {
+      if (!deliberately(bug::index_misses_deletes)) index.erase(change.key);
+      continue;
+    }
+    if (confirms || index.revision_of(change.key) != change.mod_revision) {
+      index.put(change.key, std::move(change.value), change.type, change.mod_revision);
+      if (change.key == synonyms_key) log_synonym_problems(index);
+    }
+    if (index.has_vectors() && change.embedding && change.embedding->outcome == embedding_outcome::embedded)
+      put_vectors(index, change, dimension);
+  }
+  return true;
+}
+
+} // namespace troupe

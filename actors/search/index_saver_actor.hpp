@@ -1,0 +1,52 @@
+#pragma once
+
+// Writes the text index or the vector graph to its file while searches go on, and loads the text index. It
+// blocks on the disk, so it has a thread of its own. saved_indexes decides what it does.
+
+#include "actors/search/indexer_actor.hpp"
+#include "actors/search/turn_meter.hpp"
+#include "search/engine/catalog.hpp"
+
+namespace troupe {
+
+/// The text index is written in turns, between which it changes. The vector graph takes one long turn.
+struct save_index {
+  std::uint64_t reader = 0; ///< for turn_request
+  std::shared_ptr<const search::catalog> index;
+  search::index_kind of = search::index_kind::text;
+  index_t applied;         ///< the log index that it has reached
+  std::uint64_t bytes = 0; ///< about the size of the file
+};
+
+/// Fills a new catalog from the saved text index.
+struct load_text_index {
+  std::uint64_t reader = 0;
+  collection_table collections;
+};
+
+struct saver_job_end {
+  bool gave_up = false;
+  std::optional<error> failure = {};
+  std::shared_ptr<search::catalog> loaded = {};
+};
+
+using index_saver_actor = caf::typed_actor<
+    // from the indexer
+    caf::replies_to<save_index>::with<saver_job_end>, caf::replies_to<load_text_index>::with<saver_job_end>>;
+
+struct index_saver_state {
+  static inline const char* name = "index_saver";
+  std::optional<turn_meter> meter;
+};
+using index_saver_pointer = index_saver_actor::stateful_pointer<index_saver_state>;
+
+/// Precondition: the options have a file system.
+index_saver_actor::behavior_type index_saver_behavior(index_saver_pointer self,
+                                                      const std::shared_ptr<const indexer_options>& options,
+                                                      const indexer_actor& indexer);
+
+} // namespace troupe
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::save_index)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::load_text_index)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::saver_job_end)

@@ -1,0 +1,63 @@
+#pragma once
+
+// What the parts of the indexer share: the actor, its time, and the index behind its gate.
+
+#include "actors/search/index_gate.hpp"
+#include "actors/search/indexer_actor.hpp"
+#include "actors/search/pending_searches.hpp"
+
+namespace troupe {
+
+class indexer_context {
+public:
+  using change_action = std::function<void(search::catalog&)>;
+
+  indexer_context(indexer_pointer self, indexer_options options);
+
+  indexer_pointer self() const { return self_; }
+  const indexer_options& options() const { return *options_; }
+  index_gate& gate() { return gate_; }
+  /// Starts a worker or the saver, which ends with the indexer, and the indexer with it.
+  template <class Behavior>
+  auto spawn(Behavior behavior) const {
+    const indexer_actor own{self_};
+    return options_->own_threads ? self_->spawn<caf::detached + caf::linked>(behavior, options_, own)
+                                 : self_->spawn<caf::linked>(behavior, options_, own);
+  }
+
+  /// As of the last tick or batch of searches.
+  std::int64_t now_ms() const { return now_ms_; }
+  std::int64_t time() const { return options_->now_ms ? options_->now_ms() : now_ms_; }
+  void note_time(std::int64_t ms) { now_ms_ = std::max(now_ms_, ms); }
+
+  const search::catalog& index() const { return *index_; }
+  /// For a reader that the gate has let in.
+  std::shared_ptr<const search::catalog> shared_index() const { return index_; }
+  /// Readers keep the former index until they end.
+  void replace_index(std::shared_ptr<search::catalog> index) { index_ = std::move(index); }
+  /// The only way to change the index: the action is called when nobody reads, which may be at once.
+  void change(change_action action);
+  /// The same after the messages that have arrived, for work in steps.
+  void change_later(change_action action);
+  /// For merge_index.
+  void on_later_change();
+  /// Does the background work of the index, in steps.
+  void want_merge();
+  /// With the caches of the workers.
+  search::engine::sizes size() const;
+
+  /// All zero while the index is being built, since nothing is complete until then.
+  index_progress progress;
+  std::uint64_t cache_bytes = 0; ///< of all workers
+
+private:
+  indexer_pointer self_;
+  std::shared_ptr<const indexer_options> options_;
+  index_gate gate_;
+  std::int64_t now_ms_ = 0;
+  std::shared_ptr<search::catalog> index_;
+  std::deque<change_action> later_;
+  bool merging_ = false;
+};
+
+} // namespace troupe

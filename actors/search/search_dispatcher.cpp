@@ -1,0 +1,303 @@
+#include "actors/search/search_dispatcher.hpp"
+
+#include "base/deliberate_bug.hpp"
+#include "command/check_search.hpp"
+#include "command/several_searches.hpp"
+#include "storage/state/permissions.hpp"
+
+namespace troupe {
+
+namespace {
+
+/// Queries at the embedding worker at a time; more are refused as overload.
+constexpr std::size_t embedding_queries_max = 256;
+
+bool needs_vector(const search_request& r) {
+  return r.mode != search_mode::text && r.vector.empty();
+}
+
+/// Whether the model would be given the same text for both.
+bool embed_alike(const search_request& a, const search_request& b) {
+  return a.query == b.query && a.syntax == b.syntax && a.typos == b.typos && a.as_you_type == b.as_you_type &&
+         a.collection == b.collection && a.prefix == b.prefix;
+}
+
+} // namespace
+
+search_dispatcher::search_dispatcher(indexer_context& context, index_follower& follower,
+                                     embed_worker_actor embedder)
+    : context_(context), options_(context.options()), follower_(follower), embedder_(std::move(embedder)),
+      workers_(context), kept_(options_.seed) {}
+
+void search_dispatcher::send(const routed_search& s, decltype(answer::body) body) const {
+  answer_batch one;
+  one.answers.push_back({s.id, std::move(body)});
+  context_.self()->send(s.sink, std::move(one));
+}
+
+void search_dispatcher::fail(const routed_search& s, search_result why) const {
+  if (s.listing) return send(s, refusal{refusal_kind::timed_out, 0, std::move(why.detail)});
+  send(s, with_progress(std::move(why), context_.progress));
+}
+
+void search_dispatcher::refuse_overload(const routed_search& s, std::string why,
+                                        std::uint32_t retry_after_ms) const {
+  send(s, refusal{refusal_kind::overloaded, retry_after_ms, std::move(why)});
+}
+
+const storage::access_rights* search_dispatcher::rights_for(const routed_search& s) const {
+  auto why = authorize(follower_.access(), s.caller, s.request);
+  if (!why) return follower_.access().rights_of(s.caller);
+  send(s, *std::move(why));
+  return nullptr;
+}
+
+bool search_dispatcher::lacks_memory(const routed_search& s) const {
+  if (!follower_.lacks_memory()) return false;
+  send(s, refusal{refusal_kind::not_ready, 10'000,
+                  "the search indexes do not fit into the memory of this node ([limits] memory_limit_bytes); "
+                  "it serves keys, and builds them again when there is room"});
+  return true;
+}
+
+bool search_dispatcher::model_has_changed(const running_search& s) const {
+  if (!s.embedded_by || s.embedded_by == follower_.embedding().id) return false;
+  refuse_overload(s.asked, "the cluster's embedding model has just changed", 1'000);
+  return true;
+}
+
+bool search_dispatcher::is_overdue(routed_search& s) const {
+  if (!s.due.passed(context_.time())) return false;
+  send(s, refusal{refusal_kind::timed_out, 0, "the search took longer than its timeout"});
+  return true;
+}
+
+void search_dispatcher::accept(search_batch& batch) {
+  if (options_.own_tick_ms != 0) context_.note_time(context_.time()); // the last tick may be a second old
+  follower_.note_access(batch.access);
+  for (auto& s : batch.searches) {
+    if (auto problem = s.listing ? std::nullopt : check_search(s.request))
+      fail(s, std::move(*problem));
+    else if (!s.request.cursor.empty())
+      queue(std::make_shared<running_search>(running_search{std::move(s)}));
+    else if (pending_.full())
+      refuse_overload(s, "too many searches are waiting for the index", 200);
+    else
+      pending_.add(deliberately(bug::search_before_indexed) ? index_t{} : batch.index, std::move(s));
+  }
+  follower_.note_search();
+  run_ready();
+  want_tick();
+}
+
+void search_dispatcher::run_ready() {
+  if (follower_.is_refreshing()) return;
+  for (auto& s : pending_.ready(context_.progress))
+    run(std::move(s));
+}
+
+void search_dispatcher::on_tick() {
+  for (const auto& s : pending_.overdue(context_.now_ms()))
+    fail(s, not_yet(context_.progress));
+  want_tick();
+  kept_.expire(context_.now_ms());
+}
+
+/// Asks for an early tick, because a deadline may pass before the ticker's next one.
+void search_dispatcher::want_tick() {
+  if (options_.own_tick_ms == 0 || !searches_wait() || context_.time() < own_tick_due_ms_) return;
+  own_tick_due_ms_ = context_.time() + options_.own_tick_ms;
+  context_.self()->delayed_send(context_.self(), std::chrono::milliseconds(options_.own_tick_ms),
+                                tick{own_tick_due_ms_});
+}
+
+void search_dispatcher::trim_caches() {
+  const bool has_index = context_.progress.ready && !follower_.lacks_memory();
+  workers_.trim_caches_to(has_index ? options_.memory->cache_room(UINT64_MAX) : 0);
+}
+
+void search_dispatcher::run(routed_search s) {
+  // The client has given up; searching would only delay other searches.
+  if (s.due.passed(context_.time())) return fail(s, not_yet(context_.progress));
+  if (s.listing) return list_collections(s);
+  if (lacks_memory(s)) return;
+  if (waits_for_rebuild(s)) return pending_.add(context_.progress.applied, std::move(s));
+  for (std::size_t i = 0; i < search_count(s.request); ++i) {
+    auto& request = search_at(s.request, i);
+    if (request.mode != search_mode::text && browses(request)) request.mode = search_mode::text;
+    if (auto lacking = lacks_index_for(request))
+      return fail(s, failure_in(s.request, i, *std::move(lacking)));
+  }
+  embed_and_run(std::make_shared<running_search>(running_search{std::move(s)}));
+}
+
+bool search_dispatcher::waits_for_rebuild(const routed_search& s) const {
+  const auto& index = context_.index();
+  if (index.settled() || (s.request.freshness == consistency::stale && !s.request.min_revision)) return false;
+  const auto* rights = follower_.access().rights_of(s.caller);
+  for (std::size_t i = 0; rights && i < search_count(s.request); ++i)
+    if (index.lacks_values_for(search_at(s.request, i), rights->read)) return true;
+  return false;
+}
+
+void search_dispatcher::list_collections(const routed_search& s) const {
+  if (auto why = authorize(follower_.access(), s.caller, *s.listing)) return send(s, *std::move(why));
+  const auto& rights = *follower_.access().rights_of(s.caller);
+  send(s, context_.index().list(*s.listing, rights.read, rights.has(permission::collections)));
+}
+
+std::optional<search_result> search_dispatcher::lacks_index_for(const search_request& request) const {
+  const bool by_words = request.mode == search_mode::text;
+  if ((request.mode != search_mode::semantic && !options_.text) || (!by_words && !options_.vectors))
+    return failed_search(search_outcome::no_index,
+                         "this index is disabled in [search] of this node's configuration file");
+  if (!needs_vector(request)) return std::nullopt;
+  const auto provider = follower_.embedding().model.provider;
+  if (provider == embedding_provider::none)
+    return failed_search(search_outcome::no_index,
+                         "this cluster has no embedding model ([embedding] provider)");
+  if (provider == embedding_provider::client)
+    return bad_search("vector",
+                      "this cluster's vectors come from its clients: pass the query vector as \"vector\"");
+  return std::nullopt;
+}
+
+void search_dispatcher::embed_and_run(const search_ptr& s) {
+  const auto& all = s->asked.request;
+  std::size_t number = 0;
+  while (number < search_count(all) && !needs_vector(search_at(all, number)))
+    ++number;
+  if (number == search_count(all)) return queue(s);
+  const auto& embedding = follower_.embedding();
+  if (!embedder_ || options_.model != embedding.model)
+    return refuse_overload(
+        s->asked, "this node's embedding model is not (yet) the cluster's; pass a vector, or retry later",
+        1'000);
+  if (!s->embedded_by) s->embedded_by = embedding.id;
+  // Other models are not asked what they know.
+  if (embedding.model.provider == embedding_provider::builtin) return queue(s, number);
+  if (rights_for(s->asked)) embed(s, number, {});
+}
+
+void search_dispatcher::embed(const search_ptr& s, std::size_t number,
+                              std::vector<search::mistyped_word> mistyped) {
+  if (embedding_queries_ >= embedding_queries_max)
+    return refuse_overload(s->asked, "too many queries wait for their vector", 200);
+  embed_texts texts{{search_at(s->asked.request, number).query}, s->asked.due.end_ms(context_.time())};
+  texts.role = search::text_role::query;
+  texts.mistyped = std::move(mistyped);
+  ++embedding_queries_;
+  context_.self()
+      ->request(embedder_, caf::infinite, std::move(texts))
+      .then(
+          [this, s, number](embedded_texts& made) {
+            --embedding_queries_;
+            if (!model_has_changed(*s)) use_embedding(s, number, made);
+          },
+          [this, s](const caf::error&) {
+            --embedding_queries_;
+            refuse_overload(s->asked, "the embedding worker exited", 1'000);
+          });
+}
+
+void search_dispatcher::use_embedding(const search_ptr& s, std::size_t number, embedded_texts& made) {
+  auto& all = s->asked.request;
+  auto& attempt = made.attempts.front();
+  const auto dimension = follower_.embedding().model.dimension;
+  const auto bad_query = [&](std::string why) {
+    fail(s->asked, failure_in(all, number, bad_search("q", std::move(why))));
+  };
+  if (attempt.result == attempt_result::unavailable)
+    return refuse_overload(s->asked, "the query could not be embedded: " + attempt.why, made.retry_hint_ms());
+  if (attempt.result == attempt_result::failed)
+    return bad_query("the embedding model refuses the query: " + attempt.why);
+  if (attempt.result != attempt_result::embedded || attempt.made.vectors.size() < dimension)
+    return bad_query("the query contains nothing that can be embedded");
+  // The first passage stands for a query that is longer than one.
+  attempt.made.vectors.resize(dimension);
+  s->corrections.resize(search_count(all));
+  for (auto i = number; i < search_count(all); ++i) {
+    auto& request = search_at(all, i);
+    if (!needs_vector(request) || !embed_alike(request, search_at(all, number))) continue;
+    request.vector = attempt.made.vectors;
+    s->corrections[i] = made.corrections;
+  }
+  embed_and_run(s);
+}
+
+void search_dispatcher::queue(const search_ptr& s, std::optional<std::size_t> mistyped_of) {
+  if (context_.gate().full()) return refuse_overload(s->asked, "too many slow searches are queued", 200);
+  const auto begin_job = [this, s, mistyped_of](index_gate::reader reader, bool is_slow) {
+    return begin(s, {reader, is_slow, context_.shared_index(), context_.progress, s, {}, {}, mistyped_of});
+  };
+  // The search lives as long as the other function does.
+  context_.gate().add_search(
+      {begin_job, [this, due = &s->asked.due] { return !due->passed(context_.time()); }});
+}
+
+bool search_dispatcher::may_search(running_search& s) {
+  auto& asked = s.asked;
+  if (lacks_memory(asked) || model_has_changed(s)) return false;
+  if (!asked.request.cursor.empty() || (context_.progress.ready && !waits_for_rebuild(asked))) return true;
+  // The index was started over, or its collections have changed, while the search has waited.
+  if (!context_.progress.ready || pending_.full())
+    fail(asked, not_yet(context_.progress));
+  else
+    pending_.add(context_.progress.applied, std::move(asked));
+  return false;
+}
+
+bool search_dispatcher::begin(const search_ptr& s, search_job job) {
+  if (is_overdue(s->asked)) return false;
+  const auto* rights = rights_for(s->asked);
+  if (!rights || !may_search(*s)) return false;
+  const auto& request = s->asked.request;
+  if (!request.cursor.empty()) {
+    job.page = page_of(request, *rights);
+    if (!job.page) {
+      fail(s->asked,
+           failed_search(search_outcome::cursor_gone, "this cursor has expired, or belongs to another node"));
+      return false;
+    }
+  }
+  job.readable = rights->read;
+  auto then = [this, s, reader = job.reader, mistyped_of = job.mistyped_of, user = rights->user,
+               readable = request.paged ? rights->read : key_ranges{}](search_job_end& end) {
+    if (end.gave_up && !is_overdue(s->asked)) return context_.gate().repeat(reader);
+    if (end.page) send_page(s->asked, user, readable, end);
+    if (mistyped_of && !end.gave_up) embed(s, *mistyped_of, std::move(end.mistyped));
+    context_.gate().end(reader);
+  };
+  workers_.run(std::move(job), std::move(then));
+  return true;
+}
+
+/// Null: the cursor is not known, or not to a caller with these permissions.
+std::shared_ptr<const kept_results::entry> search_dispatcher::page_of(const search_request& request,
+                                                                      const storage::access_rights& rights) {
+  const auto place = kept_.parse(request.cursor);
+  const auto* kept = place ? kept_.find(place->number, context_.now_ms()) : nullptr;
+  if (!kept || kept->user != rights.user || kept->readable != rights.read) return nullptr;
+  kept_results::entry page{kept->request, {}, kept->total, kept->indexed, kept->vectors};
+  for (std::size_t at = place->next; at < kept->hits.size() && page.hits.size() < request.limit; ++at)
+    page.hits.push_back(kept->hits[at]);
+  return std::make_shared<const kept_results::entry>(std::move(page));
+}
+
+void search_dispatcher::send_page(const routed_search& s, user_id user, key_ranges readable,
+                                  search_job_end& end) {
+  auto& page = *end.page;
+  auto place = kept_.parse(s.request.cursor);
+  if (!place)
+    place = {kept_.add({s.request, std::move(end.all_hits), page.total, page.indexed_revision,
+                        page.vector_revision, user, std::move(readable)},
+                       context_.now_ms(), options_.memory->cache_room(kept_results::bytes_max)),
+             s.request.offset};
+  // Results that were pushed out meanwhile still get a cursor, which then says so.
+  const auto* kept = kept_.find(place->number, context_.now_ms());
+  if (const auto next = place->next + page.hits.size(); !kept || next < kept->hits.size())
+    page.cursor = kept_.cursor(place->number, static_cast<std::uint32_t>(next));
+  send(s, std::move(page));
+}
+
+} // namespace troupe

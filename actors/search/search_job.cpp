@@ -1,0 +1,124 @@
+#include "actors/search/search_job.hpp"
+
+#include "command/check_search.hpp"
+#include "command/limits.hpp"
+#include "command/several_searches.hpp"
+#include "search/documents/selection.hpp"
+
+namespace troupe {
+
+namespace {
+
+std::size_t cost(const search_hit& h) {
+  std::size_t bytes = 256 + h.key.size() + h.value.size();
+  for (const auto& s : h.highlights)
+    bytes += s.field.size() + s.text.size() + s.marks.size() * 8;
+  return bytes;
+}
+
+std::size_t cost(const search_result& r) {
+  std::size_t bytes = 0;
+  for (const auto& hit : r.hits)
+    bytes += cost(hit);
+  for (const auto& facet : r.facets)
+    for (const auto& one : facet.values)
+      bytes += 16 + one.value.size();
+  return bytes;
+}
+
+search_result find_in_index(const search_job& job, search::workspace& space, const search_request& request) {
+  auto out = job.index->search(request, &job.readable, &space);
+  out.indexed_revision = job.progress.indexed;
+  out.vector_revision = job.progress.vectors;
+  return out;
+}
+
+search_result find_at_once(const search_job& job, search::workspace& space, const search_request& request) {
+  auto out = find_in_index(job, space, request);
+  std::size_t bytes = 0;
+  for (std::size_t at = 0; at < out.hits.size(); ++at) {
+    bytes += cost(out.hits[at]);
+    if (bytes > limits::search_answer_bytes_max && at > 0) out.hits.resize(at);
+  }
+  return out;
+}
+
+/// The hits as the request for the first page wants them; fewer if they are large.
+std::vector<search_hit> shown(const search_job& job, search::workspace& space, const search_request& request,
+                              std::span<const search_hit> kept) {
+  std::vector<search_hit> page;
+  std::size_t bytes = 0;
+  std::size_t highlight_bytes = search::highlight_bytes_max;
+  for (auto hit : kept) {
+    if (request.highlights) job.index->add_highlights(request, hit, highlight_bytes, &job.readable, &space);
+    if (!request.values) hit.value = {};
+    search::select_members(hit, request.select);
+    bytes += cost(hit);
+    if (bytes > limits::search_answer_bytes_max && !page.empty()) break;
+    page.push_back(std::move(hit));
+  }
+  return page;
+}
+
+search_result first_page(const search_job& job, search::workspace& space, const search_request& request,
+                         std::vector<search_hit>& all_hits) {
+  if (request.explain)
+    return bad_search("explain", "a paged search does not support explain; repeat it without \"paged\"");
+  auto all = request;
+  all.limit = limits::search_results_max;
+  all.offset = 0;
+  all.highlights = false;
+  all.values = true;
+  all.select.clear(); // highlights need the whole value
+  all.fill = fill_of(request);
+  auto out = find_in_index(job, space, all);
+  all_hits = std::move(out.hits);
+  const auto rest = std::span{all_hits}.subspan(std::min<std::size_t>(request.offset, all_hits.size()));
+  out.hits = shown(job, space, request, rest.first(std::min<std::size_t>(request.limit, rest.size())));
+  return out;
+}
+
+search_result next_page(const search_job& job, search::workspace& space) {
+  search_result out;
+  out.total = job.page->total;
+  out.indexed_revision = job.page->indexed;
+  out.vector_revision = job.page->vectors;
+  out.hits = shown(job, space, job.page->request, job.page->hits);
+  return out;
+}
+
+} // namespace
+
+search_result failure_in(const search_request& asked, std::size_t number, search_result failed) {
+  return asked.further.empty() ? failed : failure_of_search(number, std::move(failed));
+}
+
+search_result run_searches(const search_job& job, search::workspace& space,
+                           const std::function<std::chrono::steady_clock::time_point()>& now,
+                           std::vector<search_hit>& all_hits) {
+  const auto& all = job.search->asked.request;
+  const auto& corrections = job.search->corrections;
+  search_result joined;
+  std::size_t bytes = 0;
+  for (std::size_t i = 0; i < search_count(all); ++i) {
+    const auto& request = search_at(all, i);
+    const auto began = now();
+    auto r = job.page        ? next_page(job, space)
+             : request.paged ? first_page(job, space, request, all_hits)
+                             : find_at_once(job, space, request);
+    r.took_us = static_cast<std::uint64_t>((now() - began) / std::chrono::microseconds{1});
+    if (r.code != search_outcome::ok) return with_progress(failure_in(all, i, std::move(r)), job.progress);
+    if (r.corrections.empty() && i < corrections.size()) r.corrections = corrections[i];
+    bytes += cost(r);
+    if (i > 0 && bytes > limits::search_answer_bytes_max) {
+      auto too_large = bad_search("limit", "the results together have more than " +
+                                               std::to_string(limits::search_answer_bytes_max) +
+                                               " bytes; ask for fewer hits or fields");
+      return with_progress(failure_in(all, i, std::move(too_large)), job.progress);
+    }
+    (i == 0 ? joined : joined.further.emplace_back()) = std::move(r);
+  }
+  return joined;
+}
+
+} // namespace troupe

@@ -1,0 +1,37 @@
+#pragma once
+
+// Runs one search at a time in an index that it can only read. It has a thread, scratch space and caches of
+// its own.
+
+#include "actors/search/indexer_actor.hpp"
+#include "actors/search/search_job.hpp"
+#include "actors/search/turn_meter.hpp"
+#include "search/engine/workspace.hpp"
+
+namespace troupe {
+
+/// As workspace::trim(); answered with the bytes that stay.
+struct trim_caches {
+  std::uint64_t bytes_max = 0;
+};
+
+using search_worker_actor = caf::typed_actor<
+    // from the indexer
+    caf::replies_to<search_job>::with<search_job_end>, caf::replies_to<trim_caches>::with<std::uint64_t>>;
+
+struct search_worker_state {
+  static inline const char* name = "search_worker";
+  std::optional<turn_meter> meter;
+  search::workspace space;
+};
+using search_worker_pointer = search_worker_actor::stateful_pointer<search_worker_state>;
+
+search_worker_actor::behavior_type
+search_worker_behavior(search_worker_pointer self, const std::shared_ptr<const indexer_options>& options,
+                       const indexer_actor& indexer);
+
+} // namespace troupe
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_job)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_job_end)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::trim_caches)

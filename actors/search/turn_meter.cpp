@@ -1,0 +1,21 @@
+#include "actors/search/turn_meter.hpp"
+
+#include <caf/send.hpp>
+
+namespace troupe {
+
+void turn_meter::used_up() {
+  const auto began = clock::now();
+  auto promise = std::make_shared<std::promise<bool>>();
+  auto answer = promise->get_future();
+  caf::anon_send(indexer_, turn_request{reader_, std::move(promise)});
+  try {
+    if (!answer.get()) throw refused{};
+  } catch (const std::future_error&) {
+    throw refused{}; // the indexer has ended
+  }
+  paused_ += clock::now() - began;
+  allow(turn_);
+}
+
+} // namespace troupe

@@ -1,0 +1,45 @@
+#pragma once
+
+// The side of index_gate that a reader's thread sees.
+
+#include "actors/messages/indexer_messages.hpp"
+#include "search/documents/pace.hpp"
+
+#include <chrono>
+
+namespace troupe {
+
+/// When the work of a turn is used up, it asks the indexer for the next one, and blocks until the answer.
+class turn_meter final : public search::work_meter {
+public:
+  using clock = std::chrono::steady_clock;
+
+  /// `turn`: the work of a turn after the first (search/documents/pace.hpp).
+  turn_meter(indexer_actor indexer, std::int64_t turn) : indexer_(std::move(indexer)), turn_(turn) {}
+
+  /// Calls work(), which reports to this meter. False: it was refused a turn, and is unwound.
+  template <class Work>
+  bool run(std::uint64_t reader, std::int64_t first_turn, Work work) {
+    reader_ = reader;
+    allow(first_turn);
+    try {
+      work();
+      return true;
+    } catch (const refused&) {
+      return false;
+    }
+  }
+  /// A clock that stands still between turns.
+  clock::time_point now() const { return clock::now() - paused_; }
+
+private:
+  struct refused {};
+  void used_up() override;
+
+  indexer_actor indexer_;
+  std::int64_t turn_;
+  std::uint64_t reader_ = 0;
+  clock::duration paused_ = {};
+};
+
+} // namespace troupe

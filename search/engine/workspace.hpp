@@ -1,0 +1,58 @@
+#pragma once
+
+// All that searches write: analyzers, scratch space, and what they remember of each engine. Searches only
+// read the engines, so threads may search at the same time, each with a workspace of its own.
+
+#include "search/engine/readable_views.hpp"
+#include "search/vectors/vector_graph.hpp"
+#include "search/words/analyzer.hpp"
+#include "search/words/query_tree.hpp"
+
+#include <map>
+
+namespace troupe::search {
+
+/// For one search at a time, in any engines. It never changes a result.
+class workspace {
+public:
+  /// What add_highlights() marks, kept from one hit of a page to the next.
+  struct marked_query {
+    std::string text;
+    search_syntax syntax;
+    bool typos;
+    bool as_you_type;
+    std::optional<key_ranges> readable;
+    std::optional<query_node> query;
+
+    friend bool operator==(const marked_query& a, const search_request& b) {
+      return a.text == b.query && a.syntax == b.syntax && a.typos == b.typos &&
+             a.as_you_type == b.as_you_type;
+    }
+  };
+  /// Of one text index. They catch up with its changes when they are used.
+  struct caches {
+    analyzer* words = nullptr;
+    term_unions unions;
+    readable_views views;
+    std::optional<marked_query> last_marked;
+  };
+
+  explicit workspace(pace pacing = {}) : pacing_(pacing) {}
+
+  const pace& pacing() const { return pacing_; }
+  graph_walk& walk() { return walk_; }
+  /// `owner` lives as long as the caches are right. Precondition: analyzer::make() accepts the settings.
+  caches& caches_of(const std::shared_ptr<const void>& owner, const analyzer_settings& settings);
+
+  /// Frees the caches whose owner is gone, and everything if more than `bytes_max` would stay. Returns the
+  /// bytes that stay. Takes time for each engine that was searched.
+  std::uint64_t trim(std::uint64_t bytes_max);
+
+private:
+  pace pacing_;
+  graph_walk walk_;
+  std::list<std::pair<analyzer_settings, analyzer>> analyzers_;
+  std::map<std::weak_ptr<const void>, caches, std::owner_less<>> caches_;
+};
+
+} // namespace troupe::search

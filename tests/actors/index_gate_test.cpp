@@ -1,0 +1,214 @@
+// Who reads the index, and when it changes.
+
+#include "actors/search/index_gate.hpp"
+
+#include "tests/seed.hpp"
+
+#include <gtest/gtest.h>
+
+#include <random>
+#include <set>
+
+namespace troupe::test::index_gate_tests {
+namespace {
+
+/// Notes what happens: "a" begins, "a!" begins as a slow search, "a+" gets a turn and "a-" is refused one.
+class index_gate_test : public testing::Test {
+protected:
+  void search(const std::string& name) {
+    const auto begin = [this, name](index_gate::reader reader, bool is_slow) {
+      readers[name] = reader;
+      note(name + (is_slow ? "!" : ""));
+      return true;
+    };
+    gate.add_search({begin, [this, name] { return !unwanted.contains(name); }});
+  }
+  void save(const std::string& name) {
+    readers[name] = gate.add_saver([this, name] { return !unwanted.contains(name); });
+  }
+  void change() {
+    gate.change([this] { note("change"); });
+  }
+  void next_turn(const std::string& name) {
+    gate.next_turn(readers.at(name), [this, name](bool goes_on) { note(name + (goes_on ? "+" : "-")); });
+  }
+  void end(const std::string& name) { gate.end(readers.at(name)); }
+  void note(const std::string& event) { events += (events.empty() ? "" : " ") + event; }
+  std::string happened() { return std::exchange(events, {}); }
+
+  index_gate gate{1};
+  std::map<std::string, index_gate::reader> readers;
+  std::set<std::string> unwanted;
+  std::string events;
+};
+
+TEST_F(index_gate_test, quick_searches_and_changes_keep_their_order) {
+  search("a");
+  search("b");
+  change();
+  search("c");
+  EXPECT_EQ(happened(), "a");
+  end("a");
+  EXPECT_EQ(happened(), "b");
+  end("b");
+  EXPECT_EQ(happened(), "change c");
+}
+
+TEST_F(index_gate_test, slow_searches_take_turns_and_a_quick_one_waits_for_none_of_them) {
+  search("a");
+  next_turn("a");
+  search("b");
+  next_turn("b");
+  EXPECT_EQ(happened(), "a a+ b");
+  search("quick");
+  EXPECT_EQ(happened(), "quick");
+  next_turn("a");
+  next_turn("b");
+  EXPECT_EQ(happened(), "b+ a+");
+}
+
+TEST_F(index_gate_test, a_change_waits_for_the_slow_searches_before_it_and_for_no_later_one) {
+  search("before");
+  change();
+  next_turn("before");
+  search("quick");
+  end("quick");
+  search("later");
+  next_turn("later");
+  gate.repeat(readers.at("later"));
+  EXPECT_EQ(happened(), "before before+ quick later later-");
+  end("before");
+  EXPECT_EQ(happened(), "change later!");
+  change();
+  next_turn("later");
+  EXPECT_EQ(happened(), "later+") << "steady changes do not starve it";
+}
+
+TEST_F(index_gate_test, only_some_searches_are_slow_at_a_time) {
+  for (const auto* name : {"a", "b", "c", "d", "e"}) {
+    search(name);
+    next_turn(name);
+  }
+  gate.repeat(readers.at("e"));
+  EXPECT_EQ(happened(), "a a+ b c d e e-");
+  end("a");
+  EXPECT_EQ(happened(), "e!");
+}
+
+TEST_F(index_gate_test, a_search_that_is_not_wanted_gets_no_turn) {
+  search("a");
+  unwanted.insert("a");
+  next_turn("a");
+  change();
+  EXPECT_EQ(happened(), "a a-") << "it reads until it has ended";
+  end("a");
+  EXPECT_EQ(happened(), "change");
+}
+
+TEST_F(index_gate_test, the_index_changes_between_the_turns_of_the_saver) {
+  save("saver");
+  change();
+  search("quick");
+  next_turn("saver");
+  EXPECT_EQ(happened(), "quick");
+  end("quick");
+  EXPECT_EQ(happened(), "change saver+");
+}
+
+TEST_F(index_gate_test, a_cancelled_save_ends_although_a_change_waits_for_the_next_job) {
+  save("first");
+  save("second");
+  unwanted.insert("first");
+  change();
+  next_turn("first");
+  EXPECT_EQ(happened(), "first-");
+}
+
+TEST_F(index_gate_test, a_closed_gate_lets_only_the_saver_go_on) {
+  search("a");
+  search("b");
+  save("saver");
+  gate.close();
+  search("c");
+  next_turn("a");
+  gate.repeat(readers.at("a"));
+  next_turn("saver");
+  EXPECT_EQ(happened(), "a a- saver+");
+}
+
+/// Readers that need some turns each, and take them in any order.
+class random_readers {
+public:
+  static constexpr std::size_t threads = 2;
+
+  void add_search() {
+    ++open_;
+    const auto begin = [this, turns = below(3) == 0 ? below(8) : 0](index_gate::reader reader, bool) {
+      searches_.insert(reader);
+      EXPECT_LE(searches_.size(), threads * (1 + index_gate::slow_per_thread));
+      running_.push_back({reader, turns});
+      return true;
+    };
+    gate_.add_search({begin, [] { return true; }});
+  }
+  void add_change(bool saves) {
+    ++open_;
+    gate_.change([this, saves] {
+      EXPECT_TRUE(searches_.empty() && running_.empty());
+      if (saves)
+        running_.push_back({gate_.add_saver([] { return true; }), below(20)});
+      else
+        --open_;
+    });
+  }
+  /// False: nobody has a turn.
+  bool end_a_turn() {
+    if (running_.empty()) return false;
+    std::swap(running_[below(running_.size())], running_.back());
+    const auto one = running_.back();
+    running_.pop_back();
+    if (one.turns > 0 && !one.is_refused) {
+      gate_.next_turn(one.reader, [this, one](bool goes_on) {
+        running_.push_back({one.reader, one.turns - 1, !goes_on});
+      });
+      return true;
+    }
+    searches_.erase(one.reader);
+    if (!one.is_refused) --open_;
+    one.is_refused ? gate_.repeat(one.reader) : gate_.end(one.reader);
+    return true;
+  }
+  std::size_t below(std::size_t n) { return random_() % n; }
+  std::size_t open() const { return open_; }
+
+private:
+  struct turn {
+    index_gate::reader reader;
+    std::size_t turns;
+    bool is_refused = false;
+  };
+
+  std::mt19937_64 random_{test_seed()};
+  index_gate gate_{threads};
+  std::set<index_gate::reader> searches_;
+  std::vector<turn> running_;
+  std::size_t open_ = 0;
+};
+
+TEST(index_gate, nobody_reads_during_a_change_and_everything_ends) {
+  random_readers all;
+  for (int round = 0; round < 200; ++round) {
+    const auto load = 2 + all.below(8);
+    for (int i = 0; i < 200; ++i) {
+      if (all.below(load) == 0) all.add_search();
+      if (all.below(30) == 0) all.add_change(all.below(5) == 0);
+      all.end_a_turn();
+    }
+    while (all.end_a_turn()) {
+    }
+    ASSERT_EQ(all.open(), 0U);
+  }
+}
+
+} // namespace
+} // namespace troupe::test::index_gate_tests

@@ -84,7 +84,7 @@ def _latencies(server: Searcher, words: list[str], seconds: float, more: threadi
     return times[len(times) * 99 // 100]
 
 
-def _beside_heaviest(server: Searcher, port: int, words: list[str], seconds: float) -> tuple[float, float]:
+def beside_heaviest(server: Searcher, port: int, words: list[str], seconds: float) -> tuple[float, float]:
     """Returns that p99, and the seconds of the heaviest search."""
     answered, stop, body = threading.Event(), threading.Event(), json.dumps(heaviest(words)).encode()
 
@@ -116,7 +116,7 @@ def _measure(system: Troupe, database: sqlite3.Connection, words: list[str], siz
     scan_ms = _sqlite_ms(database, server.ask(PAGE))
     page_ms, distinct_ms = server.cpu_ms([PAGE], 1), server.cpu_ms([{**PAGE, "distinct": "model"}], 1)
     alone = _latencies(server, words, seconds / 4)
-    beside, heavy = _beside_heaviest(server, system.port, words, seconds)
+    beside, heavy = beside_heaviest(server, system.port, words, seconds)
     return [
         Row(f"category page of {size:,} records, CPU ms", page_ms, "SQLite", scan_ms),
         Row("category page with `distinct`, CPU ms", distinct_ms),

@@ -36,9 +36,12 @@ class Searcher:
         time.sleep(4.5)
         return bool(processor.seconds(self._pid) - before < 0.1)
 
+    def wait_for_rest(self) -> None:
+        wait_until(self._is_at_rest, 300, "the server is at rest")
+
     def cpu_ms(self, bodies: Sequence[Json], seconds: float) -> float:
         """CPU time of the whole server for one search. Asks all of them in turn, for at least so long."""
-        wait_until(self._is_at_rest, 300, "the server is at rest")
+        self.wait_for_rest()
         self.ask(bodies[0])
         count, before, end = 0, processor.seconds(self._pid), time.monotonic() + seconds
         while count == 0 or time.monotonic() < end:
@@ -52,10 +55,10 @@ class Meilisearch:
     """One index with the default settings. The server listens on the loopback interface and sends no analytics."""
 
     def __init__(self, program: Path, folder: Path) -> None:
-        self._folder, self._port = folder, free_port()
+        self._folder, self.port = folder, free_port()
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
-        arguments = [program, "--no-analytics", "--http-addr", f"127.0.0.1:{self._port}", "--log-level", "ERROR"]
+        arguments = [program, "--no-analytics", "--http-addr", f"127.0.0.1:{self.port}", "--log-level", "ERROR"]
         arguments += ["--db-path", folder / "data", "--dump-dir", folder / "dumps"]
         self._process = Process([str(one) for one in arguments], folder / "log")
 
@@ -68,22 +71,23 @@ class Meilisearch:
 
     def _get(self, path: str) -> Json:
         try:
-            answer: Json = http_request(self._port, "GET", path).json()
+            answer: Json = http_request(self.port, "GET", path).json()
         except (OSError, http.client.HTTPException):
             return {}
         return answer
 
     def _finish(self, method: str, path: str, body: object) -> None:
-        answer = http_request(self._port, method, path, json.dumps(body).encode(), JSON_HEADERS, 60)
+        answer = http_request(self.port, method, path, json.dumps(body).encode(), JSON_HEADERS, 60)
         task = f"/tasks/{answer.json()['taskUid']}"
         wait_until(lambda: self._get(task).get("status") in ("succeeded", "failed"), 900, "Meilisearch is done")
         if (done := self._get(task))["status"] != "succeeded":
             raise RuntimeError(f"Meilisearch: {done['error']}")
 
-    def load(self, documents: Iterable[Json], searched: list[str]) -> Searcher:
+    def load(self, documents: Iterable[Json], searched: list[str], facets: Sequence[str] = ()) -> Searcher:
         """`searched`: the fields, the most important one first."""
         wait_until(lambda: self._get("/health"), 30, "Meilisearch answers")
         self._finish("PUT", "/indexes/all/settings/searchable-attributes", searched)
+        self._finish("PUT", "/indexes/all/settings/filterable-attributes", facets)
         numbered = [{"id": number, **one} for number, one in enumerate(documents)]
         self._finish("POST", "/indexes/all/documents?primaryKey=id", numbered)
-        return Searcher(self._port, "/indexes/all/search", self._process.pid)
+        return Searcher(self.port, "/indexes/all/search", self._process.pid)

@@ -23,12 +23,14 @@ from . import pages, puts, texts
 from .peers import Meilisearch, Searcher
 
 CLIENTS = 8
+# troupe highlights by default.
+OURS, THEIRS = "/v1/search?", "/indexes/all/search?attributesToHighlight=*&"
 WORDS = pages.vocabulary()
 QUERIES = [f"{first} {second}" for first, second in itertools.combinations(WORDS[:8], 2)]
 
 
 def _rate(port: int, path: str, clients: int, options: argparse.Namespace) -> float:
-    paths = [f"{path}?q={query.replace(' ', '%20')}&facets=colour&limit=20" for query in QUERIES]
+    paths = [f"{path}q={query.replace(' ', '%20')}&facets=colour&limit=20" for query in QUERIES]
     file = texts.write(paths, options.folder / "paths.txt")
     return float(wrk.run(f"http://127.0.0.1:{port}", clients, options.seconds, [file], "paths.lua").rate)
 
@@ -89,34 +91,35 @@ def _beside(ours: Troupe, instructions: Callable[[], float], options: argparse.N
         return rates(title, results["this"], "other", results["other"])
 
     def speedup(system: Troupe) -> float:
-        return _rate(system.port, "/v1/search", CLIENTS, options) / _rate(system.port, "/v1/search", 1, options)
+        return _rate(system.port, OURS, CLIENTS, options) / _rate(system.port, OURS, 1, options)
 
     def latency(system: Troupe) -> float:
         return pages.beside_heaviest(_searcher(system), system.port, WORDS, options.seconds)[0]
 
     builds = {"this": None, "other": options.beside}
+    of_builds: dict[str, Callable[[Path | None, argparse.Namespace], float]] = {
+        "cores busy while values are embedded": _busy_cores, "puts/s while the leader embeds": puts.rate_with_model}
     with _shop("other", options.beside, options) as other:
         systems = {"this": ours, "other": other}
         found = [row(title, {name: partial(measure, system) for name, system in systems.items()})
                  for title, measure in ((f"searches/s of {CLIENTS} clients against one", speedup),
                                         ("one word beside the heaviest search, p99 ms", latency))]
         found += [row(title, {name: partial(measure, build, options) for name, build in builds.items()})
-                  for title, measure in (("cores busy while values are embedded", _busy_cores),
-                                         ("puts/s while the leader embeds", puts.rate_with_model))]
+                  for title, measure in of_builds.items()]
         theirs = _instructions(other)[0]
     return [*found, Row("instructions of a search", instructions(), "other", theirs, exact=True)]
 
 
 def _rates(system: Troupe, options: argparse.Namespace) -> list[Row]:
     title = f"two frequent words with a facet among {options.products:,} records, searches/s of {CLIENTS} clients"
-    measures = {"troupe": partial(_rate, system.port, "/v1/search", CLIENTS, options),
-                "one client": partial(_rate, system.port, "/v1/search", 1, options)}
+    measures = {"troupe": partial(_rate, system.port, OURS, CLIENTS, options),
+                "one client": partial(_rate, system.port, OURS, 1, options)}
     with contextlib.ExitStack() as stack:
         if options.meilisearch:
             peer = stack.enter_context(Meilisearch(options.meilisearch, options.folder / "meilisearch"))
             records = (record for _, record in itertools.islice(pages.products(WORDS), options.products))
             peer.load(records, ["name", "brand", "colour"], facets=["colour"]).wait_for_rest()
-            measures["Meilisearch"] = partial(_rate, peer.port, "/indexes/all/search", CLIENTS, options)
+            measures["Meilisearch"] = partial(_rate, peer.port, THEIRS, CLIENTS, options)
         results = turns.take("searches/s", options.rounds, measures)
     ours = results.pop("troupe")
     return [rates(title, ours, name, theirs) for name, theirs in results.items()]

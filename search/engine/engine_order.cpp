@@ -128,6 +128,7 @@ std::vector<engine::impl::ranked> engine::impl::first_matches(const plan& p, con
                                                               std::size_t depth, std::uint64_t& total) const {
   auto ask = text_part(p, depth);
   if (among != nullptr) ask.among = among;
+  ask.among_all_match = among != nullptr;
   if (p.keys.empty()) return text_hits(ask, total);
   const bool by_score = is_score(p.keys.front()) && p.keys.front().descending;
   text_answer scored;

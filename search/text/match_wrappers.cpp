@@ -57,11 +57,12 @@ private:
 class restriction_cursor final : public match_cursor {
 public:
   restriction_cursor(cursor_ptr all, const slot_set& to, std::uint64_t count)
-      : all_(std::move(all)), to_(to), count_(count) {
+      : all_(std::move(all)), to_(to), count_(count), leads_(count < all_->cost() / 2) {
     skip_others();
   }
 
   void next() override {
+    if (leads_) return seek(to_.next(slot_ + 1));
     all_->next();
     skip_others();
   }
@@ -70,6 +71,7 @@ public:
     skip_others();
   }
   void next_competitive(double min_score, slot_t until) override {
+    if (leads_ && all_->bound() >= min_score) return next();
     all_->next_competitive(min_score, until);
     skip_others();
   }
@@ -97,6 +99,7 @@ private:
   cursor_ptr all_;
   const slot_set& to_;
   std::uint64_t count_;
+  bool leads_; ///< the set has far fewer members, so they say where to look next
 };
 
 } // namespace

@@ -31,11 +31,21 @@ void pack(const std::uint32_t* values, std::size_t count, unsigned bits, std::ui
 template <class Use>
 void unpack(const std::uint8_t* in, std::size_t count, unsigned bits, Use use) {
   const auto mask = (std::uint64_t{1} << bits) - 1;
-  for (std::size_t i = 0; i < count; ++i) {
+  const auto word_at = [&](std::size_t i) {
     std::uint64_t word;
     std::memcpy(&word, in + i * bits / 8, sizeof word);
-    use(i, static_cast<std::uint32_t>(word >> i * bits % 8 & mask));
+    return word >> i * bits % 8;
+  };
+  std::size_t i = 0;
+  // In the lists of frequent words, eight integers fit into one load.
+  for (; bits <= 8 && i + 8 <= count; i += 8) {
+    auto word = word_at(i);
+#pragma GCC unroll 8
+    for (std::size_t k = 0; k < 8; ++k, word >>= bits)
+      use(i + k, static_cast<std::uint32_t>(word & mask));
   }
+  for (; i < count; ++i)
+    use(i, static_cast<std::uint32_t>(word_at(i) & mask));
 }
 
 unsigned bits_of_largest(const std::uint32_t* values, std::size_t count) {
@@ -77,6 +87,12 @@ posting_block::posting_block(const decoded_postings& from, const slot_table& slo
 void posting_block::read_slots(const slot_table& slots, slot_t* out) const {
   auto s = first(slots) - 1;
   unpack(bytes_.get(), size_, slot_bits_, [&](std::size_t i, std::uint32_t step) { out[i] = s += step + 1; });
+}
+
+void posting_block::insert_slots(const slot_table& slots, slot_set& into) const {
+  auto s = first(slots) - 1;
+  unpack(bytes_.get(), size_, slot_bits_,
+         [&](std::size_t, std::uint32_t step) { into.insert(s += step + 1); });
 }
 
 void posting_block::read_counts(std::uint32_t* out) const {

@@ -9,7 +9,7 @@
 // occurrence is relative to part 0, field 0, position 0.
 
 #include "search/documents/varint.hpp"
-#include "search/text/slot_table.hpp"
+#include "search/text/slot_set.hpp"
 
 #include <algorithm>
 #include <array>
@@ -128,6 +128,7 @@ public:
   const block_bounds& bounds() const { return bounds_; }
 
   void read_slots(const slot_table& slots, slot_t* out) const;
+  void insert_slots(const slot_table& slots, slot_set& into) const;
   void read_counts(std::uint32_t* out) const;
   const std::uint8_t* places() const { return bytes_.get() + places_at_; }
   /// Appends the postings of live slots to `out`.

@@ -139,15 +139,13 @@ void posting_list::insert_slots(const slot_table& slots, pace pacing, slot_set& 
   std::array<slot_t, block_postings> at;
   std::array<std::uint32_t, block_postings> counts;
   std::array<const std::uint8_t*, block_postings> places;
-  const auto insert = [&](std::uint32_t size) {
-    std::for_each_n(at.begin(), size, [&](slot_t s) { into.insert(s); });
-    pacing.spend(50 + size * std::size_t{4});
-  };
   for (std::size_t i = 0; i < blocks(); ++i) {
-    block(i).read_slots(slots, at.data());
-    insert(block(i).size());
+    block(i).insert_slots(slots, into);
+    pacing.spend(50 + block(i).size() * std::size_t{4});
   }
-  insert(read_tail(slots, at.data(), counts.data(), places.data()));
+  const auto size = read_tail(slots, at.data(), counts.data(), places.data());
+  std::for_each_n(at.begin(), size, [&](slot_t s) { into.insert(s); });
+  pacing.spend(50 + size * std::size_t{4});
 }
 
 void posting_list::read_live_tail(const slot_table& slots, decoded_postings& out) const {

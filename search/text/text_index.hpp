@@ -53,6 +53,7 @@ struct text_request {
   /// Unlike with `within`, other documents do not count for the scores either. Null: all.
   const index_view* view = nullptr;
   const slot_set* among = nullptr; ///< as `within`, for a set from slots_matching()
+  bool among_all_match = false;    ///< of these, so they need not be counted again
 };
 
 struct similar_words {

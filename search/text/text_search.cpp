@@ -121,7 +121,7 @@ text_answer collect(const index_view& view, const text_settings& settings, const
                     Best best) {
   const auto rank = ranking(view, settings);
   auto matches = plan(view, rank, ask);
-  const auto known = size_of(*matches, view.index().slots());
+  const auto known = ask.among_all_match ? ask.among->count() : size_of(*matches, view.index().slots());
   text_answer answer;
   answer.total = known.value_or(0);
   if (ask.hits_max == 0 && known) return answer;
@@ -133,7 +133,8 @@ text_answer collect(const index_view& view, const text_settings& settings, const
     if (ask.hits_max > 0 && !(selects && matches->bound() < best.min_score() * (1 - rounding))) {
       double score = 0;
       matches->add_score(score);
-      best.offer({view.index().slots().doc(matches->slot()), score});
+      if (!selects || score >= best.min_score())
+        best.offer({view.index().slots().doc(matches->slot()), score});
     }
     if (known && best.full())
       matches->next_competitive(best.min_score(), no_slot);

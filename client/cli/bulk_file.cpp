@@ -1,5 +1,6 @@
 #include "client/cli/bulk_file.hpp"
 
+#include "base/json_cursor.hpp"
 #include "client/cli/json.hpp"
 #include "net/json/json.hpp"
 #include "net/json/options.hpp"
@@ -42,30 +43,14 @@ std::vector<bulk_item> items_in_lines(std::string_view text) {
 std::vector<bulk_item> items_in_array(std::string_view text) {
   std::vector<bulk_item> items;
   net::text_position place;
-  std::size_t depth = 0;
-  std::size_t begin = 0; // of the item that is open; 0: none is
-  bool in_string = false;
-  bool escaped = false;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const char c = text[at];
-    if (in_string) {
-      in_string = escaped || c != '"';
-      escaped = !escaped && c == '\\';
-    } else if (depth == 1 && (c == ',' || c == ']')) {
-      if (begin != 0) items.back().text = text.substr(begin, at - begin);
-      begin = 0;
-    } else if (static_cast<unsigned char>(c) > ' ') {
-      if (depth == 1 && begin == 0) {
-        begin = at;
-        items.push_back({{}, place});
-      }
-      in_string = c == '"';
-      if (c == '{' || c == '[') ++depth;
-      if (c == '}' || c == ']') --depth;
-    }
-    if ((static_cast<unsigned char>(c) & 0xC0) != 0x80) ++place.column;
-    if (c == '\n') place = {place.line + 1};
-  }
+  std::size_t placed = 0;
+  json_cursor in{text};
+  in.blanks();
+  in.elements([&] {
+    place = net::position_after(in.since(std::exchange(placed, in.place())), place);
+    items.push_back({in.value(), place});
+    return true;
+  });
   return items;
 }
 

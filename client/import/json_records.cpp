@@ -16,7 +16,7 @@ bool is_foreign(const json_member& member) {
   return std::ranges::find(dump_members, member.name) == dump_members.end();
 }
 
-/// Follows strings and brackets, and checks nothing.
+/// Finds the end of a record that arrives in chunks, which json_cursor cannot read. It checks nothing.
 struct json_nesting {
   std::size_t depth = 0;
   bool in_string = false;
@@ -38,12 +38,6 @@ struct json_nesting {
 
 } // namespace
 
-std::string unquoted(std::string_view json_string) {
-  if (json_string.find('\\') == std::string_view::npos)
-    return std::string{json_string.substr(1, json_string.size() - 2)};
-  return net::read_json(json_string, 1).value().text;
-}
-
 result<char> json_records::peek() {
   if (chunk_.empty()) {
     const auto chunk = from_.next_chunk();
@@ -54,12 +48,7 @@ result<char> json_records::peek() {
 }
 
 void json_records::skip(std::size_t bytes) {
-  for (const char c : chunk_.substr(0, bytes)) {
-    if (c == '\n')
-      at_ = {at_.line + 1, 1};
-    else if ((c & 0xC0) != 0x80)
-      ++at_.column;
-  }
+  at_ = net::position_after(chunk_.substr(0, bytes), at_);
   chunk_.remove_prefix(bytes);
 }
 
@@ -130,21 +119,12 @@ result<void> json_records::copy_object() {
 
 void json_records::find_members() {
   members_.clear();
-  const auto text = compact();
-  json_nesting nesting;
-  std::size_t begin = 1;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (nesting.depth == 1 && !nesting.in_string && (c == ':' || c == ',' || c == '}') && i > begin) {
-      const auto piece = text.substr(begin, i - begin);
-      if (c == ':')
-        members_.push_back({unquoted(piece), {}});
-      else
-        members_.back().value = piece;
-      begin = i + 1;
-    }
-    nesting.pass(c);
-  }
+  json_cursor in{compact()};
+  in.elements([&] {
+    auto name = unescaped(in.name());
+    members_.push_back({std::move(name), in.value()});
+    return true;
+  });
 }
 
 result<bool> json_records::next() {

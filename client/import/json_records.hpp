@@ -2,6 +2,7 @@
 
 // The objects of a JSON file, one at a time: those of an array, or those that follow each other.
 
+#include "base/json_cursor.hpp"
 #include "client/files/text_reader.hpp"
 #include "client/import/fields.hpp"
 #include "command/limits.hpp"
@@ -26,8 +27,6 @@ struct json_member {
   std::string name;
   std::string_view value; ///< as JSON
 };
-/// The characters of a valid JSON string.
-std::string unquoted(std::string_view json_string);
 
 class json_records {
 public:

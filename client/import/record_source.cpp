@@ -122,7 +122,7 @@ private:
     if (seen == nullptr) return;
     if (is_number_value(member.value)) ++seen->numbers;
     if (!member.value.starts_with('"')) return;
-    const auto text = unquoted(member.value);
+    const auto text = unescaped(member.value);
     if (trimmed(text).empty()) return;
     if (seen->strings.cells() == 0) {
       seen->first_string = records_->where();
@@ -166,7 +166,7 @@ private:
     if (!name) return std::optional<std::string>{};
     const auto* member = member_named(records_->members(), *name);
     if (member == nullptr || member->value == "null") return std::optional{std::string{}};
-    if (member->value.starts_with('"')) return std::optional{unquoted(member->value)};
+    if (member->value.starts_with('"')) return std::optional{unescaped(member->value)};
     if (is_number_value(member->value))
       return std::optional{std::string{without_zero_fraction(member->value)}};
     return refusal(
@@ -179,7 +179,7 @@ private:
     const auto value = member.value;
     if (known != fields_.end() && known->second.has_given_type) {
       const auto& cells = known->second.strings;
-      if (value.starts_with('"')) return cells.append(converted_, unquoted(value), records_->where());
+      if (value.starts_with('"')) return cells.append(converted_, unescaped(value), records_->where());
       const bool is_scalar = is_number_value(value) || value == "true" || value == "false";
       const bool numeric = cells.type() == column_type::number || cells.type() == column_type::decimal_comma;
       if (is_scalar && !(numeric && is_number_value(value)))

@@ -1,6 +1,6 @@
 #include "net/json/json.hpp"
 
-#include "base/utf8.hpp"
+#include "base/json_cursor.hpp"
 #include "command/limits.hpp"
 #include "net/json/mistake.hpp"
 #include "net/json/text.hpp"
@@ -8,7 +8,6 @@
 #include <absl/strings/numbers.h>
 #include <boost/json/basic_parser_impl.hpp>
 
-#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <optional>
@@ -50,126 +49,15 @@ struct checker {
   bool on_comment(boost_view, error_code&) { return true; }
 };
 
-/// The code point of `\u` and what `rest` begins with: four digits, or those of a surrogate pair. Removes it
-/// from `rest`.
-char32_t take_code_point(std::string_view& rest) {
-  const auto take_unit = [&] {
-    std::uint32_t unit = 0;
-    std::from_chars(rest.data(), rest.data() + 4, unit, 16);
-    rest.remove_prefix(4);
-    return unit;
-  };
-  const char32_t first = take_unit();
-  if (first < 0xD800 || first > 0xDFFF) return first;
-  rest.remove_prefix(2); // the `\u` of the second half
-  return 0x10000 + ((first - 0xD800) << 10) + (take_unit() - 0xDC00);
-}
-
-/// The characters of a string; `inside` is what stands between its quotes.
-std::string unescaped(std::string_view inside) {
-  std::string text;
-  for (;;) {
-    const auto backslash = inside.find('\\');
-    text += inside.substr(0, backslash);
-    if (backslash == std::string_view::npos) return text;
-    const char kind = inside[backslash + 1];
-    inside.remove_prefix(backslash + 2);
-    switch (kind) {
-    case 'b': text += '\b'; break;
-    case 'f': text += '\f'; break;
-    case 'n': text += '\n'; break;
-    case 'r': text += '\r'; break;
-    case 't': text += '\t'; break;
-    case 'u': append_utf8(take_code_point(inside), text); break;
-    default: text += kind; // a quote, a slash or a backslash
-    }
-  }
-}
-
-/// Moves through a text that check_json() has accepted, so it expects no mistakes.
-class json_cursor {
-public:
-  explicit json_cursor(std::string_view text) : text_(text) {}
-
-  /// The first character of the next token, which stays the next one.
-  char next() {
-    while (is_blank(text_[at_]))
-      ++at_;
-    return text_[at_];
-  }
-  void skip() { ++at_; }
-  std::size_t offset() const { return at_; }
-  /// Whether nothing but blanks is left.
-  bool at_end() {
-    while (at_ < text_.size() && is_blank(text_[at_]))
-      ++at_;
-    return at_ == text_.size();
-  }
-  /// Passes over a comma, if one is next.
-  void skip_comma() {
-    if (next() == ',') skip();
-  }
-
-  /// Passes over a string, which is next, and returns what stands between its quotes.
-  std::string_view string() {
-    const auto begin = ++at_;
-    for (;;) {
-      const auto quote = text_.find('"', at_);
-      at_ = quote + 1;
-      auto escapes = quote; // where the backslashes before the quote begin
-      while (escapes > begin && text_[escapes - 1] == '\\')
-        --escapes;
-      if ((quote - escapes) % 2 == 0) return text_.substr(begin, quote - begin);
-    }
-  }
-
-  /// Passes over a whole value, which is next, and returns its text.
-  std::string_view value() {
-    const auto begin = at_;
-    std::size_t depth = 0;
-    do {
-      switch (text_[at_]) {
-      case '"': string(); break;
-      case '{':
-      case '[':
-        ++depth;
-        ++at_;
-        break;
-      case '}':
-      case ']':
-        --depth;
-        ++at_;
-        break;
-      default:
-        while (++at_ < text_.size() && !ends_scalar(text_[at_])) {
-        }
-      }
-    } while (depth > 0);
-    return text_.substr(begin, at_ - begin);
-  }
-
-private:
-  static constexpr bool is_blank(char c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t'; }
-  static constexpr bool ends_scalar(char c) {
-    return is_blank(c) || c == ',' || c == '"' || c == '[' || c == ']' || c == '{' || c == '}';
-  }
-
-  std::string_view text_;
-  std::size_t at_ = 0;
-};
-
 /// What stands in {"base64":"..."}. None when the value is anything else.
 std::optional<std::string> only_base64(std::string_view value) {
-  if (!value.starts_with('{')) return std::nullopt;
-  json_cursor cursor{value};
-  cursor.skip();
-  if (cursor.next() != '"' || unescaped(cursor.string()) != "base64") return std::nullopt;
-  cursor.next();
-  cursor.skip(); // the colon
-  if (cursor.next() != '"') return std::nullopt;
-  const auto encoded = cursor.string();
-  if (cursor.next() != '}') return std::nullopt;
-  return unescaped(encoded);
+  json_cursor in{value};
+  if (!in.take('{')) return std::nullopt;
+  in.blanks();
+  if (!in.sees('"') || unescaped(in.name()) != "base64" || !in.sees('"')) return std::nullopt;
+  const auto encoded = in.string();
+  in.blanks();
+  return in.sees('}') ? std::optional{unescaped(encoded)} : std::nullopt;
 }
 
 /// Builds the tree of a text that check_json() has accepted.
@@ -185,17 +73,18 @@ public:
   /// `depth`: the arrays and objects around it.
   bool read(json_node& node, std::size_t depth = 0) {
     if (!count()) return false;
-    const char first = cursor_.next();
-    if (depth == depth_max_ && (first == '{' || first == '[')) return too_deep("the body");
-    switch (first) {
-    case '{': return read_object(node, depth + 1);
-    case '[': return read_array(node, depth + 1);
-    case '"':
-      node.tag = json_node::kind::string;
-      node.text = unescaped(cursor_.string());
-      return true;
+    cursor_.blanks();
+    if (cursor_.sees('{') || cursor_.sees('[')) {
+      if (depth == depth_max_) return too_deep("the body");
+      return cursor_.sees('{') ? read_object(node, depth + 1) : read_array(node, depth + 1);
     }
     const auto text = cursor_.value();
+    const char first = text.front();
+    if (first == '"') {
+      node.tag = json_node::kind::string;
+      node.text = unescaped(text);
+      return true;
+    }
     node.tag = first == 'n'                   ? json_node::kind::null
                : first == 't' || first == 'f' ? json_node::kind::boolean
                                               : json_node::kind::number;
@@ -206,7 +95,7 @@ public:
 
   const error& failure() const { return failure_; }
   /// Of the first byte that was not read.
-  std::size_t offset() const { return cursor_.offset(); }
+  std::size_t offset() const { return cursor_.place(); }
 
 private:
   bool fail(std::string why, errc code = errc::invalid_argument) {
@@ -229,30 +118,20 @@ private:
 
   bool read_object(json_node& node, std::size_t depth) {
     node.tag = json_node::kind::object;
-    cursor_.skip();
-    for (; cursor_.next() != '}'; cursor_.skip_comma()) {
-      const auto& name = node.names.emplace_back(unescaped(cursor_.string()));
-      cursor_.next();
-      cursor_.skip(); // the colon
-      const bool is_array = cursor_.next() == '[';
+    return cursor_.elements([&] {
+      const auto& name = node.names.emplace_back(unescaped(cursor_.name()));
+      const bool is_array = cursor_.sees('[');
       auto& member = node.children.emplace_back();
-      if (!(name == "value"                         ? read_value(member)
-            : name == "vector" && is_array          ? read_vector(member)
-            : name == "further_vectors" && is_array ? read_vectors(member)
-                                                    : read(member, depth)))
-        return false;
-    }
-    cursor_.skip();
-    return true;
+      return name == "value"                         ? read_value(member)
+             : name == "vector" && is_array          ? read_vector(member)
+             : name == "further_vectors" && is_array ? read_vectors(member)
+                                                     : read(member, depth);
+    });
   }
 
   bool read_array(json_node& node, std::size_t depth) {
     node.tag = json_node::kind::array;
-    cursor_.skip();
-    for (; cursor_.next() != ']'; cursor_.skip_comma())
-      if (!read(node.children.emplace_back(), depth)) return false;
-    cursor_.skip();
-    return true;
+    return cursor_.elements([&] { return read(node.children.emplace_back(), depth); });
   }
 
   bool read_value(json_node& node) {
@@ -262,7 +141,7 @@ private:
     if (may_be_too_deep_ && !check_json(text, depth_max_)) return too_deep("a value");
     if (text.starts_with('"')) {
       node.type = media_type::text;
-      node.text = unescaped(text.substr(1, text.size() - 2));
+      node.text = unescaped(text);
     } else if (const auto encoded = only_base64(text)) {
       auto bytes = from_base64(*encoded);
       if (!bytes) return fail("\"base64\" is not valid base64");
@@ -278,8 +157,7 @@ private:
   bool read_vector(json_node& node) {
     if (!count()) return false;
     node.tag = json_node::kind::vector;
-    cursor_.skip();
-    for (; cursor_.next() != ']'; cursor_.skip_comma()) {
+    const bool is_read = cursor_.elements([&] {
       const auto text = cursor_.value();
       if (text.front() != '-' && (text.front() < '0' || text.front() > '9'))
         return fail("\"vector\" holds something that is not a number");
@@ -290,20 +168,17 @@ private:
         return fail("\"vector\" holds more than " + std::to_string(limits::vector_dimension_max) + " numbers",
                     errc::too_large);
       node.numbers.push_back(number);
-    }
-    cursor_.skip();
-    return !node.numbers.empty() || fail("\"vector\" is empty");
+      return true;
+    });
+    return is_read && (!node.numbers.empty() || fail("\"vector\" is empty"));
   }
 
   bool read_vectors(json_node& node) {
     node.tag = json_node::kind::array;
-    cursor_.skip();
-    for (; cursor_.next() != ']'; cursor_.skip_comma()) {
-      if (cursor_.next() != '[') return fail("\"further_vectors\" holds something that is not an array");
-      if (!read_vector(node.children.emplace_back())) return false;
-    }
-    cursor_.skip();
-    return true;
+    return cursor_.elements([&] {
+      if (!cursor_.sees('[')) return fail("\"further_vectors\" holds something that is not an array");
+      return read_vector(node.children.emplace_back());
+    });
   }
 
   json_cursor cursor_;
@@ -316,14 +191,19 @@ private:
 
 } // namespace
 
-std::string describe_position(std::string_view text, std::size_t offset, text_position start) {
+text_position position_after(std::string_view text, text_position start) {
   auto place = start;
-  for (const char c : text.substr(0, offset)) {
+  for (const char c : text) {
     if (c == '\n')
       place = {place.line + 1, 1};
     else if ((c & 0xC0) != 0x80)
       ++place.column;
   }
+  return place;
+}
+
+std::string describe_position(std::string_view text, std::size_t offset, text_position start) {
+  const auto place = position_after(text.substr(0, offset), start);
   return "line " + std::to_string(place.line) + ", column " + std::to_string(place.column);
 }
 
@@ -359,12 +239,13 @@ result<json_node> read_json(std::string_view text, std::size_t depth_max, text_p
 
 std::string compact_json(std::string_view text) {
   std::string compact;
-  for (json_cursor cursor{text}; !cursor.at_end();) {
-    if (cursor.next() == '"') {
-      append_json_string(compact, unescaped(cursor.string()));
+  json_cursor in{text};
+  for (in.blanks(); in.place() < text.size(); in.blanks()) {
+    if (const char next = text[in.place()]; next == '"') {
+      append_json_string(compact, unescaped(in.string()));
     } else {
-      compact += cursor.next();
-      cursor.skip();
+      compact += next;
+      in.take(next);
     }
   }
   return compact;

@@ -27,6 +27,8 @@ struct text_position {
   std::uint64_t line = 1;
   std::uint64_t column = 1;
 };
+/// Where a text ends that begins at `start`.
+text_position position_after(std::string_view text, text_position start);
 /// The place of the byte at `offset` in a text that begins at `start`, as in "line 4, column 23".
 std::string describe_position(std::string_view text, std::size_t offset, text_position start = {});
 

@@ -1,6 +1,6 @@
 #include "net/json/mistake.hpp"
 
-#include "base/utf8.hpp"
+#include "base/json_cursor.hpp"
 
 #include <absl/strings/ascii.h>
 
@@ -25,27 +25,6 @@ std::string not_utf8_cause(char32_t byte) {
   return "the byte " + in_hex("0x%02X", byte) + " is not UTF-8; save the text as UTF-8";
 }
 
-bool is_json_number(std::string_view word) {
-  const auto take = [&](std::string_view one_of) {
-    if (word.empty() || one_of.find(word.front()) == std::string_view::npos) return false;
-    word.remove_prefix(1);
-    return true;
-  };
-  const auto take_digits = [&] {
-    const auto count = std::min(word.find_first_not_of("0123456789"), word.size());
-    word.remove_prefix(count);
-    return count > 0;
-  };
-  take("-");
-  if (!take("0") && !take_digits()) return false;
-  if (take(".") && !take_digits()) return false;
-  if (take("eE")) {
-    take("+-");
-    if (!take_digits()) return false;
-  }
-  return word.empty();
-}
-
 /// Why letters or digits outside of a string are no value.
 std::string word_cause(std::string_view word) {
   constexpr std::size_t shown_max = 24;
@@ -68,17 +47,19 @@ std::optional<std::uint32_t> escaped_unit(std::string_view rest) {
   return unit;
 }
 
+/// Takes one token at a time from the cursor, and knows what may come next.
 class mistake_finder {
 public:
-  mistake_finder(std::string_view text, std::size_t depth_max) : text_(text), depth_max_(depth_max) {}
+  mistake_finder(std::string_view text, std::size_t depth_max)
+      : text_(text), in_(text), depth_max_(depth_max) {}
 
   found_mistake find() {
     for (;;) {
-      at_ = std::min(text_.find_first_not_of(" \t\r\n", at_), text_.size());
+      in_.blanks();
+      at_ = in_.place();
       if (at_ == text_.size()) return end_of_text();
-      const auto token = at_;
       if (auto found = read_token()) return found;
-      previous_ = token;
+      previous_ = at_;
     }
   }
 
@@ -133,7 +114,7 @@ private:
   }
 
   found_mistake pass(expected next) {
-    ++at_;
+    in_.take(text_[at_]);
     next_ = next;
     return std::nullopt;
   }
@@ -162,50 +143,48 @@ private:
     const auto rest = text_.substr(at_);
     const std::string_view word{rest.begin(), std::ranges::find_if_not(rest, in_word)};
     if (word.empty()) return here("a value is missing");
-    if (word != "true" && word != "false" && word != "null" && !is_json_number(word))
-      return here(word_cause(word));
-    at_ += word.size();
+    if (in_.value() != word || in_.failed()) return here(word_cause(word));
     next_ = expected::comma;
     return std::nullopt;
   }
 
   found_mistake read_string() {
-    const auto begin = at_++;
-    while (at_ < text_.size()) {
-      const auto c = decode_utf8(text_, at_);
-      if (!c.valid) return here(not_utf8_cause(c.value));
-      if (c.value == '"') return pass(next_ == expected::name ? expected::colon : expected::comma);
-      if (c.value == '\n' || c.value == '\r')
-        return here("a line break in a string; write \\n, or close the string");
-      if (c.value < 0x20) return here("a control character in a string; write " + in_hex("\\u%04x", c.value));
-      if (c.value != '\\')
-        at_ += c.size;
-      else if (auto found = read_escape())
-        return found;
-    }
-    return json_mistake{begin, "the text ends before this string is closed"};
+    in_.string();
+    const auto end = in_.failed() ? in_.mistake() : in_.place();
+    if (auto found = broken_character(end)) return found;
+    next_ = next_ == expected::name ? expected::colon : expected::comma;
+    if (!in_.failed()) return std::nullopt;
+    const auto rest = text_.substr(end);
+    if (rest.empty() || rest == "\\") return here("the text ends before this string is closed");
+    if (rest[0] == '\\')
+      return json_mistake{end, "this backslash begins no escape; write \\\\ for a backslash"};
+    if (rest[0] == '\n' || rest[0] == '\r')
+      return json_mistake{end, "a line break in a string; write \\n, or close the string"};
+    return json_mistake{end, "a control character in a string; write " +
+                                 in_hex("\\u%04x", static_cast<unsigned char>(rest[0]))};
   }
 
-  found_mistake read_escape() {
-    const auto rest = text_.substr(at_);
-    if (rest.size() == 1 || std::string_view{"\"\\/bfnrt"}.find(rest[1]) != none) {
-      at_ += 2;
-      return std::nullopt;
+  /// What the cursor lets pass in the current string, before `end`.
+  found_mistake broken_character(std::size_t end) const {
+    for (auto at = at_; at < end;) {
+      const auto c = decode_utf8(text_, at);
+      if (!c.valid) return json_mistake{at, not_utf8_cause(c.value)};
+      const auto rest = text_.substr(at);
+      const auto unit = escaped_unit(rest).value_or(0);
+      const bool is_pair =
+          unit >> 10 == 0xD800 >> 10 && escaped_unit(rest.substr(6)).value_or(0) >> 10 == 0xDC00 >> 10;
+      if (unit >= 0xD800 && unit <= 0xDFFF && !is_pair)
+        return json_mistake{at, std::string{rest.substr(0, 6)} +
+                                    " is half a surrogate pair; was the text cut inside a character?"};
+      at += is_pair ? 12 : c.value == '\\' ? 2 : c.size;
     }
-    const auto unit = escaped_unit(rest);
-    if (!unit) return here("this backslash begins no escape; write \\\\ for a backslash");
-    const bool is_pair =
-        *unit >> 10 == 0xD800 >> 10 && escaped_unit(rest.substr(6)).value_or(0) >> 10 == 0xDC00 >> 10;
-    if (*unit >= 0xD800 && *unit <= 0xDFFF && !is_pair)
-      return here(std::string{rest.substr(0, 6)} +
-                  " is half a surrogate pair; was the text cut inside a character?");
-    at_ += is_pair ? 12 : 6;
     return std::nullopt;
   }
 
   std::string_view text_;
+  json_cursor in_;
   std::size_t depth_max_;
-  std::size_t at_ = 0;
+  std::size_t at_ = 0;            ///< where the current token begins
   std::size_t previous_ = none;   ///< where the last token began
   std::vector<std::size_t> open_; ///< where the open arrays and objects began
   expected next_ = expected::value;

@@ -1,6 +1,6 @@
 #include "storage/state/embedded_text.hpp"
 
-#include "storage/state/json_cursor.hpp"
+#include "base/json_cursor.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -31,31 +31,21 @@ private:
 
   void read(std::size_t depth_left) {
     in_.blanks();
-    if (depth_left > 0 && in_.take('{')) {
-      read_elements('}', depth_left - 1);
-    } else if (depth_left > 0 && in_.take('[')) {
-      read_elements(']', depth_left - 1);
+    if (const bool is_object = in_.sees('{'); depth_left > 0 && (is_object || in_.sees('['))) {
+      in_.elements([&, outer = path_.size()] {
+        if (is_object) {
+          const auto name = in_.name();
+          if (in_.failed()) return false;
+          path_.append(".").append(unescaped(name));
+        }
+        read(depth_left - 1);
+        path_.resize(outer);
+        return true;
+      });
     } else if (const auto passed = in_.value(); !in_.failed() && passed.starts_with('"')) {
       add(passed);
     }
     in_.blanks();
-  }
-
-  void read_elements(char closer, std::size_t depth_left) {
-    in_.blanks();
-    if (in_.take(closer)) return;
-    const auto outer = path_.size();
-    do {
-      in_.blanks();
-      if (closer == '}') {
-        const auto name = in_.name();
-        if (in_.failed()) return;
-        path_.append(".").append(unescaped(name));
-      }
-      read(depth_left);
-      path_.resize(outer);
-    } while (in_.take(','));
-    in_.expect(closer);
   }
 
   void add(std::string_view quoted) {

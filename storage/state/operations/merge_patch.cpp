@@ -3,7 +3,7 @@
 // Every byte of the result is an apply rule, and a library's writer would not keep the bytes of numbers and
 // strings.
 
-#include "storage/state/json_cursor.hpp"
+#include "base/json_cursor.hpp"
 #include "storage/state/operations/operations.hpp"
 
 #include <list>

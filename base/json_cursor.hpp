@@ -1,17 +1,18 @@
 #pragma once
 
-// What counts as JSON in the state is an apply rule. So no library decides it, whose version could differ
-// between nodes.
+// The scanner for JSON whose bytes have to stay as they are. What it accepts and returns is an apply rule, of
+// patches and of embedded texts. So no library decides it, whose version could differ between nodes.
 
 #include "base/json_number.hpp"
 #include "base/utf8.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
 #include <string>
 #include <string_view>
 
-namespace troupe::storage {
+namespace troupe {
 
 /// Passes over JSON (RFC 8259) and returns the bytes it passed. After a mistake it is at the end.
 class json_cursor {
@@ -24,10 +25,13 @@ public:
     return !failed_ && at_ == text_.size() && is_utf8(text_);
   }
   void fail() {
+    if (!failed_) mistake_ = at_;
     failed_ = true;
     at_ = text_.size();
   }
   bool failed() const { return failed_; }
+  /// After a mistake: where it was noticed; in a string, where its character or escape begins.
+  std::size_t mistake() const { return mistake_; }
   std::size_t place() const { return at_; }
   std::string_view since(std::size_t begin) const { return text_.substr(begin, at_ - begin); }
   bool sees(char c) const { return at_ < text_.size() && text_[at_] == c; }
@@ -39,7 +43,38 @@ public:
   void expect(char c) {
     if (!take(c)) fail();
   }
-  std::string_view blanks() { return run_of(" \t\r\n"); }
+  std::string_view blanks() {
+    return run_of([](char c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t'; });
+  }
+
+  /// Passes over an array or object, and calls read() at each element or name. That passes over it and its
+  /// value, or returns false to stop there. Returns whether the end was reached.
+  template <class Read>
+  bool elements(Read read) {
+    const char closer = sees('{') ? '}' : ']';
+    expect(closer == '}' ? '{' : '[');
+    blanks();
+    if (take(closer)) return true;
+    do {
+      blanks();
+      if (failed_ || !read()) return false;
+      blanks();
+    } while (take(','));
+    expect(closer);
+    return !failed_;
+  }
+
+  /// With its quotes. Only finish() checks the encoding, and half a surrogate pair is no mistake.
+  std::string_view string() {
+    const auto begin = at_;
+    expect('"');
+    while (!failed_) {
+      run_of([](char c) { return c != '"' && c != '\\' && static_cast<unsigned char>(c) >= ' '; });
+      if (take('"')) break;
+      escape();
+    }
+    return since(begin);
+  }
 
   /// The name of a member, with its quotes. Goes on to the member's value.
   std::string_view name() {
@@ -74,7 +109,7 @@ private:
     }
     if (sees('"')) {
       string();
-    } else if (const auto word = run_of("0123456789+-.Eeaflnrstu");
+    } else if (const auto word = run_of(is_in_word);
                word != "true" && word != "false" && word != "null" && !is_json_number(word)) {
       fail();
     }
@@ -91,40 +126,31 @@ private:
     return false;
   }
 
-  std::string_view string() {
-    const auto begin = at_;
-    expect('"');
-    while (!failed_ && !take('"')) {
-      if (!take('\\')) {
-        step_if(at_ < text_.size() && static_cast<unsigned char>(text_[at_]) >= ' ');
-      } else if (!take('u')) {
-        step_if(sees_one_of("\"\\/bfnrt"));
-      } else {
-        for (int digit = 0; digit < 4; ++digit)
-          step_if(sees_one_of("0123456789abcdefABCDEF"));
-      }
-    }
-    return since(begin);
-  }
-
-  void step_if(bool valid) {
-    if (valid)
-      ++at_;
+  void escape() {
+    const auto rest = text_.substr(at_, 6);
+    if (rest.size() >= 2 && rest[0] == '\\' && std::string_view{"\"\\/bfnrt"}.find(rest[1]) != rest.npos)
+      at_ += 2;
+    else if (rest.size() == 6 && rest.starts_with("\\u") &&
+             rest.find_first_not_of("0123456789abcdefABCDEF", 2) == rest.npos)
+      at_ += 6;
     else
       fail();
   }
-  bool sees_one_of(std::string_view set) const {
-    return at_ < text_.size() && set.find(text_[at_]) != std::string_view::npos;
+
+  static bool is_in_word(char c) {
+    return (c >= '0' && c <= '9') || std::string_view{".-+Eeaflnrstu"}.find(c) != std::string_view::npos;
   }
-  std::string_view run_of(std::string_view set) {
+  template <class Fits>
+  std::string_view run_of(Fits fits) {
     const auto begin = at_;
-    while (sees_one_of(set))
-      ++at_;
+    at_ =
+        static_cast<std::size_t>(std::find_if_not(text_.begin() + begin, text_.end(), fits) - text_.begin());
     return since(begin);
   }
 
   std::string_view text_;
   std::size_t at_ = 0;
+  std::size_t mistake_ = 0;
   bool failed_ = false;
 };
 
@@ -138,7 +164,9 @@ inline std::string unescaped(std::string_view quoted) {
   std::string text;
   for (std::size_t at = 1; at + 1 < quoted.size(); ++at) {
     if (quoted[at] != '\\') {
-      text += quoted[at];
+      const auto end = std::min(quoted.find('\\', at), quoted.size() - 1);
+      text += quoted.substr(at, end - at);
+      at = end - 1;
     } else if (quoted[++at] != 'u') {
       const auto control = std::string_view{"bfnrt"}.find(quoted[at]);
       text += control == std::string_view::npos ? quoted[at] : "\b\f\n\r\t"[control];
@@ -156,4 +184,4 @@ inline std::string unescaped(std::string_view quoted) {
   return text;
 }
 
-} // namespace troupe::storage
+} // namespace troupe

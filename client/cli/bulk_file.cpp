@@ -44,7 +44,7 @@ std::vector<bulk_item> items_in_array(std::string_view text) {
   std::vector<bulk_item> items;
   net::text_position place;
   std::size_t placed = 0;
-  json_cursor in{text};
+  json_cursor in{net::without_byte_order_mark(text)};
   in.blanks();
   in.elements([&] {
     place = net::position_after(in.since(std::exchange(placed, in.place())), place);

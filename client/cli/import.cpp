@@ -131,12 +131,12 @@ exit_code show_dry_run(const cli_options& o, const importer::source& from,
                    "say whether it has others: " + why.detail;
     return say(o, why);
   }
-  const auto items = std::to_string(checked.items);
-  if (o.json_output)
-    return show(o, "{\"written\":0,\"items\":" + items + summary_json(from.about()) +
-                       ",\"first\":" + preview_json(checked) + "}\n");
-  return show(o, summary_text(from.about(), o.prefix) + preview_text(checked) + items +
-                     " items checked; nothing was written\n");
+  const auto members = [&](net::json_writer& out) {
+    add_summary(out, from.about());
+    add_preview(out, checked);
+  };
+  return show_checked(o, checked.items,
+                      {summary_text(from.about(), o.prefix) + preview_text(checked), members});
 }
 
 result<void> write_items(const cli_options& o, importer::source& from, bulk_loader& loader) {
@@ -196,8 +196,9 @@ exit_code import_file(cli_options o, const import_flags& flags) {
     return loading_stopped(o, loader, done.error(), "The command may be repeated with the same input");
   // Nothing was detected that the user of a dump does not know.
   if (from.about().form == importer::format::dump && o.prefix.empty()) return show_written(o, loader);
-  return show_written(o, loader,
-                      o.json_output ? summary_json(from.about()) : summary_text(from.about(), o.prefix));
+  return show_written(o, loader, {summary_text(from.about(), o.prefix), [&](net::json_writer& out) {
+                                    add_summary(out, from.about());
+                                  }});
 }
 
 /// Returns the options that it adds.

@@ -123,14 +123,14 @@ private:
   progress line_;
 };
 
-/// As show_written() takes it.
-std::string etcd_summary(const cli_options& o, const importer::etcd_copy& copy, bool continues) {
-  const auto revision = std::to_string(copy.revision);
-  const auto leases = std::to_string(copy.leases.size());
-  if (o.json_output) return ",\"etcd_revision\":" + revision + ",\"leases\":" + leases;
-  return "source   etcd at revision " + revision + "; keys get new revisions" +
-         (continues ? " above it\n" : "\n") +
-         (copy.leases.empty() ? "" : "leases   " + leases + ", each with its full TTL again\n");
+load_summary etcd_summary(const importer::etcd_copy& copy, bool continues) {
+  const auto leases = copy.leases.size();
+  auto lines = "source   etcd at revision " + std::to_string(copy.revision) + "; keys get new revisions" +
+               (continues ? " above it\n" : "\n") +
+               (leases == 0 ? "" : "leases   " + std::to_string(leases) + ", each with its full TTL again\n");
+  return {std::move(lines), [leases, revision = copy.revision](net::json_writer& out) {
+            out.add("etcd_revision", revision).add("leases", leases);
+          }};
 }
 
 } // namespace
@@ -146,10 +146,8 @@ exit_code run_import_etcd(const cli_options& o, const etcd_flags& flags, bool dr
   if (!keys) return say(o, keys.error());
   if (*keys == 0)
     report(o, "warning", o.prefix.empty() ? "etcd has no keys" : "etcd has no keys with this prefix");
-  const auto summary = etcd_summary(o, *copy, flags.continue_revisions);
-  if (dry_run)
-    return show(o, o.json_output ? "{\"written\":0,\"items\":" + std::to_string(*keys) + summary + "}\n"
-                                 : summary + std::to_string(*keys) + " items checked; nothing was written\n");
+  const auto summary = etcd_summary(*copy, flags.continue_revisions);
+  if (dry_run) return show_checked(o, *keys, summary);
 
   if (flags.continue_revisions) {
     // In etcd's numbers this is two above the source, so even a watch that has seen all is told to read

@@ -308,13 +308,10 @@ std::string get_json(const key_value& item, const std::optional<item_end>& end,
 
 std::string scan_item_json(const key_value& item, bool keys_only, const item_end* end,
                            const item_vectors* vectors) {
-  if (keys_only) {
-    std::string line = "{\"key\":";
-    net::append_json_bytes(line, item.key);
-    line += ",\"mod_revision\":";
-    net::append_number(line, item.mod_revision.value);
-    return line + "}\n";
-  }
+  if (keys_only)
+    return as_line(net::json_object([&](net::json_writer& out) {
+      out.add("key", net::json_bytes{item.key}).add("mod_revision", item.mod_revision.value);
+    }));
   const auto text = item.value.view();
   if (item.type != media_type::json || !net::check_json(text, net::json_depth_any))
     return as_line(net::value_document(item, end, vectors));
@@ -322,15 +319,14 @@ std::string scan_item_json(const key_value& item, bool keys_only, const item_end
   if (!value) {
     // An object like {"base64":"?"}. As base64 itself it can be read again.
     auto encoded = item;
-    encoded.value = blob{"{\"base64\":\"" + net::to_base64(text) + "\"}"};
+    encoded.value =
+        blob{net::json_object([&](net::json_writer& out) { out.add("base64", net::to_base64(text)); })};
     return as_line(net::value_document(encoded, end, vectors));
   }
-  auto line = net::value_document(item, end, vectors);
-  if (value->type != media_type::bytes && compact_json(*value) == text) return as_line(std::move(line));
-  line.back() = ',';
-  line += "\"exact\":";
-  net::append_json_string(line, text);
-  return as_line(line + "}");
+  return as_line(net::json_object([&](net::json_writer& out) {
+    net::add_item(out, item, false, end, vectors);
+    if (value->type == media_type::bytes || compact_json(*value) != text) out.add("exact", text);
+  }));
 }
 
 std::string count_json(std::uint64_t count, revision_t revision) {
@@ -371,11 +367,8 @@ std::string member_json(const node_id& id, const member_result& done) {
 }
 
 std::string error_json(std::string_view name, std::string_view detail) {
-  std::string line = "{\"error\":";
-  net::append_json_text(line, name);
-  line += ",\"detail\":";
-  net::append_json_text(line, detail);
-  return line + "}\n";
+  return as_line(
+      net::json_object([&](net::json_writer& out) { out.add("error", name).add("detail", detail); }));
 }
 
 } // namespace troupe::client

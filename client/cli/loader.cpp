@@ -106,11 +106,21 @@ exit_code loading_stopped(const cli_options& o, const bulk_loader& loader, const
   return why.kind == failure_kind::outcome_unknown ? exit_code::unknown : exit_code::no;
 }
 
-exit_code show_written(const cli_options& o, const bulk_loader& loader, const std::string& summary) {
+exit_code show_written(const cli_options& o, const bulk_loader& loader, const load_summary& summary) {
   report_refused_vectors(o, loader.refused_vectors());
-  const auto items = std::to_string(loader.written());
-  return show_change(o, o.json_output ? "{\"written\":" + items + summary + "}\n"
-                                      : summary + items + " items written\n");
+  if (!o.json_output)
+    return show_change(o, summary.lines + std::to_string(loader.written()) + " items written\n");
+  const auto fill = [&](net::json_writer& out) { summary.members(out.add("written", loader.written())); };
+  return show_change(o, net::json_object(fill) + '\n');
+}
+
+exit_code show_checked(const cli_options& o, std::uint64_t items, const load_summary& summary) {
+  if (!o.json_output)
+    return show(o, summary.lines + std::to_string(items) + " items checked; nothing was written\n");
+  const auto fill = [&](net::json_writer& out) {
+    summary.members(out.add("written", 0).add("items", items));
+  };
+  return show(o, net::json_object(fill) + '\n');
 }
 
 } // namespace troupe::client

@@ -3,6 +3,7 @@
 // Writes any number of keys in bulks within the limits of a transaction.
 
 #include "client/cli/commands.hpp"
+#include "net/json/writer.hpp"
 
 #include <cstdint>
 #include <string>
@@ -62,7 +63,13 @@ client_options options_for_loading(const cli_options& o);
 /// Reports `why`. If items were written before it, the exit codes for "nothing was changed" do not fit.
 exit_code loading_stopped(const cli_options& o, const bulk_loader& loader, const failure& why,
                           const std::string& hint);
-/// `summary`: lines before the count, or for JSON further members, each after a comma.
-exit_code show_written(const cli_options& o, const bulk_loader& loader, const std::string& summary = {});
+/// What is shown beside the count of items.
+struct load_summary {
+  std::string lines;
+  net::json_members members = [](net::json_writer&) {};
+};
+exit_code show_written(const cli_options& o, const bulk_loader& loader, const load_summary& summary = {});
+/// For a dry run.
+exit_code show_checked(const cli_options& o, std::uint64_t items, const load_summary& summary);
 
 } // namespace troupe::client

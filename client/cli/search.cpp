@@ -5,7 +5,7 @@
 #include "client/cli/table.hpp"
 #include "client/cli/text_input.hpp"
 #include "command/several_searches.hpp"
-#include "net/json/text.hpp"
+#include "net/json/writer.hpp"
 
 #include <unistd.h>
 
@@ -13,79 +13,36 @@ namespace troupe::client {
 
 namespace {
 
-/// Builds the body of POST /v1/search, whose parser checks it.
-class body_writer {
-public:
-  void text(std::string_view name, const std::string& value) {
-    begin(name);
-    net::append_json_text(body_, value);
-  }
-  void text(std::string_view name, const std::optional<std::string>& value) {
-    if (value) text(name, *value);
-  }
-  void number(std::string_view name, const std::optional<std::uint64_t>& value) {
-    if (!value) return;
-    begin(name);
-    net::append_number(body_, *value);
-  }
-  void number(std::string_view name, const std::optional<double>& value) {
-    if (!value) return;
-    begin(name);
-    net::append_number(body_, *value);
-  }
-  void flag(std::string_view name, bool value) {
-    if (!value) return;
-    begin(name);
-    body_ += "true";
-  }
-  void list(std::string_view name, const std::vector<std::string>& values) {
-    begin(name);
-    body_ += '[';
-    for (auto& value : values) {
-      if (&value != &values.front()) body_ += ',';
-      net::append_json_text(body_, value);
-    }
-    body_ += ']';
-  }
-  std::string take() { return (body_.empty() ? "{" : body_) + "}"; }
-
-private:
-  void begin(std::string_view name) {
-    body_ += body_.empty() ? '{' : ',';
-    net::append_json_text(body_, name);
-    body_ += ':';
-  }
-
-  std::string body_;
-};
-
+/// By way of the body of POST /v1/search, whose parser checks it.
 result<search_request> search_of(const cli_options& o) {
-  body_writer body;
-  body.text("q", o.query);
-  body.text("mode", o.mode);
-  body.text("syntax", o.syntax);
-  body.text("sort", o.sort);
-  body.number("min_similarity", o.min_similarity);
-  if (o.exact) body.text("typos", std::string{"0"});
-  body.number("limit", o.limit);
-  body.number("offset", o.offset);
-  if (!o.prefix.empty()) body.text("prefix", o.prefix);
-  body.text("filter", o.filter);
-  body.list("fields", o.fields);
-  body.list("facets", o.facets);
-  if (o.stale) body.text("consistency", std::string{"stale"});
-  body.number("min_revision", o.min_revision);
-  if (o.wait_vectors) body.text("vectors", std::string{"wait"});
-  body.flag("explain", o.explain);
-  body.flag("paged", o.paged);
-  body.text("cursor", o.cursor);
-  body.text("collection", o.search_collection);
-  body.text("distinct", o.distinct);
-  body.list("select", o.select);
-  body.flag("relevant", o.relevant);
-  body.flag("as_you_type", o.as_you_type);
-  body.number("fill", o.fill);
-  return search_from_json(body.take());
+  return search_from_json(net::json_object([&](net::json_writer& body) {
+    const auto add_given = [&](net::json_name name, const auto& value) {
+      if (value) body.add(name, value);
+    };
+    add_given("q", o.query);
+    add_given("mode", o.mode);
+    add_given("syntax", o.syntax);
+    add_given("sort", o.sort);
+    add_given("min_similarity", o.min_similarity);
+    if (o.exact) body.add("typos", "0");
+    add_given("limit", o.limit);
+    add_given("offset", o.offset);
+    add_given("prefix", net::or_null(o.prefix));
+    add_given("filter", o.filter);
+    body.add("fields", o.fields).add("facets", o.facets);
+    if (o.stale) body.add("consistency", "stale");
+    add_given("min_revision", o.min_revision);
+    if (o.wait_vectors) body.add("vectors", "wait");
+    add_given("explain", o.explain);
+    add_given("paged", o.paged);
+    add_given("cursor", o.cursor);
+    add_given("collection", o.search_collection);
+    add_given("distinct", o.distinct);
+    body.add("select", o.select);
+    add_given("relevant", o.relevant);
+    add_given("as_you_type", o.as_you_type);
+    add_given("fill", o.fill);
+  }));
 }
 
 exit_code run_searches(const cli_options& o) {

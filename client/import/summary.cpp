@@ -2,7 +2,6 @@
 
 #include "base/utf8.hpp"
 #include "net/json/json.hpp"
-#include "net/json/text.hpp"
 
 namespace troupe::importer {
 
@@ -41,26 +40,20 @@ std::string summary_text(const description& about, const std::string& prefix) {
   return text + "\n";
 }
 
-std::string summary_json(const description& about) {
-  std::string json;
-  const auto add = [&json](std::string_view label, std::string_view text) {
-    json += label;
-    net::append_json_text(json, text);
-  };
-  add(",\"format\":", to_string(about.form));
-  if (!about.encoding.empty()) add(",\"encoding\":", about.encoding);
-  if (about.delimiter != 0) add(",\"delimiter\":", {&about.delimiter, 1});
-  if (about.header_line != 0) net::append_field(json, ",\"header_line\":", about.header_line);
-  add(",\"key\":", about.form == format::directory                 ? "path"
-                   : about.key_field || about.form == format::dump ? "field"
-                                                                   : "row number");
-  if (about.key_field) add(",\"key_field\":", *about.key_field);
-  const char* before = ",\"columns\":{";
-  for (const auto& [name, type] : about.columns) {
-    add(std::exchange(before, ","), name);
-    add(":", to_string(type));
-  }
-  return about.columns.empty() ? json : json + "}";
+void add_summary(net::json_writer& out, const description& about) {
+  out.add("format", to_string(about.form));
+  if (!about.encoding.empty()) out.add("encoding", about.encoding);
+  if (about.delimiter != 0) out.add("delimiter", std::string_view{&about.delimiter, 1});
+  if (about.header_line != 0) out.add("header_line", about.header_line);
+  out.add("key", about.form == format::directory                 ? "path"
+                 : about.key_field || about.form == format::dump ? "field"
+                                                                 : "row number");
+  if (about.key_field) out.add("key_field", *about.key_field);
+  if (about.columns.empty()) return;
+  out.member("columns").object([&] {
+    for (const auto& [name, type] : about.columns)
+      out.add(name, to_string(type));
+  });
 }
 
 std::string preview_text(const checked_input& checked) {
@@ -74,16 +67,13 @@ std::string preview_text(const checked_input& checked) {
   return text;
 }
 
-std::string preview_json(const checked_input& checked) {
-  std::string json = "[";
-  for (const auto& one : checked.first_items) {
-    if (json.size() > 1) json += ',';
-    json += one.put() ? "{\"key\":" : "{\"delete\":";
-    net::append_json_bytes(json, one.key());
-    if (one.put()) json += ",\"value\":" + value_json(*one.put());
-    json += '}';
-  }
-  return json + "]";
+void add_preview(net::json_writer& out, const checked_input& checked) {
+  out.objects("first", checked.first_items, [&](const auto& one) {
+    if (one.put())
+      out.add("key", net::json_bytes{one.key()}).add("value", net::json_raw{value_json(*one.put())});
+    else
+      out.add("delete", net::json_bytes{one.key()});
+  });
 }
 
 } // namespace troupe::importer

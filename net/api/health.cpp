@@ -12,9 +12,7 @@ namespace {
 using namespace api;
 
 http_response ready(revision_t revision) {
-  std::string body = "{\"ready\":true,\"revision\":";
-  append_number(body, revision.value);
-  body += '}';
+  auto body = json_object([&](json_writer& out) { out.add("ready", true).add("revision", revision.value); });
   return json_response(200, std::move(body));
 }
 

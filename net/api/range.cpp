@@ -63,15 +63,19 @@ parsed<void> continue_from(std::string_view text, requested_range& range, std::u
   return {};
 }
 
-/// Begins the document of a page.
-std::string page_with_items(const query_result& result, bool keys_only) {
-  std::string body = "{\"items\":[";
-  for (std::size_t i = 0; i < result.items.size(); ++i) {
-    if (i != 0) body += ',';
-    append_envelope(body, result.items[i], keys_only, result.end_of(i), result.vectors_of(i));
-  }
-  body += ']';
-  return body;
+/// more() adds the members between "items" and "revision".
+template <class More>
+http_response page_response(const query_result& result, bool keys_only, More more) {
+  auto body = json_object([&](json_writer& out) {
+    out.member("items").array([&] {
+      for (std::size_t i = 0; i < result.items.size(); ++i)
+        out.object(
+            [&] { add_item(out, result.items[i], keys_only, result.end_of(i), result.vectors_of(i)); });
+    });
+    more(out);
+    out.add("revision", result.revision.value);
+  });
+  return json_response(200, std::move(body), revision_header(result.revision));
 }
 
 struct range_answer {
@@ -83,8 +87,7 @@ struct range_answer {
 
   http_response render(const query_result& result) const {
     if (result.code != query_outcome::ok) return render_query_refused(result);
-    auto body = page_with_items(result, keys_only);
-    body += ",\"cursor\":";
+    std::optional<std::string> cursor;
     if (result.more && !result.items.empty()) {
       const auto& last = result.items.back().key;
       range_cursor next{result.revision, start, end, reverse, check};
@@ -92,18 +95,12 @@ struct range_answer {
         next.end = last;
       else
         next.start = last + '\0'; // the smallest key after it
-      append_json_string(body, write_cursor(next));
-    } else {
-      body += "null";
+      cursor = write_cursor(next);
     }
-    if (result.count) {
-      body += ",\"count\":";
-      append_number(body, *result.count);
-    }
-    body += ",\"revision\":";
-    append_number(body, result.revision.value);
-    body += '}';
-    return json_response(200, std::move(body), revision_header(result.revision));
+    return page_response(result, keys_only, [&](json_writer& out) {
+      out.add("cursor", cursor);
+      if (result.count) out.add("count", *result.count);
+    });
   }
 };
 
@@ -127,23 +124,14 @@ struct directories_answer {
   bool keys_only;
 
   http_response render(const query_result& result) const {
-    auto body = page_with_items(result, keys_only);
-    body += ",\"directories\":[";
-    for (const auto& directory : result.directories) {
-      body += &directory == &result.directories.front() ? "{\"prefix\":" : ",{\"prefix\":";
-      append_json_bytes(body, directory.prefix);
-      append_field(body, ",\"count\":", directory.keys);
-      body += '}';
-    }
-    body += "],\"cursor\":";
+    std::optional<std::string> cursor;
     if (result.more)
-      append_json_string(body, std::string{directory_cursor_mark} +
-                                   write_cursor({{}, result.next_start, {}, false, check}));
-    else
-      body += "null";
-    append_field(body, ",\"revision\":", result.revision.value);
-    body += '}';
-    return json_response(200, std::move(body), revision_header(result.revision));
+      cursor = std::string{directory_cursor_mark} + write_cursor({{}, result.next_start, {}, false, check});
+    return page_response(result, keys_only, [&](json_writer& out) {
+      out.objects("directories", result.directories,
+                  [&](auto& one) { out.add("prefix", json_bytes{one.prefix}).add("count", one.keys); });
+      out.add("cursor", cursor);
+    });
   }
 };
 

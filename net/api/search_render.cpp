@@ -9,16 +9,11 @@ namespace troupe::net::api {
 
 http_response render_search_refused(const search_result& result) {
   switch (result.code) {
-  case search_outcome::bad_request: {
-    std::string members = ",\"part\":";
-    append_json_text(members, result.part);
-    if (result.end > 0) {
-      append_field(members, ",\"position\":[", std::uint64_t{result.begin});
-      append_field(members, ",", std::uint64_t{result.end});
-      members += ']';
-    }
-    return problem(problems::bad_search, refusal_text(result), {}, members);
-  }
+  case search_outcome::bad_request:
+    return problem(problems::bad_search, refusal_text(result), {}, [&](json_writer& out) {
+      out.add("part", result.part);
+      if (result.end > 0) out.add("position", std::array{result.begin, result.end});
+    });
   case search_outcome::cursor_gone:
     return problem(problems::cursor_gone,
                    result.detail.empty() ? "the cursor has expired, or belongs to another node; search again"
@@ -28,7 +23,7 @@ http_response render_search_refused(const search_result& result) {
     append_number(detail, result.indexed_revision.value);
     detail += " and vectors up to revision ";
     append_number(detail, result.vector_revision.value);
-    return problem(problems::index_behind, detail, {}, revisions_of(result));
+    return problem(problems::index_behind, detail, {}, [&](json_writer& out) { add_revisions(out, result); });
   }
   case search_outcome::no_index:
     return problem(problems::search_off, result.detail.empty()

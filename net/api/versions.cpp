@@ -13,42 +13,39 @@ namespace {
 
 using namespace api;
 
-void append_value_version(std::string& out, const key_value& item, bool keys_only) {
-  append_field(out, "{\"revision\":", item.mod_revision.value);
-  out += ",\"kind\":\"put\"";
-  const auto brace = out.size();
+void add_value_version(json_writer& out, const key_value& item, bool keys_only) {
   const item_end leased{0, 0, item.lease};
-  append_envelope(out, item, keys_only, item.lease ? &leased : nullptr);
-  out[brace] = ','; // its members belong to this object
+  out.add("revision", item.mod_revision.value).add("kind", "put");
+  add_item(out, item, keys_only, item.lease ? &leased : nullptr);
 }
 
-void append_deleted_version(std::string& out, std::string_view key, const key_deletion& deletion) {
-  append_field(out, "{\"revision\":", deletion.revision.value);
-  out += deletion.expired ? ",\"kind\":\"expire\",\"key\":" : ",\"kind\":\"delete\",\"key\":";
-  append_json_bytes(out, key);
-  out += '}';
+void add_deleted_version(json_writer& out, std::string_view key, const key_deletion& deletion) {
+  out.add("revision", deletion.revision.value).add("kind", deletion.expired ? "expire" : "delete");
+  out.add("key", json_bytes{key});
 }
 
 struct versions_answer {
   std::string key;
   bool keys_only;
 
-  http_response render(const query_result& result) const {
-    std::string body = "{\"versions\":[";
+  void add_versions(json_writer& out, const query_result& result) const {
     auto item = result.items.begin();
     auto deletion = result.deletions.begin();
     while (item != result.items.end() || deletion != result.deletions.end()) {
-      if (body.back() != '[') body += ',';
       if (deletion == result.deletions.end() ||
           (item != result.items.end() && item->mod_revision > deletion->revision))
-        append_value_version(body, *item++, keys_only);
+        out.object([&] { add_value_version(out, *item++, keys_only); });
       else
-        append_deleted_version(body, key, *deletion++);
+        out.object([&] { add_deleted_version(out, key, *deletion++); });
     }
-    body += result.more ? "],\"more\":true" : "],\"more\":false";
-    append_field(body, ",\"compacted_revision\":", result.compacted.value);
-    append_field(body, ",\"revision\":", result.revision.value);
-    body += '}';
+  }
+
+  http_response render(const query_result& result) const {
+    auto body = json_object([&](json_writer& out) {
+      out.member("versions").array([&] { add_versions(out, result); });
+      out.add("more", result.more).add("compacted_revision", result.compacted.value);
+      out.add("revision", result.revision.value);
+    });
     return json_response(200, std::move(body), revision_header(result.revision));
   }
 };

@@ -30,9 +30,7 @@ http_response render_compacted(const watch_result& result) {
                 ": list the keys at revision ";
   append_number(detail, now.value);
   append_field(detail, ", and watch from ", now.value + 1);
-  std::string member;
-  append_field(member, ",\"revision\":", now.value);
-  return problem(problems::compacted, detail, {}, member);
+  return problem(problems::compacted, detail, {}, [&](json_writer& out) { out.add("revision", now.value); });
 }
 
 http_response render_refused(const watch_result& result) {
@@ -47,15 +45,11 @@ struct watch_answer {
   http_response render(const watch_result& result) const {
     if (result.code != watch_outcome::ok) return render_refused(result);
     const auto until = watched_until(from, result);
-    std::string body;
-    append_field(body, "{\"revision\":", until.value);
-    body += ",\"events\":[";
-    if (result.events)
-      for (auto& one : *result.events) {
-        if (&one != &result.events->front()) body += ',';
-        append_revision(body, view, one);
-      }
-    body += "]}";
+    auto body = json_object([&](json_writer& out) {
+      out.add("revision", until.value);
+      out.objects("events", result.events ? std::span{*result.events} : std::span<const revision_events>{},
+                  [&](auto& one) { add_events(out, view, one); });
+    });
     return json_response(200, std::move(body), revision_header(until));
   }
 };

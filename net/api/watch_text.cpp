@@ -1,7 +1,7 @@
 #include "net/api/watch_text.hpp"
 
 #include "net/api/answer_renderer.hpp"
-#include "net/json/text.hpp"
+#include "net/json/documents.hpp"
 
 #include <algorithm>
 
@@ -13,7 +13,7 @@ std::string watch_events_text(const watch_view& view, const std::vector<revision
     append_field(text, "id: ", one.revision.value);
     text += "\ndata: ";
     const auto data = text.size();
-    append_revision(text, view, one);
+    append_json_object(text, [&](json_writer& out) { add_events(out, view, one); });
     // A line end would end the data. JSON has them only between tokens, where a blank means the same.
     std::replace_if(
         text.begin() + static_cast<std::ptrdiff_t>(data), text.end(),
@@ -26,8 +26,7 @@ std::string watch_events_text(const watch_view& view, const std::vector<revision
 std::string watch_mark_text(revision_t revision) {
   std::string text;
   append_field(text, "id: ", revision.value);
-  append_field(text, "\nevent: progress\ndata: {\"revision\":", revision.value);
-  return text + ",\"changes\":[]}\n\n";
+  return text + "\nevent: progress\ndata: " + revision_document({}, {revision, {}}) + "\n\n";
 }
 
 std::string watch_end_text(const answer_body& why) {
@@ -36,9 +35,8 @@ std::string watch_end_text(const answer_body& why) {
     return "event: denied\ndata: " + std::string{api::render_refusal(*refused).body.view()} + "\n";
   const auto* result = std::get_if<watch_result>(&why);
   if (!result || result->code != watch_outcome::compacted) return {};
-  std::string text;
-  append_field(text, "event: compacted\ndata: {\"revision\":", result->revision.value);
-  return text + "}\n\n";
+  const auto data = json_object([&](json_writer& out) { out.add("revision", result->revision.value); });
+  return "event: compacted\ndata: " + data + "\n\n";
 }
 
 } // namespace troupe::net

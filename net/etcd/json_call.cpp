@@ -2,7 +2,7 @@
 
 #include "net/etcd/translation/errors.hpp"
 #include "net/etcd/translation/json_messages.hpp"
-#include "net/json/text.hpp"
+#include "net/json/writer.hpp"
 
 #include <array>
 
@@ -37,14 +37,13 @@ http_status http_status_of(rpc_code code) {
 
 std::string stream_error_line(const rpc_status& status) {
   const auto http = http_status_of(status.code);
-  std::string line;
-  append_field(line, R"({"error":{"grpc_code":)", static_cast<std::uint64_t>(status.code));
-  append_field(line, R"(,"http_code":)", std::uint64_t{http.code});
-  line += R"(,"message":)";
-  append_json_text(line, status.message);
-  line += R"(,"http_status":)";
-  append_json_string(line, http.text);
-  return line + "}}\n";
+  auto line = json_object([&](json_writer& out) {
+    out.member("error").object([&] {
+      out.add("grpc_code", static_cast<unsigned>(status.code)).add("http_code", http.code);
+      out.add("message", status.message).add("http_status", http.text);
+    });
+  });
+  return line + '\n';
 }
 
 } // namespace
@@ -54,11 +53,12 @@ http_response json_response(unsigned status, std::string body) {
 }
 
 http_response error_response(const rpc_status& status) {
-  std::string text;
-  append_json_text(text, status.message);
-  auto body = R"({"error":)" + text + R"(,"message":)" + text;
-  append_field(body, R"(,"code":)", static_cast<std::uint64_t>(status.code));
-  return json_response(http_status_of(status.code).code, body + "}");
+  auto body = json_object([&](json_writer& out) {
+    out.add("error", status.message)
+        .add("message", status.message)
+        .add("code", static_cast<unsigned>(status.code));
+  });
+  return json_response(http_status_of(status.code).code, std::move(body));
 }
 
 void json_call::start(std::unique_ptr<rpc_handler> handler, std::vector<std::string> requests) {
@@ -88,7 +88,8 @@ void json_call::send(std::string&& start, shared_bytes rest) {
   auto printed = json_of_message(start, *row_.response);
   if (!printed) return finish({rpc_code::internal, printed.error().detail});
   auto json = *std::move(printed);
-  if (row_.method.server_streams) json = R"({"result":)" + json + "}\n";
+  if (row_.method.server_streams)
+    json = json_object([&](json_writer& out) { out.add("result", json_raw{json}); }) + '\n';
   lines_.push_back(front_.budget()->share(std::move(json)));
   if (row_.method.server_streams) write_next();
 }

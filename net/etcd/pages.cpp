@@ -3,7 +3,7 @@
 #include "net/api/answer_renderer.hpp"
 #include "net/api/target.hpp"
 #include "net/etcd/json_call.hpp"
-#include "net/json/text.hpp"
+#include "net/json/writer.hpp"
 
 #include <algorithm>
 #include <array>
@@ -45,9 +45,8 @@ void check_status(frontend& front, std::function<verdict(const cluster_status&)>
 
 http_response health_page(const verdict& failure) {
   if (!failure) return json_response(200, R"({"health":"true"})");
-  std::string body = R"({"health":"false","reason":)";
-  append_json_text(body, *failure);
-  return json_response(503, body + "}");
+  return json_response(
+      503, json_object([&](json_writer& out) { out.add("health", "false").add("reason", *failure); }));
 }
 
 void show_health(frontend& front, const http_target& target, bool at_http_port, page_reply reply) {
@@ -160,8 +159,9 @@ void get_page(frontend& front, const page_request& asked, page_reply reply) {
   if (!is_public_page(path))
     return reply(text_page(404, "this port has etcd's protocol; troupe's own routes are on the HTTP port\n"));
   if (path == "/version")
-    return reply(json_response(200, R"({"etcdserver":")" + std::string{server_version} +
-                                        R"(","etcdcluster":")" + std::string{cluster_version} + "\"}"));
+    return reply(json_response(200, json_object([](json_writer& out) {
+                                 out.add("etcdserver", server_version).add("etcdcluster", cluster_version);
+                               })));
   const auto target = parse_target(asked.target);
   if (!target) return reply(text_page(400, target.error().detail + "\n"));
   if (path == "/health") return show_health(front, *target, asked.at_http_port, std::move(reply));

@@ -1,6 +1,6 @@
 #include "net/frontend/recent_metrics.hpp"
 
-#include "net/json/text.hpp"
+#include "net/json/writer.hpp"
 
 #include <prometheus/metric_family.h>
 
@@ -96,21 +96,20 @@ void recent_metrics::add(const std::vector<prometheus::MetricFamily>& metrics, s
 }
 
 std::string recent_metrics::document(std::int64_t after_ms) const {
-  std::string out;
-  append_field(out, "{\"interval_ms\":", std::int64_t{std::chrono::milliseconds{interval}.count()});
-  out += ",\"samples\":[";
-  for (const auto& one : samples_) {
-    if (one.time_ms <= after_ms) continue;
-    append_field(out, out.back() == '[' ? "{\"time_ms\":" : ",{\"time_ms\":", one.time_ms);
-    append_field(out, ",\"requests_per_second\":", one.requests_per_second);
-    append_field(out, ",\"request_p50_ms\":", one.request_p50);
-    append_field(out, ",\"request_p99_ms\":", one.request_p99);
-    append_field(out, ",\"sync_p50_ms\":", one.sync_p50);
-    append_field(out, ",\"sync_p99_ms\":", one.sync_p99);
-    append_field(out, ",\"leader_changes\":", static_cast<std::uint64_t>(one.leader_changes));
-    out += '}';
-  }
-  return out + "]}";
+  return json_object([&](json_writer& out) {
+    out.add("interval_ms", std::chrono::milliseconds{interval}.count());
+    out.member("samples").array([&] {
+      for (const auto& one : samples_) {
+        if (one.time_ms <= after_ms) continue;
+        out.object([&] {
+          out.add("time_ms", one.time_ms).add("requests_per_second", one.requests_per_second);
+          out.add("request_p50_ms", one.request_p50).add("request_p99_ms", one.request_p99);
+          out.add("sync_p50_ms", one.sync_p50).add("sync_p99_ms", one.sync_p99);
+          out.add("leader_changes", static_cast<std::uint64_t>(one.leader_changes));
+        });
+      }
+    });
+  });
 }
 
 } // namespace troupe::net

@@ -1,21 +1,15 @@
 #include "net/http/problem.hpp"
 
-#include "net/json/text.hpp"
-
 namespace troupe::net {
 
 http_response problem(const problem_kind& kind, std::string_view detail, std::string headers,
-                      std::string_view members) {
-  std::string body = "{\"type\":\"urn:troupe:problem:";
-  body += kind.slug;
-  body += "\",\"title\":";
-  append_json_string(body, kind.title);
-  body += ",\"status\":";
-  append_number(body, std::uint64_t{kind.status});
-  body += ",\"detail\":";
-  append_json_text(body, detail);
-  body += members;
-  body += "}\n";
+                      const json_members& members) {
+  auto body = json_object([&](json_writer& out) {
+    out.add("type", "urn:troupe:problem:" + std::string{kind.slug}).add("title", kind.title);
+    out.add("status", kind.status).add("detail", detail);
+    if (members) members(out);
+  });
+  body += '\n';
   return {kind.status, "application/problem+json", std::move(headers), std::move(body)};
 }
 

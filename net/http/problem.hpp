@@ -3,6 +3,7 @@
 // Errors as problem documents (RFC 9457).
 
 #include "net/http/message.hpp"
+#include "net/json/writer.hpp"
 
 #include <string>
 #include <string_view>
@@ -29,9 +30,9 @@ inline constexpr problem_kind overloaded{503, "overloaded", "The node is overloa
 } // namespace problems
 
 /// A response with the problem document. `headers` are further header lines, each ended by CRLF; `members`
-/// are further members of the document, each with a comma before it.
+/// adds further members to the document.
 http_response problem(const problem_kind& kind, std::string_view detail, std::string headers = {},
-                      std::string_view members = {});
+                      const json_members& members = {});
 /// The same with a Retry-After header, for kinds of status 429, 503 and 507: `retry_after_ms` is rounded up
 /// to whole seconds, at least one.
 http_response unavailable(const problem_kind& kind, std::string_view detail, std::uint32_t retry_after_ms);

@@ -2,81 +2,61 @@
 
 #include "base/utc_text.hpp"
 #include "net/json/documents.hpp"
-#include "net/json/text.hpp"
 
 namespace troupe::net {
 
 namespace {
 
-template <class Item, class Append>
-void append_array(std::string& out, std::string_view name, const std::vector<Item>& items, Append append) {
-  out.append(",\"").append(name).append("\":[");
-  for (auto& item : items) {
-    if (&item != &items.front()) out += ',';
-    append(out, item);
-  }
-  out += ']';
+void add_prefixes(json_writer& out, json_name name, const std::vector<std::string>& prefixes) {
+  out.member(name).array([&] {
+    for (const auto& one : prefixes)
+      out.add(json_bytes{one});
+  });
 }
 
-void append_range(std::string& out, const key_ranges::range& keys) {
-  out += "{\"start\":";
-  append_json_bytes(out, keys.start);
-  out += ",\"end\":";
-  append_json_bytes(out, keys.end);
-  out += '}';
+void add_role(json_writer& out, const access_role& role) {
+  const auto add_range = [&](const key_ranges::range& keys) {
+    out.add("start", json_bytes{keys.start}).add("end", json_bytes{keys.end});
+  };
+  out.add("name", role.name);
+  add_prefixes(out, "read", role.read);
+  add_prefixes(out, "write", role.write);
+  if (!role.read_ranges.empty()) out.objects("read_ranges", role.read_ranges, add_range);
+  if (!role.write_ranges.empty()) out.objects("write_ranges", role.write_ranges, add_range);
+  out.member("cluster").array([&] {
+    for (const auto one : role.cluster)
+      out.add(to_string(one));
+  });
 }
 
-void append_role(std::string& out, const access_role& role) {
-  out += "{\"name\":";
-  append_json_text(out, role.name);
-  append_array(out, "read", role.read, append_json_bytes);
-  append_array(out, "write", role.write, append_json_bytes);
-  if (!role.read_ranges.empty()) append_array(out, "read_ranges", role.read_ranges, append_range);
-  if (!role.write_ranges.empty()) append_array(out, "write_ranges", role.write_ranges, append_range);
-  append_array(out, "cluster", role.cluster,
-               [](auto& to, permission p) { append_json_text(to, to_string(p)); });
-  out += '}';
-}
-
-void append_user(std::string& out, const user_status& user) {
-  out += "{\"name\":";
-  append_json_text(out, user.name);
-  append_array(out, "roles", user.roles, append_json_text);
-  out += user.has_password ? ",\"has_password\":true}" : ",\"has_password\":false}";
-}
-
-void append_token(std::string& out, const token_status& token) {
-  out += "{\"id\":\"" + token_id_text(token.id) + "\",\"user\":";
-  append_json_text(out, token.user);
-  out += ",\"name\":";
-  append_json_text(out, token.name);
-  out +=
-      ",\"created\":\"" + utc_text(token.created_s) + "\",\"expires\":\"" + utc_text(token.expires_s) + "\"}";
+void add_token_status(json_writer& out, const token_status& token) {
+  out.add("id", token_id_text(token.id)).add("user", token.user).add("name", token.name);
+  out.add("created", utc_text(token.created_s)).add("expires", utc_text(token.expires_s));
 }
 
 } // namespace
 
 std::string access_document(const access_listing& listing, access_view view) {
-  std::string out = listing.on ? "{\"access_control\":true" : "{\"access_control\":false";
-  const bool own = view == access_view::own;
-  if (own) {
-    out += ",\"user\":";
-    if (listing.users.empty())
-      out += "null";
-    else
-      append_json_text(out, listing.users.front().name);
-  }
-  if (view == access_view::users) append_array(out, "users", listing.users, append_user);
-  if (own || view == access_view::roles) append_array(out, "roles", listing.roles, append_role);
-  if (own || view == access_view::tokens) append_array(out, "tokens", listing.tokens, append_token);
-  return out + "}";
+  return json_object([&](json_writer& out) {
+    out.add("access_control", listing.on);
+    const bool own = view == access_view::own;
+    if (own) listing.users.empty() ? out.add("user", nullptr) : out.add("user", listing.users.front().name);
+    if (view == access_view::users)
+      out.objects("users", listing.users, [&](const user_status& user) {
+        out.add("name", user.name).add("roles", user.roles).add("has_password", user.has_password);
+      });
+    if (own || view == access_view::roles)
+      out.objects("roles", listing.roles, [&](auto& one) { add_role(out, one); });
+    if (own || view == access_view::tokens)
+      out.objects("tokens", listing.tokens, [&](auto& one) { add_token_status(out, one); });
+  });
 }
 
 std::string token_document(std::string_view secret, const add_token& token) {
-  std::string out;
-  append_token(out, {token.hash.id(), token.user, token.name, token.created_s, token.expires_s});
-  out.pop_back();
-  return out.append(",\"token\":\"").append(secret).append("\"}");
+  return json_object([&](json_writer& out) {
+    add_token_status(out, {token.hash.id(), token.user, token.name, token.created_s, token.expires_s});
+    out.add("token", secret);
+  });
 }
 
 } // namespace troupe::net

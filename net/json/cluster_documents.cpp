@@ -3,180 +3,99 @@
 #include "command/health.hpp"
 #include "command/memory_text.hpp"
 #include "net/json/documents.hpp"
-#include "net/json/text.hpp"
 
 namespace troupe::net {
 
 namespace {
 
-void append_text(std::string& out, std::string_view name, std::string_view text) {
-  out += name;
-  append_json_text(out, text);
-}
-
-void append_text_or_null(std::string& out, std::string_view name, std::string_view text) {
-  if (!text.empty()) return append_text(out, name, text);
-  out += name;
-  out += "null";
-}
-
-/// Nodes below feature level 12 report none.
-void append_memory(std::string& out, const node_usage& usage) {
+void add_usage(json_writer& out, const node_usage& usage) {
+  out.add("disk_free_bytes", usage.disk_free_bytes).add("disk_size_bytes", usage.disk_size_bytes);
+  out.add("log_bytes", usage.log_bytes).add("resident_bytes", usage.resident_bytes);
+  out.add("disk_slow", usage.disk_slow);
   const auto& m = usage.memory;
-  if (m.limit_bytes == 0) return;
-  append_field(out, ",\"memory\":{\"limit_bytes\":", m.limit_bytes);
-  append_field(out, ",\"data_bytes\":", m.data_bytes);
-  append_field(out, ",\"text_index_bytes\":", m.text_index_bytes);
-  append_field(out, ",\"vector_index_bytes\":", m.vector_index_bytes);
-  append_field(out, ",\"request_bytes\":", m.request_bytes);
-  append_field(out, ",\"other_bytes\":", other_memory_bytes(usage));
-  out += m.full ? ",\"full\":true" : ",\"full\":false";
-  out += m.index_missing ? ",\"index_missing\":true}" : ",\"index_missing\":false}";
+  if (m.limit_bytes == 0) return; // nodes below feature level 12 report none
+  out.member("memory").object([&] {
+    out.add("limit_bytes", m.limit_bytes).add("data_bytes", m.data_bytes);
+    out.add("text_index_bytes", m.text_index_bytes).add("vector_index_bytes", m.vector_index_bytes);
+    out.add("request_bytes", m.request_bytes).add("other_bytes", other_memory_bytes(usage));
+    out.add("full", m.full).add("index_missing", m.index_missing);
+  });
 }
 
-void append_member(std::string& out, const member_status& member) {
-  append_text(out, "{\"id\":", member.id.name);
-  append_text(out, ",\"peer_address\":", member.peer_address);
-  append_text(out, ",\"http_address\":", member.http_address);
-  append_text(out, ",\"role\":", to_string(member.role));
-  append_field(out, ",\"match_index\":", member.match.value);
-  out += ",\"last_contact_ms\":";
-  if (member.last_contact_ms < 0)
-    out += "null";
-  else
-    append_number(out, member.last_contact_ms);
-  out += member.voter ? ",\"voter\":true" : ",\"voter\":false";
-  out += member.keeps_up ? ",\"keeps_up\":true" : ",\"keeps_up\":false";
-  out += member.disk_full ? ",\"disk_full\":true" : ",\"disk_full\":false";
-  out += member.lost_log ? ",\"lost_log\":true" : ",\"lost_log\":false";
-  append_text_or_null(out, ",\"version\":", member.version);
-  append_field(out, ",\"known_feature_level\":", std::uint64_t{member.known_level});
-  if (member.usage) {
-    append_field(out, ",\"usage\":{\"disk_free_bytes\":", member.usage->disk_free_bytes);
-    append_field(out, ",\"disk_size_bytes\":", member.usage->disk_size_bytes);
-    append_field(out, ",\"log_bytes\":", member.usage->log_bytes);
-    append_field(out, ",\"resident_bytes\":", member.usage->resident_bytes);
-    out += member.usage->disk_slow ? ",\"disk_slow\":true" : ",\"disk_slow\":false";
-    append_memory(out, *member.usage);
-    out += '}';
-  }
-  out += '}';
+void add_addresses(json_writer& out, const member_status& m) {
+  out.add("id", m.id.name).add("peer_address", m.peer_address).add("http_address", m.http_address);
 }
 
-void append_health(std::string& body, std::string_view name, const health& h) {
-  body += name;
-  append_text(body, "{\"status\":", to_string(h.state));
-  append_text(body, ",\"summary\":", h.summary);
-  append_field(body, ",\"voters\":", std::uint64_t{h.voters});
-  append_field(body, ",\"voters_ok\":", std::uint64_t{h.voters_ok});
-  append_field(body, ",\"tolerates\":", std::uint64_t{h.tolerates});
-  append_field(body, ",\"index_lag\":", h.index_lag);
-  body += ",\"problems\":[";
-  for (auto& p : h.problems)
-    append_text(body, &p == &h.problems.front() ? "" : ",", p);
-  body += "],\"members\":[";
-  for (auto& m : h.members) {
-    append_text(body, &m == &h.members.front() ? "{\"id\":" : ",{\"id\":", m.id.name);
-    append_text(body, ",\"state\":", to_string(m.state));
-    append_field(body, ",\"lag\":", m.lag);
-    body += '}';
-  }
-  body += "]}";
+void add_member_status(json_writer& out, const member_status& m) {
+  add_addresses(out, m);
+  out.add("role", to_string(m.role)).add("match_index", m.match.value);
+  out.add("last_contact_ms", m.last_contact_ms < 0 ? std::nullopt : std::optional{m.last_contact_ms});
+  out.add("voter", m.voter).add("keeps_up", m.keeps_up);
+  out.add("disk_full", m.disk_full).add("lost_log", m.lost_log);
+  out.add("version", or_null(m.version)).add("known_feature_level", m.known_level);
+  if (m.usage) out.member("usage").object([&] { add_usage(out, *m.usage); });
 }
 
-void append_search(std::string& out, const search_status& search) {
-  out += ",\"search\":{\"text_on\":";
-  out += search.text_on ? "true" : "false";
-  out += ",\"vectors_on\":";
-  out += search.vectors_on ? "true" : "false";
-  out += ",\"ready\":";
-  out += search.ready ? "true" : "false";
-  append_field(out, ",\"indexed_revision\":", search.indexed_revision.value);
-  append_field(out, ",\"vector_revision\":", search.vector_revision.value);
-  append_field(out, ",\"documents\":", search.documents);
-  append_field(out, ",\"vectors\":", search.vectors);
-  append_field(out, ",\"pending\":", search.pending);
-  append_field(out, ",\"failed\":", search.failed);
-  append_text_or_null(out, ",\"model\":", search.model);
-  out += '}';
+void add_health(json_writer& out, const health& h) {
+  out.add("status", to_string(h.state)).add("summary", h.summary);
+  out.add("voters", h.voters).add("voters_ok", h.voters_ok).add("tolerates", h.tolerates);
+  out.add("index_lag", h.index_lag).add("problems", h.problems);
+  out.objects("members", h.members, [&](const member_health& m) {
+    out.add("id", m.id.name).add("state", to_string(m.state)).add("lag", m.lag);
+  });
+}
+
+void add_search_status(json_writer& out, const search_status& s) {
+  out.add("text_on", s.text_on).add("vectors_on", s.vectors_on).add("ready", s.ready);
+  out.add("indexed_revision", s.indexed_revision.value).add("vector_revision", s.vector_revision.value);
+  out.add("documents", s.documents).add("vectors", s.vectors);
+  out.add("pending", s.pending).add("failed", s.failed).add("model", or_null(s.model));
 }
 
 } // namespace
 
-std::string cluster_document(const cluster_status& status) {
-  std::string document;
-  append_text_or_null(document,
-                      "{\"cluster_id\":", status.cluster ? status.cluster.to_string() : std::string{});
-  append_text(document, ",\"node_id\":", status.self.name);
-  append_text(document, ",\"role\":", to_string(status.role));
-  append_text_or_null(document, ",\"leader\":", status.leader.name);
-  append_field(document, ",\"term\":", status.term.value);
-  append_field(document, ",\"commit_index\":", status.commit.value);
-  append_field(document, ",\"applied_index\":", status.applied.value);
-  append_field(document, ",\"first_index\":", status.first.value);
-  append_field(document, ",\"last_index\":", status.last.value);
-  append_field(document, ",\"snapshot_index\":", status.snapshot.value);
-  append_field(document, ",\"revision\":", status.revision.value);
-  append_field(document, ",\"compacted_revision\":", status.compacted.value);
-  append_field(document, ",\"keys\":", status.keys);
-  append_field(document, ",\"log_bytes\":", status.log_bytes);
-  append_field(document, ",\"memory\":{\"logical_bytes\":", status.memory_bytes);
-  append_field(document, ",\"quota_bytes\":", status.memory_quota);
-  document += status.memory_alarm ? ",\"alarm\":true}" : ",\"alarm\":false}";
-  document += status.disk_full ? ",\"disk_full\":true" : ",\"disk_full\":false";
-  append_text(document, ",\"version\":", status.version);
-  append_field(document, ",\"feature_level\":", std::uint64_t{status.level});
-  document += status.level_held ? ",\"feature_level_held\":true" : ",\"feature_level_held\":false";
-  document += ",\"members\":[";
-  for (auto& member : status.members) {
-    if (&member != &status.members.front()) document += ',';
-    append_member(document, member);
-  }
-  document += "],\"waiting\":[";
-  for (auto& node : status.waiting) {
-    append_text(document, &node == &status.waiting.front() ? "{\"id\":" : ",{\"id\":", node.id.name);
-    append_text(document, ",\"peer_address\":", node.peer_address);
-    append_text(document, ",\"http_address\":", node.http_address);
-    document += '}';
-  }
-  document += ']';
-  append_search(document, status.search);
-  append_health(document, ",\"health\":", assess(status));
-  if (status.by_leader) append_health(document, ",\"leader_health\":", assess_with_leader(status));
-  append_text_or_null(document, ",\"recovered\":", status.recovered);
-  document += '}';
-  return document;
+std::string cluster_document(const cluster_status& s) {
+  return json_object([&](json_writer& out) {
+    out.add("cluster_id", or_null(s.cluster ? s.cluster.to_string() : std::string{}));
+    out.add("node_id", s.self.name).add("role", to_string(s.role));
+    out.add("leader", or_null(s.leader.name)).add("term", s.term.value);
+    out.add("commit_index", s.commit.value).add("applied_index", s.applied.value);
+    out.add("first_index", s.first.value).add("last_index", s.last.value);
+    out.add("snapshot_index", s.snapshot.value);
+    out.add("revision", s.revision.value).add("compacted_revision", s.compacted.value);
+    out.add("keys", s.keys).add("log_bytes", s.log_bytes);
+    out.member("memory").object([&] {
+      out.add("logical_bytes", s.memory_bytes)
+          .add("quota_bytes", s.memory_quota)
+          .add("alarm", s.memory_alarm);
+    });
+    out.add("disk_full", s.disk_full).add("version", s.version);
+    out.add("feature_level", s.level).add("feature_level_held", s.level_held);
+    out.objects("members", s.members, [&](auto& one) { add_member_status(out, one); });
+    out.objects("waiting", s.waiting, [&](auto& one) { add_addresses(out, one); });
+    out.member("search").object([&] { add_search_status(out, s.search); });
+    out.member("health").object([&] { add_health(out, assess(s)); });
+    if (s.by_leader) out.member("leader_health").object([&] { add_health(out, assess_with_leader(s)); });
+    out.add("recovered", or_null(s.recovered));
+  });
 }
 
 std::string snapshot_document(const snapshot_result& result) {
-  std::string document;
-  append_field(document, "{\"index\":", result.index.value);
-  append_field(document, ",\"term\":", result.term.value);
-  append_field(document, ",\"bytes\":", result.bytes);
-  document += '}';
-  return document;
+  return json_object([&](json_writer& out) {
+    out.add("index", result.index.value).add("term", result.term.value).add("bytes", result.bytes);
+  });
 }
 
 std::string transfer_document(const transfer_result& result) {
-  std::string document;
-  append_text(document, "{\"leader\":", result.leader.name);
-  append_field(document, ",\"term\":", result.term.value);
-  document += '}';
-  return document;
+  return json_object(
+      [&](json_writer& out) { out.add("leader", result.leader.name).add("term", result.term.value); });
 }
 
 std::string member_document(std::string_view id, const member_result& result) {
-  std::string document = "{\"id\":";
-  append_json_text(document, id);
-  document += result.changed ? ",\"changed\":true" : ",\"changed\":false";
-  document += ",\"index\":";
-  append_number(document, result.index.value);
-  document += ",\"voters\":";
-  append_number(document, std::uint64_t{result.voters});
-  document += ",\"learners\":";
-  append_number(document, std::uint64_t{result.learners});
-  document += '}';
-  return document;
+  return json_object([&](json_writer& out) {
+    out.add("id", id).add("changed", result.changed).add("index", result.index.value);
+    out.add("voters", result.voters).add("learners", result.learners);
+  });
 }
 
 } // namespace troupe::net

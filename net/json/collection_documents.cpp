@@ -1,7 +1,7 @@
 #include "net/json/collection_documents.hpp"
 
 #include "net/json/members.hpp"
-#include "net/json/text.hpp"
+#include "net/json/writer.hpp"
 
 namespace troupe::net {
 
@@ -50,21 +50,16 @@ result<void> read_collection_setting(const json_node& node, const std::string& n
   return {};
 }
 
-void append_setting_texts(std::string& out, std::string_view name, const std::vector<std::string>& texts) {
-  out.append(name).push_back('[');
-  for (const auto& text : texts) {
-    if (&text != &texts.front()) out += ',';
-    append_json_text(out, text);
-  }
-  out += ']';
-}
-
-void append_setting_text(std::string& out, std::string_view name, const std::string& text) {
-  out += name;
-  if (text.empty())
-    out += "null";
-  else
-    append_json_text(out, text);
+void add_collection(json_writer& out, const collection_status& status) {
+  const auto& s = status.settings;
+  out.add("name", or_null(status.name)).add("prefix", json_bytes{s.prefix});
+  out.add("index", s.index).add("fields", s.fields);
+  s.embedded_fields.empty() ? out.add("embed", s.embed) : out.add("embed", s.embedded_fields);
+  out.add("language", or_null(s.language)).add("synonyms", s.synonyms);
+  out.add("tie_break", or_null(s.tie_break ? tie_break_text(*s.tie_break) : ""));
+  out.add("documents", status.documents).add("vectors", status.vectors);
+  out.add("ready", status.ready).add("progress", status.progress());
+  out.add("memory_bytes", status.memory_bytes).add("warnings", status.warnings);
 }
 
 } // namespace
@@ -82,40 +77,18 @@ result<collection_change> read_collection(json_node& body, const std::string& na
 }
 
 std::string collection_document(const collection_status& status) {
-  const auto& s = status.settings;
-  std::string out;
-  append_setting_text(out, "{\"name\":", status.name);
-  out += ",\"prefix\":";
-  append_json_bytes(out, s.prefix);
-  out += s.index ? ",\"index\":true" : ",\"index\":false";
-  append_setting_texts(out, ",\"fields\":", s.fields);
-  if (s.embedded_fields.empty())
-    out += s.embed ? ",\"embed\":true" : ",\"embed\":false";
-  else
-    append_setting_texts(out, ",\"embed\":", s.embedded_fields);
-  append_setting_text(out, ",\"language\":", s.language);
-  append_setting_texts(out, ",\"synonyms\":", s.synonyms);
-  append_setting_text(out, ",\"tie_break\":", s.tie_break ? tie_break_text(*s.tie_break) : "");
-  append_field(out, ",\"documents\":", status.documents);
-  append_field(out, ",\"vectors\":", status.vectors);
-  out += status.ready ? ",\"ready\":true" : ",\"ready\":false";
-  append_field(out, ",\"progress\":", status.progress());
-  append_field(out, ",\"memory_bytes\":", status.memory_bytes);
-  append_setting_texts(out, ",\"warnings\":", status.warnings);
-  return out + '}';
+  return json_object([&](json_writer& out) { add_collection(out, status); });
 }
 
 std::string collections_document(const collection_listing& listing) {
-  std::string out = "{\"collections\":[";
-  for (const auto& one : listing.collections)
-    out.append(&one == &listing.collections.front() ? "" : ",").append(collection_document(one));
-  return out + "]}";
+  return json_object([&](json_writer& out) {
+    out.objects("collections", listing.collections, [&](auto& one) { add_collection(out, one); });
+  });
 }
 
 std::string collection_changed_document(const command_result& result) {
-  std::string out;
-  append_field(out, "{\"applied\":true,\"revision\":", result.revision.value);
-  return out + '}';
+  return json_object(
+      [&](json_writer& out) { out.add("applied", true).add("revision", result.revision.value); });
 }
 
 } // namespace troupe::net

@@ -4,6 +4,7 @@
 // ends its document with a line feed.
 
 #include "command/request.hpp"
+#include "net/json/writer.hpp"
 
 #include <cstddef>
 #include <string>
@@ -18,15 +19,14 @@ const Result* first_result(const command_result& result) {
   return result.results.empty() ? nullptr : std::get_if<Result>(&result.results.front());
 }
 
-/// Appends {"key":..,"value":..,...}, without "value" when `keys_only`, and with its end and vectors unless
-/// they are null.
-void append_envelope(std::string& out, const key_value& item, bool keys_only, const item_end* end = nullptr,
-                     const item_vectors* vectors = nullptr);
-/// Appends an array of them.
-void append_envelopes(std::string& out, const std::vector<key_value>& items, bool keys_only);
-/// Append the member "previous" with a comma before it, unless nothing was there.
-void append_previous(std::string& out, const std::optional<key_value>& previous);
-void append_previous(std::string& out, const std::vector<key_value>& previous);
+// The functions that begin with add_ add members to the object that is open.
+
+/// "key", "value" unless `keys_only`, and so on; with its expiry and vectors unless they are null.
+void add_item(json_writer& out, const key_value& item, bool keys_only, const item_end* end = nullptr,
+              const item_vectors* vectors = nullptr);
+/// "previous", unless nothing was there.
+void add_previous(json_writer& out, const std::optional<key_value>& previous);
+void add_previous(json_writer& out, const std::vector<key_value>& previous);
 /// One key with its value: {"key":..,"value":..,"media_type":..,...}. `end` and `vectors` may be null.
 std::string value_document(const key_value& item, const item_end* end = nullptr,
                            const item_vectors* vectors = nullptr);
@@ -40,8 +40,6 @@ std::string count_document(std::uint64_t count, revision_t revision);
 std::string delete_range_document(const command_result& result);
 /// `count` items were put or deleted.
 std::string bulk_document(std::size_t count, const command_result& result);
-/// Appends the member "warnings" with a comma before it, unless there are none.
-void append_warnings(std::string& out, const command_result& result);
 /// Results with more than `bytes_max` bytes of keys and values are left out, and the document says
 /// "truncated". `asked` may be null unless reads_keys_only() (net/json/transaction.hpp).
 std::string txn_document(const command_result& result, std::size_t bytes_max,
@@ -76,8 +74,8 @@ struct search_view {
 std::string search_document(const search_view& view, const search_result& result);
 /// The same for several searches (command/several_searches.hpp), with a view for each.
 std::string searches_document(const std::vector<search_view>& views, const search_result& joined);
-/// The members "indexed_revision" and "vector_revision", each after a comma.
-std::string revisions_of(const search_result& result);
+/// "indexed_revision" and "vector_revision".
+void add_revisions(json_writer& out, const search_result& result);
 std::string retry_embeddings_document(const command_result& result);
 
 enum class access_view { own, users, roles, tokens };

@@ -51,16 +51,13 @@ result<lease_id> lease_in_body(const json_node& node, const std::string& where) 
   return id;
 }
 
-void append_end(std::string& out, const key_end& end) {
-  if (end.when == key_end::kind::after) append_field(out, ",\"ttl_ms\":", end.ttl_ms);
-  if (end.when == key_end::kind::lease) append_field(out, ",\"lease\":", end.lease.value);
+void add_expiry(json_writer& out, const key_end& end) {
+  if (end.when == key_end::kind::after) out.add("ttl_ms", end.ttl_ms);
+  if (end.when == key_end::kind::lease) out.add("lease", end.lease.value);
 }
 
-void append_end(std::string& out, const item_end& end) {
-  if (end.lease)
-    append_field(out, ",\"lease\":", end.lease.value);
-  else
-    append_field(out, ",\"ttl_ms\":", end.left_ms);
+void add_expiry(json_writer& out, const item_end& end) {
+  end.lease ? out.add("lease", end.lease.value) : out.add("ttl_ms", end.left_ms);
 }
 
 } // namespace troupe::net

@@ -5,6 +5,7 @@
 #include "command/key_end.hpp"
 #include "command/query.hpp"
 #include "net/json/json.hpp"
+#include "net/json/writer.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -28,9 +29,9 @@ result<std::int64_t> ttl_in_body(const json_node& node, const std::string& where
 /// The number of a lease: a JSON number or, for JavaScript, which keeps only 53 bits of one, a string.
 result<lease_id> lease_in_body(const json_node& node, const std::string& where);
 
-/// Appends ,"ttl_ms":N or ,"lease":N if a write said when its key ends.
-void append_end(std::string& out, const key_end& end);
+/// Adds "ttl_ms" or "lease" if a write said when its key expires.
+void add_expiry(json_writer& out, const key_end& end);
 /// The same for a key that was read: what is left of its time.
-void append_end(std::string& out, const item_end& end);
+void add_expiry(json_writer& out, const item_end& end);
 
 } // namespace troupe::net

@@ -1,7 +1,6 @@
 // Leases as JSON.
 
 #include "net/json/documents.hpp"
-#include "net/json/text.hpp"
 
 #include <algorithm>
 
@@ -9,52 +8,30 @@ namespace troupe::net {
 
 namespace {
 
-void append_remaining(std::string& out, const lease_status& lease) {
-  if (lease.left_ms >= 0) append_field(out, ",\"remaining_ms\":", lease.left_ms);
+void add_remaining(json_writer& out, const lease_status& lease) {
+  if (lease.left_ms >= 0) out.add("remaining_ms", lease.left_ms);
 }
 
-void append_lease(std::string& out, const lease_status& lease, bool with_remaining) {
-  append_field(out, "{\"lease\":", lease.id.value);
-  append_field(out, ",\"ttl_ms\":", lease.ttl_ms);
-  append_field(out, ",\"keys\":", lease.keys);
-  if (with_remaining) append_remaining(out, lease);
-  out += '}';
-}
-
-void append_leases(std::string& out, const std::vector<lease_status>& leases, bool with_remaining) {
-  out += '[';
-  for (auto& lease : leases) {
-    if (&lease != &leases.front()) out += ',';
-    append_lease(out, lease, with_remaining);
-  }
-  out += ']';
+json_writer& add_lease(json_writer& out, const lease_status& lease) {
+  return out.add("lease", lease.id.value).add("ttl_ms", lease.ttl_ms).add("keys", lease.keys);
 }
 
 } // namespace
 
 std::string grant_document(std::int64_t ttl_ms, const command_result& result) {
-  const auto* granted = first_result<lease_result>(result);
-  std::string document = "{\"lease\":";
-  if (granted)
-    append_number(document, granted->id.value);
-  else
-    document += "null"; // the result was not remembered for this retry
-  append_field(document, ",\"ttl_ms\":", ttl_ms);
-  append_field(document, ",\"revision\":", result.revision.value);
-  return document + "}";
+  const auto* granted = first_result<lease_result>(result); // null: it was not remembered for this retry
+  return json_object([&](json_writer& out) {
+    out.add("lease", granted ? std::optional{granted->id.value} : std::nullopt);
+    out.add("ttl_ms", ttl_ms).add("revision", result.revision.value);
+  });
 }
 
 std::string revoke_document(lease_id lease, const command_result& result) {
-  const auto* revoked = first_result<lease_result>(result);
-  std::string document;
-  append_field(document, "{\"lease\":", lease.value);
-  document += ",\"deleted\":";
-  if (revoked)
-    append_number(document, revoked->keys);
-  else
-    document += "null"; // the result was not remembered for this retry
-  append_field(document, ",\"revision\":", result.revision.value);
-  return document + "}";
+  const auto* revoked = first_result<lease_result>(result); // null as for a grant
+  return json_object([&](json_writer& out) {
+    out.add("lease", lease.value).add("deleted", revoked ? std::optional{revoked->keys} : std::nullopt);
+    out.add("revision", result.revision.value);
+  });
 }
 
 std::string renew_document(const std::vector<lease_id>& asked, const query_result& result) {
@@ -62,35 +39,32 @@ std::string renew_document(const std::vector<lease_id>& asked, const query_resul
   for (auto& lease : result.leases)
     renewed.push_back(lease.id);
   std::ranges::sort(renewed);
-  std::string document = "{\"renewed\":";
-  append_leases(document, result.leases, false); // each has its full TTL
-  document += ",\"gone\":[";
-  for (auto id : asked) {
-    if (std::ranges::binary_search(renewed, id)) continue;
-    if (document.back() != '[') document += ',';
-    append_number(document, id.value);
-  }
-  return document + "]}";
+  return json_object([&](json_writer& out) {
+    out.objects("renewed", result.leases, [&](auto& one) { add_lease(out, one); }); // each has its full TTL
+    out.member("gone").array([&] {
+      for (const auto id : asked)
+        if (!std::ranges::binary_search(renewed, id)) out.add(id.value);
+    });
+  });
 }
 
 std::string leases_document(const query_result& result) {
-  std::string document = "{\"leases\":";
-  append_leases(document, result.leases, true);
-  return document + (result.more ? ",\"more\":true}" : ",\"more\":false}");
+  return json_object([&](json_writer& out) {
+    out.objects("leases", result.leases, [&](auto& one) { add_remaining(add_lease(out, one), one); });
+    out.add("more", result.more);
+  });
 }
 
 std::string lease_keys_document(lease_id id, const query_result& result) {
-  std::string document;
-  append_field(document, "{\"lease\":", id.value);
-  append_field(document, ",\"ttl_ms\":", result.leases.front().ttl_ms);
-  append_remaining(document, result.leases.front());
-  document += ",\"keys\":[";
-  for (auto& item : result.items) {
-    if (&item != &result.items.front()) document += ',';
-    append_json_bytes(document, item.key);
-  }
-  document += result.more ? "],\"more\":true}" : "],\"more\":false}";
-  return document;
+  return json_object([&](json_writer& out) {
+    out.add("lease", id.value).add("ttl_ms", result.leases.front().ttl_ms);
+    add_remaining(out, result.leases.front());
+    out.member("keys").array([&] {
+      for (const auto& item : result.items)
+        out.add(json_bytes{item.key});
+    });
+    out.add("more", result.more);
+  });
 }
 
 } // namespace troupe::net

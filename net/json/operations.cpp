@@ -228,75 +228,63 @@ std::string operation_names_text() {
   return text;
 }
 
-/// Appends the next element of a list, or its beginning.
-void append_element(std::string& out, std::string_view text) {
-  if (out.back() != '[') out += ',';
-  out += text;
+/// An element of "results": {"NAME":{...}}, where fill() adds the inner members.
+template <class Fill>
+void add_named_result(json_writer& out, json_name name, Fill fill) {
+  out.object([&] { out.member(name).object(fill); });
 }
 
-void append_result_of(std::string& out, const put_result& put) {
-  append_element(out, put.created ? "{\"put\":{\"created\":true" : "{\"put\":{\"created\":false");
-  append_previous(out, put.previous);
-  out += "}}";
+void add_result_of(json_writer& out, const put_result& put) {
+  add_named_result(out, "put", [&] { add_previous(out.add("created", put.created), put.previous); });
 }
 
 /// Of a put: that of a stored embedding has written nothing.
-void append_result_of(std::string& out, const hidden_result& hidden) {
-  if (hidden.written) append_element(out, "{\"put\":{}}");
+void add_result_of(json_writer& out, const hidden_result& hidden) {
+  if (hidden.written) add_named_result(out, "put", [] {});
 }
 
-void append_result_of(std::string& out, const delete_result& gone) {
-  append_element(out, gone.deleted ? "{\"delete\":{\"deleted\":true" : "{\"delete\":{\"deleted\":false");
-  append_previous(out, gone.previous);
-  out += "}}";
+void add_result_of(json_writer& out, const delete_result& gone) {
+  add_named_result(out, "delete", [&] { add_previous(out.add("deleted", gone.deleted), gone.previous); });
 }
 
-void append_result_of(std::string& out, const get_result& got) {
-  append_element(out, "{\"get\":");
-  if (got.found)
-    append_envelope(out, *got.found, false);
-  else
-    out += "null";
-  out += '}';
+void add_result_of(json_writer& out, const get_result& got) {
+  if (!got.found) return out.object([&] { out.add("get", nullptr); });
+  add_named_result(out, "get", [&] { add_item(out, *got.found, false); });
 }
 
-void append_result_of(std::string& out, const increment_result& counted) {
-  append_element(out, "{\"incr\":{\"value\":");
-  append_number(out, counted.value);
-  out += "}}";
+void add_result_of(json_writer& out, const increment_result& counted) {
+  add_named_result(out, "incr", [&] { out.add("value", counted.value); });
 }
 
-void append_result_of(std::string& out, const delete_range_result& range) {
-  append_element(out, "{\"delete_range\":{\"deleted\":");
-  append_number(out, range.deleted);
-  append_previous(out, range.previous);
-  out += "}}";
+void add_result_of(json_writer& out, const delete_range_result& range) {
+  add_named_result(out, "delete_range",
+                   [&] { add_previous(out.add("deleted", range.deleted), range.previous); });
 }
 
-void append_result_of(std::string& out, const touch_result& touched) {
-  append_element(out, touched.found ? "{\"touch\":{\"found\":true}}" : "{\"touch\":{\"found\":false}}");
+void add_result_of(json_writer& out, const touch_result& touched) {
+  add_named_result(out, "touch", [&] { out.add("found", touched.found); });
 }
 
-void append_result_of(std::string& out, const merge_patch_result& patched) {
-  append_element(out, patched.created ? "{\"patch\":{\"created\":true}}" : "{\"patch\":{\"created\":false}}");
+void add_result_of(json_writer& out, const merge_patch_result& patched) {
+  add_named_result(out, "patch", [&] { out.add("created", patched.created); });
 }
 
 // These match no operation that JSON can name.
-void append_result_of(std::string&, const put_embedding_result&) {}
-void append_result_of(std::string&, const lease_result&) {}
+void add_result_of(json_writer&, const put_embedding_result&) {}
+void add_result_of(json_writer&, const lease_result&) {}
 
-void append_range_result(std::string& out, const range_result& range, const range_operation* asked) {
-  append_element(out, "{\"range\":{\"items\":");
-  append_envelopes(out, range.items, asked && asked->keys_only);
-  out += range.more ? ",\"more\":true" : ",\"more\":false";
-  if (range.count) append_field(out, ",\"count\":", *range.count);
-  out += "}}";
+void add_range_result(json_writer& out, const range_result& range, const range_operation* asked) {
+  add_named_result(out, "range", [&] {
+    out.objects("items", range.items, [&](auto& item) { add_item(out, item, asked && asked->keys_only); });
+    out.add("more", range.more);
+    if (range.count) out.add("count", *range.count);
+  });
 }
 
-void append_nested_result(std::string& out, const transaction_result& nested, const transaction* asked) {
-  append_element(out, nested.succeeded ? "{\"txn\":{\"succeeded\":true" : "{\"txn\":{\"succeeded\":false");
-  append_results(out, nested.succeeded, nested.results, asked);
-  out += "}}";
+void add_nested_result(json_writer& out, const transaction_result& nested, const transaction* asked) {
+  add_named_result(out, "txn", [&] {
+    add_results(out.add("succeeded", nested.succeeded), nested.succeeded, nested.results, asked);
+  });
 }
 
 } // namespace
@@ -380,23 +368,23 @@ result<void> read_operation(json_node& node, const std::string& where, const jso
   return form.read(node.children.front(), where + "." + name, options, into);
 }
 
-void append_results(std::string& out, bool succeeded, const std::vector<operation_result>& results,
-                    const transaction* asked) {
+void add_results(json_writer& out, bool succeeded, const std::vector<operation_result>& results,
+                 const transaction* asked) {
   const auto* branch = !asked ? nullptr : succeeded ? &asked->success : &asked->failure;
-  out += ",\"results\":[";
-  for (std::size_t i = 0; i < results.size(); ++i) {
-    const operation* op = branch && i < branch->size() ? &(*branch)[i] : nullptr;
-    const auto append_one = [&]<class Result>(const Result& what) {
-      if constexpr (std::same_as<Result, range_result>)
-        append_range_result(out, what, std::get_if<range_operation>(op));
-      else if constexpr (std::same_as<Result, transaction_result>)
-        append_nested_result(out, what, std::get_if<transaction>(op));
-      else
-        append_result_of(out, what);
-    };
-    std::visit(append_one, results[i]);
-  }
-  out += ']';
+  out.member("results").array([&] {
+    for (std::size_t i = 0; i < results.size(); ++i) {
+      const operation* op = branch && i < branch->size() ? &(*branch)[i] : nullptr;
+      const auto add_one = [&]<class Result>(const Result& what) {
+        if constexpr (std::same_as<Result, range_result>)
+          add_range_result(out, what, std::get_if<range_operation>(op));
+        else if constexpr (std::same_as<Result, transaction_result>)
+          add_nested_result(out, what, std::get_if<transaction>(op));
+        else
+          add_result_of(out, what);
+      };
+      std::visit(add_one, results[i]);
+    }
+  });
 }
 
 } // namespace troupe::net

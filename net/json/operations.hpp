@@ -1,11 +1,12 @@
 #pragma once
 
 // The operations of a transaction as JSON, and their results. A new operation needs a row in
-// `operation_forms` and an overload of append_result_of(), both in operations.cpp.
+// `operation_forms` and an overload of add_result_of(), both in operations.cpp.
 
 #include "command/outcome.hpp"
 #include "net/json/json.hpp"
 #include "net/json/options.hpp"
+#include "net/json/writer.hpp"
 
 #include <string>
 #include <vector>
@@ -25,9 +26,9 @@ result<touch_operation> read_touch(json_node& node, const std::string& where);
 result<void> read_operation(json_node& node, const std::string& where, const json_options& options,
                             std::vector<operation>& into);
 
-/// Appends the member "results", with a comma before it. Leaves out stored embeddings: the node or read_put()
+/// Adds the member "results". Leaves out stored embeddings: the node or read_put()
 /// added them, so they match no operation of the client. `asked`: as for txn_document().
-void append_results(std::string& out, bool succeeded, const std::vector<operation_result>& results,
-                    const transaction* asked);
+void add_results(json_writer& out, bool succeeded, const std::vector<operation_result>& results,
+                 const transaction* asked);
 
 } // namespace troupe::net

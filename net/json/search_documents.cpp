@@ -4,183 +4,97 @@
 #include "command/facet_text.hpp"
 #include "command/several_searches.hpp"
 #include "net/json/documents.hpp"
-#include "net/json/text.hpp"
 
-#include <utility>
+#include <array>
 
 namespace troupe::net {
 
 namespace {
 
-/// Appends a JSON array; append(item) writes each element.
-template <class List, class Append>
-void append_list(std::string& out, const List& list, Append append) {
-  out += '[';
-  bool first = true;
-  for (auto& item : list) {
-    if (!std::exchange(first, false)) out += ',';
-    append(item);
-  }
-  out += ']';
-}
-
-void append_snippet(std::string& out, const search_snippet& snippet, bool html) {
-  out += "{\"field\":";
-  append_json_text(out, snippet.field);
-  out += ",\"text\":";
-  append_json_text(out, snippet.text);
-  out += ",\"marks\":";
-  append_list(out, snippet.marks, [&](auto& mark) {
-    append_field(out, "[", std::uint64_t{mark.first});
-    append_field(out, ",", std::uint64_t{mark.second});
-    out += ']';
+void add_snippet(json_writer& out, const search_snippet& snippet, bool html) {
+  out.add("field", snippet.field).add("text", snippet.text);
+  out.member("marks").array([&] {
+    for (const auto& mark : snippet.marks)
+      out.add(std::array{mark.first, mark.second});
   });
-  if (html) {
-    out += ",\"html\":";
-    append_json_text(out, html_of(snippet));
-  }
-  out += '}';
+  if (html) out.add("html", html_of(snippet));
 }
 
-void append_addend(std::string& out, const score_addend& part) {
-  out += "{\"term\":";
-  append_json_text(out, part.term);
-  out += ",\"field\":";
-  append_json_text(out, part.field);
-  append_field(out, ",\"idf\":", part.idf);
-  append_field(out, ",\"frequency\":", part.frequency);
-  append_field(out, ",\"length\":", part.length);
-  append_field(out, ",\"average_length\":", part.average_length);
-  append_field(out, ",\"weight\":", part.weight);
-  append_field(out, ",\"score\":", part.score);
-  out += '}';
+void add_explanation(json_writer& out, const search_explanation& why) {
+  out.objects("text", why.text, [&](const score_addend& part) {
+    out.add("term", part.term).add("field", part.field).add("idf", part.idf).add("frequency", part.frequency);
+    out.add("length", part.length).add("average_length", part.average_length);
+    out.add("weight", part.weight).add("score", part.score);
+  });
+  out.add("text_score", why.text_score).add("text_rank", or_null(why.text_rank));
+  out.add("vector_score", why.vector_score).add("vector_rank", or_null(why.vector_rank));
+  out.add("passage", why.passage);
 }
 
-void append_rank(std::string& out, std::string_view name, std::uint32_t rank) {
-  out += name;
-  if (rank == 0)
-    out += "null";
-  else
-    append_number(out, std::uint64_t{rank});
+void add_hit(json_writer& out, const search_view& view, const search_hit& hit) {
+  out.add("key", json_bytes{hit.key}).add("score", hit.score);
+  if (view.values && !(view.continued && hit.value.empty()))
+    out.add("value", json_stored{hit.value.view(), hit.type});
+  out.add("media_type", media_type_name(hit.type)).add("mod_revision", hit.mod_revision.value);
+  if (view.highlights)
+    out.objects("highlights", hit.highlights, [&](auto& one) { add_snippet(out, one, view.html); });
+  if (hit.explanation) out.member("explanation").object([&] { add_explanation(out, *hit.explanation); });
 }
 
-void append_explanation(std::string& out, const search_explanation& why) {
-  out += ",\"explanation\":{\"text\":";
-  append_list(out, why.text, [&](auto& part) { append_addend(out, part); });
-  append_field(out, ",\"text_score\":", why.text_score);
-  append_rank(out, ",\"text_rank\":", why.text_rank);
-  append_field(out, ",\"vector_score\":", why.vector_score);
-  append_rank(out, ",\"vector_rank\":", why.vector_rank);
-  append_field(out, ",\"passage\":", std::uint64_t{why.passage});
-  out += '}';
-}
-
-void append_hit(std::string& out, const search_view& view, const search_hit& hit) {
-  out += "{\"key\":";
-  append_json_bytes(out, hit.key);
-  append_field(out, ",\"score\":", hit.score);
-  if (view.values && !(view.continued && hit.value.empty())) {
-    out += ",\"value\":";
-    append_json_value(out, hit.value.view(), hit.type);
-  }
-  out += ",\"media_type\":\"";
-  out += media_type_name(hit.type);
-  append_field(out, "\",\"mod_revision\":", hit.mod_revision.value);
-  if (view.highlights) {
-    out += ",\"highlights\":";
-    append_list(out, hit.highlights, [&](auto& snippet) { append_snippet(out, snippet, view.html); });
-  }
-  if (hit.explanation) append_explanation(out, *hit.explanation);
-  out += '}';
-}
-
-void append_facets(std::string& out, const std::vector<facet_result>& facets) {
-  out += ",\"facets\":{";
-  for (auto& facet : facets) {
-    if (&facet != &facets.front()) out += ',';
-    append_json_text(out, facet.field);
-    out += ':';
-    append_list(out, facet.values, [&](auto& one) {
-      out += "{\"value\":";
-      if (one.tag == facet_value::type::string)
-        append_json_text(out, one.value);
-      else
-        out += one.value;
-      append_field(out, ",\"count\":", one.count);
-      out += ",\"filter\":";
-      append_json_text(out, filter_text(facet.field, one));
-      out += '}';
+void add_facets(json_writer& out, const std::vector<facet_result>& facets) {
+  for (const auto& facet : facets)
+    out.objects(facet.field, facet.values, [&](const facet_value& one) {
+      one.tag == facet_value::type::string ? out.add("value", one.value)
+                                           : out.add("value", json_raw{one.value});
+      out.add("count", one.count).add("filter", filter_text(facet.field, one));
     });
-  }
-  out += '}';
 }
 
-void append_facet_stats(std::string& out, const std::vector<facet_range>& ranges) {
-  out += ",\"facet_stats\":{";
-  for (auto& range : ranges) {
-    if (&range != &ranges.front()) out += ',';
-    append_json_text(out, range.field);
-    out.append(":{\"min\":").append(to_text(json_number{range.min}));
-    out.append(",\"max\":").append(to_text(json_number{range.max})) += '}';
-  }
-  out += '}';
+void add_facet_stats(json_writer& out, const std::vector<facet_range>& ranges) {
+  for (const auto& range : ranges)
+    out.member(range.field).object([&] {
+      out.add("min", json_raw{to_text(json_number{range.min})});
+      out.add("max", json_raw{to_text(json_number{range.max})});
+    });
 }
 
-void append_corrections(std::string& out, const std::vector<search_correction>& corrections) {
-  out += ",\"corrections\":";
-  append_list(out, corrections, [&](auto& one) {
-    out += "{\"word\":";
-    append_json_text(out, one.word);
-    out += ",\"meant\":";
-    append_list(out, one.meant, [&](auto& word) { append_json_text(out, word); });
-    out += '}';
-  });
+void add_search_result(json_writer& out, const search_view& view, const search_result& result) {
+  out.objects("hits", result.hits, [&](auto& hit) { add_hit(out, view, hit); });
+  add_revisions(out.add("total", result.total), result);
+  out.add("took_ms", static_cast<double>(result.took_us) / 1000);
+  if (!result.facets.empty()) out.member("facets").object([&] { add_facets(out, result.facets); });
+  if (!result.facet_stats.empty())
+    out.member("facet_stats").object([&] { add_facet_stats(out, result.facet_stats); });
+  if (!result.corrections.empty())
+    out.objects("corrections", result.corrections,
+                [&](auto& one) { out.add("word", one.word).add("meant", one.meant); });
+  if (!result.warnings.empty()) out.add("warnings", result.warnings);
+  if (view.paged || view.continued || !result.cursor.empty()) out.add("cursor", or_null(result.cursor));
 }
 
 } // namespace
 
 std::string search_document(const search_view& view, const search_result& result) {
-  std::string document = "{\"hits\":";
-  append_list(document, result.hits, [&](auto& hit) { append_hit(document, view, hit); });
-  append_field(document, ",\"total\":", result.total);
-  document += revisions_of(result);
-  append_field(document, ",\"took_ms\":", static_cast<double>(result.took_us) / 1000);
-  if (!result.facets.empty()) append_facets(document, result.facets);
-  if (!result.facet_stats.empty()) append_facet_stats(document, result.facet_stats);
-  if (!result.corrections.empty()) append_corrections(document, result.corrections);
-  if (!result.warnings.empty()) {
-    document += ",\"warnings\":";
-    append_list(document, result.warnings, [&](auto& warning) { append_json_text(document, warning); });
-  }
-  if (view.paged || view.continued || !result.cursor.empty()) {
-    document += ",\"cursor\":";
-    if (result.cursor.empty())
-      document += "null";
-    else
-      append_json_text(document, result.cursor);
-  }
-  document += '}';
-  return document;
+  return json_object([&](json_writer& out) { add_search_result(out, view, result); });
 }
 
 std::string searches_document(const std::vector<search_view>& views, const search_result& joined) {
-  std::string document = "{\"results\":[";
-  for (std::size_t i = 0; i < views.size() && i <= joined.further.size(); ++i)
-    document.append(i == 0 ? "" : ",").append(search_document(views[i], search_at(joined, i)));
-  return document + "]}";
+  return json_object([&](json_writer& out) {
+    out.member("results").array([&] {
+      for (std::size_t i = 0; i < views.size() && i <= joined.further.size(); ++i)
+        out.object([&] { add_search_result(out, views[i], search_at(joined, i)); });
+    });
+  });
 }
 
-std::string revisions_of(const search_result& result) {
-  std::string members;
-  append_field(members, ",\"indexed_revision\":", result.indexed_revision.value);
-  append_field(members, ",\"vector_revision\":", result.vector_revision.value);
-  return members;
+void add_revisions(json_writer& out, const search_result& result) {
+  out.add("indexed_revision", result.indexed_revision.value)
+      .add("vector_revision", result.vector_revision.value);
 }
 
 std::string retry_embeddings_document(const command_result& result) {
-  std::string document;
-  append_field(document, "{\"applied\":true,\"revision\":", result.revision.value);
-  return document + "}";
+  return json_object(
+      [&](json_writer& out) { out.add("applied", true).add("revision", result.revision.value); });
 }
 
 } // namespace troupe::net

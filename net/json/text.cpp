@@ -108,14 +108,8 @@ void append_number(std::string& out, double number) {
   else
     out += "null";
 }
-
-void append_numbers(std::string& out, std::span<const float> numbers) {
-  out += '[';
-  for (const float number : numbers) {
-    if (out.back() != '[') out += ',';
-    append_digits(out, number);
-  }
-  out += ']';
+void append_number(std::string& out, float number) {
+  append_digits(out, number);
 }
 
 std::string_view media_type_name(media_type type) {

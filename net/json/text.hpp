@@ -48,9 +48,9 @@ void append_number(std::string& out, std::uint64_t number);
 void append_number(std::string& out, std::int64_t number);
 /// Appends the shortest text that reads back as the same number; null for infinity and NaN.
 void append_number(std::string& out, double number);
-/// Appends an array, with the shortest texts that read back as the same floats. They must be finite.
-void append_numbers(std::string& out, std::span<const float> numbers);
-/// Appends `name`, punctuation included, and the number behind it.
+/// The same for a float, which must be finite.
+void append_number(std::string& out, float number);
+/// For headers and log lines: appends `name`, punctuation included, and then the number.
 template <class Number>
 void append_field(std::string& out, std::string_view name, Number number) {
   out += name;

@@ -161,18 +161,15 @@ bool reads_keys_only(const transaction& asked) {
 }
 
 std::string txn_document(const command_result& result, std::size_t bytes_max, const transaction* asked) {
-  std::string document =
-      result.succeeded ? "{\"succeeded\":true,\"revision\":" : "{\"succeeded\":false,\"revision\":";
-  append_number(document, result.revision.value);
-  append_warnings(document, result);
-  // The transaction has been applied, so results that are too large to show are no error.
-  if (result.truncated || answer_bytes(result) > bytes_max) {
-    document += ",\"results\":[],\"truncated\":true}";
-  } else {
-    append_results(document, result.succeeded, result.results, asked);
-    document += '}';
-  }
-  return document;
+  return json_object([&](json_writer& out) {
+    out.add("succeeded", result.succeeded).add("revision", result.revision.value);
+    if (!result.warnings.empty()) out.add("warnings", result.warnings);
+    // The transaction has been applied, so results that are too large to show are no error.
+    if (result.truncated || answer_bytes(result) > bytes_max)
+      out.add("results", json_raw{"[]"}).add("truncated", true);
+    else
+      add_results(out, result.succeeded, result.results, asked);
+  });
 }
 
 } // namespace troupe::net

@@ -1,7 +1,6 @@
 #include "net/json/watch_documents.hpp"
 
 #include "net/json/documents.hpp"
-#include "net/json/text.hpp"
 
 namespace troupe::net {
 
@@ -26,59 +25,32 @@ std::string_view name_of(key_event::match matching) {
   return {};
 }
 
-void append_change(std::string& out, const watch_view& view, const key_event& change) {
-  out += "{\"kind\":\"";
-  out += name_of(change.what);
-  out += '"';
-  if (change.what == key_event::kind::put) {
-    const auto brace = out.size();
-    append_envelope(out, change.now, !view.values);
-    out[brace] = ','; // its members belong to this object
-    out.pop_back();
-  } else {
-    out += ",\"key\":";
-    append_json_bytes(out, change.now.key);
-  }
-  if (view.previous) {
-    out += ",\"previous\":";
-    if (change.before)
-      append_envelope(out, *change.before, !view.values);
-    else
-      out += "null";
-  }
-  if (const auto match = name_of(change.matching); !match.empty()) {
-    out += ",\"match\":\"";
-    out += match;
-    out += '"';
-  }
-  out += '}';
+void add_change(json_writer& out, const watch_view& view, const key_event& change) {
+  out.add("kind", name_of(change.what));
+  if (change.what == key_event::kind::put)
+    add_item(out, change.now, !view.values);
+  else
+    out.add("key", json_bytes{change.now.key});
+  if (view.previous && !change.before) out.add("previous", nullptr);
+  if (view.previous && change.before)
+    out.member("previous").object([&] { add_item(out, *change.before, !view.values); });
+  if (const auto match = name_of(change.matching); !match.empty()) out.add("match", match);
 }
 
 } // namespace
 
-void append_revision(std::string& out, const watch_view& view, const revision_events& events) {
-  append_field(out, "{\"revision\":", events.revision.value);
-  out += ",\"changes\":[";
-  for (auto& change : events.changes) {
-    if (&change != &events.changes.front()) out += ',';
-    append_change(out, view, change);
-  }
-  out += "]}";
+void add_events(json_writer& out, const watch_view& view, const revision_events& events) {
+  out.add("revision", events.revision.value);
+  out.objects("changes", events.changes, [&](auto& change) { add_change(out, view, change); });
 }
 
 std::string revision_document(const watch_request& asked, const revision_events& events) {
-  std::string document;
-  append_revision(document, watch_view{asked}, events);
-  return document;
+  return json_object([&](json_writer& out) { add_events(out, watch_view{asked}, events); });
 }
 
 std::string change_document(const watch_request& asked, revision_t revision, const key_event& change) {
-  std::string document;
-  append_field(document, "{\"revision\":", revision.value);
-  const auto brace = document.size();
-  append_change(document, watch_view{asked}, change);
-  document[brace] = ','; // its members belong to this object
-  return document;
+  return json_object(
+      [&](json_writer& out) { add_change(out.add("revision", revision.value), watch_view{asked}, change); });
 }
 
 } // namespace troupe::net

@@ -3,8 +3,7 @@
 // Changes of keys as JSON.
 
 #include "command/watch.hpp"
-
-#include <string>
+#include "net/json/writer.hpp"
 
 namespace troupe::net {
 
@@ -17,7 +16,7 @@ struct watch_view {
   friend bool operator==(const watch_view&, const watch_view&) = default;
 };
 
-/// {"revision":..,"changes":[..]}
-void append_revision(std::string& out, const watch_view& view, const revision_events& events);
+/// Adds "revision" and "changes".
+void add_events(json_writer& out, const watch_view& view, const revision_events& events);
 
 } // namespace troupe::net

@@ -56,7 +56,10 @@ void run(std::string_view input) {
   const auto checked = importer::check_items(**from, unseen);
   if (!checked) return;
   read_again(**from, *checked);
-  const auto summary = "{\"first\":" + preview_json(*checked) + summary_json((*from)->about()) + "}";
+  const auto summary = net::json_object([&](net::json_writer& out) {
+    add_preview(out, *checked);
+    add_summary(out, (*from)->about());
+  });
   require_success(net::check_json(summary, net::json_depth_any), "the summary is JSON");
 }
 

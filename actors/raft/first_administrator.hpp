@@ -3,8 +3,8 @@
 // Makes raft_options::initial_token the token of the first administrator. Until the cluster has one, this
 // node serves no client (readiness.hpp). Several nodes may try with different tokens: the first entry wins.
 
-#include "actors/raft/client_reads.hpp"
 #include "actors/raft/raft_context.hpp"
+#include "actors/raft/requests/client_reads.hpp"
 
 #include <optional>
 

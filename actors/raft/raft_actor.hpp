@@ -3,8 +3,8 @@
 // The Raft actor: options, state and behaviour. What it does is in raft_driver.hpp and its parts.
 
 #include "actors/messages/raft_messages.hpp"
-#include "actors/raft/history_policy.hpp"
-#include "actors/raft/snapshot_policy.hpp"
+#include "actors/raft/resources/history_policy.hpp"
+#include "actors/raft/resources/snapshot_policy.hpp"
 #include "actors/steady_clock.hpp"
 #include "command/write_warnings.hpp"
 #include "messages/known_cluster.hpp"

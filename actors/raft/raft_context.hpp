@@ -5,9 +5,9 @@
 
 #include "actors/answer_collector.hpp"
 #include "actors/messages/peer_identity_messages.hpp"
-#include "actors/raft/connected_peers.hpp"
-#include "actors/raft/memory_guard.hpp"
+#include "actors/raft/members/connected_peers.hpp"
 #include "actors/raft/raft_actor.hpp"
+#include "actors/raft/resources/memory_guard.hpp"
 #include "base/deadline.hpp"
 #include "command/command.hpp"
 #include "raft/fsm.hpp"

@@ -1,7 +1,7 @@
 #include "actors/raft/raft_driver.hpp"
 
 #include "actors/audit.hpp"
-#include "actors/raft/admission.hpp"
+#include "actors/raft/requests/admission.hpp"
 #include "actors/raft/status_report.hpp"
 
 #include <utility>

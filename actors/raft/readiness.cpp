@@ -1,7 +1,7 @@
 #include "actors/raft/readiness.hpp"
 
 #include "actors/raft/first_administrator.hpp"
-#include "actors/raft/refusals.hpp"
+#include "actors/raft/requests/refusals.hpp"
 
 #include <algorithm>
 

@@ -2,12 +2,12 @@
 
 // The status of the cluster as this node sees it.
 
-#include "actors/raft/disk_space.hpp"
-#include "actors/raft/disk_stall.hpp"
-#include "actors/raft/memory_space.hpp"
 #include "actors/raft/raft_context.hpp"
-#include "actors/raft/search_services.hpp"
-#include "actors/raft/snapshot_schedule.hpp"
+#include "actors/raft/requests/search_services.hpp"
+#include "actors/raft/resources/disk_space.hpp"
+#include "actors/raft/resources/disk_stall.hpp"
+#include "actors/raft/resources/memory_space.hpp"
+#include "actors/raft/resources/snapshot_schedule.hpp"
 
 namespace troupe {
 

@@ -1,5 +1,5 @@
 #include "search/engine/catalog.hpp"
-#include "search/text/saved_stream.hpp"
+#include "search/text/saved/saved_stream.hpp"
 
 #include <algorithm>
 

@@ -5,9 +5,9 @@
 #include "search/engine/corpus.hpp"
 #include "search/engine/engine.hpp"
 #include "search/engine/workspace.hpp"
-#include "search/text/field_counts.hpp"
-#include "search/text/leading_slots.hpp"
-#include "search/text/sort_value.hpp"
+#include "search/text/columns/field_counts.hpp"
+#include "search/text/columns/leading_slots.hpp"
+#include "search/text/columns/sort_value.hpp"
 #include "search/words/query_tree.hpp"
 
 #include <functional>

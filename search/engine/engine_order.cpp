@@ -3,7 +3,7 @@
 
 #include "command/sort_text.hpp"
 #include "search/engine/engine_impl.hpp"
-#include "search/text/field_order.hpp"
+#include "search/text/columns/field_order.hpp"
 #include "search/text/known_fields.hpp"
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 #include "command/limits.hpp"
 #include "search/engine/engine_impl.hpp"
 #include "search/text/inverted_index.hpp"
-#include "search/text/saved_stream.hpp"
+#include "search/text/saved/saved_stream.hpp"
 #include "search/words/library_versions.hpp"
 
 namespace troupe::search {

@@ -2,7 +2,7 @@
 
 // Maps the names of JSON fields to numbers, with a reference count for each name.
 
-#include "search/text/term_dictionary.hpp"
+#include "search/text/postings/term_dictionary.hpp"
 
 #include <cstdint>
 #include <optional>

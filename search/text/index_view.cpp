@@ -1,6 +1,6 @@
 #include "search/text/index_view.hpp"
 
-#include "search/text/posting_cursor.hpp"
+#include "search/text/postings/posting_cursor.hpp"
 
 namespace troupe::search {
 

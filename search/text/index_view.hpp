@@ -1,8 +1,8 @@
 #pragma once
 
 #include "search/text/inverted_index.hpp"
+#include "search/text/postings/term_unions.hpp"
 #include "search/text/slot_set.hpp"
-#include "search/text/term_unions.hpp"
 
 #include <absl/container/flat_hash_map.h>
 

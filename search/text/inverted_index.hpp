@@ -11,12 +11,12 @@
 // tombstones where there are enough of them, and always those in front of the first slot that was live when
 // the pass began (`cutoff`). Finally it frees the slots in front of `cutoff` and the terms without postings.
 
-#include "search/text/field_columns.hpp"
+#include "search/text/columns/field_columns.hpp"
 #include "search/text/field_names.hpp"
-#include "search/text/posting_list.hpp"
+#include "search/text/postings/posting_list.hpp"
+#include "search/text/postings/term_dictionary.hpp"
 #include "search/text/short_texts.hpp"
 #include "search/text/slot_table.hpp"
-#include "search/text/term_dictionary.hpp"
 
 #include <absl/container/flat_hash_map.h>
 #include <absl/container/inlined_vector.h>

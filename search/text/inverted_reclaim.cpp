@@ -1,5 +1,5 @@
 #include "search/text/inverted_index.hpp"
-#include "search/text/posting_cursor.hpp"
+#include "search/text/postings/posting_cursor.hpp"
 
 #include <algorithm>
 

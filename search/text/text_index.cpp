@@ -2,10 +2,10 @@
 
 #include "base/utf8.hpp"
 
-#include "search/text/field_counts.hpp"
+#include "search/text/columns/field_counts.hpp"
 #include "search/text/inverted_index.hpp"
-#include "search/text/match_finder.hpp"
-#include "search/text/text_search.hpp"
+#include "search/text/matching/match_finder.hpp"
+#include "search/text/matching/text_search.hpp"
 #include "search/words/edit_distance.hpp"
 
 #include <algorithm>

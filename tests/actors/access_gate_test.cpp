@@ -1,6 +1,6 @@
 // The first check of a request, on a follower whose access table may be behind.
 
-#include "actors/raft/access_gate.hpp"
+#include "actors/raft/requests/access_gate.hpp"
 #include "tests/actors/raft_group.hpp"
 
 namespace troupe::test::access_gate_tests {

@@ -1,8 +1,8 @@
 // Backups: what a snapshot has to cover, when one is written for them, and the files that they read.
 
 #include "actors/messages/snapshotter_messages.hpp"
-#include "actors/raft/client_reads.hpp"
-#include "actors/raft/snapshot_schedule.hpp"
+#include "actors/raft/requests/client_reads.hpp"
+#include "actors/raft/resources/snapshot_schedule.hpp"
 #include "actors/storage/backup_files.hpp"
 #include "tests/actors/raft_group.hpp"
 #include "tests/storage/snapshot_support.hpp"

@@ -1,6 +1,6 @@
 // The time from proposal to commit, without a node.
 
-#include "actors/raft/commit_timer.hpp"
+#include "actors/raft/requests/commit_timer.hpp"
 
 #include <gtest/gtest.h>
 

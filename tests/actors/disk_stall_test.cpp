@@ -1,6 +1,6 @@
 // A node whose disk hangs.
 
-#include "actors/raft/disk_stall.hpp"
+#include "actors/raft/resources/disk_stall.hpp"
 #include "tests/actors/raft_group.hpp"
 
 #include <cmath>

@@ -1,8 +1,8 @@
 // The tables and policies that the actors decide with.
 
 #include "actors/answer_collector.hpp"
-#include "actors/raft/history_policy.hpp"
-#include "actors/raft/pending_writes.hpp"
+#include "actors/raft/requests/pending_writes.hpp"
+#include "actors/raft/resources/history_policy.hpp"
 #include "actors/storage/waiting_reads.hpp"
 #include "base/proposal_number.hpp"
 #include "tests/actors/actor_stage.hpp"

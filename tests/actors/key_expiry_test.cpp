@@ -1,7 +1,7 @@
 // Ends of keys and renewals of leases, on leaders and followers whose cores exchange messages in memory.
 
-#include "actors/raft/key_expiry.hpp"
-#include "actors/raft/lease_reads.hpp"
+#include "actors/raft/leases/key_expiry.hpp"
+#include "actors/raft/leases/lease_reads.hpp"
 #include "command/codec.hpp"
 #include "tests/actors/raft_group.hpp"
 

@@ -1,8 +1,8 @@
 // Requests for another leader, and the stop of a node.
 
 #include "actors/raft/clean_stop.hpp"
-#include "actors/raft/client_writes.hpp"
-#include "actors/raft/leader_transfers.hpp"
+#include "actors/raft/members/leader_transfers.hpp"
+#include "actors/raft/requests/client_writes.hpp"
 #include "tests/actors/raft_group.hpp"
 
 namespace troupe::test::leader_transfers_tests {

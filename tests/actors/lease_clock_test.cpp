@@ -1,6 +1,6 @@
 // How a leader counts the time since leases were renewed.
 
-#include "actors/raft/lease_clock.hpp"
+#include "actors/raft/leases/lease_clock.hpp"
 #include "command/limits.hpp"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // Requests for other members, phase by phase.
 
-#include "actors/raft/member_changes.hpp"
+#include "actors/raft/members/member_changes.hpp"
 #include "tests/actors/raft_group.hpp"
 
 namespace troupe::test::member_changes_tests {

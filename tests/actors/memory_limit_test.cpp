@@ -1,8 +1,8 @@
 // Which writes wait or are refused for the resident memory of a node, and when the alarm is on.
 
-#include "actors/raft/admission.hpp"
-#include "actors/raft/client_writes.hpp"
-#include "actors/raft/memory_space.hpp"
+#include "actors/raft/requests/admission.hpp"
+#include "actors/raft/requests/client_writes.hpp"
+#include "actors/raft/resources/memory_space.hpp"
 #include "tests/actors/fake_memory.hpp"
 #include "tests/actors/raft_group.hpp"
 #include "tests/actors/search_samples.hpp"

@@ -1,6 +1,6 @@
 // When the memory alarm goes on and off.
 
-#include "actors/raft/memory_policy.hpp"
+#include "actors/raft/resources/memory_policy.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // What the log says about peers that are not connected, refused nodes, and a lost majority.
 
-#include "actors/raft/leader_loss.hpp"
+#include "actors/raft/members/leader_loss.hpp"
 #include "tests/actors/captured_log.hpp"
 #include "tests/actors/link_stage.hpp"
 #include "tests/actors/raft_group.hpp"

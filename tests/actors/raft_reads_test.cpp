@@ -1,7 +1,7 @@
 // Reads and searches that wait for their read index, and checks that a node still leads.
 
-#include "actors/raft/client_reads.hpp"
-#include "actors/raft/snapshot_schedule.hpp"
+#include "actors/raft/requests/client_reads.hpp"
+#include "actors/raft/resources/snapshot_schedule.hpp"
 #include "tests/actors/raft_group.hpp"
 
 namespace troupe::test::raft_reads_tests {

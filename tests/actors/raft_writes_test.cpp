@@ -1,6 +1,6 @@
 // Writes of a node's callers, from their acceptance to their answer.
 
-#include "actors/raft/client_writes.hpp"
+#include "actors/raft/requests/client_writes.hpp"
 #include "tests/actors/raft_group.hpp"
 
 namespace troupe::test::raft_writes_tests {

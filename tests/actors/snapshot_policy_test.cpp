@@ -1,6 +1,6 @@
 // When snapshots are written, and what the log keeps behind them.
 
-#include "actors/raft/snapshot_policy.hpp"
+#include "actors/raft/resources/snapshot_policy.hpp"
 
 #include <gtest/gtest.h>
 

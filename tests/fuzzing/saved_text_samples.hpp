@@ -4,7 +4,7 @@
 
 #include "base/fault_file.hpp"
 #include "search/engine/catalog.hpp"
-#include "search/text/saved_stream.hpp"
+#include "search/text/saved/saved_stream.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 
 namespace troupe::fuzzing {

@@ -21,7 +21,7 @@ ROWS = {
     "leases": "leases_max",
     "keys of a lease": "lease_keys_max lease_bytes_max",
     "leases in a renewal or page": "leases_at_once_max",
-    "keys that expire in one log entry": "actors/raft/key_expiry.hpp:keys_at_once",
+    "keys that expire in one log entry": "actors/raft/leases/key_expiry.hpp:keys_at_once",
     "sessions": "sessions_max session_results_max",
     "idempotency keys": "idempotency_keys_max idempotency_key_bytes_max",
     "remembered answers": "remembered_result_bytes_max session_results_bytes_max",

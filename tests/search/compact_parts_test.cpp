@@ -2,9 +2,9 @@
 
 #include "search/engine/corpus.hpp"
 #include "search/text/ascending_numbers.hpp"
-#include "search/text/fact_slots.hpp"
+#include "search/text/columns/fact_slots.hpp"
+#include "search/text/columns/keyword_table.hpp"
 #include "search/text/inverted_index.hpp"
-#include "search/text/keyword_table.hpp"
 #include "tests/search/index_support.hpp"
 
 #include <gtest/gtest.h>

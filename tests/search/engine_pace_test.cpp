@@ -2,7 +2,7 @@
 
 #include "base/fault_file.hpp"
 #include "engine_support.hpp"
-#include "search/text/saved_stream.hpp"
+#include "search/text/saved/saved_stream.hpp"
 
 #include <functional>
 #include <thread>

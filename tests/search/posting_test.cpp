@@ -1,9 +1,9 @@
 // Tests of the parts of the text index: byte_run, dictionary, posting lists and cursors.
 
-#include "search/text/byte_run.hpp"
 #include "search/text/inverted_index.hpp"
-#include "search/text/posting_cursor.hpp"
-#include "search/text/term_dictionary.hpp"
+#include "search/text/postings/byte_run.hpp"
+#include "search/text/postings/posting_cursor.hpp"
+#include "search/text/postings/term_dictionary.hpp"
 #include "tests/search/index_support.hpp"
 
 #include <gtest/gtest.h>

@@ -33,8 +33,13 @@ def _check_own(path, line, name):
         yield line, f'"{name}": {rule}/ may not include this'
 
 
+def _layer_of(path):
+    directory = path.rpartition("/")[0]
+    return next((one for one in rules.ONE_LAYER if directory.startswith(one + "/")), directory)
+
+
 def _check_layer(path, line, name):
-    layer, target = path.rpartition("/")[0], name.rpartition("/")[0]
+    layer, target = (_layer_of(one) for one in (path, name))
     if layer in rules.SUBFOLDER_MAY_INCLUDE and folder_of(target) == folder_of(layer):
         if target != layer and not {target, name} & set(rules.SUBFOLDER_MAY_INCLUDE[layer]):
             yield line, f'"{name}": {layer}/ may not include this'

@@ -43,6 +43,9 @@ MAY_INCLUDE = {
     **{f"net/{name}": ("config", "command", "base") for name in ("http", "api", "gateway", "grpc", "etcd")},
 }
 
+# Their subdirectories only sort the files.
+ONE_LAYER = ("search/text", "actors/raft")
+
 # The layers within a folder: a subfolder listed here may include itself and these directories or headers of its folder.
 SUBFOLDER_MAY_INCLUDE = {
     # The transport and the front end know no protocol. The HTTP server knows no routes, and the routes know only the

@@ -103,6 +103,11 @@ class includes(unittest.TestCase):
                            ("node/a.cpp", "net/gateway/gateway.hpp"), ("net/http/a.cpp", "base/result.hpp")):
             self.assert_fine(path, f'#include "{name}"')
 
+    def test_subdirectories_that_only_sort_files_have_the_rules_of_their_parent(self):
+        self.assert_fine("actors/raft/leases/a.cpp", '#include "actors/raft/requests/b.hpp"')
+        self.assert_refused("actors/raft/leases/a.cpp", '#include "actors/search/b.hpp"')
+        self.assert_refused("search/vectors/a.cpp", '#include "search/text/columns/b.hpp"')
+
     def test_actors_know_each_other_only_by_their_messages(self):
         directories = ("cluster", "raft", "search", "storage", "watch")
         for one in directories:

@@ -1,0 +1,209 @@
+#include "actors/raft/requests/access_gate.hpp"
+
+#include "actors/raft/requests/refusals.hpp"
+#include "base/utc_text.hpp"
+#include "storage/state/permissions.hpp"
+
+#include <algorithm>
+
+namespace troupe {
+
+namespace {
+
+bool asks_to_embed(const request& r) {
+  const auto* write = std::get_if<write_request>(&r.body);
+  return write && write->embed;
+}
+
+/// Nothing checks these requests later.
+bool needs_newest_table(const request& r) {
+  if (std::holds_alternative<access_request>(r.body) || asks_to_embed(r)) return true;
+  if (r.from.caller == member_caller) return false;
+  if (auto* backup = std::get_if<backup_request>(&r.body)) return !backup->covers || backup->offset == 0;
+  return std::holds_alternative<member_request>(r.body) || std::holds_alternative<transfer_request>(r.body);
+}
+
+/// These may wait for later writes, and then show them.
+bool shows_keys(const request& r) {
+  return std::holds_alternative<read_request>(r.body) || std::holds_alternative<search_request>(r.body) ||
+         std::holds_alternative<watch_request>(r.body);
+}
+
+bool works_without_leader(const request& r) {
+  if (r.local.without_leader) return true;
+  if (const auto* read = std::get_if<read_request>(&r.body)) return read->mode == consistency::stale;
+  if (const auto* search = std::get_if<search_request>(&r.body))
+    return search->freshness == consistency::stale;
+  return std::holds_alternative<status_request>(r.body);
+}
+
+/// Without a leader there is no newer table to wait for, and no snapshot here is newer than the table, unless
+/// one is being installed. So the backup shows what a stale read would.
+bool is_stale_backup(const raft_context& ctx, const request& r) {
+  const auto* backup = std::get_if<backup_request>(&r.body);
+  return backup && backup->covers && ctx.core && !ctx.has_leader() && !ctx.core->installs_snapshot();
+}
+
+bool needs_no_permission(const request& r) {
+  const auto* asked = std::get_if<access_request>(&r.body);
+  return asked && asked->own;
+}
+
+/// While access control is off, such credentials may count as none.
+bool may_be_ignored(const credentials& from) {
+  return from.token ? from.maybe_for_proxy : !from.certified_name.empty();
+}
+
+std::size_t command_bytes_of(const request& r) {
+  const auto* write = std::get_if<write_request>(&r.body);
+  return write ? write->command.size() : 0;
+}
+
+} // namespace
+
+/// By the table that this node has now.
+std::optional<refusal> access_gate::check(request& r) const {
+  const auto& table = ctx_.facts.access;
+  if (r.from.maybe_for_proxy && !table.on_since()) r.from.token.reset();
+  if (const auto& shown = r.from.token) {
+    const auto* token = table.token(shown->id());
+    if (!token || token->hash != *shown) return storage::unauthenticated(shown->id());
+    const auto left_ms = token->expires_s * 1000 - r.from.unix_ms;
+    if (left_ms <= 0)
+      return refusal{refusal_kind::unauthenticated, 0, "the token expired at " + utc_text(token->expires_s)};
+    if (left_ms < r.timeout_ms && shows_keys(r)) r.timeout_ms = static_cast<std::uint32_t>(left_ms);
+    r.from.caller = shown->id();
+  } else if (!r.from.certified_name.empty()) {
+    if (auto why = find_certified(r.from)) return why;
+  }
+  return storage::authorize(table, r, ctx_.cluster_level());
+}
+
+std::optional<refusal> access_gate::find_certified(credentials& from) const {
+  const auto& table = ctx_.facts.access;
+  const auto name = from.certified_name.view();
+  // A member of an older version would not know the author of a write.
+  const bool understood = ctx_.cluster_level() >= levels::certificate_users;
+  const auto found = understood ? table.certified_caller(name) : std::nullopt;
+  from.caller = found.value_or(anonymous_caller);
+  if (found || !table.on_since()) return std::nullopt;
+  if (!understood)
+    return not_possible("the cluster is at feature level " + std::to_string(ctx_.cluster_level()) +
+                        ", which does not support certificate authentication; troupe upgrade shows why");
+  return refusal{refusal_kind::unauthenticated, 0,
+                 "the certificate names " + quoted_key(name) + ", and there is no such user"};
+}
+
+bool access_gate::admit(request& r, const answer_sink_actor& caller) {
+  if (!joins_ && is_stale_backup(ctx_, r)) {
+    auto why = check(r);
+    if (!why) return true;
+    ctx_.answers.refuse(caller, r.id, *std::move(why));
+    return false;
+  }
+  // After a start the table may be one from before access control, which ignores the credentials.
+  if (may_be_ignored(r.from) && !ctx_.facts.access.on_since() &&
+      ((joins_ && !std::holds_alternative<status_request>(r.body)) ||
+       (!caught_up_ && !works_without_leader(r)))) {
+    wait(std::move(r), caller, true);
+    return false;
+  }
+  auto why = check(r);
+  const bool too_early = joins_ && shows_keys(r) && r.from.caller != member_caller;
+  if (!why && !too_early && !needs_newest_table(r)) return true;
+  // Unless access control can be turned off, a newer table would not help a request without credentials. The
+  // only token that does not look like one came with the entry that turned it on.
+  const bool may_be_open = ctx_.options.allow_auth_disable && ctx_.has_leader();
+  if (why && !may_be_open && (r.from.token ? r.from.maybe_for_proxy : r.from.certified_name.empty()))
+    ctx_.answers.refuse(caller, r.id, *std::move(why));
+  else
+    wait(std::move(r), caller, why || needs_no_permission(r));
+  return false;
+}
+
+void access_gate::wait(request&& r, const answer_sink_actor& caller, bool doubtful) {
+  std::size_t count = 1;
+  auto bytes = command_bytes_of(r);
+  const bool embeds = !doubtful && asks_to_embed(r);
+  for (auto& w : waiting_) {
+    if (w.doubtful != doubtful || (!doubtful && asks_to_embed(w.what) != embeds)) continue;
+    ++count;
+    bytes += command_bytes_of(w.what);
+  }
+  if (count > (embeds ? embedding_max : waiting_max) || bytes > waiting_bytes_max)
+    return ctx_.answers.refuse(caller, r.id, overloaded());
+  const auto due = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
+  waiting_.push_back({std::move(r), caller, due, doubtful, 0, std::nullopt});
+}
+
+void access_gate::ask_read_index() {
+  if (!ctx_.has_leader() || std::ranges::all_of(waiting_, &waiting_request::round)) return;
+  ++rounds_;
+  for (auto& w : waiting_)
+    if (w.round == 0) w.round = rounds_;
+  reads_.confirm_leadership([this, round = rounds_](std::optional<index_t> index) {
+    for (auto& w : waiting_) {
+      if (w.round != round) continue;
+      w.index = index;
+      if (!index) w.round = 0;
+    }
+  });
+}
+
+void access_gate::decide(waiting_request& w) {
+  caught_up_ = true;
+  w.what.from.unix_ms += w.due.elapsed_ms(ctx_.now_ms); // the token has aged
+  if (auto why = check(w.what)) return ctx_.answers.refuse(w.caller, w.what.id, *std::move(why));
+  pass_(w.what, w.caller);
+}
+
+void access_gate::end_joining() {
+  if (joined_at_ && *joined_at_ <= ctx_.facts.applied) joins_ = false;
+  if (!ctx_.has_leader() || std::exchange(asked_joined_at_, true)) return;
+  reads_.confirm_leadership([this](std::optional<index_t> index) {
+    joined_at_ = index;
+    asked_joined_at_ = index.has_value();
+  });
+}
+
+bool access_gate::advance() {
+  if (const auto& table = ctx_.facts.access; table.version() != announced_) {
+    announced_ = table.version();
+    ctx_.out.send(watch_batch{{}, {}, table});
+  }
+  if (joins_) end_joining();
+  if (waiting_.empty()) return false;
+  ask_read_index();
+  const auto decided = std::erase_if(waiting_, [this](auto& w) {
+    const bool ready = w.index && *w.index <= ctx_.facts.applied;
+    if (ready) decide(w);
+    return ready;
+  });
+  return decided > 0;
+}
+
+/// Not for a token that is unknown here: its client should ask another node, and not log in again.
+std::optional<refusal> access_gate::denial_without_leader(waiting_request& w) const {
+  if (!w.what.local.without_leader || ctx_.has_leader()) return std::nullopt;
+  const auto& cluster = ctx_.options.cluster;
+  if (!w.due.passed(ctx_.now_ms) && !(cluster && cluster->leader() == leader_state::missing))
+    return std::nullopt;
+  auto why = check(w.what);
+  return why && why->kind == refusal_kind::forbidden ? why : std::nullopt;
+}
+
+void access_gate::refuse_overdue() {
+  std::erase_if(waiting_, [this](auto& w) {
+    if (auto why = denial_without_leader(w)) {
+      ctx_.answers.refuse(w.caller, w.what.id, *std::move(why));
+      return true;
+    }
+    if (!w.due.passed(ctx_.now_ms)) return false;
+    const refusal behind{refusal_kind::not_ready, 1'000,
+                         "this node could not fetch the current permissions in time; ask another node"};
+    ctx_.answers.refuse(w.caller, w.what.id, ctx_.has_leader() ? behind : no_leader_known(ctx_));
+    return true;
+  });
+}
+
+} // namespace troupe

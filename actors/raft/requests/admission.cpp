@@ -1,0 +1,72 @@
+#include "actors/raft/requests/admission.hpp"
+
+#include "actors/raft/readiness.hpp"
+#include "actors/raft/requests/refusals.hpp"
+#include "command/codec.hpp"
+
+namespace troupe {
+
+namespace {
+
+bool lacks_memory_for(const raft_context& ctx, const blob& command) {
+  return (ctx.memory_is_full() || ctx.memory.is_too_large(command.size())) && could_grow(command);
+}
+
+/// Entries of the leader wait for disk space here, so this node neither applies new writes nor learns what
+/// was committed. While none wait it is as good as any other node.
+bool is_stuck_on_disk(const raft_context& ctx) {
+  if (!ctx.core || !ctx.log.disk_full || ctx.log.room) return false;
+  auto s = ctx.core->get_status();
+  return s.role != raft::role_kind::leader && s.durable_index < s.last_index;
+}
+
+/// Whether the answer depends on the newest committed state. Later pages of a search do not: they show
+/// results that were found with the first.
+bool needs_newest_state(const request& r) {
+  if (std::holds_alternative<write_request>(r.body)) return !r.local.without_leader;
+  if (auto* read = std::get_if<read_request>(&r.body)) return read->mode == consistency::linearizable;
+  if (auto* backup = std::get_if<backup_request>(&r.body)) return !backup->covers;
+  if (std::holds_alternative<watch_request>(r.body)) return true;
+  if (std::holds_alternative<renew_leases_request>(r.body)) return true;
+  auto* search = std::get_if<search_request>(&r.body);
+  return search && search->freshness == consistency::linearizable && search->cursor.empty();
+}
+
+} // namespace
+
+bool could_grow(const blob& command) {
+  auto decoded = decode_command(command.view());
+  return !decoded || may_grow(*decoded);
+}
+
+std::optional<refusal> refuse_at_once(const raft_context& ctx, const disk_stall& stall, const request& r) {
+  if (std::holds_alternative<status_request>(r.body)) return refuse_until_ready(ctx, r);
+  auto& self = ctx.options.self.name;
+  if (auto& waits = ctx.forming.waits; !ctx.core && (ctx.options.join || !waits.empty()))
+    return refusal{refusal_kind::not_ready, 1'000,
+                   self + " is not a member of a cluster yet; ask a member" +
+                       (waits.empty() ? "" : "; " + waits)};
+  if (auto why = refuse_until_ready(ctx, r)) return why;
+  if (is_stuck_on_disk(ctx) && needs_newest_state(r))
+    return refusal{refusal_kind::not_ready, 1'000,
+                   "the disk of " + self + " is full, so it accepts no new writes; ask another node"};
+  // Other requests time out here. A watcher would be told again and again that nothing has happened.
+  if (std::holds_alternative<watch_request>(r.body) && stall.hangs())
+    return refusal{refusal_kind::not_ready, 1'000, "the disk of " + self + " is stalled; ask another node"};
+  auto* write = std::get_if<write_request>(&r.body);
+  if (write && lacks_memory_for(ctx, write->command)) return refused_for(ctx, resource_limit::memory);
+  return std::nullopt;
+}
+
+std::optional<refusal> refuse_watches(const raft_context& ctx, const disk_stall& stall) {
+  if (auto why = refuse_at_once(ctx, stall, request{0, 0, watch_request{}})) return why;
+  if (!ctx.has_leader()) return no_leader_known(ctx);
+  return std::nullopt;
+}
+
+resource_limit limit_for(const raft_context& ctx, const blob& command) {
+  if (ctx.log.disk_full && (!ctx.log.room || could_grow(command))) return resource_limit::disk;
+  return lacks_memory_for(ctx, command) ? resource_limit::memory : resource_limit::none;
+}
+
+} // namespace troupe

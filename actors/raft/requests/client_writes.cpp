@@ -1,0 +1,266 @@
+#include "actors/raft/requests/client_writes.hpp"
+
+#include "actors/raft/requests/admission.hpp"
+#include "actors/raft/requests/refusals.hpp"
+#include "command/codec.hpp"
+#include "storage/state/permissions.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <map>
+#include <string>
+
+namespace troupe {
+
+namespace {
+
+/// One proposal to the core, and one message to the leader, holds about this much.
+constexpr std::size_t batch_bytes = 1u << 20;
+/// Forwarded at once: a quarter of a link's window. A link drops what exceeds its window, and other messages
+/// with it.
+constexpr std::size_t forward_bytes = 16u << 20;
+
+/// Why a command had outcome::denied. The table may have changed since then.
+refusal why_denied(const storage_facts& facts, const pending_write& w) {
+  if (w.of_member)
+    return {refusal_kind::not_ready, 100,
+            "this node did not know yet that access control is on; not applied"};
+  const auto denied = decode_command(w.command.view()).value();
+  if (auto why = authorize(facts.access, denied, facts.level)) return *std::move(why);
+  return {refusal_kind::forbidden, 0,
+          std::holds_alternative<revoke_lease>(denied.body) ? "the user may not write all keys of the lease"
+                                                            : "the user lacked a permission for this"};
+}
+
+refusal held_too_long() {
+  auto why = overloaded();
+  why.detail = "earlier writes and their indexing may take all free memory; the request was not applied";
+  return why;
+}
+
+/// As pending_write::computed_bytes. Only the state knows how large the values are.
+std::size_t computed_bytes_of(std::string_view command) {
+  if (level_needed(command) < levels::rich_transactions) return 0;
+  const auto decoded = decode_command(command);
+  const auto* t = decoded ? std::get_if<transaction>(&decoded->body) : nullptr;
+  if (!t) return 0;
+  std::size_t bytes = 0;
+  for_each_operation(*t, [&]<class Op>(const Op& op) {
+    if constexpr (computes_value<Op>) bytes += op.value_bytes_max;
+  });
+  // A transaction that computes more is rolled back.
+  return std::min(bytes, limits::scanned_keys_max * limits::scanned_key_bytes);
+}
+
+/// The setting belongs to the node, so the state cannot check it.
+std::optional<refusal> why_access_stays_on(const raft_options& options, std::string_view command) {
+  if (!command.starts_with(static_cast<char>(command_format_version_level_15))) return std::nullopt;
+  const auto decoded = decode_command(command);
+  const auto* change = decoded ? std::get_if<access_change>(&decoded->body) : nullptr;
+  if (!change || *change != access_change{switch_access{false}}) return std::nullopt;
+  if (!options.allow_auth_disable)
+    return not_possible("access control stays on, unless allow_auth_disable in [etcd] is true");
+  if (options.initial_token)
+    return not_possible("access control stays on while this node runs with --initial-admin-token-file");
+  return std::nullopt;
+}
+
+} // namespace
+
+client_writes::client_writes(raft_context& ctx)
+    : ctx_(ctx), pending_(ctx.options.writes_max, ctx.options.writes_bytes_max) {}
+
+void client_writes::accept(const request& r, const write_request& w, const answer_sink_actor& caller) {
+  // Judged by the level of the cluster, not of this node's version: every member applies the entry.
+  auto level = ctx_.cluster_level();
+  if (level_needed(w.command.view()) > level)
+    return ctx_.answers.refuse(
+        caller, r.id,
+        not_possible("the cluster is at feature level " + std::to_string(level) +
+                     ", which does not support this command; troupe upgrade shows why"));
+  if (auto why = why_access_stays_on(ctx_.options, w.command.view()))
+    return ctx_.answers.refuse(caller, r.id, *std::move(why));
+  pending_write p;
+  p.caller = caller;
+  p.id = r.id;
+  p.command = r.from.caller && level >= levels::access_control ? with_author(w.command.view(), r.from.caller)
+                                                               : w.command;
+  p.computed_bytes = computed_bytes_of(w.command.view());
+  p.warnings = w.warnings;
+  p.of_member = r.from.caller == member_caller;
+  p.due = ctx_.due_in(r.timeout_ms);
+  p.no_leader = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
+  p.never_held = pending_.would_hold(p) && !could_grow(p.command);
+  const auto number = pending_.add(std::move(p), ctx_.core ? ctx_.core->commit() : index_t{});
+  if (!number) return ctx_.answers.refuse(caller, r.id, overloaded());
+  accepted_.push_back(*number);
+}
+
+void client_writes::submit_accepted() {
+  submit(accepted_);
+  accepted_.clear();
+  submit_held();
+}
+
+/// Repeatedly, because those that are refused leave their room at once.
+void client_writes::submit_held() {
+  if (ctx_.memory_is_full())
+    for (const auto number : pending_.held())
+      refuse_if_resolved(number, resource_limit::memory);
+  pending_.set_room(ctx_.memory.room(ctx_.core ? ctx_.core->members().members.size() : 1));
+  for (auto released = pending_.release_held(); !released.empty(); released = pending_.release_held())
+    submit(released);
+}
+
+void client_writes::submit(const std::vector<std::uint64_t>& numbers) {
+  if (numbers.empty()) return;
+  if (ctx_.leads()) return propose(numbers);
+  if (auto* leader = ctx_.leader_link()) forward(numbers, *leader);
+}
+
+void client_writes::propose(const std::vector<std::uint64_t>& numbers) {
+  // In batches, so that the core's limit on uncommitted bytes also applies when everything that waited for an
+  // election is proposed at once.
+  std::vector<std::uint64_t> batch_numbers;
+  for (std::size_t next = 0; next < numbers.size();) {
+    batch_numbers.clear();
+    std::vector<raft::proposal> batch;
+    for (std::size_t bytes = 0; next < numbers.size() && bytes < batch_bytes; ++next) {
+      auto* w = pending_.find(numbers[next]);
+      if (!w || w->state == pending_write::phase::held) continue;
+      if (auto reached = limit_for(ctx_, w->command); reached != resource_limit::none) {
+        refuse_if_resolved(numbers[next], reached);
+        continue;
+      }
+      bytes += w->command.size();
+      batch_numbers.push_back(numbers[next]);
+      batch.push_back(
+          {entry_kind::command, proposal_id{ctx_.options.incarnation, numbers[next]}, w->command});
+    }
+    auto why = ctx_.core->propose(std::move(batch), ctx_.now_ms);
+    for (auto number : batch_numbers) {
+      if (why == raft::refusal::none) {
+        auto* w = pending_.find(number);
+        w->state = pending_write::phase::proposed;
+        ++w->unresolved_attempts;
+      } else if (why == raft::refusal::overloaded) {
+        refuse_if_resolved(number, resource_limit::none);
+      }
+    }
+  }
+}
+
+/// A write that may already be in a log is not refused: it waits for its outcome there.
+void client_writes::refuse_if_resolved(std::uint64_t number, resource_limit reached) {
+  if (pending_.find(number)->unresolved_attempts != 0) return;
+  auto w = pending_.remove(number);
+  ctx_.answers.refuse(w->caller, w->id, refused_for(ctx_, reached));
+}
+
+void client_writes::forward(const std::vector<std::uint64_t>& numbers, const connected_peer& leader) {
+  link_send out;
+  std::size_t bytes = batch_bytes;
+  std::size_t total = 0;
+  for (auto number : numbers) {
+    auto* w = pending_.find(number);
+    if (!w || w->state == pending_write::phase::held) continue;
+    if (total > forward_bytes) break; // the rest is still waiting, and submitted again soon
+    if (bytes >= batch_bytes) {
+      out.messages.emplace_back(forward_proposals{ctx_.core->term(), {}});
+      bytes = 0;
+    }
+    bytes += w->command.size();
+    total += w->command.size();
+    std::get<forward_proposals>(out.messages.back())
+        .proposals.push_back(
+            {entry_kind::command, proposal_id{ctx_.options.incarnation, number}, w->command});
+    w->state = pending_write::phase::forwarded;
+    ++w->unresolved_attempts;
+  }
+  if (!out.messages.empty()) ctx_.send(leader, std::move(out));
+}
+
+void client_writes::forward_refused(const forward_refusal& r) {
+  // Another process of this node may have used the same numbers.
+  if (r.process != ctx_.options.incarnation) return;
+  for (auto number : r.numbers) {
+    auto* w = pending_.find(number);
+    if (!w || w->unresolved_attempts == 0) continue;
+    --w->unresolved_attempts;
+    if (w->state != pending_write::phase::forwarded) continue;
+    if (r.why == raft::refusal::overloaded && w->unresolved_attempts == 0)
+      refuse_if_resolved(number, r.of);
+    else
+      w->state = pending_write::phase::waiting;
+  }
+  submit_held();
+}
+
+void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>>& results) {
+  for (auto& [number, result] : results) {
+    auto w = pending_.remove(number);
+    if (!w) continue;
+    if (w->warnings && result.code == outcome::applied) add_warnings(*w->warnings, result);
+    bool forgotten = result.code == outcome::proposal_forgotten;
+    if (forgotten) pending_.renew_numbers();
+    // A copy that was refused because the session table is full says nothing about another copy of the same
+    // write that may still be applied.
+    bool copy_refused = result.code == outcome::sessions_full && w->unresolved_attempts > 1;
+    if (forgotten || copy_refused)
+      ctx_.answers.refuse(w->caller, w->id, outcome_unknown());
+    else if (result.code == outcome::denied)
+      ctx_.answers.refuse(w->caller, w->id, why_denied(ctx_.facts, *w));
+    else
+      ctx_.answers.add(w->caller, answer{w->id, std::move(result)});
+  }
+  submit_held();
+}
+
+void client_writes::add_warnings(const write_warnings& found, command_result& result) {
+  const auto& ran = result.succeeded ? found.success : found.failure;
+  result.warnings = ran.texts;
+  if (result.replayed) return;
+  for (std::size_t cause = 0; cause < warned_.size(); ++cause)
+    warned_[cause] += ran.counts[cause];
+}
+
+void client_writes::refuse_overdue() {
+  for (auto& [w, not_applied] : pending_.remove_overdue(ctx_.now_ms)) {
+    if (w.state == pending_write::phase::held)
+      ctx_.answers.refuse(w.caller, w.id, held_too_long());
+    else
+      ctx_.answers.refuse(w.caller, w.id, not_applied ? no_leader_known(ctx_) : outcome_unknown());
+  }
+  submit_held();
+}
+
+void propose_forwarded(raft_context& ctx, const node_id& from, forward_proposals& batch) {
+  if (!ctx.core || batch.proposals.empty()) return;
+  auto process = batch.proposals.front().from.incarnation;
+  for (auto& p : batch.proposals) {
+    bool known = level_needed(p.payload.view()) <= ctx.options.build.known_level;
+    if (p.kind != entry_kind::command || p.from.incarnation == ctx.options.incarnation || !known) {
+      spdlog::error("raft: dropped invalid proposals from {}", from.name);
+      return;
+    }
+  }
+  std::map<resource_limit, std::vector<std::uint64_t>> numbers;
+  bool leads = ctx.leads();
+  std::erase_if(batch.proposals, [&](auto& p) {
+    auto reached = leads ? limit_for(ctx, p.payload) : resource_limit::none;
+    numbers[reached].push_back(p.from.number);
+    return reached != resource_limit::none;
+  });
+  auto why = ctx.core->propose(std::move(batch.proposals), ctx.now_ms, from);
+  auto* peer = ctx.peers.find(from);
+  if (!peer) return;
+  for (auto& [reached, refused] : numbers) {
+    if (reached != resource_limit::none)
+      ctx.send(*peer, forward_refusal{process, std::move(refused), raft::refusal::overloaded, reached});
+    else if (why != raft::refusal::none)
+      ctx.send(*peer, forward_refusal{process, std::move(refused), why, reached});
+  }
+}
+
+} // namespace troupe

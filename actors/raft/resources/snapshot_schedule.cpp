@@ -1,0 +1,171 @@
+#include "actors/raft/resources/snapshot_schedule.hpp"
+
+#include "actors/raft/requests/refusals.hpp"
+#include "base/assert.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace troupe {
+
+snapshot_schedule::snapshot_schedule(raft_context& ctx, const raft_start& found)
+    : ctx_(ctx), policy_(ctx.options.snapshots) {
+  if (found.recovered) policy_.reset(found.recovered->snapshot, found.snapshot_bytes);
+}
+
+void snapshot_schedule::accept(const request& r, const answer_sink_actor& caller) {
+  if (!ctx_.core) return ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));
+  if (requests_.size() >= requests_max) return ctx_.answers.refuse(caller, r.id, overloaded());
+  requests_.push_back({caller, r.id, ctx_.due_in(r.timeout_ms), ctx_.facts.applied});
+  write();
+}
+
+void snapshot_schedule::accept(const request& r, const backup_request& backup,
+                               const answer_sink_actor& caller) {
+  if (!ctx_.core) return ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));
+  // A stale backup waits for the replay of the log, like a stale read.
+  const auto covers = std::max(backup.covers, ctx_.replay.committed);
+  if (backup.offset > 0 || (newest().index >= covers && !newest_is_damaged_)) {
+    backups_silent_ = ctx_.due_in(backup_silence_ms + 1'000);
+    return ctx_.out.send(backup_read{caller, r.id, backup, ctx_.due_in(backup_silence_ms)});
+  }
+  if (failed_) return ctx_.answers.refuse(caller, r.id, failed_->why);
+  // A node that lacks the entry applies it first.
+  if (!running_ && ctx_.facts.applied >= covers) write();
+  ctx_.answers.add(caller, answer{r.id, backup_part{backup.covers, 0, {}}});
+}
+
+void snapshot_schedule::write() {
+  if (!std::exchange(running_, true)) policy_.begun();
+  ctx_.out.send(snapshot_trigger{ctx_.log.disk_full});
+}
+
+void snapshot_schedule::maintain() {
+  // After a crash, stale reads may see the snapshot until there is a leader. It must not be open to
+  // everybody.
+  const bool is_open = newest().index < ctx_.facts.access.on_since() && !failed_;
+  if (!ctx_.log.disk_full && !running_ && (is_open || policy_.is_due(ctx_.facts.applied))) write();
+  verify_and_repair();
+  compact_log();
+  close_silent_backups();
+  if (failed_ && failed_->told_until.passed(ctx_.now_ms)) failed_.reset();
+}
+
+void snapshot_schedule::verify_and_repair() {
+  if (++seconds_ % verify_period_s != 0) return;
+  if (newest().index) ctx_.out.send(verify_snapshot_part{verify_snapshot_bytes});
+  if (!damaged_log_end_) ctx_.out.send(verify_log_part{verify_log_bytes});
+  repair();
+}
+
+void snapshot_schedule::replace_newest() {
+  ++damaged_.snapshots;
+  newest_is_damaged_ = true;
+  repair();
+}
+
+void snapshot_schedule::replace_log(const log_damaged& found) {
+  ++damaged_.log_segments;
+  ctx_.out.send(seal_segment{found.segment});
+  damaged_log_end_ = ctx_.core->last_index();
+  repair();
+}
+
+/// Entries that have been truncated since need no snapshot.
+std::optional<index_t> snapshot_schedule::damaged_log_end() const {
+  if (!damaged_log_end_) return std::nullopt;
+  return std::min(*damaged_log_end_, ctx_.core->last_index());
+}
+
+/// Called again in each period, because the disk may be full, or entries not committed yet.
+void snapshot_schedule::repair() {
+  const auto end = damaged_log_end();
+  const bool covers_log = end && newest().index < *end && *end <= ctx_.facts.applied;
+  if (!running_ && (newest_is_damaged_ || covers_log)) write();
+}
+
+void snapshot_schedule::close_silent_backups() {
+  if (!backups_silent_) return;
+  ctx_.out.send(close_silent{ctx_.now_ms});
+  if (backups_silent_->passed(ctx_.now_ms)) backups_silent_.reset();
+}
+
+void snapshot_schedule::log_grew(const std::vector<entry>& entries) {
+  std::uint64_t bytes = 0;
+  for (auto& e : entries)
+    bytes += e.cost();
+  policy_.log_grew(entries.back().index, bytes);
+}
+
+void snapshot_schedule::reported(const snapshot_report& r) {
+  running_ = false;
+  if (!r.ok && r.disk_full && !ctx_.log.disk_full) ctx_.out.send(release_log_reserve{});
+  if (r.ok && r.meta.index >= newest().index) newest_is_damaged_ = false;
+  if (r.ok && r.meta.index > newest().index) {
+    policy_.written(r.meta, r.bytes);
+    compact_log(true);
+  }
+  const refusal not_written{refusal_kind::disk_full, 5'000, r.why_not};
+  if (!r.ok) failed_ = failed_snapshot{not_written, ctx_.due_in(failure_told_ms)};
+  std::erase_if(requests_, [&](auto& w) {
+    // The request came while this snapshot was being written, and the snapshot lacks entries that were
+    // applied by then.
+    if (r.ok && r.meta.index < w.applied) return false;
+    if (r.ok)
+      ctx_.answers.add(w.caller, answer{w.id, snapshot_result{r.meta.index, r.meta.term, r.bytes}});
+    else
+      ctx_.answers.refuse(w.caller, w.id, not_written);
+    return true;
+  });
+  if (!requests_.empty()) write();
+}
+
+void snapshot_schedule::compact_log() {
+  compact_log(false);
+}
+
+/// `is_new_snapshot`: reports the snapshot to the core and the log even if there are few entries to remove.
+void snapshot_schedule::compact_log(bool is_new_snapshot) {
+  // While the newest snapshot is damaged, a start needs the one before it and the log from there on.
+  if (!newest().index || received_ || newest_is_damaged_) return;
+  auto s = ctx_.core->get_status();
+  // The next snapshot and the log need the disk more than followers need old entries.
+  bool has_space = ctx_.log.space >= ctx_.log.bytes + policy_.bytes();
+  auto first = std::max(s.first_index, policy_.first_kept(s, has_space, ctx_.log.disk_full));
+  auto removable = newest().index + 1 - std::min(s.first_index, newest().index + 1);
+  if (const auto end = damaged_log_end(); end && *end <= newest().index) {
+    spdlog::info("log: dropping the damaged part; the snapshot has its entries, up to {}", end->value);
+    damaged_log_end_.reset();
+    first = std::max(first, *end + 1);
+  } else if (!is_new_snapshot && (first - s.first_index) * 4 <= removable) {
+    return;
+  }
+  ctx_.core->snapshot_written(newest(), first);
+  ctx_.out.send(log_compaction{newest(), first});
+}
+
+void snapshot_schedule::received(const snapshot_received& r) {
+  policy_.reset(r.meta, r.bytes);
+  newest_is_damaged_ = false;
+  ctx_.facts = r.facts;
+  received_ = r;
+  ctx_.out.send(log_reset{r.meta});
+}
+
+void snapshot_schedule::log_was_reset(const log_reset_done& r) {
+  TROUPE_ASSERT(received_ && received_->meta == r.meta, "the log is only reset for a received snapshot");
+  ctx_.core->snapshot_installed(r.meta, received_->leader_time_ms);
+  received_.reset();
+}
+
+void snapshot_schedule::refuse_overdue() {
+  std::erase_if(requests_, [this](auto& w) {
+    if (!w.due.passed(ctx_.now_ms)) return false;
+    ctx_.answers.refuse(w.caller, w.id, {refusal_kind::timed_out, 0, "the snapshot is still being written"});
+    return true;
+  });
+}
+
+} // namespace troupe

@@ -1,0 +1,172 @@
+#pragma once
+
+// One column of the facts of a field, and the loops over it. They take 64 facts at a time. Where these belong
+// to 64 consecutive slots, as they do when all documents have the field, one word of a bitmap answers for all
+// of them, and values are compared with vector instructions.
+
+#include "search/text/columns/fact_slots.hpp"
+#include "search/text/slot_set.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <span>
+#include <vector>
+
+#ifdef __SSE2__
+#include <emmintrin.h>
+#endif
+
+namespace troupe::search {
+
+inline constexpr std::size_t chunk_facts = 64;
+
+template <class T>
+struct column_of {
+  fact_slots slots; ///< stored slot numbers (see slot_table), ascending
+  std::vector<T> values;
+  bool repeats = false; ///< a slot may have several values
+
+  void add(slot_t stored, T value) {
+    repeats = repeats || (!slots.empty() && slots.back() == stored);
+    slots.push_back(stored);
+    push_tightly(values, value);
+  }
+  std::uint64_t memory_bytes() const { return slots.memory_bytes() + values.capacity() * sizeof(T); }
+
+  std::span<const T> chunk(std::size_t at) const {
+    return std::span{values}.subspan(at, std::min(chunk_facts, values.size() - at));
+  }
+  /// Whether the chunk has one value for each of 64 consecutive slots.
+  bool is_run(std::size_t at) const {
+    return !repeats && at + chunk_facts <= slots.size() &&
+           slots[at + chunk_facts - 1] - slots[at] == chunk_facts - 1;
+  }
+  /// The first fact of this slot or of a later one.
+  std::size_t first_of(const slot_table& table, slot_t s, std::size_t from = 0) const {
+    for (auto end = slots.size(); from < end;) {
+      const auto middle = from + (end - from) / 2;
+      if (table.from_stored(slots[middle]) < s)
+        from = middle + 1;
+      else
+        end = middle;
+    }
+    return from;
+  }
+  std::span<const T> of_slot(const slot_table& table, slot_t s) const {
+    const auto first = first_of(table, s);
+    auto end = first;
+    while (end < slots.size() && table.from_stored(slots[end]) == s)
+      ++end;
+    return std::span{values}.subspan(first, end - first);
+  }
+};
+
+/// Calls use(first + i) for each bit i that is set.
+template <class Use>
+void each_bit(std::size_t first, std::uint64_t bits, Use use) {
+  for (; bits != 0; bits &= bits - 1)
+    use(first + static_cast<std::size_t>(std::countr_zero(bits)));
+}
+
+// Each of these returns a bit for each value of a chunk.
+
+template <class T, class Fits>
+std::uint64_t bits_where(std::span<const T> chunk, Fits&& fits) {
+  std::uint64_t bits = 0;
+  for (std::size_t i = 0; i < chunk.size(); ++i)
+    bits |= std::uint64_t{fits(chunk[i])} << i;
+  return bits;
+}
+
+inline std::uint64_t all_bits(std::size_t count) {
+  return count == chunk_facts ? UINT64_MAX : (std::uint64_t{1} << count) - 1;
+}
+
+inline std::uint64_t bits_between(std::span<const double> chunk, double least, double most) {
+#ifdef __SSE2__
+  if (chunk.size() == chunk_facts) {
+    const auto within = [&, low = _mm_set1_pd(least), high = _mm_set1_pd(most)](std::size_t i) {
+      const auto two = _mm_loadu_pd(&chunk[i]);
+      return _mm_castpd_ps(_mm_and_pd(_mm_cmple_pd(low, two), _mm_cmple_pd(two, high)));
+    };
+    std::uint64_t bits = 0;
+#pragma GCC unroll 16
+    for (std::size_t i = 0; i < chunk_facts; i += 4) {
+      const auto four = _mm_shuffle_ps(within(i), within(i + 2), _MM_SHUFFLE(2, 0, 2, 0));
+      bits |= static_cast<std::uint64_t>(_mm_movemask_ps(four)) << i;
+    }
+    return bits;
+  }
+#endif
+  return bits_where(chunk, [&](double v) { return least <= v && v <= most; });
+}
+
+inline std::uint64_t bits_equal(std::span<const std::uint32_t> chunk, std::uint32_t wanted) {
+#ifdef __SSE2__
+  if (chunk.size() == chunk_facts) {
+    const auto each = _mm_set1_epi32(static_cast<int>(wanted));
+    std::uint64_t bits = 0;
+#pragma GCC unroll 16
+    for (std::size_t i = 0; i < chunk_facts; i += 4) {
+      const auto four = _mm_cmpeq_epi32(_mm_loadu_si128(reinterpret_cast<const __m128i*>(&chunk[i])), each);
+      bits |= static_cast<std::uint64_t>(_mm_movemask_ps(_mm_castsi128_ps(four))) << i;
+    }
+    return bits;
+  }
+#endif
+  return bits_where(chunk, [&](std::uint32_t v) { return v == wanted; });
+}
+
+/// Inserts the slots, live or not, of the values for which choose(chunk) sets a bit.
+template <class T, class Choose>
+void insert_chosen(const column_of<T>& column, const slot_table& table, pace pacing, slot_set& out,
+                   Choose choose) {
+  for (std::size_t at = 0; at < column.slots.size(); at += chunk_facts) {
+    pacing.spend(100);
+    const std::uint64_t bits = choose(column.chunk(at));
+    if (bits == 0) continue;
+    if (column.is_run(at))
+      out.insert_window(table.from_stored(column.slots[at]), bits);
+    else
+      each_bit(at, bits, [&](std::size_t i) { out.insert(table.from_stored(column.slots[i])); });
+  }
+}
+
+/// Calls use(at, bits) for the chunks with facts of these slots; the bits say which facts. Skips long
+/// stretches without any.
+template <class T, class Use>
+void each_chunk_among(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
+                      Use use) {
+  const auto slot = [&](std::size_t i) { return table.from_stored(column.slots[i]); };
+  for (std::size_t at = 0; at < column.slots.size();) {
+    pacing.spend(200);
+    const auto size = column.chunk(at).size();
+    if (const auto next = among.next(slot(at)); next > slot(at + size - 1)) {
+      const auto following = at + size;
+      const bool is_near =
+          following + chunk_facts < column.slots.size() && next < slot(following + chunk_facts);
+      at = is_near ? following : column.first_of(table, next, following);
+      continue;
+    }
+    std::uint64_t bits = 0;
+    if (column.is_run(at))
+      bits = among.window(slot(at));
+    else
+      for (std::size_t i = 0; i < size; ++i)
+        bits |= std::uint64_t{among.contains(slot(at + i))} << i;
+    use(at, bits);
+    at += size;
+  }
+}
+
+/// Calls use(slot, value) for the facts of these slots, in their order. `work`: of each call.
+template <class T, class Use>
+void each_among(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
+                std::size_t work, Use use) {
+  each_chunk_among(column, table, pacing, among, [&](std::size_t at, std::uint64_t bits) {
+    pacing.spend(work * static_cast<std::size_t>(std::popcount(bits)));
+    each_bit(at, bits, [&](std::size_t i) { use(table.from_stored(column.slots[i]), column.values[i]); });
+  });
+}
+
+} // namespace troupe::search

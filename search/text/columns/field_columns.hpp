@@ -1,0 +1,107 @@
+#pragma once
+
+// Column store of document fields (numbers, booleans and keywords of JSON values) for filters, facets and
+// sorting: for each field and type one column of slots and one of values, in ascending order of slots. A
+// filter scans the whole column. Longer strings are only in the text index; a column of their slots tells who
+// has the field. A field with few facts has them packed, and gets its columns only while they are read.
+
+#include "search/text/columns/column_scan.hpp"
+#include "search/text/columns/keyword_table.hpp"
+#include "search/text/columns/packed_facts.hpp"
+#include "search/text/field_names.hpp"
+#include "search/text/text_index.hpp"
+#include "search/words/query_tree.hpp"
+
+#include <absl/container/flat_hash_map.h>
+
+#include <functional>
+#include <memory>
+
+namespace troupe::search {
+
+/// Returns the stored value of a document.
+using value_finder = std::function<const blob&(doc_id)>;
+
+class field_columns {
+public:
+  struct no_value {};
+  /// The facts of one field, those of deleted documents among them.
+  struct column {
+    column_of<double> numbers;
+    column_of<json_number> large_numbers; ///< whole numbers that no double holds
+    column_of<term_id> keywords;
+    column_of<std::uint8_t> booleans;
+    column_of<no_value> long_strings;
+
+    void add(const packed_fact& fact);
+    std::size_t size() const;
+    std::uint64_t memory_bytes() const;
+  };
+
+  /// Adds a fact of the newest slot. The facts of one field may come in any order, each once.
+  void add(const slot_table& slots, slot_t s, field_number f, const field_fact& fact, const blob& value,
+           const blob& replaced);
+  /// Copies the facts of slot `from` in this field to slot `to`, which is the newest one.
+  void copy(const slot_table& slots, field_number f, slot_t from, slot_t to);
+
+  /// Adds to `out` the slots, live or not, that have a fact of this field that satisfies the comparison in
+  /// `node` and has its type; with type has_field, those that have any fact of this field.
+  void matches(const slot_table& slots, pace pacing, field_number f, const query_node& node,
+               slot_set& out) const;
+  /// Null: the field has no facts. Valid until the next reclaim(); may lack facts that are added later.
+  std::shared_ptr<const column> find(std::optional<field_number> f) const;
+  std::string_view keyword(term_id id) const { return keywords_.text(id); }
+  /// Whether one of these slots, which are live, has a fact of this field.
+  bool has_any(const slot_table& slots, field_number f, const slot_set& among) const;
+
+  /// Removes the facts of deleted documents from a column; returns how many facts were examined.
+  std::size_t reclaim(const slot_table& slots, field_number f);
+  /// Call after all columns were reclaimed.
+  void shrink() { keywords_.shrink(); }
+  std::size_t limit() const { return packed_.size(); }
+  std::uint64_t memory_bytes() const;
+
+  // saved_columns.cpp: the slots in front of `end`.
+  void write(index_writer& out, const slot_table& slots, slot_t end, const value_finder& value_of) const;
+  void read(index_reader& in, const slot_table& slots, slot_t end);
+  /// Of a keyword that refers to its document's value, only the place is saved. When the values are there
+  /// again, call this for `most` keywords at a time, and neither matches() nor reclaim() while
+  /// awaits_values().
+  void read_keywords_in_values(const slot_table& slots, const value_finder& value_of, std::size_t most);
+  bool awaits_values() const { return !in_values_.empty(); }
+
+private:
+  struct keyword_in_value {
+    field_number field;
+    std::uint32_t fact; ///< its place in the column
+    std::uint16_t offset;
+    std::uint16_t size;
+  };
+
+  /// About half of what five empty columns take. Each use of packed facts reads them all.
+  static constexpr std::size_t packed_bytes_max = 256;
+
+  // field_storage.cpp
+  /// Null: the facts are packed.
+  column* unpacked(field_number f) const;
+  /// Removes the facts of a field, and returns them.
+  column take(field_number f);
+  /// For a field without facts.
+  void store(field_number f, column facts);
+  void append(field_number f, const packed_fact& fact);
+  slot_t slot_of(const keyword_in_value& keyword) const;
+  /// Returns the former one.
+  term_id replace(const keyword_in_value& keyword, term_id id);
+
+  term_id read_keyword(index_reader& in, field_number f, std::size_t fact, std::vector<term_id>& by_code);
+  void match_keywords(const slot_table& slots, pace pacing, const column& c, const query_node& node,
+                      slot_set& out) const;
+
+  paged_array<packed_facts> packed_; ///< by field number; empty for those in unpacked_
+  absl::flat_hash_map<field_number, std::unique_ptr<column>> unpacked_;
+  std::uint64_t fact_bytes_ = 0; ///< what the elements of both have allocated
+  keyword_table keywords_;
+  std::vector<keyword_in_value> in_values_;
+};
+
+} // namespace troupe::search

@@ -1,0 +1,213 @@
+#include "search/text/columns/field_counts.hpp"
+
+#include <absl/hash/hash.h>
+
+#include <algorithm>
+#include <bit>
+#include <functional>
+
+namespace troupe::search {
+
+namespace {
+
+/// A value of any column, or a pair of two small numbers, as a hash table takes it.
+struct counted_key {
+  std::uint64_t bits = 0;
+  std::uint32_t more = 0;
+
+  friend bool operator==(const counted_key&, const counted_key&) = default;
+};
+
+counted_key key_of_fact(std::uint32_t keyword) {
+  return {keyword};
+}
+counted_key key_of_fact(std::uint8_t boolean) {
+  return {boolean};
+}
+counted_key key_of_fact(double number) {
+  return {std::bit_cast<std::uint64_t>(number)};
+}
+counted_key key_of_fact(json_number number) {
+  return {std::bit_cast<std::uint64_t>(number.nearest), static_cast<std::uint16_t>(number.beyond)};
+}
+json_number number_of_key(counted_key key) {
+  json_number number{std::bit_cast<double>(key.bits)};
+  number.beyond = static_cast<std::int16_t>(key.more);
+  return number;
+}
+
+/// Numbers keys from 0 in the order in which they come. A table of its own, with linear probing, because its
+/// lookup is the inner loop of a facet, and because it can be interrupted while it grows.
+class key_numbers {
+public:
+  explicit key_numbers(const pace& pacing) : pacing_(pacing) { grow(); }
+
+  std::uint32_t of(counted_key key) {
+    auto& number = cell_of(key);
+    if (number != unused) [[likely]]
+      return number;
+    number = size();
+    keys_.push_back(key);
+    if (keys_.size() * 2 > cells_.size()) grow();
+    return size() - 1;
+  }
+  std::uint32_t size() const { return static_cast<std::uint32_t>(keys_.size()); }
+  counted_key key(std::uint32_t number) const { return keys_[number]; }
+
+private:
+  static constexpr std::uint32_t unused = UINT32_MAX;
+  static constexpr std::size_t step = 1'024;
+
+  std::uint32_t& cell_of(counted_key key) {
+    auto hash = (key.bits ^ seed_) * 0x9E3779B97F4A7C15U;
+    hash = (hash ^ hash >> 32 ^ key.more) * 0xD6E8FEB86659FD93U;
+    for (auto at = static_cast<std::size_t>(hash >> 32);; ++at)
+      if (auto& number = cells_[at & (cells_.size() - 1)]; number == unused || keys_[number] == key)
+        return number;
+  }
+
+  void grow() {
+    const auto cells = std::max(step, cells_.size() * 4);
+    cells_.clear();
+    cells_.reserve(cells);
+    while (cells_.size() < cells) {
+      pacing_.spend(3 * step);
+      cells_.resize(cells_.size() + step, unused);
+    }
+    auto old = std::exchange(keys_, {});
+    keys_.reserve(cells / 2 + 1);
+    for (const auto key : old) {
+      pacing_.spend(40);
+      cell_of(key) = size();
+      keys_.push_back(key);
+    }
+  }
+
+  pace pacing_;
+  /// Differs between processes, so that nobody can store values that collide. It shows in no result.
+  std::uint64_t seed_ = absl::Hash<int>{}(0);
+  std::vector<std::uint32_t> cells_;
+  std::vector<counted_key> keys_;
+};
+
+/// Calls use(key, count) for each different value.
+template <class T, class Use>
+void count_values(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
+                  const slot_groups* groups, Use use) {
+  if (column.slots.empty()) return;
+  key_numbers values{pacing};
+  std::vector<std::uint32_t> counts;
+  const auto number_of = [&](T v) {
+    const auto number = values.of(key_of_fact(v));
+    if (number == counts.size()) counts.push_back(0);
+    return number;
+  };
+  if (groups == nullptr) {
+    each_among(column, table, pacing, among, 30, [&](slot_t, T v) { ++counts[number_of(v)]; });
+  } else {
+    key_numbers pairs{pacing};
+    each_among(column, table, pacing, among, 100, [&](slot_t s, T v) {
+      const auto number = number_of(v);
+      const auto known = pairs.size();
+      if (pairs.of({groups->of(s), number}) == known) ++counts[number];
+    });
+  }
+  for (std::uint32_t number = 0; number < values.size(); ++number)
+    use(values.key(number), counts[number]);
+}
+
+/// The `limit` most frequent values, in a heap with the last of them on top. Ties are in ascending order.
+template <class Value>
+class most_frequent {
+public:
+  most_frequent(std::size_t limit, const pace& pacing) : limit_(limit), pacing_(pacing) {}
+
+  void offer(Value value, std::uint32_t count) {
+    pacing_.spend(50);
+    const ranked_value one{-std::int64_t{count}, value};
+    if (heap_.size() == limit_) {
+      if (limit_ == 0 || !(one < heap_.front())) return;
+      std::ranges::pop_heap(heap_, std::less{});
+      heap_.pop_back();
+    }
+    heap_.push_back(one);
+    std::ranges::push_heap(heap_, std::less{});
+  }
+  template <class Show>
+  void append_to(std::vector<facet_value>& out, facet_value::type tag, Show show) {
+    std::ranges::sort_heap(heap_, std::less{});
+    for (const auto& [minus_count, value] : heap_)
+      out.push_back({show(value), static_cast<std::uint64_t>(-minus_count), tag});
+  }
+
+private:
+  using ranked_value = std::pair<std::int64_t, Value>;
+  std::size_t limit_;
+  pace pacing_;
+  std::vector<ranked_value> heap_;
+};
+
+} // namespace
+
+slot_groups::slot_groups(const inverted_index& index, pace pacing, std::string_view field,
+                         const slot_set& among)
+    : groups_(index.slots().end()) {
+  const auto& table = index.slots();
+  const auto group = [&]<class T>(const column_of<T>& column) {
+    if (column.slots.empty()) return;
+    key_numbers values{pacing};
+    each_among(column, table, pacing, among, 50, [&](slot_t s, T v) {
+      if (groups_[s] == 0) groups_[s] = count_ + 1 + values.of(key_of_fact(v));
+    });
+    count_ += values.size();
+  };
+  if (const auto c = index.columns().find(index.fields().find(field))) {
+    group(c->numbers);
+    group(c->large_numbers);
+    group(c->booleans);
+    group(c->keywords);
+  }
+  among.each([&](slot_t s) {
+    pacing.spend(2);
+    if (groups_[s] == 0) groups_[s] = ++count_;
+  });
+}
+
+facet_counts count_facet(const inverted_index& index, pace pacing, std::string_view field,
+                         const slot_set& among, std::size_t limit, const slot_groups* groups) {
+  facet_counts out;
+  const auto c = index.columns().find(index.fields().find(field));
+  if (c == nullptr) return out;
+  const auto& table = index.slots();
+  const auto count = [&](const auto& column, auto use) {
+    count_values(column, table, pacing, among, groups, use);
+  };
+
+  most_frequent<json_number> numbers{limit, pacing};
+  const auto offer_number = [&](counted_key key, std::uint32_t n) {
+    const auto v = number_of_key(key);
+    numbers.offer(v, n);
+    if (!out.range) out.range.emplace(v.nearest, v.nearest);
+    *out.range = {std::min(out.range->first, v.nearest), std::max(out.range->second, v.nearest)};
+  };
+  count(c->numbers, offer_number);
+  count(c->large_numbers, offer_number);
+  numbers.append_to(out.values, facet_value::type::number, [](json_number v) { return to_text(v); });
+
+  most_frequent<bool> booleans{limit, pacing};
+  count(c->booleans, [&](counted_key key, std::uint32_t n) { booleans.offer(key.bits != 0, n); });
+  booleans.append_to(out.values, facet_value::type::boolean,
+                     [](bool v) { return std::string{v ? "true" : "false"}; });
+
+  most_frequent<std::string_view> strings{limit, pacing};
+  count(c->keywords, [&](counted_key key, std::uint32_t n) {
+    strings.offer(index.columns().keyword(static_cast<term_id>(key.bits)), n);
+  });
+  strings.append_to(out.values, facet_value::type::string, [](std::string_view v) { return std::string{v}; });
+
+  std::ranges::stable_sort(out.values, std::greater{}, &facet_value::count);
+  if (out.values.size() > limit) out.values.resize(limit);
+  return out;
+}
+
+} // namespace troupe::search

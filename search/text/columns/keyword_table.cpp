@@ -1,0 +1,88 @@
+#include "search/text/columns/keyword_table.hpp"
+
+#include <utility>
+
+namespace troupe::search {
+
+namespace {
+
+/// Each keyword is searched for in its value.
+constexpr std::size_t shared_value_bytes_max = std::size_t{8} * 1024;
+static_assert(shared_value_bytes_max <= UINT16_MAX);
+constexpr std::size_t blob_head_bytes = 8;
+
+} // namespace
+
+void keyword_table::place(keyword& k, blob bytes, std::size_t begin, std::size_t size) {
+  const auto own_bytes = [&] {
+    return k.is_shared() || k.size == 0 ? 0 : allocated_bytes(blob_head_bytes + k.size);
+  };
+  copied_bytes_ -= own_bytes();
+  k.bytes = std::move(bytes);
+  k.begin = static_cast<std::uint16_t>(begin);
+  k.size = static_cast<std::uint16_t>(size);
+  copied_bytes_ += own_bytes();
+}
+
+bool keyword_table::refer_to(keyword& k, std::string_view text, const blob& value) {
+  if (text.empty() || value.size() > shared_value_bytes_max) return false;
+  const auto known = offset_within(value.view(), text);
+  const auto begin = known ? *known : value.view().find(text); // not found if JSON has escaped some of it
+  if (begin == std::string_view::npos) return false;
+  place(k, value, begin, text.size());
+  return true;
+}
+
+keyword_table::hashed keyword_table::prefetch(std::string_view text) const {
+  const hashed one{text, hash_of_text(text)};
+  by_text_.prefetch(one);
+  return one;
+}
+
+term_id keyword_table::acquire(const hashed& wanted, const blob& value, const blob& replaced) {
+  const auto text = wanted.text;
+  const auto id = *by_text_.lazy_emplace(wanted, [&](const auto& insert) {
+    if (free_.empty()) {
+      insert(static_cast<term_id>(keywords_.size()));
+      keywords_.push_back({});
+    } else {
+      insert(free_.back());
+      free_.pop_back();
+    }
+  });
+  auto& k = keywords_[id];
+  const bool is_new = k.facts++ == 0;
+  if (!is_new && (!k.is_shared() || k.refers_to(value))) return id;
+  // A keyword of several documents is copied, because it may outlive any one of them.
+  const bool has_one_document = is_new || k.refers_to(replaced);
+  if (!has_one_document || !refer_to(k, text, value)) place(k, blob{text}, 0, text.size());
+  return id;
+}
+
+void keyword_table::release(term_id id) {
+  auto& k = keywords_[id];
+  if (--k.facts > 0) return;
+  by_text_.erase(id);
+  place(k, {}, 0, 0);
+  push_tightly(free_, id);
+}
+
+void keyword_table::shrink() {
+  if (by_text_.size() < by_text_.capacity() / 8) by_text_.rehash(0);
+}
+
+term_id keyword_table::find(std::string_view text) const {
+  const auto found = by_text_.find(hashed{text, hash_of_text(text)});
+  return found == by_text_.end() ? term_dictionary::none : *found;
+}
+
+void keyword_table::reserve(std::size_t keywords) {
+  by_text_.reserve(keywords);
+}
+
+std::uint64_t keyword_table::memory_bytes() const {
+  return keywords_.memory_bytes() + by_text_.capacity() * (sizeof(term_id) + 1) +
+         free_.capacity() * sizeof(term_id) + copied_bytes_;
+}
+
+} // namespace troupe::search

@@ -1,0 +1,217 @@
+#include "search/text/matching/match_finder.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+
+namespace troupe::search {
+
+namespace {
+
+/// With more matches than one in so many slots, an array over all slots is faster than sorting.
+constexpr std::uint64_t dense_share = 64;
+
+void join(found_match& into, const found_match& more) {
+  if (into.frequency == 0 || more.distance < into.distance)
+    into = more;
+  else if (more.distance == into.distance && more.distance == 0)
+    into.frequency =
+        std::min<std::uint32_t>(into.frequency + more.frequency, found_frequency_max) & found_frequency_max;
+}
+
+/// In frequency_unit.
+std::uint32_t as_frequency(double occurrences) {
+  return static_cast<std::uint32_t>(
+      std::min(std::ceil(occurrences * frequency_unit), static_cast<double>(found_frequency_max)));
+}
+
+double occurrences_in(posting_cursor& at, const field_choice& fields) {
+  if (fields.everywhere()) return at.count();
+  double n = 0;
+  each_place(at.places(), at.count(), [&](place_t, field_number f) { n += fields.weight(f); });
+  return n;
+}
+
+template <class Use>
+void each_match(const index_view& view, std::span<const expansion> terms, const field_choice& fields,
+                Use use) {
+  const auto& index = view.index();
+  for (auto& e : terms)
+    for (posting_cursor at(index.postings(e.term), index.slots(), view.pacing()); at.slot() != no_slot;
+         at.next()) {
+      const auto n = occurrences_in(at, fields);
+      if (n > 0)
+        use(found_match{at.slot(), as_frequency(e.distance == 0 ? n : 1) & found_frequency_max,
+                        e.distance & 3U});
+    }
+}
+
+/// A distinct term of a phrase, which may contain it more than once.
+struct phrase_term {
+  posting_cursor at;
+  std::uint32_t live;
+  std::vector<std::uint32_t> offsets; ///< from the phrase's first position
+  std::vector<place_t> places;        ///< in the current document
+};
+
+/// Counts the occurrences of the phrase in the current document; `starts` is scratch space.
+std::uint32_t count_phrases(std::vector<phrase_term>& terms, const field_choice& fields,
+                            std::vector<place_t>& starts) {
+  bool first = true;
+  for (auto& t : terms) {
+    t.places.clear();
+    each_place(t.at.places(), t.at.count(), [&](place_t p, field_number f) {
+      if (fields.everywhere() || fields.has(f)) t.places.push_back(p);
+    });
+    for (auto offset : t.offsets) {
+      // A phrase cannot begin before the start of its text part.
+      auto start_of = [&](place_t p) { return p - offset; };
+      auto possible = [&](place_t p) { return (p & UINT32_MAX) >= offset; };
+      if (first) {
+        starts.clear();
+        for (auto p : t.places)
+          if (possible(p)) starts.push_back(start_of(p));
+        first = false;
+      } else {
+        std::size_t from = 0;
+        std::erase_if(starts, [&](place_t s) {
+          while (from < t.places.size() && t.places[from] < s + offset)
+            ++from;
+          return from == t.places.size() || t.places[from] != s + offset;
+        });
+      }
+      if (starts.empty()) return 0;
+    }
+  }
+  return static_cast<std::uint32_t>(starts.size());
+}
+
+/// Advances all cursors to the first slot at or after target that contains every term.
+slot_t align(std::vector<phrase_term>& terms, slot_t target) {
+  for (std::size_t standing = 0; standing < terms.size();) {
+    auto& at = terms[standing].at;
+    at.seek(target);
+    if (at.slot() == no_slot) return no_slot;
+    if (at.slot() == target) {
+      ++standing;
+    } else {
+      target = at.slot();
+      standing = standing == 0 ? 1 : 0;
+    }
+  }
+  return target;
+}
+
+} // namespace
+
+field_choice::field_choice(std::vector<weighted> fields, double heaviest)
+    : everywhere_(false), heaviest_(heaviest), fields_(std::move(fields)) {
+  // Of a field that is named twice the first weight counts, whichever other fields exist.
+  std::stable_sort(fields_.begin(), fields_.end(), [](auto& a, auto& b) { return a.field < b.field; });
+}
+
+double field_choice::weight(field_number f) const {
+  if (everywhere_) return 1;
+  const auto found =
+      std::lower_bound(fields_.begin(), fields_.end(), f,
+                       [](const weighted& w, field_number wanted) { return w.field < wanted; });
+  return found != fields_.end() && found->field == f ? found->weight : 0;
+}
+
+double field_choice::share_of_field_with(const inverted_index& index, slot_t s, std::size_t words) const {
+  if (everywhere_) return 1;
+  double most = 0;
+  index.each_field(s, [&](field_number f, std::uint32_t in_it) {
+    if (in_it == words) most = std::max(most, weight(f));
+  });
+  return most / heaviest_;
+}
+
+double field_choice::length(const inverted_index& index, slot_t s) const {
+  if (everywhere_) return index.slots().length(s);
+  double sum = 0;
+  index.each_field(s, [&](field_number f, std::uint32_t words) { sum += weight(f) * words; });
+  return sum;
+}
+
+double field_choice::average_length(const index_view& view) const {
+  std::vector<double> parts;
+  for (auto& w : fields_)
+    parts.push_back(w.weight * view.average_words(w.field));
+  // The order of the fields, and with it the rounding of the sum, depends on documents that the view hides.
+  std::ranges::sort(parts);
+  return std::accumulate(parts.begin(), parts.end(), 0.0);
+}
+
+std::vector<found_match> find_any(const index_view& view, std::span<const expansion> terms,
+                                  const field_choice& fields) {
+  const auto& index = view.index();
+  std::vector<found_match> found;
+  if (fields.nowhere()) return found;
+  std::uint64_t postings = 0;
+  for (auto& e : terms)
+    postings += index.postings(e.term).live();
+  const auto end = index.slots().end();
+  if (terms.size() > 1 && postings > end / dense_share) {
+    const auto& pacing = view.pacing();
+    std::vector<found_match> dense;
+    dense.reserve(end);
+    while (dense.size() < end) { // touching so much fresh memory takes milliseconds
+      dense.resize(std::min<std::size_t>(end, dense.size() + 4'096));
+      pacing.spend(20'000);
+    }
+    each_match(view, terms, fields, [&](const found_match& m) { join(dense[m.slot], m); });
+    found.reserve(std::min<std::uint64_t>(postings, end));
+    for (auto& m : dense) {
+      pacing.spend(3);
+      if (m.frequency > 0) found.push_back(m);
+    }
+    return found;
+  }
+  found.reserve(postings);
+  each_match(view, terms, fields, [&](const found_match& m) { found.push_back(m); });
+  if (terms.size() <= 1) return found;
+  std::sort(found.begin(), found.end(),
+            view.pacing().comparing([](auto& a, auto& b) { return a.slot < b.slot; }));
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    if (kept > 0 && found[kept - 1].slot == found[i].slot)
+      join(found[kept - 1], found[i]);
+    else
+      found[kept++] = found[i];
+  }
+  found.resize(kept);
+  return found;
+}
+
+std::vector<found_match> find_phrase(const index_view& view, std::span<const std::string> terms,
+                                     std::span<const std::uint32_t> positions, const field_choice& fields) {
+  const auto& index = view.index();
+  std::vector<found_match> found;
+  if (fields.nowhere() || terms.empty() || terms.size() != positions.size()) return found;
+  std::vector<std::pair<term_number, std::uint32_t>> wanted;
+  for (std::size_t i = 0; i < terms.size(); ++i) {
+    const auto id = index.find_term(terms[i]);
+    if (id == no_term || positions[i] < positions[0]) return found;
+    wanted.emplace_back(id, positions[i] - positions[0]);
+  }
+  std::sort(wanted.begin(), wanted.end());
+  std::vector<phrase_term> parts;
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    if (i == 0 || wanted[i].first != wanted[i - 1].first) {
+      auto& list = index.postings(wanted[i].first);
+      parts.push_back({posting_cursor(list, index.slots(), view.pacing()), list.live(), {}, {}});
+    }
+    parts.back().offsets.push_back(wanted[i].second);
+  }
+  std::stable_sort(parts.begin(), parts.end(), [](auto& a, auto& b) { return a.live < b.live; });
+  std::vector<place_t> starts;
+  for (auto s = align(parts, 0); s != no_slot; s = align(parts, s + 1)) {
+    view.pacing().spend(30 * wanted.size());
+    if (const auto n = count_phrases(parts, fields, starts); n > 0)
+      found.push_back({s, as_frequency(n) & found_frequency_max, 0});
+  }
+  return found;
+}
+
+} // namespace troupe::search

@@ -1,0 +1,294 @@
+#include "search/text/matching/match_cursor.hpp"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+namespace troupe::search {
+
+namespace {
+
+class word_cursor final : public match_cursor {
+public:
+  word_cursor(const posting_list& list, const slot_table& slots, pace pacing, double idf, const bm25& rank,
+              leaf_label label)
+      : at_(list, slots, pacing), list_(list), slots_(slots), pacing_(pacing), rank_(rank),
+        label_(std::move(label)), live_(list.live()), idf_(idf), block_bound_(rank.bound(idf_)) {
+    slot_ = at_.slot();
+  }
+
+  void next() override {
+    at_.next();
+    slot_ = at_.slot();
+  }
+  void seek(slot_t target) override {
+    at_.seek(target);
+    slot_ = at_.slot();
+  }
+  void next_competitive(double min_score, slot_t until) override {
+    const auto wanted = [&](const posting_block& b) {
+      return b.last(slots_) >= until || rank_.bound(idf_, b.bounds()) >= min_score;
+    };
+    at_.next();
+    if (auto* b = at_.block(); b != nullptr && bound() < min_score && !wanted(*b)) at_.next_block(wanted);
+    slot_ = at_.slot();
+  }
+  std::uint64_t cost() const override { return live_; }
+  std::optional<std::uint64_t> size() const override { return live_; }
+  bool insert_all(slot_set& into) const override {
+    list_.insert_slots(slots_, pacing_, into);
+    return true;
+  }
+  double bound_of_all() const override { return rank_.bound(idf_); }
+
+  void add_score(double& sum) override { sum += rank_.score(idf_, at_.count(), slots_.length(slot_)); }
+  double bound() override {
+    if (at_.entered_block()) {
+      auto* b = at_.block();
+      block_bound_ = b != nullptr ? rank_.bound(idf_, b->bounds()) : rank_.bound(idf_);
+    }
+    return block_bound_;
+  }
+  slot_t bound_end() const override {
+    auto* b = at_.block();
+    return b != nullptr ? b->last(slots_) : slot_;
+  }
+  void explain(std::vector<score_addend>& out) override {
+    const double count = at_.count(), length = slots_.length(slot_);
+    out.push_back({label_.term, label_.field, idf_, count, length, rank_.average_length, 1,
+                   rank_.score(idf_, count, length)});
+  }
+
+private:
+  posting_cursor at_;
+  const posting_list& list_;
+  const slot_table& slots_;
+  pace pacing_;
+  bm25 rank_;
+  leaf_label label_;
+  std::uint64_t live_;
+  double idf_;
+  double block_bound_;
+};
+
+class match_list_cursor final : public match_cursor {
+public:
+  match_list_cursor(std::vector<found_match> found, std::uint64_t documents,
+                    std::function<double(slot_t)> length_of, const bm25& rank, leaf_label label, bool fuzzy)
+      : found_(std::move(found)), length_of_(std::move(length_of)), rank_(rank), label_(std::move(label)),
+        fuzzy_(fuzzy), idf_(bm25::idf(documents, found_.size())) {
+    update_slot();
+  }
+
+  void next() override {
+    ++at_;
+    update_slot();
+  }
+  void seek(slot_t target) override {
+    if (slot_ >= target) return;
+    // Galloping search.
+    std::size_t stride = 1;
+    auto from = at_ + 1;
+    auto to = from;
+    while (to < found_.size() && found_[to].slot < target) {
+      from = to + 1;
+      to += stride;
+      stride *= 2;
+    }
+    to = std::min(to, found_.size());
+    auto before = [](const found_match& f, slot_t s) { return f.slot < s; };
+    at_ = static_cast<std::size_t>(std::lower_bound(found_.begin() + static_cast<std::ptrdiff_t>(from),
+                                                    found_.begin() + static_cast<std::ptrdiff_t>(to), target,
+                                                    before) -
+                                   found_.begin());
+    update_slot();
+  }
+  std::uint64_t cost() const override { return found_.size(); }
+  bool insert_all(slot_set& into) const override {
+    for (auto& f : found_)
+      into.insert(f.slot);
+    return true;
+  }
+  std::optional<std::uint64_t> size() const override { return found_.size(); }
+  double bound_of_all() const override { return rank_.bound(idf_); }
+
+  void add_score(double& sum) override { sum += score(); }
+  double bound() override { return score(); }
+  void explain(std::vector<score_addend>& out) override {
+    auto& f = found_[at_];
+    const auto range = range_of(f);
+    out.push_back({label_.term, label_.field, idf_, f.frequency / frequency_unit, length_of_(slot_),
+                   rank_.average_length, range.most - range.least, score()});
+  }
+
+private:
+  void update_slot() { slot_ = at_ < found_.size() ? found_[at_].slot : no_slot; }
+  score_range range_of(const found_match& f) const {
+    return fuzzy_ ? fuzzy_scores[f.distance] : score_range{};
+  }
+  double score() const {
+    auto& f = found_[at_];
+    const auto range = range_of(f);
+    return range.least * idf_ * (rank_.k1 + 1) +
+           (range.most - range.least) * rank_.score(idf_, f.frequency / frequency_unit, length_of_(slot_));
+  }
+
+  std::vector<found_match> found_;
+  std::size_t at_ = 0;
+  std::function<double(slot_t)> length_of_;
+  bm25 rank_;
+  leaf_label label_;
+  bool fuzzy_;
+  double idf_;
+};
+
+class set_cursor final : public match_cursor {
+public:
+  explicit set_cursor(slot_set set) : set_(std::move(set)), size_(set_.count()) { slot_ = set_.next(0); }
+
+  void next() override { slot_ = set_.next(slot_ + 1); }
+  void seek(slot_t target) override {
+    if (slot_ < target) slot_ = set_.next(target);
+  }
+  std::uint64_t cost() const override { return size_; }
+  std::optional<std::uint64_t> size() const override { return size_; }
+  bool insert_all(slot_set& into) const override {
+    into.unite(set_);
+    return true;
+  }
+
+private:
+  slot_set set_;
+  std::uint64_t size_;
+};
+
+class presence_cursor final : public match_cursor {
+public:
+  presence_cursor(slot_set set, const slot_table& slots, pace pacing, std::uint64_t documents,
+                  const bm25& rank, leaf_label label)
+      : set_(std::move(set)), slots_(slots), pacing_(pacing), rank_(rank), label_(std::move(label)),
+        size_(set_.count()), idf_(bm25::idf(documents, size_)) {
+    slot_ = set_.next(0);
+  }
+
+  void next() override { slot_ = set_.next(slot_ + 1); }
+  void seek(slot_t target) override {
+    if (slot_ < target) slot_ = set_.next(target);
+  }
+  /// The score depends on the length alone, so most matches are skipped without computing it.
+  void next_competitive(double min_score, slot_t until) override {
+    for (next(); slot_ < until; next()) {
+      pacing_.spend(3);
+      const auto length = slots_.length(slot_);
+      if (length >= too_long_ && min_score >= too_long_for_) continue;
+      if (score() >= min_score * (1 - rounding)) return;
+      too_long_ = length;
+      too_long_for_ = min_score;
+    }
+  }
+  std::uint64_t cost() const override { return size_; }
+  std::optional<std::uint64_t> size() const override { return size_; }
+  bool insert_all(slot_set& into) const override {
+    into.unite(set_);
+    return true;
+  }
+  double bound_of_all() const override { return rank_.bound(idf_); }
+
+  void add_score(double& sum) override { sum += score(); }
+  double bound() override { return score(); }
+  void explain(std::vector<score_addend>& out) override {
+    out.push_back({label_.term, label_.field, idf_, 1, static_cast<double>(slots_.length(slot_)),
+                   rank_.average_length, 1, score()});
+  }
+
+private:
+  double score() const { return rank_.score(idf_, 1, slots_.length(slot_)); }
+
+  slot_set set_;
+  const slot_table& slots_;
+  pace pacing_;
+  bm25 rank_;
+  leaf_label label_;
+  std::uint64_t size_;
+  double idf_;
+  std::uint32_t too_long_ = UINT32_MAX; ///< documents of this length score less than `too_long_for_`
+  double too_long_for_ = 0;
+};
+
+class weighted_cursor final : public match_cursor {
+public:
+  weighted_cursor(std::vector<weighted_match> found, const bm25& rank, leaf_label label)
+      : found_(std::move(found)), rank_(rank), label_(std::move(label)) {
+    for (const auto& match : found_)
+      most_ = std::max(most_, score(match));
+    update_slot();
+  }
+
+  void next() override {
+    ++at_;
+    update_slot();
+  }
+  void seek(slot_t target) override {
+    if (slot_ >= target) return;
+    next();
+    if (slot_ >= target) return;
+    const auto rest = std::span{found_}.subspan(at_);
+    at_ += static_cast<std::size_t>(std::ranges::lower_bound(rest, target, {}, &weighted_match::slot) -
+                                    rest.begin());
+    update_slot();
+  }
+  std::uint64_t cost() const override { return found_.size(); }
+  std::optional<std::uint64_t> size() const override { return found_.size(); }
+  bool insert_all(slot_set& into) const override {
+    for (const auto& match : found_)
+      into.insert(match.slot);
+    return true;
+  }
+  double bound_of_all() const override { return most_; }
+
+  void add_score(double& sum) override { sum += score(found_[at_]); }
+  double bound() override { return score(found_[at_]); }
+  void explain(std::vector<score_addend>& out) override {
+    const auto& match = found_[at_];
+    out.push_back({label_.term, label_.field, match.idf, 1, 0, 0, match.weight, score(match)});
+  }
+
+private:
+  void update_slot() { slot_ = at_ < found_.size() ? found_[at_].slot : no_slot; }
+  double score(const weighted_match& match) const { return match.weight * rank_.bound(match.idf); }
+
+  std::vector<weighted_match> found_;
+  std::size_t at_ = 0;
+  bm25 rank_;
+  leaf_label label_;
+  double most_ = 0;
+};
+
+} // namespace
+
+cursor_ptr word_matches(const posting_list& list, const slot_table& slots, pace pacing, double idf,
+                        const bm25& rank, leaf_label label) {
+  return std::make_unique<word_cursor>(list, slots, pacing, idf, rank, std::move(label));
+}
+
+cursor_ptr listed_matches(std::vector<found_match> found, std::uint64_t documents,
+                          std::function<double(slot_t)> length_of, const bm25& rank, leaf_label label,
+                          bool fuzzy) {
+  return std::make_unique<match_list_cursor>(std::move(found), documents, std::move(length_of), rank,
+                                             std::move(label), fuzzy);
+}
+
+cursor_ptr present_matches(slot_set set, const slot_table& slots, pace pacing, std::uint64_t documents,
+                           const bm25& rank, leaf_label label) {
+  return std::make_unique<presence_cursor>(std::move(set), slots, pacing, documents, rank, std::move(label));
+}
+
+cursor_ptr weighted_matches(std::vector<weighted_match> found, const bm25& rank, leaf_label label) {
+  return std::make_unique<weighted_cursor>(std::move(found), rank, std::move(label));
+}
+
+cursor_ptr set_matches(slot_set set) {
+  return std::make_unique<set_cursor>(std::move(set));
+}
+
+} // namespace troupe::search

@@ -1,0 +1,306 @@
+#include "search/text/matching/query_plan.hpp"
+
+#include "search/text/matching/match_finder.hpp"
+#include "search/text/matching/whole_matches.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <utility>
+
+namespace troupe::search {
+
+namespace {
+
+using type = query_node::type;
+
+/// Variants of a word that more documents have are not counted within each: they tell little about one, and
+/// the first letter of a word should be answered quickly.
+constexpr std::uint64_t counted_variants_max = 1'024;
+
+/// Whether columns and bitmaps answer the node, which then has no score.
+bool has_only_facts(const query_node& n) {
+  switch (n.tag) {
+  case type::number:
+  case type::time:
+  case type::boolean:
+  case type::keyword:
+  case type::has_field: return true;
+  case type::all_of:
+  case type::any_of: return !n.more_first && std::ranges::all_of(n.children, has_only_facts);
+  default: return false;
+  }
+}
+
+class planner {
+public:
+  planner(const index_view& view, const bm25& rank, const text_request& ask)
+      : index_(view.index()), view_(view), rank_(rank), ask_(ask) {}
+
+  /// May match documents that the view hides, but no score depends on them.
+  cursor_ptr whole() {
+    std::vector<cursor_ptr> wanted;
+    std::vector<cursor_ptr> unscored;
+    if (ask_.query != nullptr) wanted.push_back(node(*ask_.query));
+    if (ask_.filter != nullptr && ask_.filter->tag != type::everything)
+      unscored.push_back(node(*ask_.filter));
+    if (ask_.within != nullptr)
+      unscored.push_back(set_matches(slots_of(*ask_.within, index_.slots(), view_.pacing())));
+    if (wanted.empty() && unscored.empty()) return set_matches(everything());
+    return make_conjunction(std::move(wanted), {}, std::move(unscored));
+  }
+
+private:
+  cursor_ptr node(const query_node& n) {
+    view_.pacing().spend(500 + index_.slots().end() / 64);
+    return has_only_facts(n) ? set_matches(facts(n)) : make_scaled(unscaled(n), n.weight);
+  }
+  cursor_ptr unscaled(const query_node& n) {
+    switch (n.tag) {
+    case type::all_of: return all_of(n);
+    case type::any_of: return n.more_first ? ranked_any_of(n) : make_disjunction(all_children(n));
+    case type::variants: return variants(n);
+    case type::preferred: return make_preference(all_children(n));
+    case type::synonyms: return synonyms(n);
+    case type::whole: return whole(n);
+    case type::word: return word(n);
+    case type::phrase: return phrase(n);
+    case type::prefix: return expanded(n, expand_prefix(view_, n.text), n.text + "*");
+    case type::fuzzy: return fuzzy(n);
+    case type::number:
+    case type::time:
+    case type::boolean:
+    case type::keyword:
+    case type::has_field: return set_matches(facts(n));
+    case type::everything: return set_matches(everything());
+    case type::nothing: break;
+    }
+    return nothing();
+  }
+
+  static cursor_ptr nothing() { return set_matches(slot_set(0)); }
+  static std::string joined(const std::vector<std::string>& terms) {
+    std::string out;
+    for (auto& t : terms)
+      out += (out.empty() ? "" : " ") + t;
+    return out;
+  }
+
+  cursor_ptr all_of(const query_node& n) {
+    std::vector<cursor_ptr> wanted;
+    std::vector<cursor_ptr> unwanted;
+    for (auto& child : n.children)
+      (child.negated ? unwanted : wanted).push_back(node(child));
+    if (wanted.empty()) wanted.push_back(set_matches(everything()));
+    return make_conjunction(std::move(wanted), std::move(unwanted), {});
+  }
+  std::vector<cursor_ptr> all_children(const query_node& n) {
+    std::vector<cursor_ptr> children;
+    for (auto& child : n.children)
+      children.push_back(node(child));
+    if (children.empty()) children.push_back(nothing());
+    return children;
+  }
+  cursor_ptr ranked_any_of(const query_node& n) {
+    std::vector<bool> guessed;
+    for (auto& child : n.children)
+      guessed.push_back(child.guessed);
+    return make_ranked_disjunction(all_children(n), n.all_first, std::move(guessed));
+  }
+  const std::vector<completion>& completions_of(const std::string& beginning) {
+    const auto known = completions_.find(beginning);
+    return known != completions_.end() ? known->second : completions_[beginning] = complete(view_, beginning);
+  }
+  cursor_ptr whole(const query_node& n) {
+    const auto completions = [this](const std::string& beginning) -> auto& {
+      return completions_of(beginning);
+    };
+    return weighted_matches(find_wholes(view_, n, choice(n), completions), rank_,
+                            {"whole text: " + n.text, {}});
+  }
+  cursor_ptr variants(const query_node& n) {
+    std::vector<term_number> terms;
+    std::string names;
+    for (auto& child : n.children) {
+      names += (names.empty() ? "" : " | ") + child.text + (child.tag == type::prefix ? "*" : "");
+      if (child.tag == type::prefix) {
+        for (auto& word : completions_of(child.text))
+          terms.push_back(word.term);
+      } else if (const auto id = view_.find_term(child.text); id != no_term) {
+        terms.push_back(id);
+      }
+    }
+    std::uint64_t postings = 0;
+    for (std::size_t i = 0; i < terms.size() && postings <= counted_variants_max; ++i)
+      postings += index_.postings(terms[i]).live();
+    if (!fields_asked() && postings > counted_variants_max) {
+      auto set = view_.slots_with_any(names, terms);
+      if (view_.visible()) set.intersect(*view_.visible());
+      if (set.count() > counted_variants_max)
+        return present_matches(std::move(set), index_.slots(), view_.pacing(), view_.documents(), rank_,
+                               {std::move(names), {}});
+    }
+    std::vector<expansion> exact;
+    for (const auto t : terms)
+      exact.push_back({t, 0});
+    return expanded(n, each_once(std::move(exact), view_.pacing()), std::move(names));
+  }
+
+  /// Scored as if each of them were as rare as all together, so that a rare synonym does not rank above the
+  /// word that was typed.
+  cursor_ptr synonyms(const query_node& n) {
+    std::vector<expansion> words;
+    std::vector<std::vector<found_match>> lists; // of documents in several lists the first match counts
+    std::string names;
+    for (auto& child : n.children) {
+      const bool is_typed = &child == &n.children.front();
+      names += (is_typed ? "" : " | ") + (child.tag == type::phrase ? joined(child.terms) : child.text);
+      if (child.tag == type::phrase) {
+        lists.push_back(find_phrase(view_, child.terms, child.positions, choice(child)));
+        for (auto& match : lists.back())
+          match.distance = is_typed ? 0 : 1;
+      } else if (const auto id = view_.find_term(child.text); id != no_term) {
+        words.push_back({id, is_typed ? 0U : 1U});
+      }
+    }
+    const bool is_phrase = n.children.front().tag == type::phrase;
+    lists.insert(lists.begin() + (is_phrase ? 1 : 0), find_any(view_, words, choice(n)));
+    auto found = std::move(lists.front());
+    for (std::size_t i = 1; i < lists.size(); ++i) {
+      std::vector<found_match> all;
+      std::ranges::set_union(found, lists[i], std::back_inserter(all), {}, &found_match::slot,
+                             &found_match::slot);
+      found = std::move(all);
+    }
+    return listed(std::move(found), n, std::move(names));
+  }
+
+  cursor_ptr word(const query_node& n) {
+    const auto id = view_.find_term(n.text);
+    if (id == no_term) return nothing();
+    const auto fields = choice(n);
+    if (fields.everywhere()) {
+      const auto idf = bm25::idf(view_.documents(), view_.documents_with_term(id));
+      return word_matches(index_.postings(id), index_.slots(), view_.pacing(), idf, rank_,
+                          {n.text, label_of(n)});
+    }
+    const expansion one{id, 0};
+    return listed(find_any(view_, {&one, 1}, fields), n, n.text);
+  }
+  cursor_ptr phrase(const query_node& n) {
+    if (n.terms.size() == 1) {
+      query_node single;
+      single.tag = type::word;
+      single.field = n.field;
+      single.text = n.terms.front();
+      return word(single);
+    }
+    return listed(find_phrase(view_, n.terms, n.positions, choice(n)), n, joined(n.terms));
+  }
+  cursor_ptr fuzzy(const query_node& n) {
+    const unsigned distance = std::min<unsigned>(n.distance, std::size(fuzzy_scores) - 1);
+    return expanded(n, expand_fuzzy(view_, n.text, distance), n.text + "~" + std::to_string(distance));
+  }
+  cursor_ptr expanded(const query_node& n, const std::vector<expansion>& terms, std::string name) {
+    return listed(find_any(view_, terms, choice(n)), n, std::move(name));
+  }
+  cursor_ptr listed(std::vector<found_match> found, const query_node& n, std::string name) {
+    view_.pacing().spend(found.size() * 4);
+    if (view_.visible()) std::erase_if(found, [this](auto& match) { return view_.hides(match.slot); });
+    if (found.size() <= listed_max - listed_) {
+      listed_ += found.size();
+      auto fields = choice(n);
+      auto rank = rank_;
+      if (!fields.everywhere()) rank.average_length = fields.average_length(view_);
+      auto length_of = [this_index = &index_, fields = std::move(fields)](slot_t s) {
+        return fields.length(*this_index, s);
+      };
+      return listed_matches(std::move(found), view_.documents(), std::move(length_of), rank,
+                            {std::move(name), label_of(n)}, n.tag == type::fuzzy || n.tag == type::synonyms);
+    }
+    slot_set set(index_.slots().end());
+    for (auto& f : found)
+      set.insert(f.slot);
+    return set_matches(std::move(set));
+  }
+
+  bool fields_asked() const { return ask_.fields != nullptr && !ask_.fields->empty(); }
+  field_choice choice(const query_node& n) const {
+    if (n.field.empty() && !fields_asked()) return {};
+    std::vector<field_choice::weighted> chosen;
+    double heaviest = 0;
+    auto add = [&](std::string_view name, double weight) {
+      // With few binary places, lengths add up without rounding: see field_choice::average_length().
+      weight = std::max(std::floor(weight * 0x1p20), 1.0) / 0x1p20;
+      heaviest = std::max(heaviest, weight);
+      if (auto f = index_.fields().find(name)) chosen.push_back({*f, weight});
+    };
+    if (!n.field.empty())
+      add(n.field, 1);
+    else
+      for (auto& each : *ask_.fields)
+        add(each.name, each.weight);
+    return field_choice(std::move(chosen), heaviest);
+  }
+  std::string label_of(const query_node& n) const {
+    if (!n.field.empty() || !fields_asked()) return n.field;
+    std::string names;
+    for (auto& each : *ask_.fields)
+      names += (names.empty() ? "" : ",") + each.name;
+    return names;
+  }
+
+  /// Precondition, here and below: has_only_facts(n).
+  slot_set facts(const query_node& n) const {
+    slot_set set(index_.slots().end());
+    add_facts(n, set);
+    set.keep_live(index_.slots());
+    return set;
+  }
+  void add_facts(const query_node& n, slot_set& set) const {
+    const auto add = [&](field_number f) {
+      index_.columns().matches(index_.slots(), view_.pacing(), f, n, set);
+    };
+    if (n.tag == type::any_of) {
+      for (auto& child : n.children)
+        add_facts(child, set);
+    } else if (n.tag == type::all_of) {
+      auto all = everything();
+      for (auto& child : n.children) {
+        slot_set one(index_.slots().end());
+        add_facts(child, one);
+        child.negated ? all.subtract(one) : all.intersect(one);
+      }
+      set.unite(all);
+    } else if (n.tag == type::has_field) {
+      index_.fields().each_of(n.field, add);
+    } else if (auto f = index_.fields().find(n.field)) {
+      add(*f);
+    }
+    view_.pacing().spend(set.words() * 2);
+  }
+  slot_set everything() const {
+    slot_set set(index_.slots().end());
+    for (std::size_t w = 0; w < set.words(); ++w)
+      set.set_word(w, index_.slots().live_word(w));
+    return set;
+  }
+
+  const inverted_index& index_;
+  const index_view& view_;
+  const bm25& rank_;
+  const text_request& ask_;
+  std::size_t listed_ = 0;                                     ///< at most listed_max
+  std::map<std::string, std::vector<completion>> completions_; ///< by beginning
+};
+
+} // namespace
+
+cursor_ptr plan(const index_view& view, const bm25& rank, const text_request& ask) {
+  auto matches = planner(view, rank, ask).whole();
+  if (ask.among != nullptr) matches = make_restriction(std::move(matches), *ask.among, ask.among->count());
+  if (!view.visible()) return matches;
+  return make_restriction(std::move(matches), *view.visible(), view.documents());
+}
+
+} // namespace troupe::search

@@ -1,0 +1,200 @@
+#include "search/text/matching/text_search.hpp"
+
+#include "search/text/matching/query_plan.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <queue>
+
+namespace troupe::search {
+
+namespace {
+
+bm25 ranking(const index_view& view, const text_settings& settings) {
+  bm25 rank{settings.k1, settings.b, 0};
+  if (view.documents() > 0)
+    rank.average_length = static_cast<double>(view.total_length()) / static_cast<double>(view.documents());
+  return rank;
+}
+
+/// The number of matches, if it is found faster than by visiting them.
+std::optional<std::uint64_t> size_of(const match_cursor& matches, const slot_table& slots) {
+  if (auto known = matches.size()) return known;
+  slot_set found(slots.end());
+  if (matches.cost() < found.words() || !matches.insert_all(found)) return std::nullopt;
+  std::uint64_t count = 0;
+  for (std::size_t w = 0; w < found.words(); ++w)
+    count += static_cast<std::uint64_t>(std::popcount(found.word(w) & slots.live_word(w)));
+  return count;
+}
+
+/// Of visiting one match, for pace::spend().
+std::size_t work_of_match(const query_node* n) {
+  std::size_t work = 10;
+  if (n != nullptr && n->tag != query_node::type::whole && n->tag != query_node::type::variants)
+    for (const auto& child : n->children)
+      work += work_of_match(&child);
+  return work;
+}
+
+/// The documents that score at least as much as the best `count` of those seen so far.
+class best_and_ties {
+public:
+  best_and_ties(std::size_t count, std::size_t documents) : count_(count), keeps_all_(count > documents) {
+    if (keeps_all_) hits_.reserve(documents); // growing would copy megabytes without a pause
+  }
+
+  bool full() const { return !scores_.empty() && scores_.size() == count_; }
+  double min_score() const { return scores_.top(); }
+
+  void offer(scored_doc d) {
+    if (full() && d.score < min_score()) return;
+    hits_.push_back(d);
+    if (keeps_all_ || (full() && d.score == min_score())) return;
+    if (full()) scores_.pop();
+    scores_.push(d.score);
+    if (hits_.size() > 2 * kept_ + 1'024) drop_worse();
+  }
+  std::vector<scored_doc> drain() {
+    drop_worse();
+    return std::move(hits_);
+  }
+
+private:
+  void drop_worse() {
+    if (full()) std::erase_if(hits_, [&](const scored_doc& d) { return d.score < min_score(); });
+    kept_ = hits_.size();
+  }
+
+  std::size_t count_;
+  bool keeps_all_;
+  std::priority_queue<double, std::vector<double>, std::greater<>> scores_;
+  std::vector<scored_doc> hits_; ///< in the order in which they were offered
+  std::size_t kept_ = 0;
+};
+
+/// The best `count` documents seen so far, in a heap with the worst on top.
+class best_documents {
+public:
+  best_documents(const text_request& ask, std::size_t count) : ask_(ask), count_(count) {
+    hits_.reserve(std::min<std::size_t>(count, 1024));
+  }
+
+  bool full() const { return hits_.size() == count_; }
+  /// The lowest score among the best documents; a lower one cannot enter any more. Precondition: full().
+  double min_score() const { return hits_.front().score; }
+
+  void offer(scored_doc d) {
+    if (!full()) {
+      hits_.push_back(d);
+      std::push_heap(hits_.begin(), hits_.end(), by_rank{*this});
+    } else if (better(d, hits_.front())) {
+      std::pop_heap(hits_.begin(), hits_.end(), by_rank{*this});
+      hits_.back() = d;
+      std::push_heap(hits_.begin(), hits_.end(), by_rank{*this});
+    }
+  }
+  std::vector<scored_doc> drain() {
+    std::sort_heap(hits_.begin(), hits_.end(), by_rank{*this});
+    return std::move(hits_);
+  }
+
+private:
+  struct by_rank {
+    const best_documents& of;
+    bool operator()(const scored_doc& a, const scored_doc& b) const { return of.better(a, b); }
+  };
+  bool better(const scored_doc& a, const scored_doc& b) const {
+    if (a.score != b.score) return a.score > b.score;
+    if (ask_.key_of != nullptr)
+      if (auto c = ask_.key_of(ask_.keys, a.doc).compare(ask_.key_of(ask_.keys, b.doc)); c != 0) return c < 0;
+    return a.doc < b.doc;
+  }
+
+  const text_request& ask_;
+  std::size_t count_;
+  std::vector<scored_doc> hits_;
+};
+
+template <class Best>
+text_answer collect(const index_view& view, const text_settings& settings, const text_request& ask,
+                    Best best) {
+  const auto rank = ranking(view, settings);
+  auto matches = plan(view, rank, ask);
+  const auto known = ask.among_all_match ? ask.among->count() : size_of(*matches, view.index().slots());
+  text_answer answer;
+  answer.total = known.value_or(0);
+  if (ask.hits_max == 0 && known) return answer;
+  const auto work = 2 * work_of_match(ask.query);
+  while (matches->slot() != no_slot) {
+    view.pacing().spend(work);
+    const bool selects = best.full();
+    if (!known) ++answer.total;
+    if (ask.hits_max > 0 && !(selects && matches->bound() < best.min_score() * (1 - rounding))) {
+      double score = 0;
+      matches->add_score(score);
+      if (!selects || score >= best.min_score())
+        best.offer({view.index().slots().doc(matches->slot()), score});
+    }
+    if (known && best.full())
+      matches->next_competitive(best.min_score(), no_slot);
+    else
+      matches->next();
+  }
+  answer.hits = best.drain();
+  return answer;
+}
+
+} // namespace
+
+text_answer find_best(const index_view& view, const text_settings& settings, const text_request& ask) {
+  return collect(view, settings, ask, best_documents{ask, ask.hits_max});
+}
+
+text_answer find_best_with_ties(const index_view& view, const text_settings& settings,
+                                const text_request& ask) {
+  return collect(view, settings, ask, best_and_ties{ask.hits_max, view.documents()});
+}
+
+slot_set find_all(const index_view& view, const text_settings& settings, const text_request& ask) {
+  const auto& slots = view.index().slots();
+  const auto rank = ranking(view, settings);
+  const auto matches = plan(view, rank, ask);
+  slot_set all(slots.end());
+  if (matches->insert_all(all)) {
+    all.keep_live(slots);
+    return all;
+  }
+  all.clear();
+  for (const auto work = work_of_match(ask.query); matches->slot() != no_slot; matches->next()) {
+    view.pacing().spend(work);
+    all.insert(matches->slot());
+  }
+  return all;
+}
+
+bool has_matches(const index_view& view, const text_settings& settings, const text_request& ask,
+                 std::size_t count) {
+  const auto matches = plan(view, ranking(view, settings), ask);
+  for (; count > 0 && matches->slot() != no_slot; --count)
+    matches->next();
+  return count == 0;
+}
+
+std::vector<std::vector<score_addend>> explain_scores(const index_view& view, const text_settings& settings,
+                                                      const text_request& ask, std::span<const doc_id> docs) {
+  std::vector<std::vector<score_addend>> all(docs.size());
+  std::vector<std::pair<slot_t, std::size_t>> order; // cursors only go forward
+  for (std::size_t i = 0; i < docs.size(); ++i)
+    if (const auto s = view.index().slots().slot_of(docs[i])) order.emplace_back(*s, i);
+  std::ranges::sort(order);
+  const auto rank = ranking(view, settings);
+  const auto matches = plan(view, rank, ask);
+  for (const auto& [slot, i] : order) {
+    matches->seek(slot);
+    if (matches->slot() == slot) matches->explain(all[i]);
+  }
+  return all;
+}
+
+} // namespace troupe::search

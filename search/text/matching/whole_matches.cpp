@@ -1,0 +1,105 @@
+#include "search/text/matching/whole_matches.hpp"
+
+#include <algorithm>
+
+namespace troupe::search {
+
+namespace {
+
+/// A text that more documents have is a category rather than a name. It counts only if it was typed in full.
+constexpr std::uint32_t guessed_text_documents_max = 256;
+
+/// A beginning of more words says little about which one was meant: only those with few further bytes count.
+constexpr std::size_t few_completions = 256;
+constexpr std::uint32_t few_added_bytes = 3;
+
+struct whole_text {
+  std::uint32_t hash = 0;
+  std::uint32_t words = 0;
+  double weight = 1;
+};
+
+/// The fewer letters are missing, the likelier a word was meant.
+double share_of(const completion& word) {
+  constexpr double shares[few_added_bytes + 1]{0.99, 0.83, 0.66, 0.49};
+  return word.added_bytes <= few_added_bytes ? shares[word.added_bytes] : 0.4 + 0.3 / word.added_bytes;
+}
+
+/// In ascending order of their hashes, each once with its largest weight.
+std::vector<whole_text> texts_of(const index_view& view, const query_node& whole,
+                                 const completer& completions_of) {
+  std::vector<whole_text> texts;
+  for (const auto& child : whole.children) {
+    std::uint64_t hash = 0;
+    std::uint32_t words = 0;
+    for (const auto& term : child.terms) {
+      if (view.find_term(term) == no_term) break;
+      hash = short_texts::add_term(hash, short_texts::hash_of_term(term));
+      ++words;
+    }
+    if (words < child.terms.size()) continue;
+    if (child.tag != query_node::type::prefix) {
+      texts.push_back({static_cast<std::uint32_t>(hash), words, child.weight});
+      continue;
+    }
+    const auto& completions = completions_of(child.text);
+    for (const auto& last : completions) {
+      if (completions.size() > few_completions && last.added_bytes > few_added_bytes) continue;
+      view.pacing().spend(30);
+      const auto completed = short_texts::add_term(hash, view.index().hash_of(last.term));
+      texts.push_back({static_cast<std::uint32_t>(completed), words + 1, child.weight * share_of(last)});
+    }
+  }
+  std::sort(texts.begin(), texts.end(), view.pacing().comparing([](auto& a, auto& b) {
+    return a.hash != b.hash ? a.hash < b.hash : a.weight > b.weight;
+  }));
+  texts.erase(std::unique(texts.begin(), texts.end(), [](auto& a, auto& b) { return a.hash == b.hash; }),
+              texts.end());
+  return texts;
+}
+
+} // namespace
+
+std::vector<weighted_match> find_wholes(const index_view& view, const query_node& whole,
+                                        const field_choice& fields, const completer& completions_of) {
+  const auto& index = view.index();
+  const auto& pacing = view.pacing();
+  const auto texts = texts_of(view, whole, completions_of);
+  std::vector<std::uint32_t> hashes(texts.size());
+  std::ranges::transform(texts, hashes.begin(), &whole_text::hash);
+  std::vector<std::uint32_t> documents(texts.size());
+  const auto counts = [&](std::size_t i) {
+    return texts[i].weight == 1 || documents[i] <= guessed_text_documents_max;
+  };
+  std::vector<std::pair<slot_t, std::uint32_t>> having; // and the number of the text
+  index.whole_texts().find(
+      index.slots(), hashes,
+      [&](std::size_t i, slot_t s) {
+        if (view.hides(s)) return true;
+        ++documents[i];
+        having.emplace_back(s, static_cast<std::uint32_t>(i));
+        return counts(i);
+      },
+      pacing);
+  if (!std::ranges::is_sorted(having)) std::sort(having.begin(), having.end(), pacing.comparing(std::less{}));
+
+  std::vector<weighted_match> found;
+  found.reserve(having.size());
+  std::pair<std::uint32_t, double> known_idf{0, 0}; // neighbours mostly have the same number of documents
+  for (const auto& [s, i] : having) {
+    pacing.spend(20);
+    const auto weight =
+        counts(i) ? texts[i].weight * fields.share_of_field_with(index, s, texts[i].words) : 0;
+    if (weight == 0) continue;
+    if (known_idf.first != documents[i])
+      known_idf = {documents[i], bm25::idf(view.documents(), documents[i])};
+    const weighted_match match{s, known_idf.second, weight};
+    if (found.empty() || found.back().slot != s)
+      found.push_back(match);
+    else if (match.idf * match.weight > found.back().idf * found.back().weight)
+      found.back() = match;
+  }
+  return found;
+}
+
+} // namespace troupe::search

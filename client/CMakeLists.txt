@@ -1,25 +1,18 @@
-# troupe::client_core (what a client decides, without CAF), troupe::client (the library), troupe (the command line),
-# troupe::command_line (how all programs read their arguments).
+# troupe::client_core (what a client decides, without CAF), troupe::client (the library), troupe (the command line).
 
 set(core_sources address_book.cpp call_tracker.cpp call_clusters.cpp call_deadlines.cpp failure.cpp lease_origins.cpp request_calls.cpp session_log.cpp watch_chain.cpp)
 file(GLOB cli_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} cli/*.cpp)
 file(GLOB library_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
-list(REMOVE_ITEM library_sources ${core_sources} command_line.cpp)
+list(REMOVE_ITEM library_sources ${core_sources})
 
 troupe_library(client_core SOURCES ${core_sources} LINKS troupe::command)
 
 troupe_library(client SOURCES ${library_sources} LINKS troupe::client_core troupe::messages troupe::middleman)
 target_precompile_headers(troupe_client PRIVATE <caf/all.hpp>)
 
-# Text files as people save them. Nodes read theirs with it too.
-find_package(ICU REQUIRED COMPONENTS uc)
-troupe_library(files FOLDERS files LINKS troupe::base ICU::uc)
-
 # What `troupe import` reads: tables, JSON records, dumps, directories and a running etcd. Without CAF.
 troupe_library(import FOLDERS import
   LINKS troupe::etcd_schema troupe::files troupe::json absl::flat_hash_map absl::strings ${CSV_LIBRARY} CURL::libcurl)
-
-troupe_library(command_line SOURCES command_line.cpp LINKS troupe::config CLI11::CLI11)
 
 troupe_program(troupe
   SOURCES ${cli_sources}

@@ -3,7 +3,6 @@
 #include "base/bundle.hpp"
 #include "base/process.hpp"
 #include "base/utc_text.hpp"
-#include "client/command_line.hpp"
 #include "config/load.hpp"
 #include "node/builtin_model.hpp"
 #include "node/certificate_watch.hpp"
@@ -11,6 +10,7 @@
 #include "node/machine_memory.hpp"
 #include "node/node.hpp"
 #include "node/text_file.hpp"
+#include "program/command_line.hpp"
 
 #include <cstdio>
 #include <cstdlib>

@@ -4,10 +4,10 @@
 #include "base/bundle.hpp"
 #include "base/process.hpp"
 #include "base/utc_text.hpp"
-#include "client/command_line.hpp"
 #include "config/member.hpp"
 #include "node/reachable_members.hpp"
 #include "node/recover.hpp"
+#include "program/command_line.hpp"
 
 #include <pwd.h>
 #include <sys/utsname.h>

@@ -1,11 +1,11 @@
 #include "node/search_setup.hpp"
 
 #include "actors/steady_clock.hpp"
-#include "client/files/secret_file.hpp"
 #include "config/read_file.hpp"
 #include "net/embedding/http_embedder.hpp"
 #include "node/builtin_model.hpp"
 #include "node/machine_cores.hpp"
+#include "program/files/secret_file.hpp"
 #include "search/documents/value_review.hpp"
 
 #include <spdlog/spdlog.h>

@@ -2,10 +2,10 @@
 
 #include "base/utc_text.hpp"
 #include "client/cli/options.hpp"
-#include "client/files/secret_file.hpp"
 #include "command/key_ranges.hpp"
 #include "net/json/documents.hpp"
 #include "net/secrets/secrets.hpp"
+#include "program/files/secret_file.hpp"
 
 #include <cstdlib>
 

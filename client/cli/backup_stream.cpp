@@ -1,7 +1,7 @@
 #include "client/cli/backup_stream.hpp"
 
-#include "client/files/byte_source.hpp"
-#include "client/files/signatures.hpp"
+#include "program/files/byte_source.hpp"
+#include "program/files/signatures.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
 
 #include <fcntl.h>

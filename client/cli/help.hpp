@@ -2,7 +2,7 @@
 
 // What --help shows besides the options: the groups of commands, examples and exit codes.
 
-#include "client/command_line.hpp"
+#include "program/command_line.hpp"
 
 namespace troupe::client {
 

@@ -3,7 +3,7 @@
 // How commands declare their options. Each group of commands does so beside its code.
 
 #include "client/cli/commands.hpp"
-#include "client/command_line.hpp"
+#include "program/command_line.hpp"
 
 #include <functional>
 #include <map>

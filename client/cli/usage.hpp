@@ -3,7 +3,7 @@
 // A wrong command line gets an explanation.
 
 #include "client/cli/commands.hpp"
-#include "client/command_line.hpp"
+#include "program/command_line.hpp"
 
 #include <string>
 

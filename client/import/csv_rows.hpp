@@ -3,7 +3,7 @@
 // The rows of a CSV file, parsed by libcsv, with the lines that they begin in.
 
 #include "base/result.hpp"
-#include "client/files/text_reader.hpp"
+#include "program/files/text_reader.hpp"
 
 #include <csv.h>
 

@@ -2,8 +2,8 @@
 
 // The source for each format. open_source() chooses among them.
 
-#include "client/files/text_reader.hpp"
 #include "client/import/source.hpp"
+#include "program/files/text_reader.hpp"
 
 namespace troupe::importer {
 

@@ -3,10 +3,10 @@
 // The objects of a JSON file, one at a time: those of an array, or those that follow each other.
 
 #include "base/json_cursor.hpp"
-#include "client/files/text_reader.hpp"
 #include "client/import/fields.hpp"
 #include "command/limits.hpp"
 #include "net/json/json.hpp"
+#include "program/files/text_reader.hpp"
 
 #include <cstddef>
 #include <cstdint>

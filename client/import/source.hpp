@@ -2,9 +2,9 @@
 
 // The input of `troupe import` as a sequence of items: a table, JSON records, dump lines or a directory.
 
-#include "client/files/byte_source.hpp"
 #include "client/import/fields.hpp"
 #include "client/import/options.hpp"
+#include "program/files/byte_source.hpp"
 
 #include <cstdint>
 #include <functional>

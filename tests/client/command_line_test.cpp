@@ -1,4 +1,4 @@
-#include "client/command_line.hpp"
+#include "program/command_line.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

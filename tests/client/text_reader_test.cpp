@@ -1,7 +1,7 @@
-#include "client/files/text_reader.hpp"
+#include "program/files/text_reader.hpp"
 
 #include "base/utf8.hpp"
-#include "client/files/secret_file.hpp"
+#include "program/files/secret_file.hpp"
 #include "tests/seed.hpp"
 
 #include <gmock/gmock.h>

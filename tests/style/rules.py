@@ -6,7 +6,7 @@ The first table is that of docs/internals/architecture.md, "Folders". An excepti
 import re
 
 PURE = ("base", "command", "raft", "storage", "search", "config")
-ACTOR_SIDE = ("messages", "actors", "net", "node", "client")
+ACTOR_SIDE = ("messages", "actors", "net", "program", "node", "client")
 CHECKED_FOLDERS = PURE + ACTOR_SIDE
 OTHER_FOLDERS = ("tests", "bench", "deploy", "cmake", "docs", "console", ".ci", ".github", "examples")
 
@@ -24,19 +24,20 @@ MAY_INCLUDE = {
     "actors": ("messages",) + PURE,
     # The external embedding service is an embedder like the built-in one, and cuts texts by the same rules.
     "net": ("messages", "command", "base", "config", "search/model/embedder.hpp", "search/model/passages.hpp"),
-    "node": PURE + ACTOR_SIDE,
+    "program": ("base", "config"),
+    "node": PURE + ("messages", "actors", "net", "program"),
     # A client actor announces the same message types as a node and dials as carefully (net/peers/middleman.hpp). Names,
     # addresses and times that a cluster file may not have are refused by the same checks.
     "client": ("messages/client_protocol.hpp", "messages/tick.hpp", "messages/type_ids.hpp", "messages/dialer.hpp",
                "net/peers/middleman.hpp", "config/member.hpp", "config/units.hpp", "command", "base"),
     # A directory that is listed here has its own rule, in the place of that of its folder.
-    "client/cli": ("net/json/", "config/limit_settings.hpp", "config/member.hpp", "config/units.hpp", "command", "base",
+    "client/cli": ("program", "net/json/", "config/limit_settings.hpp", "config/member.hpp", "config/units.hpp", "command", "base",
                    # It draws tokens and hashes passwords itself, so that neither travels.
                    "net/secrets/secrets.hpp",
                    # A backup is a snapshot file, which the command line checks, and restores key by key.
                    "storage/snapshots/snapshot_file.hpp", "storage/snapshots/read_view.hpp"),
-    "client/import": ("net/json/", "net/etcd/rpc.pb.h", "command", "base"),
-    "client/files": ("base",),
+    "client/import": ("program/files/", "net/json/", "net/etcd/rpc.pb.h", "command", "base"),
+    "program/files": ("base",),
     "net/json": ("config/units.hpp", "command", "base"),
     # Of the code that serves clients, only the event loop in net/frontend knows actors and their messages.
     "net/transport": ("config/limit_settings.hpp", "base"),
@@ -84,9 +85,8 @@ SUBFOLDER_MAY_INCLUDE = {
        for name in ("cluster", "raft", "search", "storage", "watch")},
     # The library knows nothing of the command line, and the readers of files know no cluster.
     "client": (),
-    "client/files": (),
-    "client/import": ("client/files",),
-    "client/cli": ("client", "client/files", "client/import"),
+    "client/import": (),
+    "client/cli": ("client", "client/import"),
     # Text and vectors know nothing of each other, nor of the model. The engine stands on all of them.
     "search/documents": (),
     "search/words": ("search/documents",),
@@ -102,7 +102,7 @@ RESTRICTED_SYSTEM = (
     ("caf/", ACTOR_SIDE),
     ("spdlog/", ("actors", "net", "node", "client")),
     ("prometheus/", ("actors", "net", "node")),
-    ("CLI/", ("node", "client")),
+    ("CLI/", ("program", "node", "client")),
     ("toml++/", ("config",)),
     ("boost/asio", ("net", "node", "client")),
     ("boost/beast", ("net", "client")),
@@ -114,7 +114,7 @@ RESTRICTED_SYSTEM = (
     ("gmock/", ()),
 ) + tuple((name, ACTOR_SIDE) for name in THREADS) + (
     ("random", ACTOR_SIDE),
-    ("iostream", ("node", "client")),
+    ("iostream", ("program", "node", "client")),
     ("boost/thread", ()),
     ("sys/socket.h", ("net", "node", "client")),
     ("netinet/", ("net", "node", "client")),
@@ -162,7 +162,7 @@ TOKEN_EXCEPTIONS = {
 
 # What one file alone may say, tests included, as (pattern, file, why).
 ONE_PLACE = (
-    (re.compile(r"\bapp\s*\.\s*parse\s*\("), "client/command_line.cpp",
+    (re.compile(r"\bapp\s*\.\s*parse\s*\("), "program/command_line.cpp",
      "parse_command_line() mends what CLI11 makes of empty values"),
     (re.compile(r"\bload\s*<\s*(?:caf::)?(?:io::middleman|openssl::manager)\b"), "net/peers/middleman.cpp",
      "configure_middleman() loads it, and gives the actor system an id that no other has"),

@@ -1,4 +1,4 @@
-#include "client/command_line.hpp"
+#include "program/command_line.hpp"
 
 #include "config/units.hpp"
 

@@ -1,6 +1,6 @@
-#include "client/files/text_reader.hpp"
+#include "program/files/text_reader.hpp"
 
-#include "client/files/signatures.hpp"
+#include "program/files/signatures.hpp"
 
 #include <algorithm>
 #include <utility>

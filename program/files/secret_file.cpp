@@ -1,6 +1,6 @@
-#include "client/files/secret_file.hpp"
+#include "program/files/secret_file.hpp"
 
-#include "client/files/text_reader.hpp"
+#include "program/files/text_reader.hpp"
 
 #include <utility>
 

@@ -3,7 +3,7 @@
 // Files whose first line is a password, a token or an API key. No error shows their content.
 
 #include "base/result.hpp"
-#include "client/files/byte_source.hpp"
+#include "program/files/byte_source.hpp"
 
 #include <string>
 

@@ -1,6 +1,6 @@
-#include "client/files/byte_source.hpp"
+#include "program/files/byte_source.hpp"
 
-#include "client/files/unnamed_file.hpp"
+#include "program/files/unnamed_file.hpp"
 
 #include "base/assert.hpp"
 

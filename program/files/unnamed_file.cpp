@@ -1,4 +1,4 @@
-#include "client/files/unnamed_file.hpp"
+#include "program/files/unnamed_file.hpp"
 
 #include <unistd.h>
 

@@ -1,4 +1,4 @@
-#include "client/files/decoder.hpp"
+#include "program/files/decoder.hpp"
 
 #include "base/utf8.hpp"
 

@@ -1,4 +1,4 @@
-#include "client/files/signatures.hpp"
+#include "program/files/signatures.hpp"
 
 #include <algorithm>
 #include <array>

@@ -3,8 +3,8 @@
 // Reads text files as people save them, and returns UTF-8.
 
 #include "base/result.hpp"
-#include "client/files/byte_source.hpp"
-#include "client/files/decoder.hpp"
+#include "program/files/byte_source.hpp"
+#include "program/files/decoder.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,7 +1,7 @@
 #pragma once
 
 // The interface to the disk. All code that touches files takes a file_system&, so that tests can simulate
-// power cuts and failures (base/fault_file.hpp).
+// power cuts and failures (tests/support/fault_file.hpp).
 //
 // Errors: errc::disk_full for ENOSPC and EDQUOT, errc::not_found where stated, errc::inaccessible for a path
 // that this process may not use, errc::io_error for the rest; the detail names the path and the system's

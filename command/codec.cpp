@@ -42,10 +42,6 @@ std::size_t size_in_format(const command& c, format_version version) {
 
 } // namespace
 
-bool sets_ends(const transaction& t) {
-  return t.format() == command_format_version_end;
-}
-
 std::size_t encoded_size(const command& c) {
   return (c.author ? author_bytes : 0) + size_in_format(c, format_of(c));
 }

@@ -27,8 +27,6 @@ blob with_author(std::string_view command, caller_id author);
 std::size_t encoded_size(const command& c);
 /// The part of one operation in a command of the first format version.
 std::size_t encoded_size(const operation& op);
-/// Whether an operation says something about the end of its key that only feature level 6 knows.
-bool sets_ends(const transaction& t);
 /// errc::foreign for a command of a later version; errc::corrupt for other bytes that encode_command does not
 /// produce, and for commands beyond the hard limits of command/limits.hpp.
 result<command> decode_command(std::string_view bytes);

@@ -1,3 +1,5 @@
+link_libraries(troupe::fault_disk)
+
 if(TROUPE_DELIBERATE_BUGS)
   add_subdirectory(checkers)
   add_subdirectory(sim)

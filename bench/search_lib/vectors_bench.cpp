@@ -10,12 +10,12 @@
 // vectors that are replaced by one and the same. --part users measures restricted_search.hpp instead.
 
 #include "bare_hnswlib.hpp"
-#include "base/fault_file.hpp"
 #include "command/vectors.hpp"
 #include "restricted_search.hpp"
 #include "search/vectors/vector_distance.hpp"
 #include "search/vectors/vector_graph.hpp"
 #include "search/vectors/vector_index.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <algorithm>
 #include <cmath>

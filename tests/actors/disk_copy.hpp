@@ -4,7 +4,7 @@
 // power failure that lost the cache of the disk.
 
 #include "base/assert.hpp"
-#include "base/fault_file.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <map>
 #include <string>

@@ -2,10 +2,10 @@
 
 #include "actors/search/indexer_actor.hpp"
 #include "actors/storage/storage_actor.hpp"
-#include "base/fault_file.hpp"
 #include "tests/actors/captured_log.hpp"
 #include "tests/actors/fake_memory.hpp"
 #include "tests/actors/search_samples.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <gmock/gmock.h>
 

@@ -3,10 +3,10 @@
 #include "actors/search/indexer_actor.hpp"
 #include "actors/search/save_schedule.hpp"
 #include "actors/storage/storage_actor.hpp"
-#include "base/fault_file.hpp"
 #include "command/vectors.hpp"
 #include "tests/actors/captured_log.hpp"
 #include "tests/actors/search_samples.hpp"
+#include "tests/support/fault_file.hpp"
 
 namespace troupe::test::indexer_saved_text_tests {
 namespace {

@@ -6,12 +6,12 @@
 #include "actors/search/embed_worker_actor.hpp"
 #include "actors/search/kept_results.hpp"
 #include "actors/storage/storage_actor.hpp"
-#include "base/fault_file.hpp"
 #include "command/several_searches.hpp"
 #include "command/vectors.hpp"
 #include "tests/actors/captured_log.hpp"
 #include "tests/actors/fake_model.hpp"
 #include "tests/actors/search_samples.hpp"
+#include "tests/support/fault_file.hpp"
 
 namespace troupe::test::indexer_tests {
 namespace {

@@ -2,10 +2,10 @@
 
 #include "actors/messages/raft_messages.hpp"
 #include "actors/storage/log_reader_actor.hpp"
-#include "base/fault_file.hpp"
 #include "storage/log/wal.hpp"
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
+#include "tests/support/fault_file.hpp"
 
 namespace troupe::test::log_reader_tests {
 namespace {

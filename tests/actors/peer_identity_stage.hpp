@@ -3,9 +3,9 @@
 // Peer identity actors with probes in place of the other actors. The test delivers all messages.
 
 #include "actors/cluster/peer_identity_actor.hpp"
-#include "base/fault_file.hpp"
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
+#include "tests/support/fault_file.hpp"
 
 namespace troupe::test {
 

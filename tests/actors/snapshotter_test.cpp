@@ -3,10 +3,10 @@
 #include "actors/messages/raft_messages.hpp"
 #include "actors/storage/snapshotter_actor.hpp"
 #include "actors/storage/storage_actor.hpp"
-#include "base/fault_file.hpp"
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
 #include "tests/actors/fake_memory.hpp"
+#include "tests/support/fault_file.hpp"
 
 namespace troupe::test::snapshotter_tests {
 namespace {

@@ -13,11 +13,11 @@
 #include "actors/storage/snapshotter_actor.hpp"
 #include "actors/storage/storage_actor.hpp"
 #include "actors/storage/wal_writer_actor.hpp"
-#include "base/fault_file.hpp"
 #include "node/open_data.hpp"
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
 #include "tests/actors/fake_model.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <algorithm>
 #include <map>

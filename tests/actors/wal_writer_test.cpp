@@ -2,10 +2,10 @@
 
 #include "actors/messages/raft_messages.hpp"
 #include "actors/storage/wal_writer_actor.hpp"
-#include "base/fault_file.hpp"
 #include "storage/log/log_reader.hpp"
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <numeric>
 

@@ -1,4 +1,4 @@
-#include "base/fault_file.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <gtest/gtest.h>
 

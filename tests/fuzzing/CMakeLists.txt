@@ -29,7 +29,7 @@ set(links_of_peer_messages troupe::messages)
 set(links_of_text_file troupe::files)
 
 add_library(fuzz_support OBJECT support.cpp snapshot_check.cpp)
-target_link_libraries(fuzz_support PRIVATE troupe::storage troupe_warnings)
+target_link_libraries(fuzz_support PUBLIC troupe::fault_disk PRIVATE troupe::storage troupe_warnings)
 
 if(TROUPE_FUZZ)
   foreach(target ${fuzz_targets})

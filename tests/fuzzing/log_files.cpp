@@ -2,11 +2,11 @@
 // numbers of its name (u8 each), KiB of zeros after its content (u8), its content (a stretch).
 
 #include "base/checksum.hpp"
-#include "base/fault_file.hpp"
 #include "storage/log/log_reader.hpp"
 #include "storage/log/wal.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <cstring>
 

@@ -1,10 +1,10 @@
 // The file node.id, and the bootstrap record in it.
 
 #include "base/checksum.hpp"
-#include "base/fault_file.hpp"
 #include "raft/handshake_archive.hpp"
 #include "storage/folder/node_id_file.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <cstring>
 

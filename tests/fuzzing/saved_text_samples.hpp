@@ -2,10 +2,10 @@
 
 // What the fuzz target saved_text and its seed share.
 
-#include "base/fault_file.hpp"
 #include "search/engine/catalog.hpp"
 #include "search/text/saved/saved_stream.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
+#include "tests/support/fault_file.hpp"
 
 namespace troupe::fuzzing {
 

@@ -1,11 +1,11 @@
 #include "base/checksum.hpp"
-#include "base/fault_file.hpp"
 #include "search/engine/engine.hpp"
 #include "search/vectors/vector_index.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/saved_text_samples.hpp"
 #include "tests/fuzzing/seeds.hpp"
 #include "tests/search/bert_samples.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <cstring>
 

@@ -2,10 +2,10 @@
 
 #include "storage/snapshots/snapshot_file.hpp"
 #include "base/checksum.hpp"
-#include "base/fault_file.hpp"
 #include "storage/snapshots/snapshot_frame.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/snapshot_check.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <cstring>
 

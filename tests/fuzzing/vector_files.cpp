@@ -2,10 +2,10 @@
 // magic at the beginning says which of the two the bytes claim to be.
 
 #include "base/checksum.hpp"
-#include "base/fault_file.hpp"
 #include "search/engine/engine.hpp"
 #include "search/vectors/vector_index.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <cstring>
 

@@ -1,11 +1,11 @@
 // Tests of opening a data folder: the recovered state, or the reason for refusing to start.
 
 #include "actors/cluster/folder_record.hpp"
-#include "base/fault_file.hpp"
 #include "node/open_data.hpp"
 #include "raft/bootstrap.hpp"
 #include "raft/fsm.hpp"
 #include "tests/storage/state_driver.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <gtest/gtest.h>
 

@@ -2,13 +2,13 @@
 // contains, and that a power cut at any point does no harm.
 
 #include "actors/cluster/folder_record.hpp"
-#include "base/fault_file.hpp"
 #include "node/open_data.hpp"
 #include "node/recover.hpp"
 #include "raft/bootstrap.hpp"
 #include "raft/fsm.hpp"
 #include "raft/peer_identity.hpp"
 #include "tests/storage/state_driver.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <gtest/gtest.h>
 

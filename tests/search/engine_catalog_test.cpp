@@ -1,9 +1,9 @@
 // The engines of collections: their settings, searches over several of them, and rebuilds.
 
-#include "base/fault_file.hpp"
 #include "engine_support.hpp"
 #include "search/engine/catalog.hpp"
 #include "tests/seed.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <map>
 #include <random>

@@ -1,8 +1,8 @@
 // Searches that are interrupted, and searches on many threads.
 
-#include "base/fault_file.hpp"
 #include "engine_support.hpp"
 #include "search/text/saved/saved_stream.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <functional>
 #include <thread>

@@ -1,7 +1,7 @@
 // Vectors in an engine: the revisions that they belong to, and saving and loading them.
 
-#include "base/fault_file.hpp"
 #include "engine_support.hpp"
+#include "tests/support/fault_file.hpp"
 
 namespace troupe::search::engine_vectors_tests {
 namespace {

@@ -1,10 +1,10 @@
 // The saved text index: a catalog that starts from it answers like one that indexes every value.
 
-#include "base/fault_file.hpp"
 #include "search/documents/block_file.hpp"
 #include "search/engine/catalog.hpp"
 #include "search/engine/workspace.hpp"
 #include "tests/seed.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
 // Tests of saving and loading a vector index: an intact file restores the index, and a damaged or crafted one
 // is refused or at least harmless.
 
-#include "base/fault_file.hpp"
 #include "search/documents/block_file.hpp"
+#include "tests/support/fault_file.hpp"
 #include "vector_support.hpp"
 
 #include <gtest/gtest.h>

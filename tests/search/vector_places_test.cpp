@@ -1,7 +1,7 @@
 // Vectors that are equal, nearly equal, or crowded around one point hide no others.
 
-#include "base/fault_file.hpp"
 #include "search/vectors/vector_graph.hpp"
+#include "tests/support/fault_file.hpp"
 #include "vector_support.hpp"
 
 #include <gtest/gtest.h>

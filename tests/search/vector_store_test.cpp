@@ -1,11 +1,11 @@
 // Quantised vectors change no score and hide no vector, and floats are shared with the state machine instead
 // of copied.
 
-#include "base/fault_file.hpp"
 #include "command/limits.hpp"
 #include "engine_support.hpp"
 #include "search/documents/allocation.hpp"
 #include "search/vectors/vector_store.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <gtest/gtest.h>
 

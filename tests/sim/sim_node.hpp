@@ -12,11 +12,11 @@
 #include "actors/storage/storage_actor.hpp"
 #include "actors/supervisor_actor.hpp"
 #include "actors/watch/watch_hub_actor.hpp"
-#include "base/fault_file.hpp"
 #include "node/open_data.hpp"
 #include "node/recover.hpp"
 #include "search/engine/catalog.hpp"
 #include "tests/sim/surroundings.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -2,10 +2,10 @@
 
 // Small states with every kind of record, and their snapshots.
 
-#include "base/fault_file.hpp"
 #include "command/limits.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
 #include "tests/storage/state_driver.hpp"
+#include "tests/support/fault_file.hpp"
 
 namespace troupe::storage::testing {
 

@@ -2,9 +2,9 @@
 
 #include "base/archive.hpp"
 #include "base/checksum.hpp"
-#include "base/fault_file.hpp"
 #include "storage/folder/data_folder.hpp"
 #include "storage/folder/node_id_file.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <gtest/gtest.h>
 

@@ -4,9 +4,9 @@
 
 #include "base/checksum.hpp"
 #include "base/entry_archive.hpp"
-#include "base/fault_file.hpp"
 #include "storage/log/log_reader.hpp"
 #include "storage/log/wal.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <gtest/gtest.h>
 

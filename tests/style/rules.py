@@ -123,8 +123,6 @@ RESTRICTED_SYSTEM = (
 # (file, system header): why this one may.
 INCLUDE_EXCEPTIONS = {
     ("base/blob.hpp", "atomic"): "blobs are shared between actors on different threads; the count is atomic",
-    ("base/fault_disk.hpp", "mutex"): "a disk for tests that two threads use, as they use the real one",
-    ("base/fault_disk.hpp", "random"): "the seed is an argument; the engine is deterministic",
     ("storage/log/wal_map.hpp", "mutex"): "the view of the log that the writer publishes to the reader on another thread",
 }
 
@@ -153,8 +151,6 @@ FORBIDDEN_IN_PURE = tuple((re.compile(pattern), why) for pattern, why in (
 # (file, pattern's reason): why this one may.
 TOKEN_EXCEPTIONS = {
     ("base/blob.hpp", "pure folders share nothing between threads"): "the reference count, see above",
-    ("base/fault_disk.hpp", "pure folders have no locks"): "a disk for tests, see above",
-    ("base/fault_file.cpp", "pure folders have no locks"): "the file system that shows that disk",
     ("base/real_file.cpp", "pure folders have no global state"): "the real file system, an object without members",
     ("storage/log/wal_map.hpp", "pure folders have no locks"): "the published view of the log, see above",
     ("storage/log/wal_map.cpp", "pure folders have no locks"): "the published view of the log, see above",

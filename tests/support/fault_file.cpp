@@ -1,7 +1,7 @@
-#include "base/fault_file.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include "base/assert.hpp"
-#include "base/fault_disk.hpp"
+#include "tests/support/fault_disk.hpp"
 
 namespace troupe {
 

@@ -1,9 +1,9 @@
 #pragma once
 
 // The disk inside fault_file_system: its content, which part of it is durable, and which operation fails
-// next. Only base/fault_file.cpp includes this.
+// next. Only tests/support/fault_file.cpp includes this.
 
-#include "base/fault_file.hpp"
+#include "tests/support/fault_file.hpp"
 
 #include <algorithm>
 #include <array>

@@ -196,178 +196,18 @@ parsed<http_call> post_login(route_request& request) {
                        token_answer(*drawn));
 }
 
-constexpr std::string_view put_role_openapi = R"json(
-"put": {
-  "operationId": "putRole", "tags": ["access"], "summary": "Create or replace a role",
-  "description": "A role grants read and write permissions on key prefixes and ranges; the empty prefix
-    matches all keys. The role `admin` is built in.",
-  "parameters": [
-    {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
-     "example": "reader"}
-  ],
-  "requestBody": {
-    "required": true,
-    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/RoleRequest"}}}
-  },
-  "responses": {
-    "200": {"$ref": "#/components/responses/AccessChanged"}
-  }
-}
-)json";
-
-constexpr std::string_view delete_role_openapi = R"json(
-"delete": {
-  "operationId": "deleteRole", "tags": ["access"], "summary": "Remove a role",
-  "description": "The role must not be assigned to any user.",
-  "parameters": [
-    {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
-     "example": "reader"}
-  ],
-  "responses": {
-    "200": {"$ref": "#/components/responses/AccessChanged"}
-  }
-}
-)json";
-
-constexpr std::string_view get_roles_openapi = R"json(
-"get": {
-  "operationId": "getRoles", "tags": ["access"], "summary": "List the roles",
-  "description": "Ascending by name.",
-  "responses": {
-    "200": {"$ref": "#/components/responses/AccessListing"}
-  }
-}
-)json";
-
-constexpr std::string_view put_user_openapi = R"json(
-"put": {
-  "operationId": "putUser", "tags": ["access"], "summary": "Create or change a user",
-  "description": "What is left out stays as it is. **The first user with the permission `users`, as with the
-    role `admin`, turns access control on.**",
-  "parameters": [
-    {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
-     "example": "ada"}
-  ],
-  "requestBody": {
-    "required": true,
-    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/UserRequest"}}}
-  },
-  "responses": {
-    "200": {"$ref": "#/components/responses/AccessChanged"}
-  }
-}
-)json";
-
-constexpr std::string_view delete_user_openapi = R"json(
-"delete": {
-  "operationId": "deleteUser", "tags": ["access"], "summary": "Remove a user",
-  "description": "Revokes the tokens of the user. The last administrator cannot be removed.",
-  "parameters": [
-    {"name": "name", "in": "path", "required": true, "schema": {"type": "string"},
-     "example": "ada"}
-  ],
-  "responses": {
-    "200": {"$ref": "#/components/responses/AccessChanged"}
-  }
-}
-)json";
-
-constexpr std::string_view get_users_openapi = R"json(
-"get": {
-  "operationId": "getUsers", "tags": ["access"], "summary": "List the users",
-  "description": "Ascending by name.",
-  "responses": {
-    "200": {"$ref": "#/components/responses/AccessListing"}
-  }
-}
-)json";
-
-constexpr std::string_view post_login_openapi = R"json(
-"post": {
-  "operationId": "postLogin", "tags": ["access"], "summary": "Exchange a password for a token",
-  "description": "Send the token as `Authorization: Bearer ...`; on this page, press *Authorize*.",
-  "security": [],
-  "requestBody": {
-    "required": true,
-    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/LoginRequest"}}}
-  },
-  "responses": {
-    "201": {"$ref": "#/components/responses/NewToken"}
-  }
-}
-)json";
-
-constexpr std::string_view post_token_openapi = R"json(
-"post": {
-  "operationId": "postToken", "tags": ["access"], "summary": "Create a token for a user",
-  "description": "For programs, whose users need no password.",
-  "requestBody": {
-    "required": true,
-    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/TokenRequest"}}}
-  },
-  "responses": {
-    "201": {"$ref": "#/components/responses/NewToken"}
-  }
-}
-)json";
-
-constexpr std::string_view get_tokens_openapi = R"json(
-"get": {
-  "operationId": "getTokens", "tags": ["access"], "summary": "List the tokens",
-  "description": "Their ids, names and expiry. The tokens themselves are not stored.",
-  "responses": {
-    "200": {"$ref": "#/components/responses/AccessListing"}
-  }
-}
-)json";
-
-constexpr std::string_view delete_token_openapi = R"json(
-"delete": {
-  "operationId": "deleteToken", "tags": ["access"], "summary": "Revoke a token",
-  "description": "Users may revoke their own. Take the id from the list.",
-  "parameters": [
-    {"name": "id", "in": "path", "required": true, "schema": {"type": "string"},
-     "example": "0123456789abcdef"}
-  ],
-  "responses": {
-    "200": {"$ref": "#/components/responses/AccessChanged"}
-  }
-}
-)json";
-
-constexpr std::string_view get_whoami_openapi = R"json(
-"get": {
-  "operationId": "getWhoami", "tags": ["access"], "summary": "Show the current user",
-  "description": "With its roles and tokens.",
-  "responses": {
-    "200": {"$ref": "#/components/responses/AccessListing"}
-  }
-}
-)json";
-
 constexpr route access_route_rows[]{
-    {http_method::put, "/v1/roles/{name}", route_family::access, put_role, put_role_openapi,
-     write_errors(errors::not_possible)},
-    {http_method::del, "/v1/roles/{name}", route_family::access, delete_named<remove_role>,
-     delete_role_openapi, write_errors(errors::access_not_found, errors::not_possible)},
-    {http_method::get, "/v1/roles", route_family::access, get_listing<access_view::roles>, get_roles_openapi,
-     read_errors()},
-    {http_method::put, "/v1/users/{name}", route_family::access, put_named_user, put_user_openapi,
-     write_errors(errors::access_not_found, errors::not_possible)},
-    {http_method::del, "/v1/users/{name}", route_family::access, delete_named<remove_user>,
-     delete_user_openapi, write_errors(errors::access_not_found, errors::not_possible)},
-    {http_method::get, "/v1/users", route_family::access, get_listing<access_view::users>, get_users_openapi,
-     read_errors()},
-    {http_method::post, "/v1/login", route_family::access, post_login, post_login_openapi,
-     write_errors(errors::not_possible, errors::too_many_guesses)},
-    {http_method::post, "/v1/tokens", route_family::access, post_token, post_token_openapi,
-     write_errors(errors::access_not_found, errors::not_possible)},
-    {http_method::get, "/v1/tokens", route_family::access, get_listing<access_view::tokens>,
-     get_tokens_openapi, read_errors()},
-    {http_method::del, "/v1/tokens/{id}", route_family::access, delete_token, delete_token_openapi,
-     write_errors(errors::access_not_found, errors::not_possible)},
-    {http_method::get, "/v1/whoami", route_family::access, get_listing<access_view::own>, get_whoami_openapi,
-     read_errors()},
+    {http_method::put, "/v1/roles/{name}", route_family::access, put_role},
+    {http_method::del, "/v1/roles/{name}", route_family::access, delete_named<remove_role>},
+    {http_method::get, "/v1/roles", route_family::access, get_listing<access_view::roles>},
+    {http_method::put, "/v1/users/{name}", route_family::access, put_named_user},
+    {http_method::del, "/v1/users/{name}", route_family::access, delete_named<remove_user>},
+    {http_method::get, "/v1/users", route_family::access, get_listing<access_view::users>},
+    {http_method::post, "/v1/login", route_family::access, post_login},
+    {http_method::post, "/v1/tokens", route_family::access, post_token},
+    {http_method::get, "/v1/tokens", route_family::access, get_listing<access_view::tokens>},
+    {http_method::del, "/v1/tokens/{id}", route_family::access, delete_token},
+    {http_method::get, "/v1/whoami", route_family::access, get_listing<access_view::own>},
 };
 
 } // namespace

@@ -97,114 +97,11 @@ parsed<http_call> post_touch(route_request& request) {
   return write_call(request, std::move(write), std::move(answer));
 }
 
-constexpr std::string_view post_bulk_openapi = R"json(
-"post": {
-  "operationId": "postBulk", "tags": ["transactions"],
-  "summary": "Write and delete many keys at one revision",
-  "description": "All of it is applied, or nothing. Items are written in order, then keys are deleted.",
-  "parameters": [
-    {"$ref": "#/components/parameters/idempotencyKey"}, {"$ref": "#/components/parameters/embed"}
-  ],
-  "requestBody": {
-    "required": true,
-    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Bulk"}}}
-  },
-  "responses": {
-    "200": {
-      "description": "Applied",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/BulkResult"}}},
-      "headers": {
-        "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
-        "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
-      }
-    }
-  }
-}
-)json";
-
-constexpr std::string_view post_txn_openapi = R"json(
-"post": {
-  "operationId": "postTxn", "tags": ["transactions"],
-  "summary": "Compare, then write and read, at one revision",
-  "description": "When all compares hold, `success` runs, otherwise `failure`. A transaction that only
-    reads is a linearizable read: it needs only read permission, and no log entry unless it has an
-    `Idempotency-Key`.",
-  "parameters": [
-    {"$ref": "#/components/parameters/idempotencyKey"}, {"$ref": "#/components/parameters/embed"}
-  ],
-  "requestBody": {
-    "required": true,
-    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Txn"}}}
-  },
-  "responses": {
-    "200": {
-      "description": "Applied",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/TxnResult"}}},
-      "headers": {
-        "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
-        "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
-      }
-    }
-  }
-}
-)json";
-
-constexpr std::string_view post_incr_openapi = R"json(
-"post": {
-  "operationId": "postIncr", "tags": ["keys"], "summary": "Add to a counter",
-  "description": "Adds `by` (1 if missing, may be negative) to the whole number in a value, atomically.
-    An absent key counts as 0. A value that is not a number, and a sum that does not fit 64 bits, are
-    refused with 409.",
-  "parameters": [{"$ref": "#/components/parameters/idempotencyKey"}],
-  "requestBody": {
-    "required": true,
-    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Increment"}}}
-  },
-  "responses": {
-    "200": {
-      "description": "The new value",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/IncrementResult"}}},
-      "headers": {
-        "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
-        "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
-      }
-    }
-  }
-}
-)json";
-
-constexpr std::string_view post_touch_openapi = R"json(
-"post": {
-  "operationId": "postTouch", "tags": ["keys"], "summary": "Change when a key expires",
-  "description": "Writes the value that the key has once more, to expire after `ttl`, with a `lease`, or
-    never if neither is given.",
-  "parameters": [{"$ref": "#/components/parameters/idempotencyKey"}],
-  "requestBody": {
-    "required": true,
-    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Touch"}}}
-  },
-  "responses": {
-    "200": {
-      "description": "The key has its new expiry",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/TouchResult"}}},
-      "headers": {
-        "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
-        "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
-      }
-    }
-  }
-}
-)json";
-
 constexpr route batch_table[]{
-    {http_method::post, "/v1/bulk", route_family::bulk, post_bulk, post_bulk_openapi,
-     write_errors(errors::not_possible, errors::memory_full)},
-    {http_method::post, "/v1/txn", route_family::txn, post_txn, post_txn_openapi,
-     write_errors(errors::not_possible, errors::memory_full)},
-    {http_method::post, "/v1/incr", route_family::txn, post_incr, post_incr_openapi,
-     write_errors(errors::not_possible, errors::memory_full)},
-    {http_method::post, "/v1/touch", route_family::txn, post_touch, post_touch_openapi,
-     write_errors(errors::not_found, errors::not_possible)},
+    {http_method::post, "/v1/bulk", route_family::bulk, post_bulk},
+    {http_method::post, "/v1/txn", route_family::txn, post_txn},
+    {http_method::post, "/v1/incr", route_family::txn, post_incr},
+    {http_method::post, "/v1/touch", route_family::txn, post_touch},
 };
 
 } // namespace

@@ -61,64 +61,10 @@ parsed<http_call> post_transfer(route_request& request) {
   return http_call{std::move(transfer), request.options.timeout_ms, transfer_answer{}};
 }
 
-constexpr std::string_view get_cluster_openapi = R"json(
-"get": {
-  "operationId": "getCluster", "tags": ["cluster"], "summary": "Show the cluster's status as this node sees
-    it",
-  "responses": {
-    "200": {
-      "description": "Status",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Cluster"}}}
-    }
-  }
-}
-)json";
-
-constexpr std::string_view post_transfer_openapi = R"json(
-"post": {
-  "operationId": "postTransfer", "tags": ["cluster"], "summary": "Transfer the leadership to another node",
-  "description": "Without a body, or without `to`, to the most up-to-date voter. Writes wait
-    meanwhile, and nothing is lost; it takes about as long as one write.",
-  "requestBody": {
-    "required": false,
-    "content": {
-      "application/json": {
-        "schema": {
-          "type": "object",
-          "properties": {"to": {"type": "string", "example": "n2"}},
-          "additionalProperties": false
-        }
-      }
-    }
-  },
-  "responses": {
-    "200": {
-      "description": "Another node is the leader, or the requested one already was",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Transfer"}}}
-    }
-  }
-}
-)json";
-
-constexpr std::string_view post_snapshot_openapi = R"json(
-"post": {
-  "operationId": "postSnapshot", "tags": ["cluster"],
-  "summary": "Write a snapshot of this node and compact its log now",
-  "responses": {
-    "200": {
-      "description": "Written",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Snapshot"}}}
-    }
-  }
-}
-)json";
-
 constexpr route cluster_table[]{
-    {http_method::get, "/v1/cluster", route_family::cluster, get_cluster, get_cluster_openapi, read_errors()},
-    {http_method::post, "/v1/cluster/transfer", route_family::cluster, post_transfer, post_transfer_openapi,
-     write_errors(errors::not_possible)},
-    {http_method::post, "/v1/snapshot", route_family::snapshot, post_snapshot, post_snapshot_openapi,
-     read_errors()},
+    {http_method::get, "/v1/cluster", route_family::cluster, get_cluster},
+    {http_method::post, "/v1/cluster/transfer", route_family::cluster, post_transfer},
+    {http_method::post, "/v1/snapshot", route_family::snapshot, post_snapshot},
 };
 
 } // namespace

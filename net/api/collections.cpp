@@ -73,92 +73,11 @@ parsed<http_call> get_collections(route_request& request) {
   return http_call{collections_request{}, request.options.timeout_ms, collections_answer{}};
 }
 
-constexpr std::string_view put_collection_openapi = R"json(
-"put": {
-  "operationId": "putCollection", "tags": ["search"], "summary": "Create or replace a collection",
-  "description": "The keys with its prefix get their own dictionary, statistics and settings. Prefixes do not
-    overlap. The index is built in the background while the previous one serves searches. Needs the permission
-    `collections`.",
-  "parameters": [
-    {"name": "name", "in": "path", "required": true, "schema": {"type": "string"}, "example": "films"},
-    {"$ref": "#/components/parameters/idempotencyKey"}
-  ],
-  "requestBody": {
-    "required": true,
-    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/CollectionRequest"}}}
-  },
-  "responses": {
-    "200": {
-      "description": "The settings are stored",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/CollectionChanged"}}},
-      "headers": {
-        "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
-        "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
-      }
-    }
-  }
-}
-)json";
-
-constexpr std::string_view get_collection_openapi = R"json(
-"get": {
-  "operationId": "getCollection", "tags": ["search"], "summary": "Show a collection",
-  "description": "Its settings, and counts and progress in the index of this node.",
-  "parameters": [
-    {"name": "name", "in": "path", "required": true, "schema": {"type": "string"}, "example": "films"}
-  ],
-  "responses": {
-    "200": {
-      "description": "The collection",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Collection"}}}
-    }
-  }
-}
-)json";
-
-constexpr std::string_view delete_collection_openapi = R"json(
-"delete": {
-  "operationId": "deleteCollection", "tags": ["search"], "summary": "Remove a collection",
-  "description": "Its keys stay, and are indexed and embedded like all others from now on.",
-  "parameters": [
-    {"name": "name", "in": "path", "required": true, "schema": {"type": "string"}, "example": "films"},
-    {"$ref": "#/components/parameters/idempotencyKey"}
-  ],
-  "responses": {
-    "200": {
-      "description": "It is removed",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/CollectionChanged"}}},
-      "headers": {
-        "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
-        "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
-      }
-    }
-  }
-}
-)json";
-
-constexpr std::string_view get_collections_openapi = R"json(
-"get": {
-  "operationId": "getCollections", "tags": ["search"], "summary": "List the collections",
-  "description": "Those of which the user may read a key, ascending by name.",
-  "responses": {
-    "200": {
-      "description": "The collections",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Collections"}}}
-    }
-  }
-}
-)json";
-
 constexpr route collection_route_rows[]{
-    {http_method::put, "/v1/collections/{name}", route_family::cluster, put_collection,
-     put_collection_openapi, write_errors(errors::not_possible)},
-    {http_method::get, "/v1/collections/{name}", route_family::cluster, get_collection,
-     get_collection_openapi, read_errors(errors::collection_not_found)},
-    {http_method::del, "/v1/collections/{name}", route_family::cluster, delete_collection,
-     delete_collection_openapi, write_errors(errors::collection_not_found, errors::not_possible)},
-    {http_method::get, "/v1/collections", route_family::cluster, get_collections, get_collections_openapi,
-     read_errors()},
+    {http_method::put, "/v1/collections/{name}", route_family::cluster, put_collection},
+    {http_method::get, "/v1/collections/{name}", route_family::cluster, get_collection},
+    {http_method::del, "/v1/collections/{name}", route_family::cluster, delete_collection},
+    {http_method::get, "/v1/collections", route_family::cluster, get_collections},
 };
 
 } // namespace

@@ -88,9 +88,9 @@ parsed<http_call> get_root(route_request& request) {
 }
 
 constexpr route console_table[]{
-    {http_method::get, "/console", route_family::docs, lead_to_console, {}},
-    {http_method::get, "/console/{file}", route_family::docs, get_console_file, {}},
-    {http_method::get, "/", route_family::docs, get_root, {}},
+    {http_method::get, "/console", route_family::docs, lead_to_console},
+    {http_method::get, "/console/{file}", route_family::docs, get_console_file},
+    {http_method::get, "/", route_family::docs, get_root},
 };
 
 } // namespace

@@ -3,7 +3,6 @@
 #include "net/api/docs_ui.hpp"
 
 #include "net/api/docs_ui_embedded.hpp"
-#include "net/api/openapi.hpp"
 #include "net/api/problems.hpp"
 #include "net/api/routes.hpp"
 
@@ -14,6 +13,10 @@ namespace troupe::net {
 
 bool has_web_pages() {
   return !TROUPE_EMBEDDED(bundle).empty();
+}
+
+std::string_view openapi_document() {
+  return TROUPE_EMBEDDED(openapi);
 }
 
 const embedded_file* find_embedded_file(std::string_view name) {
@@ -61,23 +64,10 @@ parsed<http_call> get_file(route_request& request) {
   return response;
 }
 
-constexpr std::string_view get_document_openapi = R"json(
-"get": {
-  "operationId": "getOpenApi", "tags": ["operation"], "summary": "Get this OpenAPI document",
-  "responses": {
-    "200": {
-      "description": "OpenAPI 3.0",
-      "content": {"application/json": {"schema": {"type": "object"}}}
-    }
-  }
-}
-)json";
-
 constexpr route docs_table[]{
-    {http_method::get, "/openapi.json", route_family::docs, get_document, get_document_openapi,
-     open_errors(errors::foreign_host)},
-    {http_method::get, "/docs", route_family::docs, get_page, {}},
-    {http_method::get, "/docs/{file}", route_family::docs, get_file, {}},
+    {http_method::get, "/openapi.json", route_family::docs, get_document},
+    {http_method::get, "/docs", route_family::docs, get_page},
+    {http_method::get, "/docs/{file}", route_family::docs, get_file},
 };
 
 } // namespace

@@ -20,4 +20,7 @@ inline constexpr std::string_view no_web_pages = "this server was built without 
 /// Null when there is no such file.
 const embedded_file* find_embedded_file(std::string_view name);
 
+/// The file openapi.json of this directory.
+std::string_view openapi_document();
+
 } // namespace troupe::net

@@ -24,28 +24,8 @@ parsed<http_call> post_retry(route_request& request) {
   return write_call(request, retry_embeddings{}, retry_answer{});
 }
 
-constexpr std::string_view post_retry_openapi = R"json(
-"post": {
-  "operationId": "retryEmbeddings", "tags": ["search"], "summary": "Retry the values that could not be
-    embedded",
-  "description": "Values that got no vector wait for the embedding provider again. `search.failed` and
-    `search.pending` in `GET /v1/cluster` show the progress.",
-  "parameters": [{"$ref": "#/components/parameters/idempotencyKey"}],
-  "responses": {
-    "200": {
-      "description": "The values are queued again",
-      "content": {"application/json": {"schema": {"$ref": "#/components/schemas/RetryResult"}}},
-      "headers": {
-        "Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"},
-        "Idempotent-Replayed": {"$ref": "#/components/headers/Idempotent-Replayed"}
-      }
-    }
-  }
-}
-)json";
-
-constexpr route embedding_route_rows[]{{http_method::post, "/v1/embeddings/retry", route_family::cluster,
-                                        post_retry, post_retry_openapi, write_errors(errors::not_possible)}};
+constexpr route embedding_route_rows[]{
+    {http_method::post, "/v1/embeddings/retry", route_family::cluster, post_retry}};
 
 } // namespace
 

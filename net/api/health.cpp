@@ -102,114 +102,11 @@ parsed<http_call> get_recent_metrics(route_request& request) {
                    recent_metrics_answer{request.options.recent_metrics, static_cast<std::int64_t>(*after)}};
 }
 
-constexpr std::string_view get_health_openapi = R"json(
-"get": {
-  "operationId": "getHealth", "tags": ["operation"], "summary": "Check that the process is alive",
-  "responses": {
-    "200": {
-      "description": "Alive",
-      "content": {
-        "application/json": {
-          "schema": {"type": "object", "properties": {"status": {"type": "string"}}}
-        }
-      }
-    }
-  }
-}
-)json";
-
-constexpr std::string_view get_ready_openapi = R"json(
-"get": {
-  "operationId": "getReady", "tags": ["operation"],
-  "summary": "Check that the node can serve linearizable reads and searches",
-  "responses": {
-    "200": {
-      "description": "Ready",
-      "content": {
-        "application/json": {
-          "schema": {
-            "type": "object",
-            "properties": {
-              "ready": {"type": "boolean"},
-              "revision": {"type": "integer", "format": "int64", "minimum": 0}
-            }
-          }
-        }
-      }
-    }
-  },
-  "parameters": [
-    {
-      "name": "for",
-      "in": "query",
-      "description": "`kv`: reads only, whether or not the index is built",
-      "schema": {"type": "string", "enum": ["kv"]}
-    }
-  ]
-}
-)json";
-
-constexpr std::string_view get_metrics_openapi = R"json(
-"get": {
-  "operationId": "getMetrics", "tags": ["operation"],
-  "summary": "Metrics in the Prometheus text format",
-  "responses": {
-    "200": {"description": "Metrics", "content": {"text/plain": {"schema": {"type": "string"}}}}
-  }
-}
-)json";
-
-constexpr std::string_view get_recent_metrics_openapi = R"json(
-"get": {
-  "operationId": "getRecentMetrics", "tags": ["operation"],
-  "summary": "Requests, syncs and leader changes of this node in the last hour",
-  "description": "One sample for each interval since the node started, oldest first. Watches, status requests
-    and probes are left out. Durations are estimated from histograms, and null if there was none.",
-  "parameters": [
-    {"name": "after", "in": "query", "description": "Only samples with a later `time_ms`",
-     "schema": {"type": "integer", "format": "int64", "minimum": 0}}
-  ],
-  "responses": {
-    "200": {
-      "description": "Samples",
-      "content": {
-        "application/json": {
-          "schema": {
-            "type": "object",
-            "properties": {
-              "interval_ms": {"type": "integer"},
-              "samples": {
-                "type": "array",
-                "items": {
-                  "type": "object",
-                  "properties": {
-                    "time_ms": {"type": "integer", "format": "int64", "description": "Milliseconds since
-                    1970"},
-                    "requests_per_second": {"type": "number"},
-                    "request_p50_ms": {"type": "number", "nullable": true},
-                    "request_p99_ms": {"type": "number", "nullable": true},
-                    "sync_p50_ms": {"type": "number", "nullable": true},
-                    "sync_p99_ms": {"type": "number", "nullable": true},
-                    "leader_changes": {"type": "integer"}
-                  }
-                }
-              }
-            }
-          }
-        }
-      }
-    }
-  }
-}
-)json";
-
 constexpr route health_table[]{
-    {http_method::get, "/healthz", route_family::health, get_health, get_health_openapi},
-    {http_method::get, "/readyz", route_family::health, get_ready, get_ready_openapi},
-    {http_method::get, "/metrics", route_family::metrics, get_metrics, get_metrics_openapi,
-     read_errors(errors::not_found)},
-    {http_method::get, "/v1/metrics/recent", route_family::metrics, get_recent_metrics,
-     get_recent_metrics_openapi, read_errors(errors::not_found)},
+    {http_method::get, "/healthz", route_family::health, get_health},
+    {http_method::get, "/readyz", route_family::health, get_ready},
+    {http_method::get, "/metrics", route_family::metrics, get_metrics},
+    {http_method::get, "/v1/metrics/recent", route_family::metrics, get_recent_metrics},
 };
 
 } // namespace

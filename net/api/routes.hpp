@@ -1,12 +1,13 @@
 #pragma once
 
 // The routes of the HTTP interface. Each family of routes has one .cpp file in this folder, with a table of
-// its routes, the functions that read the requests and render the answers, and the descriptions for
-// /openapi.json. The descriptions are raw strings in the same file, so that a new route changes no other
-// file; net/api/openapi.json has the schemas that they share.
+// its routes and the functions that read the requests and render the answers.
+//
+// openapi.json describes them, and tests/net/openapi_test.cpp compares both. The page /docs fills in every
+// `example` and `default` and sends them, so only a parameter that a first request needs has one, and
+// together they work on the data that deploy/quickstart stores (tests/process/test_docs_page.py).
 
 #include "net/api/api.hpp"
-#include "net/api/route_errors.hpp"
 #include "net/api/target.hpp"
 
 #include <span>
@@ -27,12 +28,6 @@ struct route {
   std::string_view path; ///< as in /openapi.json: "/v1/kv/{key}"; a {name} matches one path segment
   route_family family;
   parsed<http_call> (*handle)(route_request&);
-  /// The operation in /openapi.json, under the name of its method and without errors. A JSON string may have
-  /// line breaks between words. Empty: the route is not described. The page /docs fills in every `example`
-  /// and `default` and sends them, so only a parameter that a first request needs has one, and together they
-  /// work on the data that deploy/quickstart stores (tests/process/test_docs_page.py).
-  std::string_view openapi;
-  route_errors errors = {};
 };
 
 using route_table = std::span<const route>;

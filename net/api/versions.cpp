@@ -79,43 +79,7 @@ parsed<http_call> get_versions(route_request& request) {
   return http_call{read_request{std::move(query), *mode}, request.options.timeout_ms, std::move(answer)};
 }
 
-constexpr std::string_view get_versions_openapi = R"json(
-"get": {
-  "operationId": "getVersions", "tags": ["keys"], "summary": "List the versions of a key, newest first",
-  "description": "Values and deletions, back to the value that the key had at `compacted_revision`. A page is
-    also bounded in bytes; while `more` is true, pass the last `revision` as `before`.",
-  "parameters": [
-    {"name": "key", "in": "query", "required": true, "description": "The key, which may contain slashes",
-     "schema": {"type": "string", "minLength": 1}, "example": "greeting"},
-    {"name": "before", "in": "query", "description": "Only versions that were written before this revision",
-     "schema": {"type": "integer", "format": "int64", "minimum": 0}},
-    {"$ref": "#/components/parameters/limit"}, {"$ref": "#/components/parameters/keysOnly"},
-    {"$ref": "#/components/parameters/consistency"}
-  ],
-  "responses": {
-    "200": {
-      "description": "One page; empty if the history has no versions of the key",
-      "content": {
-        "application/json": {
-          "schema": {
-            "type": "object",
-            "properties": {
-              "versions": {"type": "array", "items": {"$ref": "#/components/schemas/Version"}},
-              "more": {"type": "boolean"},
-              "compacted_revision": {"type": "integer", "format": "int64", "minimum": 0},
-              "revision": {"type": "integer", "format": "int64", "minimum": 0}
-            }
-          }
-        }
-      },
-      "headers": {"Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"}}
-    }
-  }
-}
-)json";
-
-constexpr route version_table[]{{http_method::get, "/v1/versions", route_family::range, get_versions,
-                                 get_versions_openapi, read_errors(errors::uri_too_long)}};
+constexpr route version_table[]{{http_method::get, "/v1/versions", route_family::range, get_versions}};
 
 } // namespace
 

@@ -137,53 +137,7 @@ parsed<http_call> get_watch(route_request& request) {
   return http_call{std::move(watch), timeout_ms, stream_answer{}, std::move(stream)};
 }
 
-constexpr std::string_view get_watch_openapi = R"json(
-"get": {
-  "operationId": "getWatch", "tags": ["keys"], "summary": "Watch the changes of keys",
-  "description": "With `wait`, one response: the changes since `from_revision`, as soon as there are any. The
-    next request has `from_revision` = `revision` + 1. Without `wait`, a stream of server-sent events that
-    does not end, one event for each revision, for `EventSource` in a browser; this page cannot show it.
-    Events of the type `progress` have no changes. A stream that is resumed with `Last-Event-ID` and
-    `Accept: text/event-stream` gets 200 with `retry:` in place of 503 and 504.",
-  "parameters": [
-    {"name": "key", "in": "query", "description": "Watch this one key; leave `prefix` out then",
-     "schema": {"type": "string", "minLength": 1}},
-    {"name": "prefix", "in": "query", "description": "Watch the keys that begin with this; empty: all keys",
-     "schema": {"type": "string"}, "allowEmptyValue": true, "example": "user/"},
-    {"name": "wait", "in": "query",
-     "description": "How long to wait for a change, at most `10m`. `0s`: not at all",
-     "schema": {"type": "string"}, "example": "0s"},
-    {"name": "from_revision", "in": "query",
-     "description": "The first revision of interest. The default is the next one",
-     "schema": {"type": "integer", "format": "int64", "minimum": 1}},
-    {"name": "filter", "in": "query",
-     "description": "Only values that match this query before or after the change, as `filter` of a search",
-     "schema": {"type": "string"}},
-    {"name": "values", "in": "query", "description": "`false` omits the values",
-     "schema": {"type": "boolean"}},
-    {"name": "previous", "in": "query", "description": "Also what the key was before the change",
-     "schema": {"type": "boolean"}},
-    {"name": "Last-Event-ID", "in": "header",
-     "description": "The last revision that the client has seen, sent by browsers that connect again. Takes
-       precedence over `from_revision`",
-     "schema": {"type": "integer", "format": "int64", "minimum": 0}}
-  ],
-  "responses": {
-    "200": {
-      "description": "The changes; `events` is empty if there was none in time",
-      "content": {
-        "application/json": {"schema": {"$ref": "#/components/schemas/WatchAnswer"}},
-        "text/event-stream": {"schema": {"type": "string"}}
-      },
-      "headers": {"Troupe-Revision": {"$ref": "#/components/headers/Troupe-Revision"}}
-    }
-  }
-}
-)json";
-
-constexpr route watch_table[]{{http_method::get, "/v1/watch", route_family::watch, get_watch,
-                               get_watch_openapi,
-                               read_errors(errors::not_possible, errors::watch_compacted)}};
+constexpr route watch_table[]{{http_method::get, "/v1/watch", route_family::watch, get_watch}};
 
 } // namespace
 

@@ -2,7 +2,6 @@
 
 #include "command/health.hpp"
 #include "net/api/docs_ui.hpp"
-#include "net/api/openapi.hpp"
 #include "net/api/routes.hpp"
 
 #include <boost/json/parse.hpp>
@@ -37,8 +36,7 @@ TEST(openapi, describes_each_route_under_its_method) {
     for (auto& route : *table) {
       const auto name = method_name(route.method) + " " + std::string{route.path};
       const bool is_page = route.path.starts_with("/docs") || route.path.starts_with("/console");
-      EXPECT_EQ(route.openapi.empty(), route.path == "/" || is_page) << name;
-      if (!route.openapi.empty()) served.insert(name);
+      if (route.path != "/" && !is_page) served.insert(name);
     }
   std::set<std::string> described;
   const auto root = document();
@@ -46,6 +44,30 @@ TEST(openapi, describes_each_route_under_its_method) {
     for (auto& method : path.value().as_object())
       described.insert(std::string{method.key()} + " " + std::string{path.key()});
   EXPECT_EQ(described, served);
+}
+
+TEST(openapi, each_operation_has_the_errors_and_headers_that_all_of_its_kind_have) {
+  const auto root = document();
+  const auto has = [](const json::value& in, const std::string& text) {
+    return json::serialize(in).find(text) != std::string::npos;
+  };
+  const std::set<std::string> without_token{"/healthz", "/readyz", "/openapi.json", "/v1/login"};
+  for (auto& path : root.at("paths").as_object())
+    for (auto& method : path.value().as_object()) {
+      const auto& operation = method.value().as_object();
+      SCOPED_TRACE(operation.at("operationId").as_string().c_str());
+      EXPECT_TRUE(has(operation.at("parameters"), "parameters/clusterId"));
+      std::set<std::string> statuses{"400", "409", "503"};
+      if (!without_token.contains(path.key())) statuses.insert({"401", "403", "421", "504"});
+      if (operation.contains("requestBody")) statuses.insert({"411", "413", "415"});
+      if (has(operation.at("parameters"), "parameters/idempotencyKey")) statuses.insert("422");
+      for (auto& response : operation.at("responses").as_object()) {
+        statuses.erase(response.key());
+        EXPECT_TRUE(has(response.value(), "components/responses/") ||
+                    has(response.value(), "Troupe-Cluster-Id"));
+      }
+      EXPECT_EQ(statuses, std::set<std::string>{});
+    }
 }
 
 void check_references(const json::value& node, const json::value& root) {

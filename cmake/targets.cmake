@@ -48,7 +48,7 @@ function(troupe_program name)
 endfunction()
 
 # troupe_empty_files(<directory> <names>): what is embedded in the place of the web pages if TROUPE_WEB_PAGES is off. So
-# the option changes no compiler flag, and net/api/docs_ui.cpp tells by the size.
+# the option changes no compiler flag, and net/rest/docs_ui.cpp tells by the size.
 function(troupe_empty_files directory)
   foreach(name ${ARGN})
     file(CONFIGURE OUTPUT ${directory}/${name} CONTENT "")

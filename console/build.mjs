@@ -1,5 +1,5 @@
 // usage: node console/build.mjs FOLDER
-// Builds the files that the server embeds (net/api/console_embedded.cpp.in). Writes nothing but FOLDER, so the
+// Builds the files that the server embeds (net/rest/console_embedded.cpp.in). Writes nothing but FOLDER, so the
 // source tree may be read-only; that is why there is no configuration file, which Vite would compile in place.
 
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,5 @@
-# troupe::http: the HTTP server and the routes, without CAF. troupe::http_gateway: joins them with troupe::frontend.
+# troupe::http: the HTTP server, without CAF. troupe::http_gateway: its port in troupe::frontend, with mounts.
+# troupe::rest: the routes as pure functions. troupe::rest_mount: they on that port.
 # troupe::http_embedder: the client of an external embedding service. troupe::middleman: CAF's network, TLS and the dialer.
 # troupe::tls: certificates, for HTTP and for peers. troupe::json: JSON forms of values. troupe::secrets: tokens and passwords.
 # troupe::transport: ports and connections of clients, for any protocol. troupe::frontend: their requests, and the actor.
@@ -11,7 +12,7 @@ elseif(NOT EXISTS ${docs_ui_dist}/swagger-ui-bundle.js)
   message(FATAL_ERROR "Swagger UI is missing under net/docs-ui/node_modules: run deploy/install-dependencies once, "
                       "or build without /docs (-DTROUPE_WEB_PAGES=OFF)")
 endif()
-set(api_dir ${CMAKE_CURRENT_SOURCE_DIR}/api)
+set(api_dir ${CMAKE_CURRENT_SOURCE_DIR}/rest)
 configure_file(${api_dir}/docs_ui_embedded.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp @ONLY)
 # The compiler does not report the files that .incbin reads as dependencies, and CMake forgets them in a unity build.
 set_source_files_properties(
@@ -32,15 +33,26 @@ troupe_library(json FOLDERS json LINKS troupe::command troupe::config Boost::jso
 
 troupe_library(secrets FOLDERS secrets LINKS troupe::command OpenSSL::Crypto ${ARGON2_LIBRARY})
 
-troupe_library(http FOLDERS api http
-  SOURCES ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp ${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp
-  LINKS troupe::json troupe::secrets troupe::transport Boost::url OpenSSL::Crypto)
-add_dependencies(troupe_http troupe_console)
+set(gateway_sources http/gateway.cpp http/metrics.cpp)
+set(mount_sources rest/monitoring_port.cpp rest/mount.cpp)
+file(GLOB http_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} http/*.cpp)
+file(GLOB rest_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} rest/*.cpp)
+list(REMOVE_ITEM http_sources ${gateway_sources})
+list(REMOVE_ITEM rest_sources ${mount_sources})
+
+troupe_library(http SOURCES ${http_sources} LINKS troupe::json troupe::transport Boost::url)
+
+troupe_library(rest
+  SOURCES ${rest_sources} ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp ${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp
+  LINKS troupe::http troupe::secrets OpenSSL::Crypto)
+add_dependencies(troupe_rest troupe_console)
 
 troupe_library(frontend FOLDERS frontend
   LINKS troupe::json troupe::secrets troupe::transport troupe::messages prometheus-cpp::core spdlog::spdlog)
 
-troupe_library(http_gateway FOLDERS gateway LINKS troupe::http troupe::frontend)
+troupe_library(http_gateway SOURCES ${gateway_sources} LINKS troupe::http troupe::frontend)
+
+troupe_library(rest_mount SOURCES ${mount_sources} LINKS troupe::rest troupe::http_gateway)
 
 # troupe::etcd_schema: the messages of etcd's protocol. troupe::etcd_translation: they in troupe's terms and as JSON,
 # as pure functions. troupe::etcd: the services.

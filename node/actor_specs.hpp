@@ -11,7 +11,7 @@
 #include "actors/supervisor_actor.hpp"
 #include "config/config.hpp"
 #include "net/frontend/event_loop.hpp"
-#include "net/gateway/gateway.hpp"
+#include "net/http/gateway.hpp"
 #include "net/peers/middleman.hpp"
 #include "node/admin_token.hpp"
 #include "node/memory_metrics.hpp"

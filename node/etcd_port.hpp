@@ -2,7 +2,7 @@
 
 #include "config/config.hpp"
 #include "net/frontend/event_loop.hpp"
-#include "net/gateway/gateway.hpp"
+#include "net/http/gateway.hpp"
 
 namespace troupe {
 

@@ -2,9 +2,10 @@
 
 #include "config/units.hpp"
 #include "messages/type_ids.hpp"
-#include "net/api/docs_ui.hpp"
-#include "net/gateway/monitoring_port.hpp"
 #include "net/peers/tcp.hpp"
+#include "net/rest/docs_ui.hpp"
+#include "net/rest/monitoring_port.hpp"
+#include "net/rest/mount.hpp"
 #include "node/actor_specs.hpp"
 #include "node/allocator.hpp"
 #include "node/certificate_watch.hpp"
@@ -99,17 +100,23 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
   for (auto& member : config.members)
     o.hosts.add_member(member.http.to_string(), member.peer.to_string());
   if (config.etcd) o.hosts.add_member(config.etcd->to_string(), config.peer.to_string());
-  o.api.bounds = bounds_of(config);
-  o.api.timeout_ms = static_cast<std::uint32_t>(l.request_timeout.count());
-  o.api.range_limit_max = static_cast<std::uint32_t>(l.range_items);
-  o.api.range_limit_default = std::min(o.api.range_limit_default, o.api.range_limit_max);
-  o.api.range_bytes_max = static_cast<std::uint32_t>(l.range_bytes);
+  return o;
+}
+
+net::api_options options_of_routes(const config::node_config& config) {
+  auto& l = config.limits;
+  net::api_options o;
+  o.bounds = bounds_of(config);
+  o.timeout_ms = static_cast<std::uint32_t>(l.request_timeout.count());
+  o.range_limit_max = static_cast<std::uint32_t>(l.range_items);
+  o.range_limit_default = std::min(o.range_limit_default, o.range_limit_max);
+  o.range_bytes_max = static_cast<std::uint32_t>(l.range_bytes);
   if (config.embedding.provider == embedding_provider::client)
-    o.api.vector_dimension = config.embedding.dimension;
-  o.api.vectors_by_direction = config.embedding.metric == vector_metric::cosine;
-  o.api.search_on = true;
-  o.api.review = reviewer_of(config.search);
-  o.api.default_syntax = config.search.default_syntax;
+    o.vector_dimension = config.embedding.dimension;
+  o.vectors_by_direction = config.embedding.metric == vector_metric::cosine;
+  o.search_on = true;
+  o.review = reviewer_of(config.search);
+  o.default_syntax = config.search.default_syntax;
   return o;
 }
 
@@ -120,7 +127,8 @@ result<void> serve_monitoring(net::event_loop& loop, const config::node_config& 
   options.host = config.monitoring->host;
   options.port = config.monitoring->port;
   options.hosts.add_member(config.monitoring->to_string(), config.peer.to_string());
-  if (const auto served = loop.serve<net::monitoring_port>(std::move(options)); !served)
+  if (const auto served = loop.serve<net::monitoring_port>(std::move(options), options_of_routes(config));
+      !served)
     return served.error();
   return {};
 }
@@ -373,11 +381,13 @@ exit_code run_node(const config::node_config& config, const char* program) {
     tls.certificates.embedding.emplace(file, *registry);
   auto gateway_options = options_of_gateway(config);
   gateway_options.tls = tls.http;
-  gateway_options.api.memory_room = [memory] { return memory->transient_room(); };
+  auto routes = options_of_routes(config);
+  routes.memory_room = [memory] { return memory->transient_room(); };
   auto loop =
       std::make_shared<net::event_loop>(options_of_frontend(config, cluster, memory, *registry), registry);
   const auto gateway = loop->serve<net::http_gateway>(gateway_options);
   if (!gateway) return cannot_listen(gateway.error());
+  (*gateway)->mount(std::make_shared<net::rest_mount>((*gateway)->front(), **gateway, std::move(routes)));
   if (auto etcd = serve_etcd(*loop, **gateway, config, tls.etcd); !etcd) return cannot_listen(etcd.error());
   if (auto served = serve_monitoring(*loop, config, std::move(gateway_options)); !served)
     return cannot_listen(served.error());

@@ -4,7 +4,7 @@
 // chunk.
 
 #include "net/etcd/methods.hpp"
-#include "net/gateway/gateway.hpp"
+#include "net/http/gateway.hpp"
 
 #include <deque>
 #include <functional>

@@ -4,7 +4,7 @@
 // all of net/etcd/pages.hpp. For the thread of the event loop.
 
 #include "net/etcd/service.hpp"
-#include "net/gateway/gateway.hpp"
+#include "net/http/gateway.hpp"
 
 #include <map>
 #include <memory>

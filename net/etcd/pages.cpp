@@ -1,8 +1,8 @@
 #include "net/etcd/pages.hpp"
 
-#include "net/api/answer_renderer.hpp"
-#include "net/api/target.hpp"
 #include "net/etcd/json_call.hpp"
+#include "net/http/refusal.hpp"
+#include "net/http/target.hpp"
 #include "net/json/writer.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 
 // All that a protocol (net/frontend/protocol.hpp) needs of a node, without actors or sockets. For the thread
 // of the event loop, on which all callbacks run. Callbacks may call the front end again.
-// net/gateway/gateway.cpp is the protocol HTTP; tests/net/line_protocol.hpp is the smallest one.
+// net/http/gateway.cpp is the protocol HTTP; tests/net/line_protocol.hpp is the smallest one.
 
 #include "command/request_limits.hpp"
 #include "config/limit_settings.hpp"

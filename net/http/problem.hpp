@@ -17,7 +17,7 @@ struct problem_kind {
   std::string_view title;
 };
 
-/// The problems that the server itself reports. net/api/problems.hpp has those of the routes.
+/// The problems that the server itself reports. net/http/problems.hpp has those of the routes.
 namespace problems {
 inline constexpr problem_kind malformed_request{400, "malformed-request", "The request is malformed"};
 inline constexpr problem_kind tls_required{400, "tls-required", "The request is not encrypted"};

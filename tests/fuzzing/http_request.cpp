@@ -3,9 +3,9 @@
 
 #include "command/check_search.hpp"
 #include "command/codec.hpp"
-#include "net/api/api.hpp"
 #include "net/http/parser.hpp"
 #include "net/json/json.hpp"
+#include "net/rest/api.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"
 

@@ -1,11 +1,11 @@
 // The smaller parsers of the HTTP interface. The first byte chooses one.
 
 #include "base/checksum.hpp"
-#include "net/api/cursor.hpp"
-#include "net/api/target.hpp"
+#include "net/http/target.hpp"
 #include "net/json/json.hpp"
 #include "net/json/mistake.hpp"
 #include "net/json/text.hpp"
+#include "net/rest/cursor.hpp"
 #include "search/documents/json_scanner.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"

@@ -1,5 +1,5 @@
-#include "net/api/cursor.hpp"
 #include "net/json/text.hpp"
+#include "net/rest/cursor.hpp"
 #include "tests/fuzzing/seeds.hpp"
 
 namespace troupe::fuzzing {

@@ -2,8 +2,8 @@
 
 // Requests, answers and expectations for the tests of the routes.
 
-#include "net/api/api.hpp"
 #include "net/frontend/lost_answer.hpp"
+#include "net/rest/api.hpp"
 
 #include <boost/json/parse.hpp>
 #include <gmock/gmock.h>

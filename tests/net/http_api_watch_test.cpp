@@ -1,6 +1,6 @@
 // GET /v1/watch as a translation, and the text of its answers.
 
-#include "net/api/watch_text.hpp"
+#include "net/rest/watch_text.hpp"
 #include "tests/net/http_api_fixture.hpp"
 
 namespace troupe::net::http_api_watch_tests {

@@ -2,7 +2,7 @@
 
 // The front end with HTTP, and a fake node.
 
-#include "net/gateway/gateway.hpp"
+#include "net/rest/mount.hpp"
 
 #include "tests/net/frontend_fixture.hpp"
 #include "tests/net/http_client.hpp"
@@ -16,10 +16,10 @@ protected:
     make_loop();
     http_gateway_options options;
     options.port = 0;
-    options.api = std::move(api);
     options.hosts = std::move(hosts);
     options.limits = limits;
     gateway = loop->serve<http_gateway>(std::move(options)).value();
+    gateway->mount(std::make_shared<rest_mount>(gateway->front(), *gateway, std::move(api)));
   }
   void start(api_options api = {}, http_hosts hosts = {}) {
     serve_http(std::move(api), std::move(hosts));

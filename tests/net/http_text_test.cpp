@@ -1,9 +1,9 @@
 // Text, JSON, targets and cursors.
 
-#include "net/api/cursor.hpp"
-#include "net/api/target.hpp"
+#include "net/http/target.hpp"
 #include "net/json/json.hpp"
 #include "net/json/text.hpp"
+#include "net/rest/cursor.hpp"
 #include "tests/seed.hpp"
 
 #include <boost/url/parse.hpp>

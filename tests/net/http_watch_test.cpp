@@ -1,6 +1,6 @@
 // GET /v1/watch through the gateway: streams that a client opens, reads slowly and resumes.
 
-#include "net/api/watch_text.hpp"
+#include "net/rest/watch_text.hpp"
 #include "tests/net/http_gateway_fixture.hpp"
 
 namespace troupe::net::http_watch_tests {

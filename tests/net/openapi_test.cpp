@@ -1,8 +1,8 @@
 // /openapi.json describes the routes that the tables have, and its references have targets.
 
 #include "command/health.hpp"
-#include "net/api/docs_ui.hpp"
-#include "net/api/routes.hpp"
+#include "net/rest/docs_ui.hpp"
+#include "net/rest/routes.hpp"
 
 #include <boost/json/parse.hpp>
 #include <gtest/gtest.h>

@@ -2,7 +2,7 @@
 
 #include "net/frontend/slow_requests.hpp"
 
-#include "net/gateway/metrics.hpp"
+#include "net/http/metrics.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

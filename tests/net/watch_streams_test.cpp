@@ -2,8 +2,8 @@
 
 #include "net/frontend/watch_streams.hpp"
 
-#include "net/api/watch_text.hpp"
 #include "net/http/message.hpp"
+#include "net/rest/watch_text.hpp"
 #include "tests/net/fake_loop.hpp"
 
 #include <gmock/gmock.h>

@@ -27,7 +27,7 @@ ROWS = {
     "remembered answers": "remembered_result_bytes_max session_results_bytes_max",
     "remembered proposal ids": "proposals_bytes_max",
     "members": "raft/membership.hpp:members_max",
-    "connections to the monitoring port, besides these": "net/gateway/monitoring_port.hpp:connections_max",
+    "connections to the monitoring port, besides these": "net/rest/monitoring_port.hpp:connections_max",
     "requests of a connection": "net/http/server.hpp:unwritten_bytes_max",
     "calls and streams": "net/grpc/context.hpp:streams_max net/grpc/context.hpp:calls_max",
     "unread messages of a stream": "net/grpc/context.hpp:stream_window_bytes net/grpc/context.hpp:congestion_bytes",

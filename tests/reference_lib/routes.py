@@ -1,4 +1,4 @@
-"""The routes of net/api with their summaries in /openapi.json, and the types of errors."""
+"""The routes of net/rest with their summaries in /openapi.json, and the types of errors."""
 
 import collections
 import re
@@ -13,7 +13,7 @@ MERGED_TAGS = {"keys in the query": "keys", "transactions": "keys"}
 
 def in_source():
     """["GET /v1/kv", ...], also those that /openapi.json does not describe."""
-    sources = "".join(path.read_text(encoding="utf-8") for path in sorted(CHECKOUT.glob("net/api/*.cpp")))
+    sources = "".join(path.read_text(encoding="utf-8") for path in sorted(CHECKOUT.glob("net/rest/*.cpp")))
     return [f"{'DELETE' if method == 'del' else method.upper()} {path}"
             for method, path in re.findall(r'\{http_method::(\w+),\s*"(/[^"]*)"', sources)]
 
@@ -31,7 +31,7 @@ def tables(described):
 
 def errors():
     sources = "".join((CHECKOUT / name).read_text(encoding="utf-8")
-                      for name in ("net/http/problem.hpp", "net/api/problems.hpp"))
+                      for name in ("net/http/problem.hpp", "net/http/problems.hpp"))
     kinds = re.findall(r'problem_kind \w+\{\s*(\d+),\s*"([a-z0-9-]+)",\s*"([^"]*)"\}', sources)
     assert len(kinds) == sources.count("constexpr problem_kind"), "a problem_kind is written in another way"
     return Table(["Status and type", "Title"],

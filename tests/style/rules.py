@@ -41,7 +41,7 @@ MAY_INCLUDE = {
     "net/json": ("config/units.hpp", "command", "base"),
     # Of the code that serves clients, only the event loop in net/frontend knows actors and their messages.
     "net/transport": ("config/limit_settings.hpp", "base"),
-    **{f"net/{name}": ("config", "command", "base") for name in ("http", "api", "gateway", "grpc", "etcd")},
+    **{f"net/{name}": ("config", "command", "base") for name in ("http", "rest", "grpc", "etcd")},
 }
 
 # Their subdirectories only sort the files.
@@ -49,20 +49,19 @@ ONE_LAYER = ("search/text", "actors/raft")
 
 # The layers within a folder: a subfolder listed here may include itself and these directories or headers of its folder.
 SUBFOLDER_MAY_INCLUDE = {
-    # The transport and the front end know no protocol. The HTTP server knows no routes, and the routes know only the
-    # values of the front end. The gateway joins them, without the event loop and its CAF.
+    # The transport and the front end know no protocol, and HTTP knows no routes. REST and etcd are mounted on it, and
+    # know nothing of each other. None of them knows the event loop and its CAF.
     "net/json": (),
     "net/transport": ("net/tls",),
     "net/frontend": ("net/json", "net/secrets", "net/transport/listener.hpp", "net/transport/node_budget.hpp"),
-    "net/http": ("net/json", "net/transport", "net/frontend/request_order.hpp"),
-    "net/api": ("net/http", "net/json", "net/secrets", "net/frontend/passwords.hpp", "net/frontend/reply_handler.hpp",
-                "net/frontend/watch_sink.hpp"),
-    "net/gateway": ("net/api", "net/http", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
-                    "net/frontend/recent_metrics.hpp", "net/frontend/request_metrics.hpp"),
+    "net/http": ("net/json", "net/transport", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
+                 "net/frontend/request_metrics.hpp", "net/frontend/request_order.hpp"),
+    "net/rest": ("net/http", "net/json", "net/secrets", "net/frontend/passwords.hpp", "net/frontend/recent_metrics.hpp",
+                 "net/frontend/reply_handler.hpp", "net/frontend/watch_sink.hpp"),
     # etcd's protocol is a translation too, which knows of gRPC only what a call is.
     "net/etcd/translation": ("net/json", "net/grpc/call.hpp", "net/etcd/rpc.pb.h"),
-    "net/etcd": ("net/etcd/translation", "net/json", "net/secrets", "net/frontend/frontend.hpp", "net/grpc/call.hpp", "net/gateway/gateway.hpp",
-                 "net/http/message.hpp", "net/api/target.hpp", "net/api/answer_renderer.hpp"),
+    "net/etcd": ("net/etcd/translation", "net/http", "net/json", "net/secrets", "net/frontend/frontend.hpp",
+                 "net/grpc/call.hpp"),
     "net/grpc": ("net/secrets", "net/transport", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
                  "net/frontend/request_metrics.hpp"),
     "net/embedding": (),

@@ -91,16 +91,16 @@ class includes(unittest.TestCase):
             self.assert_fine(path, line)
 
     def test_layers_within_a_folder(self):
-        for path, name in (("net/http/a.cpp", "net/api/api.hpp"), ("net/http/a.hpp", "net/gateway/gateway.hpp"),
-                           ("net/api/a.cpp", "net/gateway/metrics.hpp"), ("net/api/a.cpp", "net/peers/tcp.hpp"),
+        for path, name in (("net/http/a.cpp", "net/rest/api.hpp"), ("net/etcd/a.hpp", "net/rest/mount.hpp"),
+                           ("net/rest/a.cpp", "net/etcd/service.hpp"), ("net/rest/a.cpp", "net/peers/tcp.hpp"),
                            ("net/transport/a.cpp", "net/http/message.hpp"), ("net/transport/a.cpp", "command/request.hpp"),
-                           ("net/frontend/a.cpp", "net/http/message.hpp"), ("net/frontend/a.cpp", "net/api/api.hpp"),
-                           ("net/gateway/a.cpp", "net/frontend/event_loop.hpp"), ("net/gateway/a.cpp", "messages/requests.hpp"),
-                           ("net/gateway/a.cpp", "net/peers/tcp.hpp"), ("net/peers/a.cpp", "net/json/text.hpp")):
+                           ("net/frontend/a.cpp", "net/http/message.hpp"), ("net/frontend/a.cpp", "net/rest/api.hpp"),
+                           ("net/http/a.cpp", "net/frontend/event_loop.hpp"), ("net/http/a.cpp", "messages/requests.hpp"),
+                           ("net/http/a.cpp", "net/peers/tcp.hpp"), ("net/peers/a.cpp", "net/json/text.hpp")):
             self.assert_refused(path, f'#include "{name}"')
-        for path, name in (("net/api/a.cpp", "net/http/message.hpp"), ("net/gateway/a.cpp", "net/api/api.hpp"),
-                           ("net/gateway/a.cpp", "net/http/server.hpp"), ("net/http/a.cpp", "net/http/wire.hpp"),
-                           ("node/a.cpp", "net/gateway/gateway.hpp"), ("net/http/a.cpp", "base/result.hpp")):
+        for path, name in (("net/rest/a.cpp", "net/http/message.hpp"), ("net/etcd/a.cpp", "net/http/gateway.hpp"),
+                           ("net/http/a.cpp", "net/http/server.hpp"), ("net/http/a.cpp", "net/http/wire.hpp"),
+                           ("node/a.cpp", "net/http/gateway.hpp"), ("net/http/a.cpp", "base/result.hpp")):
             self.assert_fine(path, f'#include "{name}"')
 
     def test_subdirectories_that_only_sort_files_have_the_rules_of_their_parent(self):
@@ -121,7 +121,7 @@ class includes(unittest.TestCase):
         for path, fine, refused in (
                 ("client/a.cpp", "net/peers/middleman.hpp", "net/json/text.hpp"),
                 ("client/a.cpp", "client/call.hpp", "client/cli/json.hpp"),
-                ("client/cli/a.cpp", "net/json/documents.hpp", "net/api/api.hpp"),
+                ("client/cli/a.cpp", "net/json/documents.hpp", "net/rest/api.hpp"),
                 ("client/cli/a.cpp", "client/import/source.hpp", "net/http/message.hpp"),
                 ("client/import/a.cpp", "program/files/text_reader.hpp", "client/client.hpp"),
                 ("client/import/a.cpp", "net/json/json.hpp", "client/cli/commands.hpp"),

@@ -1,0 +1,83 @@
+#include "net/rest/api.hpp"
+
+#include "net/http/problems.hpp"
+#include "net/http/request_checks.hpp"
+#include "net/json/media_types.hpp"
+#include "net/rest/routes.hpp"
+#include "net/secrets/secrets.hpp"
+
+#include <strings.h>
+
+#include <algorithm>
+
+namespace troupe::net {
+
+namespace {
+
+/// Makes `/v1/kv/a/b` what `/v1/kv/a%2Fb` is. Empty segments, "." and ".." are bytes of the key like any
+/// others.
+void join_key_segments(http_target& target) {
+  auto& path = target.segments;
+  if (path.size() <= 3 || path[0] != "v1" || path[1] != "kv") return;
+  for (auto& segment : std::span{path}.subspan(3))
+    (path[2] += '/') += segment;
+  path.resize(3);
+}
+
+/// Makes `/v1/kv?key=K` what `/v1/kv/K` is. A proxy that decodes the `%2F` in a path leaves a query alone.
+void take_key_from_query(http_target& target) {
+  auto& [path, parameters] = target;
+  if (parameters.empty() || path.size() != 2 || path[0] != "v1" || path[1] != "kv") return;
+  const auto is_key = [](auto& parameter) { return parameter.first == "key"; };
+  if (std::ranges::count_if(parameters, is_key) != 1) return; // the route refuses a second one
+  const auto key = std::ranges::find_if(parameters, is_key);
+  path.push_back(std::move(key->second));
+  parameters.erase(key);
+}
+
+http_response no_route(const route_match& match) {
+  if (!match.allow.empty())
+    return problem(problems::method_not_allowed, "this path supports " + match.allow,
+                   "Allow: " + match.allow + "\r\n");
+  return problem(problems::no_such_route, "the routes of this node are listed in /openapi.json");
+}
+
+/// RFC 6750, section 2.1. Other credentials may be meant for a proxy, and count as none. So may a token that
+/// no node drew, but that of the first administrator can have any form.
+credentials read_authorization(std::string_view header) {
+  constexpr std::string_view scheme = "Bearer ";
+  if (header.size() < scheme.size() || ::strncasecmp(header.data(), scheme.data(), scheme.size()) != 0)
+    return {};
+  const auto token = trim(header.substr(scheme.size()));
+  if (token.empty()) return {};
+  return credentials_of_header(token);
+}
+
+translation handled(const route& by, route_request& request) {
+  translation out{by.family, by.handle(request)};
+  if (out.call && request.http.authorization && !out.call->from.caller)
+    out.call->from = read_authorization(*request.http.authorization);
+  return out;
+}
+
+} // namespace
+
+translation http_api::translate(http_request&& request, cluster_id cluster) const {
+  if (request.repeated_header) return {route_family::unknown, repeated_header()};
+  auto target = parse_target(request.target);
+  if (!target) return {route_family::unknown, problem(problems::malformed_request, target.error().detail)};
+  join_key_segments(*target);
+  take_key_from_query(*target);
+  const auto match = find_route(request.method, target->segments);
+  if (request.sender != http_sender::own)
+    if (auto allowed = check_sender(request, match.family); !allowed)
+      return {match.family, std::move(allowed).response()};
+  if (!match.found) return {match.family, no_route(match)};
+  if (request.cluster)
+    if (auto same = check_cluster(*request.cluster, cluster); !same)
+      return {match.family, std::move(same).response()};
+  route_request found{options_, request, *target};
+  return handled(*match.found, found);
+}
+
+} // namespace troupe::net

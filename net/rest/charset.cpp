@@ -1,0 +1,57 @@
+#include "net/rest/charset.hpp"
+
+#include "base/utf8.hpp"
+#include "net/json/media_types.hpp"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
+
+namespace troupe::net::api {
+
+namespace {
+
+charset charset_named(std::string_view label) {
+  std::string name; // without quotes, hyphens and the like
+  for (const char c : label)
+    if (absl::ascii_isalnum(static_cast<unsigned char>(c)))
+      name += absl::ascii_tolower(static_cast<unsigned char>(c));
+  for (const std::string_view known : {"utf8", "usascii", "ascii", "utf8sig", ""})
+    if (name == known) return charset::utf8;
+  for (const std::string_view known : {"iso88591", "latin1", "l1", "windows1252", "cp1252"})
+    if (name == known) return charset::latin1;
+  return charset::other;
+}
+
+} // namespace
+
+charset charset_of(std::string_view content_type) {
+  for (auto at = content_type.find(';'); at != std::string_view::npos;) {
+    const auto end = content_type.find(';', at + 1);
+    const auto parameter = content_type.substr(0, end).substr(at + 1);
+    const auto equals = parameter.find('=');
+    const auto name = trim(parameter.substr(0, equals));
+    if (equals != std::string_view::npos && absl::EqualsIgnoreCase({name.data(), name.size()}, "charset"))
+      return charset_named(parameter.substr(equals + 1));
+    at = end;
+  }
+  return charset::utf8;
+}
+
+std::string latin1_to_utf8(std::string_view text) {
+  constexpr std::u16string_view from_0x80 = u"€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8DŽ\x8F\x90‘’“”•–—˜™š›œ\x9DžŸ";
+  static_assert(from_0x80.size() == 0x20);
+  std::string converted;
+  converted.reserve(text.size());
+  for (const char byte : text) {
+    const char32_t c = static_cast<unsigned char>(byte);
+    append_utf8(c >= 0x80 && c < 0xA0 ? char32_t{from_0x80[c - 0x80]} : c, converted);
+  }
+  return converted;
+}
+
+std::optional<std::string> json_from_latin1(std::string_view content_type, std::string_view json) {
+  if (charset_of(content_type) != charset::latin1 || is_utf8(json)) return std::nullopt;
+  return latin1_to_utf8(json);
+}
+
+} // namespace troupe::net::api

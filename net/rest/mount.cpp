@@ -1,0 +1,149 @@
+#include "net/rest/mount.hpp"
+
+#include "net/http/problems.hpp"
+#include "net/rest/routes.hpp"
+#include "net/rest/watch.hpp"
+#include "net/rest/watch_text.hpp"
+
+#include <prometheus/registry.h>
+
+namespace troupe::net {
+
+namespace {
+
+constexpr std::chrono::seconds abandoned_interval{1};
+
+api_options with_metrics(api_options options, frontend& front, const recent_metrics& recent) {
+  options.recent_metrics = [&recent](std::int64_t after_ms) { return recent.document(after_ms); };
+  options.metrics_text = [&front] { return front.metrics_text(); };
+  return options;
+}
+
+} // namespace
+
+/// The response to GET /v1/watch without `wait`: server-sent events.
+class rest_mount::event_stream final : public watch_sink {
+public:
+  event_stream(http_gateway& gateway, request_token token, watch_view view)
+      : gateway_(gateway), token_(token), view_(view) {}
+
+  http_body text_of(watch_update&& update) {
+    if (!update.changes) return watch_mark_text(update.until);
+    gateway_.metrics().count_watch_events(update.revisions);
+    return std::move(update.changes);
+  }
+
+  std::string render(const std::vector<revision_events>& events) const override {
+    return watch_events_text(view_, events);
+  }
+  std::uint32_t form() const override { return (view_.values ? 1 : 0) | (view_.previous ? 2 : 0); }
+  void on_update(watch_id, watch_update&& update) override {
+    gateway_.server().stream(token_, text_of(std::move(update)));
+  }
+  void on_end(watch_id, const answer_body& why) override {
+    gateway_.server().end_stream(token_, watch_end_text(why));
+  }
+
+private:
+  http_gateway& gateway_;
+  request_token token_;
+  watch_view view_;
+};
+
+rest_mount::rest_mount(frontend& front, http_gateway& gateway, api_options options)
+    : front_(front), gateway_(gateway), api_(with_metrics(std::move(options), front, recent_)) {
+  for (const auto* table : routes())
+    for (const auto& route : *table)
+      gateway.metrics().expect(route.family, route.method);
+}
+
+void rest_mount::close() {
+  abandoned_timer_.reset();
+  sample_timer_.reset();
+}
+
+std::optional<std::uint64_t> rest_mount::resumed_event(const http_request& request) const {
+  return resumed_watch(request);
+}
+
+void rest_mount::on_request(http_request&& request, const http_exchange& unrouted) {
+  auto translated = api_.translate(std::move(request), front_.cluster());
+  auto exchange = unrouted;
+  exchange.family = translated.family;
+  if (!translated.call) return gateway_.respond(exchange, std::move(translated.call).response());
+  auto& call = *translated.call;
+  if (call.password) return submit_password(std::move(call), exchange);
+  const auto id = call.stream ? submit_stream(std::move(call), exchange) : submit(std::move(call), exchange);
+  if (exchange.family != route_family::watch) return;
+  watches_.push_back({id, exchange});
+  if (!abandoned_timer_)
+    abandoned_timer_ = front_.after(abandoned_interval, [this] { end_abandoned_watches(); });
+}
+
+request_id rest_mount::submit(http_call&& call, const http_exchange& exchange) {
+  return front_.submit({0, call.timeout_ms, std::move(call.body), call.from}, {exchange.since},
+                       [this, exchange, renderer = std::move(call.renderer)](answer_body& body) {
+                         gateway_.respond(exchange, renderer.render(body), renderer.key());
+                       });
+}
+
+void rest_mount::submit_password(http_call&& call, const http_exchange& exchange) {
+  auto reply = [this, exchange, renderer = std::make_shared<answer_renderer>(std::move(call.renderer))](
+                   const password_result& result) {
+    if (!result.too_many_guesses) return gateway_.respond(exchange, renderer->render(result.body));
+    const auto& why = std::get<refusal>(result.body);
+    gateway_.respond(exchange, unavailable(problems::too_many_guesses, why.detail, why.retry_after_ms));
+  };
+  if (auto* login = std::get_if<login_request>(call.password.get()))
+    return front_.login(std::move(*login), gateway_.server().client_address(exchange.token), call.timeout_ms,
+                        std::move(reply));
+  front_.set_password(std::get<password_change>(std::move(*call.password)), call.from, call.timeout_ms,
+                      std::move(reply));
+}
+
+request_id rest_mount::submit_stream(http_call&& call, const http_exchange& exchange) {
+  return front_.submit(
+      {0, call.timeout_ms, std::move(call.body), call.from}, {exchange.since},
+      [this, exchange, renderer = std::move(call.renderer), wanted = std::move(call.stream),
+       from = call.from](answer_body& body) {
+        auto head = renderer.render(body);
+        if (head.status != 200) return gateway_.respond(exchange, std::move(head));
+        begin_events(exchange, {std::move(*wanted), from}, std::get<watch_result>(body), std::move(head));
+      });
+}
+
+void rest_mount::begin_events(const http_exchange& exchange, watch_call&& call, const watch_result& first,
+                              http_response&& head) {
+  const auto events = std::make_shared<event_stream>(gateway_, exchange.token, watch_view{call.wanted});
+  auto begun = front_.watch(std::move(call), first, events);
+  if (!begun)
+    return gateway_.respond(
+        exchange, unavailable(problems::overloaded, "too many watches are open on this node", 1'000));
+  head.body = events->text_of(std::move(begun->first));
+  if (!gateway_.begin_stream(exchange, std::move(head), *this, begun->id)) front_.cancel_watch(begun->id);
+}
+
+/// A long poll may wait for minutes, and would hold its connection and its slot all that time.
+void rest_mount::end_abandoned_watches() {
+  const auto now = frontend::clock::now();
+  std::erase_if(watches_, [this](const waiting_watch& one) { return !front_.is_open(one.id); });
+  for (const auto& one : watches_)
+    if (now - one.exchange.since > abandoned_interval &&
+        gateway_.server().client_has_closed(one.exchange.token) && front_.cancel(one.id))
+      gateway_.respond(one.exchange,
+                       problem(problems::request_timeout,
+                               "a watch ends when the client closes its side of the connection"));
+  if (watches_.empty()) return abandoned_timer_.reset();
+  abandoned_timer_ = front_.after(abandoned_interval, [this] { end_abandoned_watches(); });
+}
+
+void rest_mount::sample_metrics() {
+  const auto now = frontend::clock::now();
+  const auto wall = std::chrono::system_clock::now().time_since_epoch();
+  recent_.add(front_.registry().Collect(),
+              std::chrono::duration_cast<std::chrono::milliseconds>(wall).count(), now - sampled_at_);
+  sampled_at_ = now;
+  sample_timer_ = front_.after(recent_metrics::interval, [this] { sample_metrics(); });
+}
+
+} // namespace troupe::net

@@ -1,0 +1,42 @@
+#include "net/rest/responses.hpp"
+
+#include "net/http/append.hpp"
+#include "net/http/problems.hpp"
+#include "net/json/text.hpp"
+
+namespace troupe::net::api {
+
+http_response json_response(unsigned status, std::string&& body, std::string&& headers) {
+  body += '\n';
+  return {status, "application/json", std::move(headers), std::move(body)};
+}
+
+std::string revision_header(revision_t revision) {
+  std::string header;
+  header.reserve(127); // for the lines that most callers add
+  append_all(header, "Troupe-Revision: ", decimal_digits{revision.value}, "\r\n");
+  return header;
+}
+
+void append_replayed(std::string& headers, const command_result& result) {
+  if (result.replayed) headers += "Idempotent-Replayed: true\r\n";
+}
+
+http_response write_response(const command_result& result, std::string&& document, unsigned status) {
+  std::string headers = revision_header(result.revision);
+  append_replayed(headers, result);
+  return json_response(status, std::move(document), std::move(headers));
+}
+
+http_response render_query_refused(const query_result& result) {
+  if (result.code == query_outcome::compacted) {
+    std::string detail = "the oldest revision that can still be read is ";
+    append_number(detail, result.compacted.value);
+    return problem(problems::compacted, detail, revision_header(result.revision));
+  }
+  std::string detail = "the newest revision is ";
+  append_number(detail, result.revision.value);
+  return problem(problems::revision_not_reached, detail, revision_header(result.revision));
+}
+
+} // namespace troupe::net::api

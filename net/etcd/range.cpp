@@ -39,15 +39,9 @@ private:
       check_compaction();
       get_result got;
       if (!read.items.empty()) got.found = std::move(read.items.front());
-      // A message that is used again keeps the memory of its parts. But a read of an older revision asks
-      // again before it responds.
-      thread_local pb::RangeResponse reused;
-      const bool at_once = request_.revision() <= 0;
-      auto& response = at_once ? reused : response_;
-      response.clear_kvs();
-      response.clear_count();
-      fill(response, request_, std::move(got));
-      return at_once ? respond(response, read.revision) : finish(read.revision);
+      fill(response_, request_, std::move(got));
+      // A read of an older revision has to ask for the newest one.
+      return request_.revision() <= 0 ? respond(response_, read.revision) : finish(read.revision);
     });
   }
 

@@ -237,7 +237,8 @@ constexpr std::array table{
     search<&f::threads>(
         "threads", 0, 256,
         "How many searches run at the same time. `0`: one for each core that the node may use, "
-        "by its CPU affinity and the CPU limit of its container."),
+        "by its CPU affinity and the CPU limit of its container, but at most one for each 128 MiB of "
+        "`memory_limit_bytes`."),
 
     embedding<&e::dimension>("dimension", 1, troupe::limits::vector_dimension_max,
                              "Required for `client` and `http`: how many numbers a vector has."),
@@ -258,7 +259,7 @@ constexpr std::array table{
     embedding<&e::threads>(
         "threads", 0, 256,
         "For `builtin`: how many stored values are embedded at the same time, and how many "
-        "queries. `0`: one for each core that the node may use."),
+        "queries. `0`: as for searches. Each thread takes about 4 MB while it works."),
     embedding<&e::replace>("replace", 0, 1,
                            "Drop the vectors that clients supplied if this file names another model, and "
                            "drop all vectors if `provider` is `\"none\"`."),

@@ -33,8 +33,13 @@ std::function<void()> niceness(int nice) {
   };
 }
 
-std::size_t threads_of(std::uint64_t setting) {
-  return setting != 0 ? setting : cores_of_process();
+/// Each thread has a few MiB of scratch space, so a small node on a large machine gets fewer than its cores.
+std::size_t threads_of(std::uint64_t setting, const config::node_config& config) {
+  constexpr std::uint64_t bytes_for_a_thread = 128 << 20;
+  if (setting != 0) return setting;
+  const auto limit = config.limits.memory_limit_bytes;
+  return std::clamp<std::uint64_t>(limit == 0 ? UINT64_MAX : limit / bytes_for_a_thread, 1,
+                                   cores_of_process());
 }
 
 /// Files may come and go meanwhile, so one that cannot be opened does not count.
@@ -164,8 +169,9 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
     // Short batches, so that the embedder can give way between them.
     out.embedder.batch_bytes = 4 * 1024;
     out.background.worked_ms = thread_worked_ms;
-    out.embedder.threads = threads_of(config.embedding.threads);
+    out.embedder.threads = threads_of(config.embedding.threads, config);
     if (out.embedder.threads > 1) out.background.helpers_max = out.queries.helpers_max = out.embedder.threads;
+    out.background.helper_idle_ms = out.queries.helper_idle_ms = 5'000;
     out.queries.on_thread = niceness(indexer_niceness);
   } else {
     out.embedder.batch_values = config.embedding.batch_values;
@@ -189,7 +195,7 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
   i.snapshot_bytes = [snapshots = config.data_dir + "/snapshots"] { return largest_file_bytes(snapshots); };
   i.own_tick_ms = 100;
   i.rest_ms = 50;
-  i.threads = threads_of(s.threads);
+  i.threads = threads_of(s.threads, config);
   i.own_threads = true;
   i.on_thread = niceness(indexer_niceness);
   i.now_ms = steady_now_ms;

@@ -28,8 +28,11 @@ void note_outage(embed_worker_state& s, const embedded_texts& made) {
   s.outage = made.outage;
 }
 
-embed_worker_actor::behavior_type embed_helper_behavior(const std::shared_ptr<model_runner>& runner) {
-  return {[runner](embed_texts& asked) { return runner->embed(asked); }};
+embed_worker_actor::behavior_type embed_helper_behavior(const std::shared_ptr<model_runner>& runner,
+                                                        std::int64_t idle_ms) {
+  const auto embed = [runner](embed_texts& asked) { return runner->embed(asked); };
+  if (idle_ms == 0) return {embed};
+  return {embed, caf::after(std::chrono::milliseconds{idle_ms}) >> [runner] { runner->free_model(); }};
 }
 
 /// Null when all helpers are busy.
@@ -43,8 +46,8 @@ embed_worker_actor free_helper(embed_worker_pointer self) {
   }
   if (s.helpers == s.options.helpers_max) return {};
   ++s.helpers;
-  return self->spawn<caf::detached + caf::linked>(embed_helper_behavior,
-                                                  std::make_shared<model_runner>(s.options, s.stopping));
+  return self->spawn<caf::detached + caf::linked>(
+      embed_helper_behavior, std::make_shared<model_runner>(s.options, s.stopping), s.options.helper_idle_ms);
 }
 
 void serve_jobs(embed_worker_pointer self) {

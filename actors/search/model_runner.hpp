@@ -25,6 +25,8 @@ struct embed_worker_options {
   std::int64_t retry_after_ms = 1'000;
   /// The most helpers, which are started when all others are busy. 0: the worker runs the model itself.
   std::size_t helpers_max = 0;
+  /// A helper that had no text for so long frees its model, and makes it again when needed. 0: it does not.
+  std::int64_t helper_idle_ms = 0;
 };
 
 /// Runs a model on the calling thread.
@@ -35,6 +37,7 @@ public:
       : options_(std::move(options)), stopping_(std::move(stopping)) {}
 
   embedded_texts embed(embed_texts& asked);
+  void free_model() { model_.reset(); }
 
 private:
   embed_worker_options options_;

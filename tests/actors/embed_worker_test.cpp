@@ -4,6 +4,8 @@
 #include "tests/actors/actor_stage.hpp"
 #include "tests/actors/fake_model.hpp"
 
+#include <future>
+
 namespace troupe::test::embed_worker_tests {
 namespace {
 
@@ -91,6 +93,33 @@ TEST(embed_worker, rests_after_it_had_to_wait_for_the_processor) {
   EXPECT_EQ(rest_after(100, 40), 300) << "40 of 400 ms";
   EXPECT_EQ(rest_after(500, 40), 0) << "it had less than a tenth of a core";
   EXPECT_EQ(rest_after(20'000, 10'000), 2'000) << "by then others may be done";
+}
+
+TEST(embed_worker, an_idle_helper_frees_its_model_and_makes_it_again) {
+  static std::promise<void> freed;
+  struct watched_model : fake_model {
+    using fake_model::fake_model;
+    ~watched_model() override { freed.set_value(); }
+  };
+  caf::actor_system_config config;
+  caf::actor_system system{config};
+  caf::scoped_actor self{system};
+  embed_worker_options o;
+  o.make = []() -> result<std::unique_ptr<search::embedder>> {
+    return std::unique_ptr<search::embedder>{std::make_unique<watched_model>(8)};
+  };
+  o.helpers_max = 1;
+  o.helper_idle_ms = 1;
+  const auto worker = system.spawn(embed_worker_behavior, o);
+  for (int round = 0; round < 2; ++round) {
+    const auto gone = (freed = {}).get_future();
+    self->request(worker, std::chrono::seconds{60}, embed_texts{{"a"}})
+        .receive(
+            [](embedded_texts& made) { EXPECT_EQ(made.attempts.at(0).result, attempt_result::embedded); },
+            [](const caf::error&) { ADD_FAILURE() << "no answer"; });
+    EXPECT_EQ(gone.wait_for(std::chrono::seconds{60}), std::future_status::ready);
+  }
+  self->send_exit(worker, caf::exit_reason::kill);
 }
 
 TEST(embed_worker, a_model_that_cannot_be_made_is_tried_again) {

@@ -33,7 +33,7 @@ public:
   /// Keeps the newer table.
   void note_access(const storage::access_table& access);
 
-  /// A search has ended a rest. Even stale ones wait for that pull.
+  /// A search has ended a rest. Even stale ones wait for that pull, unless a slow search holds it up.
   bool is_refreshing() const;
   bool lacks_memory() const { return memory_.is_short(); }
   /// While the index is complete, it is not older than any document.

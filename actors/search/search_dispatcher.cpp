@@ -91,7 +91,8 @@ void search_dispatcher::accept(search_batch& batch) {
 }
 
 void search_dispatcher::run_ready() {
-  if (follower_.is_refreshing()) return;
+  // Stale searches wait for a refresh only if that is quick.
+  if (follower_.is_refreshing() && !context_.gate().is_held()) return;
   for (auto& s : pending_.ready(context_.progress))
     run(std::move(s));
 }
@@ -99,13 +100,16 @@ void search_dispatcher::run_ready() {
 void search_dispatcher::on_tick() {
   for (const auto& s : pending_.overdue(context_.now_ms()))
     fail(s, not_yet(context_.progress));
+  run_ready();
+  context_.gate().expire();
   want_tick();
   kept_.expire(context_.now_ms());
 }
 
 /// Asks for an early tick, because a deadline may pass before the ticker's next one.
 void search_dispatcher::want_tick() {
-  if (options_.own_tick_ms == 0 || !searches_wait() || context_.time() < own_tick_due_ms_) return;
+  if (options_.own_tick_ms == 0 || (!searches_wait() && context_.gate().waiting() == 0)) return;
+  if (context_.time() < own_tick_due_ms_) return;
   own_tick_due_ms_ = context_.time() + options_.own_tick_ms;
   context_.self()->delayed_send(context_.self(), std::chrono::milliseconds(options_.own_tick_ms),
                                 tick{own_tick_due_ms_});
@@ -230,9 +234,11 @@ void search_dispatcher::queue(const search_ptr& s, std::optional<std::size_t> mi
   const auto begin_job = [this, s, mistyped_of](index_gate::reader reader, bool is_slow) {
     return begin(s, {reader, is_slow, context_.shared_index(), context_.progress, s, {}, {}, mistyped_of});
   };
-  // The search lives as long as the other function does.
-  context_.gate().add_search(
-      {begin_job, [this, due = &s->asked.due] { return !due->passed(context_.time()); }});
+  // The search lives as long as the first function does.
+  auto* asked = &s->asked;
+  context_.gate().add_search({begin_job, [this, asked] { return !asked->due.passed(context_.time()); },
+                              [this, asked] { is_overdue(*asked); }});
+  want_tick();
 }
 
 bool search_dispatcher::may_search(running_search& s) {
@@ -263,7 +269,10 @@ bool search_dispatcher::begin(const search_ptr& s, search_job job) {
   job.readable = rights->read;
   auto then = [this, s, reader = job.reader, mistyped_of = job.mistyped_of, user = rights->user,
                readable = request.paged ? rights->read : key_ranges{}](search_job_end& end) {
-    if (end.gave_up && !is_overdue(s->asked)) return context_.gate().repeat(reader);
+    if (end.gave_up && !is_overdue(s->asked)) {
+      context_.gate().repeat(reader);
+      return want_tick();
+    }
     if (end.page) send_page(s->asked, user, readable, end);
     if (mistyped_of && !end.gave_up) embed(s, *mistyped_of, std::move(end.mistyped));
     context_.gate().end(reader);

@@ -10,7 +10,7 @@ void turn_meter::used_up() {
   auto answer = promise->get_future();
   caf::anon_send(indexer_, turn_request{reader_, std::move(promise)});
   try {
-    if (!answer.get()) throw refused{};
+    if (!answer.get() && !fills_cache()) throw refused{};
   } catch (const std::future_error&) {
     throw refused{}; // the indexer has ended
   }

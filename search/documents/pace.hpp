@@ -21,7 +21,27 @@ public:
       used_up();
   }
 
+  /// While it lives, the work fills a cache: it does not shorten the turn, and should not be given up.
+  class cache_fill {
+  public:
+    explicit cache_fill(work_meter* meter) : meter_(meter), left_(meter ? meter->left_ : 0) {
+      if (meter_) meter_->fills_cache_ = true;
+    }
+    cache_fill(const cache_fill&) = delete;
+    cache_fill& operator=(const cache_fill&) = delete;
+    ~cache_fill() {
+      if (!meter_) return;
+      meter_->fills_cache_ = false;
+      meter_->left_ = left_;
+    }
+
+  private:
+    work_meter* meter_;
+    std::int64_t left_;
+  };
+
 protected:
+  bool fills_cache() const { return fills_cache_; }
   void allow(std::int64_t work) { left_ = work; }
   /// Must neither change an index nor use the workspace of this search. May throw, which ends the search and
   /// leaves both intact.
@@ -29,6 +49,7 @@ protected:
 
 private:
   std::int64_t left_ = INT64_MAX;
+  bool fills_cache_ = false;
 };
 
 /// Where a search reports its work. A unit is roughly a nanosecond; nothing reads a clock, so a search is

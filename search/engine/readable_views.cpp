@@ -13,6 +13,8 @@ const index_view& readable_views::of(const key_ranges& keys, const corpus& docs,
     }
     views_.erase(found);
   }
+  // Otherwise a worker that is refused a second turn would never get the view.
+  const work_meter::cache_fill filling{pacing.meter};
   index_view made{index, docs.with_keys(keys, pacing), pacing, &unions};
   if (views_.size() == views_max) views_.pop_back();
   views_.push_front({keys, std::move(made)});

@@ -21,7 +21,8 @@ protected:
       note(name + (is_slow ? "!" : ""));
       return true;
     };
-    gate.add_search({begin, [this, name] { return !unwanted.contains(name); }});
+    gate.add_search({begin, [this, name] { return !unwanted.contains(name); },
+                     [this, name] { note(name + " expires"); }});
   }
   void save(const std::string& name) {
     readers[name] = gate.add_saver([this, name] { return !unwanted.contains(name); });
@@ -75,13 +76,42 @@ TEST_F(index_gate_test, a_change_waits_for_the_slow_searches_before_it_and_for_n
   end("quick");
   search("later");
   next_turn("later");
-  gate.repeat(readers.at("later"));
-  EXPECT_EQ(happened(), "before before+ quick later later-");
+  EXPECT_EQ(happened(), "before before+ quick later");
   end("before");
-  EXPECT_EQ(happened(), "change later!");
+  gate.repeat(readers.at("later"));
+  EXPECT_EQ(happened(), "later- change later!");
   change();
   next_turn("later");
   EXPECT_EQ(happened(), "later+") << "steady changes do not starve it";
+}
+
+TEST_F(index_gate_test, a_search_passes_a_change_with_a_bounded_number_of_turns) {
+  search("slow");
+  next_turn("slow");
+  change();
+  search("a");
+  EXPECT_EQ(happened(), "slow slow+ a");
+  for (std::size_t turn = 1; turn < index_gate::passing_turns_max; ++turn) {
+    next_turn("a");
+    next_turn("slow");
+    ASSERT_EQ(happened(), turn == 1 ? "a+" : "slow+ a+");
+  }
+  next_turn("a");
+  EXPECT_EQ(happened(), "a-");
+}
+
+TEST_F(index_gate_test, waiting_searches_expire_and_a_change_no_longer_waits_for_them) {
+  for (const auto* name : {"a", "b", "c"})
+    search(name);
+  change();
+  search("d");
+  search("e");
+  unwanted = {"b", "d"};
+  gate.expire();
+  EXPECT_EQ(happened(), "a b expires d expires");
+  end("a");
+  end("c");
+  EXPECT_EQ(happened(), "c change e");
 }
 
 TEST_F(index_gate_test, only_some_searches_are_slow_at_a_time) {

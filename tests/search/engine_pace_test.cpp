@@ -119,6 +119,29 @@ TEST_F(interrupted_search, a_workspace_frees_what_it_knows_of_an_engine_that_is_
   EXPECT_EQ(space_.trim(1), 0U);
 }
 
+TEST_F(interrupted_search, making_the_view_of_a_user_does_not_use_up_its_turn) {
+  struct short_turns final : work_meter {
+    void used_up() override {
+      ++(fills_cache() ? while_filling : otherwise);
+      begin_turn();
+    }
+    void begin_turn() { allow(500); }
+    int while_filling = 0;
+    int otherwise = 0;
+  } meter;
+  workspace space{{&meter}};
+  const auto turns_of_search = [&] {
+    meter.begin_turn();
+    engine_.search(text_ask_of("router"), &readable_, &space);
+    return std::pair{std::exchange(meter.while_filling, 0), std::exchange(meter.otherwise, 0)};
+  };
+  const auto cold = turns_of_search();
+  const auto warm = turns_of_search();
+  EXPECT_GT(cold.first, 0);
+  EXPECT_EQ(warm.first, 0);
+  EXPECT_LE(cold.second, warm.second + 1) << "it also counts the documents of its term once";
+}
+
 TEST_F(interrupted_search, can_be_given_up_anywhere) {
   struct given_up {};
   for (const auto& request : requests_) {
@@ -126,6 +149,7 @@ TEST_F(interrupted_search, can_be_given_up_anywhere) {
     for (std::int64_t work = 1; work < 10'000; work *= 2) {
       meter_.interrupt(work, [] { throw given_up{}; });
       EXPECT_THROW(engine_.search(request, &readable_, &space_), given_up);
+      meter_.stop();
       EXPECT_EQ(engine_.search(request, &readable_, &space_), wanted) << request.query;
     }
   }

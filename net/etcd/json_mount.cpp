@@ -27,7 +27,7 @@ std::optional<std::string_view> method_path_of(std::string_view path) {
 }
 
 /// etcd's clients send the token alone. Other credentials may be meant for a proxy.
-credentials credentials_in(std::string_view authorization) {
+credentials etcd_credentials_in(std::string_view authorization) {
   if (absl::StartsWithIgnoreCase({authorization.data(), authorization.size()}, "Bearer "))
     authorization = trim(authorization.substr(7));
   if (authorization.empty() || authorization.find(' ') != std::string_view::npos) return {};
@@ -77,7 +77,7 @@ void etcd_json_mount::on_request(http_request&& request, const http_exchange& ex
 }
 
 credentials etcd_json_mount::sender_of(const http_request& request, const http_exchange& exchange) const {
-  auto from = credentials_in(request.authorization.value_or(""));
+  auto from = etcd_credentials_in(request.authorization.value_or(""));
   if (!from.token && options_.certificate_users)
     from.certified_name = blob{gateway_.server(exchange).client_name(exchange.token).value_or("")};
   return from;

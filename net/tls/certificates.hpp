@@ -20,6 +20,7 @@ struct certificate_info {
   std::string issuer;
   std::string serial; ///< hexadecimal
 
+  // NOLINTNEXTLINE(modernize-use-nullptr): the comparison with 0 that the compiler writes
   friend auto operator<=>(const certificate_info&, const certificate_info&) = default;
 };
 

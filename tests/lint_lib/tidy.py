@@ -1,4 +1,4 @@
-"""Runs clang-tidy on one merged translation unit for each target, since its time goes into the libraries' headers."""
+"""Runs clang-tidy on a few merged translation units, since its time goes into the libraries' headers."""
 
 import collections
 import json
@@ -39,6 +39,19 @@ def target_for(path, targets):
                                                     len(os.path.commonprefix([source.name, path.name]))))]
 
 
+def unit_of(root, path):
+    """The name of the unit that takes this file."""
+    if path.startswith("bench/") or re.search(r"(?m)^int main\(", (root / path).read_text(encoding="utf-8")):
+        return path.replace("/", "-")
+    return "tests" if files.is_test(path) else "product"
+
+
+def flags_of_all(targets):
+    words = [target.flags[at - 1:at + 1] if target.flags[at - 1] == "-isystem" else (word,)
+             for target in targets for at, word in enumerate(target.flags) if word != "-isystem"]
+    return tuple(word for flag in dict.fromkeys(words) for word in flag)
+
+
 def check_unit(root, build, target, paths, run):
     # The static analyzer looks into included sources only if the unit has this name.
     unit = build / f"UnifiedSource-{target.name}.cpp"
@@ -61,7 +74,9 @@ def complaints_about(root, paths, run):
     targets = targets_of_sources(build / "compile_commands.json")
     units = collections.defaultdict(list)
     for path in paths:
-        units[target_for(root / path, targets)].append(path)
+        units[unit_of(root, path)].append(path)
+    merged = {Target(name, flags_of_all(target_for(root / path, targets) for path in its)): its
+              for name, its in units.items()}
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        found = pool.map(lambda unit: check_unit(root, build, *unit, run), units.items())
+        found = pool.map(lambda unit: check_unit(root, build, *unit, run), merged.items())
         return [complaint for complaints in found for complaint in complaints]

@@ -8,9 +8,9 @@
 namespace troupe::search::model_bert_files_tests {
 namespace {
 
-using test::model_files;
-using test::read_model;
-using test::tiny_bert;
+using troupe::test::model_files;
+using troupe::test::read_model;
+using troupe::test::tiny_bert;
 
 struct edit {
   std::string file;
@@ -167,7 +167,7 @@ TEST(bert_files_test, random_damage_is_refused_or_gives_unit_vectors) {
   const auto whole = tiny_bert{.width = 4, .intermediate = 4, .layers = 1}.files();
   for (int round = 0; round < 1000; ++round) {
     auto files = whole;
-    auto& bytes = files[test::packed_model_files[random() % test::packed_model_files.size()]];
+    auto& bytes = files[troupe::test::packed_model_files[random() % troupe::test::packed_model_files.size()]];
     bytes[random() % bytes.size()] = static_cast<char>(random() % 2 == 0 ? random() : '0' + random() % 10);
     const auto data = read_model(files);
     if (!data) continue;

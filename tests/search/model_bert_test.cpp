@@ -9,8 +9,8 @@
 namespace troupe::search::model_bert_tests {
 namespace {
 
-using test::read_model;
-using test::tiny_bert;
+using troupe::test::read_model;
+using troupe::test::tiny_bert;
 using row = std::vector<double>;
 using rows = std::vector<row>;
 

@@ -8,7 +8,7 @@ namespace {
 
 const std::string mark_path = "data/watermark";
 
-class watermark_test : public testing::Test {
+class watermark_test : public ::testing::Test {
 protected:
   static wal_options marked() {
     auto o = small_options();

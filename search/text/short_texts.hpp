@@ -4,6 +4,7 @@
 // nothing else.
 
 #include "base/fingerprint.hpp"
+#include "search/documents/pace.hpp"
 #include "search/text/ascending_numbers.hpp"
 #include "search/text/slot_table.hpp"
 

@@ -27,7 +27,7 @@ CHECKOUT = Path(__file__).resolve().parents[1]
 DATA, PAGE, CHART = "bench/figures.json", "docs/reference/benchmarks.md", "docs/reference/benchmarks.svg"
 BLOCK = re.compile(r"(<!-- (machine|figures [^>]+) -->\n).*?(<!-- end -->)", re.DOTALL)
 # Their values are paths of one machine. The page names the peers' versions instead.
-LOCAL_OPTIONS = ("--etcd", "--valkey", "--meilisearch", "--programs", "--onnx", "--folder")
+LOCAL_OPTIONS = ("--etcd", "--valkey", "--meilisearch", "--programs", "--onnx", "--folder", "--beside")
 # Rounds on a shared machine differ by a tenth and more, so a third digit would say nothing.
 DIGITS = 2
 # Where no range was recorded, a ratio within this factor of 1 is taken for noise. Recorded ranges are about as wide.

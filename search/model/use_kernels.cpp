@@ -50,7 +50,8 @@ tile_place place_of(const product& p, std::size_t row, std::size_t column) {
 
 // Portable: the compiler's vectors of four floats, which map to SIMD registers on every 64-bit processor.
 
-using float4 = float __attribute__((vector_size(16), aligned(4), may_alias));
+// A typedef, because in an alias clang keeps the alignment at 16.
+typedef float float4 __attribute__((vector_size(16), aligned(4), may_alias));
 constexpr std::size_t portable_rows = 3;
 
 template <std::size_t Rows>

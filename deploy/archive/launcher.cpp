@@ -19,7 +19,7 @@ namespace {
 /// As a shell reports a program that it cannot run.
 constexpr int cannot_run = 126;
 
-int fail(const std::string& what) {
+int cannot_start(const std::string& what) {
   std::fprintf(stderr, "troupe: %s: %s\n", what.c_str(), std::strerror(errno));
   return cannot_run;
 }
@@ -29,7 +29,7 @@ int fail(const std::string& what) {
 int main(int argc, char** argv) {
   std::array<char, PATH_MAX> path{};
   if (::readlink("/proc/self/exe", path.data(), path.size() - 1) < 0)
-    return fail("/proc must be mounted; cannot read /proc/self/exe");
+    return cannot_start("/proc must be mounted; cannot read /proc/self/exe");
   const std::string self = path.data();
   const auto slash = self.rfind('/');
   const auto name = self.substr(slash + 1);
@@ -45,7 +45,8 @@ int main(int argc, char** argv) {
     arguments.push_back(argv[i]);
   arguments.push_back(nullptr);
   ::execv(loader.c_str(), const_cast<char**>(arguments.data()));
-  return fail("this program works only inside the unpacked archive, or through a symbolic link to it there; "
-              "cannot run " +
-              loader);
+  return cannot_start(
+      "this program works only inside the unpacked archive, or through a symbolic link to it there; "
+      "cannot run " +
+      loader);
 }

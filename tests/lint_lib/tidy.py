@@ -16,6 +16,9 @@ CONFIGURE = ["cmake", "--preset", "debug", "-DCMAKE_DISABLE_PRECOMPILE_HEADERS=O
 # By default the static analyzer spends minutes on paths through CAF and the standard library.
 SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=20000"]
 
+# The compiler finds reserved names at no cost; bugprone-reserved-identifier takes a fifth of the time of all checks.
+WARNINGS = ["-Wno-everything", "-Wreserved-identifier"]
+
 Target = collections.namedtuple("Target", "name flags")
 
 
@@ -41,9 +44,16 @@ def target_for(path, targets):
 
 def unit_of(root, path):
     """The name of the unit that takes this file."""
-    if path.startswith("bench/") or re.search(r"(?m)^int main\(", (root / path).read_text(encoding="utf-8")):
-        return path.replace("/", "-")
+    if re.search(r"(?m)^int main\(", (root / path).read_text(encoding="utf-8")) or path.startswith("bench/"):
+        return "test-programs" if files.is_test(path) else "programs"
     return "tests" if files.is_test(path) else "product"
+
+
+def lines_of_unit(paths):
+    for number, path in enumerate(paths):
+        yield f"#define main main_{number}\n"  # several programs share a unit
+        yield f'#include "{path}" // NOLINT(bugprone-suspicious-include)\n'
+        yield "#undef main\n"
 
 
 def flags_of_all(targets):
@@ -55,12 +65,12 @@ def flags_of_all(targets):
 def check_unit(root, build, target, paths, run):
     # The static analyzer looks into included sources only if the unit has this name.
     unit = build / f"UnifiedSource-{target.name}.cpp"
-    unit.write_text("".join(f'#include "{path}" // NOLINT(bugprone-suspicious-include)\n' for path in paths))
+    unit.write_text("".join(lines_of_unit(paths)))
     command = ["clang-tidy", "--quiet", "--warnings-as-errors=*", f"--config-file={root / '.clang-tidy'}",
                "--header-filter=(" + "|".join(re.escape(path) for path in paths) + ")$"]
     if all(files.is_test(path) for path in paths):
         command.append("--checks=-clang-analyzer-*")  # each of GoogleTest's assertions doubles its paths
-    return run(root, [*command, unit, "--", "-w", *SHALLOW], target.flags)
+    return run(root, [*command, unit, "--", *WARNINGS, *SHALLOW], target.flags)
 
 
 def complaints_about(root, paths, run):

@@ -36,6 +36,8 @@ def test_typescript(tmp_path):
 
 @pytest.mark.parametrize("faulty, said", [
     ("int* f() { return 0; }\n", "modernize-use-nullptr"),
+    ("int __f();\n", "reserved-identifier"),
+    ("int main() { int* p = nullptr; return *p; }\n", "clang-analyzer-core.NullDereference"),
     ("int f() { int* p = nullptr; return *p; }\n", "clang-analyzer-core.NullDereference"),
 ])
 def test_cpp_in_a_merged_unit(tmp_path, faulty, said):

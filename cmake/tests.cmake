@@ -54,7 +54,7 @@ function(troupe_test_program name sources links)
   add_executable(${name} ${sources})
   target_link_libraries(${name} PRIVATE ${links} troupe_warnings GTest::gtest GTest::gmock GTest::gtest_main)
   troupe_test_tool(${name})
-  troupe_merge(${name} 24) # bounds the compiler's memory
+  troupe_merge(${name} 64) # bounds the compiler's memory
   add_dependencies(threaded_tests ${name})
   add_test(NAME ${name} COMMAND ${name})
   set_tests_properties(${name} PROPERTIES TIMEOUT 1800 ENVIRONMENT "TROUPE_SOURCE_DIR=${PROJECT_SOURCE_DIR}")

@@ -32,7 +32,7 @@ struct probe {
   std::string_view key;
 };
 
-struct compare_slots {
+struct compare_requests {
   using is_transparent = void;
   template <class A, class B>
   bool operator()(const A& a, const B& b) const {
@@ -45,7 +45,7 @@ struct compare_slots {
 } // namespace
 
 struct idempotency_table::index {
-  absl::btree_set<slot, compare_slots> keys;
+  absl::btree_set<slot, compare_requests> keys;
 };
 
 idempotency_table::idempotency_table(std::size_t keys_max)

@@ -14,7 +14,7 @@ TEST(vectors, come_back_as_they_were) {
     for (std::uint32_t count : {1u, 2u, limits::passages_max}) {
       passage_vectors v;
       for (std::uint32_t i = 0; i < count; ++i)
-        v.passages.emplace_back(i * 10, i * 10 + 9);
+        v.passages.push_back({i * 10, i * 10 + 9});
       for (std::uint32_t i = 0; i < count * dimension; ++i)
         v.vectors.push_back(static_cast<float>(i) / 7 - 3);
       auto bytes = encode_vectors(v);

@@ -13,7 +13,7 @@
 namespace troupe::search::engine_memory_tests {
 namespace {
 
-#ifdef __SANITIZE_ADDRESS__
+#ifdef TROUPE_SANITIZED
 constexpr bool counts_allocations = false; // the sanitizer has an allocator of its own
 #else
 constexpr bool counts_allocations = true;

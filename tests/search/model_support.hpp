@@ -58,7 +58,7 @@ struct reference_text {
   std::vector<float> vector; ///< empty when there is nothing to embed
 };
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#ifdef TROUPE_SANITIZED
 /// Only every fifth text is embedded, because the network is slow under sanitizers.
 inline constexpr std::size_t network_step = 5;
 #else

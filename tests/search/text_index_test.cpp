@@ -9,7 +9,7 @@ namespace troupe::search::test::text_index_tests {
 namespace {
 
 text_index plain_index() {
-  return std::move(*text_index::make(plain_words()));
+  return *text_index::make(plain_words());
 }
 
 std::vector<doc_id> found_by(const text_index& index, const query_node& q) {
@@ -38,7 +38,7 @@ TEST(text_index, refuses_invalid_ranking_settings) {
 }
 
 TEST(text_index, finds_stems_of_words) {
-  auto index = std::move(*text_index::make({}));
+  auto index = *text_index::make({});
   index.put(4, text_of("Connections were made"));
   EXPECT_EQ(found_by(index, word_node(index.words().stem("connecting"))), docs{4});
 }

@@ -267,7 +267,7 @@ protected:
   }
 
   dice random_{seed_of(7'117)};
-  text_index index_ = std::move(*text_index::make(plain_words()));
+  text_index index_ = *text_index::make(plain_words());
   model model_;
   std::vector<std::string> keys_ = [] {
     std::vector<std::string> keys;

@@ -187,7 +187,7 @@ protected:
   }
 
   dice random_{seed_of(20'240'611)};
-  text_index index_ = std::move(*text_index::make(plain_words()));
+  text_index index_ = *text_index::make(plain_words());
   fts5 oracle_;
 };
 

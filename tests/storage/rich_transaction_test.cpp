@@ -116,6 +116,10 @@ struct reference {
       if (op.keys_only) v.value = {};
     return r;
   }
+  operation_result run(const auto&) {
+    ADD_FAILURE() << "an operation that has a test of its own";
+    return {};
+  }
   operation_result run(const transaction& t) {
     transaction_result r{std::ranges::all_of(t.compares, [this](const compare& c) { return holds(c); }), {}};
     for (const auto& any : r.succeeded ? t.success : t.failure) {
@@ -126,10 +130,6 @@ struct reference {
       revisions[place] = revision_t{history.size() - (written.empty() ? 1 : 0)};
     }
     return r;
-  }
-  operation_result run(const auto&) {
-    ADD_FAILURE() << "an operation that has a test of its own";
-    return {};
   }
 
   /// The keys that watchers hear of, in the order of their last writes.

@@ -44,7 +44,7 @@ protected:
     return caller_id{tokens};
   }
   void turn_on() { ASSERT_EQ(change(reset_administrator{token_of("admin", admin.value)}), outcome::applied); }
-  void restart() { d.m = std::move(*copy_of(d.m)); }
+  void restart() { d.m = *copy_of(d.m); }
 
   driver d;
   const caller_id admin{1};

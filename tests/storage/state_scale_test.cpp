@@ -16,7 +16,7 @@
 namespace troupe::storage::testing::state_scale_tests {
 namespace {
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#ifdef TROUPE_SANITIZED
 constexpr bool sanitized = true;
 #else
 constexpr bool sanitized = false;

@@ -13,7 +13,7 @@ namespace {
 
 /// With sanitizers, opening the log takes twenty times as long, so test only some offsets. A prime stride
 /// covers all offsets within the fields of a record.
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#ifdef TROUPE_SANITIZED
 constexpr std::size_t stride = 13;
 #else
 constexpr std::size_t stride = 1;

@@ -25,6 +25,7 @@ from .peers import Meilisearch, Searcher
 CLIENTS = 8
 # troupe highlights by default.
 OURS, THEIRS = "/v1/search?", "/indexes/all/search?attributesToHighlight=*&"
+OURS_PLAIN, THEIRS_PLAIN = "/v1/search?highlights=false&", "/indexes/all/search?"
 WORDS = pages.vocabulary()
 QUERIES = [f"{first} {second}" for first, second in itertools.combinations(WORDS[:8], 2)]
 
@@ -114,15 +115,22 @@ def _rates(system: Troupe, options: argparse.Namespace) -> list[Row]:
     title = f"two frequent words with a facet among {options.products:,} records, searches/s of {CLIENTS} clients"
     measures = {"troupe": partial(_rate, system.port, OURS, CLIENTS, options),
                 "one client": partial(_rate, system.port, OURS, 1, options)}
+    compared = {title: measures}
+    found: list[Row] = []
     with contextlib.ExitStack() as stack:
         if options.meilisearch:
             peer = stack.enter_context(Meilisearch(options.meilisearch, options.folder / "meilisearch"))
             records = (record for _, record in itertools.islice(pages.products(WORDS), options.products))
             peer.load(records, ["name", "brand", "colour"], facets=["colour"]).wait_for_rest()
             measures["Meilisearch"] = partial(_rate, peer.port, THEIRS, CLIENTS, options)
-        results = turns.take("searches/s", options.rounds, measures)
-    ours = results.pop("troupe")
-    return [rates(title, ours, name, theirs) for name, theirs in results.items()]
+            plain = {"troupe": partial(_rate, system.port, OURS_PLAIN, CLIENTS, options),
+                     "Meilisearch": partial(_rate, peer.port, THEIRS_PLAIN, CLIENTS, options)}
+            compared["the same without highlights"] = plain
+        for title, measures in compared.items():
+            results = turns.take(title, options.rounds, measures)
+            ours = results.pop("troupe")
+            found += [rates(title, ours, name, theirs) for name, theirs in results.items()]
+    return found
 
 
 def rows(options: argparse.Namespace) -> list[Row]:

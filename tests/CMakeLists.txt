@@ -1,6 +1,7 @@
 link_libraries(troupe::fault_disk)
 # Of the copies of an inline function mold keeps the first. With the libraries in front that is the optimised one and
 # not a test's, so tests run the code that users get, up to three times as fast.
+set(usual_link_rule ${CMAKE_CXX_LINK_EXECUTABLE})
 if(TROUPE_MOLD AND NOT CMAKE_CROSSCOMPILING)
   string(REPLACE "<OBJECTS>" "<LINK_LIBRARIES> <OBJECTS>" CMAKE_CXX_LINK_EXECUTABLE "${CMAKE_CXX_LINK_EXECUTABLE}")
 endif()

@@ -3,6 +3,7 @@
 #include "search/model/model_file.hpp"
 
 #include <array>
+#include <cstring>
 
 #if defined(__x86_64__)
 #include <immintrin.h>
@@ -50,29 +51,36 @@ tile_place place_of(const product& p, std::size_t row, std::size_t column) {
 
 // Portable: the compiler's vectors of four floats, which map to SIMD registers on every 64-bit processor.
 
-// A typedef, because in an alias clang keeps the alignment at 16.
-typedef float float4 __attribute__((vector_size(16), aligned(4), may_alias));
+using float4 = float __attribute__((vector_size(16)));
 constexpr std::size_t portable_rows = 3;
+
+/// By copying, because the address need not be aligned.
+float4 four_at(const float* first) {
+  float4 four;
+  std::memcpy(&four, first, sizeof four);
+  return four;
+}
 
 template <std::size_t Rows>
 void tile_portable(const product& p, const tile_place& at) {
   float4 sum[Rows][4] = {};
   for (std::size_t k = 0; k < p.depth; ++k) {
-    const auto* b = reinterpret_cast<const float4*>(at.panels + k * panel);
+    const auto* b = at.panels + k * panel;
 #pragma GCC unroll 3
     for (std::size_t r = 0; r < Rows; ++r) {
       const float a = at.a[r * p.a_stride + k];
 #pragma GCC unroll 4
       for (std::size_t i = 0; i < 4; ++i)
-        sum[r][i] += a * b[i];
+        sum[r][i] += a * four_at(b + 4 * i);
     }
   }
   for (std::size_t r = 0; r < Rows; ++r)
     for (std::size_t i = 0; i < 4; ++i) {
-      auto* c = reinterpret_cast<float4*>(at.c + r * p.c_stride + 4 * i);
+      auto* c = at.c + r * p.c_stride + 4 * i;
       float4 total = sum[r][i];
-      if (at.bias != nullptr) total += *reinterpret_cast<const float4*>(at.bias + 4 * i);
-      *c = p.add ? *c + total : total;
+      if (at.bias != nullptr) total += four_at(at.bias + 4 * i);
+      if (p.add) total += four_at(c);
+      std::memcpy(c, &total, sizeof total);
     }
 }
 

@@ -1,7 +1,10 @@
 link_libraries(troupe::fault_disk)
+if(NOT TROUPE_DELIBERATE_BUGS)
+  add_subdirectory(instructions_lib) # comes before the rule below, so that it is linked as the server is
+endif()
+
 # Of the copies of an inline function mold keeps the first. With the libraries in front that is the optimised one and
 # not a test's, so tests run the code that users get, up to three times as fast.
-set(usual_link_rule ${CMAKE_CXX_LINK_EXECUTABLE})
 if(TROUPE_MOLD AND NOT CMAKE_CROSSCOMPILING)
   string(REPLACE "<OBJECTS>" "<LINK_LIBRARIES> <OBJECTS>" CMAKE_CXX_LINK_EXECUTABLE "${CMAKE_CXX_LINK_EXECUTABLE}")
 endif()
@@ -17,7 +20,7 @@ endif()
 if(NOT TROUPE_SANITIZE)
   add_subdirectory(style)
 endif()
-foreach(group base command raft storage search config checkers fuzzing instructions_lib)
+foreach(group base command raft storage search config checkers fuzzing)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${group}/CMakeLists.txt)
     add_subdirectory(${group})
   endif()

@@ -4,7 +4,6 @@ if(TROUPE_SANITIZE OR NOT CMAKE_BUILD_TYPE STREQUAL Release)
 endif()
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
-set(CMAKE_CXX_LINK_EXECUTABLE ${usual_link_rule}) # as the server is linked
 add_executable(instructions_of operations.cpp replicas.cpp)
 # What the counts depend on. Boost, Abseil, ICU and Snowball come with the same Debian release as the C library, which the program names.
 string(STRIP "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_RELEASE}" flags)

@@ -284,7 +284,7 @@ private:
     const auto* number = value.as_integer();
     if (number != nullptr && number->get() >= 0) return static_cast<std::uint64_t>(number->get());
     const auto what = number != nullptr ? "is negative" : "is " + std::string(kind_of(value));
-    draft_.problems.add(where, what + "; write a whole number without quotes, such as 1000");
+    draft_.problems.add(where, what + "; write a whole number without quotes");
     return std::nullopt;
   }
 

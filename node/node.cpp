@@ -1,5 +1,6 @@
 #include "node/node.hpp"
 
+#include "base/ascii.hpp"
 #include "config/units.hpp"
 #include "messages/type_ids.hpp"
 #include "net/peers/tcp.hpp"
@@ -299,7 +300,7 @@ void log_recovery(const opened_data& opened, const std::string& data_dir) {
   if (std::error_code failed; !opened.recovered)
     spdlog::info("starting without data, in the new or empty directory {}",
                  std::filesystem::absolute(data_dir, failed).lexically_normal().string());
-  if (!opened.notes.empty()) spdlog::warn("recovery: {}", opened.notes);
+  if (!opened.notes.empty()) spdlog::warn("recovery: {}", ascii::trimmed(opened.notes));
   for (auto& line : opened.recoveries)
     spdlog::warn("THIS DATA DIRECTORY WAS REBUILT, acknowledged writes may be missing: {}", line);
 }

@@ -4,7 +4,7 @@ from .access import Token
 from .async_client import AsyncDatabaseClient
 from .changes import Event
 from .client import DatabaseClient
-from .collection import Collection
+from .collection import Collection, Rule
 from .errors import (
     BadSearch,
     Compacted,
@@ -29,11 +29,13 @@ from .leasing import LeaseStatus
 from .listings import Directory, Version
 from .protocol import Item, VectorItem
 from .search import Correction, FacetRange, FacetValue, Highlight, Hit, SearchResult, quoted
+from .search_options import Box, FacetQuery, Near
 from .transactions import Compare, Delete, DeleteRange, Get, Incr, Patch, Put, Range, RangeResult, Touch, Txn, TxnResult
 
 __all__ = [
     "AsyncDatabaseClient",
     "BadSearch",
+    "Box",
     "Collection",
     "Compacted",
     "Compare",
@@ -45,6 +47,7 @@ __all__ = [
     "DeleteRange",
     "Directory",
     "Event",
+    "FacetQuery",
     "FacetRange",
     "FacetValue",
     "Forbidden",
@@ -57,6 +60,7 @@ __all__ = [
     "Item",
     "LeaseStatus",
     "MemoryFull",
+    "Near",
     "NotAcquired",
     "NotFound",
     "OtherCluster",
@@ -66,6 +70,7 @@ __all__ = [
     "Range",
     "RangeResult",
     "ResultLost",
+    "Rule",
     "SearchResult",
     "ServerError",
     "Token",

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from typing import Any, List, Mapping, Optional, Sequence, Union
+from typing import Any, List, Literal, Mapping, Optional, Sequence, Union
 
 from . import collection, protocol, search
 from .async_client_base import AsyncClientBase
-from .collection import Collection
+from .collection import Collection, Rule
 from .retries import Request
 from .search import Facet, SearchResult
+from .search_options import Box, Near
 from .values import Key
 
 
@@ -38,7 +39,7 @@ class AsyncSearchMethods(AsyncClientBase):
         highlights: bool = True,
         text_weight: float = 1,
         vector_weight: float = 1,
-        min_similarity: Optional[float] = None,
+        min_similarity: Union[float, Literal["auto"], None] = None,
         paged: bool = False,
         cursor: Optional[str] = None,
         collection: Optional[str] = None,
@@ -46,6 +47,10 @@ class AsyncSearchMethods(AsyncClientBase):
         select: Optional[Sequence[str]] = None,
         relevant: bool = False,
         fill: Optional[int] = None,
+        near: Optional[Near] = None,
+        box: Optional[Box] = None,
+        boost: Optional[Sequence[str]] = None,
+        collation: Optional[str] = None,
     ) -> SearchResult:
         """Searches values by words (``mode="text"``), by meaning ("semantic") or by both ("hybrid").
 
@@ -57,6 +62,11 @@ class AsyncSearchMethods(AsyncClientBase):
         fields. ``min_similarity`` is the least score with which a value is found by its meaning; ``relevant`` chooses
         one. ``distinct`` gives one hit for each value of a field, and ``select`` only these members of JSON values.
         Values with some of the words follow where fewer than ``fill`` have all: by default ``limit``, at least 10.
+
+        ``min_similarity="auto"`` fits the model. ``near`` and ``box`` find values by their points, and with ``near``
+        ``sort="@distance"`` puts the nearest first. ``boost`` multiplies scores: ["in_stock=true^2", "sold^1.5"].
+        ``collation`` is the language in whose alphabetical order strings are sorted. A ``FacetQuery`` among ``facets``
+        searches the values of a field.
 
         ``timeout`` is the time in seconds that a node waits for its index to reach the requested revision; by default
         half the time that the client gives to one node, so that it can try the others, too. With ``paged`` the result
@@ -73,6 +83,7 @@ class AsyncSearchMethods(AsyncClientBase):
             offset=offset, filter=filter, consistency=consistency, min_revision=min_revision,
             explain=explain, values=values, highlights=highlights, text_weight=text_weight, vector_weight=vector_weight,
             min_similarity=min_similarity, paged=paged, cursor=cursor,
+            near=near, box=box, boost=boost, collation=collation,
         )  # fmt: skip
         answer = await self._transport.call(protocol.post("/v1/search", body, write=False, waits=wait))
         return search.result_of(protocol.json_in(answer))
@@ -111,6 +122,12 @@ class AsyncSearchMethods(AsyncClientBase):
         language: Optional[str] = None,
         synonyms: Sequence[str] = (),
         tie_break: Optional[str] = None,
+        geo: Sequence[str] = (),
+        html: Sequence[str] = (),
+        infix: Sequence[str] = (),
+        boost: Sequence[str] = (),
+        rules: Sequence[Rule] = (),
+        collation: Optional[str] = None,
     ) -> None:
         """Gives the keys with ``prefix`` (by default the name and a slash) their own index, or replaces all its
         settings.
@@ -119,8 +136,15 @@ class AsyncSearchMethods(AsyncClientBase):
         embedded. ``synonyms`` are rules like "tv, television". ``tie_break`` orders equal hits, as in
         "popularity:desc". With ``index=False`` the values reach no index and no embedder. Raises Conflict if the prefix
         overlaps another collection's.
+
+        ``geo`` names the fields that have points, ``html`` those whose markup is left out, and ``infix`` those in which
+        parts of words are found. ``boost`` and ``collation`` are those of ``search``, for all searches. ``rules`` pin
+        and hide keys.
         """
-        request = collection.put(name, prefix, index, fields, embed, language, synonyms, tie_break)
+        request = collection.put(
+            name, prefix, index, fields, embed, language, synonyms, tie_break,
+            geo=geo, html=html, infix=infix, boost=boost, rules=rules, collation=collation,
+        )  # fmt: skip
         protocol.json_in(await self._transport.call(request))
 
     async def remove_collection(self, name: str) -> bool:

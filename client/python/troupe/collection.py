@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
-from typing import Any, Dict, List, Optional, Sequence, Union
+from typing import Any, Dict, List, Optional, Sequence, TypeVar, Union
 from urllib.parse import quote
 
 from .errors import InvalidRequest, error_from_answer
@@ -11,6 +11,18 @@ from .http1 import Answer
 from .protocol import field, json_in, post
 from .retries import Request
 from .values import Key, key_from_json, key_in_json
+
+T = TypeVar("T")
+
+
+@dataclasses.dataclass(frozen=True)
+class Rule:
+    """Puts keys first for a query, or hides them."""
+
+    query: str
+    pin: Sequence[Key] = dataclasses.field(default_factory=list)
+    hide: Sequence[Key] = dataclasses.field(default_factory=list)
+    contains: bool = False  #: also for queries that have further words
 
 
 @dataclasses.dataclass(frozen=True)
@@ -30,7 +42,17 @@ class Collection:
     ready: bool  #: False: the index is being built, and the former one answers
     progress: float  #: from 0 to 1
     memory_bytes: int
-    warnings: List[str]  #: of synonyms that are not used
+    warnings: List[str]  #: of settings that do not work as intended
+    geo: List[str] = dataclasses.field(default_factory=list)
+    html: List[str] = dataclasses.field(default_factory=list)
+    infix: List[str] = dataclasses.field(default_factory=list)
+    boost: List[str] = dataclasses.field(default_factory=list)
+    rules: List[Rule] = dataclasses.field(default_factory=list)
+    collation: Optional[str] = None
+
+
+# Nodes of release 0.3.0 neither show nor accept these.
+_LATER_SETTINGS = ("geo", "html", "infix", "boost", "rules", "collation")
 
 
 def put(
@@ -42,15 +64,29 @@ def put(
     language: Optional[str],
     synonyms: Sequence[str],
     tie_break: Optional[str],
+    *,
+    geo: Sequence[str] = (),
+    html: Sequence[str] = (),
+    infix: Sequence[str] = (),
+    boost: Sequence[str] = (),
+    rules: Sequence[Rule] = (),
+    collation: Optional[str] = None,
 ) -> Request:
     body: Dict[str, Any] = {
         "index": index,
-        "fields": _texts("fields", fields),
-        "embed": embed if isinstance(embed, bool) else _texts("embed", embed),
+        "fields": _listed("fields", fields),
+        "embed": embed if isinstance(embed, bool) else _listed("embed", embed),
         "language": language,
-        "synonyms": _texts("synonyms", synonyms),
+        "synonyms": _listed("synonyms", synonyms),
         "tie_break": tie_break,
+        "geo": _listed("geo", geo),
+        "html": _listed("html", html),
+        "infix": _listed("infix", infix),
+        "boost": _listed("boost", boost),
+        "rules": [_rule_in_json(rule) for rule in _listed("rules", rules)],
+        "collation": collation,
     }
+    body = {setting: value for setting, value in body.items() if value or setting not in _LATER_SETTINGS}
     if prefix is not None:
         body["prefix"] = key_in_json(prefix) if prefix else ""
     return dataclasses.replace(post(_path(name), body), method="PUT")
@@ -84,9 +120,27 @@ def _found_in(answer: Answer) -> Optional[Dict[str, Any]]:
 
 
 def _collection(shown: Dict[str, Any]) -> Collection:
-    members = {member.name: field(shown, member.name) for member in dataclasses.fields(Collection)}
+    names = [member.name for member in dataclasses.fields(Collection)]
+    members = {name: field(shown, name) for name in names if name in shown or name not in _LATER_SETTINGS}
     members["prefix"] = key_from_json(members["prefix"])
+    members["rules"] = [_rule_from_json(rule) for rule in members.get("rules", ())]
     return Collection(**members)
+
+
+def _rule_in_json(rule: Rule) -> Dict[str, Any]:
+    if not isinstance(rule, Rule):
+        raise InvalidRequest(f'a rule is a troupe.Rule, such as Rule("kettle", pin=["shop/1"]), not {rule!r}')
+    return {
+        "query": rule.query,
+        "contains": rule.contains,
+        "pin": [key_in_json(key) for key in _listed("pin", rule.pin)],
+        "hide": [key_in_json(key) for key in _listed("hide", rule.hide)],
+    }
+
+
+def _rule_from_json(shown: Dict[str, Any]) -> Rule:
+    pin, hide = ([key_from_json(key) for key in field(shown, name)] for name in ("pin", "hide"))
+    return Rule(field(shown, "query"), pin, hide, field(shown, "contains"))
 
 
 def _path(name: str) -> str:
@@ -95,7 +149,7 @@ def _path(name: str) -> str:
     return "/v1/collections/" + quote(name, safe="")
 
 
-def _texts(name: str, items: Sequence[str]) -> List[str]:
+def _listed(name: str, items: Sequence[T]) -> List[T]:
     if isinstance(items, (str, bytes)):
         raise InvalidRequest(f"{name} must be a list, such as [{items!r}]")
     return list(items)

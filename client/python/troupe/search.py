@@ -11,9 +11,10 @@ from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 from . import values
 from .errors import InvalidRequest, ServerError
 from .retries import attempt_limit
+from .search_options import Box, FacetQuery, Near, members_of
 from .settings import Settings
 
-Facet = Union[str, Tuple[str, int]]
+Facet = Union[str, Tuple[str, int], FacetQuery]
 T = TypeVar("T")
 
 # Longest time that a node waits for its index.
@@ -53,6 +54,8 @@ class Hit:
     mod_revision: int
     highlights: Tuple[Highlight, ...] = ()
     explanation: Optional[Dict[str, Any]] = None  #: the parts of the score, with ``explain``
+    distance: Optional[float] = None  #: metres from ``near``, if the value has a point
+    pinned: bool = False  #: by a rule of its collection
 
 
 @dataclass(frozen=True)
@@ -135,9 +138,12 @@ def body_of(wait: Optional[float], **members: Any) -> Dict[str, Any]:
         body["typos"] = "auto" if body["typos"] else "0"
     if "prefix" in body:
         body["prefix"] = values.key_in_json(body["prefix"]) if body["prefix"] else ""
-    for name in ("fields", "select"):
+    for name in ("fields", "select", "boost"):
         if name in body:
             body[name] = [str(one) for one in _list_of(name, body[name])]
+    for name in ("near", "box"):
+        if isinstance(body.get(name), (Near, Box)):
+            body[name] = members_of(body[name])
     if "facets" in body:
         body["facets"] = _facet_body(body["facets"])
     if "vector" in body:
@@ -157,6 +163,9 @@ def bodies_of(searches: Sequence[Mapping[str, Any]]) -> List[Dict[str, Any]]:
 def _facet_body(facets: Sequence[Facet]) -> List[Dict[str, Any]]:
     out = []
     for facet in _list_of("facets", facets):
+        if isinstance(facet, FacetQuery):
+            out.append(members_of(facet))
+            continue
         name, limit = (facet, None) if isinstance(facet, str) else _pair(facet)
         out.append({"field": name} if limit is None else {"field": name, "limit": limit})
     return out
@@ -200,6 +209,8 @@ def _hit_of(hit: Dict[str, Any]) -> Hit:
         mod_revision=int(hit["mod_revision"]),
         highlights=tuple(_highlight_of(one) for one in hit.get("highlights", ())),
         explanation=hit.get("explanation"),
+        distance=None if hit.get("distance") is None else float(hit["distance"]),
+        pinned=bool(hit.get("pinned", False)),
     )
 
 

@@ -1,0 +1,40 @@
+"""Arguments of a search that have several parts: places, and the search in the values of a facet."""
+
+from __future__ import annotations
+
+import dataclasses
+from typing import Any, Dict, Optional, Union
+
+
+@dataclasses.dataclass(frozen=True)
+class Near:
+    """A point, from which each hit gets its ``distance``."""
+
+    lat: float
+    lng: float
+    radius: Union[float, str, None] = None  #: metres, or a text such as "5km"; without it nothing is left out
+    field: Optional[str] = None  #: by default the first of the collection's ``geo``
+
+
+@dataclasses.dataclass(frozen=True)
+class Box:
+    """The edges of an area. It crosses the date line if ``west`` is above ``east``."""
+
+    south: float
+    west: float
+    north: float
+    east: float
+    field: Optional[str] = None  #: by default the first of the collection's ``geo``
+
+
+@dataclasses.dataclass(frozen=True)
+class FacetQuery:
+    """A facet with only those values in which each word of ``query`` begins a word."""
+
+    field: str
+    query: str
+    limit: Optional[int] = None
+
+
+def members_of(option: Union[Near, Box, FacetQuery]) -> Dict[str, Any]:
+    return {name: value for name, value in dataclasses.asdict(option).items() if value is not None}

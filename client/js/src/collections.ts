@@ -1,10 +1,19 @@
 // Collections: the values under a prefix, with search settings of their own.
 
 import { camelCased, snakeCased } from "./json.js";
-import type { CallOptions } from "./options.js";
+import { type CallOptions, listOf } from "./options.js";
 import { segment, withJson } from "./protocol.js";
 import type { Transport } from "./transport.js";
-import { boundInJson, bytesFromJson, type Key, type WireBytes } from "./values.js";
+import { boundInJson, bytesFromJson, type Key, keyInJson, type WireBytes } from "./values.js";
+
+/** Puts keys first for a query, or hides them. */
+export interface Rule {
+  query: string;
+  /** Also for queries that have further words. */
+  contains?: boolean;
+  pin?: Key[];
+  hide?: Key[];
+}
 
 export interface CollectionSettings {
   /** By default the name and a slash. */
@@ -20,10 +29,22 @@ export interface CollectionSettings {
   synonyms: string[];
   /** Orders equal scores: "popularity:desc". */
   tieBreak: string | null;
+  /** The fields that have points, for `near` and `box`. */
+  geo?: string[];
+  /** The fields whose markup is left out. */
+  html?: string[];
+  /** The fields in which parts of words are found. */
+  infix?: string[];
+  /** For all searches: "in_stock=true^2". */
+  boost?: string[];
+  rules?: Rule[];
+  /** The language in whose alphabetical order strings are sorted. Null: by their bytes. */
+  collation?: string | null;
 }
 
-export interface Collection extends CollectionSettings {
+export interface Collection extends Required<CollectionSettings> {
   name: string;
+  rules: Required<Rule>[];
   documents: number;
   vectors: number;
   /** False while the index is rebuilt, and the old one answers. */
@@ -34,8 +55,47 @@ export interface Collection extends CollectionSettings {
   warnings: string[];
 }
 
-function collectionOf(shown: { prefix: WireBytes }): Collection {
-  return { ...(camelCased(shown) as Collection), prefix: bytesFromJson(shown.prefix) };
+interface WireCollection {
+  prefix: WireBytes;
+  rules?: { query: string; contains: boolean; pin: WireBytes[]; hide: WireBytes[] }[];
+}
+
+function collectionOf(shown: WireCollection): Collection {
+  const ofOlderNodes = { geo: [], html: [], infix: [], boost: [], collation: null };
+  return {
+    ...ofOlderNodes,
+    ...(camelCased(shown) as Collection),
+    prefix: bytesFromJson(shown.prefix),
+    rules: (shown.rules ?? []).map((rule) => ({
+      ...rule,
+      pin: rule.pin.map(bytesFromJson),
+      hide: rule.hide.map(bytesFromJson),
+    })),
+  };
+}
+
+function ruleInJson({ pin, hide, ...others }: Rule): object {
+  return {
+    ...others,
+    pin: pin && listOf("pin", pin).map(keyInJson),
+    hide: hide && listOf("hide", hide).map(keyInJson),
+  };
+}
+
+function settingsInJson(settings: Partial<CollectionSettings>): object {
+  const { prefix, geo, html, infix, boost, rules, collation, ...others } = settings;
+  // Older nodes refuse these names, and have to accept what `get` has returned.
+  const ifAny = <T>(list: T[] | undefined) => (list?.length === 0 ? undefined : list);
+  return {
+    ...snakeCased(others),
+    prefix: prefix && boundInJson(prefix),
+    geo: ifAny(geo),
+    html: ifAny(html),
+    infix: ifAny(infix),
+    boost: ifAny(boost),
+    rules: ifAny(rules?.map(ruleInJson)),
+    collation: collation ?? undefined,
+  };
 }
 
 function pathOf(name: string): string {
@@ -48,22 +108,21 @@ export class Collections {
 
   /** Creates a collection, or replaces all its settings. Returns the revision. */
   async put(name: string, settings: Partial<CollectionSettings> = {}, options: CallOptions = {}): Promise<number> {
-    const body = { ...snakeCased(settings), prefix: settings.prefix && boundInJson(settings.prefix) };
-    const request = { ...withJson("PUT", pathOf(name), body), write: true };
+    const request = { ...withJson("PUT", pathOf(name), settingsInJson(settings)), write: true };
     return (await this.transport.json<{ revision: number }>(request, options, "revision")).revision;
   }
 
   /** Throws `NotFound`. */
   async get(name: string, options: CallOptions = {}): Promise<Collection> {
     return collectionOf(
-      await this.transport.json<{ prefix: WireBytes }>({ method: "GET", target: pathOf(name) }, options, "prefix"),
+      await this.transport.json<WireCollection>({ method: "GET", target: pathOf(name) }, options, "prefix"),
     );
   }
 
   async list(options: CallOptions = {}): Promise<Collection[]> {
     const request = { method: "GET", target: "/v1/collections" };
     return (
-      await this.transport.json<{ collections: { prefix: WireBytes }[] }>(request, options, "collections")
+      await this.transport.json<{ collections: WireCollection[] }>(request, options, "collections")
     ).collections.map(collectionOf);
   }
 

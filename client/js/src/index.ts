@@ -3,7 +3,7 @@ export type { DirectoryOptions, DirectoryPage, Version, Versions, VersionsOption
 export type { BulkOptions, BulkSetOptions, Entry, Vector } from "./bulk.js";
 export { Client, type RequestOptions } from "./client.js";
 export type { ClusterStatus, Health, Member, Members, ResidentMemory, SearchStatus, Usage } from "./cluster.js";
-export type { Collection, Collections, CollectionSettings } from "./collections.js";
+export type { Collection, Collections, CollectionSettings, Rule } from "./collections.js";
 export * from "./errors.js";
 export { parseJson, stringifyJson } from "./json.js";
 export type { Conditions, SetOptions } from "./keys.js";
@@ -14,11 +14,15 @@ export type { CallOptions, Duration, Expiry, LeaseRef } from "./options.js";
 export type { Answer } from "./protocol.js";
 export type { Bounds, ItemOptions, RangeToDelete, ReadOptions, ScanOptions } from "./ranges.js";
 export type {
+  Box,
   Explanation,
+  Facet,
+  FacetRange,
   FacetValue,
   Freshness,
   Highlight,
   Hit,
+  Near,
   SearchOptions,
   SearchParameters,
   SearchResult,

@@ -11,6 +11,7 @@ import {
   bytesFromJson,
   bytesOf,
   decoder,
+  type Int64,
   type Key,
   type MediaType,
   valueFromJson,
@@ -32,6 +33,32 @@ export interface Freshness extends CallOptions {
   timeout?: Duration | undefined;
 }
 
+/** A point, from which each hit gets its `distance`. */
+export interface Near {
+  /** By default the first of the collection's `geo`. */
+  field?: string | undefined;
+  lat: number;
+  lng: number;
+  /** Metres, or a text such as "5km". Without it nothing is left out. */
+  radius?: number | string | undefined;
+}
+
+/** The edges of an area. It crosses the date line if `west` is above `east`. */
+export interface Box {
+  field?: string | undefined;
+  south: number;
+  west: number;
+  north: number;
+  east: number;
+}
+
+export interface Facet {
+  field: string;
+  limit?: number | undefined;
+  /** Only the values in which each of these words begins a word. */
+  query?: string | undefined;
+}
+
 /** The parameters of the HTTP interface, in camel case. */
 export interface SearchParameters {
   mode?: "text" | "semantic" | "hybrid" | undefined;
@@ -45,15 +72,16 @@ export interface SearchParameters {
   /** In the query language. In an array all elements must match, and one of each inner array. */
   filter?: string | readonly (string | readonly string[])[] | undefined;
   fields?: readonly string[] | undefined;
-  facets?: readonly (string | { field: string; limit?: number | undefined })[] | undefined;
-  /** Such as "price:desc,name". */
+  facets?: readonly (string | Facet)[] | undefined;
+  /** Such as "price:desc,name", or "@distance" with `near`. */
   sort?: string | readonly string[] | undefined;
   limit?: number | undefined;
   offset?: number | undefined;
   vector?: Vector | undefined;
   textWeight?: number | undefined;
   vectorWeight?: number | undefined;
-  minSimilarity?: number | undefined;
+  /** "auto" is one that fits the model. */
+  minSimilarity?: number | "auto" | undefined;
   explain?: boolean | undefined;
   values?: boolean | undefined;
   highlights?: boolean | "html" | undefined;
@@ -65,6 +93,12 @@ export interface SearchParameters {
   relevant?: boolean | undefined;
   /** Values with only some of the words follow where fewer than so many have all. */
   fill?: number | undefined;
+  near?: Near | undefined;
+  box?: Box | undefined;
+  /** Conditions or numeric fields that multiply the score: "in_stock=true^2", "sold^1.5". */
+  boost?: readonly string[] | undefined;
+  /** The language in whose alphabetical order strings are sorted, such as "en". */
+  collation?: string | undefined;
 }
 
 export interface SearchOptions extends SearchParameters, Freshness {
@@ -100,6 +134,8 @@ export interface Explanation {
   vectorScore?: number;
   vectorRank?: number;
   passage?: number;
+  /** The scores above are those before these factors. */
+  boosts?: { boost: string; factor: number }[];
 }
 
 export interface Hit<T = unknown> {
@@ -110,6 +146,10 @@ export interface Hit<T = unknown> {
   modRevision: number;
   highlights: Highlight[];
   explanation: Explanation | undefined;
+  /** Metres from `near`, if the value has a point. */
+  distance: number | undefined;
+  /** By a rule of its collection. */
+  pinned: boolean;
 }
 
 export interface FacetValue {
@@ -119,13 +159,21 @@ export interface FacetValue {
   filter: string;
 }
 
+export interface FacetRange {
+  min: number;
+  max: number;
+  /** Only for a whole number beyond 2^53, of which `min` may have lost digits. */
+  exactMin?: bigint;
+  exactMax?: bigint;
+}
+
 export interface SearchResult<T = unknown> {
   hits: Hit<T>[];
   total: number;
   /** By field, the most frequent values first. */
   facets: Record<string, FacetValue[]>;
   /** Of the fields in `facets` that have numbers, over all matches. */
-  facetStats: Record<string, { min: number | bigint; max: number | bigint }>;
+  facetStats: Record<string, FacetRange>;
   /** Words that no value has, and those that were searched instead. */
   corrections: { word: string; meant: string[] }[];
   warnings: string[];
@@ -141,12 +189,19 @@ interface WireHit extends WireValue {
   mod_revision: number;
   highlights?: Highlight[];
   explanation?: object;
+  distance?: number;
+  pinned?: boolean;
+}
+
+interface WireRange {
+  min: Int64;
+  max: Int64;
 }
 
 export interface WireResult extends Partial<Pick<SearchResult, "facets" | "corrections" | "warnings">> {
   hits: WireHit[];
   total: number;
-  facet_stats?: SearchResult["facetStats"];
+  facet_stats?: Record<string, WireRange>;
   cursor?: string | null;
   indexed_revision: number;
   vector_revision: number;
@@ -198,6 +253,15 @@ function highlightOf(shown: Highlight): Highlight {
   return { ...shown, marks: shown.marks.map(([begin, end]) => [index(begin), index(end)]) };
 }
 
+function rangeOf({ min, max }: WireRange): FacetRange {
+  return {
+    min: Number(min),
+    max: Number(max),
+    ...(typeof min === "bigint" && { exactMin: min }),
+    ...(typeof max === "bigint" && { exactMax: max }),
+  };
+}
+
 export function searchResultOf<T>(shown: WireResult): SearchResult<T> {
   return {
     hits: shown.hits.map((hit) => ({
@@ -208,10 +272,14 @@ export function searchResultOf<T>(shown: WireResult): SearchResult<T> {
       modRevision: hit.mod_revision,
       highlights: hit.highlights?.map(highlightOf) ?? [],
       explanation: camelCased(hit.explanation) as Explanation | undefined,
+      distance: hit.distance,
+      pinned: hit.pinned ?? false,
     })),
     total: shown.total,
     facets: shown.facets ?? {},
-    facetStats: shown.facet_stats ?? {},
+    facetStats: Object.fromEntries(
+      Object.entries(shown.facet_stats ?? {}).map(([field, range]) => [field, rangeOf(range)]),
+    ),
     corrections: shown.corrections ?? [],
     warnings: shown.warnings ?? [],
     cursor: shown.cursor ?? undefined,

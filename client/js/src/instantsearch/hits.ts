@@ -3,6 +3,7 @@
 import { type Highlight, type Hit, splitHighlight } from "../search.js";
 import { base64Of } from "../values.js";
 import type { InstantSearchParameters } from "./parameters.js";
+import { geolocOf } from "./places.js";
 
 type Mark = [number, number];
 
@@ -58,6 +59,18 @@ export function highlighted(text: string, marks: Mark[], params: InstantSearchPa
   };
 }
 
+/** Where the typed words begin the words of a text, whatever the case and the accents. */
+export function beginningsIn(text: string, typed: string): Mark[] {
+  const folded = (word: string) => word.normalize("NFKD").replace(/\p{M}/gu, "").toUpperCase();
+  const beginnings = folded(typed).match(WORD) ?? [];
+  return Array.from(text.matchAll(WORD)).flatMap(({ 0: word, index }): Mark[] => {
+    const length = Math.max(0, ...beginnings.filter((one) => folded(word).startsWith(one)).map((one) => one.length));
+    let marked = "";
+    for (const letter of word.match(/.\p{M}*/gu) ?? []) if (folded(marked).length < length) marked += letter;
+    return marked ? [[index, index + marked.length]] : [];
+  });
+}
+
 /** So many words around the first match. */
 function snippet(text: string, marks: Mark[], length: number, params: InstantSearchParameters): Highlighted {
   const starts = Array.from(text.matchAll(/\S+/g), (word) => word.index);
@@ -76,7 +89,8 @@ function snippet(text: string, marks: Mark[], length: number, params: InstantSea
 }
 
 /** The members of a JSON object are those of the hit. Any other value is its member `value`. */
-export function hitOf({ key, value, highlights }: Hit, params: InstantSearchParameters): InstantSearchHit {
+export function hitOf(hit: Hit, params: InstantSearchParameters, geoField: string | undefined): InstantSearchHit {
+  const { key, value, highlights, distance, pinned } = hit;
   // InstantSearch gives hits to JSON.stringify, which refuses a bigint.
   const shown = mapLeaves(value, (leaf) =>
     typeof leaf === "bigint" ? String(leaf) : leaf instanceof Uint8Array ? base64Of(leaf).base64 : leaf,
@@ -94,8 +108,15 @@ export function hitOf({ key, value, highlights }: Hit, params: InstantSearchPara
     );
   const lengths = new Map(params.attributesToSnippet?.map((one) => one.split(":") as [string, string | undefined]));
   return {
+    ...geolocOf(shown, geoField),
     ...members(shown),
     objectID: typeof key === "string" ? key : base64Of(key).base64,
+    ...((pinned || distance !== undefined) && {
+      _rankingInfo: {
+        ...(pinned && { promoted: true }),
+        ...(distance !== undefined && { geoDistance: Math.round(distance) }),
+      },
+    }),
     _highlightResult: marked((text, marks) => highlighted(text, marks, params)),
     _snippetResult: marked((text, marks, field) =>
       snippet(text, marks, Number(lengths.get(field) ?? lengths.get("*") ?? 10), params),

@@ -1,18 +1,23 @@
 // Lets InstantSearch (instantsearch.js, and its forms for React and Vue) search in troupe.
 
 import type { Client } from "../client.js";
+import { InvalidRequest } from "../errors.js";
 import type { FacetValue, Freshness, SearchResult } from "../search.js";
-import { highlighted, hitOf, type InstantSearchHit } from "./hits.js";
+import { beginningsIn, highlighted, hitOf, type InstantSearchHit } from "./hits.js";
 import {
   type AdapterOptions,
   FACET_VALUES_MAX,
+  facetSearchOf,
+  type IndexOptions,
   type InstantSearchRequest,
+  optionsOf,
   pageOf,
   REACHABLE_HITS,
-  searchOf,
+  type Search,
+  searchesOf,
 } from "./parameters.js";
 
-export type { AdapterOptions, InstantSearchHit, InstantSearchRequest };
+export type { AdapterOptions, IndexOptions, InstantSearchHit, InstantSearchRequest };
 
 /** In one request to a node. */
 const SEARCHES_MAX = 32;
@@ -57,38 +62,49 @@ function mapValues<From, To>(record: Record<string, From>, change: (value: From)
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
 }
 
-function resultOf<T>({ indexName, params = {} }: InstantSearchRequest, found: SearchResult): InstantSearchResult<T> {
+function resultOf<T>(
+  { indexName, params = {} }: InstantSearchRequest,
+  found: SearchResult,
+  options: AdapterOptions,
+): InstantSearchResult<T> {
+  const { geoField } = optionsOf(indexName, options);
   const { page, hitsPerPage } = pageOf(params);
   const nbPages = hitsPerPage === 0 ? 0 : Math.ceil(Math.min(found.total, REACHABLE_HITS) / hitsPerPage);
   return {
     index: indexName,
     query: params.query ?? "",
     params: "",
-    hits: page < nbPages ? found.hits.map((hit) => hitOf(hit, params) as T & { objectID: string }) : [],
+    hits: page < nbPages ? found.hits.map((hit) => hitOf(hit, params, geoField) as T & { objectID: string }) : [],
     nbHits: found.total,
     page,
     nbPages,
     hitsPerPage,
     facets: mapValues(found.facets, (values) => Object.fromEntries(countsOf(values))),
-    facets_stats: mapValues(found.facetStats, ({ min, max }) => ({ min: Number(min), max: Number(max) })),
+    facets_stats: mapValues(found.facetStats, ({ min, max }) => ({ min, max })),
     exhaustiveNbHits: true,
     exhaustiveFacetsCount: true,
     processingTimeMS: Math.ceil(found.tookMs),
   };
 }
 
-/** Those of the most frequent values of a facet that contain the typed text. */
-function facetSearchOf({ params = {} }: InstantSearchRequest, found: SearchResult): FacetSearchResult {
+function facetQueryOf({ params }: InstantSearchRequest): string {
+  return params?.facetQuery?.trim() ?? "";
+}
+
+/** @param searched whether the node has left out the values that do not match */
+function facetResultOf(request: InstantSearchRequest, found: SearchResult, searched: boolean): FacetSearchResult {
+  const { params = {} } = request;
+  const typed = facetQueryOf(request);
   const values = Object.values(found.facets)[0] ?? [];
-  const typed = new RegExp((params.facetQuery ?? "").trim().replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), "iu");
-  const facetHits = [...countsOf(values)].flatMap(([value, count]) => {
-    const match = typed.exec(value);
-    if (!match) return [];
-    const marks: [number, number][] = match[0] ? [[match.index, match.index + match[0].length]] : [];
-    return { value, count, highlighted: highlighted(value, marks, params).value };
-  });
   return {
-    facetHits: facetHits.slice(0, params.maxFacetHits ?? 10),
+    facetHits: [...countsOf(values)]
+      .filter(([value]) => searched || value.toLowerCase().includes(typed.toLowerCase()))
+      .slice(0, params.maxFacetHits ?? 10)
+      .map(([value, count]) => ({
+        value,
+        count,
+        highlighted: highlighted(value, beginningsIn(value, typed), params).value,
+      })),
     exhaustiveFacetsCount: values.length < FACET_VALUES_MAX,
   };
 }
@@ -101,37 +117,40 @@ export function createSearchClient(
   const { signal, consistency, minRevision, waitVectors, timeout, ...parameters } = options;
   const freshness = { signal, consistency, minRevision, waitVectors, timeout };
 
+  /** `searches` has one for each request. */
   async function answer<Result>(
     requests: readonly InstantSearchRequest[],
+    searches: Search[],
     convert: (request: InstantSearchRequest, found: SearchResult) => Result,
   ): Promise<Result[]> {
-    const results: Result[] = [];
-    for (let at = 0; at < requests.length; at += SEARCHES_MAX) {
-      const some = requests.slice(at, at + SEARCHES_MAX);
-      const found = await db.searchMany(
-        some.map((request) => searchOf(request, parameters)),
-        freshness,
-      );
-      results.push(...some.flatMap((request, place) => (found[place] ? [convert(request, found[place])] : [])));
-    }
-    return results;
+    const found: SearchResult[] = [];
+    for (let at = 0; at < searches.length; at += SEARCHES_MAX)
+      found.push(...(await db.searchMany(searches.slice(at, at + SEARCHES_MAX), freshness)));
+    return requests.flatMap((request, at) => (found[at] ? [convert(request, found[at])] : []));
   }
 
+  const searchFacets = (requests: readonly InstantSearchRequest[], onNode: boolean) =>
+    answer(
+      requests,
+      requests.map((request) => facetSearchOf(request, parameters, onNode ? facetQueryOf(request) : "")),
+      (request, found) => facetResultOf(request, found, onNode),
+    );
+
   return {
-    search: async <T>(requests: readonly InstantSearchRequest[]) => ({ results: await answer(requests, resultOf<T>) }),
-    searchForFacetValues: (requests) =>
-      answer(
-        requests.map(({ indexName, params }) => ({
-          indexName,
-          params: {
-            ...params,
-            facets: params?.facetName,
-            maxValuesPerFacet: FACET_VALUES_MAX,
-            page: 0,
-            hitsPerPage: 0,
-          },
-        })),
-        facetSearchOf,
+    search: async <T>(requests: readonly InstantSearchRequest[]) => ({
+      results: await answer(requests, searchesOf(requests, parameters), (request, found) =>
+        resultOf<T>(request, found, parameters),
       ),
+    }),
+    async searchForFacetValues(requests) {
+      try {
+        return await searchFacets(requests, true);
+      } catch (error) {
+        // Nodes of release 0.3.0 do not know the query of a facet, but list its most frequent values.
+        if (error instanceof InvalidRequest && /facets.*"query"/.test(error.message))
+          return searchFacets(requests, false);
+        throw error;
+      }
+    },
   };
 }

@@ -1,16 +1,19 @@
 // Translates the search parameters of InstantSearch, which are Algolia's.
 
 import { InvalidRequest } from "../errors.js";
+import { listOf } from "../options.js";
 import { quoted, type SearchParameters } from "../search.js";
+import { type GeoParameters, placeOf } from "./places.js";
 
 /** Limits of the nodes. */
 export const REACHABLE_HITS = 10_000;
 export const FACET_VALUES_MAX = 1000;
+const BOOST_WEIGHT_MAX = 1000;
 
 /** Conditions that must all hold. Of an inner array one must. */
 type Conditions = string | readonly (string | readonly string[])[];
 
-export interface InstantSearchParameters {
+export interface InstantSearchParameters extends GeoParameters {
   query?: string | undefined;
   page?: number | undefined;
   hitsPerPage?: number | undefined;
@@ -18,6 +21,9 @@ export interface InstantSearchParameters {
   maxValuesPerFacet?: number | undefined;
   facetFilters?: Conditions | undefined;
   numericFilters?: Conditions | undefined;
+  /** Facet filters that raise the score, each with an optional weight: "brand:Acme<score=2>". */
+  optionalFilters?: Conditions | undefined;
+  sumOrFiltersScores?: boolean | undefined;
   /** In troupe's query language. */
   filters?: string | undefined;
   restrictSearchableAttributes?: readonly string[] | undefined;
@@ -36,9 +42,14 @@ export interface InstantSearchRequest {
   params?: InstantSearchParameters | undefined;
 }
 
-export interface AdapterOptions extends SearchParameters {
+export interface IndexOptions extends SearchParameters {
+  /** The field of geo searches, whose points become the `_geoloc` of hits. Needed if values have several. */
+  geoField?: string | undefined;
+}
+
+export interface AdapterOptions extends IndexOptions {
   /** Parameters for single indexes, by name. Without a `prefix` or `collection`, an index is the prefix `NAME/`. */
-  indexes?: Record<string, SearchParameters> | undefined;
+  indexes?: Record<string, IndexOptions> | undefined;
 }
 
 export function pageOf({ page = 0, hitsPerPage = 20 }: InstantSearchParameters): { page: number; hitsPerPage: number } {
@@ -71,15 +82,41 @@ function conditionsOf(given: Conditions | undefined, translate = (one: string) =
     .map((one) => (typeof one === "string" ? translate(one) : one.map(translate)));
 }
 
+/** Of optional filters of which only the best that holds counts. Each multiplies the score by 1 more than its own. */
+function boostsOf(filters: readonly string[]): string[] {
+  const scored = filters.map((filter) => {
+    const [, condition = "", score = "1"] = /^(.*?)(?:<score=(\d+)>)?$/s.exec(filter) ?? [];
+    return { condition: facetCondition(condition), weight: Math.min(Number(score) + 1, BOOST_WEIGHT_MAX) };
+  });
+  return [...new Set(scored.map(({ weight }) => weight))].map((weight) => {
+    const equal = scored.filter((one) => one.weight === weight).map(({ condition }) => condition);
+    const better = scored.filter((one) => one.weight > weight).map(({ condition }) => ` -(${condition})`);
+    return `(${equal.join(" OR ")})${better.join("")}^${weight}`;
+  });
+}
+
+function optionalBoosts({ optionalFilters, sumOrFiltersScores }: InstantSearchParameters): string[] {
+  const all = conditionsOf(optionalFilters);
+  return (sumOrFiltersScores ? all.flat() : all).flatMap((one) => boostsOf([one].flat()));
+}
+
 /** The name of an index may end with an order: "products:price:desc". */
-export function searchOf(
-  { indexName, params = {} }: InstantSearchRequest,
-  options: AdapterOptions,
-): SearchParameters & { q: string } {
-  const { indexes = {}, ...common } = options;
+export function optionsOf(indexName: string, { indexes = {}, ...common }: AdapterOptions): IndexOptions {
   const [name = "", ...order] = Object.hasOwn(indexes, indexName) ? [indexName] : indexName.split(":");
-  const own: SearchParameters = { ...common, ...(Object.hasOwn(indexes, name) ? indexes[name] : {}) };
-  const { mode, minSimilarity, relevant = true, ...base } = own;
+  const own: IndexOptions = { ...common, ...(Object.hasOwn(indexes, name) ? indexes[name] : {}) };
+  return {
+    ...own,
+    prefix: own.prefix ?? (own.collection === undefined ? `${name}/` : undefined),
+    sort: order.length > 0 ? order.join(":") : own.sort,
+    geoField: own.geoField ?? own.near?.field ?? own.box?.field,
+  };
+}
+
+export type Search = SearchParameters & { q: string };
+
+function searchOf({ indexName, params = {} }: InstantSearchRequest, options: AdapterOptions): Search {
+  const own = optionsOf(indexName, options);
+  const { mode, minSimilarity, relevant = true, geoField, ...base } = own;
   const q = params.query?.trim() ? params.query : "*";
   const { page, hitsPerPage } = pageOf(params);
   const offset = Math.min(page * hitsPerPage, REACHABLE_HITS - 1);
@@ -90,15 +127,18 @@ export function searchOf(
     ...conditionsOf(params.facetFilters, facetCondition),
     ...conditionsOf(params.numericFilters, numericCondition),
   ];
-  const selected = params.attributesToRetrieve;
+  const selected = params.attributesToRetrieve?.map((name) => (name === "_geoloc" ? (geoField ?? name) : name));
+  const place = placeOf(params, geoField);
+  const boosts = optionalBoosts(params);
   return {
-    // Values with only some of the words would come and go with each refinement, and no count would hold.
-    ...(mode !== "semantic" && own.syntax !== "query" && { asYouType: true, fill: 0 }),
+    ...(mode !== "semantic" && own.syntax !== "query" && { asYouType: true }),
     ...base,
+    ...place,
+    ...(boosts.length > 0 && { boost: [...listOf("boost", own.boost ?? []), ...boosts] }),
     ...(q !== "*" && mode !== undefined && mode !== "text" && { mode, minSimilarity, relevant }),
     q,
-    prefix: own.prefix ?? (own.collection === undefined ? `${name}/` : undefined),
-    sort: order.length > 0 ? order.join(":") : own.sort,
+    // Nodes do not sort a semantic search.
+    sort: own.sort ?? (mode === "semantic" && q !== "*" ? undefined : place.sort),
     fields: params.restrictSearchableAttributes?.length ? params.restrictSearchableAttributes : own.fields,
     select: selected?.length && !selected.includes("*") ? selected : own.select,
     filter: filter.length > 0 ? filter : undefined,
@@ -109,5 +149,31 @@ export function searchOf(
     // Nodes refuse a limit of 0, with which InstantSearch asks for counts.
     limit: Math.max(1, Math.min(hitsPerPage, REACHABLE_HITS - offset)),
     ...(hitsPerPage === 0 && { values: false, highlights: false }),
+  };
+}
+
+/**
+ * Whether partial matches count depends on the `limit`. So a request for counts takes that of the request for hits,
+ * which InstantSearch sends before it.
+ */
+export function searchesOf(requests: readonly InstantSearchRequest[], options: AdapterOptions): Search[] {
+  const limits = new Map<string, number | undefined>();
+  return requests.map((request) => {
+    const search = searchOf(request, options);
+    const subject = JSON.stringify([request.indexName, search.q]);
+    if (request.params?.hitsPerPage !== 0) limits.set(subject, search.limit);
+    return { ...search, limit: limits.get(subject) ?? search.limit };
+  });
+}
+
+/** For the values of one facet, with the `limit` of the page that shows it. An empty `query` lists all. */
+export function facetSearchOf(request: InstantSearchRequest, options: AdapterOptions, query: string): Search {
+  const field = request.params?.facetName;
+  return {
+    ...searchOf(request, options),
+    facets: field === undefined ? [] : [{ field, limit: FACET_VALUES_MAX, query: query || undefined }],
+    offset: 0,
+    values: false,
+    highlights: false,
   };
 }

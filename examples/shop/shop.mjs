@@ -8,9 +8,19 @@ const { widgets } = instantsearch;
 // With access control, add { token }: that of a user who may only read products/.
 const db = new Client("localhost:8000,localhost:8001,localhost:8002", { timeout: "3s" });
 
+const fields = ["name^3", "brand", "category", "description"];
+const byWords = createSearchClient(db, { fields });
+// Every product is a little similar to every query, so without a minimum even nonsense would find some.
+const alsoByMeaning = createSearchClient(db, { fields, mode: "hybrid", minSimilarity: "auto" });
+const meaning = document.querySelector("#meaning");
+const chosen = () => (meaning.checked ? alsoByMeaning : byWords);
+
 const search = instantsearch({
   indexName: "products", // the keys under products/
-  searchClient: createSearchClient(db, { fields: ["name^3", "brand", "category", "description"] }),
+  searchClient: {
+    search: (requests) => chosen().search(requests),
+    searchForFacetValues: (requests) => chosen().searchForFacetValues(requests),
+  },
   routing: true,
   future: { preserveSharedStateOnUnmount: true },
 });
@@ -48,4 +58,5 @@ search.addWidgets([
 const notice = document.querySelector("#error");
 search.on("render", () => (notice.textContent = search.error?.message ?? ""));
 search.on("error", ({ error }) => (notice.textContent = error.message));
+meaning.addEventListener("change", () => search.helper.setPage(0).search());
 search.start();

@@ -7,10 +7,11 @@ import { extname, join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { launch } from "../../../tests/browser/chromium.mjs";
-import { all, CHECKOUT, Cluster, LIMIT, PROGRAMS, waitUntil } from "./support/cluster.mjs";
+import { all, CHECKOUT, Cluster, LIMIT, PROGRAMS, waitUntil, WITH_MODEL } from "./support/cluster.mjs";
 import { scripted } from "./support/server.mjs";
 
 const TYPES = { ".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".mjs": "text/javascript" };
+const SEARCHED = ["name", "brand", "category", "description"];
 const HTML = `<img src=x onerror="document.title='run'">`;
 
 describe("a page of another origin", LIMIT, () => {
@@ -30,7 +31,7 @@ describe("a page of another origin", LIMIT, () => {
     site = await scripted({ after: (ending) => endings.push(ending) }, serveShop);
     cluster = await Cluster.start(
       3,
-      `[http]\ncors_origins = ["http://${site.address.replace("127.0.0.1", "localhost")}"]`,
+      `[http]\ncors_origins = ["http://${site.address.replace("127.0.0.1", "localhost")}"]\n${WITH_MODEL}`,
     );
     endings.push(() => cluster.stop());
     const catalogue = ["import", join(CHECKOUT, "examples/products.csv"), "--prefix", "products/"];
@@ -67,8 +68,58 @@ describe("a page of another origin", LIMIT, () => {
     await finds(products.length);
     await type("fryng pa");
     const pans = products.filter((one) => one.name.includes("frying pan"));
-    await finds(pans.length);
-    await shows("#hits li:first-child h3 mark", ["frying", "pan"]);
+    await shows(
+      `#hits li:nth-child(-n+${pans.length}) h3 mark`,
+      pans.flatMap(() => ["frying", "pan"]),
+    );
+  });
+
+  it("finds what a facet has counted among partial matches", async () => {
+    await open();
+    await type("glass kettle ");
+    await finds((await db.search("glass kettle", { limit: 12, fields: SEARCHED })).total);
+    const [count] = await texts("#brand li:first-child .ais-RefinementList-count");
+    await page.click("#brand li:first-child input");
+    await finds(count);
+  });
+
+  it("searches by meaning, and finds nothing for nonsense", async () => {
+    await db.search("kettle", { mode: "semantic", waitVectors: true });
+    await open();
+    await type("teapot");
+    await finds("No");
+    await page.check("#meaning");
+    await page.locator("#hits h3", { hasText: "kettle" }).first().waitFor();
+    await type("zzqqxx");
+    await finds("No");
+    await shows("#error", [""]);
+  });
+
+  it("answers the geoSearch widget", async () => {
+    await db.collections.put("stores", { prefix: "products/stores/", geo: ["at"], embed: false });
+    const stores = {
+      "products/stores/1": { at: { lat: 48, lon: 11 } },
+      "products/stores/2": { at: { lat: 52, lon: 13 } },
+    };
+    await db.bulkSet(stores);
+    await open();
+    await page.evaluate(
+      async ([nodes, token]) => {
+        const { Client } = await import("/node_modules/troupe/dist/esm/index.js");
+        const { createSearchClient } = await import("/node_modules/troupe/dist/esm/instantsearch/index.js");
+        const { instantsearch } = globalThis;
+        const searchClient = createSearchClient(new Client(nodes, { token }), { collection: "stores" });
+        const map = instantsearch.connectors.connectGeoSearch((state) => (globalThis.map = state));
+        instantsearch({ indexName: "stores", searchClient }).addWidgets([map({})]).start();
+      },
+      [cluster.addresses, token],
+    );
+    const markers = () => page.evaluate(() => globalThis.map.items.map((hit) => hit._geoloc));
+    await waitUntil(async () => (await markers()).length === 2, "both stores are on the map");
+    const view = { northEast: { lat: 53, lng: 14 }, southWest: { lat: 50, lng: 10 } };
+    await page.evaluate((view) => globalThis.map.refine(view), view);
+    await waitUntil(async () => isDeepStrictEqual(await markers(), [{ lat: 52, lng: 13 }]), "one store is left");
+    await db.bulkDelete(Object.keys(stores));
   });
 
   it("refines by lists and a range, sorts and turns pages", async () => {

@@ -160,9 +160,9 @@ export interface FacetValue {
 }
 
 export interface FacetRange {
-  min: number;
-  max: number;
-  /** Only for a whole number beyond 2^53, of which `min` may have lost digits. */
+  min: number | bigint;
+  max: number | bigint;
+  /** Only for a whole number beyond 2^53. */
   exactMin?: bigint;
   exactMax?: bigint;
 }
@@ -255,8 +255,8 @@ function highlightOf(shown: Highlight): Highlight {
 
 function rangeOf({ min, max }: WireRange): FacetRange {
   return {
-    min: Number(min),
-    max: Number(max),
+    min,
+    max,
     ...(typeof min === "bigint" && { exactMin: min }),
     ...(typeof max === "bigint" && { exactMax: max }),
   };

@@ -11,7 +11,6 @@ import { all, CHECKOUT, Cluster, LIMIT, PROGRAMS, waitUntil, WITH_MODEL } from "
 import { scripted } from "./support/server.mjs";
 
 const TYPES = { ".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".mjs": "text/javascript" };
-const SEARCHED = ["name", "brand", "category", "description"];
 const HTML = `<img src=x onerror="document.title='run'">`;
 
 describe("a page of another origin", LIMIT, () => {
@@ -68,19 +67,8 @@ describe("a page of another origin", LIMIT, () => {
     await finds(products.length);
     await type("fryng pa");
     const pans = products.filter((one) => one.name.includes("frying pan"));
-    await shows(
-      `#hits li:nth-child(-n+${pans.length}) h3 mark`,
-      pans.flatMap(() => ["frying", "pan"]),
-    );
-  });
-
-  it("finds what a facet has counted among partial matches", async () => {
-    await open();
-    await type("glass kettle ");
-    await finds((await db.search("glass kettle", { limit: 12, fields: SEARCHED })).total);
-    const [count] = await texts("#brand li:first-child .ais-RefinementList-count");
-    await page.click("#brand li:first-child input");
-    await finds(count);
+    await finds(pans.length);
+    await shows("#hits li:first-child h3 mark", ["frying", "pan"]);
   });
 
   it("searches by meaning, and finds nothing for nonsense", async () => {

@@ -53,7 +53,7 @@ describe("options of searches", LIMIT, () => {
 
   it("has the exact range of large numbers", async () => {
     const { facetStats } = await search("", { facets: ["id"] });
-    assert.deepEqual(facetStats.id, { min: 5, max: 2 ** 63, exactMax: 2n ** 63n - 1n });
+    assert.deepEqual(facetStats.id, { min: 5, max: 2n ** 63n - 1n, exactMax: 2n ** 63n - 1n });
     assert.deepEqual((await instant({ facets: ["id"] })).facets_stats.id, { min: 5, max: 2 ** 63 });
   });
 
@@ -199,10 +199,10 @@ describe("options of searches", LIMIT, () => {
       await db.bulkSet(Array.from({ length: count }, (_, at) => [`w/${name}${at}`, { name, size: sizeOf(at) }]));
     // 11 values have both words: more than the least `fill`, and fewer than a page of 12.
     for (const [indexName, hitsPerPage, options, count] of [
-      ["w", 5, {}, 2],
-      ["w", 12, {}, 6],
-      ["w:size", 12, {}, 2],
-      ["w", 12, { fill: 0 }, 2],
+      ["w", 5, { fill: undefined }, 2],
+      ["w", 12, { fill: undefined }, 6],
+      ["w:size", 12, { fill: undefined }, 2],
+      ["w", 12, {}, 2],
     ]) {
       const client = createSearchClient(db, options);
       const request = (params) => ({ indexName, params: { query: "red shoes", hitsPerPage, ...params } });

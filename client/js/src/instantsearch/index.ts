@@ -80,7 +80,7 @@ function resultOf<T>(
     nbPages,
     hitsPerPage,
     facets: mapValues(found.facets, (values) => Object.fromEntries(countsOf(values))),
-    facets_stats: mapValues(found.facetStats, ({ min, max }) => ({ min, max })),
+    facets_stats: mapValues(found.facetStats, ({ min, max }) => ({ min: Number(min), max: Number(max) })),
     exhaustiveNbHits: true,
     exhaustiveFacetsCount: true,
     processingTimeMS: Math.ceil(found.tookMs),

@@ -131,7 +131,8 @@ function searchOf({ indexName, params = {} }: InstantSearchRequest, options: Ada
   const place = placeOf(params, geoField);
   const boosts = optionalBoosts(params);
   return {
-    ...(mode !== "semantic" && own.syntax !== "query" && { asYouType: true }),
+    // Values with only some of the words would come and go with each refinement, and no count would hold.
+    ...(mode !== "semantic" && own.syntax !== "query" && { asYouType: true, fill: 0 }),
     ...base,
     ...place,
     ...(boosts.length > 0 && { boost: [...listOf("boost", own.boost ?? []), ...boosts] }),
@@ -153,8 +154,8 @@ function searchOf({ indexName, params = {} }: InstantSearchRequest, options: Ada
 }
 
 /**
- * Whether partial matches count depends on the `limit`. So a request for counts takes that of the request for hits,
- * which InstantSearch sends before it.
+ * With `fill: undefined`, whether partial matches count depends on the `limit`. So a request for counts takes that of
+ * the request for hits, which InstantSearch sends before it.
  */
 export function searchesOf(requests: readonly InstantSearchRequest[], options: AdapterOptions): Search[] {
   const limits = new Map<string, number | undefined>();

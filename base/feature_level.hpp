@@ -18,7 +18,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 15;
+inline constexpr feature_level feature_level_newest = 16;
 
 /// The level that brought each feature. Features that came together share a number.
 namespace levels {
@@ -56,6 +56,7 @@ inline constexpr feature_level kept_vectors = 13;     ///< and vectors in reads
 inline constexpr feature_level compaction_records = 14; ///< of clients' compactions, and of dropped deletions
 inline constexpr feature_level access_edits = 15;       ///< and ranges in roles
 inline constexpr feature_level revision_skips = 15;
+inline constexpr feature_level places = 16; ///< and boosts, rules, parts of words, collation, HTML fields
 
 } // namespace levels
 

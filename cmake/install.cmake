@@ -24,8 +24,9 @@ if(TROUPE_WEB_PAGES)
   # And Preact and uPlot, in the console.
   install(FILES ${console_dist}/licenses.txt DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME console.LICENSE COMPONENT server)
 endif()
+install(FILES ${PROJECT_BINARY_DIR}/word-lists.LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT server)
 install(FILES deploy/cluster.toml deploy/cluster-tls.toml deploy/single.toml deploy/nginx.conf deploy/alerts.yml deploy/dashboard.json
-  examples/products.csv examples/help-centre.json
+  examples/products.csv examples/help-centre.json examples/stores.jsonl
   DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples COMPONENT server)
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT server FILES_MATCHING PATTERN "*.md"
         PATTERN "*.svg" PATTERN "*.png" PATTERN "*.txt")

@@ -2,6 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "command/limits.hpp"
+#include "command/ranking_options.hpp"
 #include "command/several_searches.hpp"
 #include "command/sort_text.hpp"
 
@@ -58,9 +59,11 @@ problem check_weights(const search_request& r) {
 }
 
 problem check_similarity(const search_request& r) {
-  if (!r.min_similarity) return {};
+  if (!r.min_similarity && !r.auto_similarity) return {};
   if (r.mode == search_mode::text)
     return bad("min_similarity", "a text search has none; use mode semantic or hybrid");
+  if (r.auto_similarity)
+    return r.min_similarity ? bad("min_similarity", "it is auto or a number") : problem{};
   return std::isfinite(*r.min_similarity) ? problem{} : bad("min_similarity", "it has to be finite");
 }
 
@@ -71,6 +74,7 @@ problem check_fields(const search_request& r) {
   if (auto wrong = check_count("facets", r.facets.size(), limits::search_facets_max)) return wrong;
   for (auto& facet : r.facets) {
     if (auto wrong = check_name("facets", facet.field)) return wrong;
+    if (auto wrong = check_length("facets", facet.query, limits::facet_query_bytes_max)) return wrong;
     if (facet.limit == 0 || facet.limit > limits::facet_values_max)
       return bad("facets", "each has 1 to " + std::to_string(limits::facet_values_max) + " values");
   }
@@ -86,9 +90,10 @@ problem check_sort(const search_request& r) {
     return bad("sort", "there are " + std::to_string(keys) + " keys, the limit is " +
                            std::to_string(limits::sort_keys_max));
   for (const auto& key : sort_keys_of(r)) {
-    if (key.field.starts_with('@') && key.field != sort_by_revision && key.field != sort_by_score)
-      return bad("sort", "the only fields that start with @ are " + std::string{sort_by_revision} + " and " +
-                             std::string{sort_by_score});
+    if (key.field == sort_by_distance && !r.near) return bad("sort", "@distance needs the parameter near");
+    if (key.field.starts_with('@') && key.field != sort_by_revision && key.field != sort_by_score &&
+        key.field != sort_by_distance)
+      return bad("sort", "the only fields that start with @ are @revision, @score and @distance");
     if (auto wrong = check_name("sort", key.field)) return wrong;
   }
   return r.literal_sort ? check_name("sort", r.literal_sort->field) : problem{};
@@ -121,6 +126,17 @@ problem check_page_options(const search_request& r) {
   return {};
 }
 
+problem check_places_and_ranking(const search_request& r) {
+  if (r.near)
+    if (auto wrong = problem_of(*r.near); !wrong.empty()) return bad("near", std::move(wrong));
+  if (r.box)
+    if (auto wrong = problem_of(*r.box); !wrong.empty()) return bad("box", std::move(wrong));
+  if (auto wrong = problem_of_boosts(r.boosts); !wrong.empty()) return bad("boost", std::move(wrong));
+  if (auto wrong = problem_of_collation(r.collation); !wrong.empty())
+    return bad("collation", std::move(wrong));
+  return {};
+}
+
 /// Without the further searches.
 problem check_one_search(const search_request& r) {
   if (auto wrong = check_page(r)) return wrong;
@@ -132,6 +148,7 @@ problem check_one_search(const search_request& r) {
   if (auto wrong = check_similarity(r)) return wrong;
   if (auto wrong = check_sort(r)) return wrong;
   if (auto wrong = check_page_options(r)) return wrong;
+  if (auto wrong = check_places_and_ranking(r)) return wrong;
   return check_fields(r);
 }
 
@@ -147,7 +164,7 @@ bool asks_for_all(const search_request& r) {
   const auto text = ascii::trimmed(r.query);
   if (!text.empty()) return text == "*" || text == "*:*";
   return !r.filter.empty() || !r.facets.empty() || !r.sort.empty() || !r.prefix.empty() ||
-         !r.collection.empty() || !r.distinct.empty();
+         !r.collection.empty() || !r.distinct.empty() || r.near || r.box;
 }
 
 bool browses(const search_request& r) {
@@ -162,6 +179,13 @@ bool is_misread_below_level_10(const search_request& r) {
 bool needs_level_11(const search_request& r) {
   return !r.collection.empty() || !r.distinct.empty() || !r.select.empty() || r.relevant || r.fill ||
          !r.further.empty() || (r.mode == search_mode::hybrid && !r.sort.empty() && !browses(r));
+}
+
+bool needs_level_16(const search_request& r) {
+  return r.auto_similarity || r.fill_before_filter || r.near || r.box || !r.boosts.empty() ||
+         !r.collation.empty() ||
+         std::ranges::any_of(r.facets, [](const facet_request& facet) { return !facet.query.empty(); }) ||
+         std::ranges::any_of(r.further, [](const search_request& other) { return needs_level_16(other); });
 }
 
 std::optional<search_result> check_no_cursor(const search_request& r) {

@@ -5,6 +5,7 @@
 #include "command/access.hpp"
 #include "command/key_ranges.hpp"
 #include "command/limits.hpp"
+#include "command/ranking_options.hpp"
 #include "command/sort_text.hpp"
 
 #include <algorithm>
@@ -85,7 +86,48 @@ result<void> check_tie_break(const sort_key& key) {
   return check_field_name("tie_break", key.field);
 }
 
+result<void> check_rule(const query_rule& rule, const std::string& prefix) {
+  if (rule.query.empty() || !is_utf8(rule.query) || rule.query.size() > limits::search_query_bytes_max)
+    return wrong_setting("rules",
+                         "each needs a query of at most 8 KiB of UTF-8; * is a search without words");
+  const auto of_rule = "the rule for " + quoted_key(rule.query);
+  if (rule.pin.empty() && rule.hide.empty())
+    return wrong_setting("rules", of_rule + " needs keys to pin or to hide");
+  for (const auto* keys : {&rule.pin, &rule.hide}) {
+    if (keys->size() > limits::rule_keys_max)
+      return wrong_setting("rules", describe_excess(of_rule, keys->size(), limits::rule_keys_max, "keys"));
+    for (const auto& key : *keys)
+      if (!key.starts_with(prefix))
+        return wrong_setting("rules", of_rule + " has the key " + quoted_key(key) +
+                                          ", which does not begin with " + quoted_key(prefix));
+  }
+  return {};
+}
+
+result<void> check_level_16_settings(const collection_settings& s) {
+  for (const auto& [name, fields] : {std::pair{"geo", &s.geo}, {"html", &s.html}, {"infix", &s.infix}})
+    if (auto ok = check_field_names(name, *fields); !ok) return ok;
+  const auto name_of = [](const std::string& field) { return read_weighted_field(field).name; };
+  for (const auto& field : s.infix)
+    if (!s.fields.empty() && std::ranges::count(s.fields, field, name_of) == 0)
+      return wrong_setting("infix", quoted_key(field) + " is not searched; add it to fields");
+  if (const auto why = problem_of_boosts(s.boosts); !why.empty()) return wrong_setting("boost", why);
+  if (const auto why = problem_of_collation(s.collation); !why.empty())
+    return wrong_setting("collation", why);
+  if (s.rules.size() > limits::collection_rules_max)
+    return wrong_setting("rules",
+                         describe_excess("the list", s.rules.size(), limits::collection_rules_max, "rules"));
+  for (const auto& rule : s.rules)
+    if (auto ok = check_rule(rule, s.prefix); !ok) return ok;
+  return {};
+}
+
 } // namespace
+
+bool needs_level_16(const collection_settings& s) {
+  return !(s.geo.empty() && s.html.empty() && s.infix.empty() && s.boosts.empty() && s.rules.empty() &&
+           s.collation.empty());
+}
 
 result<void> validate(const collection_change& change) {
   if (auto ok = validate_name(change.name, "a collection"); !ok || !change.settings) return ok;
@@ -102,6 +144,7 @@ result<void> validate(const collection_change& change) {
   if (auto ok = check_field_names("embed", s.embedded_fields); !ok) return ok;
   if (auto ok = check_language(s.language); !ok) return ok;
   if (auto ok = check_synonyms(s.synonyms); !ok) return ok;
+  if (auto ok = check_level_16_settings(s); !ok) return ok;
   return s.tie_break ? check_tie_break(*s.tie_break) : result<void>{};
 }
 
@@ -115,9 +158,17 @@ std::string describe(const collection_change& change) {
 
 std::size_t charge_of(const collection_settings& s) {
   auto bytes = s.prefix.size() + s.language.size() + (s.tie_break ? s.tie_break->field.size() : 0);
-  for (const auto* texts : {&s.fields, &s.embedded_fields, &s.synonyms})
-    for (const auto& text : *texts)
-      bytes += text.size() + sizeof(std::uint32_t);
+  const auto add = [&](std::initializer_list<const std::vector<std::string>*> lists) {
+    for (const auto* texts : lists)
+      for (const auto& text : *texts)
+        bytes += text.size() + sizeof(std::uint32_t);
+  };
+  add({&s.fields, &s.embedded_fields, &s.synonyms, &s.geo, &s.html, &s.infix, &s.boosts});
+  bytes += s.collation.size();
+  for (const auto& rule : s.rules) {
+    bytes += rule.query.size() + 4 * sizeof(std::uint32_t);
+    add({&rule.pin, &rule.hide});
+  }
   return bytes;
 }
 

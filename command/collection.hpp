@@ -13,6 +13,16 @@
 
 namespace troupe {
 
+/// Changes the hits of a query. Words are compared by their stems; "*" stands for a search without words.
+struct query_rule {
+  std::string query;
+  bool contains = false;              ///< also applies to longer queries that have these words in a row
+  std::vector<std::string> pin = {};  ///< keys that come first, in this order
+  std::vector<std::string> hide = {}; ///< keys that are not found
+
+  friend bool operator==(const query_rule&, const query_rule&) = default;
+};
+
 struct collection_settings {
   std::string prefix; ///< of its keys; it neither begins nor continues that of another collection
   bool index = true;  ///< false: its values reach no index and no embedder
@@ -23,6 +33,13 @@ struct collection_settings {
   std::string language = {};                     ///< empty: that of each node's configuration
   std::vector<std::string> synonyms = {};        ///< one rule each, as in docs/reference/queries.md
   std::optional<sort_key> tie_break = {};        ///< orders hits that are otherwise equal
+  // The members below are part of feature level 16.
+  std::vector<std::string> geo = {};    ///< the fields that have points
+  std::vector<std::string> html = {};   ///< the fields whose markup is neither indexed nor embedded
+  std::vector<std::string> infix = {};  ///< the fields in which parts of words are found
+  std::vector<std::string> boosts = {}; ///< each as read_boost() takes it
+  std::vector<query_rule> rules = {};
+  std::string collation = {}; ///< a language tag, for sorting; empty: strings are ordered by their bytes
 
   bool embeds() const { return index && embed; }
   friend bool operator==(const collection_settings&, const collection_settings&) = default;
@@ -38,6 +55,7 @@ struct collection_change {
 
 /// Checks names, the language and the limits of command/limits.hpp; errc::invalid_argument.
 result<void> validate(const collection_change& change);
+bool needs_level_16(const collection_settings& settings);
 /// For the audit log: one line.
 std::string describe(const collection_change& change);
 /// What the settings count for in limits::collections_bytes_max.
@@ -66,7 +84,7 @@ struct collection_status {
   // These two are 0 unless the caller may read all keys of the collection.
   std::uint64_t built = 0; ///< values in the index that is being built
   std::uint64_t memory_bytes = 0;
-  std::vector<std::string> warnings = {}; ///< of synonyms that are not used
+  std::vector<std::string> warnings = {}; ///< of settings that do not work as they were meant to
 
   /// From 0 to 1; 1 only if ready.
   double progress() const;

@@ -11,7 +11,23 @@
 namespace troupe {
 
 template <class Archive>
-void serialize(Archive& ar, collection_settings& v, unsigned) {
+void serialize(Archive& ar, query_rule& v, unsigned) {
+  ar& v.query;
+  ar& v.contains;
+  ar& v.pin;
+  ar& v.hide;
+}
+template <class Archive>
+void serialize_level_16(Archive& ar, collection_settings& v) {
+  ar& v.geo;
+  ar& v.html;
+  ar& v.infix;
+  ar& v.boosts;
+  ar& v.rules;
+  ar& v.collation;
+}
+template <class Archive>
+void serialize(Archive& ar, collection_settings& v, unsigned level) {
   ar& v.prefix;
   ar& v.index;
   ar& v.fields;
@@ -20,6 +36,7 @@ void serialize(Archive& ar, collection_settings& v, unsigned) {
   ar& v.language;
   ar& v.synonyms;
   ar& v.tie_break;
+  if (level >= levels::places) serialize_level_16(ar, v);
 }
 template <class Archive>
 void serialize(Archive& ar, collection_change& v, unsigned) {

@@ -15,13 +15,24 @@ std::string_view name_of_row(const collection* row) {
   return row->name;
 }
 
+/// Ascending.
+std::vector<std::string> embedded_html(const collection_settings& s) {
+  auto fields = s.html;
+  if (!s.embedded_fields.empty())
+    std::erase_if(fields,
+                  [&](const auto& field) { return std::ranges::count(s.embedded_fields, field) == 0; });
+  std::ranges::sort(fields);
+  return fields;
+}
+
 bool embed_alike(const collection_settings& a, const collection_settings& b) {
-  return a.embeds() == b.embeds() && (!a.embeds() || a.embedded_fields == b.embedded_fields);
+  return a.embeds() == b.embeds() &&
+         (!a.embeds() || (a.embedded_fields == b.embedded_fields && embedded_html(a) == embedded_html(b)));
 }
 
 /// As keys outside of collections are.
 bool embeds_whole_values(const collection_settings& settings) {
-  return settings.embeds() && settings.embedded_fields.empty();
+  return settings.embeds() && settings.embedded_fields.empty() && settings.html.empty();
 }
 
 } // namespace

@@ -34,7 +34,10 @@ struct format_of_body {
     return command_format_version_end;
   }
   format_version operator()(const access_change& change) const { return (*this)(change.what); }
-  format_version operator()(const collection_change&) const { return command_format_version_level_11; }
+  format_version operator()(const collection_change& change) const {
+    return change.settings && needs_level_16(*change.settings) ? command_format_version_places
+                                                               : command_format_version_level_11;
+  }
   format_version operator()(const access_role& role) const {
     if (!role.read_ranges.empty() || !role.write_ranges.empty()) return command_format_version_level_15;
     const bool is_new = std::ranges::count(role.cluster, permission::collections) > 0;
@@ -60,7 +63,7 @@ struct body_may_grow {
   bool operator()(const grant_lease&) const { return true; }
   /// Other settings are small, and may make room: they can take values out of the index.
   bool operator()(const collection_change& change) const {
-    return change.settings && !change.settings->synonyms.empty();
+    return change.settings && !(change.settings->synonyms.empty() && change.settings->rules.empty());
   }
   bool operator()(const one_of<open_session, close_session, compact_history, set_embedding, set_memory_alarm,
                                raise_feature_level, hold_feature_level, revoke_lease, expire_keys,

@@ -31,7 +31,8 @@ inline constexpr format_version command_format_version_level_11 = 12; ///< what 
 inline constexpr format_version command_format_version_keep_vector = 13;
 inline constexpr format_version command_format_version_keep_changes = 14;
 inline constexpr format_version command_format_version_level_15 = 15; ///< what feature level 15 adds
-inline constexpr format_version command_format_version_newest = command_format_version_level_15;
+inline constexpr format_version command_format_version_places = 16;
+inline constexpr format_version command_format_version_newest = command_format_version_places;
 
 /// The feature level that brought a version; above feature_level_newest for one of a later build.
 constexpr feature_level level_of_format(format_version version) {
@@ -47,6 +48,7 @@ constexpr feature_level level_of_format(format_version version) {
   case command_format_version_keep_vector: return levels::kept_vectors;
   case command_format_version_keep_changes: return levels::compaction_records;
   case command_format_version_level_15: return levels::access_edits;
+  case command_format_version_places: return levels::places;
   default:
     return version <= command_format_version_level ? feature_level_first
                                                    : std::numeric_limits<feature_level>::max();

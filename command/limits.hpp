@@ -112,6 +112,9 @@ inline constexpr std::size_t collections_max = 4'096;
 inline constexpr std::size_t collection_prefix_bytes_max = 1'024;
 inline constexpr std::size_t collection_field_bytes_max = 256;
 inline constexpr std::size_t collection_synonyms_max = 10'000;
+inline constexpr std::size_t collection_rules_max = 1'000;
+/// That one rule pins, and that it hides.
+inline constexpr std::size_t rule_keys_max = 1'000;
 /// Of the settings of one collection, and of all together.
 inline constexpr std::size_t collection_bytes_max = 1024 * 1024;
 inline constexpr std::size_t collections_bytes_max = 8 * 1024 * 1024;
@@ -145,6 +148,11 @@ inline constexpr std::size_t search_fields_max = 64;
 /// Of a field of a search.
 inline constexpr double field_weight_max = 1'000;
 inline constexpr std::size_t search_facets_max = 16;
+/// Of a search, and of a collection.
+inline constexpr std::size_t boosts_max = 16;
+inline constexpr double boost_weight_max = 1'000;
+inline constexpr std::size_t collation_bytes_max = 64;
+inline constexpr std::size_t facet_query_bytes_max = 256;
 inline constexpr std::size_t sort_keys_max = 4;
 /// Searches of one request.
 inline constexpr std::size_t searches_at_once_max = 32;

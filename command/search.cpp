@@ -1,5 +1,6 @@
 #include "command/search.hpp"
 
+#include "base/json_number.hpp"
 #include "command/limits.hpp"
 
 #include <algorithm>
@@ -40,6 +41,14 @@ std::uint32_t fill_of(const search_request& request) {
   constexpr std::uint32_t least = 10;
   const bool by_score = request.sort.empty() || request.sort == sort_by_score;
   return request.fill.value_or(by_score ? std::max(least, request.limit) : least);
+}
+
+std::string facet_range::min_text() const {
+  return exact_min.empty() ? to_text(json_number{min}) : exact_min;
+}
+
+std::string facet_range::max_text() const {
+  return exact_max.empty() ? to_text(json_number{max}) : exact_max;
 }
 
 std::string html_of(const search_snippet& snippet) {

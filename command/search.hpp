@@ -5,6 +5,7 @@
 
 #include "base/blob.hpp"
 #include "base/ids.hpp"
+#include "command/places.hpp"
 #include "command/transaction.hpp"
 
 #include <cstdint>
@@ -48,12 +49,14 @@ weighted_field read_weighted_field(std::string text);
 struct facet_request {
   std::string field;
   std::uint32_t limit = 10;
+  /// Only values in which each of these words begins a word are listed. Part of feature level 16.
+  std::string query = {};
 
   friend bool operator==(const facet_request&, const facet_request&) = default;
 };
 
 struct sort_key {
-  std::string field; ///< or sort_by_revision, or sort_by_score
+  std::string field; ///< or sort_by_revision, sort_by_score or sort_by_distance
   bool descending = false;
 
   friend bool operator==(const sort_key&, const sort_key&) = default;
@@ -108,6 +111,15 @@ struct search_request {
   std::optional<std::uint32_t> fill = {};
   /// Searches that are answered with this one, at the same revision. See command/several_searches.hpp.
   std::vector<search_request> further = {};
+  // The members below are part of feature level 16.
+  /// In place of `min_similarity`: one that fits the model, or else the stored vectors.
+  bool auto_similarity = false;
+  /// `fill` also counts the values that the filter excludes, as its default does.
+  bool fill_before_filter = false;
+  std::optional<geo_near> near = {};
+  std::optional<geo_box> box = {};
+  std::vector<std::string> boosts = {}; ///< beside those of the collection; see command/ranking_options.hpp
+  std::string collation = {};           ///< of `sort`, in place of the collection's
 
   friend bool operator==(const search_request&, const search_request&) = default;
 };
@@ -144,6 +156,14 @@ struct score_addend {
   friend bool operator==(const score_addend&, const score_addend&) = default;
 };
 
+/// What a boost has multiplied a score by.
+struct score_factor {
+  std::string boost;
+  double factor = 1;
+
+  friend bool operator==(const score_factor&, const score_factor&) = default;
+};
+
 /// How the score of a hit came about.
 struct search_explanation {
   std::vector<score_addend> text; ///< empty: the text does not match
@@ -152,6 +172,8 @@ struct search_explanation {
   double vector_score = 0;
   std::uint32_t vector_rank = 0; ///< from 1; 0: not among the vector hits
   std::uint32_t passage = 0;     ///< number of the nearest passage, from 0
+  /// The scores above are those before these. Part of feature level 16.
+  std::vector<score_factor> boosts = {};
 
   friend bool operator==(const search_explanation&, const search_explanation&) = default;
 };
@@ -164,6 +186,9 @@ struct search_hit {
   double score = 0;
   std::vector<search_snippet> highlights;
   std::optional<search_explanation> explanation;
+  // The members below are part of feature level 16.
+  std::optional<double> distance = {}; ///< in metres, from search_request::near to its nearest point
+  bool pinned = false;                 ///< by a rule of its collection
 
   friend bool operator==(const search_hit&, const search_hit&) = default;
 };
@@ -199,6 +224,13 @@ struct facet_range {
   std::string field;
   double min = 0;
   double max = 0;
+  /// The digits of a whole number that the double has rounded; otherwise empty. Part of feature level 16.
+  std::string exact_min = {};
+  std::string exact_max = {};
+
+  /// The exact numbers, as JSON writes them.
+  std::string min_text() const;
+  std::string max_text() const;
 
   friend bool operator==(const facet_range&, const facet_range&) = default;
 };

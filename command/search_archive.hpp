@@ -66,9 +66,25 @@ void serialize_list(Archive& ar, std::vector<T>& list, Each each) {
 }
 
 template <class Archive>
-void serialize(Archive& ar, facet_request& v, unsigned) {
+void serialize(Archive& ar, facet_request& v, unsigned level) {
   ar& v.field;
   ar& v.limit;
+  if (level >= levels::places) ar& v.query;
+}
+template <class Archive>
+void serialize(Archive& ar, geo_near& v, unsigned) {
+  ar& v.field;
+  ar& v.lat;
+  ar& v.lng;
+  ar& v.radius;
+}
+template <class Archive>
+void serialize(Archive& ar, geo_box& v, unsigned) {
+  ar& v.field;
+  ar& v.south;
+  ar& v.west;
+  ar& v.north;
+  ar& v.east;
 }
 template <class Archive>
 void serialize(Archive& ar, sort_key& v, unsigned) {
@@ -118,6 +134,14 @@ void serialize_one(Archive& ar, search_request& v, unsigned level) {
     ar& v.relevant;
     ar& v.fill;
   }
+  if (level >= levels::places) {
+    ar& v.auto_similarity;
+    ar& v.fill_before_filter;
+    ar& v.near;
+    ar& v.box;
+    ar& v.boosts;
+    ar& v.collation;
+  }
 }
 template <class Archive>
 void serialize(Archive& ar, search_request& v, unsigned level) {
@@ -144,16 +168,22 @@ void serialize(Archive& ar, score_addend& v, unsigned) {
   serialize_finite(ar, v.score);
 }
 template <class Archive>
-void serialize(Archive& ar, search_explanation& v, unsigned) {
+void serialize(Archive& ar, score_factor& v, unsigned) {
+  ar& v.boost;
+  serialize_finite(ar, v.factor);
+}
+template <class Archive>
+void serialize(Archive& ar, search_explanation& v, unsigned level) {
   ar& v.text;
   serialize_finite(ar, v.text_score);
   ar& v.text_rank;
   serialize_finite(ar, v.vector_score);
   ar& v.vector_rank;
   ar& v.passage;
+  if (level >= levels::places) ar& v.boosts;
 }
 template <class Archive>
-void serialize(Archive& ar, search_hit& v, unsigned) {
+void serialize(Archive& ar, search_hit& v, unsigned level) {
   ar& v.key;
   ar& v.mod_revision;
   ar& v.type;
@@ -161,6 +191,11 @@ void serialize(Archive& ar, search_hit& v, unsigned) {
   serialize_finite(ar, v.score);
   ar& v.highlights;
   ar& v.explanation;
+  if (level < levels::places) return;
+  ar& v.distance;
+  ar& v.pinned;
+  if constexpr (Archive::is_loading::value)
+    if (!std::isfinite(v.distance.value_or(0))) throw archive_error("not a finite number");
 }
 template <class Archive>
 void serialize(Archive& ar, facet_value& v, unsigned level) {
@@ -179,10 +214,13 @@ void serialize(Archive& ar, facet_result& v, unsigned) {
   ar& v.values;
 }
 template <class Archive>
-void serialize(Archive& ar, facet_range& v, unsigned) {
+void serialize(Archive& ar, facet_range& v, unsigned level) {
   ar& v.field;
   serialize_finite(ar, v.min);
   serialize_finite(ar, v.max);
+  if (level < levels::places) return;
+  ar& v.exact_min;
+  ar& v.exact_max;
 }
 template <class Archive>
 void serialize_one(Archive& ar, search_result& v, unsigned level) {

@@ -218,10 +218,11 @@ constexpr std::array table{
     search<&f::stop_words>("stop_words", 0, 1,
                            "Ignore English words such as \"the\" and \"of\" in queries that have other "
                            "words. In a phrase, any word then matches in their place."),
-    search<&f::fold_accents>("fold_accents", 0, 1,
-                             "Let \"cafe\" find \"café\", and \"oeuvre\" find \"œuvre\". This applies to "
-                             "English, French, Spanish, Portuguese, Italian, Dutch, Catalan, Irish and "
-                             "Romanian; in other languages, letters with accents are letters of their own."),
+    search<&f::fold_accents>(
+        "fold_accents", 0, 1,
+        "Let \"cafe\" find \"café\", and \"oeuvre\" find \"œuvre\". This applies to "
+        "English, French, Spanish, Portuguese, Italian, Dutch, Catalan, Irish, German and "
+        "Romanian; in other languages, letters with accents are letters of their own."),
     search<&f::k1>("k1", 0, 10'000,
                    "BM25: how quickly further occurrences of a word stop raising the score."),
     search<&f::b>("b", 0, 1'000, "BM25: how much the length of a value lowers its score."),

@@ -57,7 +57,8 @@ result<builtin_model> open_model_dir(const config::embedding_settings& e) {
   return builtin_model{{embedding_provider::builtin, opened.name, opened.config.width, vector_metric::cosine,
                         0, e.query_prefix, e.document_prefix},
                        make,
-                       summary_of(opened)};
+                       summary_of(opened),
+                       opened.config.warnings(e.query_prefix, e.document_prefix)};
 }
 
 /// What cannot be looked at counts as absent: whoever opens it later reports why.

@@ -17,6 +17,7 @@ struct builtin_model {
   embedding_model model;
   embedder_factory make; ///< an instance for each worker; they share the weights
   std::string summary;   ///< for a person: name, dimension, and how texts are read
+  std::vector<std::string> warnings = {}; ///< of settings in its files that are not used
 };
 
 /// Opens model_dir, or else model_file. An error names the setting and the reason.

@@ -43,6 +43,8 @@ troupe::exit_code check(const troupe::config::node_config& config) {
       return troupe::exit_code::refused;
     }
     model = "# [embedding]: the model is " + opened->summary + "\n";
+    for (const auto& warning : opened->warnings)
+      std::fprintf(stderr, "trouped: warning: [embedding] model_dir: %s\n", warning.c_str());
   }
   std::cout << troupe::config::describe(config) << model;
   for (auto& one : *certificates)

@@ -124,6 +124,8 @@ result<embedder_factory> open_provider(const config::embedding_settings& e, embe
     auto opened = open_builtin_model(e);
     if (!opened) return opened.error();
     spdlog::info("embedding: this node's model is {}", opened->summary);
+    for (const auto& warning : opened->warnings)
+      spdlog::warn("embedding: {}", warning);
     model = std::move(opened->model);
     return std::move(opened->make);
   }

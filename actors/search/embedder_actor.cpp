@@ -351,9 +351,9 @@ std::optional<std::string> text_to_embed(const search::index_scope& scope,
   if (!scope.covers(key, type, value.size())) return std::nullopt;
   const auto* in = collections.of_key(key);
   if (in && !in->settings.embeds()) return std::nullopt;
-  std::span<const std::string> fields;
-  if (in) fields = in->settings.embedded_fields;
-  auto text = search::embeddable_text({key, value, type, {}}, fields);
+  const search::document d{key, value, type, {}};
+  auto text = in ? search::embeddable_text(d, in->settings.embedded_fields, in->settings.html)
+                 : search::embeddable_text(d);
   if (text.empty()) return std::nullopt;
   return text;
 }

@@ -3,6 +3,7 @@
 #include "base/deliberate_bug.hpp"
 #include "command/check_search.hpp"
 #include "command/several_searches.hpp"
+#include "search/model/similarity_floor.hpp"
 #include "storage/state/permissions.hpp"
 
 namespace troupe {
@@ -129,6 +130,10 @@ void search_dispatcher::run(routed_search s) {
   for (std::size_t i = 0; i < search_count(s.request); ++i) {
     auto& request = search_at(s.request, i);
     if (request.mode != search_mode::text && browses(request)) request.mode = search_mode::text;
+    if (request.auto_similarity) {
+      request.min_similarity = search::calibrated_floor(follower_.embedding().model);
+      request.auto_similarity = !request.min_similarity;
+    }
     if (auto lacking = lacks_index_for(request))
       return fail(s, failure_in(s.request, i, *std::move(lacking)));
   }

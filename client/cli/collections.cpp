@@ -7,6 +7,7 @@
 #include "client/cli/text_input.hpp"
 #include "command/key_ranges.hpp"
 #include "net/json/collection_documents.hpp"
+#include "net/json/options.hpp"
 
 #include <sstream>
 
@@ -22,7 +23,32 @@ struct collection_arguments {
   bool no_embed = false;
   std::string synonyms_file;
   std::string tie_break;
+  std::vector<std::pair<std::string, std::string>> pins; ///< a query and a key
+  std::vector<std::pair<std::string, std::string>> hides;
+  std::string rules_file;
 };
+
+result<std::vector<query_rule>> rules_from(const collection_arguments& a) {
+  std::vector<query_rule> rules;
+  if (!a.rules_file.empty()) {
+    const auto text = read_text(a.rules_file, "FILE", "");
+    if (!text) return text.error();
+    auto list = net::read_json(*text, net::json_options{}.json_depth_max);
+    if (!list) return failure{failure_kind::invalid, a.rules_file + ": " + list.error().detail};
+    if (auto read = net::read_rules(*list, rules); !read)
+      return failure{failure_kind::invalid, a.rules_file + ": " + read.error().detail};
+  }
+  const auto rule_for = [&](const std::string& query) -> query_rule& {
+    const auto same =
+        std::ranges::find_if(rules, [&](auto& one) { return one.query == query && !one.contains; });
+    return same != rules.end() ? *same : rules.emplace_back(query_rule{query});
+  };
+  for (const auto& [query, key] : a.pins)
+    rule_for(query).pin.push_back(key);
+  for (const auto& [query, key] : a.hides)
+    rule_for(query).hide.push_back(key);
+  return rules;
+}
 
 result<collection_settings> settings_from(const collection_arguments& a) {
   auto settings = a.settings;
@@ -36,6 +62,9 @@ result<collection_settings> settings_from(const collection_arguments& a) {
     for (std::string line; std::getline(lines, line);)
       settings.synonyms.push_back(line.ends_with('\r') ? line.substr(0, line.size() - 1) : line);
   }
+  auto rules = rules_from(a);
+  if (!rules) return rules.error();
+  settings.rules = *std::move(rules);
   if (a.tie_break.empty()) return settings;
   const auto key = read_tie_break(a.tie_break);
   if (!key) return failure{failure_kind::invalid, key.error().detail};
@@ -81,6 +110,21 @@ std::string settings_lines(const collection_settings& s) {
   if (s.tie_break) out += "tie-break: " + tie_break_text(*s.tie_break) + "\n";
   for (const auto& rule : s.synonyms)
     out += "synonyms:  " + rule + "\n";
+  if (!s.geo.empty()) out += "geo:       " + listed(s.geo) + "\n";
+  if (!s.html.empty()) out += "html:      " + listed(s.html) + "\n";
+  if (!s.infix.empty()) out += "infix:     " + listed(s.infix) + "\n";
+  if (!s.collation.empty()) out += "collation: " + s.collation + "\n";
+  for (const auto& boost : s.boosts)
+    out += "boost:     " + boost + "\n";
+  const auto whole = [](const std::string& text) { return quoted_key(text, text.size()); };
+  for (const auto& rule : s.rules) {
+    out += "rule:      " + std::string{rule.contains ? "with " : "for "} + whole(rule.query);
+    for (const auto& key : rule.pin)
+      out += ", pin " + whole(key);
+    for (const auto& key : rule.hide)
+      out += ", hide " + whole(key);
+    out += "\n";
+  }
   return out;
 }
 
@@ -126,6 +170,26 @@ void add_collection_settings(CLI::App& put, collection_arguments& a) {
       ->check(not_empty);
   put.add_option("--tie-break", a.tie_break, "sort order of hits with equal scores, such as popularity:desc")
       ->type_name("FIELD")
+      ->check(not_empty);
+  list("--geo", a.settings.geo, "these fields have points, for searches near a place");
+  list("--html", a.settings.html, "these fields have HTML, whose markup is neither indexed nor embedded");
+  list("--infix", a.settings.infix, "also find parts of words in these fields");
+  put.add_option("--boost", a.settings.boosts,
+                 "raise or lower scores: rating^1.5, 'in_stock=true^2'; may be repeated")
+      ->type_name("BOOST")
+      ->allow_extra_args(false);
+  put.add_option("--pin", a.pins, "put this key first for this query; may be repeated")
+      ->type_name("QUERY KEY")
+      ->allow_extra_args(false);
+  put.add_option("--hide", a.hides, "hide this key for this query; may be repeated")
+      ->type_name("QUERY KEY")
+      ->allow_extra_args(false);
+  put.add_option("--rules-file", a.rules_file, "file with a JSON array of rules that pin and hide keys")
+      ->type_name("FILE")
+      ->check(not_empty);
+  put.add_option("--collation", a.settings.collation,
+                 "sort strings in the alphabetical order of this language: en")
+      ->type_name("LANGUAGE")
       ->check(not_empty);
 }
 

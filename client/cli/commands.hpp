@@ -70,7 +70,12 @@ struct cli_options {
   std::optional<std::string> mode;
   std::optional<std::string> syntax;
   std::optional<std::string> sort;
-  std::optional<double> min_similarity;
+  std::optional<std::string> min_similarity; ///< a number, or auto
+  std::optional<std::string> near;
+  std::optional<std::string> box;
+  std::vector<std::string> boosts;
+  std::optional<std::string> collation;
+  std::vector<std::string> facet_queries;
   bool exact = false; ///< do not correct typing mistakes
   std::optional<std::string> filter;
   std::optional<std::string> cursor;

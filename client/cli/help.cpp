@@ -120,6 +120,8 @@ constexpr command_help command_helps[]{
   $ troupe search 'frying pan'
   # Filter and sort by the fields of JSON values
   $ troupe search pan --filter 'price<50 in_stock=true' --sort price
+  # Rank products with a good rating higher
+  $ troupe search pan --boost 'rating^3'
   # Search by meaning
   $ troupe search --mode semantic 'I forgot my login')sh"},
     {"collection", search_group, R"sh(

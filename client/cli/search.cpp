@@ -15,6 +15,12 @@ namespace {
 
 /// By way of the body of POST /v1/search, whose parser checks it.
 result<search_request> search_of(const cli_options& o) {
+  search_request faceted;
+  for (const auto& facet : o.facets)
+    faceted.facets.push_back(net::read_facet(facet));
+  for (const auto& text : o.facet_queries)
+    if (auto read = net::read_facet_query(text, faceted); !read)
+      return failure{failure_kind::invalid, read.error().detail};
   return search_from_json(net::json_object([&](net::json_writer& body) {
     const auto add_given = [&](net::json_name name, const auto& value) {
       if (value) body.add(name, value);
@@ -23,13 +29,18 @@ result<search_request> search_of(const cli_options& o) {
     add_given("mode", o.mode);
     add_given("syntax", o.syntax);
     add_given("sort", o.sort);
-    add_given("min_similarity", o.min_similarity);
+    if (double least = 0; o.min_similarity && CLI::detail::lexical_cast(*o.min_similarity, least))
+      body.add("min_similarity", least);
+    else
+      add_given("min_similarity", o.min_similarity);
     if (o.exact) body.add("typos", "0");
     add_given("limit", o.limit);
     add_given("offset", o.offset);
     add_given("prefix", net::or_null(o.prefix));
     add_given("filter", o.filter);
-    body.add("fields", o.fields).add("facets", o.facets);
+    body.add("fields", o.fields).objects("facets", faceted.facets, [&](const facet_request& facet) {
+      body.add("field", facet.field).add("limit", facet.limit).add("query", facet.query);
+    });
     if (o.stale) body.add("consistency", "stale");
     add_given("min_revision", o.min_revision);
     if (o.wait_vectors) body.add("vectors", "wait");
@@ -42,6 +53,10 @@ result<search_request> search_of(const cli_options& o) {
     add_given("relevant", o.relevant);
     add_given("as_you_type", o.as_you_type);
     add_given("fill", o.fill);
+    add_given("near", o.near);
+    add_given("box", o.box);
+    add_given("collation", o.collation);
+    body.add("boost", o.boosts);
   }));
 }
 
@@ -87,6 +102,25 @@ void add_page_options(CLI::App& search, cli_options& o) {
       ->transform(natural_number);
 }
 
+void add_place_and_ranking_options(CLI::App& search, cli_options& o) {
+  search.add_option("--near", o.near, "show distances from this point; with a radius, only values within it")
+      ->type_name("[FIELD:]LAT,LNG[,RADIUS]");
+  search.add_option("--box", o.box, "only values within this box")
+      ->type_name("[FIELD:]SOUTH,WEST,NORTH,EAST");
+  search
+      .add_option("--boost", o.boosts,
+                  "raise or lower scores: rating^1.5, 'in_stock=true^2'; may be repeated")
+      ->type_name("BOOST")
+      ->allow_extra_args(false);
+  search
+      .add_option("--collation", o.collation, "sort strings in the alphabetical order of this language: en")
+      ->type_name("LANGUAGE");
+  search
+      .add_option("--facet-query", o.facet_queries, "count only the values of this field that match the text")
+      ->type_name("FIELD:TEXT")
+      ->allow_extra_args(false);
+}
+
 } // namespace
 
 exit_code run_search(const cli_options& o) {
@@ -124,7 +158,7 @@ void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_act
       ->join(',');
   search
       ->add_option("--min-similarity", o.min_similarity,
-                   "minimum similarity, on the scale of the scores of --mode semantic")
+                   "minimum similarity, on the scale of the scores of --mode semantic, or auto")
       ->type_name("NUMBER");
   search->add_option("--limit", o.limit, "maximum number of results")
       ->transform(natural_number)
@@ -147,6 +181,7 @@ void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_act
   search->add_flag("--explain", o.explain, "show the parts of each score");
   search->add_flag("--paged", o.paged, "print a cursor for the next page, if there is one");
   add_page_options(*search, o);
+  add_place_and_ranking_options(*search, o);
   auto* html = search->add_flag("--html", o.html, "with --json: also return highlights as escaped HTML");
   auto* many = search
                    ->add_option("--many", o.searches_file,

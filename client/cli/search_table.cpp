@@ -1,6 +1,5 @@
 #include "client/cli/table.hpp"
 
-#include "base/json_number.hpp"
 #include "command/facet_text.hpp"
 
 #include <algorithm>
@@ -63,8 +62,21 @@ std::string explanation_of(const search_explanation& why) {
   for (auto& part : why.text)
     out += ", " + without_controls(part.field.empty() ? part.term : part.field + ":" + part.term) + " " +
            number(part.score);
-  return out + "; meaning " + number(why.vector_score) + " (" + rank(why.vector_rank) + "), passage " +
+  out += "; meaning " + number(why.vector_score) + " (" + rank(why.vector_rank) + "), passage " +
          std::to_string(why.passage);
+  for (auto& one : why.boosts)
+    out += "; times " + number(one.factor) + " for " + without_controls(one.boost);
+  return out;
+}
+
+/// What stands in front of the text of a hit.
+std::string notes_of(const search_hit& hit) {
+  std::string out = hit.pinned ? "(pinned) " : "";
+  if (!hit.distance) return out;
+  char text[32];
+  const bool is_far = *hit.distance >= 1'000;
+  std::snprintf(text, sizeof text, is_far ? "(%.1f km) " : "(%.0f m) ", *hit.distance / (is_far ? 1'000 : 1));
+  return out + text;
 }
 
 std::string facets_of(const search_result& found) {
@@ -77,8 +89,8 @@ std::string facets_of(const search_result& found) {
     out += "\n";
   }
   for (auto& range : found.facet_stats)
-    out += "range of " + without_controls(range.field) + ": " + to_text(json_number{range.min}) + " to " +
-           to_text(json_number{range.max}) + "\n";
+    out += "range of " + without_controls(range.field) + ": " + range.min_text() + " to " + range.max_text() +
+           "\n";
   return out;
 }
 
@@ -95,7 +107,7 @@ std::string search_table(const search_result& found, bool bold) {
   for (auto& hit : found.hits) {
     const auto score = number(hit.score);
     out.append(scores - score.size(), ' ').append(score).append("  ").append(without_controls(hit.key));
-    out.append(keys - std::min(hit.key.size(), keys) + 2, ' ');
+    out.append(keys - std::min(hit.key.size(), keys) + 2, ' ').append(notes_of(hit));
     const std::string below(scores + keys + 4, ' ');
     if (hit.highlights.empty()) out.append(excerpt_of(hit)) += '\n';
     for (auto& snippet : hit.highlights)

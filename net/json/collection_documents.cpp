@@ -7,9 +7,15 @@ namespace troupe::net {
 
 namespace {
 
-constexpr std::array<std::string_view, 14> collection_members{
-    "prefix", "index",     "fields",  "embed", "language", "synonyms",     "tie_break",
-    "name",   "documents", "vectors", "ready", "progress", "memory_bytes", "warnings"};
+constexpr std::array<std::string_view, 20> collection_members{
+    "prefix",    "index",   "fields", "embed",    "language",     "synonyms",  "tie_break",
+    "geo",       "html",    "infix",  "boost",    "rules",        "collation", "name",
+    "documents", "vectors", "ready",  "progress", "memory_bytes", "warnings"};
+
+constexpr std::pair<std::string_view, std::vector<std::string> collection_settings::*> list_settings[]{
+    {"fields", &collection_settings::fields}, {"synonyms", &collection_settings::synonyms},
+    {"geo", &collection_settings::geo},       {"html", &collection_settings::html},
+    {"infix", &collection_settings::infix},   {"boost", &collection_settings::boosts}};
 
 result<void> read_setting_texts(const json_node& list, const std::string& name,
                                 std::vector<std::string>& into) {
@@ -22,9 +28,34 @@ result<void> read_setting_texts(const json_node& list, const std::string& name,
   return {};
 }
 
+result<void> read_rule_keys(const json_node* list, const std::string& where, std::vector<std::string>& into) {
+  if (list && list->tag != json_node::kind::array) return wrong(where, "must be an array of keys");
+  for (std::size_t i = 0; list && i < list->children.size(); ++i) {
+    auto key = read_json_bytes(list->children[i]);
+    if (!key) return wrong(where, "must be an array of keys");
+    into.push_back(*std::move(key));
+  }
+  return {};
+}
+
+result<void> read_rule(json_node& node, const std::string& where, query_rule& into) {
+  const auto found =
+      members(node, std::array<std::string_view, 4>{"query", "contains", "pin", "hide"}, where);
+  if (!found) return found.error();
+  const auto [query, contains, pin, hide] = *found;
+  if (!query || query->tag != json_node::kind::string) return wrong(where, "\"query\" must be a string");
+  if (contains && contains->tag != json_node::kind::boolean)
+    return wrong(where, "\"contains\" must be true or false");
+  into.query = query->text;
+  into.contains = contains && contains->truth;
+  if (auto read = read_rule_keys(pin, where + ".pin", into.pin); !read) return read;
+  return read_rule_keys(hide, where + ".hide", into.hide);
+}
+
 /// Reads one member of the body. Precondition: it is not null.
-result<void> read_collection_setting(const json_node& node, const std::string& name,
-                                     collection_settings& into) {
+result<void> read_collection_setting(json_node& node, const std::string& name, collection_settings& into) {
+  for (const auto& [setting, list] : list_settings)
+    if (name == setting) return read_setting_texts(node, name, into.*list);
   const bool is_boolean = node.tag == json_node::kind::boolean;
   if (name == "prefix") {
     auto bytes = read_json_bytes(node);
@@ -37,8 +68,11 @@ result<void> read_collection_setting(const json_node& node, const std::string& n
     // An empty list names no field: nothing is embedded.
     into.embed = is_boolean ? node.truth : !node.children.empty();
     if (!is_boolean) return read_setting_texts(node, name, into.embedded_fields);
-  } else if (name == "fields" || name == "synonyms") {
-    return read_setting_texts(node, name, name == "fields" ? into.fields : into.synonyms);
+  } else if (name == "rules") {
+    return read_rules(node, into.rules);
+  } else if (name == "collation") {
+    if (node.tag != json_node::kind::string) return wrong(name, "must be a string or null");
+    into.collation = node.text;
   } else if (name == "language" || name == "tie_break") {
     if (node.tag != json_node::kind::string) return wrong(name, "must be a string or null");
     if (name == "language") into.language = node.text;
@@ -57,12 +91,31 @@ void add_collection(json_writer& out, const collection_status& status) {
   s.embedded_fields.empty() ? out.add("embed", s.embed) : out.add("embed", s.embedded_fields);
   out.add("language", or_null(s.language)).add("synonyms", s.synonyms);
   out.add("tie_break", or_null(s.tie_break ? tie_break_text(*s.tie_break) : ""));
+  out.add("geo", s.geo).add("html", s.html).add("infix", s.infix).add("boost", s.boosts);
+  out.objects("rules", s.rules, [&](const query_rule& rule) {
+    out.add("query", rule.query).add("contains", rule.contains);
+    for (const auto* keys : {&rule.pin, &rule.hide})
+      out.member(std::string{keys == &rule.pin ? "pin" : "hide"}).array([&] {
+        for (const auto& key : *keys)
+          out.add(json_bytes{key});
+      });
+  });
+  out.add("collation", or_null(s.collation));
   out.add("documents", status.documents).add("vectors", status.vectors);
   out.add("ready", status.ready).add("progress", status.progress());
   out.add("memory_bytes", status.memory_bytes).add("warnings", status.warnings);
 }
 
 } // namespace
+
+result<void> read_rules(json_node& list, std::vector<query_rule>& into) {
+  if (list.tag != json_node::kind::array) return wrong("rules", "must be an array");
+  for (std::size_t i = 0; i < list.children.size(); ++i)
+    if (auto read = read_rule(list.children[i], "rules[" + std::to_string(i) + "]", into.emplace_back());
+        !read)
+      return read;
+  return {};
+}
 
 result<collection_change> read_collection(json_node& body, const std::string& name) {
   if (const auto known = members(body, collection_members, "the body"); !known) return known.error();

@@ -11,6 +11,8 @@ namespace troupe::net {
 /// Reads the body of PUT /v1/collections/{name}, and checks it. It may be a collection_document(), whose
 /// members about the index are ignored. errc::invalid_argument.
 result<collection_change> read_collection(json_node& body, const std::string& name);
+/// Reads only its member `rules`, and does not check the limits.
+result<void> read_rules(json_node& list, std::vector<query_rule>& into);
 
 std::string collection_document(const collection_status& status);
 std::string collections_document(const collection_listing& listing);

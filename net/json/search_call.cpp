@@ -7,6 +7,7 @@
 #include "command/sort_text.hpp"
 #include "config/units.hpp"
 #include "net/json/members.hpp"
+#include "net/json/search_places.hpp"
 #include "net/json/text.hpp"
 
 #include <algorithm>
@@ -60,6 +61,12 @@ std::string set_number(search_call& call, std::string_view text) {
   return {};
 }
 
+std::string set_min_similarity(search_call& call, std::string_view text) {
+  call.search.auto_similarity = text == "auto";
+  if (call.search.auto_similarity) return {};
+  return set_number<&search_request::min_similarity>(call, text).empty() ? "" : "must be a number or auto";
+}
+
 std::string set_mode(search_call& call, std::string_view text) {
   if (text != "text" && text != "semantic" && text != "hybrid") return "must be text, semantic or hybrid";
   call.search.mode = text == "text"       ? search_mode::text
@@ -99,6 +106,10 @@ std::optional<std::string> typos_text(const json_node& node) {
 
 std::optional<std::string> highlights_text(const json_node& node) {
   return node.tag == kind::string && node.text == "html" ? std::optional{node.text} : std::nullopt;
+}
+
+std::optional<std::string> auto_text(const json_node& node) {
+  return node.tag == kind::string && node.text == "auto" ? std::optional{node.text} : std::nullopt;
 }
 
 std::optional<std::string> sort_text(const json_node& node) {
@@ -186,36 +197,30 @@ constexpr std::array scalars{
     scalar{"highlights", kind::boolean, set_highlights, highlights_text, ", or \"html\""},
     scalar{"text_weight", kind::number, set_number<&r::text_weight>},
     scalar{"vector_weight", kind::number, set_number<&r::vector_weight>},
-    scalar{"min_similarity", kind::number, set_number<&r::min_similarity>},
+    scalar{"min_similarity", kind::number, set_min_similarity, auto_text, ", or \"auto\""},
     scalar{"paged", kind::boolean, set_flag<&r::paged>},
     scalar{"cursor", kind::string, set_text<&r::cursor>},
     scalar{"collection", kind::string, set_words<&r::collection>},
     scalar{"distinct", kind::string, set_words<&r::distinct>},
     scalar{"relevant", kind::boolean, set_flag<&r::relevant>},
     scalar{"fill", kind::number, set_count<&r::fill>},
+    scalar{"collation", kind::string, set_words<&r::collation>},
 };
-constexpr std::size_t lists = 4; ///< fields, select, facets, vector
+constexpr std::size_t lists = 7; ///< and objects: the other members of a body
 /// Several searches have these in common.
 constexpr std::array<std::string_view, 4> common_members{"consistency", "min_revision", "timeout", "vectors"};
 
-/// "field" or "field:limit". Without a number after it, a colon belongs to the name.
-facet_request facet_of(std::string_view text) {
-  const auto colon = text.rfind(':');
-  if (colon != std::string_view::npos)
-    if (const auto limit = parse_u64(text.substr(colon + 1)); limit && *limit <= UINT32_MAX)
-      return {std::string{text.substr(0, colon)}, static_cast<std::uint32_t>(*limit)};
-  return {std::string{text}, facet_request{}.limit};
-}
-
 result<facet_request> facet_of(json_node& node, const std::string& where) {
-  if (node.tag == kind::string) return facet_of(node.text);
+  if (node.tag == kind::string) return read_facet(node.text);
   if (node.tag != kind::object)
     return wrong(where, "must be \"field\", \"field:limit\" or {\"field\",\"limit\"}");
-  auto found = members(node, std::array<std::string_view, 2>{"field", "limit"}, where);
+  auto found = members(node, std::array<std::string_view, 3>{"field", "limit", "query"}, where);
   if (!found) return found.error();
-  auto [field, limit] = *found;
+  auto [field, limit, query] = *found;
   if (!field || field->tag != kind::string) return wrong(where, "\"field\" must be a string");
   facet_request facet{std::move(field->text), facet_request{}.limit};
+  if (query && query->tag != kind::string) return wrong(where, "\"query\" must be a string");
+  if (query) facet.query = std::move(query->text);
   if (!limit) return facet;
   const auto number =
       limit->tag == kind::number ? parse_u64(without_zero_fraction(limit->text)) : std::nullopt;
@@ -265,7 +270,8 @@ result<void> read_member(const scalar& one, json_node& node, search_call& call) 
 
 result<void> read_search(json_node& root, search_call& call) {
   static constexpr auto known = [] {
-    std::array<std::string_view, lists + scalars.size()> names{"fields", "select", "facets", "vector"};
+    std::array<std::string_view, lists + scalars.size()> names{"fields", "select", "facets", "vector",
+                                                               "boost",  "near",   "box"};
     for (std::size_t i = 0; i < scalars.size(); ++i)
       names[lists + i] = scalars[i].name;
     return names;
@@ -277,6 +283,8 @@ result<void> read_search(json_node& root, search_call& call) {
       if (auto read = read_member(scalars[i], *node, call); !read) return read;
   if (auto read = read_names((*found)[0], "fields", call.search.fields); !read) return read;
   if (auto read = read_names((*found)[1], "select", call.search.select); !read) return read;
+  if (auto read = read_names((*found)[4], "boost", call.search.boosts); !read) return read;
+  if (auto read = read_places((*found)[5], (*found)[6], call.search); !read) return read;
   return read_lists((*found)[2], (*found)[3], call.search);
 }
 
@@ -308,6 +316,28 @@ result<std::vector<search_call>> read_searches(json_node& root, const search_cal
   return calls;
 }
 
+facet_request read_facet(std::string_view text) {
+  const auto colon = text.rfind(':');
+  if (colon != std::string_view::npos)
+    if (const auto limit = parse_u64(text.substr(colon + 1)); limit && *limit <= UINT32_MAX)
+      return {std::string{text.substr(0, colon)}, static_cast<std::uint32_t>(*limit)};
+  return {std::string{text}, facet_request{}.limit};
+}
+
+result<void> read_facet_query(std::string_view text, search_request& into) {
+  for (auto& facet : into.facets)
+    if (text.starts_with(facet.field + ':')) {
+      facet.query = text.substr(facet.field.size() + 1);
+      return {};
+    }
+  const auto colon = text.find(':');
+  if (colon == std::string_view::npos)
+    return error{errc::invalid_argument, "facet_query must be FIELD:TEXT, as in brand:moss"};
+  into.facets.push_back(
+      {std::string{text.substr(0, colon)}, facet_request{}.limit, std::string{text.substr(colon + 1)}});
+  return {};
+}
+
 search_view view_of(const search_call& call) {
   search_view view{call.search};
   view.html = call.html;
@@ -326,9 +356,13 @@ result<void> read_search(const std::function<std::optional<std::string_view>(std
   if (const auto given = parameter("select"))
     each_part(*given, [&](std::string_view path) { call.search.select.emplace_back(ascii::trimmed(path)); });
   if (const auto given = parameter("facets"))
-    each_part(*given,
-              [&](std::string_view facet) { call.search.facets.push_back(facet_of(ascii::trimmed(facet))); });
-  return {};
+    each_part(*given, [&](std::string_view facet) {
+      call.search.facets.push_back(read_facet(ascii::trimmed(facet)));
+    });
+  if (const auto given = parameter("facet_query"))
+    if (auto read = read_facet_query(*given, call.search); !read) return read;
+  if (const auto given = parameter("boost")) call.search.boosts.emplace_back(*given);
+  return read_places(parameter("near"), parameter("box"), call.search);
 }
 
 std::optional<search_result> check_json_search(const search_request& search) {

@@ -29,6 +29,9 @@ void add_explanation(json_writer& out, const search_explanation& why) {
   out.add("text_score", why.text_score).add("text_rank", or_null(why.text_rank));
   out.add("vector_score", why.vector_score).add("vector_rank", or_null(why.vector_rank));
   out.add("passage", why.passage);
+  if (!why.boosts.empty())
+    out.objects("boosts", why.boosts,
+                [&](auto& one) { out.add("boost", one.boost).add("factor", one.factor); });
 }
 
 void add_hit(json_writer& out, const search_view& view, const search_hit& hit) {
@@ -36,6 +39,8 @@ void add_hit(json_writer& out, const search_view& view, const search_hit& hit) {
   if (view.values && !(view.continued && hit.value.empty()))
     out.add("value", json_stored{hit.value.view(), hit.type});
   out.add("media_type", media_type_name(hit.type)).add("mod_revision", hit.mod_revision.value);
+  if (hit.distance) out.add("distance", *hit.distance);
+  if (hit.pinned) out.add("pinned", true);
   if (view.highlights)
     out.objects("highlights", hit.highlights, [&](auto& one) { add_snippet(out, one, view.html); });
   if (hit.explanation) out.member("explanation").object([&] { add_explanation(out, *hit.explanation); });
@@ -53,8 +58,8 @@ void add_facets(json_writer& out, const std::vector<facet_result>& facets) {
 void add_facet_stats(json_writer& out, const std::vector<facet_range>& ranges) {
   for (const auto& range : ranges)
     out.member(range.field).object([&] {
-      out.add("min", json_raw{to_text(json_number{range.min})});
-      out.add("max", json_raw{to_text(json_number{range.max})});
+      out.add("min", json_raw{range.min_text()});
+      out.add("max", json_raw{range.max_text()});
     });
 }
 

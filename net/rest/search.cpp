@@ -49,34 +49,40 @@ parsed<http_call> make_call(search_call&& call) {
   return http_call{std::move(call.search), call.timeout_ms, answer};
 }
 
-/// sort=a&sort=b is sort=a,b. Nothing if `sort` is not repeated.
-std::optional<http_target> with_one_sort(const http_target& target) {
-  const auto is_sort = [](const auto& parameter) { return parameter.first == "sort"; };
-  if (std::ranges::count_if(target.parameters, is_sort) < 2) return std::nullopt;
-  std::string keys;
+/// Leaves the first value of a parameter that may be repeated, and returns the others.
+std::vector<std::string> take_repeats(std::optional<http_target>& copy, const http_target& target,
+                                      std::string_view name) {
+  std::vector<std::string> values;
   for (const auto& parameter : target.parameters)
-    if (is_sort(parameter)) keys.append(keys.empty() ? "" : ",").append(parameter.second);
-  auto joined = target;
-  std::erase_if(joined.parameters, is_sort);
-  joined.parameters.emplace_back("sort", std::move(keys));
-  return joined;
+    if (parameter.first == name) values.push_back(parameter.second);
+  if (values.size() < 2) return {};
+  if (!copy) copy = target;
+  std::erase_if(copy->parameters, [&](const auto& parameter) { return parameter.first == name; });
+  copy->parameters.emplace_back(name, std::move(values.front()));
+  values.erase(values.begin());
+  return values;
 }
 
 parsed<http_call> get_search(route_request& request) {
-  const auto joined = with_one_sort(request.target);
-  const auto& target = joined ? *joined : request.target;
+  std::optional<http_target> once;
+  const auto further_boosts = take_repeats(once, request.target, "boost");
+  for (const auto& key : take_repeats(once, request.target, "sort")) // sort=a&sort=b is sort=a,b
+    once->parameters.back().second.append(",").append(key);
+  const auto& target = once ? *once : request.target;
   if (auto valid = check_parameters(
           target, {"q",          "mode",     "syntax",     "typos",       "as_you_type",   "sort",
                    "limit",      "offset",   "prefix",     "fields",      "filter",        "facets",
                    "timeout",    "values",   "highlights", "consistency", "min_revision",  "vectors",
                    "explain",    "paged",    "cursor",     "text_weight", "vector_weight", "min_similarity",
-                   "collection", "distinct", "select",     "relevant",    "fill"});
+                   "collection", "distinct", "select",     "relevant",    "fill",          "near",
+                   "box",        "boost",    "collation",  "facet_query"});
       !valid)
     return std::move(valid).response();
   auto call = default_search(request.options);
   const auto parameter = [&](std::string_view name) { return target.parameter(name); };
   if (auto read = read_search(parameter, call); !read)
     return problem(problems::bad_parameter, read.error().detail);
+  call.search.boosts.insert(call.search.boosts.end(), further_boosts.begin(), further_boosts.end());
   return make_call(std::move(call));
 }
 

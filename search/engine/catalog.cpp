@@ -23,21 +23,20 @@ std::vector<std::string> searched_names(const collection_settings& settings) {
   return names;
 }
 
-/// Weights, synonyms and the tie-breaking field only concern searches.
+std::vector<std::string> in_order(std::vector<std::string> names) {
+  std::ranges::sort(names);
+  return names;
+}
+
+/// The other settings only concern searches.
 bool indexed_alike(const collection& a, const collection& b) {
   if (&a == &b) return true;
   if (a.settings.prefix != b.settings.prefix || a.settings.index != b.settings.index) return false;
   return !a.settings.index ||
          (a.embedded_since == b.embedded_since && a.settings.language == b.settings.language &&
-          searched_names(a.settings) == searched_names(b.settings));
-}
-
-void configure_searches(engine& index, const collection_settings& settings) {
-  std::string rules;
-  for (const auto& rule : settings.synonyms)
-    rules.append(rule).push_back('\n');
-  index.set_synonyms(rules);
-  index.set_tie_break(settings.tie_break);
+          searched_names(a.settings) == searched_names(b.settings) &&
+          in_order(a.settings.html) == in_order(b.settings.html) &&
+          in_order(a.settings.geo) == in_order(b.settings.geo));
 }
 
 } // namespace
@@ -106,10 +105,12 @@ catalog::part catalog::make_part(const collection_table::row& of) {
   if (settings.text && !own.language.empty()) settings.text->words.language = own.language;
   settings.searched = searched_names(own);
   settings.embedded = own.embedded_fields;
+  settings.html = in_order(own.html);
+  settings.geo = in_order(own.geo);
   auto made = make_engine(std::move(settings), analyzers_);
   TROUPE_ASSERT(made.has_value(),
                 "the settings were checked, and libstemmer has the languages of collections");
-  configure_searches(*made, own);
+  made->configure(of);
   return {of, *std::move(made)};
 }
 
@@ -145,7 +146,7 @@ void catalog::use(const collection_table& collections) {
     if (is_built(*row)) {
       auto& built = parts_.at(prefix);
       if (built.of == row) continue;
-      if (built.index) configure_searches(*built.index, row->settings);
+      if (built.index) built.index->configure(row);
       built.of = row;
       continue;
     }
@@ -163,8 +164,7 @@ void catalog::check_rebuild() {
   const auto now = collections_at(rebuild_->at.prefix);
   if (auto& built = rebuild_->built) {
     if (now.size() != 1 || !indexed_alike(*built->of, *now.front())) return rebuild_.reset();
-    if (std::exchange(built->of, now.front()) != now.front())
-      configure_searches(*built->index, built->of->settings);
+    if (std::exchange(built->of, now.front()) != now.front()) built->index->configure(built->of);
   } else if (now != rebuild_->inside) {
     rest_.foreign.push_back(rebuild_->at.prefix);
     rebuild_.reset();

@@ -100,7 +100,7 @@ public:
                                             workspace* space = nullptr) const;
   void add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left,
                       const key_ranges* readable = nullptr, workspace* space = nullptr) const;
-  /// Whether the search concerns keys that were not indexed, and whose engine is not complete yet.
+  /// Whether the search concerns keys or points that were not indexed, and whose engine is not complete yet.
   bool lacks_values_for(const search_request& request, const key_ranges& readable) const;
   /// `sees_all`: also the collections of which no key is readable.
   collection_listing list(const collections_request& asked, const key_ranges& readable, bool sees_all) const;
@@ -174,6 +174,8 @@ private:
   std::vector<selected> select(const key_ranges& keys) const;
   merged_search::source source_of(const part& in, const search_request& request,
                                   const key_ranges* readable) const;
+  std::vector<merged_search::source> sources_of(const key_ranges& keys, const search_request& request,
+                                                const key_ranges* readable) const;
   collection_status status_of(const collection& wanted, const key_ranges& readable) const;
 
   engine_settings settings_;

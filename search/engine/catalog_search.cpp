@@ -34,6 +34,35 @@ std::optional<search_result> problem_with_collection(const search_request& reque
   return std::nullopt;
 }
 
+bool has_points_in(const collection_settings& settings, const std::string& field) {
+  return field.empty() ? !settings.geo.empty() : std::ranges::count(settings.geo, field) > 0;
+}
+
+/// Whether a collection with some of these keys has points in the fields that the search names.
+std::optional<search_result> problem_with_places(const search_request& request, const collection_table& table,
+                                                 const key_ranges& keys) {
+  const auto check = [&](const char* part, const std::string& field) -> std::optional<search_result> {
+    for (const auto& row : table.rows())
+      if (has_points_in(row->settings, field) && !keys.with_prefix(row->settings.prefix).empty())
+        return std::nullopt;
+    return bad_search(part, "no searched collection has " + (field.empty() ? "a field" : quoted_key(field)) +
+                                " in its setting geo");
+  };
+  if (request.near)
+    if (auto wrong = check("near", request.near->field)) return wrong;
+  return request.box ? check("box", request.box->field) : std::nullopt;
+}
+
+/// Returns whether it has left out any.
+bool keep_readable_keys(std::vector<query_rule>& rules, const key_ranges& readable) {
+  const auto is_hidden = [&](const std::string& key) { return !readable.contains(key); };
+  std::size_t erased = 0;
+  for (auto& rule : rules)
+    erased += std::erase_if(rule.pin, is_hidden) + std::erase_if(rule.hide, is_hidden);
+  std::erase_if(rules, [](const query_rule& rule) { return rule.pin.empty() && rule.hide.empty(); });
+  return erased > 0;
+}
+
 } // namespace
 
 std::optional<key_ranges> catalog::keys_of(const search_request& request, const key_ranges* readable) const {
@@ -95,16 +124,24 @@ merged_search::source catalog::source_of(const part& in, const search_request& r
   return out;
 }
 
+std::vector<merged_search::source> catalog::sources_of(const key_ranges& keys, const search_request& request,
+                                                       const key_ranges* readable) const {
+  std::vector<merged_search::source> sources;
+  for (const auto& one : select(keys))
+    sources.push_back(source_of(*one.in, request, readable));
+  return sources;
+}
+
 search_result catalog::search(const search_request& request, const key_ranges* readable,
                               workspace* space) const {
-  if (is_plain(request)) return rest_.index->search(request, readable, space);
+  if (is_plain(request) && !request.near && !request.box)
+    return rest_.index->search(request, readable, space);
   const auto keys = keys_of(request, readable);
   if (!keys) return bad_search("collection", "there is no collection " + quoted_key(request.collection));
   if (const auto* named = table_.named(request.collection))
     if (auto wrong = problem_with_collection(request, *named)) return *std::move(wrong);
-  std::vector<merged_search::source> sources;
-  for (const auto& one : select(*keys))
-    sources.push_back(source_of(*one.in, request, readable));
+  if (auto wrong = problem_with_places(request, table_, *keys)) return *std::move(wrong);
+  auto sources = sources_of(*keys, request, readable);
   // A search that can find nothing may still be wrong.
   if (sources.empty()) {
     const key_ranges none;
@@ -145,12 +182,27 @@ void catalog::add_highlights(const search_request& request, search_hit& hit, std
   const auto& owner = owner_of(hit.key);
   if (!owner.index || asks_for_all(request)) return;
   const auto source = source_of(owner, request, readable);
-  owner.index->add_highlights(source.request, hit, bytes_left, source.readable_keys(), space);
+  workspace own;
+  const known_elsewhere elsewhere = [&](std::uint32_t begin) {
+    const auto all = sources_of(keys_of(request, readable).value_or(key_ranges{}), request, readable);
+    return merged_search::known_in(all, space ? *space : own)(begin);
+  };
+  const bool is_merged =
+      request.collection.empty() && (!owner.of || !request.prefix.starts_with(owner.of->settings.prefix));
+  owner.index->add_highlights(source.request, hit, bytes_left, source.readable_keys(), space,
+                              is_merged ? &elsewhere : nullptr);
 }
 
 bool catalog::lacks_values_for(const search_request& request, const key_ranges& readable) const {
   if (settled_) return false;
   const auto keys = keys_of(request, &readable);
+  const auto lacks_points = [&](const collection_table::row& wanted) {
+    const auto& own = wanted->settings;
+    const auto& had = part_around(own.prefix).of;
+    return own.index && !own.geo.empty() && !keys->with_prefix(own.prefix).empty() &&
+           !(had && std::ranges::is_permutation(had->settings.geo, own.geo));
+  };
+  if (keys && (request.near || request.box) && std::ranges::any_of(table_.rows(), lacks_points)) return true;
   return keys && std::ranges::any_of(parts_, [&](const auto& one) {
            const auto& had = one.second.of->settings;
            if (had.index && (had.embed || !request.wait_vectors)) return false;
@@ -176,6 +228,10 @@ collection_status catalog::status_of(const collection& wanted, const key_ranges&
     if (out.warnings.size() < synonym_warnings_max)
       out.warnings.push_back("synonyms: rule " + std::to_string(problem.line) +
                              " is not used: " + problem.detail);
+  if (out.ready)
+    for (auto& warning :
+         newest->index->setting_warnings(covers_prefix(readable, prefix) ? nullptr : &readable))
+      out.warnings.push_back(std::move(warning));
   if (!covers_prefix(readable, prefix)) return out;
   const auto size = newest->index->size();
   out.built = is_filled ? size.documents : 0;
@@ -186,10 +242,15 @@ collection_status catalog::status_of(const collection& wanted, const key_ranges&
 collection_listing catalog::list(const collections_request& asked, const key_ranges& readable,
                                  bool sees_all) const {
   collection_listing out;
-  for (const auto& row : table_.rows())
-    if ((asked.name.empty() || asked.name == row->name) &&
-        (sees_all || !readable.with_prefix(row->settings.prefix).empty()))
-      out.collections.push_back(status_of(*row, readable));
+  for (const auto& row : table_.rows()) {
+    if ((!asked.name.empty() && asked.name != row->name) ||
+        (!sees_all && readable.with_prefix(row->settings.prefix).empty()))
+      continue;
+    auto& status = out.collections.emplace_back(status_of(*row, readable));
+    // Somebody who writes these settings back has to know.
+    if (keep_readable_keys(status.settings.rules, readable) && sees_all)
+      status.warnings.emplace_back("rules: the keys that you may not read are not shown");
+  }
   std::ranges::sort(out.collections, {}, &collection_status::name);
   return out;
 }

@@ -1,25 +1,36 @@
 #include "search/engine/chosen_fields.hpp"
 
+#include "search/words/html_text.hpp"
+#include "search/documents/points.hpp"
+
 #include <algorithm>
 
 namespace troupe::search {
 
-extracted extract(const document& d, std::span<const std::string> fields) {
+extracted extract(const document& d, std::span<const std::string> fields, std::span<const std::string> html,
+                  std::span<const std::string> geo) {
   auto content = extract(d);
+  if (!content.facts.empty()) add_points(d.value, geo, content.facts);
   if (!fields.empty())
     std::erase_if(content.texts, [&](const text_part& part) {
       return std::ranges::find(fields, part.field) == fields.end();
     });
+  if (html.empty()) return content;
+  for (auto& part : content.texts)
+    if (std::ranges::find(html, part.field) != html.end()) part.text = text_of_html(part.text);
+  std::erase_if(content.texts, [](const text_part& part) { return part.text.empty(); });
   return content;
 }
 
-std::string embeddable_text(const document& d, std::span<const std::string> fields) {
-  if (fields.empty()) return embeddable_text(d);
-  const auto content = extract(d);
+std::string embeddable_text(const document& d, std::span<const std::string> fields,
+                            std::span<const std::string> html) {
+  if (fields.empty() && html.empty()) return embeddable_text(d);
+  const auto content = extract(d, fields, html);
   std::string out;
-  for (const auto& field : fields)
+  for (std::size_t i = 0; i < std::max<std::size_t>(fields.size(), 1); ++i)
     for (const auto& part : content.texts)
-      if (!part.is_number && part.field == field) out.append(out.empty() ? "" : ". ").append(part.text);
+      if (!part.is_number && (fields.empty() || part.field == fields[i]))
+        out.append(out.empty() ? "" : ". ").append(part.text);
   return out;
 }
 

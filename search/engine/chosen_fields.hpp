@@ -10,8 +10,11 @@
 namespace troupe::search {
 
 /// As extract(d), without the texts of other fields. Their facts stay, for filters, facets and sorting.
-extracted extract(const document& d, std::span<const std::string> fields);
+/// The fields in `html` lose their markup, and those in `geo` get their points.
+extracted extract(const document& d, std::span<const std::string> fields,
+                  std::span<const std::string> html = {}, std::span<const std::string> geo = {});
 /// As embeddable_text(d), with the strings of these fields in the order of `fields`.
-std::string embeddable_text(const document& d, std::span<const std::string> fields);
+std::string embeddable_text(const document& d, std::span<const std::string> fields,
+                            std::span<const std::string> html = {});
 
 } // namespace troupe::search

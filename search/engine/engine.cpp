@@ -111,6 +111,17 @@ void engine::set_tie_break(std::optional<sort_key> key) {
   impl_->settings.tie_break = std::move(key);
 }
 
+void engine::configure(std::shared_ptr<const collection> of) {
+  auto& i = *impl_;
+  std::string lines;
+  for (const auto& rule : of->settings.synonyms)
+    lines.append(rule).push_back('\n');
+  set_synonyms(lines);
+  set_tie_break(of->settings.tie_break);
+  if (i.text) i.rules = {of->settings.rules, i.text->words()};
+  i.of = std::move(of);
+}
+
 std::span<const synonym_problem> engine::synonym_problems() const {
   if (!impl_->synonym_rules) return {};
   return impl_->synonym_rules->problems();

@@ -5,6 +5,7 @@
 
 #include "base/blob.hpp"
 #include "base/file.hpp"
+#include "command/collection_table.hpp"
 #include "command/key_ranges.hpp"
 #include "command/search.hpp"
 #include "command/vectors.hpp"
@@ -34,6 +35,8 @@ struct engine_settings {
   std::vector<std::string> searched = {}; ///< the only fields whose words are indexed; empty: all texts
   std::vector<std::string> embedded = {}; ///< the fields that passages refer to; empty: all texts
   std::optional<sort_key> tie_break = {}; ///< orders hits that are otherwise equal, before their keys do
+  std::vector<std::string> html = {};     ///< as in collection_settings
+  std::vector<std::string> geo = {};
 };
 
 /// Bytes of texts in which one answer marks words; hits beyond that have no highlights.
@@ -66,6 +69,12 @@ public:
   /// For an engine whose scope has no synonyms' key. These rules are for all callers.
   void set_synonyms(std::string_view rules);
   void set_tie_break(std::optional<sort_key> key);
+  /// Takes what only concerns searches from a collection: synonyms, tie-break, parts of words, boosts, rules
+  /// and collation.
+  void configure(std::shared_ptr<const collection> of);
+  /// Of those settings and the fields, as far as these values show that they do not work as they were meant
+  /// to.
+  std::vector<std::string> setting_warnings(const key_ranges* readable) const;
   /// Lines of the synonyms that are not used.
   std::span<const synonym_problem> synonym_problems() const;
   /// The mod_revision of the indexed value, or of the synonyms; nothing when the key is not indexed.
@@ -134,11 +143,15 @@ public:
                                             const key_ranges* readable = nullptr,
                                             workspace* space = nullptr) const;
 
+  /// Where the words of a plain query begin that a readable value has.
+  std::vector<std::uint32_t> known_words(const search_request& request, const key_ranges* readable,
+                                         workspace& space) const;
   /// Fills in the highlights of a hit that was found without them: marks the words of the request's query in
   /// the value that the hit holds, even if the engine holds a newer one by now. `bytes_left` is the number of
   /// bytes of texts that may still be read; the call reduces it.
   void add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left,
-                      const key_ranges* readable = nullptr, workspace* space = nullptr) const;
+                      const key_ranges* readable = nullptr, workspace* space = nullptr,
+                      const known_elsewhere* elsewhere = nullptr) const;
 
   struct sizes {
     std::uint64_t documents = 0;

@@ -3,29 +3,31 @@
 #include "search/engine/engine_impl.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 namespace troupe::search {
 
 bool engine::impl::plan::wants_relevant() const {
-  return (request.relevant || !order.empty()) && !request.min_similarity;
+  return (request.relevant || !order.empty()) && !has_floor();
 }
 
 /// The nearest documents, best first. If far ones are left out it also sets `near`.
 result<std::vector<engine::impl::ranked>> engine::impl::vector_hits(plan& p, std::size_t depth) const {
   // What is relevant does not depend on the filter, or a facet would not find as many as it has counted.
   std::optional<doc_set> passing;
-  if (p.filter && !p.wants_relevant()) passing = documents_of(*p.among, slots(), p.pacing);
+  if (p.is_filtered && !p.wants_relevant()) passing = documents_of(*p.among, slots(), p.pacing);
   const auto* allowed = passing ? &*passing : p.allowed();
   if (p.wants_relevant()) depth = fusion_depth;
   // What a walk through the graph misses depends on all vectors in it.
   auto found = p.restricted ? vectors->search_exactly(p.request.vector, depth, allowed, p.pacing)
                             : vectors->search(p.request.vector, depth, allowed, p.pacing, &p.space.walk());
   if (!found) return found.error();
-  if (p.request.min_similarity || p.wants_relevant()) {
+  if (p.has_floor() || p.wants_relevant()) {
     const auto middle = found->empty() ? 0 : (found->front().score + found->back().score) / 2;
-    const auto least = p.request.min_similarity.value_or(middle);
+    const auto least = p.request.auto_similarity ? estimated_floor(p).value_or(-HUGE_VAL)
+                                                 : p.request.min_similarity.value_or(middle);
     std::erase_if(*found, [&](const vector_hit& hit) {
-      return hit.score < least || (p.filter && !p.among->contains(slot_of(hit.doc)));
+      return hit.score < least || (p.is_filtered && !p.among->contains(slot_of(hit.doc)));
     });
     p.near.emplace();
     for (auto& each : *found)
@@ -46,7 +48,7 @@ result<std::vector<engine::impl::ranked>> engine::impl::vector_hits(plan& p, std
 doc_set engine::impl::found_by_meaning(const plan& p) const {
   if (p.near) return *p.near;
   auto near = vectors->contained();
-  if (p.filter)
+  if (p.is_filtered)
     near.intersect(documents_of(*p.among, slots(), p.pacing));
   else if (const auto* allowed = p.allowed())
     near.intersect(*allowed);
@@ -115,7 +117,8 @@ std::vector<engine::impl::ranked> engine::impl::fused(const plan& p, std::vector
   const auto farthest =
       others.empty() ? 0 : others[std::min<std::size_t>(others.size(), fusion_depth) - 1].vector_score;
   for (auto& r : texts)
-    r.score = fused_score(p.request, r, r.is_whole ? most_of_wholes : most, nearest, farthest);
+    r.score =
+        boosted(p, r.doc, fused_score(p.request, r, r.is_whole ? most_of_wholes : most, nearest, farthest));
   if (p.order.empty()) sort_hits(p, texts);
   return texts;
 }

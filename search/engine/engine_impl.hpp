@@ -2,11 +2,17 @@
 
 // Private implementation of `engine`; only its .cpp files include this header.
 
+#include "search/engine/chosen_fields.hpp"
 #include "search/engine/corpus.hpp"
 #include "search/engine/engine.hpp"
+#include "search/engine/query_rules.hpp"
+#include "search/engine/typed_query.hpp"
 #include "search/engine/workspace.hpp"
+#include "search/text/columns/collation.hpp"
 #include "search/text/columns/field_counts.hpp"
+#include "search/text/columns/field_places.hpp"
 #include "search/text/columns/leading_slots.hpp"
+#include "search/text/columns/score_boosts.hpp"
 #include "search/text/columns/sort_value.hpp"
 #include "search/words/query_tree.hpp"
 
@@ -34,7 +40,15 @@ struct engine::impl {
     bool has_all_words = false;                ///< see mark_all_words()
     std::vector<sort_value> order_values = {}; ///< for each of plan::keys
     sort_value group = {};                     ///< its value for `distinct`, if it has one
+    std::uint32_t pin = 0;                     ///< its place among the pinned hits, from 1; 0: it is none
+
+    bool is_pinned_before(const ranked& other) const {
+      return pin != 0 && (other.pin == 0 || pin < other.pin);
+    }
   };
+  /// Returns the first hits of a set, at most so many.
+  using hit_finder = std::function<std::vector<ranked>(const slot_set&, std::size_t)>;
+
   /// A request with its parsed query and filter.
   struct plan {
     plan(const impl& engine, const search_request& asked, const key_ranges* readable, workspace& used);
@@ -55,6 +69,8 @@ struct engine::impl {
     std::optional<doc_set> within;   ///< readable documents with the prefix; none: all of the view
     std::optional<slot_set>
         among;                   ///< those that pass the filter too; none: all of the view, or no text index
+    bool is_filtered = false;    ///< by the filter, a place, or a rule that hides
+    std::optional<slot_set> unfiltered; ///< what `among` was before that
     std::optional<doc_set> near; ///< found by meaning; none: all that have a vector
     std::optional<query_node> all_words; ///< plain, if `query` finds values with only some of them
     std::optional<query_node> whole;     ///< plain, hybrid: finds values of which a text is the query itself
@@ -64,16 +80,25 @@ struct engine::impl {
     std::vector<sort_key> order;           ///< as asked; empty: by score
     /// What the hits are ordered by before their keys: `order` and the tie-break. Empty: by score.
     std::vector<sort_key> keys;
+    std::optional<collation> alphabet;  ///< of the keys
+    std::optional<field_places> places; ///< in the field of search_request::near
+    std::optional<score_boosts> boosts;
+    std::vector<query_node> boost_conditions; ///< of the request
+    std::vector<doc_id> pinned;               ///< in their order; all pass the filter
+    const known_elsewhere* elsewhere = nullptr;
     mutable std::size_t highlight_bytes = highlight_bytes_max; ///< of texts that may still be read
 
     /// The documents that may be found, but for the filter; null: all.
     const doc_set* allowed() const { return within ? &*within : view ? view->visible_documents() : nullptr; }
     /// Asks the text index for those of them that pass the filter and match.
     text_request matching(const query_node& wanted) const;
+    /// The same for the values that search_request::fill counts.
+    text_request counted_for_fill(const query_node& wanted) const;
     std::size_t depth() const { return std::size_t{request.offset} + request.limit; }
     bool has_scores() const;
     /// Whether values that are far in meaning are left out by the range of the similarities.
     bool wants_relevant() const;
+    bool has_floor() const { return request.min_similarity || request.auto_similarity; }
   };
 
   // engine.cpp
@@ -126,19 +151,36 @@ struct engine::impl {
                                     std::span<const scored_doc> scored) const;
   /// Sets ranked::order_values, and sorts by them and by key.
   void sort_hits(const plan& p, std::vector<ranked>& hits) const;
-  /// The first hit of each group, up to plan::depth(). first(left, n) returns the first n hits of a set.
-  std::vector<ranked>
-  first_of_groups(const plan& p, slot_set left, const slot_groups& groups,
-                  const std::function<std::vector<ranked>(const slot_set&, std::size_t)>& first) const;
+  /// The first hit of each group, up to plan::depth().
+  std::vector<ranked> first_of_groups(const plan& p, slot_set left, const slot_groups& groups,
+                                      const hit_finder& first) const;
   void narrow(const plan& p, const sort_key& key, std::span<const scored_doc> scored,
               slot_choice& choice) const;
   void choose_by_key(const plan& p, slot_choice& choice) const;
+
+  // engine_options.cpp
+  /// Call before the filter changes plan::among. Returns that set.
+  slot_set& begin_filter(plan& p) const;
+  void apply_places(plan& p) const;
+  std::optional<search_result> read_boosts(plan& p) const;
+  /// For semantic and hybrid scores.
+  double boosted(const plan& p, doc_id d, double score) const;
+  /// Call when the filter is complete.
+  void apply_rules(plan& p) const;
+  /// As `first` does, but with the pinned hits in front.
+  std::vector<ranked> pinned_first(const plan& p, slot_set among, std::size_t depth,
+                                   const hit_finder& first) const;
+
+  // engine_setting_warnings.cpp
+  /// Those that name the collection. Unlike warnings(), they count if one engine of a search has them.
+  std::vector<std::string> collection_warnings(const plan& p, bool found_nothing) const;
 
   // engine_warnings.cpp
   /// Precondition: there is a text index.
   std::vector<std::string> warnings(const plan& p) const;
 
   // engine_plain.cpp
+  typed_query read_typed(const plan& p, bool corrects = true) const;
   /// Sets the query so that its words are marked in hits that were found otherwise.
   void mark_typed_words(plan& p) const;
   /// Sets what a plain query has to match. Call when `among` is known.
@@ -148,6 +190,8 @@ struct engine::impl {
 
   // engine_fusion.cpp
   result<std::vector<ranked>> vector_hits(plan& p, std::size_t depth) const;
+  /// For search_request::auto_similarity; none if there are too few vectors to tell.
+  std::optional<double> estimated_floor(const plan& p) const;
   /// The documents that vector_hits() has chosen from.
   doc_set found_by_meaning(const plan& p) const;
   void join(const plan& p, std::vector<ranked>& texts, const std::vector<ranked>& others) const;
@@ -179,6 +223,9 @@ struct engine::impl {
     return {e.key, e.value.view(), e.type, e.mod_revision};
   }
 
+  extracted content_of(doc_id d) const {
+    return extract(document_of(d), settings.searched, settings.html, settings.geo);
+  }
   void forget_caches() { cache_owner = std::make_shared<char>(); }
   // Precondition: there is a text index.
   const slot_table& slots() const { return text->inverted().slots(); }
@@ -188,6 +235,8 @@ struct engine::impl {
   vector_tie_break by_key() const { return {corpus::key_of, &docs}; }
 
   engine_settings settings;
+  std::shared_ptr<const collection> of; ///< null: the keys outside of collections
+  query_rules rules;
   corpus docs;
   std::optional<text_index> text;
   /// Of what workspaces remember of `text` and of the synonyms; see forget_caches().

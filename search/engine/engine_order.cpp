@@ -42,9 +42,17 @@ std::optional<search_result> read_order(const search_request& request, const kno
 std::optional<search_result> engine::impl::choose_order(plan& p) const {
   if (auto wrong = read_order(p.request, {text->inverted(), p.view}, p.order)) return wrong;
   p.keys = p.order;
-  if (!settings.tie_break) return std::nullopt;
-  if (p.keys.empty()) p.keys.push_back({std::string{sort_by_score}, true});
-  p.keys.push_back(*settings.tie_break);
+  if (settings.tie_break) {
+    if (p.keys.empty()) p.keys.push_back({std::string{sort_by_score}, true});
+    p.keys.push_back(*settings.tie_break);
+  }
+  if (const auto& asked = p.request.collation; !asked.empty()) {
+    p.alphabet = collation::of_language(asked);
+    if (!p.alphabet) return bad_search("collation", quoted_key(asked) + " is no known language");
+  } else if (of && !of->settings.collation.empty() && !p.keys.empty()) {
+    p.alphabet = collation::of_language(of->settings.collation);
+    if (!p.alphabet) p.alphabet = collation::of_language(collation::common);
+  }
   return std::nullopt;
 }
 
@@ -54,8 +62,10 @@ bool engine::impl::plan::has_scores() const {
 
 void engine::impl::narrow(const plan& p, const sort_key& key, std::span<const scored_doc> scored,
                           slot_choice& choice) const {
+  if (key.field == sort_by_distance)
+    return p.places->narrow_by_distance(*p.request.near, key.descending, choice);
   if (!is_score(key) && key.field != sort_by_revision)
-    return narrow_by_field(text->inverted(), p.pacing, key, choice);
+    return narrow_by_field(text->inverted(), p.pacing, key, choice, p.alphabet ? &*p.alphabet : nullptr);
   if (is_score(key) && scored.empty()) return;
   leading_slots<double> leading{choice.wanted, key.descending};
   auto next = scored.begin();
@@ -89,12 +99,18 @@ void engine::impl::sort_hits(const plan& p, std::vector<ranked>& hits) const {
       const auto revision = static_cast<double>(docs.at(r.doc).mod_revision.value);
       if (is_score(key) || key.field == sort_by_revision)
         r.order_values.push_back({sort_value::kind::number, is_score(key) ? r.score : revision});
+      else if (key.field != sort_by_distance)
+        r.order_values.push_back(sort_value_of(text->inverted(), p.pacing, key, slot_of(r.doc),
+                                               p.alphabet ? &*p.alphabet : nullptr));
+      else if (const auto metres = p.places->distance_of(slot_of(r.doc), *p.request.near))
+        r.order_values.push_back({sort_value::kind::number, *metres});
       else
-        r.order_values.push_back(sort_value_of(text->inverted(), p.pacing, key, slot_of(r.doc)));
+        r.order_values.emplace_back();
     }
   }
   std::sort(hits.begin(), hits.end(), [&](const ranked& a, const ranked& b) {
     p.pacing.spend(40);
+    if (a.pin != b.pin) return a.is_pinned_before(b);
     if (p.keys.empty() && a.score != b.score) return a.score > b.score;
     for (std::size_t i = 0; i < p.keys.size(); ++i)
       if (const auto order = compare(a.order_values[i], b.order_values[i], p.keys[i].descending);
@@ -133,13 +149,14 @@ std::vector<engine::impl::ranked> engine::impl::first_matches(const plan& p, con
   const bool by_score = is_score(p.keys.front()) && p.keys.front().descending;
   text_answer scored;
   slot_set found(slots().end());
-  if (p.has_scores() && p.query->tag != query_node::type::everything) {
+  if (p.has_scores() && (p.boosts || p.query->tag != query_node::type::everything)) {
     if (!by_score) ask.hits_max = SIZE_MAX;
     scored = text->best_with_ties(ask);
     for (const auto& one : scored.hits) {
       p.pacing.spend(5);
       found.insert(slot_of(one.doc));
     }
+    if (among != nullptr && !by_score) found = *among; // pinned values need not match
     total = scored.total;
   } else {
     found = among != nullptr ? *among : text->slots_matching(ask);
@@ -155,9 +172,9 @@ std::vector<engine::impl::ranked> engine::impl::first_matches(const plan& p, con
 }
 
 /// Each round leaves out the groups that are found already, so a large group costs one round.
-std::vector<engine::impl::ranked> engine::impl::first_of_groups(
-    const plan& p, slot_set left, const slot_groups& groups,
-    const std::function<std::vector<ranked>(const slot_set&, std::size_t)>& first) const {
+std::vector<engine::impl::ranked> engine::impl::first_of_groups(const plan& p, slot_set left,
+                                                                const slot_groups& groups,
+                                                                const hit_finder& first) const {
   std::vector<ranked> hits;
   std::vector<bool> seen(groups.count() + 1);
   for (auto round = 4 * p.depth();; round *= 4) {

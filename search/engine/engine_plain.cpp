@@ -1,7 +1,6 @@
 // Plain queries: all words first, and any of them where that does not fill the page.
 
 #include "search/engine/engine_impl.hpp"
-#include "search/engine/typed_query.hpp"
 
 #include <algorithm>
 
@@ -14,17 +13,19 @@ using type = query_node::type;
 /// Of a corrected word among partial matches: it may have been right, and just not in any document.
 constexpr double guessed_word_weight = 0.5;
 
-query_node prefer(query_node found, query_node preferred) {
-  std::vector<query_node> children;
-  children.push_back(std::move(found));
-  children.push_back(std::move(preferred));
-  return group_of(type::preferred, std::move(children));
-}
-
 } // namespace
 
+typed_query engine::impl::read_typed(const plan& p, bool corrects) const {
+  query_context context{p.synonym_rules, {}, p.elsewhere, corrects};
+  if (of)
+    for (const auto& field : of->settings.infix)
+      if (p.fields.empty() || std::ranges::count(p.fields, field, &weighted_field::name) > 0)
+        context.infix_fields.push_back(field);
+  return {p.request, *text, *p.caches->words, *p.view, context};
+}
+
 void engine::impl::mark_typed_words(plan& p) const {
-  auto words = typed_query{p.request, *text, *p.caches->words, *p.view, p.synonym_rules}.words();
+  auto words = read_typed(p).words();
   if (!words.empty()) p.query = group_of(type::any_of, std::move(words));
 }
 
@@ -34,11 +35,17 @@ std::vector<mistyped_word> engine::mistyped_words(const search_request& request,
   if (!i.text || !request.typos || request.syntax != search_syntax::plain) return {};
   workspace own;
   const impl::plan p{i, request, readable, space ? *space : own};
-  return typed_query{request, *i.text, *p.caches->words, *p.view, p.synonym_rules}.mistyped();
+  return i.read_typed(p).mistyped();
+}
+
+std::vector<std::uint32_t> engine::known_words(const search_request& request, const key_ranges* readable,
+                                               workspace& space) const {
+  if (!impl_->text) return {};
+  return impl_->read_typed({*impl_, request, readable, space}, false).known();
 }
 
 void engine::impl::find_typed_words(plan& p) const {
-  const typed_query typed{p.request, *text, *p.caches->words, *p.view, p.synonym_rules};
+  const auto typed = read_typed(p);
   auto words = typed.words();
   if (words.empty()) {
     p.query.emplace().tag = type::nothing;
@@ -49,26 +56,29 @@ void engine::impl::find_typed_words(plan& p) const {
   // A text that is only a guess must not come before what the model finds.
   if (p.request.mode == search_mode::hybrid) p.whole = typed.whole_texts(false);
   const auto finds = [&](const query_node& wanted, std::size_t count) {
-    auto ask = p.matching(wanted);
-    ask.fields = &p.fields;
-    return count == 0 || text->matches_at_least(ask, count);
+    return count == 0 || text->matches_at_least(p.counted_for_fill(wanted), count);
   };
   auto all = group_of(type::all_of, words);
-  if (words.size() == 1 || finds(all, fill_of(p.request))) {
-    p.query = prefer(std::move(all), typed.whole_texts(true));
+  if (words.size() == 1 || !typed.has_content_words() || finds(all, fill_of(p.request))) {
+    p.query = pair_of(type::preferred, std::move(all), typed.whole_texts(true));
     return;
   }
   p.all_words = std::move(all);
   auto some = typed.telling_words();
   if (std::ranges::none_of(some, [&](const query_node& n) { return !n.guessed && finds(n, 1); }))
-    some = std::move(words);
+    some = typed.content_words();
+  const bool lacks_words = some.size() < words.size();
   for (auto& word : some)
     if (word.guessed) word.weight *= guessed_word_weight;
   auto any = group_of(type::any_of, std::move(some));
   any.more_first = true;
   // In a hybrid search the values that have all words need not come first.
   any.all_first = p.request.mode == search_mode::text;
-  p.query = prefer(std::move(any), typed.whole_texts(true));
+  p.query = pair_of(type::preferred, std::move(any), typed.whole_texts(true));
+  if (!lacks_words || p.request.mode != search_mode::text) return;
+  // The words that make no partial match still decide what comes first.
+  auto& complete = p.query->children.emplace_back(*p.all_words);
+  complete.all_first = complete.unmarked = true;
 }
 
 void engine::impl::mark_all_words(const plan& p, std::span<ranked> hits) const {

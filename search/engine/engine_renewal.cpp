@@ -3,7 +3,6 @@
 // had. So when little of the former content is left, the text index is built again, beside the one that
 // answers.
 
-#include "search/engine/chosen_fields.hpp"
 #include "search/engine/engine_impl.hpp"
 
 namespace troupe::search {
@@ -20,7 +19,7 @@ constexpr std::size_t renewal_document_work = 64;
 } // namespace
 
 void engine::impl::index_text(doc_id d, const blob& replaced) {
-  const auto content = extract(document_of(d), settings.searched);
+  const auto content = content_of(d);
   text->put(d, content, docs.at(d).value, replaced);
   if (renewal && d < renewal->next) renewal->index.put(d, content, docs.at(d).value, replaced);
 }
@@ -32,9 +31,8 @@ bool engine::impl::fill_renewal() {
   for (std::size_t work = 0; next < docs.limit(); ++next, ++work) {
     if (work > renewal_work) return false;
     if (!docs.contains(next)) continue;
-    const auto one = document_of(next);
-    index.put(next, extract(one, settings.searched), docs.at(next).value);
-    work += renewal_document_work + one.value.size();
+    index.put(next, content_of(next), docs.at(next).value);
+    work += renewal_document_work + docs.at(next).value.size();
   }
   return true;
 }

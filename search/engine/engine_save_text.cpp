@@ -38,6 +38,10 @@ std::string analysis_of_sample(analyzer& words) {
       print.bytes(words.stem(t.word));
     }
   }
+  // Only the indexes of the languages that have these are built again.
+  words.analyze("habitación qualité informações città pàgina ştiinţă aistíocht", tokens);
+  for (const auto& t : tokens)
+    if (!t.second_term.empty()) print.bytes(t.second_term);
   for (const auto& fact : content.facts)
     print.bytes(fact.field + fact.keyword + to_text(fact.number));
   for (const auto limit :
@@ -55,6 +59,9 @@ std::vector<engine::text_dependency> engine::text_dependencies() const {
   std::string fields;
   for (const auto& name : settings.searched)
     fields += (fields.empty() ? "" : ",") + std::to_string(name.size()) + ":" + name;
+  for (const auto& [kind, names] : {std::pair{";html ", &settings.html}, {";geo ", &settings.geo}})
+    for (const auto& name : *names)
+      fields += kind + std::to_string(name.size()) + ":" + name;
   return {{"language", settings.text->words.language},
           {"fold_accents", settings.text->words.fold_accents ? "true" : "false"},
           {"fields", std::move(fields)},

@@ -1,8 +1,8 @@
 #include "command/check_search.hpp"
 #include "command/limits.hpp"
 #include "search/documents/selection.hpp"
-#include "search/engine/chosen_fields.hpp"
 #include "search/engine/engine_impl.hpp"
+#include "search/engine/facet_query.hpp"
 #include "search/engine/passage_snippet.hpp"
 #include "search/text/highlighter.hpp"
 #include "search/text/known_fields.hpp"
@@ -72,6 +72,15 @@ text_request engine::impl::plan::matching(const query_node& wanted) const {
   return ask;
 }
 
+/// By default it does not depend on the filter, or a facet's filter would find more than it has counted.
+text_request engine::impl::plan::counted_for_fill(const query_node& wanted) const {
+  auto ask = matching(wanted);
+  ask.fields = &fields;
+  if (is_filtered && (!request.fill || request.fill_before_filter))
+    ask.among = unfiltered ? &*unfiltered : nullptr;
+  return ask;
+}
+
 /// Marks the words of the query in the document, in the fields that the request names.
 std::vector<search_snippet> engine::impl::marked_words(const plan& p, const document& d,
                                                        const query_node& query,
@@ -79,7 +88,7 @@ std::vector<search_snippet> engine::impl::marked_words(const plan& p, const docu
   if (bytes_left == 0) return {};
   const auto& request = p.request;
   p.pacing.spend(2'000 + (30 + 10 * nodes_in(query)) * std::min(d.value.size(), bytes_left));
-  auto content = extract(d, settings.searched);
+  auto content = extract(d, settings.searched, settings.html);
   if (!request.fields.empty())
     std::erase_if(content.texts, [&](const search::text_part& part) {
       return std::ranges::none_of(request.fields,
@@ -102,6 +111,11 @@ std::optional<search_result> engine::impl::problem_with(const search_request& re
     return bad_search("facets", "facets need the text index, which this node does not keep");
   if (!text && !request.distinct.empty())
     return bad_search("distinct", "it needs the text index, which this node does not keep");
+  if (!text && (request.near || request.box || !request.boosts.empty()))
+    return bad_search(request.near  ? "near"
+                      : request.box ? "box"
+                                    : "boost",
+                      "it needs the text index, which this node does not keep");
   if (wants_vectors(request) && request.vector.empty())
     return bad_search("vector", "this mode needs a query vector");
   return std::nullopt;
@@ -139,11 +153,15 @@ std::optional<search_result> engine::impl::parse(plan& p) const {
     if (auto wrong = std::get_if<query_problem>(&filter)) return bad_syntax("filter", *wrong);
     p.filter = std::get<query_node>(std::move(filter));
     drop_conditions_without_field(*p.filter, {text->inverted(), p.view});
-    p.among = text->slots_matching(p.matching(*p.filter));
+    p.unfiltered = std::exchange(p.among, text->slots_matching(p.matching(*p.filter)));
+    p.is_filtered = true;
   }
-  if (text)
-    if (auto wrong = choose_order(p)) return wrong;
-  if (!text || !is_plain || finds_all || request.query.empty()) return std::nullopt;
+  if (!text) return std::nullopt;
+  apply_places(p);
+  apply_rules(p);
+  if (auto wrong = choose_order(p)) return wrong;
+  if (auto wrong = read_boosts(p)) return wrong;
+  if (!is_plain || finds_all || request.query.empty()) return std::nullopt;
   if (wants_text(request))
     find_typed_words(p);
   else if (request.highlights)
@@ -157,6 +175,7 @@ text_request engine::impl::text_part(const plan& p, std::size_t hits_max) const 
   ask.hits_max = hits_max;
   ask.key_of = corpus::key_of;
   ask.keys = &docs;
+  if (p.boosts && !wants_vectors(p.request)) ask.boosts = &*p.boosts;
   return ask;
 }
 
@@ -181,15 +200,24 @@ std::vector<engine::impl::ranked> engine::impl::text_hits(const text_request& as
 slot_set engine::impl::found_by(const plan& p) const {
   auto found = wants_text(p.request) ? text->slots_matching(text_part(p, 0)) : slot_set(slots().end());
   if (wants_vectors(p.request)) found.unite(slots_of(found_by_meaning(p), slots(), p.pacing));
+  for (const auto d : p.pinned)
+    found.insert(slot_of(d));
   return found;
 }
 
 void engine::impl::add_facets(const plan& p, const slot_set& found, const slot_groups* groups,
                               search_result& out) const {
   for (auto& facet : p.request.facets) {
-    auto counts = count_facet(text->inverted(), p.pacing, facet.field, found, facet.limit, groups);
+    std::function<bool(std::string_view)> is_listed;
+    if (!facet.query.empty()) is_listed = facet_query{facet.query, *p.caches->words, p.pacing};
+    auto counts = count_facet(text->inverted(), p.pacing, facet.field, found, facet.limit, groups, is_listed);
     out.facets.push_back({facet.field, std::move(counts.values)});
-    if (counts.range) out.facet_stats.push_back({facet.field, counts.range->first, counts.range->second});
+    if (!counts.range) continue;
+    const auto exact = [](json_number number) {
+      return number.beyond != 0 ? to_text(number) : std::string{};
+    };
+    const auto [least, most] = *counts.range;
+    out.facet_stats.push_back({facet.field, least.nearest, most.nearest, exact(least), exact(most)});
   }
 }
 
@@ -200,8 +228,8 @@ std::vector<search_snippet> engine::impl::highlights(const plan& p, const ranked
     if (!marked.empty()) return marked;
   }
   if (r.vector_rank == 0 || r.passage >= value_embeddings[r.doc].passages.size()) return {};
-  auto near =
-      passage_snippet(embeddable_text(d, settings.embedded), value_embeddings[r.doc].passages[r.passage]);
+  auto near = passage_snippet(embeddable_text(d, settings.embedded, settings.html),
+                              value_embeddings[r.doc].passages[r.passage]);
   if (!near) return {};
   return {std::move(*near)};
 }
@@ -213,6 +241,8 @@ search_hit engine::impl::hit_of(const plan& p, const ranked& r) const {
   hit.mod_revision = e.mod_revision;
   hit.type = e.type;
   hit.score = r.score;
+  hit.pinned = r.pin != 0;
+  if (p.places) hit.distance = p.places->distance_of(slot_of(r.doc), *p.request.near);
   if (p.request.values) {
     hit.value = e.value;
     p.pacing.spend(p.request.select.empty() ? 100 : 5 * e.value.size());
@@ -237,6 +267,9 @@ void engine::impl::explain(const plan& p, std::span<const ranked> ranks,
     why.vector_score = ranks[i].vector_score;
     why.vector_rank = ranks[i].vector_rank;
     why.passage = ranks[i].passage;
+    if (!p.boosts || (ranks[i].pin != 0 && ranks[i].score == 0)) continue;
+    why.boosts = p.boosts->explain(slot_of(ranks[i].doc));
+    if (!wants_vectors(p.request)) why.text_score /= p.boosts->factor(slot_of(ranks[i].doc));
   }
 }
 
@@ -246,7 +279,7 @@ std::vector<engine::impl::ranked> engine::impl::rank_among(plan& p, std::size_t 
   const bool is_grouped = !request.distinct.empty();
   std::vector<ranked> hits;
   if (wants_vectors(request)) {
-    const bool is_deep = wants_text(request) || request.min_similarity || is_grouped;
+    const bool is_deep = wants_text(request) || p.has_floor() || is_grouped || p.boosts || !p.pinned.empty();
     const auto depth = is_deep ? std::max(p.depth(), candidates) : p.depth();
     auto near = vector_hits(p, depth);
     if (!near) {
@@ -255,14 +288,24 @@ std::vector<engine::impl::ranked> engine::impl::rank_among(plan& p, std::size_t 
     }
     hits =
         wants_text(request) ? fused(p, text_hits(text_part(p, depth), out.total), *near) : std::move(*near);
-    if (!wants_text(request) && !p.keys.empty()) sort_hits(p, hits);
+    if (!wants_text(request) && (p.boosts || !p.keys.empty())) {
+      for (auto& r : hits)
+        r.score = boosted(p, r.doc, r.score);
+      sort_hits(p, hits);
+    }
   }
-  const auto first = [&](const slot_set& among, std::size_t depth) {
+  const auto unpinned = [&](const slot_set& among, std::size_t depth) {
     std::uint64_t total = 0;
     return wants_vectors(request) ? first_scored(p, hits, among, depth)
                                   : first_matches(p, &among, depth, total);
   };
-  const bool needs_set = is_grouped || !request.facets.empty() || request.mode == search_mode::hybrid;
+  // Somebody who sorts by a field expects that order.
+  const bool pins_lead = !p.pinned.empty() && (p.order.empty() || p.order.front().field == sort_by_score);
+  const auto first = [&](const slot_set& among, std::size_t depth) {
+    return pins_lead ? pinned_first(p, among, depth, unpinned) : unpinned(among, depth);
+  };
+  const bool needs_set =
+      is_grouped || !request.facets.empty() || request.mode == search_mode::hybrid || !p.pinned.empty();
   if (needs_set) {
     const auto found = found_by(p);
     std::optional<slot_groups> groups;
@@ -308,23 +351,28 @@ search_result engine::search(const search_request& request, const key_ranges* re
   if (auto wrong = i.parse(p)) return std::move(*wrong);
   search_result out;
   const auto hits = i.rank(p, out);
+  if (out.code == search_outcome::ok && i.text)
+    std::ranges::move(i.collection_warnings(p, out.total == 0), std::back_inserter(out.warnings));
   if (request.offset < hits.size()) i.present(p, std::span{hits}.subspan(request.offset), out);
   return out;
 }
 
 void engine::add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left,
-                            const key_ranges* readable, workspace* space) const {
+                            const key_ranges* readable, workspace* space,
+                            const known_elsewhere* elsewhere) const {
   if (!impl_->text || request.query.empty()) return;
   workspace own;
   impl::plan p{*impl_, request, readable, space ? *space : own};
+  p.elsewhere = elsewhere;
   auto& last = p.caches->last_marked;
-  if (!last || *last != request || (readable ? last->readable != *readable : last->readable.has_value())) {
+  if (!last || *last != request || last->is_merged != (elsewhere != nullptr) ||
+      (readable ? last->readable != *readable : last->readable.has_value())) {
     if (request.syntax == search_syntax::plain)
       impl_->mark_typed_words(p);
     else if (auto query = impl_->read_query(p); query.index() == 0)
       p.query = std::move(std::get<query_node>(query));
-    last = {request.query,       request.syntax, request.typos,
-            request.as_you_type, std::nullopt,   std::move(p.query)};
+    last = {request.query, request.syntax,     request.typos,       request.as_you_type,
+            std::nullopt,  std::move(p.query), elsewhere != nullptr};
     if (readable) last->readable = *readable;
   }
   if (last->query)

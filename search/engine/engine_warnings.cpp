@@ -104,6 +104,7 @@ public:
                      shown(tree.field) + "; " + std::string{advice});
   }
 
+  void add(std::string text) { out_.push_back(std::move(text)); }
   std::vector<std::string> take() { return std::move(out_); }
 
 private:
@@ -131,7 +132,7 @@ std::vector<std::string> engine::impl::warnings(const plan& p) const {
   const bool by_words = request.mode != search_mode::semantic;
   if (p.filter) list.check_fields("filter", *p.filter);
   for (const auto& key : p.order)
-    if (key.field != sort_by_revision && key.field != sort_by_score) list.check_field("sort", key.field);
+    if (!key.field.starts_with('@')) list.check_field("sort", key.field);
   for (const auto& facet : request.facets)
     list.check_field("facets", facet.field);
   if (!request.distinct.empty()) list.check_distinct(request.distinct);
@@ -141,6 +142,9 @@ std::vector<std::string> engine::impl::warnings(const plan& p) const {
     for (const auto& field : p.fields)
       list.check_field("fields", field.name);
   if (by_words && p.query && request.syntax == search_syntax::query) list.check_fields("q", *p.query);
+  for (const auto& boost : p.boost_conditions)
+    list.check_fields("boost", boost);
+  if (!p.has_scores() && !request.boosts.empty()) list.add("boost: it has no effect unless sort has @score");
   if (!p.filter) return list.take();
   for (const auto& word : p.filter_words)
     list.check_word(word);

@@ -1,5 +1,7 @@
 #include "search/engine/merged_counts.hpp"
 
+#include "base/json_number.hpp"
+
 #include <algorithm>
 #include <charconv>
 #include <tuple>
@@ -38,8 +40,10 @@ void merged_counts::add(const search_result& found, pace pacing) {
     const auto stats = std::ranges::find(found.facet_stats, found.facets[i].field, &facet_range::field);
     if (stats == found.facet_stats.end()) continue;
     if (!sum.range) sum.range = *stats;
-    sum.range->min = std::min(sum.range->min, stats->min);
-    sum.range->max = std::max(sum.range->max, stats->max);
+    if (parse_json_number(stats->min_text()) < parse_json_number(sum.range->min_text()))
+      std::tie(sum.range->min, sum.range->exact_min) = std::tie(stats->min, stats->exact_min);
+    if (parse_json_number(stats->max_text()) > parse_json_number(sum.range->max_text()))
+      std::tie(sum.range->max, sum.range->exact_max) = std::tie(stats->max, stats->exact_max);
   }
   keep_common_warnings(found.warnings);
 }

@@ -13,6 +13,8 @@ namespace troupe::search {
 
 namespace {
 
+constexpr std::size_t merged_warnings_max = 16;
+
 /// The best similarity and the last one that is fused, of those of all engines.
 std::pair<double, double> similarity_range(std::vector<double> scores) {
   if (scores.empty()) return {0, 0};
@@ -58,8 +60,10 @@ struct merged_search::state {
   const search_request& request;
   std::span<source> sources;
   workspace& space;
+  known_elsewhere known = known_in(sources, space);
   std::deque<part> parts = {};
   bool same_keys = true; ///< all engines break ties alike
+  bool has_boosts = false;
 
   std::size_t depth() const { return std::size_t{request.offset} + request.limit; }
   bool fuses() const { return request.mode == search_mode::hybrid && request.sort.empty(); }
@@ -68,6 +72,7 @@ struct merged_search::state {
            !asks_for_all(request);
   }
 
+  std::string common_collation() const;
   void prepare_requests();
   std::optional<search_result> parse(std::uint32_t fill);
   bool finds_at_least(std::uint64_t count) const;
@@ -77,12 +82,42 @@ struct merged_search::state {
   void merge(search_result& out);
 };
 
+known_elsewhere merged_search::known_in(std::span<const source> sources, workspace& space) {
+  return [sources, &space, begins = std::optional<std::set<std::uint32_t>>{}](std::uint32_t begin) mutable {
+    if (!begins) {
+      std::set<std::uint32_t> found;
+      for (const auto& one : sources)
+        for (const auto known : one.index->known_words(one.request, one.readable_keys(), space))
+          found.insert(known);
+      begins = std::move(found);
+    }
+    return begins->contains(begin);
+  };
+}
+
+/// Hits can be merged only if all engines order strings alike.
+std::string merged_search::state::common_collation() const {
+  if (!request.collation.empty()) return request.collation;
+  std::string common;
+  for (const auto& one : sources) {
+    const auto& of = one.index->impl_->of;
+    if (!of || of->settings.collation.empty() || of->settings.collation == common) continue;
+    if (!common.empty() || !collation::of_language(of->settings.collation))
+      return std::string{collation::common};
+    common = of->settings.collation;
+  }
+  return common;
+}
+
 void merged_search::state::prepare_requests() {
+  const auto alphabet = common_collation();
   const bool wants_relevant = request.mode != search_mode::text && !request.min_similarity &&
-                              (request.relevant || !request.sort.empty());
+                              !request.auto_similarity && (request.relevant || !request.sort.empty());
   const auto least = wants_relevant ? least_relevant_similarity(sources, space) : request.min_similarity;
   for (auto& one : sources) {
     one.request.min_similarity = least;
+    one.request.collation = alphabet;
+    one.request.fill_before_filter = request.fill_before_filter || !request.fill;
     one.request.offset = 0;
     one.request.limit =
         static_cast<std::uint32_t>(fuses() ? std::max<std::size_t>(depth(), fusion_depth) : depth());
@@ -97,8 +132,10 @@ std::optional<search_result> merged_search::state::parse(std::uint32_t fill) {
     one.request.fill = fill;
     if (auto wrong = one.index->impl_->problem_with(one.request)) return wrong;
     auto& made = parts.emplace_back(one, space);
+    made.plan.elsewhere = &known;
     space.pacing().spend(10'000);
     if (auto wrong = made.index.parse(made.plan)) return wrong;
+    has_boosts = has_boosts || made.plan.boosts;
     same_keys = same_keys && made.plan.keys == parts.front().plan.keys;
   }
   return std::nullopt;
@@ -106,7 +143,8 @@ std::optional<search_result> merged_search::state::parse(std::uint32_t fill) {
 
 bool merged_search::state::finds_at_least(std::uint64_t count) const {
   for (const auto& one : parts) {
-    const auto ask = one.index.text_part(one.plan, 1);
+    auto ask = one.plan.counted_for_fill(*one.plan.query);
+    ask.hits_max = 0;
     if (one.index.text->matches_at_least(ask, count)) return true;
     count -= one.index.text->search(ask).total;
   }
@@ -124,7 +162,11 @@ search_result merged_search::state::rank() {
     one.corrections = std::move(found.corrections);
     counts.add(found, space.pacing());
   }
-  return counts.sum();
+  auto out = counts.sum();
+  for (const auto& one : parts)
+    for (auto& warning : one.index.collection_warnings(one.plan, out.total == 0))
+      if (out.warnings.size() < merged_warnings_max) out.warnings.push_back(std::move(warning));
+  return out;
 }
 
 /// As engine::impl::fused, with the scales of all engines together.
@@ -139,7 +181,8 @@ void merged_search::state::fuse() {
   const auto [nearest, farthest] = similarity_range(std::move(similarities));
   for (auto& one : parts) {
     for (auto& r : one.hits)
-      r.score = engine::impl::fused_score(request, r, most[r.is_whole], nearest, farthest);
+      r.score = one.index.boosted(one.plan, r.doc,
+                                  engine::impl::fused_score(request, r, most[r.is_whole], nearest, farthest));
     one.index.sort_hits(one.plan, one.hits);
   }
 }
@@ -148,8 +191,10 @@ void merged_search::state::fuse() {
 bool merged_search::state::precedes(const part& a, const part& b) const {
   const auto& x = a.hits[a.next];
   const auto& y = b.hits[b.next];
+  if (x.pin != y.pin) return x.is_pinned_before(y);
+  if (x.pin != 0) return a.index.docs.at(x.doc).key < b.index.docs.at(y.doc).key;
   if (request.sort.empty()) {
-    if (x.has_all_words != y.has_all_words) return x.has_all_words;
+    if (x.has_all_words != y.has_all_words && !has_boosts) return x.has_all_words;
     if (request.mode == search_mode::text && a.corrections.size() != b.corrections.size())
       return a.corrections.size() < b.corrections.size();
     if (x.score != y.score) return x.score > y.score;

@@ -22,6 +22,9 @@ public:
   /// As engine::search. Each engine scores words by its own statistics. Changes the requests of the sources.
   static search_result run(const search_request& request, std::span<source> sources, workspace& space);
 
+  /// Asks the engines when it is first called. Refers to its arguments.
+  static known_elsewhere known_in(std::span<const source> sources, workspace& space);
+
 private:
   struct state;
 };

@@ -23,6 +23,7 @@ public:
     bool as_you_type;
     std::optional<key_ranges> readable;
     std::optional<query_node> query;
+    bool is_merged; ///< other engines were searched too
 
     friend bool operator==(const marked_query& a, const search_request& b) {
       return a.text == b.query && a.syntax == b.syntax && a.typos == b.typos &&

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <boost/json/serialize.hpp>
 
 namespace troupe::search {
 
@@ -82,6 +83,7 @@ result<void> read_bert_pooling(const boost::json::value& root, bert_config& c) {
 /// A step that is left out, such as a dense layer after the pooling, would silently give other vectors.
 result<void> check_bert_modules(const boost::json::value& root, bert_config& c) {
   if (!root.is_array()) return error{errc::corrupt, "is not a JSON array"};
+  bool has_pooled = false;
   for (const auto& step : root.get_array()) {
     const auto& type = json_at(step, {"type"});
     const auto name = json_text(type).substr(json_text(type).rfind('.') + 1);
@@ -89,8 +91,30 @@ result<void> check_bert_modules(const boost::json::value& root, bert_config& c) 
       return unsupported_setting("the type of a module", type, "Transformer, Pooling or Normalize");
     if (name == "Pooling" && !c.names_pooling)
       return error{errc::not_found, "has a pooling module, but 1_Pooling/config.json is missing"};
+    if (name != "Pooling") continue;
+    const auto& path = json_at(step, {"path"});
+    if (std::exchange(has_pooled, true) || (path.is_string() && json_text(path) != "1_Pooling"))
+      c.ignored.push_back("modules.json: the pooling with the path " + json_shown(path) +
+                          " is ignored; only 1_Pooling/config.json says how tokens are pooled");
   }
   return {};
+}
+
+void read_bert_prompts(const model_reader& files, bert_config& c) {
+  const std::string file = "config_sentence_transformers.json";
+  const auto text = files(file);
+  if (!text && text.error().code == errc::not_found) return;
+  const auto root = text ? parse_model_json(*text) : text.error();
+  if (!root) return c.ignored.push_back(file + " is ignored: " + root.error().detail);
+  if (const auto* prompts = json_at(*root, {"prompts"}).if_object())
+    for (const auto& prompt : *prompts)
+      if (!json_text(prompt.value()).empty()) c.prompts.emplace_back(prompt.key(), json_text(prompt.value()));
+  if (const auto& metric = json_at(*root, {"similarity_fn_name"});
+      metric.is_string() && json_text(metric) != "cosine")
+    c.ignored.push_back(file + ": similarity_fn_name " + json_shown(metric) +
+                        " is ignored; vectors are compared by the cosine");
+  if (const auto& length = json_at(*root, {"truncate_dim"}); !length.is_null())
+    c.ignored.push_back(file + ": truncate_dim is ignored; vectors have all their dimensions");
 }
 
 result<void> read_bert_length(const boost::json::value& root, std::string_view name, bert_config& c) {
@@ -136,7 +160,25 @@ result<bert_config> bert_config::read(const model_reader& files) {
     if (!root) return in_model_file(p.file, root.error());
     if (auto done = p.read(*root, config); !done) return in_model_file(p.file, done.error());
   }
+  read_bert_prompts(files, config);
+  const auto is_noted = [](const std::string& text) { return text.starts_with("modules.json"); };
+  if (files("2_Pooling/config.json") && std::ranges::none_of(config.ignored, is_noted))
+    config.ignored.emplace_back(
+        "2_Pooling/config.json is ignored; only 1_Pooling/config.json says how tokens are pooled");
   return config;
+}
+
+std::vector<std::string> bert_config::warnings(std::string_view query_prefix,
+                                               std::string_view document_prefix) const {
+  auto out = ignored;
+  for (const auto& [name, text] : prompts)
+    if (text != query_prefix && text != document_prefix)
+      out.push_back("config_sentence_transformers.json: prompts has " +
+                    json_shown(boost::json::string{name}) +
+                    ", which is ignored; to use it, set [embedding] " +
+                    (name.find("query") != std::string::npos ? "query_prefix" : "document_prefix") + " = " +
+                    boost::json::serialize(boost::json::string_view{text}));
+  return out;
 }
 
 void bert_config::add_to(fingerprint& identity) const {

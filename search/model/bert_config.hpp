@@ -9,6 +9,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace troupe::search {
 
@@ -37,6 +38,12 @@ struct bert_config {
   bert_pooling pooling = bert_pooling::mean;
   bool names_pooling = false; ///< false: no file says how to pool
   bool lowercase = false;     ///< whatever the tokenizer's own file says
+  /// What the files ask for and the model does not do. It is no error, since stored vectors were made so.
+  std::vector<std::string> ignored;
+  std::vector<std::pair<std::string, std::string>> prompts; ///< by name; they are not used either
+
+  /// One for each of those, which names its file. A prompt that is one of these prefixes has none.
+  std::vector<std::string> warnings(std::string_view query_prefix, std::string_view document_prefix) const;
 
   /// Reads config.json and, where they exist, modules.json, 1_Pooling/config.json, sentence_bert_config.json
   /// and tokenizer_config.json. errc::invalid_argument for a model that is not supported. Every error names

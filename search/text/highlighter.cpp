@@ -1,5 +1,6 @@
 #include "search/text/highlighter.hpp"
 
+#include "search/text/matching/phrase_parts.hpp"
 #include "search/text/snippet_window.hpp"
 #include "search/words/edit_distance.hpp"
 #include "search/words/word_parts.hpp"
@@ -19,7 +20,7 @@ using leaf_list = std::vector<const query_node*>;
 constexpr std::string_view left_out = "\u2026";
 
 void collect_leaves(const query_node& n, leaf_list& out) {
-  if (n.negated || n.tag == type::whole) return;
+  if (n.negated || n.unmarked || n.tag == type::whole) return;
   if (n.tag == type::word || n.tag == type::phrase || n.tag == type::prefix || n.tag == type::fuzzy)
     out.push_back(&n);
   for (const auto& child : n.children)
@@ -33,7 +34,7 @@ public:
       : number{number}, leaf_(leaf), distances_(leaf.text, leaf.distance) {}
 
   bool fits(std::string_view word) {
-    return leaf_.tag == type::prefix ? word.starts_with(leaf_.text) : distances_.to(word) <= leaf_.distance;
+    return leaf_.tag == type::prefix ? fits_part(leaf_, word) : distances_.to(word) <= leaf_.distance;
   }
 
   const std::uint32_t number; ///< among all leaves
@@ -57,7 +58,11 @@ struct field_leaves {
     for (std::uint32_t i = 0; i < all.size(); ++i) {
       const auto& leaf = *all[i];
       if (!leaf.field.empty() && leaf.field != field) continue;
-      if (leaf.tag == type::word) words.push_back({leaf.text, i});
+      if (leaf.tag == type::word) {
+        words.push_back({leaf.text, i});
+        for (const auto& other : leaf.terms)
+          words.push_back({other, i});
+      }
       if (leaf.tag == type::phrase) phrases.emplace_back(&leaf, i);
       if (leaf.tag == type::prefix || leaf.tag == type::fuzzy) spellings.emplace_back(leaf, i);
     }
@@ -76,6 +81,16 @@ struct field_leaves {
   }
 };
 
+bool stands_in_phrase(const query_node& phrase, std::size_t at, const token& word) {
+  const auto has_term = [&](const std::string& term) {
+    return term == word.term || term == word.second_term;
+  };
+  if (phrase.parts.empty()) return has_term(phrase.terms[at]);
+  const auto& part = phrase.parts[at];
+  if (part.tag != type::word) return fits_part(part, word.word);
+  return has_term(part.text) || std::ranges::any_of(part.terms, has_term);
+}
+
 /// Stores the number of the phrase at every word of each of its occurrences.
 void mark_phrase(const query_node& phrase, std::uint32_t number, const std::vector<token>& words,
                  std::vector<std::optional<std::uint32_t>>& marks) {
@@ -83,7 +98,7 @@ void mark_phrase(const query_node& phrase, std::uint32_t number, const std::vect
   if (size == 0) return;
   std::vector<std::size_t> places(size);
   for (std::size_t start = 0; start < words.size(); ++start) {
-    if (words[start].term != phrase.terms[0]) continue;
+    if (!stands_in_phrase(phrase, 0, words[start])) continue;
     const auto base = words[start].position - phrase.positions[0];
     auto at = start;
     std::size_t found = 0;
@@ -92,7 +107,7 @@ void mark_phrase(const query_node& phrase, std::uint32_t number, const std::vect
       while (at < words.size() && words[at].position < base + phrase.positions[found])
         ++at;
       if (at == words.size() || words[at].position != base + phrase.positions[found] ||
-          words[at].term != phrase.terms[found])
+          !stands_in_phrase(phrase, found, words[at]))
         break;
       places[found++] = at;
     }
@@ -111,8 +126,10 @@ std::vector<marked_word> find_marks(std::string_view text, const std::vector<tok
     if (found == terms.end() || found->term != term) return std::nullopt;
     return found->number;
   };
-  for (std::size_t i = 0; i < words.size(); ++i)
+  for (std::size_t i = 0; i < words.size(); ++i) {
     marks[i] = leaf_of(words[i].term);
+    if (!marks[i] && !words[i].second_term.empty()) marks[i] = leaf_of(words[i].second_term);
+  }
   for (const auto& [phrase, number] : leaves.phrases)
     mark_phrase(*phrase, number, words, marks);
   std::vector<marked_word> out;

@@ -92,6 +92,13 @@ public:
   std::uint32_t documents_with(term_id word) const { return entries_[word].documents; }
   /// Whether this document does. Reads all its words.
   bool has_word(slot_t s, term_id word) const;
+  /// Calls use(word) for each different word of a live document.
+  template <class Use>
+  void each_word(slot_t s, Use use) const {
+    const auto skip = [](auto...) {};
+    const auto* columns = read_fields(slots_.record(s), skip);
+    each_ascending(each_ascending(columns, skip), use);
+  }
   /// Calls use(term) for each different word of a live document.
   template <class Use>
   void each_term(slot_t s, Use use) const {
@@ -209,12 +216,6 @@ private:
     for (auto count = read_varint(at); count > 0; --count)
       use(n += static_cast<std::uint32_t>(read_varint(at)));
     return at;
-  }
-  template <class Use>
-  void each_word(slot_t s, Use use) const {
-    const auto skip = [](auto...) {};
-    const auto* columns = read_fields(slots_.record(s), skip);
-    each_ascending(each_ascending(columns, skip), use);
   }
   void count_field(field_number f, std::uint32_t words);
   void set_term(term_id word, std::string_view term);

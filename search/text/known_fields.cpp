@@ -1,6 +1,7 @@
 #include "search/text/known_fields.hpp"
 
 #include "base/ascii.hpp"
+#include "search/documents/points.hpp"
 #include "search/words/edit_distance.hpp"
 
 namespace troupe::search {
@@ -46,7 +47,9 @@ std::string known_fields::nearest(std::string_view name) const {
   index_.fields().each([&](std::string_view other, field_number f) {
     unsigned distance = ascii::equal_ignoring_case(other, name) ? 0 : distances.to(other);
     if (distance > edits_max) distance = is_nested_with(other, name) ? nested : nested + 1;
-    if (std::pair{distance, other} >= std::pair{least, best} || other.empty() || !is_visible(f)) return;
+    if (std::pair{distance, other} >= std::pair{least, best} || other.empty() ||
+        other.front() == points_mark || !is_visible(f))
+      return;
     least = distance;
     best = other;
   });

@@ -21,6 +21,7 @@ namespace troupe::search {
 
 class index_view;
 class inverted_index;
+class score_boosts;
 class slot_set;
 
 struct text_settings {
@@ -54,6 +55,8 @@ struct text_request {
   const index_view* view = nullptr;
   const slot_set* among = nullptr; ///< as `within`, for a set from slots_matching()
   bool among_all_match = false;    ///< of these, so they need not be counted again
+  /// Multiply the scores, which are 1 for a query without words. Null: there are none.
+  const score_boosts* boosts = nullptr;
 };
 
 struct similar_words {

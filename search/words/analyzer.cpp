@@ -5,6 +5,7 @@
 #include "search/words/stem_cache.hpp"
 #include "search/words/stop_words.hpp"
 #include "search/words/word_break.hpp"
+#include "search/words/word_lists.hpp"
 #include "search/words/word_parts.hpp"
 
 #include <algorithm>
@@ -122,14 +123,26 @@ struct analyzer::impl {
   const icu::Normalizer2* folding = nullptr;           ///< owned by ICU, valid until the process ends
   bool leave_stop_words = false;
   bool without_accents = false;
+  bool is_english = false;
+  bool is_turkish = false;
+  bool has_umlaut_e = false;
+  bool has_second_terms = false;
+  std::string language; ///< its full name
+  language_lists lists;
   std::span<const std::string_view> articles;
-  std::string bare; ///< a term without accents
+  std::string accented; ///< with has_second_terms: the word that was folded last, with its accents
+  std::string spelt;    ///< a Turkish word before it is folded
+  std::string bare;     ///< a term without accents
   stem_cache cache;
   term_arena arena;
   std::string scratch;
 
   void fold_unicode(std::string_view word, folded_word& out) {
     word = cut_utf8(word, word_bytes_max);
+    if (is_turkish) {
+      lower_turkish_i(spelt.assign(word));
+      word = spelt;
+    }
     scratch.clear();
     icu::StringByteSink<std::string> sink(&scratch);
     UErrorCode status = U_ZERO_ERROR;
@@ -142,6 +155,7 @@ struct analyzer::impl {
       scratch[at] = '\'';
       scratch.erase(at + 1, curved.size() - 1);
     }
+    if (has_second_terms) accented = cut_utf8(scratch, term_bytes_max);
     if (without_accents) {
       // Before the stemmer, which would else find other stems with accents than without.
       remove_accents(scratch, bare);
@@ -154,9 +168,11 @@ struct analyzer::impl {
   bool fold(std::string_view text, const word_range& word, folded_word& out) {
     auto bytes = text.substr(word.begin, word.end - word.begin);
     bool may_have_parts = false;
-    if (word.ascii)
+    if (word.ascii) {
       may_have_parts = fold_ascii(bytes, out);
-    else {
+      if (is_turkish && bytes.find('I') != std::string_view::npos) fold_unicode(bytes, out);
+      if (has_second_terms) accented = out.view();
+    } else {
       fold_unicode(bytes, out);
       may_have_parts = bytes.find_first_of("_.") != std::string_view::npos;
     }
@@ -172,16 +188,21 @@ struct analyzer::impl {
     const auto size = sb_stemmer_length(stemmer.get());
     if (bytes != nullptr && size > 0)
       folded = {reinterpret_cast<const char*>(bytes), static_cast<std::size_t>(size)};
+    if (has_second_terms && std::ranges::any_of(folded, [](char c) { return (c & 0x80) != 0; })) {
+      remove_accents(folded, bare);
+      folded = bare;
+    }
     return cut_utf8(folded, term_bytes_max);
   }
 
   /// Removes an article that is joined to the word: "l'avion" is "avion".
-  void drop_article(folded_word& word) const {
+  void drop_article(folded_word& word) {
     const auto apostrophe = word.view().find('\'');
     if (apostrophe == std::string_view::npos || apostrophe + 1 == word.size) return;
     if (std::ranges::find(articles, word.view().substr(0, apostrophe)) == articles.end()) return;
     const std::string rest{word.view().substr(apostrophe + 1)};
     word.assign(rest);
+    accented.erase(0, accented.find('\'') + 1);
   }
 
   /// The term of a folded word; `kept` is the word in the arena. Valid until the next call of analyze().
@@ -205,6 +226,23 @@ struct analyzer::impl {
     return arena.keep(made.data(), made.size());
   }
 
+  /// For the last token, which is the word that was folded last.
+  template <bool with_terms>
+  void add_second_term(const folded_word& folded, std::vector<token>& out) {
+    spell_for_second_term(language, accented);
+    if (accented == folded.view() || accented.size() > term_bytes_max) return;
+    folded_word with_accents;
+    with_accents.assign(accented);
+    auto second = out.back();
+    second.word = arena.keep(accented.data(), accented.size());
+    const auto term = term_of(with_accents, second.word);
+    if (term == term_of(folded, out.back().word)) return;
+    if (with_terms)
+      out.back().second_term = term;
+    else
+      out.push_back(second);
+  }
+
   /// `with_terms` false: with the parts of words instead.
   template <bool with_terms>
   void read(std::string_view text, std::vector<token>& out) {
@@ -224,10 +262,12 @@ struct analyzer::impl {
                        static_cast<std::uint32_t>(end), may_have_parts});
       };
       add(range.begin, range.end);
+      // Both German spellings of the query are words of their own, so the index needs no second one.
+      if (has_second_terms && (with_terms || !has_umlaut_e)) add_second_term<with_terms>(folded, out);
       if (!with_terms && may_have_parts) {
         const auto whole = text.substr(range.begin, range.end - range.begin);
         each_part(whole, [&](std::size_t begin, std::size_t end) {
-          if (range.ascii)
+          if (range.ascii && !is_turkish)
             fold_ascii(whole.substr(begin, end - begin), folded);
           else
             fold_unicode(whole.substr(begin, end - begin), folded);
@@ -261,10 +301,16 @@ result<analyzer> analyzer::make(const analyzer_settings& settings) {
   if (U_FAILURE(status))
     return error{errc::unavailable,
                  std::string{u_errorName(status)} + ": ICU's normalization data cannot be read"};
-  const bool english = language == "english" || language == "en" || language == "eng" || language == "porter";
-  parts->leave_stop_words = settings.stop_words && english;
-  parts->without_accents = settings.fold_accents && folds_accents(full_name(language));
-  parts->articles = joined_articles(full_name(language));
+  const auto name = full_name(language);
+  parts->language = name;
+  parts->is_english = name == "english" || name == "porter";
+  parts->is_turkish = name == "turkish";
+  parts->leave_stop_words = settings.stop_words && parts->is_english;
+  parts->without_accents = settings.fold_accents && folds_accents(name);
+  parts->has_umlaut_e = parts->without_accents && name == "german";
+  parts->has_second_terms = parts->has_umlaut_e || (parts->without_accents && has_accents_in_endings(name));
+  parts->articles = joined_articles(name);
+  parts->lists = lists_of_language(name);
   return analyzer{std::move(parts)};
 }
 
@@ -293,6 +339,27 @@ std::string analyzer::fold(std::string_view word) {
 std::string analyzer::stem(std::string_view folded) {
   folded = cut_utf8(folded, term_bytes_max);
   return std::string{folded.empty() ? folded : impl_->stem(folded)};
+}
+
+bool analyzer::is_stop_word(std::string_view word) const {
+  if (impl_->is_english) return is_english_stop_word(word);
+  return impl_->lists.stop_words.contains(word) ||
+         (impl_->without_accents && impl_->lists.bare_stop_words.contains(word));
+}
+
+bool analyzer::is_correct(std::string_view word) const {
+  const auto& lists = impl_->lists;
+  return lists.words.contains(word) || (impl_->without_accents && lists.bare_words.contains(word)) ||
+         (impl_->has_umlaut_e && lists.bare_words.contains(without_umlaut_e(word)));
+}
+
+std::vector<std::string_view> analyzer::correct_words_from(std::string_view beginning,
+                                                           std::size_t most) const {
+  return impl_->lists.words.beginning_with(beginning, most);
+}
+
+std::vector<std::string> analyzer::other_beginnings(std::string_view beginning) const {
+  return impl_->has_umlaut_e ? umlaut_spellings(beginning) : std::vector<std::string>{};
 }
 
 std::size_t analyzer::memory_bytes() const {

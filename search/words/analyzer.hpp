@@ -35,6 +35,10 @@ struct token {
   std::uint32_t begin = 0;    ///< bytes of the word in the text as given
   std::uint32_t end = 0;
   bool may_have_parts = false; ///< see search/words/word_parts.hpp
+  /// The stem that the word has with its accents, if that is another one. A word stands for both:
+  /// "habitación" finds "habitacion" by `term`, and "habitaciones" by this. In German it is the stem of the
+  /// other spelling of umlauts.
+  std::string_view second_term = {};
 };
 
 /// Not thread-safe (libstemmer keeps state); the indexes of one thread may share it. Deterministic.
@@ -50,7 +54,8 @@ public:
   /// anything beyond the first 4 GiB.
   void analyze(std::string_view text, std::vector<token>& out);
   /// What an index contains: the same without the terms, which are left empty. The parts of a word
-  /// (search/words/word_parts.hpp) follow it, with its position.
+  /// (search/words/word_parts.hpp) follow it, with its position. So does its spelling with accents, if it has
+  /// a second term.
   void split(std::string_view text, std::vector<token>& out);
   /// The same for a query: without stop words, if these are to be left out.
   void analyze_query(std::string_view text, std::vector<token>& out);
@@ -61,6 +66,15 @@ public:
   /// The stem of a folded word, also of a stop word; the word itself without stemming. At most term_bytes_max
   /// bytes.
   std::string stem(std::string_view folded);
+
+  // These take folded words.
+  bool is_stop_word(std::string_view word) const;
+  /// Whether the word list of the language has it. False if there is none.
+  bool is_correct(std::string_view word) const;
+  /// The first `most` correct words with this beginning.
+  std::vector<std::string_view> correct_words_from(std::string_view beginning, std::size_t most) const;
+  /// What else words may begin with that are taken for words with this beginning: "muel" for "mul".
+  std::vector<std::string> other_beginnings(std::string_view beginning) const;
 
   /// Mostly its caches.
   std::size_t memory_bytes() const;

@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace troupe::search {
 
@@ -14,6 +15,20 @@ std::string_view full_name(std::string_view language);
 /// Whether letters with accents count as those without in this language of the stemmer. Not where they are
 /// letters of their own, as in Swedish and Turkish, and not without a stemmer.
 bool folds_accents(std::string_view language);
+
+/// Whether the stemmer knows some endings only with their accents, as in Spanish "habitación".
+bool has_accents_in_endings(std::string_view language);
+/// Gives frequent endings the accents that people leave out, and letters the form that the stemmer knows. A
+/// German word gets the other spelling of its umlauts.
+void spell_for_second_term(std::string_view language, std::string& word);
+
+/// Call before case folding: in Turkish, I is the capital of ı, and İ that of i.
+void lower_turkish_i(std::string& word);
+
+/// German writes an umlaut as its vowel and an e, too: "mueller" becomes "muller".
+std::string without_umlaut_e(std::string_view word);
+/// The other ways in which a German word may begin, with and without such an e. At most 8.
+std::vector<std::string> umlaut_spellings(std::string_view beginning);
 
 /// The articles and similar words that stand in front of an apostrophe, as in "l'avion"; folded. Empty for
 /// most languages.

@@ -54,6 +54,7 @@ leaf prefix_leaf(const lexeme& word, std::string_view field, analyzer& words) {
   if (folded.empty()) return make_node(type::nothing, word, field);
   auto node = make_node(type::prefix, word, field);
   node.text = folded;
+  node.terms = words.other_beginnings(folded);
   return node;
 }
 
@@ -110,6 +111,7 @@ void set_terms(query_node& node, std::span<const token> terms) {
   if (terms.size() == 1) {
     node.tag = type::word;
     node.text = terms.front().term;
+    if (!terms.front().second_term.empty()) node.terms.emplace_back(terms.front().second_term);
     return;
   }
   node.tag = type::phrase;
@@ -117,6 +119,9 @@ void set_terms(query_node& node, std::span<const token> terms) {
     node.terms.emplace_back(t.term);
     node.positions.push_back(t.position - terms.front().position);
   }
+  if (std::ranges::all_of(terms, [](const token& t) { return t.second_term.empty(); })) return;
+  for (const auto& t : terms)
+    set_terms(node.parts.emplace_back(), {&t, 1});
 }
 
 leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& value) {

@@ -6,6 +6,7 @@
 #include "base/json_number.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,8 @@ struct query_node {
     /// terms, or a `prefix` with the terms before the word that begins so
     whole,
     variants, ///< children: words and prefixes that count as one word, and once however often they occur
+    suffix,   ///< text: what a word ends with. Only among the `parts` of a phrase, as is the next
+    infix,    ///< text: what a word contains
     fuzzy, ///< text: a word, not stemmed; distance: the largest edit distance of the words that match, 1 or 2
     number,    ///< field op number; or field op text, if there is one
     time,      ///< field op number: a string of the field, read as a time, in microseconds since 1970
@@ -39,12 +42,14 @@ struct query_node {
   bool negated = false;    ///< only as a child of all_of
   bool quoted = false;     ///< a word or phrase in quotation marks, which has no synonyms
   bool more_first = false; ///< of any_of: each child that matches counts, however long the document is
-  bool all_first = false;  ///< with more_first: documents that match all children rank above the others
+  bool all_first = false;  ///< with more_first, or of a preferred all_of: what has all children ranks first
   bool guessed = false;    ///< of a child of more_first: stands for a word that no document has
+  bool unmarked = false;   ///< neither it nor its children are highlighted
   double weight = 1;       ///< factor of the score
   std::string field;       ///< of text nodes: only in this JSON field; empty: in every text
   /// See `type`. Of a time: as written. Of the all_of that reads `name is null` as words: the name.
   std::string text;
+  /// See `type`. Of a word or a prefix: other texts that count as `text` does.
   std::vector<std::string> terms;
   std::vector<std::uint32_t> positions;
   std::uint8_t distance = 0;
@@ -53,6 +58,11 @@ struct query_node {
   std::uint32_t begin = 0; ///< bytes of the query for this node
   std::uint32_t end = 0;
   std::vector<query_node> children;
+  /// Of a phrase in which several terms may stand at a position: a word, prefix, suffix or infix for each.
+  std::vector<query_node> parts = {};
+  /// Of a suffix or an infix: the numbers of its terms in the index that it was made for. Finding them reads
+  /// the whole dictionary, so copies share them.
+  std::shared_ptr<const std::vector<std::uint32_t>> found_terms = {};
 };
 
 /// Limits of one query, beside limits::search_query_bytes_max. A query beyond them is refused as too complex.

@@ -104,6 +104,7 @@ void synonyms::read_lines(std::string_view text, analyzer& words) {
 /// Reads words and phrases with commas between them. Surplus commas, as spreadsheets add them, do not matter.
 std::string synonyms::read_list(std::string_view list, analyzer& words, group& out) {
   std::vector<token> tokens;
+  group by_second_terms;
   for (std::size_t at = 0; at <= list.size();) {
     const auto end = std::min(list.find(',', at), list.size());
     const auto item = list.substr(at, end - at);
@@ -118,7 +119,17 @@ std::string synonyms::read_list(std::string_view list, analyzer& words, group& o
     auto& last = out.emplace_back();
     set_terms(last.node, tokens);
     last.terms = terms_of(last.node);
+    const auto has_second_term = [](const token& t) { return !t.second_term.empty(); };
+    if (std::ranges::none_of(tokens, has_second_term)) continue;
+    for (auto& t : tokens)
+      if (has_second_term(t)) t.term = std::exchange(t.second_term, {});
+    auto& other = by_second_terms.emplace_back();
+    set_terms(other.node, tokens);
+    other.terms = terms_of(other.node);
   }
+  // They must not take a long rule beyond the limit.
+  if (out.size() + by_second_terms.size() <= synonyms_of_word_max / 2)
+    out.insert(out.end(), by_second_terms.begin(), by_second_terms.end());
   return out.empty() ? "a word is missing beside a comma or =>" : "";
 }
 
@@ -215,6 +226,15 @@ synonyms::group synonyms::meant_by(std::string_view terms) const {
       if (auto each = unpack(at); each.terms != terms) meant.push_back(std::move(each));
   }
   return meant;
+}
+
+std::vector<std::string> synonyms::typed_terms_from(std::string_view beginning, std::size_t most) const {
+  std::vector<std::string> found;
+  auto next = std::ranges::lower_bound(typed_, beginning, {},
+                                       [this](std::uint32_t begin) { return terms_at(begin); });
+  for (; most > 0 && next != typed_.end() && terms_at(*next).starts_with(beginning); ++next, --most)
+    if (terms_at(*next).find(' ') == std::string_view::npos) found.emplace_back(terms_at(*next));
+  return found;
 }
 
 void synonyms::add_to(std::vector<query_node>& words) const {

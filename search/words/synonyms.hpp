@@ -41,6 +41,9 @@ public:
   /// Does the same in a query of the query language, except for what is excluded or in quotation marks.
   void add_to(query_node& query) const;
 
+  /// Some of the single terms with this beginning that have synonyms.
+  std::vector<std::string> typed_terms_from(std::string_view beginning, std::size_t most) const;
+
   std::size_t rules() const { return rules_.size(); }
   const std::vector<synonym_problem>& problems() const { return problems_; }
   /// More than there are problems if the text is beyond its limits.

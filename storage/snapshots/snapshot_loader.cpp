@@ -251,8 +251,11 @@ void snapshot_loader::impl::read_collections(input_archive& in) {
   require(record.version && record.version <= parts->index, "collections of the future");
   require(record.count <= limits::collections_max, "too many collections");
   std::vector<collection> rows(record.count);
-  for (auto& row : rows)
-    in >> row.name >> row.settings >> row.embedded_since;
+  for (auto& row : rows) {
+    in >> row.name >> row.settings; // as of the first level
+    if (parts->level >= levels::places) serialize_level_16(in, row.settings);
+    in >> row.embedded_since;
+  }
   auto table = collection_table::load(record.version, record.others_embedded_since, std::move(rows));
   if (!table) throw archive_error(table.error().detail);
   parts->embedding->load(*std::move(table));

@@ -187,6 +187,7 @@ def test_each_bundled_package_has_its_licence_and_source(archive):
     assert sources["libc6"] == "glibc" and sources["libcsv3"] == "libcsv"
     assert all((archive / "licenses" / f"{package}.txt").stat().st_size > 0 for package in sources)
     for path in ("licenses/common-licenses/LGPL-2.1", "share/troupe/all-MiniLM-L6-v2/LICENSE",
-                 "share/doc/troupe/console.LICENSE", "share/man/man1/troupe.1.gz",
+                 "share/doc/troupe/console.LICENSE", "share/doc/troupe/word-lists.LICENSE",
+                 "share/man/man1/troupe.1.gz",
                  "share/doc/troupe/docs/start/tutorial.md"):
         assert (archive / path).is_file(), path

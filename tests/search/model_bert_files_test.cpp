@@ -40,6 +40,35 @@ std::string refusal_of(const model_files& files) {
   return data ? "taken" : data.error().detail;
 }
 
+TEST(bert_files_test, what_is_ignored_gets_a_warning_and_leaves_the_model_as_it_is) {
+  const auto usual = tiny_bert{}.files();
+  const auto warnings_with = [&](const std::string& file, const std::string& text,
+                                 std::string_view prefix = "") {
+    auto files = usual;
+    files[file] = text;
+    EXPECT_EQ(name_of(files), name_of(usual));
+    const auto data = read_model(files).value();
+    std::string all;
+    for (const auto& warning : data->config.warnings(prefix, ""))
+      all += warning + "\n";
+    return all;
+  };
+  const std::string settings = "config_sentence_transformers.json";
+  const std::string prompts =
+      R"({"prompts":{"query":"query: ","document":""},"similarity_fn_name":"cosine"})";
+  EXPECT_EQ(warnings_with(settings, prompts),
+            settings + R"(: prompts has "query", which is ignored; to use it, set [embedding] )" +
+                "query_prefix = \"query: \"\n");
+  EXPECT_EQ(warnings_with(settings, prompts, "query: "), "");
+  EXPECT_TRUE(
+      warnings_with(settings, R"({"similarity_fn_name":"dot"})").starts_with(settings + ": similarity"));
+  EXPECT_TRUE(warnings_with(settings, "{").starts_with(settings + " is ignored"));
+  EXPECT_TRUE(warnings_with("2_Pooling/config.json", "{}").starts_with("2_Pooling/config.json is ignored"));
+  EXPECT_TRUE(warnings_with("modules.json",
+                            R"([{"type":"Pooling","path":"1_Pooling"},{"type":"Pooling","path":"b"}])")
+                  .starts_with(R"(modules.json: the pooling with the path "b" is ignored)"));
+}
+
 TEST(bert_files_test, a_refusal_names_the_file_and_the_reason) {
   const std::string lfs = "version https://git-lfs.github.com/spec/v1\noid sha256:0\n";
   const std::vector<edit> edits{

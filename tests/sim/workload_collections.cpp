@@ -17,6 +17,7 @@ task workload::change_collection() {
     if (random_.one_in(2)) settings.language = "none";
     if (random_.one_in(2)) settings.synonyms = {"alias => word" + std::to_string(random_.below(4))};
     if (random_.one_in(2)) settings.tie_break = sort_key{std::string{sort_by_revision}, random_.one_in(2)};
+    if (random_.one_in(4)) settings.geo = {"at"};
     if (random_.one_in(4))
       settings.embed = false;
     else if (random_.one_in(4))

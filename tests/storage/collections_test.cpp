@@ -62,6 +62,36 @@ TEST(collections, their_number_is_limited_and_all_survive_a_snapshot) {
   EXPECT_EQ(digest_of(*copy), digest_of(d.m));
 }
 
+TEST(collections, places_and_rules_need_their_level_and_survive_a_snapshot) {
+  collection_settings all{
+      .prefix = "a/", .geo = {"at"}, .html = {"body"}, .infix = {"sku"}, .boosts = {"n^2"}};
+  all.rules = {{"lamp", true, {"a/1"}, {"a/\xFF"}}};
+  all.collation = "de";
+  const auto encoded = encode_command(changing("a", all));
+  EXPECT_EQ(level_needed(encoded.view()), levels::places);
+  EXPECT_EQ(decode_command(encoded.view()).value(), changing("a", all));
+  auto d = embedding_cluster();
+  d.apply(changing("earlier", {{"b/"}}));
+  d.apply({{}, {}, raise_feature_level{levels::places}});
+  ASSERT_EQ(d.apply(changing("a", all)).code, outcome::applied);
+  const auto copy = copy_of(d.m);
+  ASSERT_TRUE(copy) << copy.error().detail;
+  EXPECT_EQ(copy->collections().named("a")->settings, all);
+  EXPECT_EQ(digest_of(*copy), digest_of(d.m));
+}
+
+TEST(collections, only_html_in_embedded_fields_drops_the_vectors) {
+  auto d = embedding_cluster();
+  d.apply({{}, {}, raise_feature_level{levels::places}});
+  d.apply(changing("a", {{.prefix = "a/", .embedded_fields = {"title"}}}));
+  d.apply(putting("a/1", "v"));
+  ASSERT_TRUE(d.put_embedding(embedded_as("a/1", 1, 1, current_settings(d))));
+  d.apply(changing("a", {{.prefix = "a/", .embedded_fields = {"title"}, .html = {"body"}}}));
+  EXPECT_TRUE(d.embedding_of("a/1"));
+  d.apply(changing("a", {{.prefix = "a/", .embedded_fields = {"title"}, .html = {"title"}}}));
+  EXPECT_EQ(d.waiting(), names{"a/1"});
+}
+
 TEST(collections, values_without_an_index_never_wait_for_the_embedder) {
   auto d = embedding_cluster();
   d.apply(putting("secret/old", "v"));

@@ -216,7 +216,6 @@ FORMER_WORDS = tuple((re.compile(r"\b(?:" + pattern + r")\b", re.IGNORECASE), in
     (r"handovers?|heirs?", "leadership transfer, transferee"),
     (r"keepers?", "manager"),
     (r"makers?", "provider"),
-    (r"pins?|pinned", "read view"),
     (r"reigns?", "term, epoch"),
     (r"setbacks?", "failure"),
     (r"shortages?", "resource limit"),

@@ -295,12 +295,12 @@ class documents(unittest.TestCase):
 
     def test_former_words_are_found_in_prose_and_tables(self):
         for word in ("annotation", "Annotated", "asker", "blueprint", "breadth", "formation", "heirs", "handover", "keeper",
-                     "maker", "pin", "pinned", "reign", "setback", "shortage", "wishes"):
+                     "maker", "reign", "setback", "shortage", "wishes"):
             for text in (f"the {word}, which", f"| {word} |", f"one\n\n* two\n  {word}"):
                 self.assertEqual(self.found(text + "\n"), [text.count("\n") + 1], text)
 
     def test_names_in_code_and_similar_words_are_fine(self):
-        for text in ("`maker = \"none\"`", "```\npin\n```", "[text](formation.md)", "information, spinning, makes", "`a\npin`"):
+        for text in ("`maker = \"none\"`", "```\nreign\n```", "[text](formation.md)", "information, sovereign, makes", "`a\nreign`"):
             self.assertEqual(self.found(text + "\n"), [], text)
 
     def test_some_documents_are_free(self):

@@ -122,11 +122,13 @@ class most_frequent {
 public:
   most_frequent(std::size_t limit, const pace& pacing) : limit_(limit), pacing_(pacing) {}
 
-  void offer(Value value, std::uint32_t count) {
+  /// is_listed() is asked only if the value is frequent enough.
+  template <class IsListed>
+  void offer(Value value, std::uint32_t count, IsListed is_listed) {
     pacing_.spend(50);
     const ranked_value one{-std::int64_t{count}, value};
+    if ((heap_.size() == limit_ && (limit_ == 0 || !(one < heap_.front()))) || !is_listed()) return;
     if (heap_.size() == limit_) {
-      if (limit_ == 0 || !(one < heap_.front())) return;
       std::ranges::pop_heap(heap_, std::less{});
       heap_.pop_back();
     }
@@ -174,7 +176,8 @@ slot_groups::slot_groups(const inverted_index& index, pace pacing, std::string_v
 }
 
 facet_counts count_facet(const inverted_index& index, pace pacing, std::string_view field,
-                         const slot_set& among, std::size_t limit, const slot_groups* groups) {
+                         const slot_set& among, std::size_t limit, const slot_groups* groups,
+                         const std::function<bool(std::string_view)>& is_listed) {
   facet_counts out;
   const auto c = index.columns().find(index.fields().find(field));
   if (c == nullptr) return out;
@@ -186,22 +189,26 @@ facet_counts count_facet(const inverted_index& index, pace pacing, std::string_v
   most_frequent<json_number> numbers{limit, pacing};
   const auto offer_number = [&](counted_key key, std::uint32_t n) {
     const auto v = number_of_key(key);
-    numbers.offer(v, n);
-    if (!out.range) out.range.emplace(v.nearest, v.nearest);
-    *out.range = {std::min(out.range->first, v.nearest), std::max(out.range->second, v.nearest)};
+    numbers.offer(v, n, [&] { return !is_listed || is_listed(to_text(v)); });
+    if (!out.range) out.range.emplace(v, v);
+    *out.range = {std::min(out.range->first, v), std::max(out.range->second, v)};
   };
   count(c->numbers, offer_number);
   count(c->large_numbers, offer_number);
   numbers.append_to(out.values, facet_value::type::number, [](json_number v) { return to_text(v); });
 
   most_frequent<bool> booleans{limit, pacing};
-  count(c->booleans, [&](counted_key key, std::uint32_t n) { booleans.offer(key.bits != 0, n); });
+  count(c->booleans, [&](counted_key key, std::uint32_t n) {
+    booleans.offer(key.bits != 0, n,
+                   [&] { return !is_listed || is_listed(key.bits != 0 ? "true" : "false"); });
+  });
   booleans.append_to(out.values, facet_value::type::boolean,
                      [](bool v) { return std::string{v ? "true" : "false"}; });
 
   most_frequent<std::string_view> strings{limit, pacing};
   count(c->keywords, [&](counted_key key, std::uint32_t n) {
-    strings.offer(index.columns().keyword(static_cast<term_id>(key.bits)), n);
+    const auto text = index.columns().keyword(static_cast<term_id>(key.bits));
+    strings.offer(text, n, [&] { return !is_listed || is_listed(text); });
   });
   strings.append_to(out.values, facet_value::type::string, [](std::string_view v) { return std::string{v}; });
 

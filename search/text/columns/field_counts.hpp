@@ -29,11 +29,14 @@ private:
 struct facet_counts {
   /// Most frequent first; ties by type (numbers, booleans, strings) and value.
   std::vector<facet_value> values;
-  std::optional<std::pair<double, double>> range; ///< the least and the greatest number, listed or not
+  std::optional<std::pair<json_number, json_number>>
+      range; ///< the least and the greatest number, listed or not
 };
 
 /// `among` are live slots. With `groups`, which are of these slots, a value counts once in each group.
+/// `is_listed`: is asked with the text of a value; empty: all are.
 facet_counts count_facet(const inverted_index& index, pace pacing, std::string_view field,
-                         const slot_set& among, std::size_t limit, const slot_groups* groups = nullptr);
+                         const slot_set& among, std::size_t limit, const slot_groups* groups = nullptr,
+                         const std::function<bool(std::string_view)>& is_listed = {});
 
 } // namespace troupe::search

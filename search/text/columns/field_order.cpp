@@ -49,25 +49,31 @@ bool narrow_by_booleans(const slot_table& table, pace pacing, const field_column
 }
 
 bool narrow_by_strings(const inverted_index& index, pace pacing, const field_column& c, bool descending,
-                       slot_choice& choice) {
+                       slot_choice& choice, const collation* alphabet) {
   leading_slots<std::string> leading{choice.wanted, descending};
   std::string scratch;
   each_among(c.keywords, index.slots(), pacing, choice.undecided, 60, [&](slot_t s, term_id v) {
-    leading.offer(s, sortable_text(index.columns().keyword(v), scratch));
+    const auto text = index.columns().keyword(v);
+    if (alphabet == nullptr) return leading.offer(s, sortable_text(text, scratch));
+    pacing.spend(100);
+    if (leading.bound() == nullptr || alphabet->may_reach(text, *leading.bound(), descending))
+      leading.offer(s, alphabet->key_of(text));
   });
   return leading.decide(choice);
 }
 
 } // namespace
 
-void narrow_by_field(const inverted_index& index, pace pacing, const sort_key& key, slot_choice& choice) {
+void narrow_by_field(const inverted_index& index, pace pacing, const sort_key& key, slot_choice& choice,
+                     const collation* alphabet) {
   const auto c = index.columns().find(index.fields().find(key.field));
   if (c == nullptr || narrow_by_numbers(index.slots(), pacing, *c, key.descending, choice)) return;
   if (!narrow_by_booleans(index.slots(), pacing, *c, key.descending, choice))
-    narrow_by_strings(index, pacing, *c, key.descending, choice);
+    narrow_by_strings(index, pacing, *c, key.descending, choice, alphabet);
 }
 
-sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_key& key, slot_t s) {
+sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_key& key, slot_t s,
+                         const collation* alphabet) {
   sort_value first;
   const auto c = index.columns().find(index.fields().find(key.field));
   if (c == nullptr) return first;
@@ -82,8 +88,11 @@ sort_value sort_value_of(const inverted_index& index, pace pacing, const sort_ke
     offer({sort_value::kind::number, v});
   for (const auto v : c->booleans.of_slot(table, s))
     offer({sort_value::kind::boolean, v != 0 ? 1.0 : 0.0});
-  for (const auto v : c->keywords.of_slot(table, s))
-    offer(value_of_string(index.columns().keyword(v)));
+  for (const auto v : c->keywords.of_slot(table, s)) {
+    const auto text = index.columns().keyword(v);
+    offer(alphabet != nullptr ? sort_value{sort_value::kind::string, {}, alphabet->key_of(text)}
+                              : value_of_string(text));
+  }
   return first;
 }
 

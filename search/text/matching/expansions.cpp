@@ -42,13 +42,6 @@ std::vector<completion> complete(const index_view& view, std::string_view front)
   return found;
 }
 
-std::vector<expansion> expand_prefix(const index_view& view, std::string_view front) {
-  std::vector<expansion> found;
-  for (const auto& word : complete(view, front))
-    found.push_back({word.term, 0});
-  return each_once(std::move(found), view.pacing());
-}
-
 std::vector<expansion> expand_fuzzy(const index_view& view, std::string_view word, unsigned distance) {
   std::vector<expansion> found;
   each_near(view, word, distance, [&](term_id w, unsigned apart) {

@@ -112,6 +112,9 @@ cursor_ptr weighted_matches(std::vector<weighted_match> found, const bm25& rank,
 /// The same matches, with their scores multiplied by a positive factor.
 cursor_ptr make_scaled(cursor_ptr matches, double factor);
 
+/// The same matches, each with this score, which explain() calls "words found".
+cursor_ptr make_bonus(cursor_ptr matches, double score);
+
 /// Conjunction: matches all of `wanted` (at least one; scored in the order of the query) and `unscored`, and
 /// none of `unwanted`.
 cursor_ptr make_conjunction(std::vector<cursor_ptr> wanted, std::vector<cursor_ptr> unwanted,

@@ -54,6 +54,30 @@ private:
   double factor_;
 };
 
+class bonus_cursor final : public match_cursor {
+public:
+  bonus_cursor(cursor_ptr matches, double score) : matches_(std::move(matches)), score_(score) {
+    slot_ = matches_->slot();
+  }
+
+  void next() override { seek(slot_ + 1); }
+  void seek(slot_t target) override {
+    matches_->seek(target);
+    slot_ = matches_->slot();
+  }
+  std::uint64_t cost() const override { return matches_->cost(); }
+  double bound_of_all() const override { return score_; }
+  void add_score(double& sum) override { sum += score_; }
+  double bound() override { return score_; }
+  void explain(std::vector<score_addend>& out) override {
+    out.push_back({"words found", {}, 0, 0, 0, 0, 1, score_});
+  }
+
+private:
+  cursor_ptr matches_;
+  double score_;
+};
+
 class restriction_cursor final : public match_cursor {
 public:
   restriction_cursor(cursor_ptr all, const slot_set& to, std::uint64_t count)
@@ -106,6 +130,10 @@ private:
 
 cursor_ptr make_restriction(cursor_ptr all, const slot_set& to, std::uint64_t count) {
   return std::make_unique<restriction_cursor>(std::move(all), to, count);
+}
+
+cursor_ptr make_bonus(cursor_ptr matches, double score) {
+  return std::make_unique<bonus_cursor>(std::move(matches), score);
 }
 
 cursor_ptr make_scaled(cursor_ptr matches, double factor) {

@@ -1,6 +1,7 @@
 #include "search/text/matching/query_plan.hpp"
 
 #include "search/text/matching/match_finder.hpp"
+#include "search/text/matching/phrase_parts.hpp"
 #include "search/text/matching/whole_matches.hpp"
 
 #include <algorithm>
@@ -60,12 +61,12 @@ private:
     case type::all_of: return all_of(n);
     case type::any_of: return n.more_first ? ranked_any_of(n) : make_disjunction(all_children(n));
     case type::variants: return variants(n);
-    case type::preferred: return make_preference(all_children(n));
+    case type::preferred: return preferred(n);
     case type::synonyms: return synonyms(n);
     case type::whole: return whole(n);
     case type::word: return word(n);
     case type::phrase: return phrase(n);
-    case type::prefix: return expanded(n, expand_prefix(view_, n.text), n.text + "*");
+    case type::prefix: return any_term_of(n, n.text + "*");
     case type::fuzzy: return fuzzy(n);
     case type::number:
     case type::time:
@@ -73,6 +74,8 @@ private:
     case type::keyword:
     case type::has_field: return set_matches(facts(n));
     case type::everything: return set_matches(everything());
+    case type::suffix:
+    case type::infix:
     case type::nothing: break;
     }
     return nothing();
@@ -101,6 +104,14 @@ private:
     if (children.empty()) children.push_back(nothing());
     return children;
   }
+  cursor_ptr preferred(const query_node& n) {
+    auto children = all_children(n);
+    for (std::size_t i = 1; i < n.children.size(); ++i)
+      if (n.children[i].all_first)
+        children[i] = make_bonus(std::move(children[i]), children.front()->bound_of_all());
+    return make_preference(std::move(children));
+  }
+
   cursor_ptr ranked_any_of(const query_node& n) {
     std::vector<bool> guessed;
     for (auto& child : n.children)
@@ -123,11 +134,18 @@ private:
     std::string names;
     for (auto& child : n.children) {
       names += (names.empty() ? "" : " | ") + child.text + (child.tag == type::prefix ? "*" : "");
-      if (child.tag == type::prefix) {
-        for (auto& word : completions_of(child.text))
-          terms.push_back(word.term);
-      } else if (const auto id = view_.find_term(child.text); id != no_term) {
-        terms.push_back(id);
+      const auto add = [&](const std::string& text) {
+        if (child.tag == type::prefix) {
+          for (auto& word : completions_of(text))
+            terms.push_back(word.term);
+        } else if (const auto id = view_.find_term(text); id != no_term) {
+          terms.push_back(id);
+        }
+      };
+      add(child.text);
+      for (const auto& other : child.terms) {
+        names += " | " + other + (child.tag == type::prefix ? "*" : "");
+        add(other);
       }
     }
     std::uint64_t postings = 0;
@@ -156,11 +174,12 @@ private:
       const bool is_typed = &child == &n.children.front();
       names += (is_typed ? "" : " | ") + (child.tag == type::phrase ? joined(child.terms) : child.text);
       if (child.tag == type::phrase) {
-        lists.push_back(find_phrase(view_, child.terms, child.positions, choice(child)));
+        lists.push_back(find_phrase(view_, child, choice(child)));
         for (auto& match : lists.back())
           match.distance = is_typed ? 0 : 1;
-      } else if (const auto id = view_.find_term(child.text); id != no_term) {
-        words.push_back({id, is_typed ? 0U : 1U});
+      } else {
+        for (const auto id : terms_of_part(view_, child))
+          words.push_back({id, is_typed ? 0U : 1U});
       }
     }
     const bool is_phrase = n.children.front().tag == type::phrase;
@@ -175,7 +194,16 @@ private:
     return listed(std::move(found), n, std::move(names));
   }
 
+  cursor_ptr any_term_of(const query_node& n, std::string name) {
+    std::vector<expansion> terms;
+    for (const auto id : terms_of_part(view_, n))
+      terms.push_back({id, 0});
+    return expanded(n, terms, std::move(name));
+  }
+
   cursor_ptr word(const query_node& n) {
+    if (std::ranges::any_of(n.terms, [this](auto& other) { return view_.find_term(other) != no_term; }))
+      return any_term_of(n, n.text + " | " + joined(n.terms));
     const auto id = view_.find_term(n.text);
     if (id == no_term) return nothing();
     const auto fields = choice(n);
@@ -188,14 +216,14 @@ private:
     return listed(find_any(view_, {&one, 1}, fields), n, n.text);
   }
   cursor_ptr phrase(const query_node& n) {
-    if (n.terms.size() == 1) {
+    if (n.terms.size() == 1 && n.parts.empty()) {
       query_node single;
       single.tag = type::word;
       single.field = n.field;
       single.text = n.terms.front();
       return word(single);
     }
-    return listed(find_phrase(view_, n.terms, n.positions, choice(n)), n, joined(n.terms));
+    return listed(find_phrase(view_, n, choice(n)), n, joined(n.terms));
   }
   cursor_ptr fuzzy(const query_node& n) {
     const unsigned distance = std::min<unsigned>(n.distance, std::size(fuzzy_scores) - 1);

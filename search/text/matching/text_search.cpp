@@ -1,5 +1,6 @@
 #include "search/text/matching/text_search.hpp"
 
+#include "search/text/columns/score_boosts.hpp"
 #include "search/text/matching/query_plan.hpp"
 
 #include <algorithm>
@@ -116,6 +117,31 @@ private:
   std::vector<scored_doc> hits_;
 };
 
+/// As the loop of collect(). Returns how many matches it has visited, which are all if it `counts`.
+template <class Best>
+std::uint64_t collect_boosted(const index_view& view, const text_request& ask, match_cursor& matches,
+                              bool counts, Best& best) {
+  const auto& slots = view.index().slots();
+  const bool has_words = matches.bound_of_all() > 0;
+  // For few matches, finding the largest factor would take longer than scoring them all.
+  const bool skips = has_words && matches.cost() > slots.end() / 64;
+  const auto factor_max = skips ? ask.boosts->factor_max() : 0;
+  const auto work = 2 * work_of_match(ask.query);
+  std::uint64_t visited = 0;
+  for (; matches.slot() != no_slot; ++visited) {
+    view.pacing().spend(work);
+    double score = has_words ? 0 : 1;
+    matches.add_score(score);
+    if (ask.hits_max > 0 && !(skips && best.full() && score * factor_max < best.min_score()))
+      best.offer({slots.doc(matches.slot()), score * ask.boosts->factor(matches.slot())});
+    if (skips && !counts && best.full())
+      matches.next_competitive(best.min_score() / factor_max, no_slot);
+    else
+      matches.next();
+  }
+  return visited;
+}
+
 template <class Best>
 text_answer collect(const index_view& view, const text_settings& settings, const text_request& ask,
                     Best best) {
@@ -125,6 +151,10 @@ text_answer collect(const index_view& view, const text_settings& settings, const
   text_answer answer;
   answer.total = known.value_or(0);
   if (ask.hits_max == 0 && known) return answer;
+  if (ask.boosts != nullptr) {
+    const auto visited = collect_boosted(view, ask, *matches, !known, best);
+    return {best.drain(), known.value_or(visited)};
+  }
   const auto work = 2 * work_of_match(ask.query);
   while (matches->slot() != no_slot) {
     view.pacing().spend(work);

@@ -1,0 +1,88 @@
+#include "search/documents/points.hpp"
+
+#include "base/json_cursor.hpp"
+
+#include <algorithm>
+
+namespace troupe::search {
+
+namespace {
+
+/// Imported tables may have numbers as strings.
+std::optional<double> degrees_in(std::string_view json) {
+  if (json.size() > 2 && json.front() == '"') json = json.substr(1, json.size() - 2);
+  const auto number = is_json_number(json) ? parse_json_number(json) : std::nullopt;
+  return number ? std::optional{number->nearest} : std::nullopt;
+}
+
+/// {"lat","lng"} or a GeoJSON point. Precondition: `json` is an object.
+std::optional<grid_point> point_in(std::string_view json) {
+  json_cursor in{json};
+  std::optional<double> lat, lng;
+  std::vector<std::optional<double>> position;
+  bool is_point = false;
+  in.elements([&] {
+    const auto name = unescaped(in.name());
+    if (name == "coordinates" && in.sees('['))
+      return in.elements([&] {
+        position.push_back(degrees_in(in.value()));
+        return true;
+      });
+    const auto value = in.value();
+    if (name == "lat" || name == "latitude") lat = degrees_in(value);
+    if (name == "lng" || name == "lon" || name == "longitude") lng = degrees_in(value);
+    if (name == "type") is_point = value == "\"Point\"";
+    return true;
+  });
+  if (is_point && position.size() >= 2) std::tie(lng, lat) = std::pair{position[0], position[1]};
+  if (!lat || !lng || std::abs(*lat) > 90 || std::abs(*lng) > 180) return std::nullopt;
+  return grid_point::of_degrees(*lat, *lng);
+}
+
+class point_collector {
+public:
+  point_collector(std::string_view json, const std::string& field, std::vector<field_fact>& facts)
+      : in_(json), field_(field), facts_(facts) {}
+
+  void read(std::size_t depth_left) {
+    in_.blanks();
+    const bool is_there = path_.size() == field_.size() + 1;
+    if (depth_left > 0 && (in_.sees('[') || (in_.sees('{') && !is_there))) {
+      in_.elements([&, is_object = in_.sees('{'), outer = path_.size()] {
+        if (is_object) path_.append(unescaped(in_.name())) += '.';
+        if ((field_ + '.').starts_with(path_))
+          read(depth_left - 1);
+        else
+          in_.value();
+        path_.resize(outer);
+        return true;
+      });
+    } else if (const auto value = in_.value(); is_there && value != "null") {
+      add(value.starts_with('{') ? point_in(value) : std::nullopt);
+    }
+  }
+
+private:
+  void add(std::optional<grid_point> point) {
+    if (++added_ > parts_per_document_max) return;
+    facts_.push_back({points_field(field_),
+                      point ? field_fact::type::number : field_fact::type::boolean,
+                      point ? point->as_fact() : 1.0,
+                      {}});
+  }
+
+  json_cursor in_;
+  const std::string& field_;
+  std::vector<field_fact>& facts_;
+  std::string path_; ///< with a dot after each name
+  std::size_t added_ = 0;
+};
+
+} // namespace
+
+void add_points(std::string_view json, std::span<const std::string> fields, std::vector<field_fact>& facts) {
+  for (const auto& field : fields)
+    point_collector{json, field, facts}.read(json_depth_max);
+}
+
+} // namespace troupe::search

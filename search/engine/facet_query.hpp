@@ -1,0 +1,32 @@
+#pragma once
+
+// Chooses the values of a facet by what somebody types: facet_request::query.
+
+#include "search/documents/pace.hpp"
+#include "search/words/analyzer.hpp"
+
+namespace troupe::search {
+
+/// Refers to the text and the analyzer.
+class facet_query {
+public:
+  facet_query(std::string_view text, analyzer& words, pace pacing);
+
+  /// Whether each typed word begins a word of the value, or is a form of one. A text without words has to be
+  /// in the value as it is.
+  bool operator()(std::string_view value);
+
+private:
+  struct typed_word {
+    std::vector<std::string> beginnings;
+    std::string term;
+  };
+
+  std::string_view text_;
+  analyzer* words_;
+  pace pacing_;
+  std::vector<typed_word> typed_;
+  std::vector<token> tokens_; ///< scratch
+};
+
+} // namespace troupe::search

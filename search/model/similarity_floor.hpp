@@ -1,0 +1,13 @@
+#pragma once
+
+#include "command/embedding.hpp"
+
+#include <optional>
+
+namespace troupe::search {
+
+/// What `min_similarity=auto` is for a built-in model; none for all others. `bench/relevance --floors`
+/// derives these numbers.
+std::optional<double> calibrated_floor(const embedding_model& model);
+
+} // namespace troupe::search

@@ -1,0 +1,71 @@
+"""Writes the C++ source with the word lists of search/words/word_lists.hpp, from Debian's packages.
+
+usage: make_word_lists.py SHARE_DIRECTORY WHOOSH_STOPWORDS_FILE OUTPUT
+"""
+
+import html.entities
+import runpy
+import sys
+import unicodedata
+from pathlib import Path
+from typing import Iterable
+
+# Only lists under permissive licences may become a part of the server. SCOWL has the English words, and the others are
+# the vocabularies that Snowball publishes under its own licence.
+ENGLISH = ["dict/american-english", "dict/british-english"]
+VOCABULARIES = ["catalan", "danish", "dutch", "finnish", "french", "german", "hungarian", "italian", "norwegian",
+                "portuguese", "romanian", "russian", "spanish", "swedish"]
+STOP_LISTS = {"da": "danish", "de": "german", "es": "spanish", "fi": "finnish", "fr": "french", "hu": "hungarian",
+              "it": "italian", "nl": "dutch", "no": "norwegian", "pt": "portuguese", "ru": "russian", "sv": "swedish",
+              "tr": "turkish"}
+CORRECTED_LETTERS_MIN = 4  # shorter words are never taken for typos
+LIGATURES = str.maketrans({"œ": "oe", "æ": "ae"})
+
+
+def folded(words: Iterable[str]) -> set[str]:
+    return {unicodedata.normalize("NFKC", word).casefold() for word in words}
+
+
+def bare(words: set[str]) -> set[str]:
+    """The further spellings that these words have without their accents."""
+    apart = (unicodedata.normalize("NFD", word).translate(LIGATURES) for word in words if not word.isascii())
+    stripped = ("".join(c for c in word if not unicodedata.combining(c)) for word in apart)
+    return {word for word in stripped if word.isascii()} - words
+
+
+def literal(lines: Iterable[str]) -> str:
+    """The order of code points is that of the bytes of UTF-8."""
+    return 'R"words(' + "".join(line + "\n" for line in sorted(lines)) + ')words"sv'
+
+
+def c_string(text: str) -> str:
+    return '"' + "".join(f"\\{byte:03o}" for byte in text.encode()) + '"'
+
+
+def main(share: Path, stop_words_file: str, output: Path) -> None:
+    files = {name: [f"snowball/data/{name}/voc.txt"] for name in VOCABULARIES} | {"english": ENGLISH}
+    whoosh = runpy.run_path(stop_words_file)["stoplists"]
+    stop_lists = {name: folded(whoosh[code]) for code, name in STOP_LISTS.items()}
+    rows = []
+    for language in sorted(files.keys() | stop_lists.keys()):
+        listed = (word for file in files.get(language, []) for word in (share / file).read_text("utf-8").split())
+        words = folded(word for word in listed if word.isalpha() and len(word) >= CORRECTED_LETTERS_MIN)
+        stop_words = stop_lists.get(language, set())
+        lists = (words, bare(words), stop_words, bare(stop_words))
+        rows.append(f'{{"{language}", ' + ", ".join(f"{{{literal(each)}}}" for each in lists) + "}")
+    entities = sorted((name[:-1], text) for name, text in html.entities.html5.items() if name.endswith(";"))
+    languages = ",\n".join(rows)
+    named = ",\n".join(f'{{"{name}", {c_string(text)}}}' for name, text in entities)
+    output.write_text(f"""#include "search/words/word_lists.hpp"
+namespace troupe::search {{
+using namespace std::literals;
+constexpr language_lists languages[]{{{languages}}};
+constexpr html_entity entities[]{{{named}}};
+std::span<const language_lists> all_language_lists() {{ return languages; }}
+std::span<const html_entity> html_entities() {{ return entities; }}
+}}
+""", "utf-8")
+
+
+if __name__ == "__main__":
+    main(Path(sys.argv[1]), sys.argv[2], Path(sys.argv[3]))

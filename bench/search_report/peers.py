@@ -39,9 +39,10 @@ class Searcher:
     def wait_for_rest(self) -> None:
         wait_until(self._is_at_rest, 300, "the server is at rest")
 
-    def cpu_ms(self, bodies: Sequence[Json], seconds: float) -> float:
+    def cpu_ms(self, bodies: Sequence[Json], seconds: float, at_rest: bool = False) -> float:
         """CPU time of the whole server for one search. Asks all of them in turn, for at least so long."""
-        self.wait_for_rest()
+        if not at_rest:
+            self.wait_for_rest()
         self.ask(bodies[0])
         count, before, end = 0, processor.seconds(self._pid), time.monotonic() + seconds
         while count == 0 or time.monotonic() < end:
@@ -83,11 +84,14 @@ class Meilisearch:
         if (done := self._get(task))["status"] != "succeeded":
             raise RuntimeError(f"Meilisearch: {done['error']}")
 
-    def load(self, documents: Iterable[Json], searched: list[str], facets: Sequence[str] = ()) -> Searcher:
+    def load(self, documents: Iterable[Json], searched: list[str], facets: Sequence[str] = (),
+             sorted_by: Sequence[str] = ()) -> Searcher:
         """`searched`: the fields, the most important one first."""
         wait_until(lambda: self._get("/health"), 30, "Meilisearch answers")
         self._finish("PUT", "/indexes/all/settings/searchable-attributes", searched)
         self._finish("PUT", "/indexes/all/settings/filterable-attributes", facets)
+        self._finish("PUT", "/indexes/all/settings/sortable-attributes", sorted_by)
         numbered = [{"id": number, **one} for number, one in enumerate(documents)]
-        self._finish("POST", "/indexes/all/documents?primaryKey=id", numbered)
+        for first in range(0, len(numbered), 400_000):  # a body has at most 100 MB
+            self._finish("POST", "/indexes/all/documents?primaryKey=id", numbered[first:first + 400_000])
         return Searcher(self.port, "/indexes/all/search", self._process.pid)

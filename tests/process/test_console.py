@@ -22,10 +22,11 @@ CONTROLS = {
     "thaw": lambda node: node.process.popen.send_signal(signal.SIGCONT),
 }
 SCENARIOS = (
+    "nonsenseFindsNothing",
     "newcomer", "wordsAndReasons", "facetsRangesAndSorting", "collections", "treeByKeyboard", "createEditDelete",
     "leasesAndLineEnds", "manyVersions", "twoEditors", "markupStaysText", "copiedCodeRuns", "phoneInTheDark",
     "followerShowsAllNodes", "pauseWithoutGap", "slowNode", "failover", "lostQuorum",
-    "jsonAsText", "drafts", "differences", "verdicts",
+    "jsonAsText", "listsAsText", "drafts", "differences", "verdicts",
 )
 
 
@@ -112,6 +113,14 @@ def test_an_edit_keeps_the_vector_of_a_client(play, make_cluster):
     play("editKeepsVector", on=own)
 
 
+@pytest.mark.parametrize(
+    "scenario", ("places", "boostsAndPins", "largeFacets", "facetsCountTheHits", "settingsSurvive"))
+def test_tuning(play, make_cluster, scenario):
+    own = make_cluster(size=1).start()
+    own.wait_feature_level(16)
+    play(scenario, on=own)
+
+
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_scenario(play, data, scenario):
     play(scenario)
@@ -121,3 +130,4 @@ def test_scenario(play, data, scenario):
 def test_access(play, data):
     play("usersRolesAndTokens")
     play("expiredTokenKeepsAnEdit")
+    play("unreadableRulesStay")

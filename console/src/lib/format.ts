@@ -15,6 +15,9 @@ export function size(bytes: number): string {
   return `${rounded(bytes / 1024 ** power)} ${units[power] ?? ""}`;
 }
 
+export const distance = (metres: number): string =>
+  metres < 999.5 ? `${Math.round(metres)} m` : `${rounded(metres / 1000)} km`;
+
 export function duration(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   const minutes = Math.floor(seconds / 60);

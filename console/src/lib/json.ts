@@ -49,20 +49,24 @@ export function jsonMistake(text: string): string | null {
 
 /**
  * Parses an answer of a node. The members `value` and `lease` of list elements and of `previous` become strings
- * with their JSON text.
+ * with their JSON text, and so do the numbers in `facet_stats`.
  */
 export function parseKeepingValues(text: string): unknown {
   const holdsValues: boolean[] = [];
   let out = "";
   let copied = 0;
   let name = "";
+  let section = "";
   let last = "";
   let kept: { at: number; depth: number } | undefined;
   for (const { token, at } of tokens(text)) {
-    if (!kept && last === ":" && holdsValues.at(-1) && (name === '"value"' || name === '"lease"')) {
-      kept = { at, depth: holdsValues.length };
+    if (!kept && last === ":") {
+      const isValue = holdsValues.at(-1) && (name === '"value"' || name === '"lease"');
+      const isBound = section === '"facet_stats"' && holdsValues.length === 3;
+      if (isValue || isBound) kept = { at, depth: holdsValues.length };
     }
     if (token === ":") name = last;
+    if (token === ":" && holdsValues.length === 1) section = last;
     if (opens(token)) holdsValues.push(last === ":" ? name === '"previous"' : last !== "");
     if (closes(token)) holdsValues.pop();
     if (kept?.depth === holdsValues.length) {

@@ -1,10 +1,10 @@
 // Everything that the console asks of a node: the request that it sends, and the same as a call of each client.
 
-import { type Bytes, fromText, fromWire, percentEncode, toText, toWire } from "../lib/bytes";
+import { type Bytes, fromText, fromWire, percentEncode, toText, toWire, type WireKey } from "../lib/bytes";
 import { MEDIA_TYPES, type Value } from "../lib/value";
 import type { CollectionSettings } from "./documents";
 import * as quoting from "./quoting";
-import { argumentsOf, Code, keyCode, stringLiteral } from "./quoting";
+import { argumentsOf, Code, instanceOf, keyCode, stringLiteral } from "./quoting";
 import { session } from "./session";
 
 export interface Action {
@@ -167,10 +167,14 @@ export interface Search {
   mode?: "text" | "semantic" | "hybrid";
   as_you_type?: boolean;
   relevant?: boolean;
+  min_similarity?: "auto";
   collection?: string;
   filter?: string;
   sort?: string;
-  facets?: string[];
+  near?: { field?: string; lat: number; lng: number; radius?: string };
+  box?: { field?: string; south: number; west: number; north: number; east: number };
+  boost?: string[];
+  facets?: { field: string; limit: number; query?: string }[];
   limit?: number;
   offset?: number;
   explain?: boolean;
@@ -179,10 +183,12 @@ export interface Search {
 }
 
 export function search({ q, ...options }: Search): Action {
+  const near = options.near && instanceOf("Near", options.near);
+  const box = options.box && instanceOf("Box", options.box);
   return {
     ...withJson("POST", "/v1/search", { q, syntax: "plain", ...options, ...freshness() }),
     write: false,
-    ...calls("search", "search", argumentsOf([q], options), true),
+    ...calls("search", "search", argumentsOf([q], { ...options, near, box }), true),
   };
 }
 
@@ -192,7 +198,13 @@ export const collections = (): Action => ({
 });
 
 export function putCollection(name: string, settings: CollectionSettings): Action {
-  const args = argumentsOf([name], { ...settings, prefix: keyCode(fromWire(settings.prefix)) });
+  const key = (wire: WireKey) => keyCode(fromWire(wire));
+  const rules = settings.rules.map((rule) =>
+    instanceOf("Rule", { ...rule, pin: rule.pin.map(key), hide: rule.hide.map(key) }),
+  );
+  const all = Object.entries({ ...settings, prefix: key(settings.prefix), rules });
+  const given = all.filter(([, value]) => value !== null && !(Array.isArray(value) && value.length === 0));
+  const args = argumentsOf([name], Object.fromEntries(given));
   return {
     ...withJson("PUT", named("/v1/collections", name), settings),
     ...calls("put_collection", "collections.put", args),

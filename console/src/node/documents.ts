@@ -46,6 +46,7 @@ export interface Explanation {
   text_rank: number | null;
   vector_score: number;
   vector_rank: number | null;
+  boosts?: { boost: string; factor: number }[];
 }
 
 export interface Hit {
@@ -53,6 +54,9 @@ export interface Hit {
   score: number;
   value: string;
   media_type: string;
+  /** In metres. */
+  distance?: number;
+  pinned?: boolean;
   highlights?: Snippet[];
   explanation?: Explanation;
 }
@@ -70,9 +74,17 @@ export interface Found {
   indexed_revision: number;
   vector_revision: number;
   facets?: Record<string, FacetValue[]>;
-  facet_stats?: Record<string, { min: number; max: number }>;
+  /** As JSON text, with all digits. */
+  facet_stats?: Record<string, { min: string; max: string }>;
   corrections?: { word: string; meant: string[] }[];
   warnings?: string[];
+}
+
+export interface Rule {
+  query: string;
+  contains: boolean;
+  pin: WireKey[];
+  hide: WireKey[];
 }
 
 export interface CollectionSettings {
@@ -83,6 +95,12 @@ export interface CollectionSettings {
   language: string | null;
   synonyms: string[];
   tie_break: string | null;
+  geo: string[];
+  html: string[];
+  infix: string[];
+  boost: string[];
+  rules: Rule[];
+  collation: string | null;
 }
 
 export interface Collection extends CollectionSettings {

@@ -90,3 +90,9 @@ export function argumentsOf(positional: unknown[], options: object = {}): Code {
     [...first.map((one) => one.javascript), ...(object ? [`{ ${object} }`] : [])].join(", "),
   );
 }
+
+/** An instance of this class of the Python client, which is a plain object in JavaScript. */
+export function instanceOf(name: "Near" | "Box" | "Rule", members: object): Code {
+  const { python, javascript } = argumentsOf([], members);
+  return new Code(`${name}(${python})`, javascript);
+}

@@ -32,7 +32,8 @@ print(urlopen(request).read().decode())`;
 function python(action: Action, withToken: boolean): string {
   const imports = withToken ? "import os\n" : "";
   if (action.python === undefined) return imports + pythonRequest(action, withToken);
-  return `${imports}from troupe import DatabaseClient
+  const classes = new Set(["DatabaseClient", ...(action.python.match(/(?<=[=[])(?:Near|Box|Rule)(?=\()/g) ?? [])]);
+  return `${imports}from troupe import ${[...classes].join(", ")}
 
 db = DatabaseClient(${stringLiteral(NODE_URL)}${withToken ? ', token=os.environ["TROUPE_TOKEN"]' : ""})
 ${action.python}`;

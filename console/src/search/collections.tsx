@@ -1,4 +1,4 @@
-// Collections and their settings.
+// The list of collections.
 
 import { useEffect, useState } from "preact/hooks";
 import { fromText, fromWire, shown } from "../lib/bytes";
@@ -10,88 +10,14 @@ import { useLoad } from "../node/hooks";
 import { ask } from "../node/send";
 import { may, useSession } from "../node/session";
 import { ActionDialog } from "../ui/action_dialog";
-import { Button, Check, Field } from "../ui/controls";
+import { Button } from "../ui/controls";
 import { CopyAsCode } from "../ui/copy";
-import { Badge, Empty, Notice, Replacing, toast, WhenLoaded } from "../ui/feedback";
+import { Badge, Empty, Notice, toast, WhenLoaded } from "../ui/feedback";
 import { Table } from "../ui/table";
+import { Settings } from "./settings";
 import { SearchTabs } from "./tabs";
 
 const REBUILD_POLL_MS = 1000;
-
-const listIn = (text: string, separator: string) =>
-  text
-    .split(separator)
-    .map((one) => one.trim())
-    .filter(Boolean);
-
-interface SettingsProps {
-  old: Collection | undefined;
-  all: Collection[];
-  onDone: () => void;
-  onClose: () => void;
-}
-
-function Settings({ old, all, onDone, onClose }: SettingsProps) {
-  const oldPrefix = old ? shown(fromWire(old.prefix)) : "";
-  const [form, setForm] = useState({
-    name: old?.name ?? "",
-    prefix: oldPrefix,
-    index: old?.index ?? true,
-    fields: old?.fields.join(", ") ?? "",
-    embed: old?.embed !== false,
-    embedded: Array.isArray(old?.embed) ? old.embed.join(", ") : "",
-    language: old?.language ?? "",
-    synonyms: old?.synonyms.join("\n") ?? "",
-    tieBreak: old?.tie_break ?? "",
-  });
-  const text = (name: Exclude<keyof typeof form, "index" | "embed">) => ({
-    value: form[name],
-    onInput: (value: string) => setForm({ ...form, [name]: value }),
-  });
-  const embedded = listIn(form.embedded, ",");
-  const action = actions.putCollection(form.name, {
-    prefix: old && form.prefix === oldPrefix ? old.prefix : form.prefix || `${form.name}/`,
-    index: form.index,
-    fields: listIn(form.fields, ","),
-    embed: form.embed && (embedded.length === 0 || embedded),
-    language: form.language.trim() || null,
-    synonyms: listIn(form.synonyms, "\n"),
-    tie_break: form.tieBreak.trim() || null,
-  });
-  return (
-    <ActionDialog
-      title={old ? `Collection ${old.name}` : "New collection"}
-      verb="Save"
-      action={action}
-      onDone={onDone}
-      onClose={onClose}
-    >
-      <div class="row fields">
-        {!old && <Field label="Name" required autofocus {...text("name")} />}
-        <Field label="Prefix" placeholder={`${form.name || "name"}/`} {...text("prefix")} />
-      </div>
-      {!old && <Replacing name={form.name} taken={all} />}
-      <Check checked={form.index} onChange={(index) => setForm({ ...form, index })}>
-        Its values can be searched
-      </Check>
-      <Field
-        label="Searched fields"
-        placeholder="All"
-        hint="Comma-separated, with optional weights: title^3, description"
-        {...text("fields")}
-      />
-      <Check checked={form.embed} onChange={(embed) => setForm({ ...form, embed })}>
-        Also by meaning
-      </Check>
-      {form.embed && <Field label="Fields to embed" placeholder="All" {...text("embedded")} />}
-      <div class="row fields">
-        <Field label="Language" placeholder="Cluster default" {...text("language")} />
-        <Field label="Order of equal scores" placeholder="rating:desc" {...text("tieBreak")} />
-      </div>
-      <Field label="Synonyms" rows={3} hint="One group on each line: tv, television" {...text("synonyms")} />
-    </ActionDialog>
-  );
-}
 
 function State({ collection: { index, ready, progress } }: { collection: Collection }) {
   if (!ready) return <Badge tone="warn">Rebuilding, {Math.floor(progress * 100)} %</Badge>;

@@ -3,7 +3,7 @@
 import { number } from "../lib/format";
 import type { FacetValue } from "../node/documents";
 import { Check } from "../ui/controls";
-import { fieldsOfKind, type Query, type Results } from "./query";
+import { fieldsOfKind, type Query, type Results, VALUES_SHOWN } from "./query";
 
 interface Props {
   query: Query;
@@ -11,13 +11,23 @@ interface Props {
   change: (changes: Partial<Query>) => void;
 }
 
+/** Longer numbers do not fit side by side. */
+const SHORT_NUMBER = 7;
+/** A node takes 256 bytes. */
+const SOUGHT_MAX = 64;
+
 const textOf = ({ value }: FacetValue) => (value.startsWith('"') ? (JSON.parse(value) as string) || '""' : value);
 
 function Choice({ field, query, results, change }: Props & { field: string }) {
   const ticked = query.ticked.get(field) ?? [];
-  const counted = results.choices.get(field) ?? [];
+  const found = results.choices.get(field) ?? [];
+  const counted = found.slice(0, VALUES_SHOWN);
+  const sought = query.sought.get(field) ?? "";
+  // The results lag behind what is typed, and the box must not vanish in between.
+  const seeking = Boolean(sought || results.query.sought.get(field));
+  const partial = seeking || found.length > counted.length;
   // A field whose values all differ, such as a name, narrows nothing down.
-  if (ticked.length === 0 && !counted.some(({ count }) => count > 1)) return null;
+  if (ticked.length === 0 && !seeking && !counted.some(({ count }) => count > 1)) return null;
   const absent = ticked.filter((one) => !counted.some(({ filter }) => filter === one.filter));
   const tick = (value: FacetValue, on: boolean) => {
     const others = ticked.filter((one) => one.filter !== value.filter);
@@ -26,13 +36,31 @@ function Choice({ field, query, results, change }: Props & { field: string }) {
   return (
     <fieldset>
       <legend>{field}</legend>
+      {partial && (
+        <input
+          type="text"
+          class="seek"
+          aria-label={`Find a value of ${field}`}
+          placeholder="Find a value"
+          autocomplete="off"
+          autocapitalize="off"
+          spellcheck={false}
+          maxLength={SOUGHT_MAX}
+          value={sought}
+          onInput={(event) =>
+            change({ page: query.page, sought: new Map(query.sought).set(field, event.currentTarget.value) })
+          }
+        />
+      )}
+      {seeking && counted.length === 0 && <small>No such value among the results.</small>}
       {[...counted, ...absent.map((one) => ({ ...one, count: 0 }))].map((one) => (
         <Check
           key={one.filter}
           checked={ticked.some(({ filter }) => filter === one.filter)}
           onChange={(on) => tick(one, on)}
         >
-          <span class="name">{textOf(one)}</span> <span class="count">{number(one.count)}</span>
+          <span class="name">{textOf(one)}</span>{" "}
+          {(one.count > 0 || !partial) && <span class="count">{number(one.count)}</span>}
         </Check>
       ))}
     </fieldset>
@@ -43,12 +71,13 @@ function Range({ field, query, results, change }: Props & { field: string }) {
   const range = query.ranges.get(field) ?? { min: "", max: "" };
   const known = results.facet_stats?.[field];
   if (!results.choices.has(field) && !query.ranges.has(field)) return null;
+  const long = known && Math.max(known.min.length, known.max.length) > SHORT_NUMBER;
   const bound = (end: "min" | "max", label: string) => (
     <input
       type="number"
       step="any"
       aria-label={`${field} ${label}`}
-      placeholder={String(known?.[end] ?? label)}
+      placeholder={known?.[end] ?? label}
       value={range[end]}
       onInput={(event) =>
         change({ ranges: new Map(query.ranges).set(field, { ...range, [end]: event.currentTarget.value }) })
@@ -58,8 +87,8 @@ function Range({ field, query, results, change }: Props & { field: string }) {
   return (
     <fieldset>
       <legend>{field}</legend>
-      <div class="row nowrap">
-        {bound("min", "from")} – {bound("max", "to")}
+      <div class={long ? "row long" : "row nowrap"}>
+        {bound("min", "from")} {!long && "–"} {bound("max", "to")}
       </div>
     </fieldset>
   );

@@ -3,12 +3,13 @@
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { fromText, fromWire, shown, toText } from "../lib/bytes";
-import { rounded } from "../lib/format";
+import { distance, rounded } from "../lib/format";
 import { members } from "../lib/json";
 import { link } from "../lib/route";
 import { kindOf, preview, valueIn } from "../lib/value";
 import type { Search } from "../node/actions";
 import type { Explanation, Hit, Snippet } from "../node/documents";
+import { Badge } from "../ui/feedback";
 
 const MEMBERS_MAX = 10;
 const TEXT_MAX = 200;
@@ -75,12 +76,13 @@ function Content({ hit }: { hit: Hit }) {
   );
 }
 
-function Why({ why, search }: { why: Explanation; search: Search }) {
+function Why({ why, pinned, search }: { why: Explanation; pinned?: boolean; search: Search }) {
   const place = (rank: number | null) => (rank === null ? "" : `place ${rank}, `);
   const byWords = search.mode === "text" || why.text_rank !== null;
   const byMeaning = search.mode === "semantic" || why.vector_rank !== null;
   return (
     <div class="why">
+      {pinned && <p>A rule of the collection pins this value for this query.</p>}
       {search.sort && <p>The hits are sorted by {search.sort}, not by their scores.</p>}
       {search.mode !== "semantic" && (
         <p>
@@ -114,6 +116,11 @@ function Why({ why, search }: { why: Explanation; search: Search }) {
       {search.mode === "hybrid" && (
         <p class="muted">Each is scaled so that its best value counts 1, and the two are added.</p>
       )}
+      {why.boosts?.map(({ boost, factor }, at) => (
+        <p key={at}>
+          <b>Boost:</b> times {rounded(factor)} for <code>{boost}</code>
+        </p>
+      ))}
     </div>
   );
 }
@@ -123,10 +130,12 @@ export function HitView({ hit, search }: { hit: Hit; search: Search }) {
   const key = fromWire(hit.key);
   return (
     <li class="hit">
-      <div class="row nowrap">
+      <div class="row">
         <a class="key" href={link("keys", { key })}>
           {shown(key)}
         </a>
+        {hit.pinned && <Badge tone="info">Pinned</Badge>}
+        {hit.distance !== undefined && <Badge>{distance(hit.distance)}</Badge>}
         <span class="grow" />
         {hit.explanation && (
           <button type="button" class="score" aria-expanded={explained} onClick={() => setExplained(!explained)}>
@@ -135,7 +144,7 @@ export function HitView({ hit, search }: { hit: Hit; search: Search }) {
         )}
       </div>
       <Content hit={hit} />
-      {explained && hit.explanation && <Why why={hit.explanation} search={search} />}
+      {explained && hit.explanation && <Why why={hit.explanation} pinned={hit.pinned} search={search} />}
     </li>
   );
 }

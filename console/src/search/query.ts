@@ -3,7 +3,9 @@
 import * as actions from "../node/actions";
 import type { FacetValue, Found, Hit } from "../node/documents";
 import { ask, Failure } from "../node/send";
+import { partsOf } from "../lib/lists";
 import { kindOf } from "../lib/value";
+import { type Place, placeOf } from "./place";
 
 export type Mode = "hybrid" | "text" | "semantic";
 export type FieldKind = "choice" | "number" | "time";
@@ -11,13 +13,20 @@ export type FieldKind = "choice" | "number" | "time";
 export interface Query {
   q: string;
   mode: Mode;
+  /** Also what is hardly similar in meaning. */
+  distant: boolean;
   collection: string;
   filter: string;
   sort: string;
+  /** One on each line. */
+  boost: string;
+  place: Place;
   page: number;
   /** By field: the ticked values. */
   ticked: ReadonlyMap<string, FacetValue[]>;
   ranges: ReadonlyMap<string, { min: string; max: string }>;
+  /** By field: what is looked for among its values. */
+  sought: ReadonlyMap<string, string>;
 }
 
 export interface Results extends Found {
@@ -31,6 +40,8 @@ export interface Results extends Found {
 
 export const PAGE = 20;
 export const REACHABLE_HITS = 10_000;
+export const VALUES_SHOWN = 10;
+export const BY_DISTANCE = "@distance";
 const CHOICES_MAX = 6;
 const NUMBERS_MAX = 6;
 const CHOICE_LENGTH_MAX = 40;
@@ -59,15 +70,16 @@ function kindOfField(value: unknown): FieldKind | null {
   return value.length <= CHOICE_LENGTH_MAX ? "choice" : null;
 }
 
-function fieldsOf(hits: Hit[], known: Results["fields"]): Results["fields"] {
+function fieldsOf(hits: Hit[], known: Results["fields"], geo: string[]): Results["fields"] {
   const fields = new Map<string, FieldKind | null>();
   for (const hit of hits.filter((one) => kindOf(one.media_type) === "json")) {
     for (const [field, value] of leaves(JSON.parse(hit.value))) {
-      // Lists of facets and sort keys give these signs a meaning. An id narrows nothing down.
+      // Lists of facets and sort keys give these signs a meaning. An id or half a point narrows nothing down.
       if (
         fields.get(field) !== null &&
         !/[,:"]|^[-@\s]|\s$/.test(field) &&
         field !== "id" &&
+        !geo.some((point) => field.startsWith(`${point}.`)) &&
         field.length <= NAME_LENGTH_MAX
       )
         fields.set(field, kindOfField(value));
@@ -100,25 +112,42 @@ function filterOf({ filter, ticked, ranges }: Query, except?: string): string | 
   return parts.length > 1 ? parts.map((part) => `(${part})`).join(" ") : parts[0];
 }
 
+export const isNarrowed = ({ filter, near, box }: actions.Search): boolean => Boolean(filter ?? near ?? box);
+
+/** The order by distance waits for its point. */
+export const sortOf = ({ sort, place }: Query): string => (sort === BY_DISTANCE && !placeOf(place).near ? "" : sort);
+
 function searchOf(query: Query, byMeaning: boolean): actions.Search {
   const typed = !["", "*"].includes(query.q.trim());
   const mode = typed && byMeaning ? query.mode : "text";
+  const boosts = partsOf(query.boost, "\n");
   return {
     q: typed ? query.q : "*",
     mode,
     as_you_type: (typed && mode !== "semantic") || undefined,
     relevant: mode !== "text" || undefined,
+    min_similarity: mode === "text" || query.distant ? undefined : "auto",
     collection: query.collection || undefined,
     filter: filterOf(query),
-    sort: query.sort || undefined,
+    ...placeOf(query.place),
+    boost: boosts.length > 0 ? boosts : undefined,
+    sort: sortOf(query) || undefined,
     limit: PAGE,
     offset: query.page * PAGE || undefined,
-    explain: typed || undefined,
+    explain: typed || boosts.length > 0 || undefined,
   };
 }
 
-/** `last`: the results that are shown. Their fields keep their order, and stay while they are in use. */
-export async function runQuery(query: Query, last: Results | undefined, signal: AbortSignal): Promise<Results> {
+/**
+ * `geo`: the fields that have points.
+ * `last`: the results that are shown. Their fields keep their order, and stay while they are in use.
+ */
+export async function runQuery(
+  query: Query,
+  geo: string[],
+  last: Results | undefined,
+  signal: AbortSignal,
+): Promise<Results> {
   const find = (search: actions.Search) => ask<Found>(actions.search(search), { signal });
   const sameData = last?.query.collection === query.collection;
   let byMeaning = !sameData || last.byMeaning;
@@ -131,15 +160,23 @@ export async function runQuery(query: Query, last: Results | undefined, signal: 
   });
 
   const inUse = (field: string) =>
-    Boolean(query.ticked.get(field)?.length) || query.ranges.has(field) || query.sort.startsWith(`${field}:`);
+    Boolean(query.ticked.get(field)?.length || query.sought.get(field)) ||
+    query.ranges.has(field) ||
+    query.sort.startsWith(`${field}:`);
   const kept = [...(sameData ? last.fields : [])].filter(([field]) => inUse(field));
-  const all = fieldsOf(found.hits, new Map(kept));
+  const all = fieldsOf(found.hits, new Map(kept), geo);
+  // One more than is shown tells whether there are more.
+  const facet = (field: string) => ({
+    field,
+    limit: VALUES_SHOWN + 1,
+    query: query.sought.get(field)?.trim() || undefined,
+  });
+  // The limit stays that of the hits, because it decides whether partial matches count.
   const count = (facets: string[], except?: string) =>
     find({
       ...search,
       filter: filterOf(query, except),
-      facets,
-      limit: 1,
+      facets: facets.map(facet),
       offset: undefined,
       explain: undefined,
       values: false,

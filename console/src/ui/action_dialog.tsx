@@ -14,13 +14,15 @@ interface Props<Answer> {
   /** Of the button. */
   verb: string;
   danger?: boolean;
+  disabled?: boolean;
   action: Action;
   onDone: (answer: Answer) => void | Promise<void>;
   onClose: () => void;
   children: ComponentChildren;
 }
 
-export function ActionDialog<Answer>({ title, verb, danger, action, onDone, onClose, children }: Props<Answer>) {
+export function ActionDialog<Answer>(props: Props<Answer>) {
+  const { title, verb, danger, disabled, action, onDone, onClose, children } = props;
   const task = useTask();
   const submit = () => task.run(async () => onDone(await ask<Answer>(action)));
   return (
@@ -33,7 +35,7 @@ export function ActionDialog<Answer>({ title, verb, danger, action, onDone, onCl
           <CopyAsCode action={() => action} />
           <span class="grow" />
           <Button onClick={onClose}>Cancel</Button>
-          <Button look={danger ? "danger" : "primary"} disabled={task.busy}>
+          <Button look={danger ? "danger" : "primary"} disabled={task.busy || disabled}>
             {verb}
           </Button>
         </div>

@@ -119,6 +119,19 @@ export async function usersRolesAndTokens(visit) {
   await eventually(async () => assert.equal((await visit.request("GET", "/v1/whoami")).status, 401));
 }
 
+export async function unreadableRulesStay(visit) {
+  visit.token = (await visit.request("POST", "/v1/login", { user: "ada", password: PASSWORD })).json().token;
+  await visit.request("PUT", "/v1/collections/ruled", { rules: [{ query: "a", pin: ["ruled/open", "ruled/secret"] }] });
+  await visit.request("PUT", "/v1/roles/tuner", { read: ["ruled/open"], cluster: ["collections"] });
+  await visit.request("PUT", "/v1/users/tuner", { roles: ["tuner"], password: PASSWORD });
+  const page = await visit.open("n1", "collections");
+  await signIn(page, "tuner");
+  await button(page, "Settings of ruled").click();
+  await sees(page, "You cannot save these settings");
+  assert.equal(await field(page, "Keys to pin").inputValue(), "ruled/open");
+  assert.ok(await button(page, "Save").isDisabled());
+}
+
 export async function expiredTokenKeepsAnEdit(visit) {
   const page = await visit.open("n3", "keys?key=help/refund");
   await signIn(page, "ada");

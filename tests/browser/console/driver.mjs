@@ -10,10 +10,11 @@ import * as keys from "./keys.mjs";
 import * as live from "./live.mjs";
 import * as search from "./search.mjs";
 import * as texts from "./texts.mjs";
+import * as tuning from "./tuning.mjs";
 import * as units from "./units.mjs";
 import { Visit } from "./visit.mjs";
 
-const scenarios = { ...access, ...cluster, ...keys, ...live, ...search, ...texts, ...units };
+const scenarios = { ...access, ...cluster, ...keys, ...live, ...search, ...texts, ...tuning, ...units };
 const input = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 
 async function control(verb, node) {

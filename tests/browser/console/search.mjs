@@ -90,6 +90,24 @@ export async function wordsAndReasons(visit) {
   await page.getByRole("alert").getByText("compares with a number").waitFor();
 }
 
+export async function nonsenseFindsNothing(visit) {
+  const page = await visit.open("n1", "search?q=something%20to%20cook%20with");
+  await hits(page).locator("mark").first().waitFor();
+  const marks = await hits(page).locator("mark").allTextContents();
+  assert.ok(!marks.some((word) => /^(?:with|to)/i.test(word)), String(marks));
+  for (const mode of ["Both", "Meaning"]) {
+    await radio(page, mode).check();
+    await box(page).fill("zzqqxx");
+    await sees(page, "No value is close to this in meaning");
+    await isAccessible(page);
+    await button(page, "Show distant matches").click();
+    await page.reload();
+    await hits(page).first().waitFor();
+    await button(page, "Hide distant matches").click();
+    await sees(page, "Nothing was found");
+  }
+}
+
 export async function facetsRangesAndSorting(visit) {
   const page = await visit.open("n2", "search?filter=has:brand");
   await showsTotal(page, await total(visit, "has:brand"));

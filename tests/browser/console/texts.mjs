@@ -1,12 +1,8 @@
 // What users store stays text: on the page, and in the code that it offers.
 
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
-import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
-import { button, confirm, dialog, field, link, radio, sees } from "./visit.mjs";
-
-const inCheckout = (path) => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
+import { runCopied } from "./copied.mjs";
+import { button, field, link, radio, sees } from "./visit.mjs";
 
 export async function markupStaysText(visit) {
   const markup = '<img src=x onerror="document.title=1"><b class=stored>xylophone</b>';
@@ -29,35 +25,6 @@ export async function markupStaysText(visit) {
   await staysText(JSON.stringify(markup));
   await link(page, "Versions").click();
   await staysText(`${markup} first`);
-}
-
-function run(program, args, input, environment = {}) {
-  const running = promisify(execFile)(program, args, { env: { ...process.env, no_proxy: "*", ...environment } });
-  running.child.stdin.end(input);
-  return running.then(({ stdout }) => stdout);
-}
-
-const RUNNERS = {
-  curl: (code) => run("sh", ["-e"], code),
-  Python: (code) => run("/usr/bin/python3", ["-B", "-"], code, { PYTHONPATH: inCheckout("client/python") }),
-  JavaScript: async (code) => {
-    const options = ["--bundle", "--format=esm", `--alias:troupe=${inCheckout("client/js/src/index.ts")}`];
-    const program = await run(inCheckout("console/node_modules/.bin/esbuild"), options, code);
-    return run(process.execPath, ["--input-type=module"], program);
-  },
-};
-
-/** Runs the code that the page offers in each language, and gives `check` what it has printed. */
-async function runCopied(page, within, check) {
-  await button(within, "Copy as code").click();
-  for (const [language, runner] of Object.entries(RUNNERS)) {
-    await radio(dialog(page), language).check();
-    await sees(dialog(page), { curl: "curl ", Python: "import DatabaseClient", JavaScript: "new Client" }[language]);
-    await button(dialog(page), "Copy").click();
-    await sees(dialog(page), "Copied");
-    await check(await runner(await page.evaluate(() => navigator.clipboard.readText())), language);
-  }
-  await confirm(page, "Close");
 }
 
 export async function copiedCodeRuns(visit) {

@@ -25,6 +25,21 @@ export async function jsonAsText() {
   const texts = Object.entries(nested).map(([name, value]) => [name, JSON.stringify(value)]);
   assert.deepEqual(members(JSON.stringify(nested), 9), texts);
   assert.deepEqual(members("{}", 9), []);
+  const ranges = '{"facet_stats":{"value":{"min":-1.5,"max":9007199254740993}},"a":[{"min":1}]}';
+  assert.deepEqual(parseKeepingValues(ranges), {
+    facet_stats: { value: { min: "-1.5", max: "9007199254740993" } },
+    a: [{ min: 1 }],
+  });
+}
+
+export async function listsAsText() {
+  const { keysAsText, keysIn, listAsText, listIn } = await load("lib/lists");
+  const pairs = (parts) => parts.flatMap((first) => parts.map((second) => first + second));
+  const texts = pairs(["a", ",", " ", "\n", "\r", "\\", "x41", "\\x41", "é", "\u00a0", "\u202e", "\ufeff"]);
+  for (const separator of [",", "\n"]) assert.deepEqual(listIn(listAsText(texts, separator), separator), texts);
+  const keys = pairs([...texts.map((text) => Buffer.from(text).toString("latin1")), "\xff", "\xc3"]);
+  assert.deepEqual(keysIn(keysAsText(keys)), keys);
+  assert.equal(listAsText(['tag="a\\"b, c"^2', "größe"], "\n"), 'tag="a\\"b, c"^2\ngröße');
 }
 
 export async function drafts() {

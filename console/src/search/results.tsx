@@ -1,0 +1,107 @@
+// The list of hits, what is said above it, and what stands in its place.
+
+import { counted, number } from "../lib/format";
+import { link } from "../lib/route";
+import { shellWord } from "../node/quoting";
+import { NODE_URL } from "../node/send";
+import { useSession } from "../node/session";
+import { Button } from "../ui/controls";
+import { Copyable } from "../ui/copy";
+import { Empty, Notice } from "../ui/feedback";
+import { HitView } from "./hit";
+import { isNarrowed, PAGE, type Query, REACHABLE_HITS, type Results } from "./query";
+
+interface ResultsProps {
+  results: Results;
+  change: (changes: Partial<Query>) => void;
+}
+
+function NoData() {
+  return (
+    <Empty icon="search" title="Nothing to search yet">
+      <p>Import CSV, JSON or a directory with the command line. Every value can be found as soon as it is written.</p>
+      <Copyable text="troupe import products.csv --prefix products/" />
+      <p>
+        Or <a href={link("keys", { create: "1" })}>create a key</a>, here or from a terminal:
+      </p>
+      <Copyable text={`curl -X PUT ${shellWord(`${NODE_URL}/v1/kv/greeting`)} -d 'Hello, world'`} />
+    </Empty>
+  );
+}
+
+export function Remarks({ results, change }: ResultsProps) {
+  const pending = useSession((now) => now.status?.search.pending ?? 0);
+  const { corrections = [], warnings = [], byMeaning, search } = results;
+  return (
+    <>
+      {corrections.length > 0 && (
+        <p class="muted">Also searched for similar spellings: {corrections.flatMap(({ meant }) => meant).join(", ")}</p>
+      )}
+      {!byMeaning && <p class="muted">Searched by words only: no embedding model serves these values.</p>}
+      {search.mode !== "text" && pending > 0 && (
+        <p class="muted">
+          {counted(pending, "value is", "values are")} still waiting for the model, and found by words only.
+        </p>
+      )}
+      {search.mode !== "text" && !search.min_similarity && (
+        <div class="row">
+          <p class="muted">Distant matches are included. They may have little to do with the query.</p>
+          <Button onClick={() => change({ distant: false })}>Hide distant matches</Button>
+        </div>
+      )}
+      {warnings.map((warning) => (
+        <Notice key={warning} tone="warn" title={warning} />
+      ))}
+    </>
+  );
+}
+
+export function Hits({ results, change }: ResultsProps) {
+  const { hits, total, search, query } = results;
+  const pages = Math.ceil(Math.min(total, REACHABLE_HITS) / PAGE);
+  const turnTo = (page: number) => (change({ page }), scrollTo(0, 0));
+  const showDistant = () => (change({ distant: true }), scrollTo(0, 0));
+  if (total === 0 && search.q === "*" && !isNarrowed(search)) return <NoData />;
+  if (total === 0) {
+    return (
+      <Empty icon="search" title="Nothing was found">
+        {search.min_similarity && !isNarrowed(search) && <p>No value is close to this in meaning.</p>}
+        <p>
+          {isNarrowed(search)
+            ? "Try other words, or fewer filters."
+            : "Try other words. Keys are not searched, only values."}
+        </p>
+        {search.min_similarity && <Button onClick={showDistant}>Show distant matches</Button>}
+      </Empty>
+    );
+  }
+  return (
+    <>
+      <ol class="entries" aria-label="Hits">
+        {hits.map((hit) => (
+          <HitView key={JSON.stringify(hit.key)} hit={hit} search={search} />
+        ))}
+      </ol>
+      {search.min_similarity && query.page + 1 >= pages && (
+        <div class="row centred">
+          <Button look="quiet" onClick={showDistant}>
+            Show distant matches
+          </Button>
+        </div>
+      )}
+      {(pages > 1 || query.page > 0) && (
+        <div class="row centred">
+          <Button disabled={query.page === 0} onClick={() => turnTo(query.page - 1)}>
+            Previous
+          </Button>
+          <span class="muted">
+            Page {number(query.page + 1)} of {number(pages)}
+          </span>
+          <Button disabled={query.page + 1 >= pages} onClick={() => turnTo(query.page + 1)}>
+            Next
+          </Button>
+        </div>
+      )}
+    </>
+  );
+}

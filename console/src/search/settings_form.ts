@@ -1,0 +1,61 @@
+// The settings of a collection as the texts of a form, and back. Saving replaces all of them, so each must survive.
+
+import { fromWire, shown, toWire } from "../lib/bytes";
+import { keysAsText, keysIn, listAsText, listIn } from "../lib/lists";
+import type { Collection, CollectionSettings } from "../node/documents";
+
+export interface RuleForm {
+  query: string;
+  contains: boolean;
+  pin: string;
+  hide: string;
+}
+
+export function formOf(old: Collection | undefined) {
+  return {
+    name: old?.name ?? "",
+    prefix: old ? shown(fromWire(old.prefix)) : "",
+    index: old?.index ?? true,
+    fields: listAsText(old?.fields ?? [], ","),
+    embed: old?.embed !== false,
+    embedded: listAsText(Array.isArray(old?.embed) ? old.embed : [], ","),
+    language: old?.language ?? "",
+    synonyms: listAsText(old?.synonyms ?? [], "\n"),
+    tieBreak: old?.tie_break ?? "",
+    geo: listAsText(old?.geo ?? [], ","),
+    html: listAsText(old?.html ?? [], ","),
+    infix: listAsText(old?.infix ?? [], ","),
+    boost: listAsText(old?.boost ?? [], "\n"),
+    collation: old?.collation ?? "",
+    rules: (old?.rules ?? []).map(
+      (rule): RuleForm => ({
+        ...rule,
+        pin: keysAsText(rule.pin.map(fromWire)),
+        hide: keysAsText(rule.hide.map(fromWire)),
+      }),
+    ),
+  };
+}
+
+export type Form = ReturnType<typeof formOf>;
+
+export function settingsOf(form: Form, old: Collection | undefined): CollectionSettings {
+  const embedded = listIn(form.embedded, ",");
+  return {
+    prefix: old && form.prefix === shown(fromWire(old.prefix)) ? old.prefix : form.prefix || `${form.name}/`,
+    index: form.index,
+    fields: listIn(form.fields, ","),
+    embed: form.embed && (embedded.length === 0 || embedded),
+    language: form.language.trim() || null,
+    synonyms: listIn(form.synonyms, "\n"),
+    tie_break: form.tieBreak.trim() || null,
+    geo: listIn(form.geo, ","),
+    html: listIn(form.html, ","),
+    infix: listIn(form.infix, ","),
+    boost: listIn(form.boost, "\n"),
+    collation: form.collation.trim() || null,
+    rules: form.rules
+      .filter(({ query, pin, hide }) => query || pin || hide)
+      .map((rule) => ({ ...rule, pin: keysIn(rule.pin).map(toWire), hide: keysIn(rule.hide).map(toWire) })),
+  };
+}

@@ -241,7 +241,7 @@ search_hit engine::impl::hit_of(const plan& p, const ranked& r) const {
   hit.mod_revision = e.mod_revision;
   hit.type = e.type;
   hit.score = r.score;
-  hit.pinned = r.pin != 0;
+  hit.pinned = std::ranges::find(p.pinned, r.doc) != p.pinned.end();
   if (p.places) hit.distance = p.places->distance_of(slot_of(r.doc), *p.request.near);
   if (p.request.values) {
     hit.value = e.value;

@@ -34,8 +34,9 @@ double least_relevant_similarity(std::span<const merged_search::source> sources,
     nearest.prefix = one.request.prefix;
     nearest.limit = fusion_depth;
     nearest.values = nearest.highlights = false;
+    nearest.explain = true; // the scores have the collection's boosts
     for (const auto& hit : one.index->search(nearest, one.readable_keys(), &space).hits)
-      scores.push_back(hit.score);
+      if (hit.explanation->vector_rank != 0) scores.push_back(hit.explanation->vector_score);
   }
   const auto [best, last] = similarity_range(std::move(scores));
   return (best + last) / 2;

@@ -185,7 +185,7 @@ std::uint32_t synonyms::pack(const entry& e) {
   append_varint(packed_, e.terms.size() * 2 + (is_phrase ? 1 : 0));
   packed_.insert(packed_.end(), e.terms.begin(), e.terms.end());
   if (is_phrase) append_varint(packed_, e.node.terms.size());
-  for (std::size_t i = 0; i < e.node.terms.size(); ++i) {
+  for (std::size_t i = 0; is_phrase && i < e.node.terms.size(); ++i) {
     append_varint(packed_, e.node.terms[i].size()); // folding may have put spaces into a term
     append_varint(packed_, e.node.positions[i]);
   }

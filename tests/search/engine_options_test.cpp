@@ -119,6 +119,15 @@ TEST(boosts, multiply_the_score_in_every_mode_and_are_explained) {
   EXPECT_EQ(s.index.search(browsing).part, "boost");
 }
 
+TEST(boosts, do_not_decide_what_is_relevant) {
+  auto s = lamps({}, {"n^10"});
+  s.add_collection("d", {}, {});
+  s.put("d/far", "{}", {0, 1});
+  auto asked = semantic_ask_of({1, 0});
+  asked.relevant = true;
+  EXPECT_EQ(s.answer(asked).total, 8U);
+}
+
 TEST(rules, pin_and_hide_within_the_filter_and_the_permissions) {
   auto s = lamps({{"Lamps", false, {"c/3", "c/missing", "c/2", "c/3"}, {"c/0"}}, {"desk", true, {"c/4"}}});
   for (const bool merged : {false, true}) {
@@ -141,6 +150,9 @@ TEST(rules, pin_and_hide_within_the_filter_and_the_permissions) {
     EXPECT_THAT(with([](auto& r) { r.distinct = "kind"; }), ElementsAre("c/3", "c/1"));
     EXPECT_THAT(with([](auto& r) { r.sort = "n"; }), ElementsAre("c/3", "c/1", "c/2"));
     EXPECT_THAT(with([](auto& r) { r.query = "a desk lamp"; }), ElementsAre("c/4", "c/1", "c/0", "c/2"));
+    auto sorted = asked;
+    sorted.sort = "n";
+    EXPECT_TRUE(s.answer(sorted).hits.at(0).pinned);
     const key_ranges some{{"c/0", "c/1", "c/2"}};
     EXPECT_THAT(with([](auto&) {}, &some), ElementsAre("c/2", "c/1"));
     for (const auto mode : {search_mode::semantic, search_mode::hybrid}) {

@@ -118,6 +118,12 @@ TEST(precision, stems_are_found_with_accents_and_without) {
     for (const auto& hit : found.hits)
       EXPECT_EQ(marked_in(hit).size(), 1U);
   }
+  auto with_rule = shop_of("spanish", {"habitaciones", "cuarto", "habitación"});
+  with_rule.change(
+      "c", collection_settings{.prefix = "c/", .language = "spanish", .synonyms = {"habitación, cuarto"}});
+  for (const auto* query : {"cuarto", "habitación", "habitaciones"})
+    EXPECT_THAT(with_rule.find(query), UnorderedElementsAre("c/0", "c/1", "c/2")) << query;
+
   const auto french = shop_of("french", {"nationalités étrangères", "nationalite etrangere", "national"});
   const auto phrase = french.answer(text_ask_of("\"nationalité étrangère\""));
   EXPECT_THAT(keys_of(phrase), UnorderedElementsAre("c/0", "c/1"));

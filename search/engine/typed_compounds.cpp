@@ -152,7 +152,8 @@ void typed_query::find_splits(std::string_view spelling, bool is_open, split& so
     const auto part = rest.substr(0, size);
     if (is_last ? so_far.terms.empty() || !may_end(false)
                 : so_far.terms.size() + 1 == compound_parts_max || (rest[size] & 0xC0) == 0x80 ||
-                      !may_be_inner_joint(spelling, part, rest.substr(size), is_open) ||
+                      !(may_be_inner_joint(spelling, part, rest.substr(size), is_open) ||
+                        (before.empty() && may_be_compound(part, rest.substr(size)))) ||
                       (!before.empty() && !may_be_inner_joint(spelling, before, part, false)))
       continue;
     view_->pacing().spend(300);

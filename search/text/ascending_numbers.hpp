@@ -49,7 +49,7 @@ public:
   std::uint64_t memory_bytes() const { return bytes_.capacity() + marks_.capacity() * sizeof(mark); }
 
 private:
-  static constexpr std::size_t mark_period = 64;
+  static constexpr std::size_t mark_period = 32;
   static constexpr std::size_t growth = 256;
   struct mark {
     std::uint64_t before; ///< the number that precedes the difference at `at`

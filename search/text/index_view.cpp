@@ -60,6 +60,19 @@ slot_set index_view::slots_with_any(const std::string& name, std::span<const ter
   return unions_ ? unions_->of(index_, pacing_, name, terms) : term_unions{}.of(index_, pacing_, name, terms);
 }
 
+std::vector<completion> index_view::completions_of(std::string_view beginning) const {
+  const auto find = [&] {
+    std::vector<completion> found;
+    index_.words().each_with_prefix(beginning, [&](term_id w) {
+      pacing_.spend(30);
+      if (const auto t = term_of(w); t != no_term)
+        found.push_back({t, static_cast<std::uint32_t>(index_.words().text(w).size() - beginning.size())});
+    });
+    return found;
+  };
+  return unions_ != nullptr && !some_ ? unions_->completions_of(index_, beginning, find) : find();
+}
+
 /// Visible documents with the term, in the form of `word` if that is given. Stops counting at `most`.
 std::uint64_t index_view::count(term_number t, std::optional<term_id> word, std::uint64_t most) const {
   if (t == no_term) return 0;

@@ -33,6 +33,10 @@ public:
   const pace& pacing() const { return pacing_; }
   /// As term_unions::of(), hidden slots included.
   slot_set slots_with_any(const std::string& name, std::span<const term_number> terms) const;
+  /// One for each word of the documents that begins so, in no particular order. Several may have the same
+  /// term.
+  std::vector<completion> completions_of(std::string_view beginning) const;
+
   /// Null: all.
   const slot_set* visible() const { return some_ ? &some_->slots : nullptr; }
   const doc_set* visible_documents() const { return some_ ? &some_->docs : nullptr; }

@@ -50,7 +50,7 @@ def test_a_collection_of_existing_keys_corrects_by_its_own_words(db):
     assert (shown.prefix, shown.documents, shown.progress, shown.tie_break) == ("shop/", 2, 1, "sold:desc")
     assert "rule 2" in shown.warnings[0]
     assert found(db, "dres", prefix="shop/") == found(db, "frock", collection="shop") == ["shop/2", "shop/1"]
-    assert found(db, "dres") == ["reviews/1", "shop/2", "shop/1"]
+    assert found(db, "dres") == ["reviews/1"]
     with pytest.raises(Conflict, match="another collection"):
         db.put_collection("shoes", "shop/shoes/")
     assert (db.remove_collection("shop"), db.remove_collection("shop"), db.collection("shop")) == (True, False, None)

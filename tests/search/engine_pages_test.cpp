@@ -176,7 +176,8 @@ TEST_F(result_pages, count_thousands_of_different_values) {
   EXPECT_THAT(found.facets.at(0).values,
               ElementsAre(facet_value{"3.5", 2, number}, facet_value{"19999.5", 2, number},
                           facet_value{"0.5", 1, number}));
-  EXPECT_THAT(found.facet_stats, ElementsAre(facet_range{"n", 0.5, 9007199254740992.0}));
+  EXPECT_THAT(found.facet_stats,
+              ElementsAre(facet_range{"n", 0.5, 9007199254740992.0, "", "9007199254740993"}));
 }
 
 TEST_F(result_pages, break_ties_by_the_field_of_the_settings) {

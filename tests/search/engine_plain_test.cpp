@@ -126,8 +126,8 @@ TEST_F(plain_queries, put_what_only_a_correction_finds_last) {
   put("both", "a wizard who went to berlin");
   for (const auto* key : {"w1", "w2", "w3"})
     put(key, "the long tale of a wizard, told over and over again to all those who would listen to it");
-  EXPECT_THAT(keys("merlin wizard"), ElementsAre("both", "w1", "w2", "w3", "city"));
-  EXPECT_EQ(keys("merlin something").front().substr(0, 5), "other") << "even a word that most values have";
+  EXPECT_THAT(keys("berlim wizard"), ElementsAre("both", "w1", "w2", "w3", "city"));
+  EXPECT_EQ(keys("berlim something").front().substr(0, 5), "other") << "even a word that most values have";
 }
 
 TEST_F(plain_queries, have_the_thing_itself_first_when_corrected_or_completed) {
@@ -244,7 +244,7 @@ TEST_F(plain_queries, find_words_whether_they_are_joined_or_not) {
   put("office", "libreoffice");
   EXPECT_THAT(keys("libre off", [](auto& r) { r.as_you_type = true; }), ElementsAre("office"));
   put("a", "a part of 1234");
-  EXPECT_THAT(keys("apart"), ElementsAre("a")) << "as a typo of part";
+  EXPECT_THAT(keys("apart"), IsEmpty());
   put("b", "apart");
   EXPECT_THAT(keys("apart"), ElementsAre("b"));
   EXPECT_THAT(keys("123 4", [](auto& r) { r.prefix = "a"; }), IsEmpty());

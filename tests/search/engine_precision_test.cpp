@@ -178,6 +178,19 @@ TEST(precision, what_a_whole_query_finds_is_found_on_the_way_there) {
   EXPECT_THAT(marked_in(found.hits.at(0)), ElementsAre("Red", "Bull"));
 }
 
+TEST(precision, kept_completions_follow_the_values) {
+  keys words;
+  for (int i = 0; i < 200; ++i)
+    words.push_back("w" + std::to_string(i));
+  auto s = shop_of("none", words);
+  const auto total = [&] { return s.answer(plain_ask_of("w", true)).total; };
+  EXPECT_EQ(total(), 200U);
+  s.put("c/0", R"({"t":"wx"})");
+  EXPECT_EQ(total(), 200U);
+  s.erase("c/1");
+  EXPECT_EQ(total(), 199U);
+}
+
 TEST(precision, warnings_name_fields_that_a_collection_does_not_search) {
   store s;
   const keys records{R"({"title":"lamp","brand":"acme","author":{"name":"Jane"}})"};

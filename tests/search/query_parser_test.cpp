@@ -42,6 +42,8 @@ std::string shown(const query_node& n) {
     return out + "\"";
   }
   case type::prefix: return out + n.text + "*";
+  case type::suffix:
+  case type::infix: return out + "*" + n.text;
   case type::fuzzy: return out + n.text + "~" + std::to_string(n.distance);
   case type::time: return out + n.field + sign(n.op) + to_text(n.number) + "us";
   case type::number: return out + n.field + sign(n.op) + to_text(n.number);

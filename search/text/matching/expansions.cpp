@@ -31,17 +31,6 @@ std::vector<expansion> each_once(std::vector<expansion> found, const pace& pacin
   return found;
 }
 
-std::vector<completion> complete(const index_view& view, std::string_view front) {
-  std::vector<completion> found;
-  const auto& words = view.index().words();
-  words.each_with_prefix(front, [&](term_id w) {
-    view.pacing().spend(30);
-    if (const auto t = view.term_of(w); t != no_term)
-      found.push_back({t, static_cast<std::uint32_t>(words.text(w).size() - front.size())});
-  });
-  return found;
-}
-
 std::vector<expansion> expand_fuzzy(const index_view& view, std::string_view word, unsigned distance) {
   std::vector<expansion> found;
   each_near(view, word, distance, [&](term_id w, unsigned apart) {

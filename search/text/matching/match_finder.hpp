@@ -49,14 +49,6 @@ struct expansion {
   std::uint32_t distance = 0;
 };
 
-/// A word that begins with what was typed.
-struct completion {
-  term_number term = 0;
-  std::uint32_t added_bytes = 0;
-};
-/// One for each word of the documents that begins with `front`, in no particular order; several may have the
-/// same term.
-std::vector<completion> complete(const index_view& view, std::string_view front);
 /// Of several expansions with the same term the one with the smallest distance.
 std::vector<expansion> each_once(std::vector<expansion> found, const pace& pacing);
 /// The terms of all words in documents within this edit distance of `word`, in no particular order.

@@ -103,7 +103,7 @@ std::vector<term_number> terms_of_part(const index_view& view, const query_node&
   std::vector<term_number> terms;
   const auto add = [&](const std::string& text) {
     if (part.tag == part_type::word) return terms.push_back(index.find_term(text));
-    for (const auto& word : complete(view, text))
+    for (const auto& word : view.completions_of(text))
       terms.push_back(word.term);
   };
   if (part.tag == part_type::word || part.tag == part_type::prefix) {

@@ -120,7 +120,8 @@ private:
   }
   const std::vector<completion>& completions_of(const std::string& beginning) {
     const auto known = completions_.find(beginning);
-    return known != completions_.end() ? known->second : completions_[beginning] = complete(view_, beginning);
+    return known != completions_.end() ? known->second
+                                       : completions_[beginning] = view_.completions_of(beginning);
   }
   cursor_ptr whole(const query_node& n) {
     const auto completions = [this](const std::string& beginning) -> auto& {

@@ -8,7 +8,7 @@
 
 namespace troupe::search {
 
-/// Returns what complete() does.
+/// Returns what index_view::completions_of() does.
 using completer = std::function<const std::vector<completion>&(const std::string& beginning)>;
 
 /// For a node of type `whole`. In ascending order of slots, each with its best text. The index does not know

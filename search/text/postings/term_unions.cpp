@@ -10,6 +10,7 @@ namespace {
 
 /// Reading the words of one document takes as long as reading so many postings.
 constexpr std::size_t postings_per_document = 32;
+constexpr std::size_t kept_completions_min = 128;
 
 } // namespace
 
@@ -72,8 +73,25 @@ slot_set term_unions::of(const inverted_index& index, pace pacing, const std::st
   return slots;
 }
 
+std::vector<completion> term_unions::completions_of(const inverted_index& index, std::string_view beginning,
+                                                    const std::function<std::vector<completion>()>& find) {
+  const auto& table = index.slots();
+  const std::array<std::uint64_t, 3> now{table.end(), table.documents(), table.renumberings()};
+  if (std::exchange(completed_at_, now) != now) completions_.clear();
+  if (const auto known = completions_.find(beginning); known != completions_.end()) return known->second;
+  auto found = find();
+  if (found.size() < kept_completions_min) return found;
+  completions_.emplace(beginning, found);
+  if (completions_.size() > kept_max)
+    completions_.erase(
+        std::ranges::min_element(completions_, {}, [](auto& one) { return one.second.size(); }));
+  return found;
+}
+
 std::uint64_t term_unions::memory_bytes() const {
   std::uint64_t bytes = 0;
+  for (const auto& one : completions_)
+    bytes += one.second.size() * sizeof(completion);
   for (const auto& one : kept_)
     bytes += (one.terms.words() + one.slots.words()) * sizeof(std::uint64_t);
   return bytes;

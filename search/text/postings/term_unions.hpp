@@ -6,6 +6,9 @@
 
 #include "search/text/slot_set.hpp"
 
+#include <array>
+#include <functional>
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -13,6 +16,12 @@
 namespace troupe::search {
 
 class inverted_index;
+
+/// A word that begins with what was typed.
+struct completion {
+  std::uint32_t term = 0;
+  std::uint32_t added_bytes = 0;
+};
 
 class term_unions {
 public:
@@ -23,6 +32,10 @@ public:
   /// All calls must pass the same index.
   slot_set of(const inverted_index& index, pace pacing, const std::string& name,
               std::span<const std::uint32_t> terms);
+  /// What find() returns for this beginning. Long lists are kept until a document changes.
+  std::vector<completion> completions_of(const inverted_index& index, std::string_view beginning,
+                                         const std::function<std::vector<completion>()>& find);
+
   std::uint64_t memory_bytes() const;
 
 private:
@@ -42,6 +55,8 @@ private:
   void keep(kept one);
 
   std::vector<kept> kept_;
+  std::map<std::string, std::vector<completion>, std::less<>> completions_; ///< by beginning
+  std::array<std::uint64_t, 3> completed_at_{}; ///< end, documents and renumberings of the slot table
 };
 
 } // namespace troupe::search

@@ -70,6 +70,12 @@ def _for_meilisearch(body: Json) -> Json:
     return theirs
 
 
+def _check_same_places(ours: Searcher, theirs: Searcher, body: Json) -> None:
+    nearest = {hit["value"]["_geo"]["lat"] for hit in ours.ask(body)["hits"]}
+    if len(nearest & {hit["_geo"]["lat"] for hit in theirs.ask(_for_meilisearch(body))["hits"]}) < 8:
+        raise RuntimeError("troupe and Meilisearch find different places")
+
+
 def _configure(system: Troupe, more: Json) -> None:
     answer = http_request(system.port, "PUT", "/v1/collections/p", json.dumps(SETTINGS | more).encode(), JSON_HEADERS)
     if answer.status != 200:
@@ -101,6 +107,7 @@ def rows(options: argparse.Namespace) -> list[Row]:
                 records = (record for _, record in _records(count))
                 server = peer.load(records, ["name", "brand", "colour"], facets=["_geo"], sorted_by=["_geo"])
                 server.wait_for_rest()
+                _check_same_places(Searcher(large.port, "/v1/search", large.pids()[0]), server, searches[NEAR][0])
                 for kind in (NEAR, KEYSTROKE):
                     theirs = [_for_meilisearch(body) for body in searches[kind]]
                     results = turns.take(kind, options.rounds, {

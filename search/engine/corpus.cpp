@@ -24,7 +24,9 @@ doc_id corpus::reserve(std::string_view key) {
     }
     key_bytes_ += rows_[d].heap_bytes();
     insert(d);
-    by_key_.insert(by_key_.end(), d); // snapshots and imports bring keys in order
+    const auto place = by_key_.insert(by_key_.end(), d); // snapshots and imports bring keys in order
+    in_key_order_ =
+        d == in_key_order_ && std::next(place) == by_key_.end() ? d + 1 : std::min(in_key_order_, d);
   });
 }
 

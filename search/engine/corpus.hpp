@@ -62,6 +62,8 @@ public:
   /// Larger than every number in use.
   std::size_t limit() const { return rows_.size(); }
 
+  /// The numbers below this one ascend with their keys, so ties among them are broken without reading a key.
+  doc_id in_key_order() const { return in_key_order_; }
   /// A measure of what there is to index: the bytes of texts and JSON values, and some for each document.
   std::uint64_t content_bytes() const { return content_bytes_; }
   /// The most since the last shrink().
@@ -114,6 +116,7 @@ private:
   absl::btree_set<doc_id, key_order> by_key_{key_order{&rows_}};
   std::vector<doc_id> free_;
   std::size_t present_ = 0;
+  doc_id in_key_order_ = 0;
   std::uint64_t key_bytes_ = 0; ///< what the rows have allocated
   std::uint64_t content_bytes_ = 0;
   std::uint64_t content_peak_ = 0;

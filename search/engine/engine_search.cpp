@@ -175,6 +175,7 @@ text_request engine::impl::text_part(const plan& p, std::size_t hits_max) const 
   ask.hits_max = hits_max;
   ask.key_of = corpus::key_of;
   ask.keys = &docs;
+  ask.in_key_order = docs.in_key_order();
   if (p.boosts && !wants_vectors(p.request)) ask.boosts = &*p.boosts;
   return ask;
 }

@@ -55,6 +55,7 @@ struct text_request {
   const index_view* view = nullptr;
   const slot_set* among = nullptr; ///< as `within`, for a set from slots_matching()
   bool among_all_match = false;    ///< of these, so they need not be counted again
+  doc_id in_key_order = 0;         ///< the documents below this one ascend with their keys
   /// Multiply the scores, which are 1 for a query without words. Null: there are none.
   const score_boosts* boosts = nullptr;
 };

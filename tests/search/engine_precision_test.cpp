@@ -191,6 +191,20 @@ TEST(precision, kept_completions_follow_the_values) {
   EXPECT_EQ(total(), 199U);
 }
 
+TEST(precision, ties_are_in_the_order_of_the_keys_however_they_were_written) {
+  auto s = shop_of("none", {"w", "w", "w", "w"});
+  const auto first_two = [&] {
+    auto asked = plain_ask_of("w");
+    asked.limit = 2;
+    return keys_of(s.answer(asked));
+  };
+  s.put("c/00", R"({"t":"w"})");
+  EXPECT_THAT(first_two(), ElementsAre("c/0", "c/00"));
+  s.erase("c/0");
+  s.put("c/9", R"({"t":"w"})");
+  EXPECT_THAT(first_two(), ElementsAre("c/00", "c/1"));
+}
+
 TEST(precision, warnings_name_fields_that_a_collection_does_not_search) {
   store s;
   const keys records{R"({"title":"lamp","brand":"acme","author":{"name":"Jane"}})"};

@@ -202,7 +202,12 @@ public:
   }
 
 private:
-  double score() const { return rank_.score(idf_, 1, slots_.length(slot_)); }
+  /// Most matches that are visited tie with the last hit, and have its length.
+  double score() {
+    if (const auto length = slots_.length(slot_); length != scored_.first)
+      scored_ = {length, rank_.score(idf_, 1, length)};
+    return scored_.second;
+  }
 
   slot_set set_;
   const slot_table& slots_;
@@ -213,6 +218,7 @@ private:
   double idf_;
   std::uint32_t too_long_ = UINT32_MAX; ///< documents of this length score less than `too_long_for_`
   double too_long_for_ = 0;
+  std::pair<std::uint32_t, double> scored_{UINT32_MAX, 0}; ///< the last length, and its score
 };
 
 class weighted_cursor final : public match_cursor {

@@ -107,7 +107,7 @@ private:
   };
   bool better(const scored_doc& a, const scored_doc& b) const {
     if (a.score != b.score) return a.score > b.score;
-    if (ask_.key_of != nullptr)
+    if (ask_.key_of != nullptr && std::max(a.doc, b.doc) >= ask_.in_key_order)
       if (auto c = ask_.key_of(ask_.keys, a.doc).compare(ask_.key_of(ask_.keys, b.doc)); c != 0) return c < 0;
     return a.doc < b.doc;
   }

@@ -354,7 +354,7 @@ groups:
 
       # The number is the newest feature level of this version.
       - alert: TroupeFeatureLevelHeld
-        expr: max by (job) (troupe_feature_level) < 15
+        expr: max by (job) (troupe_feature_level) < 16
         for: 3d
         labels: { severity: info }
         annotations:

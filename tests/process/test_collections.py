@@ -129,7 +129,7 @@ def test_the_command_line_imports_and_a_backup_keeps_the_settings(make_cluster, 
     for one in (first, second):
         one.wait_feature_level(11)
     cli, other = Cli(peers(first)), Cli(peers(second))
-    cli.ok("import", "--collection", "films", stdin=b"id,title,plot\n1,Alien,space\n2,Space Jam,ball\n")
+    cli.ok("import", "--collection", "films", stdin=b"id,title,plot,year\n1,Alien,space,79\n2,Space Jam,ball,96\n")
     cli.ok("collection", "put", "films", "--fields", "title^2", "--synonyms", "cosmos, space", "--tie-break=-year")
     outside = cli.refused("import", "--collection", "films", "--prefix", "x/", stdin=b"id\n1\n", code=2)
     assert "--prefix does not" in outside

@@ -13,7 +13,7 @@ from typing import Any
 
 from compare_lib.systems import KeptConnection, Troupe
 from search_report.texts import WORDNET
-from support.programs import MODEL, MODEL_DIR
+from support.programs import MODEL, MODEL_DIR  # type: ignore[import]
 
 from . import engines, handbook, packages, questions
 
@@ -75,5 +75,6 @@ def tables(folder: Path) -> str:
         with Troupe(folder, {"embedding": {"provider": "builtin", **files}}, None, size=1) as system:
             system.put(values.items())
             engines.wait_embedded(system.leader)
-            out.append(f"{name}, {len(asked)} questions, {len(off_topic)} off topic\n{_table(system, asked, off_topic)}")
+            table = _table(system, asked, off_topic)
+            out.append(f"{name}, {len(asked)} questions, {len(off_topic)} off topic\n{table}")
     return "\n\n".join(out)

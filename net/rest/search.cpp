@@ -66,6 +66,7 @@ std::vector<std::string> take_repeats(std::optional<http_target>& copy, const ht
 parsed<http_call> get_search(route_request& request) {
   std::optional<http_target> once;
   const auto further_boosts = take_repeats(once, request.target, "boost");
+  const auto further_facet_queries = take_repeats(once, request.target, "facet_query");
   for (const auto& key : take_repeats(once, request.target, "sort")) // sort=a&sort=b is sort=a,b
     once->parameters.back().second.append(",").append(key);
   const auto& target = once ? *once : request.target;
@@ -82,6 +83,9 @@ parsed<http_call> get_search(route_request& request) {
   const auto parameter = [&](std::string_view name) { return target.parameter(name); };
   if (auto read = read_search(parameter, call); !read)
     return problem(problems::bad_parameter, read.error().detail);
+  for (const auto& text : further_facet_queries)
+    if (auto read = read_facet_query(text, call.search); !read)
+      return problem(problems::bad_parameter, read.error().detail);
   call.search.boosts.insert(call.search.boosts.end(), further_boosts.begin(), further_boosts.end());
   return make_call(std::move(call));
 }

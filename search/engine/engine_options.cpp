@@ -9,6 +9,19 @@
 
 namespace troupe::search {
 
+namespace {
+
+/// A word that the query excludes is no reason for a rule.
+void blank_excluded(const query_node& tree, std::string& text, bool is_excluded = false) {
+  is_excluded = is_excluded != tree.negated;
+  if (is_excluded && tree.children.empty())
+    text.replace(tree.begin, tree.end - tree.begin, tree.end - tree.begin, ' ');
+  for (const auto& child : tree.children)
+    blank_excluded(child, text, is_excluded);
+}
+
+} // namespace
+
 slot_set& engine::impl::begin_filter(plan& p) const {
   if (!std::exchange(p.is_filtered, true)) p.unfiltered = p.among;
   if (!p.among) p.among = text->slots_matching(p.matching(query_node{}));
@@ -40,7 +53,7 @@ std::optional<search_result> engine::impl::read_boosts(plan& p) const {
         continue;
       }
       auto& tree = std::get<query_node>(condition);
-      tree.field = boost.field.empty() ? tree.field : boost.field;
+      if (!boost.field.empty()) tree.field = boost.field;
       if (p.has_scores()) {
         if (!p.boosts) p.boosts.emplace(text->inverted(), p.pacing);
         if (boost.field.empty())
@@ -62,7 +75,9 @@ double engine::impl::boosted(const plan& p, doc_id d, double score) const {
 void engine::impl::apply_rules(plan& p) const {
   if (rules.empty()) return;
   p.pacing.spend(100 * of->settings.rules.size());
-  const auto effect = rules.effect_on(p.request.query, *p.caches->words);
+  auto wanted = p.request.query;
+  if (p.query) blank_excluded(*p.query, wanted);
+  const auto effect = rules.effect_on(wanted, *p.caches->words);
   const auto passing = [&](std::string_view key) -> std::optional<doc_id> {
     p.pacing.spend(100);
     const auto d = docs.find(key);

@@ -94,6 +94,11 @@ std::vector<std::string> engine::impl::collection_warnings(const plan& p, bool f
     check_searched("q", field);
   for (const auto& field : in_filter)
     check_searched("filter", field);
+  std::vector<std::string> in_boosts;
+  for (const auto& boost : p.boost_conditions)
+    add_word_fields(boost, in_boosts);
+  for (const auto& field : in_boosts)
+    check_searched("boost", field);
   for (const auto& field : p.fields)
     if (has_words) check_searched("fields", field.name);
   const query_node all;
@@ -101,9 +106,10 @@ std::vector<std::string> engine::impl::collection_warnings(const plan& p, bool f
     auto readable = p.matching(all);
     readable.among = nullptr;
     const auto& geo = of->settings.geo;
-    const auto wrong =
-        invalid_points(*text, docs, readable, field.empty() && !geo.empty() ? geo.front() : field);
-    if (!wrong.empty()) warn(part, wrong);
+    const auto& name = field.empty() && !geo.empty() ? geo.front() : field;
+    if (const auto wrong = invalid_points(*text, docs, readable, name); !wrong.empty()) warn(part, wrong);
+    if (found_nothing && std::ranges::count(geo, name) > 0 && !known.contains_path(name))
+      warn(part, "no value has the field " + quoted_key(name) + "; correct the collection's setting geo");
   };
   if (request.near) check_points("near", request.near->field);
   if (request.box) check_points("box", request.box->field);
@@ -139,6 +145,8 @@ std::vector<std::string> engine::setting_warnings(const key_ranges* readable) co
   for (const auto& written : s.boosts) {
     const auto boost = read_boost(written).value();
     if (!boost.field.empty()) check("boost", boost.field);
+    if (const auto wrong = known.problem_of_boosted(boost.field); !boost.field.empty() && !wrong.empty())
+      out.push_back("boost: " + wrong);
     const auto condition = parse_filter(boost.condition, *p.caches->words);
     if (const auto* wrong = std::get_if<query_problem>(&condition))
       out.push_back("boost: " + quoted_key(written) + " is not used: " + wrong->detail);

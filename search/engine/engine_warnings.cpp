@@ -42,6 +42,13 @@ public:
     out_.push_back(std::move(text));
   }
 
+  /// A node that matches everything stands for a boost by its field.
+  void check_boost(const query_node& tree) {
+    check_fields("boost", tree);
+    if (tree.tag != query_node::type::everything || tree.field.empty()) return;
+    if (const auto wrong = known_.problem_of_boosted(tree.field); !wrong.empty()) add("boost: " + wrong);
+  }
+
   void check_distinct(const std::string& name) {
     check_field("distinct", name);
     if (known_.has_long_strings(name) && is_first("long", name))
@@ -143,7 +150,7 @@ std::vector<std::string> engine::impl::warnings(const plan& p) const {
       list.check_field("fields", field.name);
   if (by_words && p.query && request.syntax == search_syntax::query) list.check_fields("q", *p.query);
   for (const auto& boost : p.boost_conditions)
-    list.check_fields("boost", boost);
+    list.check_boost(boost);
   if (!p.has_scores() && !request.boosts.empty()) list.add("boost: it has no effect unless sort has @score");
   if (!p.filter) return list.take();
   for (const auto& word : p.filter_words)

@@ -19,6 +19,10 @@ bool facet_query::operator()(std::string_view value) {
   pacing_.spend(100 + (10 + typed_.size()) * value.size());
   if (typed_.empty()) return value.find(text_) != std::string_view::npos;
   words_->split(value, tokens_);
+  std::string joined; // "redb" begins "Red Bull"
+  for (std::size_t i = 0; typed_.size() == 1 && i < tokens_.size(); ++i)
+    joined += tokens_[i].word;
+  if (joined.starts_with(typed_.front().beginnings.back())) return true;
   return std::ranges::all_of(typed_, [&](const typed_word& typed) {
     return std::ranges::any_of(tokens_, [&](const token& t) {
       // Stemming is slow, and changes only the end of a word.

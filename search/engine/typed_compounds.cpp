@@ -35,7 +35,8 @@ constexpr double infix_weight = 0.5;
 bool may_be_compound(std::string_view first, std::string_view second, bool is_open = false) {
   if (ascii::is_digit(first.back()) || ascii::is_digit(second.front()))
     return ascii::is_digit(first.back()) != ascii::is_digit(second.front());
-  return (is_open || second.size() > 1) && first.size() + second.size() > 3 && !is_english_stop_word(first);
+  return (is_open || second.size() > 1) && first.size() + second.size() > (is_open ? 2 : 3) &&
+         !is_english_stop_word(first);
 }
 
 /// The same inside a longer name: "mother in law", and "ab 12 34" because it has letters too.
@@ -153,7 +154,7 @@ void typed_query::find_splits(std::string_view spelling, bool is_open, split& so
     if (is_last ? so_far.terms.empty() || !may_end(false)
                 : so_far.terms.size() + 1 == compound_parts_max || (rest[size] & 0xC0) == 0x80 ||
                       !(may_be_inner_joint(spelling, part, rest.substr(size), is_open) ||
-                        (before.empty() && may_be_compound(part, rest.substr(size)))) ||
+                        (before.empty() && may_be_compound(part, rest.substr(size), is_open))) ||
                       (!before.empty() && !may_be_inner_joint(spelling, before, part, false)))
       continue;
     view_->pacing().spend(300);
@@ -232,7 +233,7 @@ void typed_query::find_inside(std::span<const typed_token> run) {
   std::string joined;
   for (const auto& one : run)
     joined += typed.emplace_back(one.spelling);
-  if (joined.size() < infix_bytes_min || (run.size() == 1 && analyzer_.is_stop_word(joined))) return;
+  if (joined.size() < infix_bytes_min || (run.size() == 1 && is_stop_word(run.front()))) return;
   // "trikots" is inside "Fußballtrikot".
   if (const auto& term = run.front().term;
       run.size() == 1 && term.size() >= infix_stem_bytes_min && joined.starts_with(term))
@@ -242,6 +243,7 @@ void typed_query::find_inside(std::span<const typed_token> run) {
     if (pieces.size() > 1 && pieces != ways.back()) ways.push_back(pieces);
   for (const auto& pieces : ways) {
     std::vector<query_node> parts;
+    parts.reserve(pieces.size());
     for (const auto& piece : pieces)
       parts.push_back(&piece == &pieces.front()
                           ? leaf_at({}, pieces.size() == 1 ? node_type::infix : node_type::suffix, piece)
@@ -249,7 +251,7 @@ void typed_query::find_inside(std::span<const typed_token> run) {
                                                  : leaf_at({}, node_type::word, analyzer_.stem(piece)));
     auto& first = parts.front();
     if (pieces.size() == 1) first.terms = analyzer_.other_beginnings(first.text);
-    first.found_terms = std::make_shared<const std::vector<term_number>>(terms_of_part(*view_, first));
+    look_up_part(*view_, first);
     auto phrase = phrase_of_parts({}, std::move(parts));
     phrase.weight = infix_weight / static_cast<double>(run.size());
     for (const auto field : context_.infix_fields) {

@@ -78,7 +78,7 @@ bool typed_query::is_confirmed(const word& w, std::string_view meant) const {
   for (const std::ptrdiff_t step : {-1, 1}) {
     const auto is_token = [&](std::ptrdiff_t at) { return at >= 0 && at < std::ssize(tokens_); };
     auto other = own + step;
-    while (is_token(other) && analyzer_.is_stop_word(tokens_[static_cast<std::size_t>(other)].spelling))
+    while (is_token(other) && is_stop_word(tokens_[static_cast<std::size_t>(other)]))
       other += step;
     if (!is_token(own) || !is_token(other)) continue;
     const auto& neighbour = tokens_[static_cast<std::size_t>(other)].term;
@@ -94,11 +94,20 @@ bool typed_query::is_confirmed(const word& w, std::string_view meant) const {
 /// Replaces a word that no document has by those that were probably meant.
 void typed_query::correct(word& w) {
   if (w.is_stop_word || mistyped_.size() == corrections_max) return;
-  const bool is_correct = analyzer_.is_correct(w.spelling);
-  if ((is_correct && tokens_.size() == 1) || ++lookups_ > typo_lookups_max) return;
-  auto near = w.unfinished && !is_correct ? index_.nearest_beginning(w.spelling, meant_max, view_)
-                                          : index_.nearest(w.spelling, meant_max, view_);
-  if (is_correct) std::erase_if(near.words, [&](const auto& meant) { return !is_confirmed(w, meant); });
+  if (++lookups_ > typo_lookups_max) return;
+  similar_words near;
+  if (!analyzer_.is_correct(w.spelling)) {
+    near = w.unfinished ? index_.nearest_beginning(w.spelling, meant_max, view_)
+                        : index_.nearest(w.spelling, meant_max, view_);
+  } else {
+    near.words = analyzer_.variants_of(w.spelling);
+    std::erase_if(near.words,
+                  [&](const auto& other) { return !index_.contains(analyzer_.stem(other), view_); });
+    if (near.words.empty() && tokens_.size() > 1) {
+      near = index_.nearest(w.spelling, meant_max, view_);
+      std::erase_if(near.words, [&](const auto& meant) { return !is_confirmed(w, meant); });
+    }
+  }
   if (near.words.empty() || (context_.elsewhere != nullptr && (*context_.elsewhere)(w.node.begin))) return;
   // The shortest beginning near "opesn" is "open", but "opens" is likelier.
   if (!near.beginnings.empty())

@@ -15,6 +15,7 @@ using type = query_node::type;
 
 /// Words are joined and split in queries of at most so many; longer ones are not names.
 constexpr std::size_t compound_query_words_max = 8;
+constexpr std::size_t telling_beginning_bytes_min = 3;
 /// Ways to read a query that are looked up as whole texts, and steps of listing them, dead ends included.
 constexpr std::size_t whole_texts_max = 64;
 constexpr std::size_t whole_text_steps_max = 512;
@@ -55,8 +56,9 @@ typed_query::typed_query(const search_request& request, const text_index& index,
     words_.push_back({{}, std::move(typed.spellings[i]), std::exchange(typed.words[i].weight, 1)});
   if (context.rules != nullptr) context.rules->add_to(typed.words);
   for (std::size_t i = 0; i < typed.words.size(); ++i) {
-    words_[i].is_stop_word = typed.words[i].tag == type::word && words.is_stop_word(words_[i].spelling);
-    words_[i].node = std::move(typed.words[i]);
+    auto& w = words_[i];
+    w.node = std::move(typed.words[i]);
+    w.is_stop_word = w.node.tag == type::word && words.is_stop_word(name_of(w));
   }
   has_other_words_ = !std::ranges::all_of(words_, &word::is_stop_word);
   words_.back().unfinished = request.as_you_type && typed.ends_with_word && !words_.back().spelling.empty() &&
@@ -191,10 +193,23 @@ std::vector<query_node> typed_query::words() const {
   return out;
 }
 
+bool typed_query::is_stop_word(const typed_token& one) const {
+  return analyzer_.is_stop_word(std::string_view{request_.query}.substr(one.begin, one.end - one.begin));
+}
+
+/// A beginning that says little would flood the hits of the words before it, until the next keystroke.
+bool typed_query::makes_partial_match(const word& w) const {
+  if (w.is_stop_word) return false;
+  const bool says_little = w.unfinished && (w.spelling.size() < telling_beginning_bytes_min ||
+                                            analyzer_.begins_stop_word(w.spelling));
+  return !says_little ||
+         std::ranges::all_of(words_, [](const word& one) { return one.is_stop_word || one.unfinished; });
+}
+
 std::vector<query_node> typed_query::content_words() const {
   std::vector<query_node> out;
   for (const auto& w : words_)
-    if (!w.is_stop_word) out.push_back(node_of(w));
+    if (makes_partial_match(w)) out.push_back(node_of(w));
   return out;
 }
 
@@ -204,7 +219,7 @@ std::vector<query_node> typed_query::telling_words() const {
   };
   std::vector<query_node> out;
   for (auto w : words_) {
-    if (w.is_stop_word) continue;
+    if (!makes_partial_match(w)) continue;
     if (!w.unfinished && is_common(w.node.tag == type::synonyms ? w.node.children.front() : w.node)) continue;
     if (!w.unfinished && w.node.tag == type::synonyms) std::erase_if(w.node.children, is_common);
     out.push_back(node_of(w));

@@ -31,7 +31,7 @@ public:
   /// A node for each word; empty if the query has neither letters nor digits.
   std::vector<query_node> words() const;
   bool has_content_words() const { return has_other_words_; }
-  /// As words(), without stop words.
+  /// As words(), without stop words and beginnings that say as little.
   std::vector<query_node> content_words() const;
   /// Also without the words and synonyms that most documents have: they say nothing about one of them.
   std::vector<query_node> telling_words() const;
@@ -73,6 +73,8 @@ private:
   void keep_rarest(plain_query& typed) const;
   void split_names();
   bool is_known(const word& w) const;
+  bool is_stop_word(const typed_token& one) const;
+  bool makes_partial_match(const word& w) const;
   bool has_term_of(const query_node& node) const;
   bool has_beginning(std::string_view beginning) const;
   bool has_match(const query_node& node) const;

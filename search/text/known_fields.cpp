@@ -1,6 +1,7 @@
 #include "search/text/known_fields.hpp"
 
 #include "base/ascii.hpp"
+#include "command/key_ranges.hpp"
 #include "search/documents/points.hpp"
 #include "search/words/edit_distance.hpp"
 
@@ -36,6 +37,19 @@ bool known_fields::has_long_strings(std::string_view name) const {
     const auto s = index_.slots().from_stored(stored);
     return visible_ != nullptr ? visible_->contains(s) : index_.slots().live(s);
   });
+}
+
+std::string known_fields::problem_of_boosted(const std::string& name) const {
+  if (!contains(name)) return {};
+  const auto column = index_.columns().find(index_.fields().find(name));
+  const auto is_visible_slot = [&](slot_t stored) {
+    const auto s = index_.slots().from_stored(stored);
+    return visible_ != nullptr ? visible_->contains(s) : index_.slots().live(s);
+  };
+  if (column &&
+      (column->numbers.slots.any_of(is_visible_slot) || column->large_numbers.slots.any_of(is_visible_slot)))
+    return {};
+  return "no value has a number in " + quoted_key(name) + "; write a condition, such as in_stock=true^2";
 }
 
 std::string known_fields::nearest(std::string_view name) const {

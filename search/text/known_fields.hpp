@@ -20,6 +20,8 @@ public:
   bool contains_path(const std::string& name) const;
   /// Whether a document has a string in this field that is too long to be compared.
   bool has_long_strings(std::string_view name) const;
+  /// What is wrong with the field of a boost, if documents have it; empty: nothing.
+  std::string problem_of_boosted(const std::string& name) const;
   /// The field that was most likely meant by a name that no document has: the same in other letter case, one
   /// or two edits away, or nested. Empty: none. Takes time for each field of the index.
   std::string nearest(std::string_view name) const;

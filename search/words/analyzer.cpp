@@ -1,5 +1,6 @@
 #include "search/words/analyzer.hpp"
 
+#include "base/ascii.hpp"
 #include "base/utf8.hpp"
 #include "search/words/language_folding.hpp"
 #include "search/words/stem_cache.hpp"
@@ -130,19 +131,15 @@ struct analyzer::impl {
   std::string language; ///< its full name
   language_lists lists;
   std::span<const std::string_view> articles;
-  std::string accented; ///< with has_second_terms: the word that was folded last, with its accents
+  std::string accented; ///< with has_second_terms: the second spelling of the word folded last
   std::string spelt;    ///< a Turkish word before it is folded
   std::string bare;     ///< a term without accents
   stem_cache cache;
   term_arena arena;
   std::string scratch;
 
-  void fold_unicode(std::string_view word, folded_word& out) {
-    word = cut_utf8(word, word_bytes_max);
-    if (is_turkish) {
-      lower_turkish_i(spelt.assign(word));
-      word = spelt;
-    }
+  /// Into `scratch`.
+  void fold_case(std::string_view word) {
     scratch.clear();
     icu::StringByteSink<std::string> sink(&scratch);
     UErrorCode status = U_ZERO_ERROR;
@@ -155,7 +152,24 @@ struct analyzer::impl {
       scratch[at] = '\'';
       scratch.erase(at + 1, curved.size() - 1);
     }
-    if (has_second_terms) accented = cut_utf8(scratch, term_bytes_max);
+  }
+
+  /// The same by the rules of the language.
+  void fold_letters(std::string_view word) {
+    if (!is_turkish) return fold_case(word);
+    lower_turkish_i(spelt.assign(word), "ı");
+    fold_case(spelt);
+  }
+
+  void fold_unicode(std::string_view word, folded_word& out) {
+    word = cut_utf8(word, word_bytes_max);
+    if (is_turkish) {
+      lower_turkish_i(spelt.assign(word), "i");
+      fold_case(spelt);
+      accented = cut_utf8(scratch, term_bytes_max);
+    }
+    fold_letters(word);
+    if (has_second_terms && !is_turkish) accented = cut_utf8(scratch, term_bytes_max);
     if (without_accents) {
       // Before the stemmer, which would else find other stems with accents than without.
       remove_accents(scratch, bare);
@@ -170,8 +184,8 @@ struct analyzer::impl {
     bool may_have_parts = false;
     if (word.ascii) {
       may_have_parts = fold_ascii(bytes, out);
-      if (is_turkish && bytes.find('I') != std::string_view::npos) fold_unicode(bytes, out);
       if (has_second_terms) accented = out.view();
+      if (is_turkish && bytes.find('I') != std::string_view::npos) fold_unicode(bytes, out);
     } else {
       fold_unicode(bytes, out);
       may_have_parts = bytes.find_first_of("_.") != std::string_view::npos;
@@ -188,7 +202,8 @@ struct analyzer::impl {
     const auto size = sb_stemmer_length(stemmer.get());
     if (bytes != nullptr && size > 0)
       folded = {reinterpret_cast<const char*>(bytes), static_cast<std::size_t>(size)};
-    if (has_second_terms && std::ranges::any_of(folded, [](char c) { return (c & 0x80) != 0; })) {
+    if (has_second_terms && without_accents &&
+        std::ranges::any_of(folded, [](char c) { return (c & 0x80) != 0; })) {
       remove_accents(folded, bare);
       folded = bare;
     }
@@ -229,6 +244,7 @@ struct analyzer::impl {
   /// For the last token, which is the word that was folded last.
   template <bool with_terms>
   void add_second_term(const folded_word& folded, std::vector<token>& out) {
+    if (has_umlaut_e && accented == folded.view() && lists.words.contains(accented)) return; // as in "Poet"
     spell_for_second_term(language, accented);
     if (accented == folded.view() || accented.size() > term_bytes_max) return;
     folded_word with_accents;
@@ -308,7 +324,8 @@ result<analyzer> analyzer::make(const analyzer_settings& settings) {
   parts->leave_stop_words = settings.stop_words && parts->is_english;
   parts->without_accents = settings.fold_accents && folds_accents(name);
   parts->has_umlaut_e = parts->without_accents && name == "german";
-  parts->has_second_terms = parts->has_umlaut_e || (parts->without_accents && has_accents_in_endings(name));
+  parts->has_second_terms =
+      parts->is_turkish || parts->has_umlaut_e || (parts->without_accents && has_accents_in_endings(name));
   parts->articles = joined_articles(name);
   parts->lists = lists_of_language(name);
   return analyzer{std::move(parts)};
@@ -341,10 +358,27 @@ std::string analyzer::stem(std::string_view folded) {
   return std::string{folded.empty() ? folded : impl_->stem(folded)};
 }
 
-bool analyzer::is_stop_word(std::string_view word) const {
-  if (impl_->is_english) return is_english_stop_word(word);
-  return impl_->lists.stop_words.contains(word) ||
-         (impl_->without_accents && impl_->lists.bare_stop_words.contains(word));
+bool analyzer::is_stop_word(std::string_view typed) {
+  if (impl_->is_english) {
+    folded_word folded;
+    fold_ascii(typed, folded);
+    return std::ranges::all_of(typed, ascii::is_letter) && is_english_stop_word(folded.view());
+  }
+  impl_->fold_letters(cut_utf8(typed, word_bytes_max));
+  return impl_->lists.stop_words.contains(impl_->scratch) ||
+         (impl_->without_accents && impl_->lists.bare_stop_words.contains(impl_->scratch));
+}
+
+bool analyzer::begins_stop_word(std::string_view beginning) const {
+  if (impl_->is_english) return begins_english_stop_word(beginning);
+  return !impl_->lists.stop_words.beginning_with(beginning, 1).empty();
+}
+
+std::vector<std::string> analyzer::variants_of(std::string_view word) const {
+  std::vector<std::string> others;
+  for (const auto line : impl_->lists.variants.beginning_with(std::string{word} + ' ', SIZE_MAX))
+    others.emplace_back(line.substr(word.size() + 1));
+  return others;
 }
 
 bool analyzer::is_correct(std::string_view word) const {

@@ -37,7 +37,7 @@ struct token {
   bool may_have_parts = false; ///< see search/words/word_parts.hpp
   /// The stem that the word has with its accents, if that is another one. A word stands for both:
   /// "habitación" finds "habitacion" by `term`, and "habitaciones" by this. In German it is the stem of the
-  /// other spelling of umlauts.
+  /// other spelling of umlauts, and in Turkish that with i for I, as in "IPHONE".
   std::string_view second_term = {};
 };
 
@@ -67,8 +67,13 @@ public:
   /// bytes.
   std::string stem(std::string_view folded);
 
+  /// Of a word as it was typed: Spanish "te" is one, but "té" is not.
+  bool is_stop_word(std::string_view typed);
+
   // These take folded words.
-  bool is_stop_word(std::string_view word) const;
+  bool begins_stop_word(std::string_view beginning) const;
+  /// Its other correct spellings: "grey" for "gray".
+  std::vector<std::string> variants_of(std::string_view word) const;
   /// Whether the word list of the language has it. False if there is none.
   bool is_correct(std::string_view word) const;
   /// The first `most` correct words with this beginning.

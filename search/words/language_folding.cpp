@@ -86,10 +86,10 @@ void spell_for_second_term(std::string_view language, std::string& word) {
   replace_letter(word, "ț", "ţ");
 }
 
-void lower_turkish_i(std::string& word) {
+void lower_turkish_i(std::string& word, std::string_view small_of_plain_i) {
   replace_letter(word, "I\u0307", "i");
   replace_letter(word, "İ", "i");
-  replace_letter(word, "I", "ı");
+  replace_letter(word, "I", small_of_plain_i);
 }
 
 std::string without_umlaut_e(std::string_view word) {

@@ -22,8 +22,8 @@ bool has_accents_in_endings(std::string_view language);
 /// German word gets the other spelling of its umlauts.
 void spell_for_second_term(std::string_view language, std::string& word);
 
-/// Call before case folding: in Turkish, I is the capital of ı, and İ that of i.
-void lower_turkish_i(std::string& word);
+/// Call before case folding: in Turkish, İ is the capital of i, and I that of ı except in foreign names.
+void lower_turkish_i(std::string& word, std::string_view small_of_plain_i);
 
 /// German writes an umlaut as its vowel and an e, too: "mueller" becomes "muller".
 std::string without_umlaut_e(std::string_view word);

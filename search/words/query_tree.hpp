@@ -63,6 +63,7 @@ struct query_node {
   /// Of a suffix or an infix: the numbers of its terms in the index that it was made for. Finding them reads
   /// the whole dictionary, so copies share them.
   std::shared_ptr<const std::vector<std::uint32_t>> found_terms = {};
+  bool has_other_forms = false; ///< some of those are also the terms of words that do not fit
 };
 
 /// Limits of one query, beside limits::search_query_bytes_max. A query beyond them is refused as too complex.

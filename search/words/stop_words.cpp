@@ -23,4 +23,9 @@ bool is_english_stop_word(std::string_view folded) {
   return std::ranges::binary_search(words, folded);
 }
 
+bool begins_english_stop_word(std::string_view folded) {
+  const auto next = std::ranges::lower_bound(words, folded);
+  return next != words.end() && next->starts_with(folded);
+}
+
 } // namespace troupe::search

@@ -24,6 +24,7 @@ struct language_lists {
   word_list bare_words;
   word_list stop_words; ///< empty for English: see stop_words.hpp
   word_list bare_stop_words;
+  word_list variants; ///< a word, a space, and another correct spelling of it
 };
 
 std::span<const language_lists> all_language_lists();

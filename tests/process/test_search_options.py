@@ -52,7 +52,8 @@ def test_a_place_has_the_same_hits_in_every_spelling(node, cli):
     answers.append(get(node, ("near", "at:48.15,11.58,5000m"), ("sort", "@distance")).json())
     answers.append(json.loads(cli.ok("search", "--near", "48.15,11.58,5km", "--sort", "@distance", "--json")))
     for answer in answers:
-        assert [(hit["key"], round(hit["distance"], -2)) for hit in answer["hits"]] == [("stores/1", 1400), ("stores/2", 1600)]
+        hits = [(hit["key"], round(hit["distance"], -2)) for hit in answer["hits"]]
+        assert hits == [("stores/1", 1400), ("stores/2", 1600)]
 
 
 def test_later_pages_keep_distances_and_the_default_of_fill(node):

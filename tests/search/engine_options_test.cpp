@@ -115,6 +115,8 @@ TEST(boosts, multiply_the_score_in_every_mode_and_are_explained) {
   EXPECT_THAT(keys_of(s.answer(browsing)), ElementsAre("c/2", "c/1", "c/3", "c/0"));
   browsing.boosts = {"m^2"};
   EXPECT_THAT(s.answer(browsing).warnings, ElementsAre(HasSubstr("boost: no value has the field \"m\"")));
+  browsing.boosts = {"kind^2"};
+  EXPECT_THAT(s.answer(browsing).warnings, ElementsAre(HasSubstr("no value has a number in \"kind\"")));
   browsing.boosts = {"n<cheap^2"};
   EXPECT_EQ(s.index.search(browsing).part, "boost");
 }
@@ -153,6 +155,7 @@ TEST(rules, pin_and_hide_within_the_filter_and_the_permissions) {
     auto sorted = asked;
     sorted.sort = "n";
     EXPECT_TRUE(s.answer(sorted).hits.at(0).pinned);
+    EXPECT_THAT(keys_of(s.answer(text_ask_of("lamp -desk"))), ElementsAre("c/3", "c/2"));
     const key_ranges some{{"c/0", "c/1", "c/2"}};
     EXPECT_THAT(with([](auto&) {}, &some), ElementsAre("c/2", "c/1"));
     for (const auto mode : {search_mode::semantic, search_mode::hybrid}) {
@@ -178,6 +181,9 @@ TEST(infix, finds_parts_of_words_only_in_the_chosen_fields) {
   EXPECT_THAT(s.find("trikots"), ElementsAre("c/1", "c/0"));
   for (const auto* query : {"234-x", "234x"})
     EXPECT_THAT(s.find(query), UnorderedElementsAre("c/3", "c/4")) << query;
+  s.add_collection("e", {.prefix = {}, .language = "english", .infix = {"name"}},
+                   {R"({"name":"watering can"})", R"({"name":"water bottle"})"});
+  EXPECT_THAT(s.find("ring", "e"), ElementsAre("e/0"));
   auto narrowed = plain_ask_of("trikot");
   narrowed.fields = {"note"};
   EXPECT_EQ(s.answer(narrowed).total, 0U);
@@ -213,6 +219,7 @@ TEST(facet_query, lists_values_by_the_beginnings_of_their_words) {
   };
   EXPECT_THAT(listed("CAF"), ElementsAre("Old Cafes 2", "Café Müller 1"));
   EXPECT_THAT(listed("mul cafes"), ElementsAre("Café Müller 1"));
+  EXPECT_THAT(listed("oldc"), ElementsAre("Old Cafes 2"));
   EXPECT_THAT(listed("12"), ElementsAre("1200 1"));
   EXPECT_THAT(listed("++"), ElementsAre("C++ 1"));
   const key_ranges only_b{{"b/"}};

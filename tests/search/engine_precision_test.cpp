@@ -15,7 +15,7 @@ using testing::UnorderedElementsAre;
 
 void add_texts(store& s, const std::string& name, const std::string& language, keys texts) {
   for (auto& text : texts)
-    text = R"({"t":")" + text + "\"}";
+    text.insert(0, R"({"t":")").append("\"}");
   s.add_collection(name, {.prefix = {}, .language = language}, texts);
 }
 
@@ -46,6 +46,36 @@ TEST(precision, stop_words_make_no_partial_match_and_are_not_marked) {
 
   const auto german = shop_of("german", {"Pfanne", "eine Lampe für alle", "Bett", "Tisch"});
   EXPECT_THAT(german.find("eine Pfanne für"), ElementsAre("c/0"));
+}
+
+TEST(precision, a_word_that_only_resembles_a_stop_word_is_none) {
+  EXPECT_THAT(shop_of("spanish", {"té verde", "casa", "mesa"}).find("té rojo"), ElementsAre("c/0"));
+  EXPECT_THAT(shop_of("french", {"robe été", "mur", "sol"}).find("été indien"), ElementsAre("c/0"));
+}
+
+TEST(precision, a_beginning_that_says_little_makes_no_partial_match) {
+  const auto s = shop_of("english", {"pan", "wool", "rug with fringe", "lid", "mat", "bed"});
+  for (const auto* query : {"pan w", "pan wi", "pan wit", "pan with", "pan with l"})
+    EXPECT_THAT(while_typing(s, query), ElementsAre("c/0")) << query;
+  EXPECT_THAT(while_typing(s, "pan with lid"), UnorderedElementsAre("c/0", "c/3"));
+  EXPECT_THAT(while_typing(s, "a p"), ElementsAre("c/0"));
+}
+
+TEST(precision, american_and_british_spellings_find_each_other) {
+  for (const auto& [american, british] : {std::pair{"gray", "grey"},
+                                          {"aluminum", "aluminium"},
+                                          {"color", "colour"},
+                                          {"theater", "theatre"},
+                                          {"tire", "tyre"},
+                                          {"organizer", "organiser"},
+                                          {"pajamas", "pyjamas"},
+                                          {"yogurt", "yoghurt"},
+                                          {"mold", "mould"},
+                                          {"liter", "litre"},
+                                          {"jewelry", "jewellery"}}) {
+    EXPECT_THAT(shop_of("english", {british, "colon"}).find(american), ElementsAre("c/0")) << american;
+    EXPECT_THAT(shop_of("english", {american}).find(british), ElementsAre("c/0")) << british;
+  }
 }
 
 TEST(precision, a_correct_word_is_a_typo_only_if_a_neighbour_confirms_it) {
@@ -136,6 +166,9 @@ TEST(precision, case_and_folding_follow_the_language) {
     EXPECT_THAT(keys_of(turkish.answer(text_ask_of(query))), ElementsAre(key)) << query;
   }
   EXPECT_THAT(while_typing(turkish, "kır"), ElementsAre("c/2"));
+  const auto names = shop_of("turkish", {"IPHONE", "iPhone"});
+  for (const auto* query : {"iphone", "IPHONE", "iph*"})
+    EXPECT_EQ(names.answer(text_ask_of(query)).total, 2U) << query;
 
   const auto german = shop_of("german", {"Müller", "Mueller", "Bauer", "Baur"});
   for (const auto* query : {"mueller", "müller", "mul*", "mül*", "muel*"})
@@ -153,7 +186,7 @@ TEST(precision, case_and_folding_follow_the_language) {
 
 TEST(precision, what_a_whole_query_finds_is_found_on_the_way_there) {
   auto s = shop_of("english", {"Red Bull", "AB-1234-XY", "cd5678zz", "mother-in-law", "redbird", "run",
-                               "torch", "red hat, bull terrier", "EF-12-34"});
+                               "torch", "red hat, bull terrier", "EF-12-34", "T-shirt"});
   s.change("c",
            collection_settings{.prefix = "c/", .language = "english", .synonyms = {"flashlight, torch"}});
   for (const auto& [whole, key] : {std::pair<std::string, std::string>{"redbull", "c/0"},
@@ -162,7 +195,8 @@ TEST(precision, what_a_whole_query_finds_is_found_on_the_way_there) {
                                    {"motherinlaw", "c/3"},
                                    {"running", "c/5"},
                                    {"flashlight", "c/6"},
-                                   {"ef1234", "c/8"}}) {
+                                   {"ef1234", "c/8"},
+                                   {"tshirt", "c/9"}}) {
     auto asked = plain_ask_of(whole);
     asked.fill = 0;
     EXPECT_THAT(keys_of(s.answer(asked)), ElementsAre(key)) << whole;

@@ -1,6 +1,6 @@
 // Every language beside the vocabulary that Snowball publishes for it (Debian's snowball-data).
 
-#include "analysis_support.hpp"
+#include "search/words/analyzer.hpp"
 #include "search/words/word_lists.hpp"
 
 #include <cstring>
@@ -31,7 +31,7 @@ TEST(vocabulary, words_with_the_same_published_stem_share_a_term) {
     const auto directory = std::string{"/usr/share/snowball/data/"} + *language;
     const auto words = lines_of(directory + "/voc.txt"), stems = lines_of(directory + "/output.txt");
     ASSERT_EQ(words.size(), stems.size()) << directory;
-    auto analysis = make_analyzer({.language = *language});
+    auto analysis = analyzer::make({.language = *language}).value();
     std::map<std::string, std::pair<std::string, std::string>> first_terms;
     std::vector<token> tokens;
     std::vector<std::string> missed;

@@ -71,6 +71,22 @@ std::vector<phrase_start> starts_with_terms(const index_view& view, std::span<co
   return found;
 }
 
+/// Postings are those of terms, but "ring" is inside "watering" and not inside "water".
+std::vector<found_match> with_fitting_word(const index_view& view, const query_node& part,
+                                           std::vector<found_match> found) {
+  if (!part.has_other_forms) return found;
+  const auto& index = view.index();
+  std::erase_if(found, [&](const found_match& match) {
+    bool fits = false;
+    index.each_word(match.slot, [&](term_id w) {
+      view.pacing().spend(15);
+      fits = fits || fits_part(part, index.words().text(w));
+    });
+    return !fits;
+  });
+  return found;
+}
+
 /// Words come first, the rarest of them; then what has the most letters.
 std::vector<std::size_t> order_of_parts(const index_view& view, const query_node& phrase) {
   std::vector<std::pair<bool, std::uint64_t>> costs;
@@ -120,6 +136,19 @@ std::vector<term_number> terms_of_part(const index_view& view, const query_node&
   return terms;
 }
 
+void look_up_part(const index_view& view, query_node& part) {
+  const auto& index = view.index();
+  auto terms = terms_of_part(view, part);
+  std::vector<bool> is_found(terms.empty() ? 0 : index.term_limit());
+  for (const auto term : terms)
+    is_found[term] = true;
+  view.pacing().spend(2 * is_found.size());
+  for (term_id w = 0; w < is_found.size() && !part.has_other_forms; ++w)
+    if (const auto term = index.term_of(w); term != no_term && is_found[term])
+      part.has_other_forms = !fits_part(part, index.words().text(w));
+  part.found_terms = std::make_shared<const std::vector<term_number>>(std::move(terms));
+}
+
 std::vector<found_match> find_phrase(const index_view& view, const query_node& phrase,
                                      const field_choice& fields) {
   if (phrase.parts.empty()) return find_phrase(view, phrase.terms, phrase.positions, fields);
@@ -127,7 +156,7 @@ std::vector<found_match> find_phrase(const index_view& view, const query_node& p
     std::vector<expansion> terms;
     for (const auto term : terms_of_part(view, phrase.parts.front()))
       terms.push_back({term, 0});
-    return find_any(view, terms, fields);
+    return with_fitting_word(view, phrase.parts.front(), find_any(view, terms, fields));
   }
   std::optional<std::vector<phrase_start>> starts;
   for (const auto i : order_of_parts(view, phrase)) {
@@ -143,7 +172,7 @@ std::vector<found_match> find_phrase(const index_view& view, const query_node& p
     const auto sum = found.back().frequency + static_cast<std::uint32_t>(frequency_unit);
     found.back().frequency = std::min(sum, found_frequency_max) & found_frequency_max;
   }
-  return found;
+  return with_fitting_word(view, phrase.parts.front(), std::move(found));
 }
 
 } // namespace troupe::search

@@ -13,6 +13,9 @@ bool fits_part(const query_node& part, std::string_view word);
 /// it is a word.
 std::vector<term_number> terms_of_part(const index_view& view, const query_node& part);
 
+/// Sets query_node::found_terms and has_other_forms of a suffix or an infix.
+void look_up_part(const index_view& view, query_node& part);
+
 /// As find_phrase(), for any node of type `phrase`.
 std::vector<found_match> find_phrase(const index_view& view, const query_node& phrase,
                                      const field_choice& fields);

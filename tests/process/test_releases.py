@@ -54,7 +54,11 @@ def test_the_saved_indexes_of_the_release_are_read(release, tmp_path):
     assert re.search(r"the vector graph of revision [1-9]\d* was loaded", log), log
     # The words in the file depend on the machine's ICU and libstemmer.
     if not re.search(r"rebuilding the text index: .*the (Unicode|stemmer) library was", log):
-        assert re.search(r"the saved text index had ([1-9]\d*) of \1 values", log) and "rebuilding the" not in log, log
+        # German is analysed differently since 0.3.0, so the two values of that collection are indexed again.
+        assert re.findall(r"rebuilding the (.*?) was", log) == ['text index: collection "notes": the analyzer'], log
+        assert log.count("rebuilding the") == 1, log
+        had, values = map(int, re.search(r"the saved text index had (\d+) of (\d+) values", log).groups())
+        assert had == values - 2 > 0, log
 
 
 @pytest.mark.parametrize("words", sorted({*(words for words, _ in CORRECTIONS.values()), *CORRECTED.values()}))

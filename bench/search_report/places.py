@@ -71,6 +71,8 @@ def _for_meilisearch(body: Json) -> Json:
 
 
 def _check_same_places(ours: Searcher, theirs: Searcher, body: Json) -> None:
+    # Meilisearch ranks by relevance before it sorts, so only searches without words have the same order.
+    body = body | {"q": ""}
     nearest = {hit["value"]["_geo"]["lat"] for hit in ours.ask(body)["hits"]}
     if len(nearest & {hit["_geo"]["lat"] for hit in theirs.ask(_for_meilisearch(body))["hits"]}) < 8:
         raise RuntimeError("troupe and Meilisearch find different places")

@@ -183,9 +183,14 @@ void catalog::add_highlights(const search_request& request, search_hit& hit, std
   if (!owner.index || asks_for_all(request)) return;
   const auto source = source_of(owner, request, readable);
   workspace own;
+  std::vector<merged_search::source> all;
+  known_elsewhere known;
   const known_elsewhere elsewhere = [&](std::uint32_t begin) {
-    const auto all = sources_of(keys_of(request, readable).value_or(key_ranges{}), request, readable);
-    return merged_search::known_in(all, space ? *space : own)(begin);
+    if (!known) {
+      all = sources_of(keys_of(request, readable).value_or(key_ranges{}), request, readable);
+      known = merged_search::known_in(all, space ? *space : own);
+    }
+    return known(begin);
   };
   const bool is_merged =
       request.collection.empty() && (!owner.of || !request.prefix.starts_with(owner.of->settings.prefix));

@@ -7,14 +7,15 @@ namespace troupe::search {
 
 namespace {
 
-/// At most recent_flat plus one in recent_share of the texts may be unsorted: a search examines each of them.
-constexpr std::size_t recent_flat = 256;
-constexpr std::size_t recent_share = 16;
+/// Whether the newer texts are to be merged with so many older ones, all of which that moves.
+bool are_many_beside(std::size_t newer, std::size_t older) {
+  return newer > 256 + older / 16;
+}
 
-/// Those of `old` for which keeps() holds, and all of `more`, which is sorted on the way.
+/// Those of `old` for which keeps() holds, and all of `more`, which is sorted.
 template <class Keeps>
-ascending_numbers merged_texts(const ascending_numbers& old, std::vector<std::uint64_t>& more, Keeps keeps) {
-  std::sort(more.begin(), more.end());
+ascending_numbers merged_texts(const ascending_numbers& old, std::span<const std::uint64_t> more,
+                               Keeps keeps) {
   ascending_numbers all;
   all.reserve(old.encoded_bytes() + more.size() * varint_bytes_max);
   auto next = more.begin();
@@ -33,9 +34,15 @@ ascending_numbers merged_texts(const ascending_numbers& old, std::vector<std::ui
 
 void short_texts::add(const slot_table& slots, std::uint32_t hash, slot_t s) {
   recent_.push_back(text{hash} << 32 | slots.to_stored(s));
-  if (recent_.size() <= recent_flat + sorted_.size() / recent_share) return;
-  sorted_ = merged_texts(sorted_, recent_, [](text) { return true; });
-  recent_.clear();
+  if (!are_many_beside(recent_.size() - recent_sorted_, recent_sorted_)) return;
+  const auto newest = recent_.begin() + static_cast<std::ptrdiff_t>(recent_sorted_);
+  std::sort(newest, recent_.end());
+  std::inplace_merge(recent_.begin(), newest, recent_.end());
+  if (are_many_beside(recent_.size(), sorted_.size())) {
+    sorted_ = merged_texts(sorted_, recent_, [](text) { return true; });
+    recent_.clear();
+  }
+  recent_sorted_ = recent_.size();
 }
 
 std::optional<slot_t> short_texts::live_slot(const slot_table& slots, text t) const {
@@ -56,7 +63,9 @@ void short_texts::find(const slot_table& slots, std::span<const std::uint32_t> h
     return !s || use(i, *s);
   };
   std::vector<bool> ended(hashes.size());
-  std::bitset<65'536> maybe; // spares most of the recent texts a binary search
+  std::bitset<65'536> maybe; // spares most of the newest texts a binary search
+  const auto in_order = std::span{recent_}.first(recent_sorted_);
+  auto next = in_order.begin();
   for (std::size_t i = 0; i < hashes.size(); ++i) {
     pacing.spend(300);
     maybe[hashes[i] % maybe.size()] = true;
@@ -65,8 +74,11 @@ void short_texts::find(const slot_table& slots, std::span<const std::uint32_t> h
       ended[i] = !goes_on(i, t);
       return !ended[i];
     });
+    next = std::lower_bound(next, in_order.end(), text{hashes[i]} << 32);
+    for (; next != in_order.end() && *next >> 32 == hashes[i] && !ended[i]; ++next)
+      ended[i] = !goes_on(i, *next);
   }
-  for (const auto t : recent_) {
+  for (const auto t : std::span{recent_}.subspan(recent_sorted_)) {
     const auto hash = static_cast<std::uint32_t>(t >> 32);
     if (!maybe[hash % maybe.size()]) continue;
     const auto i = static_cast<std::size_t>(std::ranges::lower_bound(hashes, hash) - hashes.begin());
@@ -89,6 +101,7 @@ ascending_numbers short_texts::live_texts(const slot_table& slots) const {
       if (!stays(t)) gather(t);
       return true;
     });
+  std::ranges::sort(more);
   return merged_texts(sorted_, more, stays);
 }
 
@@ -96,6 +109,7 @@ void short_texts::reclaim(const slot_table& slots) {
   sorted_ = live_texts(slots);
   sorted_.shrink();
   recent_ = std::vector<text>{};
+  recent_sorted_ = 0;
   moves_ = std::vector<slot_move>{};
 }
 

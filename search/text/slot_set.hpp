@@ -2,6 +2,7 @@
 
 // A set of slots as a bitmap.
 
+#include "search/documents/bit_count.hpp"
 #include "search/documents/pace.hpp"
 #include "search/text/slot_table.hpp"
 
@@ -41,6 +42,7 @@ public:
       words_[w] &= ~other.words_[w];
   }
   void keep_live(const slot_table& slots) {
+    if (slots.documents() == slots.end()) return;
     for (std::size_t w = 0; w < words_.size(); ++w)
       words_[w] &= slots.live_word(w);
   }
@@ -67,7 +69,7 @@ public:
   std::uint64_t count() const {
     std::uint64_t n = 0;
     for (auto w : words_)
-      if (w != 0) n += static_cast<std::uint64_t>(std::popcount(w));
+      n += bit_count(w);
     return n;
   }
   /// The first member at or after s, or UINT32_MAX.

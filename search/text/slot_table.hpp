@@ -13,6 +13,7 @@
 #include "search/documents/document.hpp"
 #include "search/documents/paged_array.hpp"
 
+#include <algorithm>
 #include <array>
 #include <memory>
 #include <optional>
@@ -42,6 +43,11 @@ public:
   }
   doc_id doc(slot_t s) const { return pages_[s / page_slots].docs[s % page_slots]; }
   std::uint32_t length(slot_t s) const { return pages_[s / page_slots].lengths[s % page_slots]; }
+  /// Of the slots from 64 * w on, at most 64.
+  std::span<const std::uint32_t> lengths_of_word(std::size_t w) const {
+    const auto rest = std::span{pages_[w / (page_slots / 64)].lengths}.subspan(w * 64 % page_slots);
+    return rest.first(std::min<std::size_t>(64, rest.size()));
+  }
   /// The record given to add(); its encoding tells where it ends. Valid until the next add().
   const std::uint8_t* record(slot_t s) const {
     auto& p = pages_[s / page_slots];

@@ -179,6 +179,27 @@ TEST(keyword_table, is_a_counted_set) {
   EXPECT_LE(table.limit(), expected.size());
 }
 
+TEST(short_texts, are_found_however_new_they_are) {
+  slot_table slots;
+  short_texts texts;
+  const std::array<std::uint32_t, 3> hashes{0, 500, 996};
+  std::set<std::pair<std::size_t, slot_t>> expected;
+  for (doc_id d = 0; d < 20'000; ++d) {
+    const auto s = slots.add(d, 1, {});
+    const auto hash = d * 31 % 997;
+    texts.add(slots, hash, s);
+    if (const auto* wanted = std::ranges::find(hashes, hash); wanted != hashes.end())
+      expected.emplace(wanted - hashes.begin(), s);
+    if (d % 50 != 0) continue;
+    decltype(expected) found;
+    texts.find(slots, hashes, [&](std::size_t i, slot_t at) {
+      EXPECT_TRUE(found.emplace(i, at).second);
+      return true;
+    });
+    ASSERT_EQ(found, expected);
+  }
+}
+
 TEST(short_texts, follow_documents_that_move) {
   inverted_index index;
   const auto put = [&](doc_id d, std::string_view word) {

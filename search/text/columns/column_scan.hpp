@@ -101,6 +101,26 @@ inline std::uint64_t bits_between(std::span<const double> chunk, double least, d
   return bits_where(chunk, [&](double v) { return least <= v && v <= most; });
 }
 
+/// Precondition: all numbers are below 2^31.
+inline std::uint64_t bits_below(std::span<const std::uint32_t> chunk, std::uint32_t limit) {
+#ifdef __SSE2__
+  if (chunk.size() == chunk_facts) {
+    const auto below = [&, each = _mm_set1_epi32(static_cast<int>(limit))](std::size_t i) {
+      return _mm_cmplt_epi32(_mm_loadu_si128(reinterpret_cast<const __m128i*>(&chunk[i])), each);
+    };
+    std::uint64_t bits = 0;
+#pragma GCC unroll 4
+    for (std::size_t i = 0; i < chunk_facts; i += 16) {
+      const auto sixteen = _mm_packs_epi16(_mm_packs_epi32(below(i), below(i + 4)),
+                                           _mm_packs_epi32(below(i + 8), below(i + 12)));
+      bits |= static_cast<std::uint64_t>(_mm_movemask_epi8(sixteen)) << i;
+    }
+    return bits;
+  }
+#endif
+  return bits_where(chunk, [&](std::uint32_t v) { return v < limit; });
+}
+
 inline std::uint64_t bits_equal(std::span<const std::uint32_t> chunk, std::uint32_t wanted) {
 #ifdef __SSE2__
   if (chunk.size() == chunk_facts) {
@@ -164,7 +184,7 @@ template <class T, class Use>
 void each_among(const column_of<T>& column, const slot_table& table, pace pacing, const slot_set& among,
                 std::size_t work, Use use) {
   each_chunk_among(column, table, pacing, among, [&](std::size_t at, std::uint64_t bits) {
-    pacing.spend(work * static_cast<std::size_t>(std::popcount(bits)));
+    pacing.spend(work * bit_count(bits));
     each_bit(at, bits, [&](std::size_t i) { use(table.from_stored(column.slots[i]), column.values[i]); });
   });
 }

@@ -68,7 +68,7 @@ void field_places::keep_between(std::int64_t south, std::int64_t north, slot_set
   slot_set inside(slots_.end());
   each_chunk_among(points, slots_, pacing_, among, [&](std::size_t at, std::uint64_t bits) {
     // Few points are compared faster alone, and the others need not be fetched from memory.
-    if (std::popcount(bits) > 8) bits &= bits_between(points.chunk(at), band.first, band.second);
+    if (bit_count(bits) > 8) bits &= bits_between(points.chunk(at), band.first, band.second);
     each_bit(at, bits, [&](std::size_t i) {
       pacing_.spend(30);
       const auto fact = points.values[i];

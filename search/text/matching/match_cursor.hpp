@@ -33,7 +33,8 @@ public:
   virtual void next() = 0;
   /// Advances to the first match at or after target; does nothing when slot() is there already.
   virtual void seek(slot_t target) = 0;
-  /// Like next(), but may skip matches before `until` that score less than `min_score`.
+  /// Like next(), but may skip matches before `until` that score less than `min_score`, which never falls
+  /// from one call to the next.
   virtual void next_competitive(double /*min_score*/, slot_t /*until*/) { next(); }
 
   /// Estimated number of matches; a conjunction starts with the child that has the fewest.

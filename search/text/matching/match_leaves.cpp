@@ -1,3 +1,4 @@
+#include "search/text/columns/column_scan.hpp"
 #include "search/text/matching/match_cursor.hpp"
 
 #include <algorithm>
@@ -30,7 +31,12 @@ public:
       return b.last(slots_) >= until || rank_.bound(idf_, b.bounds()) >= min_score;
     };
     at_.next();
-    if (auto* b = at_.block(); b != nullptr && bound() < min_score && !wanted(*b)) at_.next_block(wanted);
+    if (auto* b = at_.block(); b != nullptr && bound() < min_score) {
+      if (b->last(slots_) >= until)
+        at_.seek(until);
+      else
+        at_.next_block(wanted);
+    }
     slot_ = at_.slot();
   }
   std::uint64_t cost() const override { return live_; }
@@ -177,14 +183,18 @@ public:
   }
   /// The score depends on the length alone, so most matches are skipped without computing it.
   void next_competitive(double min_score, slot_t until) override {
-    for (next(); slot_ < until; next()) {
-      pacing_.spend(3);
-      const auto length = slots_.length(slot_);
-      if (length >= too_long_ && min_score >= too_long_for_) continue;
-      if (score() >= min_score * (1 - rounding)) return;
-      too_long_ = length;
-      too_long_for_ = min_score;
+    const auto from = slot_ + 1;
+    const auto end = std::min(until, set_.end());
+    for (auto at = from; at < end; at = at / 64 * 64 + 64) {
+      pacing_.spend(10);
+      for (auto bits = short_ones(at / 64) & UINT64_MAX << at % 64; bits != 0; bits &= bits - 1) {
+        slot_ = at / 64 * 64 + static_cast<slot_t>(std::countr_zero(bits));
+        if (slot_ >= until) break;
+        if (score() >= min_score * (1 - rounding)) return;
+        too_long_ = std::min(too_long_, slots_.length(slot_));
+      }
     }
+    slot_ = set_.next(std::max(from, until));
   }
   std::uint64_t cost() const override { return size_; }
   std::optional<std::uint64_t> size() const override { return size_; }
@@ -202,11 +212,18 @@ public:
   }
 
 private:
-  /// Most matches that are visited tie with the last hit, and have its length.
   double score() {
-    if (const auto length = slots_.length(slot_); length != scored_.first)
-      scored_ = {length, rank_.score(idf_, 1, length)};
-    return scored_.second;
+    const auto length = slots_.length(slot_);
+    if (length >= scores_.size()) return rank_.score(idf_, 1, length);
+    if (scores_[length] == 0) scores_[length] = rank_.score(idf_, 1, length);
+    return scores_[length];
+  }
+  /// The members in one word of the set, without most of those that are too long.
+  std::uint64_t short_ones(std::size_t w) {
+    const auto members = set_.word(w);
+    if ((members & (members - 1)) == 0) return members;
+    if (short_ones_.first != w) short_ones_ = {w, members & bits_below(slots_.lengths_of_word(w), too_long_)};
+    return short_ones_.second;
   }
 
   slot_set set_;
@@ -216,9 +233,10 @@ private:
   leaf_label label_;
   std::uint64_t size_;
   double idf_;
-  std::uint32_t too_long_ = UINT32_MAX; ///< documents of this length score less than `too_long_for_`
-  double too_long_for_ = 0;
-  std::pair<std::uint32_t, double> scored_{UINT32_MAX, 0}; ///< the last length, and its score
+  std::uint32_t too_long_ = INT32_MAX; ///< documents of this length are no longer competitive
+  std::pair<std::size_t, std::uint64_t> short_ones_{SIZE_MAX,
+                                                    0}; ///< the last word of the set, and its result
+  std::array<double, 64> scores_{};                     ///< by length; 0: not yet computed
 };
 
 class weighted_cursor final : public match_cursor {

@@ -24,6 +24,8 @@ public:
       for (auto& c : *list)
         walked_.push_back(c.get());
     std::stable_sort(walked_.begin(), walked_.end(), [](auto* a, auto* b) { return a->cost() < b->cost(); });
+    for (auto& c : wanted_)
+      if (c.get() != walked_.front()) followers_most_ += c->bound_of_all();
     align(0);
   }
 
@@ -36,12 +38,17 @@ public:
   }
   void next_competitive(double min_score, slot_t until) override {
     min_score *= 1 - rounding;
-    auto target = slot_ + 1;
-    for (align(target); slot_ < until && bound() < min_score; align(target)) {
-      auto end = until - 1;
+    auto* lead = walked_.front();
+    for (auto end = slot_;;) {
+      if (end > slot_)
+        lead->seek(end + 1);
+      else
+        lead->next_competitive(min_score - followers_most_, until);
+      align(lead->slot());
+      if (slot_ >= until || bound() >= min_score) return;
+      end = until - 1;
       for (auto& c : wanted_)
         end = std::min(end, c->bound_end());
-      target = std::max(slot_, end) + 1;
     }
   }
   std::uint64_t cost() const override { return walked_.front()->cost(); }
@@ -117,6 +124,7 @@ private:
   std::vector<cursor_ptr> unwanted_;
   std::vector<cursor_ptr> unscored_;
   std::vector<match_cursor*> walked_; ///< `wanted_` and `unscored_`, fewest matches first
+  double followers_most_ = 0;         ///< that all but the first of them can score
 };
 
 /// A cursor whose score is the sum over those of its children that are at the same slot.
@@ -315,7 +323,8 @@ private:
 
 class preference_cursor final : public scored_children_cursor {
 public:
-  explicit preference_cursor(std::vector<cursor_ptr> children) : scored_children_cursor(std::move(children)) {
+  explicit preference_cursor(std::vector<cursor_ptr> children)
+      : scored_children_cursor(std::move(children)), first_most_(children_.front()->bound_of_all()) {
     update_slot();
   }
 
@@ -333,7 +342,10 @@ public:
       children_[i]->seek(slot_ + 1);
       until = std::min(until, children_[i]->slot());
     }
-    children_.front()->next_competitive(min_score, until);
+    if (first_most_ < min_score * (1 - rounding))
+      children_.front()->seek(std::max(slot_ + 1, until));
+    else
+      children_.front()->next_competitive(min_score, until);
     update_slot();
   }
   std::uint64_t cost() const override { return children_.front()->cost(); }
@@ -346,6 +358,8 @@ private:
     for (std::size_t i = 1; i < children_.size(); ++i)
       children_[i]->seek(slot_);
   }
+
+  double first_most_; ///< that the first child can score
 };
 
 } // namespace

@@ -23,10 +23,8 @@ std::optional<std::uint64_t> size_of(const match_cursor& matches, const slot_tab
   if (auto known = matches.size()) return known;
   slot_set found(slots.end());
   if (matches.cost() < found.words() || !matches.insert_all(found)) return std::nullopt;
-  std::uint64_t count = 0;
-  for (std::size_t w = 0; w < found.words(); ++w)
-    count += static_cast<std::uint64_t>(std::popcount(found.word(w) & slots.live_word(w)));
-  return count;
+  found.keep_live(slots);
+  return found.count();
 }
 
 /// Of visiting one match, for pace::spend().

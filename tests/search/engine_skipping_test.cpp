@@ -1,0 +1,76 @@
+// A short page skips the matches that cannot enter it. It must be the beginning of a page of all matches.
+
+#include "catalog_support.hpp"
+#include "tests/seed.hpp"
+
+#include <random>
+
+namespace troupe::search::engine_skipping_tests {
+namespace {
+
+constexpr std::size_t keys_max = 9'000;
+
+class skipping : public testing::Test {
+protected:
+  std::size_t below(std::size_t n) { return static_cast<std::size_t>(random() % n); }
+
+  /// Few words are frequent and many are rare. Most are the beginning of others.
+  std::string some_word() {
+    std::string word;
+    for (auto size = 2 + below(1 + below(4)); size > 0; --size)
+      word += "kqzx"[below(1 + below(4))];
+    return word;
+  }
+  std::string some_words(std::size_t count) {
+    auto text = some_word();
+    while (--count > 0)
+      text += ' ' + some_word();
+    return text;
+  }
+  void write_one() {
+    const auto key = "k" + std::to_string(below(keys_max));
+    if (below(12) == 0) return index.erase(key);
+    const auto name = some_words(below(40) == 0 ? 1 : 2 + below(3));
+    const auto value =
+        R"({"name":")" + name + R"(","text":")" + some_words(1 + below(below(9) == 0 ? 90 : 4));
+    index.put(key, blob{value + R"(","n":)" + std::to_string(below(10)) + "}"}, media_type::json,
+              revision_t{++revision});
+  }
+  search_request some_search() {
+    auto asked = plain_ask_of(some_words(1 + below(3)), below(4) != 0);
+    if (below(2) == 0) asked.query.resize(asked.query.size() - 1);
+    if (below(4) == 0) asked.filter = "n<" + std::to_string(1 + below(9));
+    if (below(6) == 0) asked.boosts = {"n^1.5"};
+    if (below(6) == 0) asked.fields = {"name^2", "text"};
+    asked.fill = below(3) == 0 ? 1'000 : 0;
+    asked.limit = static_cast<std::uint32_t>(1 + below(20));
+    asked.highlights = asked.values = false;
+    return asked;
+  }
+
+  std::mt19937_64 random{test_seed()};
+  engine index = make_engine(plain_settings(0));
+  std::uint64_t revision = 0;
+};
+
+TEST_F(skipping, loses_no_hit_of_a_typed_query) {
+  for (std::size_t i = 0; i < keys_max; ++i)
+    write_one();
+  const key_ranges some{{"k1", "k2", "k3", "k4"}};
+  for (int round = 0; round < 300; ++round) {
+    write_one();
+    index.merge_some();
+    const auto* readable = below(5) == 0 ? &some : nullptr;
+    auto asked = some_search();
+    const auto page = index.search(asked, readable, kept_space());
+    ASSERT_EQ(page.code, search_outcome::ok) << page.detail;
+    const std::size_t limit = std::exchange(asked.limit, keys_max + 1);
+    auto all = index.search(asked, readable, kept_space());
+    ASSERT_EQ(page.total, all.hits.size()) << asked.query;
+    all.hits.resize(std::min(all.hits.size(), limit));
+    ASSERT_EQ(keys_of(page), keys_of(all)) << asked.query;
+  }
+}
+
+} // namespace
+} // namespace troupe::search::engine_skipping_tests

@@ -44,6 +44,7 @@ extern const target node_file;
 extern const target peer_messages;
 extern const target raft_core;
 extern const target saved_text;
+extern const target search_options;
 extern const target search_query;
 extern const target search_value;
 extern const target snapshot_chunks;

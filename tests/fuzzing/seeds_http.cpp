@@ -44,6 +44,11 @@ void make_request_seeds(const seed_sink& keep) {
   ask("search-post", "POST /v1/search", json,
       R"({"q":"a","mode":"semantic","vector":[1,-2.5e-3],"filter":"p<2",)"
       R"("facets":["a:2",{"field":"b","limit":4}]})");
+  ask("search-places",
+      "GET /v1/search?near=at:1,2,3km&box=1,2,3,4&boost=n%5E2&sort=@distance&min_similarity=auto", "", "");
+  ask("search-options", "POST /v1/search", json,
+      R"({"near":{"lat":1,"lng":2,"radius":"5km"},"boost":["a=1^2"],"sort":"t","collation":"de",)"
+      R"("facets":[{"field":"b","query":"x"}]})");
   ask("put-ttl", "PUT /v1/kv/k?ttl=30s", json, "1");
   ask("txn-ends", "POST /v1/txn", json,
       R"({"success":[{"put":{"key":"a","value":1,"ttl":"keep"}},{"incr":{"key":"b","lease":7}},)"
@@ -60,6 +65,8 @@ void make_request_seeds(const seed_sink& keep) {
   ask("role", "PUT /v1/roles/r", json, R"({"read":["a"],"write":[{"base64":"/w=="}],"cluster":["users"]})");
   ask("collection", "PUT /v1/collections/c", json,
       R"({"prefix":"a","fields":["t^2"],"embed":["t"],"synonyms":["x, y"],"tie_break":"-n"})");
+  ask("collection-options", "PUT /v1/collections/c", json,
+      R"({"prefix":"a","geo":["at"],"html":["t"],"infix":["t"],"rules":[{"query":"x","pin":["a1"]}]})");
   ask("user", "PUT /v1/users/ada", json, R"({"roles":["r"],"password":"12345678"})");
   ask("user-delete", "DELETE /v1/users/ada", "", "");
   ask("login", "POST /v1/login", json, R"({"user":"ada","password":"12345678","ttl":"1h"})");

@@ -118,6 +118,20 @@ void make_collection_seeds(const seed_sink& keep) {
   }
   keep("commands", "answer-collections",
        '\2' + encode_answers({{1, collection_listing{{{"shop", shop}}}}}, 11));
+  auto tuned = shop;
+  tuned.geo = tuned.html = tuned.infix = tuned.boosts = {"t"};
+  tuned.rules = {{"x", true, {"a1"}, {"a2"}}};
+  tuned.collation = "de";
+  const command change{{}, {}, collection_change{"shop", tuned}};
+  keep("commands", "collection-options", '\0' + std::string(encode_command(change).view()));
+  keep("apply", "collection-options",
+       entry_of(0, 1, {{}, {}, raise_feature_level{16}}) + entry_of(0, 1, change));
+  search_request near;
+  near.near = geo_near{"at", 1, 2, 3};
+  near.box = geo_box{"at", 1, 2, 3, 4};
+  near.boosts = {"n^2"};
+  near.facets = {{"t", 3, "x"}};
+  keep("commands", "request-places", '\1' + encode_requests({{1, 500, near}}));
 }
 
 } // namespace

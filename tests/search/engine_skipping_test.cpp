@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::size_t keys_max = 9'000;
 
-class skipping : public testing::Test {
+/// The parameter ends each text. With a word there, no query is a whole text, and the best hits score less.
+class skipping : public testing::TestWithParam<std::string> {
 protected:
   std::size_t below(std::size_t n) { return static_cast<std::size_t>(random() % n); }
 
@@ -30,11 +31,11 @@ protected:
   void write_one() {
     const auto key = "k" + std::to_string(below(keys_max));
     if (below(12) == 0) return index.erase(key);
-    const auto name = some_words(below(40) == 0 ? 1 : 2 + below(3));
+    const auto name = some_words(below(40) == 0 ? 1 : 2 + below(3)) + GetParam();
+    const auto text = some_words(1 + below(below(9) == 0 ? 90 : 4)) + GetParam();
     const auto value =
-        R"({"name":")" + name + R"(","text":")" + some_words(1 + below(below(9) == 0 ? 90 : 4));
-    index.put(key, blob{value + R"(","n":)" + std::to_string(below(10)) + "}"}, media_type::json,
-              revision_t{++revision});
+        R"({"name":")" + name + R"(","text":")" + text + R"(","n":)" + std::to_string(below(10));
+    index.put(key, blob{value + "}"}, media_type::json, revision_t{++revision});
   }
   search_request some_search() {
     auto asked = plain_ask_of(some_words(1 + below(3)), below(4) != 0);
@@ -53,7 +54,7 @@ protected:
   std::uint64_t revision = 0;
 };
 
-TEST_F(skipping, loses_no_hit_of_a_typed_query) {
+TEST_P(skipping, loses_no_hit_of_a_typed_query) {
   for (std::size_t i = 0; i < keys_max; ++i)
     write_one();
   const key_ranges some{{"k1", "k2", "k3", "k4"}};
@@ -71,6 +72,8 @@ TEST_F(skipping, loses_no_hit_of_a_typed_query) {
     ASSERT_EQ(keys_of(page), keys_of(all)) << asked.query;
   }
 }
+
+INSTANTIATE_TEST_SUITE_P(texts, skipping, testing::Values("", " end"));
 
 } // namespace
 } // namespace troupe::search::engine_skipping_tests

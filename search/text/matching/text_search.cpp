@@ -4,8 +4,10 @@
 #include "search/text/matching/query_plan.hpp"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <queue>
+#include <utility>
 
 namespace troupe::search {
 
@@ -115,6 +117,26 @@ private:
   std::vector<scored_doc> hits_;
 };
 
+/// Matches with the score of the worst hit. A beginning of a word has thousands, and the document of each is
+/// a cache miss: these overlap if many are read together.
+class waiting_ties {
+public:
+  bool full() const { return count_ == slots_.size(); }
+  void add(slot_t s) { slots_[count_++] = s; }
+  template <class Best>
+  void offer_to(Best& best, const slot_table& table) {
+    const auto waiting = std::span{slots_}.first(std::exchange(count_, 0));
+    for (auto& one : waiting)
+      one = table.doc(one);
+    for (const doc_id d : waiting)
+      best.offer({d, best.min_score()});
+  }
+
+private:
+  std::array<std::uint32_t, 64> slots_{};
+  std::size_t count_ = 0;
+};
+
 /// As the loop of collect(). Returns how many matches it has visited, which are all if it `counts`.
 template <class Best>
 std::uint64_t collect_boosted(const index_view& view, const text_request& ask, match_cursor& matches,
@@ -154,6 +176,8 @@ text_answer collect(const index_view& view, const text_settings& settings, const
     return {best.drain(), known.value_or(visited)};
   }
   const auto work = 2 * work_of_match(ask.query);
+  const auto& slots = view.index().slots();
+  waiting_ties ties;
   while (matches->slot() != no_slot) {
     view.pacing().spend(work);
     const bool selects = best.full();
@@ -161,14 +185,19 @@ text_answer collect(const index_view& view, const text_settings& settings, const
     if (ask.hits_max > 0 && !(selects && matches->bound() < best.min_score() * (1 - rounding))) {
       double score = 0;
       matches->add_score(score);
-      if (!selects || score >= best.min_score())
-        best.offer({view.index().slots().doc(matches->slot()), score});
+      const bool is_better = !selects || score > best.min_score();
+      if (is_better || ties.full()) ties.offer_to(best, slots);
+      if (is_better)
+        best.offer({slots.doc(matches->slot()), score});
+      else if (score == best.min_score())
+        ties.add(matches->slot());
     }
     if (known && best.full())
       matches->next_competitive(best.min_score(), no_slot);
     else
       matches->next();
   }
+  ties.offer_to(best, slots);
   answer.hits = best.drain();
   return answer;
 }

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import { Client, InvalidRequest } from "troupe";
+import { Client } from "troupe";
 import { createSearchClient } from "troupe/instantsearch";
 import { Cluster, LIMIT, waitUntil, WITH_MODEL } from "./support/cluster.mjs";
 import { forward, json, scripted } from "./support/server.mjs";
@@ -135,7 +135,7 @@ describe("options of searches", LIMIT, () => {
     assert.deepEqual([hits[0]._geoloc, hits[0]._rankingInfo], [to, { geoDistance: 0 }]);
   });
 
-  it("refuses the places that nodes cannot search", async () => {
+  it("warns once of the places that nodes cannot search, and still answers", async () => {
     const box = [50, 0, 60, 20];
     for (const [name, value] of [
       ["insidePolygon", [[1, 1, 2, 2, 3, 1]]],
@@ -145,11 +145,30 @@ describe("options of searches", LIMIT, () => {
       ["aroundLatLng", "Munich"],
       ["aroundLatLngViaIP", true],
       ["aroundPrecision", 100],
-    ])
-      await assert.rejects(
-        instant({ [name]: value }),
-        (error) => error instanceof InvalidRequest && error.message.includes(name),
+    ]) {
+      const warnings = [];
+      const client = createSearchClient(db, { onWarning: (message) => warnings.push(message) });
+      for (const query of ["re", "rep"])
+        assert.equal((await client.search([{ indexName: "s", params: { query, [name]: value } }])).results[0].nbHits, 3);
+      assert.deepEqual(
+        warnings.map((message) => message.split(" ")[0]),
+        [name],
       );
+    }
+  });
+
+  it("leaves out the place for an index without points, and for an older node", async (t) => {
+    await db.set("plain/1", { name: "repair kit" });
+    const warnings = [];
+    const options = { onWarning: (message) => warnings.push(message) };
+    const params = { query: "repair", aroundLatLng: "48.17, 11.58", aroundRadius: 1000 };
+    const requests = ["s", "plain"].map((indexName) => ({ indexName, params }));
+    assert.deepEqual((await createSearchClient(db, options).search(requests)).results.map(keys), [["s/2"], ["plain/1"]]);
+    assert.match(String(warnings), /^aroundLatLng .* "plain" is no collection with points$/);
+    const refuse = json({ type: "urn:troupe:problem:bad-request", detail: 'searches[0]: "near" is not known here' }, 400);
+    const old = await scripted(t, refuse, forward(cluster.addresses[0]));
+    const { results } = await createSearchClient(new Client(old.address), options).search([requests[0]]);
+    assert.deepEqual([results[0].nbHits, warnings.length], [3, 2]);
   });
 
   it("boosts, pins and sorts for InstantSearch", async () => {

@@ -1,7 +1,7 @@
 // Lets InstantSearch (instantsearch.js, and its forms for React and Vue) search in troupe.
 
 import type { Client } from "../client.js";
-import { InvalidRequest } from "../errors.js";
+import { BadSearch, InvalidRequest } from "../errors.js";
 import type { FacetValue, Freshness, SearchResult } from "../search.js";
 import { beginningsIn, highlighted, hitOf, type InstantSearchHit } from "./hits.js";
 import {
@@ -16,6 +16,8 @@ import {
   type Search,
   searchesOf,
 } from "./parameters.js";
+import { hasPlace, withoutPlace } from "./places.js";
+import { onceEach, type Warn } from "./warnings.js";
 
 export type { AdapterOptions, IndexOptions, InstantSearchHit, InstantSearchRequest };
 
@@ -109,37 +111,67 @@ function facetResultOf(request: InstantSearchRequest, found: SearchResult, searc
   };
 }
 
+/** The number of the search whose place was refused, because its index has no points or the node is older. */
+function searchWithoutPoints(error: unknown): number | undefined {
+  if (!(error instanceof InvalidRequest) || !/in its setting geo|"(near|box)" is not known/.test(error.message))
+    return undefined;
+  return Number(/searches\[(\d+)\]/.exec(`${error instanceof BadSearch ? error.part : ""} ${error.message}`)?.[1] ?? 0);
+}
+
+export interface WarningOptions {
+  /** Is told once of each parameter that has no effect. By default `console.warn`. */
+  onWarning?: Warn | undefined;
+}
+
 /** @param options parameters for all searches, such as `mode` or `fields`, and `indexes` */
 export function createSearchClient(
   db: Pick<Client, "searchMany">,
-  options: AdapterOptions & Freshness = {},
+  options: AdapterOptions & Freshness & WarningOptions = {},
 ): SearchClient {
-  const { signal, consistency, minRevision, waitVectors, timeout, ...parameters } = options;
+  const { signal, consistency, minRevision, waitVectors, timeout, onWarning, ...parameters } = options;
   const freshness = { signal, consistency, minRevision, waitVectors, timeout };
+  const warn = onceEach(onWarning);
+  type Translate = (requests: readonly InstantSearchRequest[]) => Search[];
 
-  /** `searches` has one for each request. */
+  async function find(requests: readonly InstantSearchRequest[], translate: Translate): Promise<SearchResult[]> {
+    try {
+      return await db.searchMany(translate(requests), freshness);
+    } catch (error) {
+      const refused = requests[searchWithoutPoints(error) ?? -1];
+      if (!refused?.params || !hasPlace(refused.params)) throw error;
+      warn(`aroundLatLng and insideBoundingBox are ignored: "${refused.indexName}" is no collection with points`);
+      const placeless = { ...refused, params: withoutPlace(refused.params) };
+      return find(
+        requests.map((one) => (one === refused ? placeless : one)),
+        translate,
+      );
+    }
+  }
+
   async function answer<Result>(
     requests: readonly InstantSearchRequest[],
-    searches: Search[],
+    translate: Translate,
     convert: (request: InstantSearchRequest, found: SearchResult) => Result,
   ): Promise<Result[]> {
     const found: SearchResult[] = [];
-    for (let at = 0; at < searches.length; at += SEARCHES_MAX)
-      found.push(...(await db.searchMany(searches.slice(at, at + SEARCHES_MAX), freshness)));
+    for (let at = 0; at < requests.length; at += SEARCHES_MAX)
+      found.push(...(await find(requests.slice(at, at + SEARCHES_MAX), translate)));
     return requests.flatMap((request, at) => (found[at] ? [convert(request, found[at])] : []));
   }
 
   const searchFacets = (requests: readonly InstantSearchRequest[], onNode: boolean) =>
     answer(
       requests,
-      requests.map((request) => facetSearchOf(request, parameters, onNode ? facetQueryOf(request) : "")),
+      (some) => some.map((request) => facetSearchOf(request, parameters, onNode ? facetQueryOf(request) : "", warn)),
       (request, found) => facetResultOf(request, found, onNode),
     );
 
   return {
     search: async <T>(requests: readonly InstantSearchRequest[]) => ({
-      results: await answer(requests, searchesOf(requests, parameters), (request, found) =>
-        resultOf<T>(request, found, parameters),
+      results: await answer(
+        requests,
+        (some) => searchesOf(some, parameters, warn),
+        (request, found) => resultOf<T>(request, found, parameters),
       ),
     }),
     async searchForFacetValues(requests) {

@@ -4,6 +4,7 @@ import { InvalidRequest } from "../errors.js";
 import { listOf } from "../options.js";
 import { quoted, type SearchParameters } from "../search.js";
 import { type GeoParameters, placeOf } from "./places.js";
+import type { Warn } from "./warnings.js";
 
 /** Limits of the nodes. */
 export const REACHABLE_HITS = 10_000;
@@ -114,7 +115,7 @@ export function optionsOf(indexName: string, { indexes = {}, ...common }: Adapte
 
 export type Search = SearchParameters & { q: string };
 
-function searchOf({ indexName, params = {} }: InstantSearchRequest, options: AdapterOptions): Search {
+function searchOf({ indexName, params = {} }: InstantSearchRequest, options: AdapterOptions, warn: Warn): Search {
   const own = optionsOf(indexName, options);
   const { mode, minSimilarity, relevant = true, geoField, ...base } = own;
   const q = params.query?.trim() ? params.query : "*";
@@ -128,7 +129,7 @@ function searchOf({ indexName, params = {} }: InstantSearchRequest, options: Ada
     ...conditionsOf(params.numericFilters, numericCondition),
   ];
   const selected = params.attributesToRetrieve?.map((name) => (name === "_geoloc" ? (geoField ?? name) : name));
-  const place = placeOf(params, geoField);
+  const place = placeOf(params, geoField, warn);
   const boosts = optionalBoosts(params);
   return {
     // Values with only some of the words would come and go with each refinement, and no count would hold.
@@ -157,10 +158,10 @@ function searchOf({ indexName, params = {} }: InstantSearchRequest, options: Ada
  * With `fill: undefined`, whether partial matches count depends on the `limit`. So a request for counts takes that of
  * the request for hits, which InstantSearch sends before it.
  */
-export function searchesOf(requests: readonly InstantSearchRequest[], options: AdapterOptions): Search[] {
+export function searchesOf(requests: readonly InstantSearchRequest[], options: AdapterOptions, warn: Warn): Search[] {
   const limits = new Map<string, number | undefined>();
   return requests.map((request) => {
-    const search = searchOf(request, options);
+    const search = searchOf(request, options, warn);
     const subject = JSON.stringify([request.indexName, search.q]);
     if (request.params?.hitsPerPage !== 0) limits.set(subject, search.limit);
     return { ...search, limit: limits.get(subject) ?? search.limit };
@@ -168,10 +169,15 @@ export function searchesOf(requests: readonly InstantSearchRequest[], options: A
 }
 
 /** For the values of one facet, with the `limit` of the page that shows it. An empty `query` lists all. */
-export function facetSearchOf(request: InstantSearchRequest, options: AdapterOptions, query: string): Search {
+export function facetSearchOf(
+  request: InstantSearchRequest,
+  options: AdapterOptions,
+  query: string,
+  warn: Warn,
+): Search {
   const field = request.params?.facetName;
   return {
-    ...searchOf(request, options),
+    ...searchOf(request, options, warn),
     facets: field === undefined ? [] : [{ field, limit: FACET_VALUES_MAX, query: query || undefined }],
     offset: 0,
     values: false,

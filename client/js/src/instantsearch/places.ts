@@ -1,7 +1,7 @@
 // Algolia's geo search: its parameters, and the attribute `_geoloc` of hits.
 
-import { InvalidRequest } from "../errors.js";
 import type { Box, Near, SearchParameters } from "../search.js";
+import type { Warn } from "./warnings.js";
 
 type Degrees = string | readonly number[] | readonly (readonly number[])[];
 
@@ -11,7 +11,7 @@ export interface GeoParameters {
   /** Metres. */
   aroundRadius?: number | "all" | undefined;
   insideBoundingBox?: Degrees | null | undefined;
-  /** These three are refused. */
+  /** These three only cause a warning. */
   insidePolygon?: Degrees | undefined;
   aroundLatLngViaIP?: boolean | undefined;
   aroundPrecision?: unknown;
@@ -30,37 +30,48 @@ function degreesOf(given: Degrees): number[] {
   return (typeof given === "string" ? given.replace(/[[\]]/g, "").split(",") : given.flat()).map(numberOf);
 }
 
-function nearOf(given: string, field: string | undefined): Near {
+function nearOf(given: string, field: string | undefined, warn: Warn): Near | undefined {
   const [lat = NaN, lng = NaN, ...others] = degreesOf(given);
-  if (!Number.isFinite(lat + lng) || others.length > 0)
-    throw new InvalidRequest(`aroundLatLng must be a latitude and a longitude, as in "48.14, 11.58", not "${given}"`);
-  return { field, lat, lng };
+  if (Number.isFinite(lat + lng) && others.length === 0) return { field, lat, lng };
+  warn('aroundLatLng is ignored: it must be a latitude and a longitude, as in "48.14, 11.58"');
+  return undefined;
 }
 
-function boxOf(given: Degrees, field: string | undefined): Box {
+function boxOf(given: Degrees, field: string | undefined, warn: Warn): Box | undefined {
   const [lat1 = NaN, lng1 = NaN, lat2 = NaN, lng2 = NaN, ...others] = degreesOf(given);
-  if (!Number.isFinite(lat1 + lng1 + lat2 + lng2) || others.length > 0)
-    throw new InvalidRequest("insideBoundingBox must be one box, of four numbers: troupe cannot search in several");
+  if (!Number.isFinite(lat1 + lng1 + lat2 + lng2) || others.length > 0) {
+    warn("insideBoundingBox is ignored: it must be one box, of four numbers");
+    return undefined;
+  }
   // The geoSearch widget writes the north-eastern corner first, which tells whether its map shows the date line.
   if (typeof given === "string" && lat1 > lat2) return { field, south: lat2, west: lng2, north: lat1, east: lng1 };
   const [south, north] = [Math.min(lat1, lat2), Math.max(lat1, lat2)];
   return { field, south, west: Math.min(lng1, lng2), north, east: Math.max(lng1, lng2) };
 }
 
-/** Throws `InvalidRequest` for what nodes cannot do, because ignoring it would show the wrong places. */
-export function placeOf(params: GeoParameters, field?: string): Pick<SearchParameters, "near" | "box" | "sort"> {
+export function placeOf(
+  params: GeoParameters,
+  field: string | undefined,
+  warn: Warn,
+): Pick<SearchParameters, "near" | "box" | "sort"> {
   const { aroundLatLng, aroundRadius, insideBoundingBox } = params;
-  if (params.insidePolygon?.length)
-    throw new InvalidRequest("troupe cannot search in a polygon: replace insidePolygon by insideBoundingBox");
-  if (params.aroundLatLngViaIP && !aroundLatLng)
-    throw new InvalidRequest("troupe cannot locate an IP address: replace aroundLatLngViaIP by aroundLatLng");
-  if (params.aroundPrecision !== undefined)
-    throw new InvalidRequest("troupe orders by the exact distance: remove aroundPrecision");
-  const near = aroundLatLng ? nearOf(aroundLatLng, field) : undefined;
+  if (params.insidePolygon?.length) warn("insidePolygon is ignored: use insideBoundingBox");
+  if (params.aroundLatLngViaIP && !aroundLatLng) warn("aroundLatLngViaIP is ignored: use aroundLatLng");
+  if (params.aroundPrecision !== undefined) warn("aroundPrecision is ignored: hits are ordered by the exact distance");
+  const near = aroundLatLng ? nearOf(aroundLatLng, field, warn) : undefined;
+  const box = insideBoundingBox?.length ? boxOf(insideBoundingBox, field, warn) : undefined;
   // As with Algolia a box replaces the circle, or a map that was moved out of it would stay empty.
-  if (insideBoundingBox?.length) return { box: boxOf(insideBoundingBox, field), ...(near && { near }) };
+  if (box) return { box, ...(near && { near }) };
   if (!near) return {};
   return { near: { ...near, radius: aroundRadius === "all" ? undefined : aroundRadius }, sort: "@distance,@score" };
+}
+
+export function hasPlace({ aroundLatLng, insideBoundingBox }: GeoParameters): boolean {
+  return Boolean(aroundLatLng) || Boolean(insideBoundingBox?.length);
+}
+
+export function withoutPlace<Params extends GeoParameters>(params: Params): Params {
+  return { ...params, aroundLatLng: undefined, insideBoundingBox: undefined };
 }
 
 /** In any of the forms that nodes understand. */

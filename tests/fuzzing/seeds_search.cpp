@@ -124,10 +124,10 @@ void make_search_seeds(const seed_sink& keep) {
   keep("search_options", "places",
        "*\nat:89.9,-179.5,500 km\n80,170,90,-170\nn^1.5\n\n\n"
        R"({"at":[{"lat":"89","lng":179},{"type":"Point","coordinates":[-180,89.5,3]}],"in":[{"at":null}]})");
-  keep(
-      "search_options", "words",
-      "red door 234-x\n\n\nn<0^0.5\nde-u-kn\nab 12\n"
-      R"({"code":"ab1234xy","body":"<!-- x --><p title='>'>R&eacute;d&#32;door<script>a<b</script>&#x1F600;"})");
+  keep("search_options", "words",
+       "red door 234-x\n\n\nn<0^0.5\nde-u-kn\nab 12\n"
+       R"({"code":"ab1234xy","body":"<!-- x --><p title='>'>R&eacute;d&#32;door)"
+       R"(<script>a<b</script>&#x1F600;"})");
   keep("search_value", "text",
        std::string("\0A dog, the quick foxes \xe6\x9d\xb1\xe4\xba\xac. Next sentence\n\nand on.", 51));
   keep("search_value", "json",

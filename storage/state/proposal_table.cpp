@@ -1,6 +1,7 @@
 #include "storage/state/proposal_table.hpp"
 
 #include "base/assert.hpp"
+#include "base/feature_level.hpp"
 #include "base/mark.hpp"
 #include "base/proposal_number.hpp"
 

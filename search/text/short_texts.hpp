@@ -73,9 +73,9 @@ private:
   std::optional<slot_t> live_slot(const slot_table& slots, text t) const;
 
   ascending_numbers sorted_;
-  std::vector<text> recent_;     ///< few compared to sorted_
+  std::vector<text> recent_;      ///< few compared to sorted_
   std::size_t recent_sorted_ = 0; ///< so many of them, and all but a few, are in order
-  std::vector<slot_move> moves_; ///< since the last reclaim()
+  std::vector<slot_move> moves_;  ///< since the last reclaim()
 };
 
 } // namespace troupe::search

@@ -33,6 +33,6 @@ extern "C" std::size_t LLVMFuzzerCustomMutator(std::uint8_t* data, std::size_t s
 #endif
 
 /// A posting_list has 12 bytes, so every second one holds its pointer where the leak check would not look.
-extern "C" const char* __lsan_default_options() { // NOLINT(bugprone-reserved-identifier)
+extern "C" const char* __lsan_default_options() {
   return "use_unaligned=1";
 }

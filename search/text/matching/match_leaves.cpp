@@ -234,9 +234,9 @@ private:
   std::uint64_t size_;
   double idf_;
   std::uint32_t too_long_ = INT32_MAX; ///< documents of this length are no longer competitive
-  std::pair<std::size_t, std::uint64_t> short_ones_{SIZE_MAX,
-                                                    0}; ///< the last word of the set, and its result
-  std::array<double, 64> scores_{};                     ///< by length; 0: not yet computed
+  /// The argument and the result of the last short_ones().
+  std::pair<std::size_t, std::uint64_t> short_ones_{SIZE_MAX, 0};
+  std::array<double, 64> scores_{}; ///< by length; 0: not yet computed
 };
 
 class weighted_cursor final : public match_cursor {

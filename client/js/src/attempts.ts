@@ -3,7 +3,8 @@
 import { OutcomeUnknown, type TroupeError, Unavailable } from "./errors.js";
 import { randomHex } from "./json.js";
 import { type Answer, errorOf, hasProblem, type Request } from "./protocol.js";
-import { inBrowser, type Settings } from "./settings.js";
+import { inBrowser } from "./runtime.js";
+import type { Settings } from "./settings.js";
 
 /** Before all nodes are tried again: the limit for a node's Retry-After, and the pause without it. */
 const PAUSE_MAX = 1000;

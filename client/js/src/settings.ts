@@ -2,6 +2,7 @@
 
 import { InvalidRequest } from "./errors.js";
 import { checkNames, type Duration, milliseconds } from "./options.js";
+import { inBrowser } from "./runtime.js";
 
 /** A cluster remembers an Idempotency-Key for ten minutes. After that a retry would count as a new write. */
 const TIMEOUT_MAX = 300_000;
@@ -33,11 +34,6 @@ export interface Settings {
   readonly onWarning: (text: string) => void;
   readonly fetch: (url: string, init: RequestInit) => Promise<Response>;
   token: string | undefined;
-}
-
-/** In a page or its worker. */
-export function inBrowser(): boolean {
-  return "location" in globalThis;
 }
 
 export function settingsOf(nodes: string | readonly string[], options: ClientOptions): Settings {

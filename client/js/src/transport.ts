@@ -4,7 +4,8 @@ import { type Attempt, Attempts, Memory, NoAnswer } from "./attempts.js";
 import { OutcomeUnknown } from "./errors.js";
 import type { CallOptions } from "./options.js";
 import { type Answer, jsonIn, type Request } from "./protocol.js";
-import { inBrowser, type Settings } from "./settings.js";
+import { causeOf, failureOf, resendsByItself, sentOnce } from "./runtime.js";
+import type { Settings } from "./settings.js";
 import { after, follow, now, sleep } from "./time.js";
 
 export interface Limits extends CallOptions {
@@ -15,33 +16,13 @@ export interface Limits extends CallOptions {
   memory?: Memory;
 }
 
-/** What Node gives as the cause of a failed `fetch`. Browsers give none. */
-interface Cause {
-  message?: string;
-  code?: string;
-  syscall?: string;
-  address?: string;
-  errors?: Cause[];
-}
-
-function causeOf(error: unknown): Cause | undefined {
-  const cause = (error as { cause?: Cause } | undefined)?.cause;
-  return cause?.errors?.[0] ?? cause; // one for each address of a name
-}
-
-function noAnswerFrom(error: unknown): NoAnswer {
-  const cause = causeOf(error);
-  let message = cause?.message ?? (error instanceof Error ? error.message : String(error));
-  if (!cause && inBrowser()) message += " (the node is down, or [http] cors_origins lacks this page)";
-  if (/CERT|SELF_SIGNED|UNABLE_TO_VERIFY|WRONG_VERSION/.test(cause?.code ?? "") || message === "bad port")
-    return new NoAnswer("hopeless", message, error);
-  const notSent =
-    cause?.syscall === "connect" || cause?.syscall === "getaddrinfo" || cause?.code === "UND_ERR_CONNECT_TIMEOUT";
-  return new NoAnswer(notSent ? "not-sent" : "lost", message, error);
-}
+/** A node that has answered within this time is likely to be there. */
+const RECENTLY = 1000;
 
 export class Transport {
   readonly memory = new Memory();
+  /** By address, until an attempt fails. */
+  private readonly answeredAt = new Map<string, number>();
 
   constructor(readonly settings: Settings) {}
 
@@ -100,13 +81,18 @@ export class Transport {
       void this.seemsDead(address, attempt.probe, silence.signal).then((dead) => {
         if (dead) giveUp("the node does not answer");
       });
+    // The runtime's second try does no harm with an idempotency key, but leaves a refusal in doubt. Preventing it
+    // costs Bun a connection, so that is not done while a node keeps answering.
+    const guarded = resendsByItself && request.write === true;
+    const once = guarded && (!attempt.idempotencyKey || now() - (this.answeredAt.get(address) ?? -Infinity) > RECENTLY);
     try {
       const init = {
         method: request.method,
         headers: this.headersOf(request, attempt),
         body: (request.body ?? null) as BodyInit | null,
       };
-      const response = await this.fetch(address + request.target, init, exchange.signal);
+      const response = await this.fetch(address + request.target, once ? sentOnce(init) : init, exchange.signal);
+      this.answeredAt.set(address, now());
       silence?.abort();
       clearTimeout(timer);
       timer = after(deadline + attempt.overtime - now(), () => giveUp("the response was not complete in time"));
@@ -115,11 +101,11 @@ export class Transport {
       return { status, headers, body, cluster: headers.get("troupe-cluster-id") ?? undefined };
     } catch (error) {
       const reason: unknown = exchange.signal.reason;
-      return reason instanceof NoAnswer
-        ? reason
-        : signal?.aborted
-          ? new NoAnswer("lost", "aborted")
-          : noAnswerFrom(error);
+      this.answeredAt.delete(address);
+      if (reason instanceof NoAnswer) return reason;
+      if (signal?.aborted) return new NoAnswer("lost", "aborted");
+      const { kind, message } = failureOf(error);
+      return new NoAnswer(guarded && !once ? "lost" : kind, message, error);
     } finally {
       clearTimeout(timer);
       silence?.abort();
@@ -161,9 +147,11 @@ export class Transport {
   }
 
   private async fetch(url: string, init: RequestInit, signal: AbortSignal): Promise<Response> {
-    // Browsers refuse a `fetch` with another `this`. With their cache, they would send equal requests one after another.
+    // Browsers refuse a `fetch` with another `this`.
     const { fetch } = this.settings;
-    const all: RequestInit = { ...init, signal, cache: "no-store", redirect: "manual" };
+    // With their cache they send equal reads one after another, and without it they repeat each preflight.
+    const cacheable = ["GET", "HEAD"].includes(init.method?.toUpperCase() ?? "GET");
+    const all: RequestInit = { ...init, signal, ...(cacheable && { cache: "no-store" }), redirect: "manual" };
     try {
       return await fetch(url, all);
     } catch (error) {

@@ -8,7 +8,7 @@ import { after, before, describe, it } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { launch } from "../../../tests/browser/chromium.mjs";
 import { all, CHECKOUT, Cluster, LIMIT, PROGRAMS, waitUntil, WITH_MODEL } from "./support/cluster.mjs";
-import { scripted } from "./support/server.mjs";
+import { json, scripted } from "./support/server.mjs";
 
 const TYPES = { ".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".mjs": "text/javascript" };
 const HTML = `<img src=x onerror="document.title='run'">`;
@@ -192,6 +192,24 @@ describe("a page of another origin", LIMIT, () => {
     assert.equal(await event, "products/new");
     await type("unicycle");
     await shows("#hits h3", ["Unicycle"]);
+  });
+
+  it("sends one preflight for many searches, and equal reads side by side", async (t) => {
+    const cors = { "access-control-allow-origin": "*", "access-control-allow-headers": "content-type" };
+    const reads = [];
+    const node = await scripted(t, (response, { method }) => {
+      if (method === "OPTIONS") return response.writeHead(204, { ...cors, "access-control-max-age": "600" }).end();
+      if (method === "POST") return json({ hits: [], total: 0 }, 200, cors)(response);
+      if (reads.push(response) === 3) reads.forEach(json(1, 200, { ...cors, "cache-control": "no-store" }));
+    });
+    await open();
+    await page.evaluate(async (address) => {
+      const { Client } = await import("/node_modules/troupe/dist/esm/index.js");
+      const client = new Client(address);
+      for (const q of ["a", "ab", "abc"]) await client.search(q);
+      await Promise.all([1, 2, 3].map(() => client.request("GET", "/v1/kv/a")));
+    }, node.address);
+    assert.equal(node.requests.map(({ method }) => method).join(), "OPTIONS,POST,POST,POST,GET,GET,GET");
   });
 
   it("names the setting if its origin is not listed", async () => {

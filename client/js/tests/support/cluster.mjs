@@ -66,12 +66,16 @@ class Node {
     this.table = `[[node]]\nid = "${id}"\npeer = "${this.peer}"\nhttp = "${this.address}"\ndata_dir = "${this.data}"\n`;
   }
 
-  async start() {
+  spawn() {
     const log = openSync(`${this.data}.log`, "a");
     const flags = ["--config", join(this.directory, "cluster.toml"), "--node", this.id];
     this.process = spawn(join(PROGRAMS, "trouped"), flags, { stdio: ["ignore", log, log] });
     this.ended = once(this.process, "exit");
     closeSync(log);
+  }
+
+  async start() {
+    this.spawn();
     const ready = async () => {
       const answer = await fetch(`http://${this.address}/readyz`).catch(() => undefined);
       await answer?.arrayBuffer();
@@ -91,15 +95,16 @@ export class Cluster {
   nodes = [];
   #clients = [];
 
-  /** `settings`: further tables of the cluster file. */
-  static async start(size = 1, settings = "") {
+  /** `settings`: further tables of the cluster file. Without `waits` the nodes may not be ready yet. */
+  static async start(size = 1, settings = "", { waits = true } = {}) {
     const cluster = new Cluster();
     process.on("exit", () => cluster.nodes.forEach((node) => node.process?.kill("SIGKILL")));
     for (let number = 1; number <= size; number++)
       cluster.nodes.push(new Node(cluster.directory, `n${number}`, await freePort(), await freePort()));
     const tables = ['[cluster]\nname = "test"\n', ...cluster.nodes.map((node) => node.table), settings];
     writeFileSync(join(cluster.directory, "cluster.toml"), tables.join("\n"));
-    await cluster.#startAll();
+    if (waits) await cluster.#startAll();
+    else cluster.nodes.forEach((node) => node.spawn());
     return cluster;
   }
 

@@ -14,11 +14,12 @@ export async function scripted(t, ...steps) {
     await steps[Math.min(requests.length, steps.length) - 1](response, seen);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  const made = { address: `127.0.0.1:${server.address().port}`, requests, frozen: false };
-  t.after(() => {
+  const stop = () => {
     server.close();
     server.closeAllConnections();
-  });
+  };
+  const made = { address: `127.0.0.1:${server.address().port}`, requests, frozen: false, stop };
+  t.after(stop);
   return made;
 }
 

@@ -61,7 +61,10 @@ export interface WireItem extends WireValue {
 }
 
 const encoder = new TextEncoder();
-/** Keeps a byte order mark, which is part of a stored text. */
+/**
+ * Keeps a byte order mark, which is part of a stored text.
+ * @internal Its type exists only with the DOM library.
+ */
 export const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 export function bytesOf(content: string | Uint8Array): Uint8Array {

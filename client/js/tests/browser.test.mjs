@@ -110,6 +110,26 @@ describe("a page of another origin", LIMIT, () => {
     await db.bulkDelete(Object.keys(stores));
   });
 
+  it("fills the lists of dynamicWidgets", async () => {
+    await open();
+    await page.evaluate(
+      async ([nodes, token]) => {
+        const { Client } = await import("/node_modules/troupe/dist/esm/index.js");
+        const { createSearchClient } = await import("/node_modules/troupe/dist/esm/instantsearch/index.js");
+        const { instantsearch } = globalThis;
+        const { dynamicWidgets, refinementList } = instantsearch.widgets;
+        const container = Object.assign(document.body.appendChild(document.createElement("div")), { id: "dynamic" });
+        const widgets = [(container) => refinementList({ container, attribute: "category", limit: 20 })];
+        instantsearch({ indexName: "products", searchClient: createSearchClient(new Client(nodes, { token })) })
+          .addWidgets([dynamicWidgets({ container, widgets })])
+          .start();
+      },
+      [cluster.addresses, token],
+    );
+    const kitchen = '#dynamic li:has(input[value="kitchen"]) .ais-RefinementList-count';
+    await shows(kitchen, [String(products.filter((one) => one.category === "kitchen").length)]);
+  });
+
   it("refines by lists and a range, sorts and turns pages", async () => {
     await open();
     const categories = [...new Set(products.map((one) => one.category))].slice(0, 2);

@@ -7,6 +7,13 @@ import { promisify } from "node:util";
 import { CHECKOUT, Cluster, LIMIT } from "./support/cluster.mjs";
 
 const SOURCE = join(CHECKOUT, "client/js");
+const COMPILER = join(SOURCE, "node_modules/typescript/bin/tsc");
+const LIBRARIES = join(CHECKOUT, "tests/typescript/node_modules");
+/** What the examples of the README take from their surroundings. */
+const SURROUNDINGS = `declare const db: import("troupe").Client;
+  declare const users: Map<unknown, unknown>;
+  declare const signal: AbortSignal;
+  declare function makeBackup(token: number | bigint, signal: AbortSignal): Promise<void>;`;
 
 async function run(cwd, program, ...words) {
   try {
@@ -16,15 +23,20 @@ async function run(cwd, program, ...words) {
   }
 }
 
+function unbuiltCopy(checkout) {
+  const copy = join(checkout, "client/js");
+  cpSync(SOURCE, copy, { recursive: true, filter: (path) => !["dist", "node_modules"].includes(basename(path)) });
+  cpSync(join(CHECKOUT, "LICENSE"), join(checkout, "LICENSE"));
+  symlinkSync(join(SOURCE, "node_modules"), join(copy, "node_modules"));
+  return copy;
+}
+
 describe("the package, in an empty project", LIMIT, () => {
   let cluster, project;
   before(async () => {
     cluster = await Cluster.start();
     // A copy, because packing compiles anew what the other tests use.
-    const copy = join(cluster.directory, "client/js");
-    cpSync(SOURCE, copy, { recursive: true, filter: (path) => !["dist", "node_modules"].includes(basename(path)) });
-    cpSync(join(CHECKOUT, "LICENSE"), join(cluster.directory, "LICENSE"));
-    symlinkSync(join(SOURCE, "node_modules"), join(copy, "node_modules"));
+    const copy = unbuiltCopy(join(cluster.directory, "packed"));
     const archive = (await run(copy, "npm", "pack", "--silent")).trim();
     project = join(cluster.directory, "project");
     mkdirSync(project);
@@ -75,9 +87,36 @@ describe("the package, in an empty project", LIMIT, () => {
     const files = ["typed.mts", "typed.cts"];
     for (const file of files) writeFileSync(join(project, file), program);
     const flags = ["--strict", "--noEmit", "--skipDefaultLibCheck", "--module", "node16", "--target", "es2022"];
-    assert.equal(
-      await run(project, process.execPath, join(SOURCE, "node_modules/typescript/bin/tsc"), ...flags, ...files),
-      "",
+    assert.equal(await run(project, process.execPath, COMPILER, ...flags, ...files), "");
+  });
+
+  async function compileExamples(directory, forPages, flags) {
+    const readme = readFileSync(join(project, "node_modules/troupe/README.md"), "utf8");
+    const examples = [...readme.matchAll(/```js(x?)\n(.*?)```/gs)].filter(
+      ([text]) => text.includes("troupe/instantsearch") === forPages,
     );
+    assert.ok(examples.length >= 3);
+    mkdirSync(join(project, directory));
+    symlinkSync(LIBRARIES, join(project, directory, "node_modules"));
+    const files = new Map(examples.map(([, x, code], at) => [`example${at}.ts${x}`, `${code}\nexport {};`]));
+    files.set("surroundings.d.ts", SURROUNDINGS);
+    for (const [name, code] of files) writeFileSync(join(project, directory, name), code);
+    writeFileSync(join(project, directory, "package.json"), '{ "type": "module" }');
+    const all = ["--strict", "--noEmit", "--target", "es2022", ...flags.split(" "), ...files.keys()];
+    assert.equal(await run(join(project, directory), process.execPath, COMPILER, ...all), "");
+  }
+
+  it("has examples that compile for Node.js, without the DOM library", () =>
+    compileExamples("server", false, "--module node16 --lib es2022 --types node"));
+
+  it("has examples that compile with InstantSearch and React", () =>
+    compileExamples("page", true, "--module es2022 --moduleResolution bundler --jsx react-jsx --skipLibCheck"));
+
+  it("is built when it is installed from its directory", async () => {
+    const other = join(cluster.directory, "other");
+    mkdirSync(other);
+    writeFileSync(join(other, "package.json"), "{}");
+    await run(other, "npm", "install", "--offline", "--no-audit", unbuiltCopy(join(cluster.directory, "linked")));
+    assert.match(await run(other, process.execPath, "-p", 'typeof require("troupe").Client'), /function/);
   });
 });

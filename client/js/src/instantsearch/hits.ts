@@ -2,8 +2,8 @@
 
 import { type Highlight, type Hit, splitHighlight } from "../search.js";
 import { base64Of } from "../values.js";
-import type { InstantSearchParameters } from "./parameters.js";
 import { geolocOf } from "./places.js";
+import { type InstantSearchParameters, isListed } from "./requests.js";
 
 type Mark = [number, number];
 
@@ -22,13 +22,26 @@ function isObject(value: unknown): value is Record<string, unknown> {
 }
 
 /** The same structure with other leaves. `field` is the path by which search names a leaf. */
-function mapLeaves(value: unknown, change: (leaf: unknown, field: string) => unknown, field = ""): unknown {
+export function mapLeaves(value: unknown, change: (leaf: unknown, field: string) => unknown, field = ""): unknown {
   if (Array.isArray(value)) return value.map((element) => mapLeaves(element, change, field));
   if (!isObject(value)) return change(value, field);
   const members = Object.entries(value);
   return Object.fromEntries(
     members.map(([name, member]) => [name, mapLeaves(member, change, field ? `${field}.${name}` : name)]),
   );
+}
+
+/** Without the members that a list of attributes leaves out. */
+function listedOf(value: unknown, attributes: readonly string[] | undefined, field = ""): unknown {
+  if (!attributes) return value;
+  if (Array.isArray(value)) return value.map((element) => listedOf(element, attributes, field));
+  if (!isObject(value)) return value;
+  const members = Object.entries(value).flatMap(([name, member]): [string, unknown][] => {
+    const path = field ? `${field}.${name}` : name;
+    const wanted = isListed(path, attributes) || attributes.some((one) => one.startsWith(`${path}.`));
+    return wanted ? [[name, listedOf(member, attributes, path)]] : [];
+  });
+  return Object.fromEntries(members);
 }
 
 /** Nodes send up to three excerpts of a value, so the words that they have marked are looked for in the rest. */
@@ -106,10 +119,11 @@ export function hitOf(hit: Hit, params: InstantSearchParameters, geoField: strin
         return show(text, marksIn(text, field, highlights, words), field || "value");
       }),
     );
+  const retrieved = params.attributesToRetrieve?.map((name) => (name === "_geoloc" ? (geoField ?? name) : name));
   const lengths = new Map(params.attributesToSnippet?.map((one) => one.split(":") as [string, string | undefined]));
   return {
     ...geolocOf(shown, geoField),
-    ...members(shown),
+    ...(listedOf(members(shown), retrieved) as object),
     objectID: typeof key === "string" ? key : base64Of(key).base64,
     ...((pinned || distance !== undefined) && {
       _rankingInfo: {
@@ -117,7 +131,10 @@ export function hitOf(hit: Hit, params: InstantSearchParameters, geoField: strin
         ...(distance !== undefined && { geoDistance: Math.round(distance) }),
       },
     }),
-    _highlightResult: marked((text, marks) => highlighted(text, marks, params)),
+    _highlightResult: listedOf(
+      marked((text, marks) => highlighted(text, marks, params)),
+      params.attributesToHighlight,
+    ),
     _snippetResult: marked((text, marks, field) =>
       snippet(text, marks, Number(lengths.get(field) ?? lengths.get("*") ?? 10), params),
     ),

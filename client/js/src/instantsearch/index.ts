@@ -1,125 +1,48 @@
-// Lets InstantSearch (instantsearch.js, and its forms for React and Vue) search in troupe.
+// Lets InstantSearch (instantsearch.js, and its forms for React and Vue) and Autocomplete search in troupe.
 
 import type { Client } from "../client.js";
-import { BadSearch, InvalidRequest } from "../errors.js";
-import type { FacetValue, Freshness, SearchResult } from "../search.js";
-import { beginningsIn, highlighted, hitOf, type InstantSearchHit } from "./hits.js";
-import {
-  type AdapterOptions,
-  FACET_VALUES_MAX,
-  facetSearchOf,
-  type IndexOptions,
-  type InstantSearchRequest,
-  optionsOf,
-  pageOf,
-  REACHABLE_HITS,
-  type Search,
-  searchesOf,
-} from "./parameters.js";
-import { hasPlace, withoutPlace } from "./places.js";
+import type { Freshness } from "../search.js";
+import { Adapter } from "./adapter.js";
+import type { InstantSearchHit } from "./hits.js";
+import type { AdapterOptions, IndexOptions } from "./parameters.js";
+import { askedBy, type InstantSearchParameters, type InstantSearchRequest } from "./requests.js";
+import type { FacetSearchResult, InstantSearchResult } from "./results.js";
 import { onceEach, type Warn } from "./warnings.js";
 
-export type { AdapterOptions, IndexOptions, InstantSearchHit, InstantSearchRequest };
+export type { AdapterOptions, FacetSearchResult, IndexOptions, InstantSearchHit, InstantSearchRequest };
+export type { InstantSearchResult };
 
-/** In one request to a node. */
-const SEARCHES_MAX = 32;
-
-export interface InstantSearchResult<T = InstantSearchHit> {
-  index: string;
-  query: string;
-  params: string;
-  hits: (T & { objectID: string })[];
-  nbHits: number;
-  page: number;
-  nbPages: number;
-  hitsPerPage: number;
-  facets: Record<string, Record<string, number>>;
-  facets_stats: Record<string, { min: number; max: number }>;
-  exhaustiveNbHits: boolean;
-  exhaustiveFacetsCount: boolean;
-  processingTimeMS: number;
-}
-
-export interface FacetSearchResult {
-  facetHits: { value: string; highlighted: string; count: number }[];
-  exhaustiveFacetsCount: boolean;
+/** The form of version 5 of Algolia's client. */
+export interface FacetSearchRequest {
+  indexName: string;
+  facetName: string;
+  searchForFacetValuesRequest?: Pick<InstantSearchParameters, "facetQuery" | "maxFacetHits"> | undefined;
 }
 
 /** For the option `searchClient` of InstantSearch. */
 export interface SearchClient {
+  /** The result for a request with `type: "facet"` is a `FacetSearchResult`. */
   search<T = InstantSearchHit>(
-    requests: readonly InstantSearchRequest[],
+    requests: readonly InstantSearchRequest[] | { requests: readonly InstantSearchRequest[] },
   ): Promise<{ results: InstantSearchResult<T>[] }>;
   searchForFacetValues(requests: readonly InstantSearchRequest[]): Promise<FacetSearchResult[]>;
+  searchForFacetValues(request: FacetSearchRequest): Promise<FacetSearchResult>;
 }
 
-/** InstantSearch knows only strings, so the number 2024 and the string "2024" count together. */
-function countsOf(values: FacetValue[]): Map<string, number> {
-  const counts = new Map<string, number>();
-  for (const { value, count } of values) counts.set(String(value), count + (counts.get(String(value)) ?? 0));
-  return counts;
-}
-
-function mapValues<From, To>(record: Record<string, From>, change: (value: From) => To): Record<string, To> {
-  return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
-}
-
-function resultOf<T>(
-  { indexName, params = {} }: InstantSearchRequest,
-  found: SearchResult,
-  options: AdapterOptions,
-): InstantSearchResult<T> {
-  const { geoField } = optionsOf(indexName, options);
-  const { page, hitsPerPage } = pageOf(params);
-  const nbPages = hitsPerPage === 0 ? 0 : Math.ceil(Math.min(found.total, REACHABLE_HITS) / hitsPerPage);
-  return {
-    index: indexName,
-    query: params.query ?? "",
-    params: "",
-    hits: page < nbPages ? found.hits.map((hit) => hitOf(hit, params, geoField) as T & { objectID: string }) : [],
-    nbHits: found.total,
-    page,
-    nbPages,
-    hitsPerPage,
-    facets: mapValues(found.facets, (values) => Object.fromEntries(countsOf(values))),
-    facets_stats: mapValues(found.facetStats, ({ min, max }) => ({ min: Number(min), max: Number(max) })),
-    exhaustiveNbHits: true,
-    exhaustiveFacetsCount: true,
-    processingTimeMS: Math.ceil(found.tookMs),
-  };
-}
-
-function facetQueryOf({ params }: InstantSearchRequest): string {
-  return params?.facetQuery?.trim() ?? "";
-}
-
-/** @param searched whether the node has left out the values that do not match */
-function facetResultOf(request: InstantSearchRequest, found: SearchResult, searched: boolean): FacetSearchResult {
-  const { params = {} } = request;
-  const typed = facetQueryOf(request);
-  const values = Object.values(found.facets)[0] ?? [];
-  return {
-    facetHits: [...countsOf(values)]
-      .filter(([value]) => searched || value.toLowerCase().includes(typed.toLowerCase()))
-      .slice(0, params.maxFacetHits ?? 10)
-      .map(([value, count]) => ({
-        value,
-        count,
-        highlighted: highlighted(value, beginningsIn(value, typed), params).value,
-      })),
-    exhaustiveFacetsCount: values.length < FACET_VALUES_MAX,
-  };
-}
-
-/** The number of the search whose place was refused, because its index has no points or the node is older. */
-function searchWithoutPoints(error: unknown): number | undefined {
-  if (!(error instanceof InvalidRequest) || !/in its setting geo|"(near|box)" is not known/.test(error.message))
-    return undefined;
-  return Number(/searches\[(\d+)\]/.exec(`${error instanceof BadSearch ? error.part : ""} ${error.message}`)?.[1] ?? 0);
-}
+/**
+ * Autocomplete refuses a client without these credentials. Where InstantSearch finds a transporter, it puts the
+ * results of server-side rendering into its cache, which here keeps nothing.
+ */
+const TRANSPORTER = {
+  headers: { "x-algolia-application-id": "troupe", "x-algolia-api-key": "none" },
+  responsesCache: {
+    get: (_key: unknown, load: () => unknown) => load(),
+    set: (_key: unknown, value: unknown) => Promise.resolve(value),
+  },
+};
 
 export interface WarningOptions {
-  /** Is told once of each parameter that has no effect. By default `console.warn`. */
+  /** Is told once of each parameter that has no effect, and of each warning of a node. By default `console.warn`. */
   onWarning?: Warn | undefined;
 }
 
@@ -130,59 +53,22 @@ export function createSearchClient(
 ): SearchClient {
   const { signal, consistency, minRevision, waitVectors, timeout, onWarning, ...parameters } = options;
   const freshness = { signal, consistency, minRevision, waitVectors, timeout };
-  const warn = onceEach(onWarning);
-  type Translate = (requests: readonly InstantSearchRequest[]) => Search[];
+  const adapter = new Adapter(db, parameters, freshness, onceEach(onWarning));
 
-  async function find(requests: readonly InstantSearchRequest[], translate: Translate): Promise<SearchResult[]> {
-    try {
-      return await db.searchMany(translate(requests), freshness);
-    } catch (error) {
-      const refused = requests[searchWithoutPoints(error) ?? -1];
-      if (!refused?.params || !hasPlace(refused.params)) throw error;
-      warn(`aroundLatLng and insideBoundingBox are ignored: "${refused.indexName}" is no collection with points`);
-      const placeless = { ...refused, params: withoutPlace(refused.params) };
-      return find(
-        requests.map((one) => (one === refused ? placeless : one)),
-        translate,
-      );
-    }
+  async function searchForFacetValues(given: readonly InstantSearchRequest[] | FacetSearchRequest) {
+    const answer = (requests: readonly InstantSearchRequest[]) =>
+      adapter.answer(requests.map((request) => ({ ...askedBy(request), forFacet: true })));
+    if (!("indexName" in given)) return answer(given);
+    const { searchForFacetValuesRequest, ...names } = given;
+    return (await answer([{ ...names, ...searchForFacetValuesRequest }]))[0];
   }
-
-  async function answer<Result>(
-    requests: readonly InstantSearchRequest[],
-    translate: Translate,
-    convert: (request: InstantSearchRequest, found: SearchResult) => Result,
-  ): Promise<Result[]> {
-    const found: SearchResult[] = [];
-    for (let at = 0; at < requests.length; at += SEARCHES_MAX)
-      found.push(...(await find(requests.slice(at, at + SEARCHES_MAX), translate)));
-    return requests.flatMap((request, at) => (found[at] ? [convert(request, found[at])] : []));
-  }
-
-  const searchFacets = (requests: readonly InstantSearchRequest[], onNode: boolean) =>
-    answer(
-      requests,
-      (some) => some.map((request) => facetSearchOf(request, parameters, onNode ? facetQueryOf(request) : "", warn)),
-      (request, found) => facetResultOf(request, found, onNode),
-    );
 
   return {
-    search: async <T>(requests: readonly InstantSearchRequest[]) => ({
-      results: await answer(
-        requests,
-        (some) => searchesOf(some, parameters, warn),
-        (request, found) => resultOf<T>(request, found, parameters),
-      ),
-    }),
-    async searchForFacetValues(requests) {
-      try {
-        return await searchFacets(requests, true);
-      } catch (error) {
-        // Nodes of release 0.3.0 do not know the query of a facet, but list its most frequent values.
-        if (error instanceof InvalidRequest && /facets.*"query"/.test(error.message))
-          return searchFacets(requests, false);
-        throw error;
-      }
+    ...{ transporter: TRANSPORTER },
+    async search<T>(given: Parameters<SearchClient["search"]>[0]) {
+      const requests = "requests" in given ? given.requests : given;
+      return { results: (await adapter.answer<T>(requests.map(askedBy))) as InstantSearchResult<T>[] };
     },
+    searchForFacetValues: searchForFacetValues as SearchClient["searchForFacetValues"],
   };
 }

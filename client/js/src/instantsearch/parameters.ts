@@ -1,51 +1,25 @@
-// Translates the search parameters of InstantSearch, which are Algolia's.
+// Translates a request of InstantSearch into a search.
 
-import { InvalidRequest } from "../errors.js";
 import { listOf } from "../options.js";
-import { quoted, type SearchParameters } from "../search.js";
-import { type GeoParameters, placeOf } from "./places.js";
+import type { SearchParameters } from "../search.js";
+import { fromAlgolia } from "./algolia_filters.js";
+import { conditionsOf, facetCondition, numericCondition, optionalBoosts, tagCondition } from "./conditions.js";
+import { warnOfIgnored } from "./ignored.js";
+import { placeOf } from "./places.js";
+import { type Asked, type InstantSearchParameters, pageOf } from "./requests.js";
 import type { Warn } from "./warnings.js";
 
 /** Limits of the nodes. */
 export const REACHABLE_HITS = 10_000;
 export const FACET_VALUES_MAX = 1000;
-const BOOST_WEIGHT_MAX = 1000;
-
-/** Conditions that must all hold. Of an inner array one must. */
-type Conditions = string | readonly (string | readonly string[])[];
-
-export interface InstantSearchParameters extends GeoParameters {
-  query?: string | undefined;
-  page?: number | undefined;
-  hitsPerPage?: number | undefined;
-  facets?: string | readonly string[] | undefined;
-  maxValuesPerFacet?: number | undefined;
-  facetFilters?: Conditions | undefined;
-  numericFilters?: Conditions | undefined;
-  /** Facet filters that raise the score, each with an optional weight: "brand:Acme<score=2>". */
-  optionalFilters?: Conditions | undefined;
-  sumOrFiltersScores?: boolean | undefined;
-  /** In troupe's query language. */
-  filters?: string | undefined;
-  restrictSearchableAttributes?: readonly string[] | undefined;
-  attributesToRetrieve?: readonly string[] | undefined;
-  attributesToSnippet?: readonly string[] | undefined;
-  snippetEllipsisText?: string | undefined;
-  highlightPreTag?: string | undefined;
-  highlightPostTag?: string | undefined;
-  facetName?: string | undefined;
-  facetQuery?: string | undefined;
-  maxFacetHits?: number | undefined;
-}
-
-export interface InstantSearchRequest {
-  indexName: string;
-  params?: InstantSearchParameters | undefined;
-}
+export const FACETS_MAX = 16;
+const PAGE_HITS_MAX = 1000;
 
 export interface IndexOptions extends SearchParameters {
   /** The field of geo searches, whose points become the `_geoloc` of hits. Needed if values have several. */
   geoField?: string | undefined;
+  /** The language of the parameter `filters`. The default is troupe's. */
+  filterSyntax?: "troupe" | "algolia" | undefined;
 }
 
 export interface AdapterOptions extends IndexOptions {
@@ -53,52 +27,14 @@ export interface AdapterOptions extends IndexOptions {
   indexes?: Record<string, IndexOptions> | undefined;
 }
 
-export function pageOf({ page = 0, hitsPerPage = 20 }: InstantSearchParameters): { page: number; hitsPerPage: number } {
-  return { page, hitsPerPage };
-}
+export type Search = SearchParameters & { q: string };
 
-/** "brand:Acme", or "brand:-Acme" for all others. A value that begins with a minus has a backslash before it. */
-function facetCondition(condition: string): string {
-  const [, field, sign, value = ""] = /^(.*?):(-|\\(?=-))?(.*)$/s.exec(condition) ?? [];
-  if (field === undefined) throw new InvalidRequest(`the facet filter "${condition}" is not of the form field:value`);
-  // InstantSearch knows only strings, so "2024" may have been a number.
-  const typed =
-    /^(?:true|false|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?)$/.test(value) && Math.abs(Number(value)) !== Infinity;
-  const spellings = typed ? [value, quoted(value)] : [quoted(value)];
-  return `${sign === "-" ? "-" : ""}(${spellings.map((one) => `${quoted(field)}=${one}`).join(" OR ")})`;
-}
-
-/** "price>=10" */
-function numericCondition(condition: string): string {
-  const [, field, comparison] = /^(.*?)\s*((?:[<>!]=|[<>=])\s*-?[\d.]+(?:e[+-]?\d+)?)$/s.exec(condition) ?? [];
-  if (field === undefined)
-    throw new InvalidRequest(`the numeric filter "${condition}" is not of the form field<number`);
-  return quoted(field) + (comparison ?? "");
-}
-
-function conditionsOf(given: Conditions | undefined, translate = (one: string) => one): (string | string[])[] {
-  const all = typeof given === "string" ? [given] : (given ?? []);
-  return all
-    .filter((one) => one.length > 0)
-    .map((one) => (typeof one === "string" ? translate(one) : one.map(translate)));
-}
-
-/** Of optional filters of which only the best that holds counts. Each multiplies the score by 1 more than its own. */
-function boostsOf(filters: readonly string[]): string[] {
-  const scored = filters.map((filter) => {
-    const [, condition = "", score = "1"] = /^(.*?)(?:<score=(\d+)>)?$/s.exec(filter) ?? [];
-    return { condition: facetCondition(condition), weight: Math.min(Number(score) + 1, BOOST_WEIGHT_MAX) };
-  });
-  return [...new Set(scored.map(({ weight }) => weight))].map((weight) => {
-    const equal = scored.filter((one) => one.weight === weight).map(({ condition }) => condition);
-    const better = scored.filter((one) => one.weight > weight).map(({ condition }) => ` -(${condition})`);
-    return `(${equal.join(" OR ")})${better.join("")}^${weight}`;
-  });
-}
-
-function optionalBoosts({ optionalFilters, sumOrFiltersScores }: InstantSearchParameters): string[] {
-  const all = conditionsOf(optionalFilters);
-  return (sumOrFiltersScores ? all.flat() : all).flatMap((one) => boostsOf([one].flat()));
+/** What the searches of one call share. */
+export interface Context {
+  options: AdapterOptions;
+  warn: Warn;
+  /** The facets of all its requests. */
+  facets: readonly string[];
 }
 
 /** The name of an index may end with an order: "products:price:desc". */
@@ -113,28 +49,59 @@ export function optionsOf(indexName: string, { indexes = {}, ...common }: Adapte
   };
 }
 
-export type Search = SearchParameters & { q: string };
+function ownFilter(filters: string | undefined, syntax: IndexOptions["filterSyntax"], warn: Warn): string | undefined {
+  if (syntax === "algolia") return fromAlgolia(filters ?? "", warn);
+  const unquoted = filters?.replace(/"(?:[^"\\]|\\.)*"/gs, '""') ?? "";
+  if (syntax === undefined && /(?:^|[\s(])-?(?!has:)(?:\p{L}[\p{L}\d_.-]*|""):[^=<>![*]/u.test(unquoted))
+    warn('filters: field:value looks for words in the field. For whole values, set the option filterSyntax: "algolia"');
+  return filters;
+}
 
-function searchOf({ indexName, params = {} }: InstantSearchRequest, options: AdapterOptions, warn: Warn): Search {
+/** The parameters about the words of the query. */
+function matchingOf(params: InstantSearchParameters, own: IndexOptions, warn: Warn): SearchParameters {
+  const { typoTolerance, queryType, removeWordsIfNoResults, distinct } = params;
+  const plain = own.mode !== "semantic" && own.syntax !== "query";
+  const fill = { none: 0, allOptional: 1 }[removeWordsIfNoResults ?? ""];
+  if (!plain && (queryType === "prefixLast" || fill === 1))
+    warn("queryType and removeWordsIfNoResults are ignored: they need plain queries, and a search by words");
+  if (distinct && own.distinct === undefined) warn("distinct is ignored: the option distinct has to name the field");
+  return {
+    ...(plain && queryType?.match(/^prefix(?:Last|None)$/) && { asYouType: queryType === "prefixLast" }),
+    ...(plain && fill !== undefined && { fill }),
+    ...(own.mode !== "semantic" && typoTolerance !== undefined && { typos: String(typoTolerance) !== "false" }),
+    ...(distinct !== undefined && !distinct && { distinct: undefined }),
+  };
+}
+
+/** Whole values are fetched where a list only excludes, and hits.ts leaves out the rest. */
+function selectionOf({ attributesToRetrieve }: InstantSearchParameters, own: IndexOptions): SearchParameters["select"] {
+  const names = attributesToRetrieve?.filter((name) => !name.startsWith("-") && name !== "objectID");
+  if (!names?.length || names.includes("*")) return own.select;
+  return names.map((name) => (name === "_geoloc" ? (own.geoField ?? name) : name));
+}
+
+function searchOf({ indexName, params }: Asked, { options, warn, facets }: Context): Search {
+  warnOfIgnored(params, warn);
   const own = optionsOf(indexName, options);
-  const { mode, minSimilarity, relevant = true, geoField, ...base } = own;
+  const { mode, minSimilarity, relevant = true, geoField, filterSyntax, ...base } = own;
   const q = params.query?.trim() ? params.query : "*";
-  const { page, hitsPerPage } = pageOf(params);
-  const offset = Math.min(page * hitsPerPage, REACHABLE_HITS - 1);
+  const { first, hitsPerPage } = pageOf(params);
+  const offset = Math.min(first, REACHABLE_HITS - 1);
   const limit = Math.min(params.maxValuesPerFacet ?? 100, FACET_VALUES_MAX);
   const filter = [
     ...conditionsOf(own.filter),
-    ...conditionsOf(params.filters),
-    ...conditionsOf(params.facetFilters, facetCondition),
+    ...conditionsOf(ownFilter(params.filters, filterSyntax, warn)),
+    ...conditionsOf(params.facetFilters, (one) => facetCondition(one, facets)),
     ...conditionsOf(params.numericFilters, numericCondition),
+    ...conditionsOf(params.tagFilters, tagCondition),
   ];
-  const selected = params.attributesToRetrieve?.map((name) => (name === "_geoloc" ? (geoField ?? name) : name));
   const place = placeOf(params, geoField, warn);
-  const boosts = optionalBoosts(params);
+  const boosts = optionalBoosts(params, facets);
   return {
     // Values with only some of the words would come and go with each refinement, and no count would hold.
     ...(mode !== "semantic" && own.syntax !== "query" && { asYouType: true, fill: 0 }),
     ...base,
+    ...matchingOf(params, own, warn),
     ...place,
     ...(boosts.length > 0 && { boost: [...listOf("boost", own.boost ?? []), ...boosts] }),
     ...(q !== "*" && mode !== undefined && mode !== "text" && { mode, minSimilarity, relevant }),
@@ -142,45 +109,43 @@ function searchOf({ indexName, params = {} }: InstantSearchRequest, options: Ada
     // Nodes do not sort a semantic search.
     sort: own.sort ?? (mode === "semantic" && q !== "*" ? undefined : place.sort),
     fields: params.restrictSearchableAttributes?.length ? params.restrictSearchableAttributes : own.fields,
-    select: selected?.length && !selected.includes("*") ? selected : own.select,
+    select: selectionOf(params, own),
     filter: filter.length > 0 ? filter : undefined,
-    facets: [...new Set([params.facets ?? []].flat())]
-      .filter((field) => field !== "*")
-      .map((field) => ({ field, limit })),
+    facets: [...new Set([params.facets ?? []].flat())].map((field) => ({ field, limit })),
     offset,
     // Nodes refuse a limit of 0, with which InstantSearch asks for counts.
-    limit: Math.max(1, Math.min(hitsPerPage, REACHABLE_HITS - offset)),
+    limit: Math.max(1, Math.min(hitsPerPage, PAGE_HITS_MAX, REACHABLE_HITS - offset)),
     ...(hitsPerPage === 0 && { values: false, highlights: false }),
   };
 }
 
-/**
- * With `fill: undefined`, whether partial matches count depends on the `limit`. So a request for counts takes that of
- * the request for hits, which InstantSearch sends before it.
- */
-export function searchesOf(requests: readonly InstantSearchRequest[], options: AdapterOptions, warn: Warn): Search[] {
-  const limits = new Map<string, number | undefined>();
-  return requests.map((request) => {
-    const search = searchOf(request, options, warn);
-    const subject = JSON.stringify([request.indexName, search.q]);
-    if (request.params?.hitsPerPage !== 0) limits.set(subject, search.limit);
-    return { ...search, limit: limits.get(subject) ?? search.limit };
-  });
-}
-
 /** For the values of one facet, with the `limit` of the page that shows it. An empty `query` lists all. */
-export function facetSearchOf(
-  request: InstantSearchRequest,
-  options: AdapterOptions,
-  query: string,
-  warn: Warn,
-): Search {
-  const field = request.params?.facetName;
+function facetSearchOf(asked: Asked, context: Context, query: string): Search {
+  const field = asked.params.facetName;
   return {
-    ...searchOf(request, options, warn),
+    ...searchOf(asked, context),
     facets: field === undefined ? [] : [{ field, limit: FACET_VALUES_MAX, query: query || undefined }],
     offset: 0,
     values: false,
     highlights: false,
   };
+}
+
+export const facetQueryOf = ({ params }: Asked): string => params.facetQuery?.trim() ?? "";
+
+/**
+ * With `fill: undefined`, whether partial matches count depends on the `limit`. So a request for counts takes that of
+ * the request for hits, which InstantSearch sends before it.
+ *
+ * @param searchesFacets whether the node knows the query of a facet
+ */
+export function searchesOf(requests: readonly Asked[], context: Context, searchesFacets: boolean): Search[] {
+  const limits = new Map<string, number | undefined>();
+  return requests.map((asked) => {
+    if (asked.forFacet) return facetSearchOf(asked, context, searchesFacets ? facetQueryOf(asked) : "");
+    const search = searchOf(asked, context);
+    const subject = JSON.stringify([asked.indexName, search.q]);
+    if (pageOf(asked.params).hitsPerPage !== 0) limits.set(subject, search.limit);
+    return { ...search, limit: limits.get(subject) ?? search.limit };
+  });
 }

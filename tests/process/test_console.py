@@ -121,6 +121,12 @@ def test_tuning(play, make_cluster, scenario):
     play(scenario, on=own)
 
 
+@pytest.mark.parametrize("scenario", ("editorKeepsBytes", "newJsonIsJson", "largeHits", "largeValueAsCode",
+                                      "backKeepsFacets", "secondLiveLink", "manyLiveTabs"))
+def test_edges(play, make_cluster, scenario):
+    play(scenario, on=make_cluster(size=1).start())
+
+
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_scenario(play, data, scenario):
     play(scenario)
@@ -131,3 +137,4 @@ def test_access(play, data):
     play("usersRolesAndTokens")
     play("expiredTokenKeepsAnEdit")
     play("unreadableRulesStay")
+    play("prefixesFollowAnOutage")

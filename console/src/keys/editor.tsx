@@ -4,7 +4,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { type Bytes, fromText, toText } from "../lib/bytes";
 import { number } from "../lib/format";
 import { useLeaveWarning } from "../lib/route";
-import { converted, type Draft, draftOf, KIND_NAMES, type Value, valueOf } from "../lib/value";
+import { converted, type Draft, draftOf, type Kind, KIND_NAMES, likelyKindOf, type Value, valueOf } from "../lib/value";
 import * as actions from "../node/actions";
 import { useTask } from "../node/hooks";
 import { ask, Failure } from "../node/send";
@@ -66,6 +66,7 @@ interface Props {
 export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
   const initial = useMemo((): Draft => (base ? draftOf(base) : { kind: "text", text: "", style: "plain" }), []);
   const [draft, setDraft] = useState(initial);
+  const [kindIsChosen, setKindIsChosen] = useState(base !== null);
   const [typedName, setTypedName] = useState(toText(prefix) ?? "");
   const [chosenExpiry, setExpiry] = useState<Expiry>("keep");
   const [expiryText, setExpiryText] = useState("");
@@ -108,6 +109,12 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
       }
     });
   };
+  const changeKind = (kind: Kind) => {
+    const next = converted(draft, kind);
+    setMistake(next ? "" : "These bytes are not UTF-8, so they can be neither text nor JSON.");
+    setKindIsChosen(true);
+    setDraft(next ?? { ...draft }); // also a copy puts the radio button back
+  };
   const expiries: [Expiry, string][] = [
     ["never", "Never"],
     ["ttl", "After a time"],
@@ -129,18 +136,13 @@ export function Editor({ name, prefix = "", base, onSaved, onCancel }: Props) {
         />
       )}
       {conflict && <BothSides {...conflict} />}
-      <Segments
-        label="Type"
-        value={draft.kind}
-        options={KIND_NAMES}
-        onChange={(kind) => setDraft(converted(draft, kind))}
-      />
+      <Segments label="Type" value={draft.kind} options={KIND_NAMES} onChange={changeKind} />
       <Field
         label="Value"
         rows={conflict ? 6 : 13}
         hint={hintFor(draft)}
         value={draft.text}
-        onInput={(text) => setDraft({ ...draft, text })}
+        onInput={(text) => setDraft({ ...draft, text, kind: kindIsChosen ? draft.kind : likelyKindOf(text) })}
       />
       <div class="row fields">
         <Select

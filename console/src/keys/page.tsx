@@ -17,7 +17,10 @@ export function KeysPage({ parameters: { key, create, tab } }: Route) {
   const epoch = useSession((now) => now.epoch);
   const readable = prefixes(identity, "read");
   const readableRanges = [...new Set(ranges(identity, "read").map(rangeShown))];
-  const [root, setRoot] = useState<Bytes>(readable.find((one) => key?.startsWith(one)) ?? readable[0] ?? "");
+  const [chosenRoot, setRoot] = useState<Bytes>();
+  // The default follows the user, who is not known during an outage.
+  const usualRoot = useMemo(() => readable.find((one) => key?.startsWith(one)) ?? readable[0] ?? "", [readable.join()]);
+  const root = chosenRoot ?? usualRoot;
   const tree = useMemo(() => new Tree(root), [root]);
   useEffect(() => () => tree.cancel(), [tree]);
   useEffect(() => tree.refresh(), [epoch]);

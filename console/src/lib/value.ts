@@ -80,12 +80,15 @@ export function valueOf({ kind, text, style, mixedLineEnds }: Draft): Value | st
   return { kind, bytes: fromText(style === "crlf" ? text.replaceAll("\n", "\r\n") : text) };
 }
 
-/** The same bytes as another kind, where they can be. */
-export function converted(draft: Draft, kind: Kind): Draft {
+/** The same bytes as another kind. Null if they are no text. */
+export function converted(draft: Draft, kind: Kind): Draft | null {
   const own = valueOf(draft);
   const value = typeof own === "string" ? valueOf({ ...draft, kind: "text" }) : own;
   if (typeof value === "string") return draft;
   const text = toText(value.bytes);
   if (kind === "bytes" || (text !== null && jsonMistake(text) === null)) return draftOf({ kind, bytes: value.bytes });
-  return { ...(text === null ? draft : draftOf({ kind: "text", bytes: value.bytes })), kind };
+  return text === null ? null : { ...draftOf({ kind: "text", bytes: value.bytes }), kind };
 }
+
+/** For a new value whose type has not been chosen. A number or a word is as likely to be text. */
+export const likelyKindOf = (text: string): Kind => (/^\s*[[{]/.test(text) && jsonMistake(text) === null ? "json" : "text");

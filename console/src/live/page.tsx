@@ -160,13 +160,16 @@ function Changes({ prefix, filter }: { prefix: Bytes; filter: string }) {
   );
 }
 
-export function LivePage({ parameters }: Route) {
+function Watching({ parameters }: Route) {
   const identity = useSession((now) => now.identity);
-  const [watched, setWatched] = useState({
-    prefix: parameters["prefix"] ?? prefixes(identity, "read")[0] ?? "",
+  const [applied, setWatched] = useState({
+    prefix: parameters["prefix"],
     filter: toText(parameters["filter"] ?? "") ?? "",
   });
-  const [prefix, setPrefix] = useState(toText(watched.prefix) ?? "");
+  // The default follows the user, who is not known during an outage.
+  const watched = { ...applied, prefix: applied.prefix ?? prefixes(identity, "read")[0] ?? "" };
+  const [typed, setPrefix] = useState<string>();
+  const prefix = typed ?? toText(watched.prefix) ?? "";
   const [filter, setFilter] = useState(watched.filter);
   const apply = () => {
     setWatched({ prefix: fromText(prefix), filter: filter.trim() });
@@ -183,3 +186,6 @@ export function LivePage({ parameters }: Route) {
     </>
   );
 }
+
+/** Each link that is followed begins anew. */
+export const LivePage = (route: Route) => <Watching key={route.parameters} {...route} />;

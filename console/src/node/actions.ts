@@ -23,7 +23,8 @@ export interface Action {
 }
 
 const DIRECTORY_PAGE = 100;
-const WATCH_WAIT_MS = 20_000;
+/** All tabs share a browser's six connections to a node, so none may hold one for long. */
+const WATCH_WAIT_MS = 1000;
 
 function target(path: string, parameters: Record<string, Bytes | number | boolean | undefined>): string {
   const pairs = Object.entries(parameters).flatMap(([name, value]) =>

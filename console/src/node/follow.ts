@@ -5,6 +5,8 @@ import type { Watched } from "./documents";
 import { ask, failureOf, type Failure } from "./send";
 
 const RETRY_MS = 1000;
+/** Between the requests of a tab that nobody sees. */
+const HIDDEN_PAUSE_MS = 5000;
 
 export interface Following {
   watch: (from: number) => Action;
@@ -20,6 +22,18 @@ export interface Following {
 }
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+function whileHidden(): Promise<void> {
+  return new Promise((resolve) => {
+    const end = () => {
+      clearTimeout(timer);
+      document.removeEventListener("visibilitychange", end);
+      resolve();
+    };
+    const timer = setTimeout(end, HIDDEN_PAUSE_MS);
+    document.addEventListener("visibilitychange", end);
+  });
+}
 
 /** Ends with the signal. Rejects if a request is refused for good. */
 export async function follow(following: Following, signal: AbortSignal): Promise<void> {
@@ -44,7 +58,8 @@ export async function follow(following: Following, signal: AbortSignal): Promise
       if (aborted()) return;
       after = answer.revision;
       following.onAnswer(answer);
-      if (answer.events.length > 0) await sleep(following.pauseMs);
+      if (document.hidden) await whileHidden();
+      else if (answer.events.length > 0) await sleep(following.pauseMs);
     } catch (error) {
       if (aborted()) return;
       const failure = failureOf(error);

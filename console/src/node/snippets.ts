@@ -7,13 +7,16 @@ import { NODE_URL } from "./send";
 
 export type Language = "curl" | "python" | "javascript";
 
+/** Systems limit the arguments of a program, but not those of the shell's own printf. */
+const ARGUMENT_BYTES_MAX = 30_000;
+
 function curl({ method, target, headers = {}, body }: Action, withToken: boolean): string {
   const parts = [`curl ${method === "GET" ? "" : `-X ${method} `}${shellWord(NODE_URL + target)}`];
   if (withToken) parts.push('-H "Authorization: Bearer $TROUPE_TOKEN"');
   for (const [name, value] of Object.entries(headers)) parts.push(`-H ${shellWord(`${name}: ${value}`)}`);
   if (body === undefined) return parts.join(" \\\n  ");
   const text = toText(body);
-  if (text !== null && isSafeToPaste(text)) return [...parts, `--data-raw ${shellWord(text)}`].join(" \\\n  ");
+  if (text !== null && body.length <= ARGUMENT_BYTES_MAX && isSafeToPaste(text)) return [...parts, `--data-raw ${shellWord(text)}`].join(" \\\n  ");
   return `${printf(body)} |\n${[...parts, "--data-binary @-"].join(" \\\n  ")}`;
 }
 

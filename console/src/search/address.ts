@@ -1,8 +1,35 @@
-// The part of a query that is in the address of the page.
+// A query as the address of the page.
 
 import { fromText, toText } from "../lib/bytes";
+import { jsonMistake } from "../lib/json";
 import type { Route } from "../lib/route";
-import type { Query } from "./query";
+import type { FacetValue } from "../node/documents";
+import { PAGE, type Query, REACHABLE_HITS } from "./query";
+
+/** A field and two texts: a ticked value and its filter, or the ends of a range. */
+type Row = [string, string, string];
+
+/** An address may have been cut off or edited, so what does not fit is left out. */
+function rowsIn(text: string): Row[] {
+  const all: unknown = jsonMistake(text) === null ? JSON.parse(text) : [];
+  const isRow = (one: unknown): one is Row =>
+    Array.isArray(one) && one.length === 3 && one.every((part) => typeof part === "string");
+  return Array.isArray(all) ? all.filter(isRow) : [];
+}
+
+const textOf = (rows: Row[]) => (rows.length > 0 ? JSON.stringify(rows) : "");
+
+function tickedIn(text: string): Query["ticked"] {
+  const ticked = new Map<string, FacetValue[]>();
+  for (const [field, value, filter] of rowsIn(text).filter(([, value]) => jsonMistake(value) === null))
+    ticked.set(field, [...(ticked.get(field) ?? []), { value, filter, count: 0 }]);
+  return ticked;
+}
+
+function rangesIn(text: string): Query["ranges"] {
+  const numeric = rowsIn(text).filter(([, min, max]) => Number.isFinite(Number(min) + Number(max)));
+  return new Map(numeric.map(([field, min, max]) => [field, { min, max }]));
+}
 
 export function queryIn({ parameters }: Route): Query {
   const text = (name: string) => toText(parameters[name] ?? "") ?? "";
@@ -22,15 +49,15 @@ export function queryIn({ parameters }: Route): Query {
       radius: text("radius"),
       edges: text("box"),
     },
-    page: 0,
-    ticked: new Map(),
-    ranges: new Map(),
+    page: /^[1-9]\d*$/.test(text("page")) ? Math.min(Number(text("page")), REACHABLE_HITS / PAGE) - 1 : 0,
+    ticked: tickedIn(text("ticked")),
+    ranges: rangesIn(text("ranges")),
     sought: new Map(sought.map(([, field = "", typed = ""]) => [field, typed])),
   };
 }
 
 export function parametersOf(query: Query): Route["parameters"] {
-  const { q, mode, distant, collection, filter, sort, boost, place, sought } = query;
+  const { q, mode, distant, collection, filter, sort, boost, place, sought, page, ticked, ranges } = query;
   const texts = {
     q,
     mode: mode === "hybrid" ? "" : mode,
@@ -42,6 +69,9 @@ export function parametersOf(query: Query): Route["parameters"] {
     geo: place.field,
     ...(place.shape === "box" ? { box: place.edges } : { near: place.point, radius: place.radius }),
     facet_query: [...sought].flatMap(([field, typed]) => (typed ? `${field}:${typed}` : [])).join("\n"),
+    ticked: textOf([...ticked].flatMap(([field, all]) => all.map(({ value, filter }): Row => [field, value, filter]))),
+    ranges: textOf([...ranges].flatMap(([field, { min, max }]): Row[] => (min || max ? [[field, min, max]] : []))),
+    page: page > 0 ? String(page + 1) : "",
   };
   return Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, fromText(text)]));
 }

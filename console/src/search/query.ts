@@ -138,6 +138,19 @@ function searchOf(query: Query, byMeaning: boolean): actions.Search {
   };
 }
 
+/** A node ends a page of large values early, and the next page would skip the rest. */
+async function filled(first: Found, search: actions.Search, find: (search: actions.Search) => Promise<Found>) {
+  const { offset = 0 } = search;
+  const hits = [...first.hits];
+  while (hits.length > 0 && hits.length < Math.min(PAGE, first.total - offset)) {
+    const next = offset + hits.length;
+    const more = await find({ ...search, offset: next, limit: Math.min(PAGE, REACHABLE_HITS - next) });
+    if (more.hits.length === 0) break;
+    hits.push(...more.hits);
+  }
+  return { ...first, hits: hits.slice(0, PAGE) };
+}
+
 /**
  * `geo`: the fields that have points.
  * `last`: the results that are shown. Their fields keep their order, and stay while they are in use.
@@ -152,12 +165,13 @@ export async function runQuery(
   const sameData = last?.query.collection === query.collection;
   let byMeaning = !sameData || last.byMeaning;
   let search = searchOf(query, byMeaning);
-  const found = await find(search).catch((error: unknown) => {
+  const first = await find(search).catch((error: unknown) => {
     const noModel = error instanceof Failure && (error.problem === "search-off" || /\bvector\b/.test(error.message));
     if (search.mode === "text" || !noModel) throw error;
     byMeaning = false;
     return find((search = searchOf(query, false)));
   });
+  const found = await filled(first, search, find);
 
   const inUse = (field: string) =>
     Boolean(query.ticked.get(field)?.length || query.sought.get(field)) ||

@@ -132,6 +132,25 @@ export async function unreadableRulesStay(visit) {
   assert.ok(await button(page, "Save").isDisabled());
 }
 
+/** The page is opened while the node cannot say who the user is. */
+export async function prefixesFollowAnOutage(visit) {
+  visit.token = (await visit.request("POST", "/v1/login", { user: "ada", password: PASSWORD })).json().token;
+  await visit.request("PUT", "/v1/roles/helper", { read: ["help/"] });
+  await visit.request("PUT", "/v1/users/helper", { roles: ["helper"], password: PASSWORD });
+  for (const name of ["keys", "live"]) {
+    const page = await visit.open("n1", name);
+    await signIn(page, "helper");
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+    await page.route("**/v1/**", (route) => route.abort());
+    await page.reload();
+    await sees(page, "is stopped, or cannot be reached");
+    await page.unroute("**/v1/**");
+    if (name === "keys") await page.getByRole("treeitem", { name: "password" }).waitFor();
+    else await page.getByRole("status").getByText("Live", { exact: true }).waitFor();
+    assert.equal(await field(page, "Prefix").inputValue(), "help/");
+  }
+}
+
 export async function expiredTokenKeepsAnEdit(visit) {
   const page = await visit.open("n3", "keys?key=help/refund");
   await signIn(page, "ada");

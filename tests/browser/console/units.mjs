@@ -51,6 +51,25 @@ export async function drafts() {
       assert.deepEqual(valueOf(converted(converted(draft, kind), "json")), { kind: "json", bytes });
     }
   }
+  // Each way of three steps, from each value of three parts.
+  const parts = ["", "1", "[1]", "ff", " ", "\r", "\n", "\r\n", "\0", "\xff", "\xc3\xa9", "\xef\xbb\xbf"];
+  const kinds = ["json", "text", "bytes"];
+  const triples = (all) => all.flatMap((a) => all.flatMap((b) => all.map((c) => [a, b, c])));
+  for (const bytes of triples(parts).map((three) => three.join(""))) {
+    for (const kind of kinds) {
+      const start = draftOf({ kind, bytes });
+      if (valueOf(start).kind !== kind) continue; // no node stores this
+      for (const way of triples(kinds)) {
+        let draft = start;
+        for (const next of [...way, kind]) {
+          draft = converted(draft, next) ?? draft;
+          const saved = valueOf(draft);
+          if (typeof saved !== "string" && saved.bytes !== bytes) assert.fail(JSON.stringify([bytes, kind, way]));
+        }
+        assert.equal(valueOf(draft).kind, kind);
+      }
+    }
+  }
   const { survivesPython } = await load("node/quoting");
   const values = ["[1.50,12345678901234567890]", "0.12345678901234567890", "1e999", '"text"'];
   assert.deepEqual(values.map(survivesPython), [true, false, false, false]);

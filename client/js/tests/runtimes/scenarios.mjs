@@ -1,5 +1,6 @@
 // Runs in Node.js, Bun and Deno. Arguments: a scenario and an address. Prints its outcome as JSON.
 
+import { randomUUID } from "node:crypto";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client } from "../../dist/esm/index.js";
@@ -29,7 +30,7 @@ const scenarios = {
       return featureLevel === members[0]?.knownFeatureLevel;
     };
     while (!(await isReady())) await sleep(20);
-    const prefix = `${crypto.randomUUID()}/`;
+    const prefix = `${randomUUID()}/`;
     const watch = await db.watch(prefix).start();
     await db.set(`${prefix}a`, { name: "kettle", id: 2n ** 60n });
     const seen = (await watch.next()).value.value.id === 2n ** 60n;

@@ -144,10 +144,15 @@ export async function prefixesFollowAnOutage(visit) {
     await page.route("**/v1/**", (route) => route.abort());
     await page.reload();
     await sees(page, "is stopped, or cannot be reached");
+    // The page Live tries again by itself, and may be refused before the user is known.
+    await page.route("**/v1/whoami", (route) => route.abort());
     await page.unroute("**/v1/**");
+    if (name === "live") await sees(page, "You lack the permission for this.");
+    await page.unroute("**/v1/whoami");
     if (name === "keys") await page.getByRole("treeitem", { name: "password" }).waitFor();
-    else await page.getByRole("status").getByText("Live", { exact: true }).waitFor();
-    assert.equal(await field(page, "Prefix").inputValue(), "help/");
+    else await sees(page, "Waiting for changes");
+    await eventually(async () => assert.equal(await field(page, "Prefix").inputValue(), "help/"));
+    assert.equal(await page.getByText("You lack the permission for this.").count(), 0);
   }
 }
 

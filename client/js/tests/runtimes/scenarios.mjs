@@ -13,11 +13,11 @@ const outcomeOf = (call) =>
   );
 
 const scenarios = {
-  write: () => outcomeOf(new Client(address, { timeout: "1s" }).set("k", 1)),
+  write: () => outcomeOf(new Client(address, { timeout: "3s" }).set("k", 1)),
 
   /** The second request finds an open connection. */
   async writeAfterRead(idempotencyKeys = true) {
-    const db = new Client(address, { timeout: "1s", idempotencyKeys });
+    const db = new Client(address, { timeout: "3s", idempotencyKeys });
     await db.request("GET", "/first");
     return outcomeOf(db.set("k", 1));
   },

@@ -1,5 +1,7 @@
 // What differs between the `fetch` of Node.js, Bun, Deno and browsers.
 
+import type { NoAnswer } from "./attempts.js";
+
 const inBun = "Bun" in globalThis;
 const inDeno = "Deno" in globalThis;
 
@@ -35,13 +37,7 @@ export function causeOf(error: unknown): Cause | undefined {
   return cause?.errors?.[0] ?? cause; // one for each address of a name
 }
 
-export interface FetchFailure {
-  /** "hopeless": not sent, and a retry would fail alike. */
-  kind: "lost" | "not-sent" | "hopeless";
-  message: string;
-}
-
-export function failureOf(error: unknown): FetchFailure {
+export function failureOf(error: unknown): Pick<NoAnswer, "kind" | "message"> {
   const cause = causeOf(error);
   const message = cause?.message ?? (error instanceof Error ? error.message : String(error));
   if (!cause && inBrowser())

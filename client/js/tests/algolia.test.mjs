@@ -7,9 +7,8 @@ import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { InvalidRequest } from "troupe";
 import { createSearchClient } from "troupe/instantsearch";
-import { CHECKOUT, Cluster, LIMIT } from "./support/cluster.mjs";
+import { Cluster, LIBRARIES, LIMIT } from "./support/cluster.mjs";
 
-const LIBRARIES = join(CHECKOUT, "tests/typescript/node_modules");
 const library = createRequire(join(LIBRARIES, "any.js"));
 
 const GOODS = {

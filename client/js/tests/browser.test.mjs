@@ -51,6 +51,19 @@ describe("a page of another origin", LIMIT, () => {
   });
 
   const open = (host = "localhost") => page.goto(`http://${site.address.replace("127.0.0.1", host)}/`);
+  /** Runs `start` in the page, with an adapter that has these options. */
+  async function openWithSearchClient(options, start) {
+    await open();
+    const searchClient = await page.evaluateHandle(
+      async ([nodes, token, options]) => {
+        const { Client } = await import("/node_modules/troupe/dist/esm/index.js");
+        const { createSearchClient } = await import("/node_modules/troupe/dist/esm/instantsearch/index.js");
+        return createSearchClient(new Client(nodes, { token }), options);
+      },
+      [cluster.addresses, token, options],
+    );
+    await page.evaluate(start, searchClient);
+  }
   const texts = (selector) => page.locator(selector).allTextContents();
   const type = (text) => page.fill("#search input", text);
   async function shows(selector, expected) {
@@ -90,18 +103,11 @@ describe("a page of another origin", LIMIT, () => {
       "products/stores/2": { at: { lat: 52, lon: 13 } },
     };
     await db.bulkSet(stores);
-    await open();
-    await page.evaluate(
-      async ([nodes, token]) => {
-        const { Client } = await import("/node_modules/troupe/dist/esm/index.js");
-        const { createSearchClient } = await import("/node_modules/troupe/dist/esm/instantsearch/index.js");
-        const { instantsearch } = globalThis;
-        const searchClient = createSearchClient(new Client(nodes, { token }), { collection: "stores" });
-        const map = instantsearch.connectors.connectGeoSearch((state) => (globalThis.map = state));
-        instantsearch({ indexName: "stores", searchClient }).addWidgets([map({})]).start();
-      },
-      [cluster.addresses, token],
-    );
+    await openWithSearchClient({ collection: "stores" }, (searchClient) => {
+      const { instantsearch } = globalThis;
+      const map = instantsearch.connectors.connectGeoSearch((state) => (globalThis.map = state));
+      instantsearch({ indexName: "stores", searchClient }).addWidgets([map({})]).start();
+    });
     const markers = () => page.evaluate(() => globalThis.map.items.map((hit) => hit._geoloc));
     await waitUntil(async () => (await markers()).length === 2, "both stores are on the map");
     const view = { northEast: { lat: 53, lng: 14 }, southWest: { lat: 50, lng: 10 } };
@@ -111,21 +117,15 @@ describe("a page of another origin", LIMIT, () => {
   });
 
   it("fills the lists of dynamicWidgets", async () => {
-    await open();
-    await page.evaluate(
-      async ([nodes, token]) => {
-        const { Client } = await import("/node_modules/troupe/dist/esm/index.js");
-        const { createSearchClient } = await import("/node_modules/troupe/dist/esm/instantsearch/index.js");
-        const { instantsearch } = globalThis;
-        const { dynamicWidgets, refinementList } = instantsearch.widgets;
-        const container = Object.assign(document.body.appendChild(document.createElement("div")), { id: "dynamic" });
-        const widgets = [(container) => refinementList({ container, attribute: "category", limit: 20 })];
-        instantsearch({ indexName: "products", searchClient: createSearchClient(new Client(nodes, { token })) })
-          .addWidgets([dynamicWidgets({ container, widgets })])
-          .start();
-      },
-      [cluster.addresses, token],
-    );
+    await openWithSearchClient({}, (searchClient) => {
+      const { instantsearch } = globalThis;
+      const { dynamicWidgets, refinementList } = instantsearch.widgets;
+      const container = Object.assign(document.body.appendChild(document.createElement("div")), { id: "dynamic" });
+      const widgets = [(container) => refinementList({ container, attribute: "category", limit: 20 })];
+      instantsearch({ indexName: "products", searchClient })
+        .addWidgets([dynamicWidgets({ container, widgets })])
+        .start();
+    });
     const kitchen = '#dynamic li:has(input[value="kitchen"]) .ais-RefinementList-count';
     await shows(kitchen, [String(products.filter((one) => one.category === "kitchen").length)]);
   });

@@ -4,11 +4,10 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSyn
 import { basename, join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { promisify } from "node:util";
-import { CHECKOUT, Cluster, LIMIT } from "./support/cluster.mjs";
+import { CHECKOUT, Cluster, LIBRARIES, LIMIT } from "./support/cluster.mjs";
 
 const SOURCE = join(CHECKOUT, "client/js");
 const COMPILER = join(SOURCE, "node_modules/typescript/bin/tsc");
-const LIBRARIES = join(CHECKOUT, "tests/typescript/node_modules");
 /** What the examples of the README take from their surroundings. */
 const SURROUNDINGS = `declare const db: import("troupe").Client;
   declare const users: Map<unknown, unknown>;

@@ -2,7 +2,7 @@
 
 import { type Highlight, type Hit, splitHighlight } from "../search.js";
 import { base64Of } from "../values.js";
-import { geolocOf } from "./places.js";
+import { fieldOf, geolocOf } from "./places.js";
 import { type InstantSearchParameters, isListed } from "./requests.js";
 
 type Mark = [number, number];
@@ -119,7 +119,7 @@ export function hitOf(hit: Hit, params: InstantSearchParameters, geoField: strin
         return show(text, marksIn(text, field, highlights, words), field || "value");
       }),
     );
-  const retrieved = params.attributesToRetrieve?.map((name) => (name === "_geoloc" ? (geoField ?? name) : name));
+  const retrieved = params.attributesToRetrieve?.map((name) => fieldOf(name, geoField));
   const lengths = new Map(params.attributesToSnippet?.map((one) => one.split(":") as [string, string | undefined]));
   return {
     ...geolocOf(shown, geoField),

@@ -5,7 +5,7 @@ import type { SearchParameters } from "../search.js";
 import { fromAlgolia } from "./algolia_filters.js";
 import { conditionsOf, facetCondition, numericCondition, optionalBoosts, tagCondition } from "./conditions.js";
 import { warnOfIgnored } from "./ignored.js";
-import { placeOf } from "./places.js";
+import { fieldOf, placeOf } from "./places.js";
 import { type Asked, type InstantSearchParameters, pageOf } from "./requests.js";
 import type { Warn } from "./warnings.js";
 
@@ -57,10 +57,12 @@ function ownFilter(filters: string | undefined, syntax: IndexOptions["filterSynt
   return filters;
 }
 
+const isPlain = ({ mode, syntax }: IndexOptions) => mode !== "semantic" && syntax !== "query";
+
 /** The parameters about the words of the query. */
 function matchingOf(params: InstantSearchParameters, own: IndexOptions, warn: Warn): SearchParameters {
   const { typoTolerance, queryType, removeWordsIfNoResults, distinct } = params;
-  const plain = own.mode !== "semantic" && own.syntax !== "query";
+  const plain = isPlain(own);
   const fill = { none: 0, allOptional: 1 }[removeWordsIfNoResults ?? ""];
   if (!plain && (queryType === "prefixLast" || fill === 1))
     warn("queryType and removeWordsIfNoResults are ignored: they need plain queries, and a search by words");
@@ -77,7 +79,7 @@ function matchingOf(params: InstantSearchParameters, own: IndexOptions, warn: Wa
 function selectionOf({ attributesToRetrieve }: InstantSearchParameters, own: IndexOptions): SearchParameters["select"] {
   const names = attributesToRetrieve?.filter((name) => !name.startsWith("-") && name !== "objectID");
   if (!names?.length || names.includes("*")) return own.select;
-  return names.map((name) => (name === "_geoloc" ? (own.geoField ?? name) : name));
+  return names.map((name) => fieldOf(name, own.geoField));
 }
 
 function searchOf({ indexName, params }: Asked, { options, warn, facets }: Context): Search {
@@ -99,7 +101,7 @@ function searchOf({ indexName, params }: Asked, { options, warn, facets }: Conte
   const boosts = optionalBoosts(params, facets);
   return {
     // Values with only some of the words would come and go with each refinement, and no count would hold.
-    ...(mode !== "semantic" && own.syntax !== "query" && { asYouType: true, fill: 0 }),
+    ...(isPlain(own) && { asYouType: true, fill: 0 }),
     ...base,
     ...matchingOf(params, own, warn),
     ...place,

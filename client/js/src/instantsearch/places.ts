@@ -74,6 +74,11 @@ export function withoutPlace<Params extends GeoParameters>(params: Params): Para
   return { ...params, aroundLatLng: undefined, insideBoundingBox: undefined };
 }
 
+/** The field of the values that an attribute of hits comes from. */
+export function fieldOf(attribute: string, geoField: string | undefined): string {
+  return attribute === "_geoloc" ? (geoField ?? attribute) : attribute;
+}
+
 /** In any of the forms that nodes understand. */
 function pointOf(value: object): Point | undefined {
   const { type, coordinates, lat, latitude, lng, lon, longitude } = value as Record<string, unknown>;

@@ -183,6 +183,8 @@ describe("Algolia's parameters", LIMIT, () => {
     await db.set("w/1", Object.fromEntries(Array.from({ length: 20 }, (_, at) => [`f${at}`, at])));
     const wide = await ask({ facets: ["*", "f19"] }, {}, "w");
     assert.deepEqual([Object.keys(wide.facets).length, wide.facets.f19, wide.warnings.length], [16, { 19: 1 }, 1]);
+    const many = await ask({ facets: ["*"] }, { facets: Array.from({ length: 20 }, (_, at) => `f${at}`) }, "w");
+    assert.deepEqual([Object.keys(many.facets).length, many.warnings.length], [16, 1]);
   });
 
   it("read filters as Algolia does", async () => {

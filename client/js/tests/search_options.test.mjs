@@ -142,7 +142,9 @@ describe("options of searches", LIMIT, () => {
       ["insideBoundingBox", [box, box]],
       ["insideBoundingBox", [box, box].join()],
       ["insideBoundingBox", "50,0,,20"],
+      ["insideBoundingBox", "50,0,95,20"],
       ["aroundLatLng", "Munich"],
+      ["aroundLatLng", "151.2,-33.8"],
       ["aroundLatLngViaIP", true],
       ["aroundPrecision", 100],
     ]) {
@@ -169,6 +171,8 @@ describe("options of searches", LIMIT, () => {
     const old = await scripted(t, refuse, forward(cluster.addresses[0]));
     const { results } = await createSearchClient(new Client(old.address), options).search([requests[0]]);
     assert.deepEqual([results[0].nbHits, warnings.length], [3, 2]);
+    await createSearchClient(db, { ...options, geoField: "nope" }).search([requests[0]]);
+    assert.match(warnings[2], /"s" is no collection with points in "nope"$/);
   });
 
   it("boosts, pins and sorts for InstantSearch", async () => {

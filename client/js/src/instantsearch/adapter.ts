@@ -56,17 +56,16 @@ export class Adapter {
     if (known) return known;
     const search = { q: "*", collection, prefix, filter, limit: SAMPLE_SIZE, highlights: false };
     const found = facetsIn((await this.db.searchMany([search], this.freshness))[0]?.hits ?? []);
-    if (found.length > FACETS_MAX) this.warn(`facets: "*" stands for ${FACETS_MAX} fields; choose with the option facets`);
-    const chosen = found.slice(0, FACETS_MAX);
-    if (chosen.length > 0) this.sampled.set(asked.indexName, chosen);
-    return chosen;
+    if (found.length > 0) this.sampled.set(asked.indexName, found);
+    return found;
   }
 
   private withAllFacets(asked: Asked, all: readonly string[]): Asked {
     const given = [asked.params.facets ?? []].flat();
     if (!given.includes("*")) return asked;
-    const facets = [...new Set([...given.filter((field) => field !== "*"), ...all])].slice(0, FACETS_MAX);
-    return { ...asked, params: { ...asked.params, facets } };
+    const facets = [...new Set([...given.filter((field) => field !== "*"), ...all])];
+    if (facets.length > FACETS_MAX) this.warn(`facets: "*" stands for ${FACETS_MAX} fields; choose with the option facets`);
+    return { ...asked, params: { ...asked.params, facets: facets.slice(0, FACETS_MAX) } };
   }
 
   private async find<T>(
@@ -84,7 +83,9 @@ export class Adapter {
         return this.find(requests, facets, false);
       const refused = requests[searchWithoutPoints(error) ?? -1];
       if (!refused || !hasPlace(refused.params)) throw error;
-      this.warn(`aroundLatLng and insideBoundingBox are ignored: "${refused.indexName}" is no collection with points`);
+      const { geoField } = optionsOf(refused.indexName, this.options);
+      const points = geoField === undefined ? "points" : `points in "${geoField}"`;
+      this.warn(`aroundLatLng and insideBoundingBox are ignored: "${refused.indexName}" is no collection with ${points}`);
       const changed = requests.map((one) => (one === refused ? { ...one, params: withoutPlace(one.params) } : one));
       return this.find(changed, facets, searchesFacets);
     }

@@ -32,15 +32,15 @@ function degreesOf(given: Degrees): number[] {
 
 function nearOf(given: string, field: string | undefined, warn: Warn): Near | undefined {
   const [lat = NaN, lng = NaN, ...others] = degreesOf(given);
-  if (Number.isFinite(lat + lng) && others.length === 0) return { field, lat, lng };
+  if (Math.abs(lat) <= 90 && Number.isFinite(lng) && others.length === 0) return { field, lat, lng };
   warn('aroundLatLng is ignored: it must be a latitude and a longitude, as in "48.14, 11.58"');
   return undefined;
 }
 
 function boxOf(given: Degrees, field: string | undefined, warn: Warn): Box | undefined {
   const [lat1 = NaN, lng1 = NaN, lat2 = NaN, lng2 = NaN, ...others] = degreesOf(given);
-  if (!Number.isFinite(lat1 + lng1 + lat2 + lng2) || others.length > 0) {
-    warn("insideBoundingBox is ignored: it must be one box, of four numbers");
+  if (!(Math.abs(lat1) <= 90 && Math.abs(lat2) <= 90 && Number.isFinite(lng1 + lng2)) || others.length > 0) {
+    warn("insideBoundingBox is ignored: it must be one box, with the latitudes and longitudes of two corners");
     return undefined;
   }
   // The geoSearch widget writes the north-eastern corner first, which tells whether its map shows the date line.
@@ -57,7 +57,7 @@ export function placeOf(
   const { aroundLatLng, aroundRadius, insideBoundingBox } = params;
   if (params.insidePolygon?.length) warn("insidePolygon is ignored: use insideBoundingBox");
   if (params.aroundLatLngViaIP && !aroundLatLng) warn("aroundLatLngViaIP is ignored: use aroundLatLng");
-  if (params.aroundPrecision !== undefined) warn("aroundPrecision is ignored: hits are ordered by the exact distance");
+  if (params.aroundPrecision) warn("aroundPrecision is ignored: hits are ordered by the exact distance");
   const near = aroundLatLng ? nearOf(aroundLatLng, field, warn) : undefined;
   const box = insideBoundingBox?.length ? boxOf(insideBoundingBox, field, warn) : undefined;
   // As with Algolia a box replaces the circle, or a map that was moved out of it would stay empty.

@@ -2,6 +2,7 @@
 
 // A set of documents as a bitmap: the result of a filter, which restricts a search in either index.
 
+#include "search/documents/bit_count.hpp"
 #include "search/documents/document.hpp"
 
 #include <bit>
@@ -30,7 +31,7 @@ public:
     count_ = 0;
     for (std::size_t i = 0; i < words_.size(); ++i) {
       words_[i] &= i < other.words_.size() ? other.words_[i] : 0;
-      count_ += static_cast<std::size_t>(std::popcount(words_[i]));
+      count_ += bit_count(words_[i]);
     }
   }
 
@@ -39,7 +40,7 @@ public:
     count_ = 0;
     for (std::size_t i = 0; i < words_.size(); ++i) {
       words_[i] |= i < other.words_.size() ? other.words_[i] : 0;
-      count_ += static_cast<std::size_t>(std::popcount(words_[i]));
+      count_ += bit_count(words_[i]);
     }
   }
   std::uint64_t memory_bytes() const { return words_.capacity() * sizeof(std::uint64_t); }

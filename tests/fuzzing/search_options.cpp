@@ -8,6 +8,7 @@
 #include "search/words/html_text.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"
+#include "tests/fuzzing/snippet_check.hpp"
 
 #include <cmath>
 
@@ -63,9 +64,7 @@ void check_hit(const search_request& ask, const search_hit& hit) {
   if (hit.distance)
     require(ask.near && *hit.distance >= 0 && *hit.distance <= ask.near->radius.value_or(20'100'000),
             "a hit is within the radius");
-  for (const auto& snippet : hit.highlights)
-    for (const auto& mark : snippet.marks)
-      require(mark.first < mark.second && mark.second <= snippet.text.size(), "marks lie in their snippet");
+  check_marks(hit.highlights);
 }
 
 void run(std::string_view input) {

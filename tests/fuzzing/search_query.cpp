@@ -8,6 +8,7 @@
 #include "search/words/query_parser.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"
+#include "tests/fuzzing/snippet_check.hpp"
 
 namespace troupe::fuzzing {
 
@@ -56,13 +57,7 @@ void check_place(const query_problem& problem, std::string_view text) {
 
 void check_hit(const search_hit& hit) {
   require(hit.score == hit.score, "a score is a number");
-  for (auto& snippet : hit.highlights) {
-    std::uint32_t before = 0;
-    for (auto [begin, end] : snippet.marks) {
-      require(before <= begin && begin < end && end <= snippet.text.size(), "marks lie in their snippet");
-      before = end;
-    }
-  }
+  check_marks(hit.highlights);
 }
 
 void run(std::string_view input) {

@@ -9,6 +9,7 @@
 #include "search/words/query_parser.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"
+#include "tests/fuzzing/snippet_check.hpp"
 
 namespace troupe::fuzzing {
 
@@ -56,13 +57,7 @@ public:
 void check_highlights(const extracted& parts, analyzer& words) {
   for (auto text : {"dog", "do* OR \"quick fox\"", "title:red~1 (a OR b)"}) {
     auto query = parse_query(text, words);
-    for (auto& snippet : highlight(parts, std::get<query_node>(query), words)) {
-      std::uint32_t before = 0;
-      for (auto [begin, end] : snippet.marks) {
-        require(before <= begin && begin < end && end <= snippet.text.size(), "marks lie in their snippet");
-        before = end;
-      }
-    }
+    check_marks(highlight(parts, std::get<query_node>(query), words));
   }
 }
 

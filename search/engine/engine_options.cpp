@@ -11,13 +11,25 @@ namespace troupe::search {
 
 namespace {
 
-/// A word that the query excludes is no reason for a rule.
-void blank_excluded(const query_node& tree, std::string& text, bool is_excluded = false) {
+/// Moves the words that a query looks for to their places in `wanted`. The tree keeps its exclusions and
+/// comparisons.
+void take_words(query_node& tree, std::string_view query, std::string& wanted, bool is_excluded = false) {
+  using enum query_node::type;
   is_excluded = is_excluded != tree.negated;
-  if (is_excluded && tree.children.empty())
-    text.replace(tree.begin, tree.end - tree.begin, tree.end - tree.begin, ' ');
-  for (const auto& child : tree.children)
-    blank_excluded(child, text, is_excluded);
+  for (auto& child : tree.children)
+    take_words(child, query, wanted, is_excluded);
+  const auto tag = tree.tag;
+  const bool is_text = tag == word || tag == phrase || tag == prefix || tag == fuzzy;
+  if (is_excluded || !(is_text || tag == synonyms)) return;
+  if (is_text) {
+    auto typed = query.substr(tree.begin, tree.end - tree.begin);
+    if (const auto colon = typed.find(':', tree.field.size()); !tree.field.empty() && colon != typed.npos)
+      typed.remove_prefix(colon + 1);
+    wanted.replace(tree.begin, typed.size(), typed);
+  }
+  tree.tag = everything;
+  tree.field.clear();
+  tree.children.clear();
 }
 
 } // namespace
@@ -73,11 +85,21 @@ double engine::impl::boosted(const plan& p, doc_id d, double score) const {
 }
 
 void engine::impl::apply_rules(plan& p) const {
-  if (rules.empty()) return;
+  if (rules.empty() || (p.query && p.query->tag == query_node::type::nothing)) return;
   p.pacing.spend(100 * of->settings.rules.size());
   auto wanted = p.request.query;
-  if (p.query) blank_excluded(*p.query, wanted);
+  std::optional<query_node> conditions;
+  if (p.query && p.request.syntax != search_syntax::plain) {
+    wanted.assign(wanted.size(), ' ');
+    take_words(conditions.emplace(*p.query), p.request.query, wanted);
+  }
   const auto effect = rules.effect_on(wanted, *p.caches->words);
+  std::optional<slot_set> pinnable;
+  if (conditions && !effect.pinned.empty() && p.request.mode != search_mode::semantic) {
+    auto ask = p.matching(*conditions);
+    ask.fields = &p.fields;
+    pinnable = text->slots_matching(ask);
+  }
   const auto passing = [&](std::string_view key) -> std::optional<doc_id> {
     p.pacing.spend(100);
     const auto d = docs.find(key);
@@ -88,7 +110,8 @@ void engine::impl::apply_rules(plan& p) const {
     if (const auto d = passing(key)) begin_filter(p).erase(slot_of(*d));
   doc_set seen;
   for (const auto key : effect.pinned)
-    if (const auto d = passing(key); d && !seen.contains(*d)) {
+    if (const auto d = passing(key);
+        d && !seen.contains(*d) && (!pinnable || pinnable->contains(slot_of(*d)))) {
       seen.insert(*d);
       p.pinned.push_back(*d);
     }

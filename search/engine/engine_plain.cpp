@@ -77,8 +77,7 @@ void engine::impl::find_typed_words(plan& p) const {
   p.query = pair_of(type::preferred, std::move(any), typed.whole_texts(true));
   if (!lacks_words || p.request.mode != search_mode::text) return;
   // The words that make no partial match still decide what comes first.
-  auto& complete = p.query->children.emplace_back(*p.all_words);
-  complete.all_first = complete.unmarked = true;
+  p.query->children.emplace_back(*p.all_words).all_first = true;
 }
 
 void engine::impl::mark_all_words(const plan& p, std::span<ranked> hits) const {

@@ -225,7 +225,7 @@ void engine::impl::add_facets(const plan& p, const slot_set& found, const slot_g
 std::vector<search_snippet> engine::impl::highlights(const plan& p, const ranked& r) const {
   auto d = document_of(r.doc);
   if (p.query && p.query->tag != query_node::type::everything) {
-    auto marked = marked_words(p, d, *p.query, p.highlight_bytes);
+    auto marked = marked_words(p, d, p.all_words ? *p.all_words : *p.query, p.highlight_bytes);
     if (!marked.empty()) return marked;
   }
   if (r.vector_rank == 0 || r.passage >= value_embeddings[r.doc].passages.size()) return {};

@@ -10,7 +10,8 @@ facet_query::facet_query(std::string_view text, analyzer& words, pace pacing)
     : text_(ascii::trimmed(text)), words_(&words), pacing_(pacing) {
   words.analyze(text, tokens_);
   for (const auto& t : tokens_) {
-    typed_.push_back({words.other_beginnings(t.word), std::string{t.term}});
+    typed_.push_back(
+        {words.other_beginnings(t.word, text.substr(t.begin, t.end - t.begin)), std::string{t.term}});
     typed_.back().beginnings.emplace_back(t.word);
   }
 }

@@ -1,5 +1,7 @@
 #include "search/engine/query_rules.hpp"
 
+#include "base/ascii.hpp"
+
 namespace troupe::search {
 
 namespace {
@@ -25,6 +27,8 @@ query_rules::query_rules(std::span<const query_rule> rules, analyzer& words) : r
 query_rules::effect query_rules::effect_on(std::string_view query, analyzer& words) const {
   const std::string typed[]{delimited_terms(query, words), delimited_terms(query, words, true)};
   effect out;
+  // Mere punctuation is not a search without words: it finds nothing.
+  if (const auto bare = ascii::trimmed(query); typed[0] == "\n" && !bare.empty() && bare != "*") return out;
   for (std::size_t i = 0; i < rules_.size(); ++i) {
     const auto& rule = rules_[i];
     const auto fits = [&](std::size_t way) {

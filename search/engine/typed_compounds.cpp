@@ -228,6 +228,21 @@ void typed_query::find_inside_words() {
   }
 }
 
+/// An English stem has i for a final y, so neither "berry" nor the stem of "berries" is inside both.
+std::vector<std::string> typed_query::other_forms_inside(std::string_view part,
+                                                         const typed_token& one) const {
+  auto forms = analyzer_.other_beginnings(part, name_of(one));
+  if (one.term.size() < infix_stem_bytes_min || !one.term.ends_with('i')) return forms;
+  auto with_y = one.term;
+  with_y.back() = 'y';
+  if (analyzer_.stem(with_y) != one.term) return forms;
+  if (part == one.term)
+    forms.push_back(std::move(with_y));
+  else if (part == with_y)
+    forms.push_back(one.term + "es");
+  return forms;
+}
+
 void typed_query::find_inside(std::span<const typed_token> run) {
   std::vector<std::string> typed;
   std::string joined;
@@ -250,7 +265,7 @@ void typed_query::find_inside(std::span<const typed_token> run) {
                       : &piece == &pieces.back() ? beginning_at({}, piece)
                                                  : leaf_at({}, node_type::word, analyzer_.stem(piece)));
     auto& first = parts.front();
-    if (pieces.size() == 1) first.terms = analyzer_.other_beginnings(first.text);
+    if (pieces.size() == 1) first.terms = other_forms_inside(first.text, run.front());
     look_up_part(*view_, first);
     auto phrase = phrase_of_parts({}, std::move(parts));
     phrase.weight = infix_weight / static_cast<double>(run.size());

@@ -100,9 +100,11 @@ void typed_query::correct(word& w) {
     near = w.unfinished ? index_.nearest_beginning(w.spelling, meant_max, view_)
                         : index_.nearest(w.spelling, meant_max, view_);
   } else {
-    near.words = analyzer_.variants_of(w.spelling);
-    std::erase_if(near.words,
-                  [&](const auto& other) { return !index_.contains(analyzer_.stem(other), view_); });
+    for (auto& other : analyzer_.variants_of(w.spelling)) {
+      const bool is_word = index_.contains(analyzer_.stem(other), view_);
+      if (!is_word && w.unfinished && has_beginning(other)) near.beginnings.push_back(other);
+      if (is_word || !near.beginnings.empty()) near.words.push_back(std::move(other));
+    }
     if (near.words.empty() && tokens_.size() > 1) {
       near = index_.nearest(w.spelling, meant_max, view_);
       std::erase_if(near.words, [&](const auto& meant) { return !is_confirmed(w, meant); });

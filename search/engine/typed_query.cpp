@@ -117,7 +117,8 @@ bool typed_query::has_term_of(const query_node& node) const {
 
 bool typed_query::has_beginning(std::string_view beginning) const {
   const auto has = [this](std::string_view one) { return index_.contains_beginning(one, view_); };
-  return has(beginning) || std::ranges::any_of(analyzer_.other_beginnings(beginning), has);
+  return has(beginning) ||
+         std::ranges::any_of(analyzer_.other_beginnings(beginning, name_of(tokens_.back())), has);
 }
 
 bool typed_query::has_match(const query_node& node) const {
@@ -129,13 +130,17 @@ bool typed_query::has_match(const query_node& node) const {
 
 query_node typed_query::beginning_at(const query_node& place, std::string beginning) const {
   auto node = leaf_at(place, type::prefix, std::move(beginning));
-  node.terms = analyzer_.other_beginnings(node.text);
+  node.terms = analyzer_.other_beginnings(node.text, name_of(tokens_.back()));
   return node;
 }
 
 std::string_view typed_query::name_of(const word& w) const {
   return cut_utf8(std::string_view{request_.query}.substr(w.node.begin, w.node.end - w.node.begin),
                   term_bytes_max);
+}
+
+std::string_view typed_query::name_of(const typed_token& one) const {
+  return std::string_view{request_.query}.substr(one.begin, one.end - one.begin);
 }
 
 /// Replaces names that no document has by their parts, as "report_2024.pdf".
@@ -194,7 +199,7 @@ std::vector<query_node> typed_query::words() const {
 }
 
 bool typed_query::is_stop_word(const typed_token& one) const {
-  return analyzer_.is_stop_word(std::string_view{request_.query}.substr(one.begin, one.end - one.begin));
+  return analyzer_.is_stop_word(name_of(one));
 }
 
 /// A beginning that says little would flood the hits of the words before it, until the next keystroke.

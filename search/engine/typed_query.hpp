@@ -81,6 +81,7 @@ private:
   query_node beginning_at(const query_node& place, std::string beginning) const;
   /// As it was typed.
   std::string_view name_of(const word& w) const;
+  std::string_view name_of(const typed_token& one) const;
   query_node node_of(const word& w) const;
   void add_texts(std::size_t next, query_node text, text_list& out) const;
 
@@ -93,6 +94,7 @@ private:
   void split_compound(word& w);
   void find_splits(std::string_view spelling, bool is_open, split& so_far, std::vector<split>& out) const;
   void find_inside_words();
+  std::vector<std::string> other_forms_inside(std::string_view part, const typed_token& one) const;
   void find_inside(std::span<const typed_token> run);
 
   // typed_corrections.cpp

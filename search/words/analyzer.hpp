@@ -79,7 +79,8 @@ public:
   /// The first `most` correct words with this beginning.
   std::vector<std::string_view> correct_words_from(std::string_view beginning, std::size_t most) const;
   /// What else words may begin with that are taken for words with this beginning: "muel" for "mul".
-  std::vector<std::string> other_beginnings(std::string_view beginning) const;
+  /// `typed` is the word before folding, which tells Turkish I from ı.
+  std::vector<std::string> other_beginnings(std::string_view beginning, std::string_view typed) const;
 
   /// Mostly its caches.
   std::size_t memory_bytes() const;

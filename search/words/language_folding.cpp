@@ -92,6 +92,12 @@ void lower_turkish_i(std::string& word, std::string_view small_of_plain_i) {
   replace_letter(word, "I", small_of_plain_i);
 }
 
+std::string with_dotted_i(std::string_view word) {
+  std::string out{word};
+  replace_letter(out, "ı", "i");
+  return out;
+}
+
 std::string without_umlaut_e(std::string_view word) {
   std::string out;
   for (std::size_t at = 0; at < word.size(); ++at)

@@ -24,6 +24,8 @@ void spell_for_second_term(std::string_view language, std::string& word);
 
 /// Call before case folding: in Turkish, İ is the capital of i, and I that of ı except in foreign names.
 void lower_turkish_i(std::string& word, std::string_view small_of_plain_i);
+/// With i for each ı.
+std::string with_dotted_i(std::string_view word);
 
 /// German writes an umlaut as its vowel and an e, too: "mueller" becomes "muller".
 std::string without_umlaut_e(std::string_view word);

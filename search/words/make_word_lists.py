@@ -25,7 +25,9 @@ NOUNS = {"french": "été étés son ton avions aura as", "german": "waren würd
 # How American and British spellings differ.
 SPELLINGS = [("or", "our"), ("er", "re"), ("iz", "is"), ("yz", "ys"), ("gray", "grey"), ("tire", "tyre"), ("l", "ll"),
              ("ll", "l"), ("mol", "moul"), ("e", "ae"), ("e", "oe"), ("yog", "yogh"), ("num", "nium"), ("paj", "pyj"),
-             ("pter", "ptor"), ("nse", "nce"), ("log", "logue"), ("elry", "ellery"), ("gram", "gramme")]
+             ("pter", "ptor"), ("nse", "nce"), ("log", "logue"), ("elry", "ellery"), ("gram", "gramme"), ("coz", "cos"),
+             ("sulf", "sulph"), ("must", "moust"), ("anes", "anaes"), ("neuver", "noeuvre"), ("plow", "plough"),
+             ("donut", "doughnut"), ("airp", "aerop"), ("skep", "scep")]
 LIGATURES = str.maketrans({"œ": "oe", "æ": "ae"})
 
 

@@ -54,7 +54,7 @@ leaf prefix_leaf(const lexeme& word, std::string_view field, analyzer& words) {
   if (folded.empty()) return make_node(type::nothing, word, field);
   auto node = make_node(type::prefix, word, field);
   node.text = folded;
-  node.terms = words.other_beginnings(folded);
+  node.terms = words.other_beginnings(folded, beginning);
   return node;
 }
 

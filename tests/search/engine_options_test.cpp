@@ -170,6 +170,36 @@ TEST(rules, pin_and_hide_within_the_filter_and_the_permissions) {
   EXPECT_THAT(shown.settings.rules, ElementsAre(query_rule{"Lamps", false, {"c/2"}}));
 }
 
+TEST(rules, go_by_the_words_that_a_query_looks_for_and_pins_obey_its_conditions) {
+  store s;
+  s.add_collection("c",
+                   {.prefix = {},
+                    .synonyms = {"kettle, water boiler"},
+                    .rules = {{"kettle", false, {"c/2"}, {"c/0"}}, {"*", false, {"c/3"}}}},
+                   {R"({"t":"steel kettle","n":1})", R"({"t":"glass kettle","n":2})",
+                    R"({"t":"copper pan","n":3})", R"({"t":"lid","n":4})"});
+  const auto found = [&](const char* query) { return keys_of(s.answer(text_ask_of(query))); };
+  for (const auto* query : {"kettle -tin", "kettle AND NOT tin", "kettle -(tin OR clay)", "t:kettle",
+                            "kettle n<4", "has:n AND kettle", "\"kettle\""})
+    EXPECT_THAT(found(query), ElementsAre("c/2", "c/1")) << query;
+  for (const auto* query : {"kettle -copper", "kettle n<3", "kettle -n=3"})
+    EXPECT_THAT(found(query), ElementsAre("c/1")) << query;
+  EXPECT_THAT(found("* -(steel OR glass)"), ElementsAre("c/3", "c/2"));
+  EXPECT_THAT(found("n<2"), ElementsAre("c/0"));
+  EXPECT_TRUE(s.find("!!").empty());
+  EXPECT_TRUE(found("??? -kettle").empty());
+}
+
+TEST(infix, finds_the_other_forms_and_spellings_of_a_part) {
+  store s;
+  s.add_collection("a", {.prefix = {}, .language = "english", .infix = {"t"}},
+                   {R"({"t":"strawberry"})", R"({"t":"blueberries"})", R"({"t":"aberration"})"});
+  for (const auto* query : {"berry", "berries"})
+    EXPECT_THAT(s.find(query, "a"), UnorderedElementsAre("a/0", "a/1")) << query;
+  s.add_collection("b", {.prefix = {}, .language = "turkish", .infix = {"t"}}, {R"({"t":"KAHVEMAKİNESİ"})"});
+  EXPECT_THAT(s.find("MAKINE", "b"), ElementsAre("b/0"));
+}
+
 TEST(infix, finds_parts_of_words_only_in_the_chosen_fields) {
   store s;
   s.add_collection("c", {.prefix = {}, .language = "german", .infix = {"name", "sku"}},

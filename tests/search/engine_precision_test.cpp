@@ -61,6 +61,12 @@ TEST(precision, a_beginning_that_says_little_makes_no_partial_match) {
   EXPECT_THAT(while_typing(s, "a p"), ElementsAre("c/0"));
 }
 
+TEST(precision, words_that_make_no_partial_match_are_marked_too) {
+  const auto s = shop_of("english", {"Red Bull", "red wine", "red hat", "blue hat"});
+  EXPECT_THAT(marked_in(s.answer(plain_ask_of("red bu", true)).hits.at(0)), ElementsAre("Red", "Bull"));
+  EXPECT_THAT(marked_in(s.answer(plain_ask_of("red wine")).hits.at(0)), ElementsAre("red", "wine"));
+}
+
 TEST(precision, american_and_british_spellings_find_each_other) {
   for (const auto& [american, british] : {std::pair{"gray", "grey"},
                                           {"aluminum", "aluminium"},
@@ -72,10 +78,19 @@ TEST(precision, american_and_british_spellings_find_each_other) {
                                           {"yogurt", "yoghurt"},
                                           {"mold", "mould"},
                                           {"liter", "litre"},
-                                          {"jewelry", "jewellery"}}) {
+                                          {"jewelry", "jewellery"},
+                                          {"cozy", "cosy"},
+                                          {"sulfur", "sulphur"},
+                                          {"mustache", "moustache"},
+                                          {"anesthetic", "anaesthetic"},
+                                          {"maneuver", "manoeuvre"},
+                                          {"plow", "plough"},
+                                          {"airplane", "aeroplane"}}) {
     EXPECT_THAT(shop_of("english", {british, "colon"}).find(american), ElementsAre("c/0")) << american;
     EXPECT_THAT(shop_of("english", {american}).find(british), ElementsAre("c/0")) << british;
   }
+  EXPECT_THAT(while_typing(shop_of("english", {"favourite"}), "favor"), ElementsAre("c/0"));
+  EXPECT_THAT(while_typing(shop_of("english", {"favorite"}), "favour"), ElementsAre("c/0"));
 }
 
 TEST(precision, a_correct_word_is_a_typo_only_if_a_neighbour_confirms_it) {
@@ -166,8 +181,10 @@ TEST(precision, case_and_folding_follow_the_language) {
     EXPECT_THAT(keys_of(turkish.answer(text_ask_of(query))), ElementsAre(key)) << query;
   }
   EXPECT_THAT(while_typing(turkish, "kır"), ElementsAre("c/2"));
+  for (const auto* query : {"Ist", "ISTA", "Istanbul"})
+    EXPECT_THAT(while_typing(turkish, query), ElementsAre("c/1")) << query;
   const auto names = shop_of("turkish", {"IPHONE", "iPhone"});
-  for (const auto* query : {"iphone", "IPHONE", "iph*"})
+  for (const auto* query : {"iphone", "IPHONE", "iph*", "IPH*"})
     EXPECT_EQ(names.answer(text_ask_of(query)).total, 2U) << query;
 
   const auto german = shop_of("german", {"Müller", "Mueller", "Bauer", "Baur"});

@@ -9,7 +9,9 @@ namespace troupe::search {
 void slot_table::page::add(doc_id d, std::uint32_t length, std::span<const std::uint8_t> record) {
   for (auto* numbers : {&docs, &lengths, &record_at})
     make_room(*numbers, numbers->size() + 1, page_slots);
+  make_room(capped_lengths, capped_lengths.size() + 1, page_slots);
   docs.push_back(d);
+  capped_lengths.push_back(static_cast<std::uint8_t>(std::min<std::uint32_t>(length, UINT8_MAX)));
   lengths.push_back(length);
   record_at.push_back(static_cast<std::uint32_t>(records.size()));
   make_room(records, records.size() + record.size());

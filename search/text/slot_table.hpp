@@ -42,10 +42,14 @@ public:
     return (p.live[s % page_slots / 64] >> s % 64 & 1) != 0;
   }
   doc_id doc(slot_t s) const { return pages_[s / page_slots].docs[s % page_slots]; }
-  std::uint32_t length(slot_t s) const { return pages_[s / page_slots].lengths[s % page_slots]; }
-  /// Of the slots from 64 * w on, at most 64.
-  std::span<const std::uint32_t> lengths_of_word(std::size_t w) const {
-    const auto rest = std::span{pages_[w / (page_slots / 64)].lengths}.subspan(w * 64 % page_slots);
+  std::uint32_t length(slot_t s) const {
+    const auto& p = pages_[s / page_slots];
+    const auto capped = p.capped_lengths[s % page_slots];
+    return capped < UINT8_MAX ? capped : p.lengths[s % page_slots];
+  }
+  /// Of the slots from 64 * w on, at most 64. 255 also stands for larger ones.
+  std::span<const std::uint8_t> capped_lengths_of_word(std::size_t w) const {
+    const auto rest = std::span{pages_[w / (page_slots / 64)].capped_lengths}.subspan(w * 64 % page_slots);
     return rest.first(std::min<std::size_t>(64, rest.size()));
   }
   /// The record given to add(); its encoding tells where it ends. Valid until the next add().
@@ -88,13 +92,17 @@ private:
     // They grow up to page_slots: most collections fill only a part of one page.
     std::vector<doc_id> docs;
     std::vector<std::uint32_t> lengths;
+    /// A keystroke reads most lengths, and a million of these fit into the processor's cache.
+    std::vector<std::uint8_t> capped_lengths;
     std::vector<std::uint32_t> record_at;
     std::array<std::uint64_t, page_slots / 64> live{};
     std::vector<std::uint8_t> records;
 
     /// Appends a slot that is not live.
     void add(doc_id d, std::uint32_t length, std::span<const std::uint8_t> record);
-    std::size_t heap_bytes() const { return 3 * capacity_bytes(docs) + records.capacity(); }
+    std::size_t heap_bytes() const {
+      return 3 * capacity_bytes(docs) + capped_lengths.capacity() + records.capacity();
+    }
   };
 
   void append(doc_id d, std::uint32_t length, std::span<const std::uint8_t> record);

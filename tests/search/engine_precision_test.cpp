@@ -256,6 +256,20 @@ TEST(precision, ties_are_in_the_order_of_the_keys_however_they_were_written) {
   EXPECT_THAT(first_two(), ElementsAre("c/00", "c/1"));
 }
 
+TEST(precision, the_shortest_values_come_first_also_among_long_ones) {
+  for (const std::size_t shortest : {2U, 250U, 300U}) {
+    keys texts;
+    for (std::size_t i = 0; i < 200; ++i) {
+      texts.push_back("w" + std::to_string(i));
+      for (auto words = shortest + (199 - i) / 8; words > 1; --words)
+        texts.back() += " x";
+    }
+    auto asked = plain_ask_of("w", true);
+    asked.limit = 2;
+    EXPECT_THAT(keys_of(shop_of("none", texts).answer(asked)), ElementsAre("c/192", "c/193")) << shortest;
+  }
+}
+
 TEST(precision, warnings_name_fields_that_a_collection_does_not_search) {
   store s;
   const keys records{R"({"title":"lamp","brand":"acme","author":{"name":"Jane"}})"};

@@ -101,24 +101,22 @@ inline std::uint64_t bits_between(std::span<const double> chunk, double least, d
   return bits_where(chunk, [&](double v) { return least <= v && v <= most; });
 }
 
-/// Precondition: all numbers are below 2^31.
-inline std::uint64_t bits_below(std::span<const std::uint32_t> chunk, std::uint32_t limit) {
+inline std::uint64_t bits_below(std::span<const std::uint8_t> chunk, std::uint8_t limit) {
 #ifdef __SSE2__
   if (chunk.size() == chunk_facts) {
-    const auto below = [&, each = _mm_set1_epi32(static_cast<int>(limit))](std::size_t i) {
-      return _mm_cmplt_epi32(_mm_loadu_si128(reinterpret_cast<const __m128i*>(&chunk[i])), each);
-    };
-    std::uint64_t bits = 0;
+    const auto each = _mm_set1_epi8(static_cast<char>(limit));
+    std::uint64_t at_least = 0;
 #pragma GCC unroll 4
     for (std::size_t i = 0; i < chunk_facts; i += 16) {
-      const auto sixteen = _mm_packs_epi16(_mm_packs_epi32(below(i), below(i + 4)),
-                                           _mm_packs_epi32(below(i + 8), below(i + 12)));
-      bits |= static_cast<std::uint64_t>(_mm_movemask_epi8(sixteen)) << i;
+      const auto sixteen = _mm_loadu_si128(reinterpret_cast<const __m128i*>(&chunk[i]));
+      const auto missing = _mm_subs_epu8(each, sixteen);
+      at_least |= static_cast<std::uint64_t>(_mm_movemask_epi8(_mm_cmpeq_epi8(missing, _mm_setzero_si128())))
+                  << i;
     }
-    return bits;
+    return ~at_least;
   }
 #endif
-  return bits_where(chunk, [&](std::uint32_t v) { return v < limit; });
+  return bits_where(chunk, [&](std::uint8_t v) { return v < limit; });
 }
 
 inline std::uint64_t bits_equal(std::span<const std::uint32_t> chunk, std::uint32_t wanted) {

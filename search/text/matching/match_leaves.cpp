@@ -221,8 +221,10 @@ private:
   /// The members in one word of the set, without most of those that are too long.
   std::uint64_t short_ones(std::size_t w) {
     const auto members = set_.word(w);
-    if ((members & (members - 1)) == 0) return members;
-    if (short_ones_.first != w) short_ones_ = {w, members & bits_below(slots_.lengths_of_word(w), too_long_)};
+    if (members == 0 || too_long_ > UINT8_MAX) return members;
+    if (short_ones_.first != w)
+      short_ones_ = {
+          w, members & bits_below(slots_.capped_lengths_of_word(w), static_cast<std::uint8_t>(too_long_))};
     return short_ones_.second;
   }
 

@@ -10,11 +10,10 @@ troupe_library(client_core SOURCES ${core_sources} LINKS troupe::command)
 troupe_library(client SOURCES ${library_sources} LINKS troupe::client_core troupe::messages troupe::middleman)
 target_precompile_headers(troupe_client PRIVATE <caf/all.hpp>)
 
-# What `troupe import` reads: tables, JSON records, dumps, directories and a running etcd. Without CAF.
-troupe_library(import FOLDERS import
-  LINKS troupe::etcd_schema troupe::files troupe::json absl::flat_hash_map absl::strings ${CSV_LIBRARY} CURL::libcurl)
+# Reads a running etcd for `troupe import`. Without CAF.
+troupe_library(etcd_import FOLDERS import LINKS troupe::etcd_schema troupe::import CURL::libcurl)
 
 troupe_program(troupe
   SOURCES ${cli_sources}
-  LINKS troupe::client troupe::command_line troupe::config troupe::files troupe::import troupe::json troupe::secrets troupe::storage)
+  LINKS troupe::client troupe::command_line troupe::config troupe::etcd_import troupe::files troupe::json troupe::secrets troupe::storage)
 target_compile_definitions(troupe PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")

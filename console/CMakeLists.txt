@@ -1,6 +1,6 @@
 # The target troupe_console builds the page /console/ into this build folder, from where net/ embeds it.
 
-set(files index.html icon.svg licenses.txt console.js console.js.gz console.css console.css.gz)
+set(files index.html icon.svg licenses.txt products.csv console.js console.js.gz console.css console.css.gz)
 if(NOT TROUPE_WEB_PAGES)
   troupe_empty_files(${CMAKE_CURRENT_BINARY_DIR}/empty ${files})
   add_custom_target(troupe_console)
@@ -19,7 +19,7 @@ set(dist ${CMAKE_CURRENT_BINARY_DIR}/dist)
 list(TRANSFORM files PREPEND ${dist}/)
 add_custom_command(OUTPUT ${files}
   COMMAND ${NODE_PROGRAM} ${CMAKE_CURRENT_SOURCE_DIR}/build.mjs ${dist}
-  DEPENDS ${sources} build.mjs index.html package-lock.json tsconfig.json
+  DEPENDS ${sources} build.mjs index.html package-lock.json tsconfig.json ${PROJECT_SOURCE_DIR}/examples/products.csv
   COMMENT "Building the console" VERBATIM)
 add_custom_target(troupe_console DEPENDS ${files})
 

@@ -2,7 +2,7 @@
 // Builds the files that the server embeds (net/rest/console_embedded.cpp.in). Writes nothing but FOLDER, so the
 // source tree may be read-only; that is why there is no configuration file, which Vite would compile in place.
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
@@ -32,5 +32,6 @@ await build({
 for (const name of ["console.js", "console.css"]) {
   writeFileSync(join(out, `${name}.gz`), gzipSync(readFileSync(join(out, name)), { level: 9 }));
 }
+copyFileSync(join(root, "../examples/products.csv"), join(out, "products.csv"));
 const licence = (name) => `${name}\n\n${readFileSync(join(root, "node_modules", name, "LICENSE"), "utf8")}`;
 writeFileSync(join(out, "licenses.txt"), ["preact", "uplot"].map(licence).join("\n\n"));

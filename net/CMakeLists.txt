@@ -31,10 +31,15 @@ troupe_library(transport FOLDERS transport LINKS troupe::config troupe::tls Boos
 
 troupe_library(json FOLDERS json LINKS troupe::command troupe::config Boost::json absl::strings)
 
+# Readers of tables, workbooks, JSON records, dumps and directories, for POST /v1/import and the command line.
+troupe_library(import FOLDERS import
+  LINKS troupe::files troupe::json absl::flat_hash_map absl::str_format absl::strings ${ARCHIVE_LIBRARY} ${CSV_LIBRARY}
+  ${EXPAT_LIBRARY} ZLIB::ZLIB)
+
 troupe_library(secrets FOLDERS secrets LINKS troupe::command OpenSSL::Crypto ${ARGON2_LIBRARY})
 
 set(gateway_sources http/gateway.cpp http/metrics.cpp)
-set(mount_sources rest/monitoring_port.cpp rest/mount.cpp)
+set(mount_sources rest/import_runner.cpp rest/monitoring_port.cpp rest/mount.cpp)
 file(GLOB http_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} http/*.cpp)
 file(GLOB rest_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} rest/*.cpp)
 list(REMOVE_ITEM http_sources ${gateway_sources})
@@ -44,7 +49,7 @@ troupe_library(http SOURCES ${http_sources} LINKS troupe::json troupe::transport
 
 troupe_library(rest
   SOURCES ${rest_sources} ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp ${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp
-  LINKS troupe::http troupe::secrets OpenSSL::Crypto)
+  LINKS troupe::http troupe::import troupe::secrets OpenSSL::Crypto)
 add_dependencies(troupe_rest troupe_console)
 
 troupe_library(frontend FOLDERS frontend

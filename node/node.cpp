@@ -115,6 +115,7 @@ net::api_options options_of_routes(const config::node_config& config) {
   if (config.embedding.provider == embedding_provider::client)
     o.vector_dimension = config.embedding.dimension;
   o.vectors_by_direction = config.embedding.metric == vector_metric::cosine;
+  o.import_bytes_max = l.requests_in_flight_bytes / 2;
   o.search_on = true;
   o.review = reviewer_of(config.search);
   o.default_syntax = config.search.default_syntax;
@@ -384,6 +385,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
   gateway_options.tls = tls.http;
   auto routes = options_of_routes(config);
   routes.memory_room = [memory] { return memory->transient_room(); };
+  routes.memory_fits = [memory](std::size_t bytes) { return memory->fits(bytes); };
   auto loop =
       std::make_shared<net::event_loop>(options_of_frontend(config, cluster, memory, *registry), registry);
   const auto gateway = loop->serve<net::http_gateway>(gateway_options);

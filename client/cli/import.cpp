@@ -1,4 +1,4 @@
-// troupe import FILE: checks a file or a directory to its end, then writes it. client/import/ reads them.
+// troupe import FILE: checks a file or a directory to its end, then writes it. net/import/ reads them.
 
 #include "client/cli/collections.hpp"
 #include "client/cli/import_etcd.hpp"
@@ -8,8 +8,8 @@
 #include "client/cli/progress.hpp"
 #include "client/cli/text_input.hpp"
 #include "client/cli/vector_check.hpp"
-#include "client/import/summary.hpp"
 #include "config/limit_settings.hpp"
+#include "net/import/summary.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -219,12 +219,12 @@ std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_flags& f
                        "write nothing: check the input, and show its format and first records"),
       command
           .add_option("--type", flags.types,
-                      "text, boolean, number, decimal-comma, date, date-dmy or date-mdy;\n"
+                      "text, boolean, number, decimal-comma, date, date-dmy, date-mdy or list;\n"
                       "may be repeated; the column * means all others")
           ->type_name("COLUMN=TYPE")
           ->allow_extra_args(false),
       command.add_option("--format", flags.format, "format of FILE; detected by default")
-          ->type_name("{csv,tsv,json,jsonl,dump,directory}"),
+          ->type_name("{csv,tsv,xlsx,json,jsonl,dump,directory}"),
       command
           .add_option("--delimiter", flags.delimiter,
                       "cell delimiter: a character, or tab; detected by default")
@@ -238,6 +238,16 @@ std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_flags& f
           ->delimiter(',')
           ->allow_extra_args(false)
           ->excludes("--header-line"),
+      command
+          .add_option("--sheet", reading.sheet,
+                      "sheet of a workbook, by name or number; by default the first")
+          ->type_name("NAME")
+          ->check(not_empty),
+      command
+          .add_option("--records", reading.records,
+                      "array of a JSON file that holds the records, such as data.items")
+          ->type_name("PATH")
+          ->check(not_empty),
   };
 }
 
@@ -246,7 +256,8 @@ std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_flags& f
 void add_import_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
   auto* command = add_command(app, "import",
                               "import a file, a directory, another cluster or etcd\n"
-                              "A file is CSV, TSV, JSON, JSON Lines, or the output of scan --json.\n"
+                              "A file is CSV, TSV, an Excel workbook, JSON, JSON Lines, or the output of\n"
+                              "scan --json. It may be compressed.\n"
                               "Each text file of a directory becomes one value.");
   auto* file = command->add_option("FILE", o.file, "standard input if it is -, or missing and piped in");
   file->check(not_empty);

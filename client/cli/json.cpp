@@ -2,7 +2,6 @@
 
 #include "command/codec.hpp"
 #include "command/limits.hpp"
-#include "command/vectors.hpp"
 #include "net/json/documents.hpp"
 #include "net/json/json.hpp"
 #include "net/json/search_call.hpp"
@@ -57,121 +56,6 @@ command_result applied(revision_t revision) {
   return r;
 }
 
-/// The members of a line that `troupe scan --json` printed; those that the line lacks are null.
-struct scan_line {
-  const net::json_node* key = nullptr;
-  const net::json_node* value = nullptr;
-  const net::json_node* media_type = nullptr;
-  const net::json_node* mod_revision = nullptr;
-  const net::json_node* exact = nullptr;
-  const net::json_node* ttl_ms = nullptr;
-  const net::json_node* lease = nullptr;
-  const net::json_node* vector = nullptr;
-  const net::json_node* further_vectors = nullptr;
-  bool vector_superseded = false;
-};
-
-/// nullopt for a line that has other members, or lacks some: it was written by hand.
-std::optional<scan_line> read_scan_line(const net::json_node& line) {
-  scan_line found;
-  for (std::size_t i = 0; i < line.names.size(); ++i) {
-    const auto& name = line.names[i];
-    const auto* member = &line.children[i];
-    if (name == "key")
-      found.key = member;
-    else if (name == "value")
-      found.value = member;
-    else if (name == "media_type")
-      found.media_type = member;
-    else if (name == "mod_revision")
-      found.mod_revision = member;
-    else if (name == "exact")
-      found.exact = member;
-    else if (name == "ttl_ms")
-      found.ttl_ms = member;
-    else if (name == "lease")
-      found.lease = member;
-    else if (name == "vector")
-      found.vector = member;
-    else if (name == "further_vectors")
-      found.further_vectors = member;
-    else if (name == "vector_superseded")
-      found.vector_superseded = member->truth;
-    else if (name != "create_revision" && name != "version" && name != "vector_source")
-      return std::nullopt;
-  }
-  if (!found.key || !found.value || !found.media_type || !found.mod_revision) return std::nullopt;
-  return found;
-}
-
-/// Parses JSON text as the member "value" of a line.
-std::optional<net::json_node> read_value(std::string_view text) {
-  auto line = net::read_json("{\"value\":" + std::string{text} + "}", net::json_depth_any);
-  if (!line || line->children.size() != 1) return std::nullopt;
-  return std::move(line->children.front());
-}
-
-/// The JSON text of a parsed value. It has no blanks between its tokens.
-std::string compact_json(const net::json_node& value) {
-  if (value.type == media_type::json) return net::compact_json(value.text);
-  if (value.type == media_type::bytes) return value.text;
-  std::string text;
-  net::append_json_string(text, value.text);
-  return text;
-}
-
-/// Nothing if the line has two ends, or one that is out of range.
-std::optional<key_end> end_in(const scan_line& line) {
-  if (!line.ttl_ms && !line.lease) return key_end{};
-  if (line.ttl_ms && line.lease) return std::nullopt;
-  const auto number = net::parse_u64((line.lease ? line.lease : line.ttl_ms)->text);
-  if (line.lease && number > 0u && number <= limits::lease_id_max) return key_end::with(lease_id{*number});
-  if (line.lease || !number || *number > limits::ttl_ms_max) return std::nullopt;
-  return key_end::after(std::max<std::int64_t>(1, static_cast<std::int64_t>(*number)));
-}
-
-/// The put that stores again what `troupe scan --json` has read, byte for byte.
-result<put_operation> put_again(const scan_line& line) {
-  const auto bad = [](const char* why) { return failure{failure_kind::invalid, why}; };
-  auto key = net::read_json_bytes(*line.key);
-  if (!key) return bad("\"key\" must be a string, or an object with only \"base64\"");
-  const auto end = end_in(line);
-  if (!end) return bad("\"ttl_ms\" must be a TTL of up to ten years, or \"lease\" a lease id");
-  for (const auto type : {media_type::bytes, media_type::text, media_type::json}) {
-    if (line.media_type->text != net::media_type_name(type)) continue;
-    const auto& value = *line.value;
-    if (value.type != media_type::bytes && value.type != type && type != media_type::json)
-      return bad("\"media_type\" does not match the value");
-    auto text = type == media_type::json ? compact_json(value) : value.text;
-    // Somebody may have changed the value since it was printed: then "exact" is out of date.
-    if (line.exact && type == media_type::json)
-      if (auto exact = read_value(line.exact->text);
-          exact && exact->type == value.type && compact_json(*exact) == text)
-        text = line.exact->text;
-    return put_operation{*std::move(key), blob{text}, type, *end};
-  }
-  return bad("\"media_type\" must be text/plain, application/json or application/octet-stream");
-}
-
-/// Precondition: the line has a vector.
-result<put_embedding_operation> embed_again(const scan_line& line, std::string key) {
-  const failure bad{failure_kind::invalid,
-                    "\"vector\" is an array of numbers or null, and \"further_vectors\" has up to " +
-                        std::to_string(limits::passages_max - 1) + " arrays of the same length"};
-  if (line.vector->tag != net::json_node::kind::vector) return bad;
-  passage_vectors all{{{}}, line.vector->numbers};
-  if (line.further_vectors) {
-    const auto& rows = *line.further_vectors;
-    if (rows.tag != net::json_node::kind::array || rows.children.size() >= limits::passages_max) return bad;
-    for (const auto& row : rows.children) {
-      if (row.numbers.size() != line.vector->numbers.size()) return bad;
-      all.passages.emplace_back();
-      all.vectors.insert(all.vectors.end(), row.numbers.begin(), row.numbers.end());
-    }
-  }
-  return put_embedding_operation{std::move(key), {}, {}, embedding_outcome::embedded, encode_vectors(all)};
-}
-
 } // namespace
 
 result<transaction> transaction_from_json(std::string_view body) {
@@ -179,25 +63,9 @@ result<transaction> transaction_from_json(std::string_view body) {
 }
 
 result<line_write> operations_from_line(std::string_view line) {
-  const auto parsed = net::read_json(line, net::json_depth_any);
-  if (!parsed) return failure{failure_kind::invalid, parsed.error().detail};
-  if (parsed->names.size() == 1 && parsed->names.front() == "delete")
-    if (auto key = net::read_json_bytes(parsed->children.front()))
-      return line_write{{delete_operation{*std::move(key)}}};
-  if (const auto scanned = read_scan_line(*parsed)) {
-    auto put = put_again(*scanned);
-    if (!put) return put.error();
-    if (!scanned->vector || scanned->vector->tag == net::json_node::kind::null)
-      return line_write{{*std::move(put)}, scanned->vector_superseded};
-    auto embedding = embed_again(*scanned, put->key);
-    if (!embedding) return embedding.error();
-    return line_write{{*std::move(put), *std::move(embedding)}};
-  }
-  auto write = read_write(net::read_bulk, "{\"items\":[" + std::string{line} + "]}");
-  if (write) return line_write{std::move(write->success)};
-  constexpr std::string_view place = "items[0]: ";
-  const auto& detail = write.error().detail;
-  return failure{failure_kind::invalid, detail.substr(detail.starts_with(place) ? place.size() : 0)};
+  auto read = net::read_dump_line(line);
+  if (!read) return invalid_json(read.error());
+  return *std::move(read);
 }
 
 bool is_blank(std::string_view line) {
@@ -312,21 +180,7 @@ std::string scan_item_json(const key_value& item, bool keys_only, const item_end
     return as_line(net::json_object([&](net::json_writer& out) {
       out.add("key", net::json_bytes{item.key}).add("mod_revision", item.mod_revision.value);
     }));
-  const auto text = item.value.view();
-  if (item.type != media_type::json || !net::check_json(text, net::json_depth_any))
-    return as_line(net::value_document(item, end, vectors));
-  const auto value = read_value(text);
-  if (!value) {
-    // An object like {"base64":"?"}. As base64 itself it can be read again.
-    auto encoded = item;
-    encoded.value =
-        blob{net::json_object([&](net::json_writer& out) { out.add("base64", net::to_base64(text)); })};
-    return as_line(net::value_document(encoded, end, vectors));
-  }
-  return as_line(net::json_object([&](net::json_writer& out) {
-    net::add_item(out, item, false, end, vectors);
-    if (value->type == media_type::bytes || compact_json(*value) != text) out.add("exact", text);
-  }));
+  return as_line(net::dump_line_document(item, end, vectors));
 }
 
 std::string count_json(std::uint64_t count, revision_t revision) {

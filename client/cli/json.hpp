@@ -4,6 +4,7 @@
 // the same code (net/json/), so that both always agree.
 
 #include "client/client.hpp"
+#include "net/json/dump_line.hpp"
 #include "net/json/search_call.hpp"
 
 #include <optional>
@@ -17,12 +18,8 @@ namespace troupe::client {
 result<transaction> transaction_from_json(std::string_view body);
 /// Parses the body of POST /v1/bulk.
 result<transaction> bulk_from_json(std::string_view text);
-struct line_write {
-  std::vector<operation> operations;
-  bool vector_superseded = false; ///< the scan that printed the line could not read the vector
-};
-/// Parses one JSON line: {"key":..,"value":..} puts, perhaps with a vector; {"delete":"key"} deletes; a line
-/// of scan_item_json() puts the same bytes with the same media type, expiry and vectors.
+using net::line_write;
+/// As net::read_dump_line().
 result<line_write> operations_from_line(std::string_view line);
 /// Whether a line has nothing but blanks.
 bool is_blank(std::string_view line);

@@ -1,10 +1,6 @@
 #include "client/cli/vector_check.hpp"
 
-#include "command/key_ranges.hpp"
-#include "command/vectors.hpp"
-
-#include <span>
-#include <string>
+#include "net/json/dump_line.hpp"
 
 namespace troupe::client {
 
@@ -24,17 +20,8 @@ result<void> vector_check::check_one(const put_embedding_operation& embedding) {
     model_ = status ? status->search : search_status{};
   }
   if (model_->client_dimension == 0) return {};
-  const auto refused = [&](const error& why) {
-    return failure{failure_kind::invalid, "key " + quoted_key(embedding.key) + ": " + why.detail};
-  };
-  const auto dimension = dimension_of(embedding.vectors.view());
-  const auto decoded = decode_vectors(embedding.vectors.view(), dimension);
-  if (!decoded) return refused(decoded.error());
-  for (std::span rest{decoded->vectors}; !rest.empty(); rest = rest.subspan(dimension))
-    if (const auto fits =
-            check_client_vector(rest.first(dimension), model_->client_dimension, model_->by_direction);
-        !fits)
-      return refused(fits.error());
+  const auto fits = net::check_client_vectors(embedding, model_->client_dimension, model_->by_direction);
+  if (!fits) return failure{failure_kind::invalid, fits.error().detail};
   return {};
 }
 

@@ -4,7 +4,7 @@
 
 #include "client/import/grpc_channel.hpp"
 #include "client/import/key_spool.hpp"
-#include "client/import/source.hpp"
+#include "net/import/source.hpp"
 
 #include <cstdint>
 #include <string>
@@ -21,7 +21,7 @@ struct etcd_options {
 
 struct etcd_lease {
   std::int64_t id = 0;
-  std::int64_t ttl_seconds = 0; ///< as granted
+  std::int64_t ttl_seconds = 0;         ///< as granted
   std::vector<key_spool::place> keys{}; ///< in etcd_copy::leased
 };
 

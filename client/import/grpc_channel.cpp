@@ -1,7 +1,7 @@
 #include "client/import/grpc_channel.hpp"
 
 #include "base/bundle.hpp"
-#include "client/import/fields.hpp"
+#include "net/import/fields.hpp"
 #include "net/json/text.hpp"
 
 #include <absl/strings/ascii.h>

@@ -20,7 +20,8 @@ using duration_buckets = std::map<double, std::uint64_t>;
 /// Watches, streams and locks wait on purpose, and the others come from probes and from the page that shows
 /// the samples.
 bool is_plotted(const prometheus::ClientMetric& metric) {
-  constexpr std::array<std::string_view, 5> left_out{"watch", "cluster", "health", "metrics", "docs"};
+  constexpr std::array<std::string_view, 6> left_out{"watch",  "import",  "cluster",
+                                                     "health", "metrics", "docs"};
   return std::ranges::none_of(metric.label, [&](const auto& label) {
     if (label.name == "method") return label.value == "waiting";
     return label.name == "route" && std::ranges::count(left_out, label.value) != 0;

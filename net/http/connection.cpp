@@ -120,6 +120,7 @@ bool http_connection::parse_some() {
     parser_.emplace(shared_.budget->memory, host_);
     parser_->header_limit(static_cast<std::uint32_t>(limits.header_bytes_max));
     parser_->body_limit(limits.body_bytes_max);
+    if (!shared_.uploads.path.empty()) parser_->expect_uploads(shared_.uploads);
     header_bytes_ = 0;
     if (!surplus()) read_deadline_ = parsing_since_ + limits.header_timeout;
   }
@@ -143,7 +144,11 @@ bool http_connection::parse_some() {
     refuse_surplus();
     return false;
   }
-  if (!header_was_done) on_header();
+  if (!header_was_done && parser_->is_upload() && !parser_->is_done()) {
+    ask_for_admission();
+    return !read_ended_;
+  }
+  if (!header_was_done) expect_body();
   if (parser_->is_done()) {
     if (!its_turn()) return false;
     dispatch();
@@ -154,10 +159,10 @@ bool http_connection::parse_some() {
   return !more && !read_ended_;
 }
 
-void http_connection::on_header() {
+void http_connection::expect_body() {
   const auto length = parser_->content_length();
   read_deadline_ = parsing_since_ + allowance(shared_.limits.body_timeout, shared_.limits.slowest_pace,
-                                              length ? *length : shared_.limits.body_bytes_max);
+                                              length ? *length : body_bytes_max());
   if (!parser_->expects_continue() || parser_->is_done() || parser_->http10()) return;
   slot interim;
   interim.ready = true;
@@ -216,6 +221,10 @@ void http_connection::refuse_surplus() {
 
 void http_connection::refuse(http_response&& response) {
   ++shared_.counters.bad;
+  end_with(std::move(response));
+}
+
+void http_connection::end_with(http_response&& response) {
   slot last;
   last.resumed_event = resumed_event();
   if (parser_) last.cors_origin = parser_->cors_origin();
@@ -235,7 +244,7 @@ void http_connection::refuse_parse_error(error_code ec) {
                                                            std::to_string(shared_.limits.header_bytes_max) +
                                                            " bytes"));
   if (ec == http::error::body_limit) {
-    const auto limit = shared_.limits.body_bytes_max;
+    const auto limit = body_bytes_max();
     const auto length = parser_->declared_length();
     return refuse(problem(problems::too_large, length > 0 ? describe_excess("the body", length, limit)
                                                           : "the chunks of the body exceed the limit of " +

@@ -30,6 +30,7 @@ struct server_shared {
   std::string date_header;       ///< "Date: ...\r\n", updated by the sweep timer
   server_counters counters = {}; ///< without those of the listener
   http_hosts hosts = {};
+  upload_route uploads = {};
   bool draining = false;
 };
 
@@ -40,6 +41,9 @@ public:
   /// A connection beyond the limit refuses its first request, and closes.
   void start() override;
   void complete(std::uint64_t sequence, http_response&& response);
+  // As those of http_server.
+  void admit(std::shared_ptr<const void> share);
+  void turn_away(http_response&& response);
   /// As http_server::begin_stream.
   bool begin_stream(std::uint64_t sequence, http_response&& first, std::uint64_t id,
                     http_stream_handler& writer);
@@ -90,7 +94,12 @@ private:
   void parse();
   /// Runs one step of the parser. False when it needs more bytes or reading has ended.
   bool parse_some();
-  void on_header();
+  /// Of the request that is being read.
+  std::size_t body_bytes_max() const {
+    return parser_->is_upload() ? shared_.uploads.bytes_max : shared_.limits.body_bytes_max;
+  }
+  void expect_body();
+  void ask_for_admission();
   /// Whether a whole request has been read, and waits for the responses to earlier ones.
   bool request_waits() const { return parser_ && parser_->is_done(); }
   /// Whether such a request may start.
@@ -103,6 +112,8 @@ private:
   void refuse_surplus();
   /// Answers a request that cannot be parsed, and reads no more: the start of the next request is unknown.
   void refuse(http_response&& response);
+  /// The same, without counting it as bad.
+  void end_with(http_response&& response);
   void refuse_parse_error(error_code ec);
   /// A slot leaves the pipeline only after its response is complete, so this one is still there.
   slot& slot_of(std::uint64_t sequence) {
@@ -127,7 +138,8 @@ private:
   bool streaming() const { return !pipeline_.empty() && pipeline_.front().begun; }
   /// Whether another request may be read.
   bool has_room() const {
-    return !streaming() && !request_waits() && pipeline_.size() < shared_.limits.pipeline_max &&
+    return !streaming() && !request_waits() && !awaits_admission_ &&
+           pipeline_.size() < shared_.limits.pipeline_max &&
            unwritten_bytes_ < shared_.limits.unwritten_bytes_max;
   }
   void count_unwritten(std::size_t bytes);
@@ -161,7 +173,8 @@ private:
   bool reading_ = false;
   bool paused_ = false; ///< reading waits until has_room()
   bool parsing_ = false;
-  bool read_ended_ = false; ///< by the peer, by an error, by "Connection: close" or by drain()
+  bool awaits_admission_ = false; ///< the header of an upload has been read
+  bool read_ended_ = false;       ///< by the peer, by an error, by "Connection: close" or by drain()
   bool writing_ = false;
   bool ends_after_stream_ = false; ///< the end of the connection is the end of the stream
   bool watching_ = false;          ///< for the end of the client, without reading

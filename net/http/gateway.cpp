@@ -14,8 +14,15 @@ result<void> http_gateway::listen() {
   if (!bound) return bound.error();
   server_ = std::move(*bound);
   server_->set_hosts(hosts_);
+  server_->take_uploads(upload_path_, upload_bytes_max_);
   options_.port = server_->port(); // a restart listens on the same port
   return guest_routes_ ? listen_for_guests() : result<void>{};
+}
+
+void http_gateway::take_uploads(std::string path, std::size_t bytes_max) {
+  upload_path_ = std::move(path);
+  upload_bytes_max_ = bytes_max;
+  server_->take_uploads(upload_path_, upload_bytes_max_);
 }
 
 result<void> http_gateway::serve_guests(std::shared_ptr<http_mount> routes) {
@@ -51,6 +58,8 @@ void http_gateway::start() {
 void http_gateway::drain() {
   server_->drain();
   if (guest_server_) guest_server_->drain();
+  for (const auto& routes : mounts_)
+    routes->drain();
 }
 
 void http_gateway::update_metrics() {
@@ -97,6 +106,18 @@ void http_gateway::on_request(http_request&& request, request_token token) {
       return pass_to(*routes, std::move(request), exchange);
     }
   respond(exchange, problem(problems::no_such_route, "nothing is mounted at this path"));
+}
+
+void http_gateway::on_upload(const http_request& header, std::uint64_t length, connection_id from) {
+  http_exchange exchange{{from}, header.method, route_family::unknown, false, frontend::clock::now()};
+  for (const auto& routes : mounts_)
+    if (routes->serves(header)) return routes->on_upload(header, length, exchange);
+  turn_away(exchange, problem(problems::no_such_route, "nothing is mounted at this path"));
+}
+
+void http_gateway::turn_away(const http_exchange& upload, http_response&& response) {
+  count(upload, response, {});
+  server_->turn_away(upload.token.connection, std::move(response));
 }
 
 void http_gateway::pass_to(http_mount& routes, http_request&& request, const http_exchange& exchange) {

@@ -42,10 +42,14 @@ public:
   /// Otherwise the request has passed check_request(). Call http_gateway::respond() or begin_stream() exactly
   /// once, now or later, even if the client has gone.
   virtual void on_request(http_request&& request, const http_exchange& exchange) = 0;
+  /// After http_gateway::take_uploads(). Call http_gateway::admit() or turn_away() once, now or later.
+  virtual void on_upload(const http_request& /*header*/, std::uint64_t /*length*/,
+                         const http_exchange& /*exchange*/) {}
   /// As in http_handler.
   virtual std::optional<std::uint64_t> resumed_event(const http_request&) const { return std::nullopt; }
   // As in protocol; not for the routes of guests.
   virtual void start() {}
+  virtual void drain() {}
   virtual void close() {}
 };
 
@@ -61,6 +65,9 @@ public:
   /// Before the loop runs.
   void mount(std::shared_ptr<http_mount> routes) { mounts_.insert(mounts_.begin(), std::move(routes)); }
 
+  /// Before the loop runs. As http_server::take_uploads(); the mount that serves the path is asked.
+  void take_uploads(std::string path, std::size_t bytes_max);
+
   /// Before the loop runs. Guests are connections that came to the port of another protocol, and speak
   /// HTTP/1.1. They have the limits, checks and metrics of this port, but `routes` gets all their requests.
   result<void> serve_guests(std::shared_ptr<http_mount> routes);
@@ -72,6 +79,11 @@ public:
   /// As http_server::begin_stream(). Go on with server().stream() and end_stream().
   bool begin_stream(const http_exchange& exchange, http_response&& first, http_stream_handler& writer,
                     std::uint64_t id);
+  // As those of http_server.
+  void admit(const http_exchange& upload, std::shared_ptr<const void> share) {
+    server_->admit(upload.token.connection, std::move(share));
+  }
+  void turn_away(const http_exchange& upload, http_response&& response);
   http_server& server(const http_exchange& exchange = {}) {
     return exchange.guest ? *guest_server_ : *server_;
   }
@@ -96,6 +108,7 @@ private:
   };
 
   void on_request(http_request&& request, request_token token) override;
+  void on_upload(const http_request& header, std::uint64_t length, connection_id from) override;
   std::optional<std::uint64_t> resumed_event(const http_request& request) const override;
   std::string_view common_headers() override;
 
@@ -108,6 +121,8 @@ private:
   http_hosts hosts_{options_.hosts};
   http_hosts announced_hosts_{options_.hosts}; ///< belongs to the thread that calls set_members()
   std::string cluster_header_;                 ///< empty until the id is known
+  std::string upload_path_;
+  std::size_t upload_bytes_max_ = 0;
   http_metrics metrics_;
   std::vector<std::shared_ptr<http_mount>> mounts_;
   std::shared_ptr<http_mount> guest_routes_;

@@ -66,8 +66,9 @@ struct http_request {
   bool length_known = false;          ///< has a Content-Length or chunks; otherwise there is no body
   bool repeated_header = false;       ///< a header occurs more than once that must not
   http_sender sender = http_sender::own;
-  std::optional<std::string> foreign; ///< the Host or Origin that decided about `sender`
-  std::string body;                   ///< at most server_limits::body_bytes_max
+  std::optional<std::string> foreign;       ///< the Host or Origin that decided about `sender`
+  std::string body;                         ///< at most server_limits::body_bytes_max, unless it is an upload
+  std::shared_ptr<const void> upload_share; ///< see http_server::admit()
 };
 
 /// The body of a response: text, text or a stored value that is shared and not copied, or static bytes.

@@ -9,9 +9,9 @@
 namespace troupe::net {
 
 /// For the log of slow requests. Health probes are never slow: they wait for a leader, and the log says
-/// already that there is none. Nor are watches, which wait for a change.
+/// already that there is none. Nor are watches, which wait for a change, and imports.
 constexpr bool may_be_slow(route_family family) {
-  return family != route_family::health && family != route_family::watch;
+  return family != route_family::health && family != route_family::watch && family != route_family::imports;
 }
 
 class http_metrics {

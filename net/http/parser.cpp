@@ -21,6 +21,12 @@ void request_parser::refuse(error_code& ec, const problem_kind& kind, std::strin
   ec = boost::beast::http::error::bad_field;
 }
 
+void request_parser::admit(std::shared_ptr<const void> share) {
+  request_.upload_share = std::move(share);
+  request_.body.reserve(static_cast<std::size_t>(declared_length_));
+  eager(true);
+}
+
 void request_parser::join(std::optional<std::string>& header, string_view value) {
   if (header)
     header->append(", ").append(value.data(), value.size());
@@ -60,6 +66,12 @@ void request_parser::on_request_impl(verb method, string_view name, string_view 
   options_ = method == verb::options;
   request_.method = method_named({name.data(), name.size()});
   request_.target = std::string{target.data(), target.size()};
+  if (method == verb::post && uploads_ != nullptr &&
+      std::string_view{request_.target}.substr(0, request_.target.find('?')) == uploads_->path) {
+    is_upload_ = true;
+    body_limit(uploads_->bytes_max);
+    eager(false);
+  }
   if (target.starts_with('/')) return;
   if (const auto host = authority_of(request_.target); !host.empty()) set_host(host);
 }
@@ -121,14 +133,22 @@ void request_parser::on_header_impl(error_code& ec) {
 }
 
 void request_parser::on_body_init_impl(const boost::optional<std::uint64_t>& length, error_code&) {
-  if (length)
+  if (length && !is_upload_)
     request_.body.reserve(static_cast<std::size_t>(std::min<std::uint64_t>(*length, body_reserve_max)));
 }
 
 void request_parser::append_body(string_view bytes, error_code& ec) {
-  if (!budget_.reserve(bytes.size(), charge_))
+  if (is_upload_) {
+    // can_process() asks for three more copies, and what is uploaded will need at least one.
+    const auto size = request_.body.size() + bytes.size();
+    if (size > memory_budget::large_request && budget_.can_process && !budget_.can_process(size / 3))
+      return refuse(ec, problems::overloaded,
+                    "this node has too little free memory for the body; nothing was applied");
+  } else if (budget_.reserve(bytes.size(), charge_)) {
+    charge_ += bytes.size();
+  } else {
     return refuse(ec, problems::overloaded, "too many large requests at once; nothing was applied");
-  charge_ += bytes.size();
+  }
   request_.body.append(bytes.data(), bytes.size());
 }
 

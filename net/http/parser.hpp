@@ -13,12 +13,23 @@
 
 namespace troupe::net {
 
+/// POST requests to this path have large bodies, which are read only when the handler has admitted them.
+struct upload_route {
+  std::string path; ///< empty: there is none
+  std::size_t bytes_max = 0;
+};
+
 /// Reads one request. refusal() tells which rule of this server a request breaks that is valid HTTP.
 class request_parser : public boost::beast::http::basic_parser<true> {
 public:
   /// Both must outlive the parser. `host` belongs to the connection.
   request_parser(memory_budget& budget, requested_host& host) : budget_(budget), host_(host) { eager(true); }
   ~request_parser() override { budget_.used -= charge_; }
+
+  /// `route` must outlive the parser. After the header of an upload, put() stops until admit() is called.
+  void expect_uploads(const upload_route& route) { uploads_ = &route; }
+  bool is_upload() const { return is_upload_; }
+  void admit(std::shared_ptr<const void> share);
 
   http_request& request() { return request_; }
   const http_request& request() const { return request_; }
@@ -62,6 +73,8 @@ private:
 
   memory_budget& budget_;
   requested_host& host_;
+  const upload_route* uploads_ = nullptr;
+  bool is_upload_ = false;
   http_request request_;
   std::size_t charge_ = 0;
   std::uint64_t declared_length_ = 0;

@@ -13,6 +13,7 @@ inline constexpr problem_kind bad_key{400, "bad-key", "The key is invalid"};
 inline constexpr problem_kind malformed_json{400, "malformed-json", "The body is not valid JSON"};
 inline constexpr problem_kind not_utf8{400, "not-utf8", "The text is not valid UTF-8"};
 inline constexpr problem_kind bad_body{400, "bad-body", "The request body is invalid"};
+inline constexpr problem_kind bad_file{400, "bad-file", "The file cannot be imported"};
 inline constexpr problem_kind bad_search{400, "bad-search", "The search request is invalid"};
 inline constexpr problem_kind search_off{400, "search-off", "The index is disabled on this node"};
 inline constexpr problem_kind unauthenticated{401, "unauthenticated", "The request has no valid token"};
@@ -46,6 +47,7 @@ inline constexpr problem_kind idempotency_conflict{422, "idempotency-conflict",
                                                    "The idempotency key was used for another request"};
 inline constexpr problem_kind too_many_guesses{429, "too-many-guesses", "Too many logins have failed"};
 inline constexpr problem_kind internal{500, "internal", "Internal error"};
+inline constexpr problem_kind import_incomplete{500, "import-incomplete", "The import stopped midway"};
 inline constexpr problem_kind no_leader{503, "no-leader", "The cluster has no leader at the moment"};
 inline constexpr problem_kind stopping{503, "stopping", "The node is stopping"};
 inline constexpr problem_kind disk_full{503, "disk-full", "The node has no space for writes"};

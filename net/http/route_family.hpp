@@ -24,14 +24,15 @@ enum class route_family : std::uint8_t {
   metrics,
   docs,
   etcd,
+  imports,
   unknown
 };
-inline constexpr std::size_t route_families = 15;
+inline constexpr std::size_t route_families = 16;
 
 constexpr std::string_view to_string(route_family family) {
   constexpr std::array<std::string_view, route_families> names{
       "kv",       "range",  "bulk",   "txn",     "leases", "search", "watch",  "cluster",
-      "snapshot", "access", "health", "metrics", "docs",   "etcd",   "unknown"};
+      "snapshot", "access", "health", "metrics", "docs",   "etcd",   "import", "unknown"};
   return names[static_cast<std::size_t>(family)];
 }
 

@@ -82,6 +82,18 @@ void http_server::set_hosts(http_hosts hosts) {
   impl_->port->for_each([](connection& each) { static_cast<http_connection&>(each).update_host(); });
 }
 
+void http_server::take_uploads(std::string path, std::size_t bytes_max) {
+  impl_->shared.uploads = {std::move(path), bytes_max};
+}
+
+void http_server::admit(connection_id upload, std::shared_ptr<const void> share) {
+  if (auto* open = impl_->find({upload})) open->admit(std::move(share));
+}
+
+void http_server::turn_away(connection_id upload, http_response&& response) {
+  if (auto* open = impl_->find({upload})) open->turn_away(std::move(response));
+}
+
 void http_server::complete(request_token token, http_response&& response) {
   if (auto* open = impl_->answered(token)) open->complete(token.sequence, std::move(response));
 }

@@ -65,6 +65,9 @@ public:
   /// The handler must call complete(token, ...) or begin_stream(token, ...) exactly once, during this call or
   /// later, even if the connection has ended. Of one connection, only GET and HEAD are open at the same time.
   virtual void on_request(http_request&& request, request_token token) = 0;
+  /// The header of an upload has been read. The handler must call admit() or turn_away(), during this call or
+  /// later. `length`: 0 if it is not known.
+  virtual void on_upload(const http_request& /*header*/, std::uint64_t /*length*/, connection_id /*from*/) {}
   /// The last event that the client has, if the request resumes a stream of server-sent events. Temporary
   /// refusals of such a request are sent as net/http/reconnection.hpp says. Sees no body.
   virtual std::optional<std::uint64_t> resumed_event(const http_request&) const { return std::nullopt; }
@@ -101,6 +104,14 @@ public:
   void start();
   /// Sets the names of this node, which decide about http_request::sender from now on.
   void set_hosts(http_hosts hosts);
+  /// POST requests to this path are uploads: the handler is asked before their bodies are read. These do not
+  /// count in the node_budget, so the handler has to bound their sum.
+  void take_uploads(std::string path, std::size_t bytes_max);
+  /// Reads the body; on_request() follows. `share` lives as long as the request, also if it is never
+  /// complete.
+  void admit(connection_id upload, std::shared_ptr<const void> share);
+  /// Sends the response instead, and closes the connection.
+  void turn_away(connection_id upload, http_response&& response);
   /// Sends the response to one request. Responses of one connection that are completed in the same turn of
   /// the event loop are written together.
   void complete(request_token token, http_response&& response);

@@ -128,7 +128,8 @@ result<http_target> parse_target(std::string_view text) {
   for (auto segment : parsed->encoded_segments())
     target.segments.push_back(segment.decode());
   for (auto parameter : parsed->params())
-    target.parameters.emplace_back(parameter.key, parameter.value);
+    if (!parameter.key.empty() || parameter.has_value) // not of "/a?" or "/a?b=1&"
+      target.parameters.emplace_back(parameter.key, parameter.value);
   return target;
 }
 

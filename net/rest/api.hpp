@@ -44,7 +44,13 @@ struct api_options : json_options {
   std::function<std::string(std::int64_t after_ms)> recent_metrics = {};
   /// The bytes that parsing one body may take.
   std::function<std::size_t()> memory_room = [] { return SIZE_MAX; };
+  /// Of the body of POST /v1/import. The bodies of all imports together may have twice as many.
+  std::size_t import_bytes_max = config::default_limits.requests_in_flight_bytes / 2;
+  /// Whether so many more bytes fit into the memory. Any thread may call it.
+  std::function<bool(std::size_t)> memory_fits = [](std::size_t) { return true; };
 };
+
+struct import_call; // net/rest/import_call.hpp
 
 using password_request = std::variant<login_request, password_change>;
 
@@ -59,6 +65,8 @@ struct http_call {
   std::unique_ptr<password_request> password = nullptr;
   /// From the header Authorization, unless a route that is open to everybody asks as the node itself.
   credentials from = {};
+  /// In place of `body`: an import makes many requests, on a thread of its own.
+  std::shared_ptr<import_call> file = nullptr;
 };
 
 struct translation {

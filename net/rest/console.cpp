@@ -14,6 +14,7 @@
 TROUPE_DECLARE_EMBEDDED(console_page);
 TROUPE_DECLARE_EMBEDDED(console_icon);
 TROUPE_DECLARE_EMBEDDED(console_licenses);
+TROUPE_DECLARE_EMBEDDED(console_sample);
 TROUPE_DECLARE_EMBEDDED(console_js);
 TROUPE_DECLARE_EMBEDDED(console_js_gz);
 TROUPE_DECLARE_EMBEDDED(console_css);
@@ -58,6 +59,7 @@ parsed<http_call> get_console_file(route_request& request) {
       console_file{"", "text/html; charset=utf-8", TROUPE_EMBEDDED(console_page)},
       console_file{"icon.svg", "image/svg+xml", TROUPE_EMBEDDED(console_icon)},
       console_file{"licenses.txt", "text/plain; charset=utf-8", TROUPE_EMBEDDED(console_licenses)},
+      console_file{"products.csv", "text/csv; charset=utf-8", TROUPE_EMBEDDED(console_sample)},
       console_file{"console.js", "text/javascript; charset=utf-8", TROUPE_EMBEDDED(console_js),
                    TROUPE_EMBEDDED(console_js_gz)},
       console_file{"console.css", "text/css; charset=utf-8", TROUPE_EMBEDDED(console_css),

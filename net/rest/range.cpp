@@ -1,6 +1,7 @@
 // GET /v1/kv: pages of a range of keys, all at one revision, their number, or their directories.
 // DELETE /v1/kv: deletes a range at one revision.
 
+#include "base/ascii.hpp"
 #include "net/http/problems.hpp"
 #include "net/json/documents.hpp"
 #include "net/json/text.hpp"
@@ -19,6 +20,7 @@ using namespace api;
 
 /// Begins the cursor of a listing with a delimiter. Base64url has no dot.
 constexpr std::string_view directory_cursor_mark = "d.";
+constexpr std::string_view matches_cursor_mark = "c.";
 
 /// The keys that the parameters prefix, start, end and reverse select.
 struct requested_range {
@@ -49,6 +51,8 @@ parsed<void> continue_from(std::string_view text, requested_range& range, std::u
                            std::optional<revision_t>& at) {
   if (text.starts_with(directory_cursor_mark))
     return problem(problems::bad_parameter, "this cursor needs the delimiter and range of its first page");
+  if (text.starts_with(matches_cursor_mark))
+    return problem(problems::bad_parameter, "this cursor needs the parameter contains of its first page");
   auto cursor = read_cursor(text);
   if (!cursor) return problem(problems::bad_parameter, "this is not a valid cursor of a range");
   if (range.named && check != cursor->check)
@@ -85,24 +89,72 @@ struct range_answer {
   bool keys_only;
   bool reverse;
 
+  std::string cursor_after(const std::string& last, revision_t revision) const {
+    range_cursor next{revision, start, end, reverse, check};
+    if (reverse)
+      next.end = last;
+    else
+      next.start = last + '\0'; // the smallest key after it
+    return write_cursor(next);
+  }
+
   http_response render(const query_result& result) const {
     if (result.code != query_outcome::ok) return render_query_refused(result);
     std::optional<std::string> cursor;
-    if (result.more && !result.items.empty()) {
-      const auto& last = result.items.back().key;
-      range_cursor next{result.revision, start, end, reverse, check};
-      if (reverse)
-        next.end = last;
-      else
-        next.start = last + '\0'; // the smallest key after it
-      cursor = write_cursor(next);
-    }
+    if (result.more && !result.items.empty()) cursor = cursor_after(result.items.back().key, result.revision);
     return page_response(result, keys_only, [&](json_writer& out) {
       out.add("cursor", cursor);
       if (result.count) out.add("count", *result.count);
     });
   }
 };
+
+/// Of the keys on one page of a range, those that contain a text.
+struct matches_answer {
+  struct wanted {
+    range_answer page;
+    std::string part;
+    std::uint32_t limit;
+  };
+  std::unique_ptr<const wanted> asked;
+
+  http_response render(const query_result& result) const {
+    if (result.code != query_outcome::ok) return render_query_refused(result);
+    const auto& [page, part, limit] = *asked;
+    const auto is_same = [](char a, char b) { return ascii::to_lower(a) == ascii::to_lower(b); };
+    std::vector<std::size_t> found;
+    std::size_t read = 0;
+    for (; read < result.items.size() && found.size() < limit; ++read)
+      if (const auto& key = result.items[read].key;
+          std::search(key.begin(), key.end(), part.begin(), part.end(), is_same) != key.end())
+        found.push_back(read);
+    std::optional<std::string> cursor;
+    if (read > 0 && (result.more || read < result.items.size()))
+      cursor =
+          std::string{matches_cursor_mark} + page.cursor_after(result.items[read - 1].key, result.revision);
+    const bool keys_only = page.keys_only;
+    auto body = json_object([&](json_writer& out) {
+      out.objects("items", found, [&](std::size_t i) {
+        add_item(out, result.items[i], keys_only, result.end_of(i), result.vectors_of(i));
+      });
+      out.add("cursor", cursor).add("revision", result.revision.value);
+    });
+    return json_response(200, std::move(body), revision_header(result.revision));
+  }
+};
+
+/// Reads the largest page that the node allows, whatever the limit of matches is.
+parsed<http_call> get_matches(const route_request& request, range_query query, range_answer page,
+                              consistency mode) {
+  const std::string part{*request.target.parameter("contains")};
+  if (part.empty()) return problem(problems::bad_parameter, "contains must not be empty");
+  if (query.count != count_mode::none || request.target.parameter("delimiter"))
+    return problem(problems::bad_parameter, "contains cannot be combined with count or delimiter");
+  const auto limit = std::exchange(query.limit, request.options.range_limit_max);
+  return http_call{read_request{std::move(query), mode}, request.options.timeout_ms,
+                   matches_answer{std::make_unique<const matches_answer::wanted>(
+                       matches_answer::wanted{std::move(page), part, limit})}};
+}
 
 struct count_answer {
   http_response render(const query_result& result) const {
@@ -167,9 +219,9 @@ parsed<http_call> get_directories(const route_request& request, range_query page
 parsed<http_call> get_range(route_request& request) {
   const auto& target = request.target;
   // A single "key" selects another route (net/rest/api.cpp).
-  if (auto valid =
-          check_parameters(target, {"key", "prefix", "start", "end", "limit", "cursor", "keys_only",
-                                    "reverse", "count", "delimiter", "consistency", "revision", "vectors"});
+  if (auto valid = check_parameters(target, {"key", "prefix", "start", "end", "limit", "cursor", "keys_only",
+                                             "reverse", "count", "delimiter", "consistency", "revision",
+                                             "vectors", "contains"});
       !valid)
     return std::move(valid).response();
   auto range = read_range(target);
@@ -192,8 +244,12 @@ parsed<http_call> get_range(route_request& request) {
 
   auto check = range_check(range->start, range->end, range->reverse);
   const bool has_delimiter = target.parameter("delimiter").has_value();
-  if (const auto cursor = target.parameter("cursor"); cursor && !has_delimiter)
+  const bool has_part = target.parameter("contains").has_value();
+  if (auto cursor = target.parameter("cursor"); cursor && !has_delimiter) {
+    if (has_part && cursor->starts_with(matches_cursor_mark))
+      cursor->remove_prefix(matches_cursor_mark.size());
     if (auto valid = continue_from(*cursor, *range, check, *at); !valid) return std::move(valid).response();
+  }
 
   range_answer answer{range->start, range->end, check, *keys_only, range->reverse};
   range_query query;
@@ -206,6 +262,7 @@ parsed<http_call> get_range(route_request& request) {
   query.at = *at;
   query.count = *count;
   query.vectors = *vectors;
+  if (has_part) return get_matches(request, std::move(query), std::move(answer), *mode);
   if (has_delimiter) return get_directories(request, std::move(query), *mode);
   if (*count == count_mode::only)
     return http_call{read_request{std::move(query), *mode}, request.options.timeout_ms, count_answer{}};

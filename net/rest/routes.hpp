@@ -37,6 +37,7 @@ extern const route_table kv_routes;
 extern const route_table range_routes;
 extern const route_table version_routes;
 extern const route_table batch_routes;
+extern const route_table import_routes;
 extern const route_table lease_routes;
 extern const route_table search_routes;
 extern const route_table embedding_routes;

@@ -61,20 +61,27 @@ std::shared_ptr<const write_warnings> warnings_for(const route_request& request,
 
 } // namespace
 
+parsed<idempotency_stamp> idempotency_stamp_of(const http_request& request, const http_target& target) {
+  const auto& key = *request.idempotency_key;
+  if (key.empty()) return problem(problems::bad_header, "the Idempotency-Key is empty");
+  if (key.size() > limits::idempotency_key_bytes_max)
+    return problem(problems::bad_header,
+                   describe_excess("the Idempotency-Key", key.size(), limits::idempotency_key_bytes_max));
+  idempotency_stamp stamp{key, 0, 0};
+  fingerprint(request, target, stamp);
+  return stamp;
+}
+
 parsed<http_call> write_call(route_request& request, decltype(command::body)&& what,
                              answer_renderer&& renderer) {
   auto embed = read_embed(request.target);
   if (!embed) return std::move(embed).response();
   command proposed;
   proposed.body = std::move(what);
-  if (const auto& key = request.http.idempotency_key) {
-    if (key->empty()) return problem(problems::bad_header, "the Idempotency-Key is empty");
-    if (key->size() > limits::idempotency_key_bytes_max)
-      return problem(problems::bad_header,
-                     describe_excess("the Idempotency-Key", key->size(), limits::idempotency_key_bytes_max));
-    idempotency_stamp stamp{*key, 0, 0};
-    fingerprint(request.http, request.target, stamp);
-    proposed.idempotency = std::move(stamp);
+  if (request.http.idempotency_key) {
+    auto stamp = idempotency_stamp_of(request.http, request.target);
+    if (!stamp) return std::move(stamp).response();
+    proposed.idempotency = *std::move(stamp);
   }
   auto encoded = encode_checked(proposed, request.options.bounds);
   if (!encoded) {

@@ -10,4 +10,7 @@ namespace troupe::net::api {
 parsed<http_call> write_call(route_request& request, decltype(command::body)&& what,
                              answer_renderer&& renderer);
 
+/// Reads all of the body. Precondition: the request has an Idempotency-Key.
+parsed<idempotency_stamp> idempotency_stamp_of(const http_request& request, const http_target& target);
+
 } // namespace troupe::net::api

@@ -72,7 +72,31 @@ byte_source byte_source::of_bytes(std::string bytes, std::string name) {
   return made;
 }
 
+byte_source byte_source::of_stream(std::unique_ptr<byte_stream> stream, std::string name) {
+  byte_source made{nullptr, std::move(name)};
+  made.size_ = stream->size();
+  made.stream_ = std::move(stream);
+  return made;
+}
+
+result<void> byte_source::read_at(std::uint64_t offset, std::string& into, std::size_t bytes) const {
+  TROUPE_ASSERT(can_rewind() && !stream_, "only a file is read at any place");
+  if (!file_) {
+    into.assign(bytes_, std::min<std::uint64_t>(offset, bytes_.size()), bytes);
+    return {};
+  }
+  into.resize(bytes);
+  ssize_t got = -1;
+  do
+    got = ::pread(::fileno(file_.get()), into.data(), bytes, static_cast<off_t>(offset));
+  while (got < 0 && errno == EINTR);
+  if (got < 0) return system_error();
+  into.resize(static_cast<std::size_t>(got));
+  return {};
+}
+
 result<bool> byte_source::read_some(std::string& into, std::size_t bytes) {
+  if (stream_) return stream_->read_some(into, bytes);
   const auto before = into.size();
   if (file_) {
     into.resize(before + bytes);
@@ -140,6 +164,7 @@ result<void> byte_source::copy_to_unnamed_file() {
 
 result<void> byte_source::rewind() {
   TROUPE_ASSERT(can_rewind(), "only a file is read again");
+  if (stream_) return stream_->rewind();
   if (file_ && ::lseek(::fileno(file_.get()), 0, SEEK_SET) != 0) return system_error();
   position_ = 0;
   return {};

@@ -15,6 +15,17 @@ namespace troupe::files {
 /// How much is read at once.
 inline constexpr std::size_t chunk_bytes = std::size_t{64} << 10;
 
+/// Bytes that are made from those of a file, as by unpacking. The functions are those of byte_source, but
+/// size() and position() count the bytes of the file.
+class byte_stream {
+public:
+  virtual ~byte_stream() = default;
+  virtual result<bool> read_some(std::string& into, std::size_t bytes) = 0;
+  virtual result<void> rewind() = 0;
+  virtual std::uint64_t size() const = 0;
+  virtual std::uint64_t position() const = 0;
+};
+
 /// Every error is a sentence that begins with name(). One thread at a time.
 class byte_source {
 public:
@@ -25,16 +36,19 @@ public:
   /// terminal, /dev/null, or a closed descriptor. Only one argument of a process may name standard input.
   static result<byte_source> open_argument(const std::string& path, const std::string& missing);
   static byte_source of_bytes(std::string bytes, std::string name);
+  static byte_source of_stream(std::unique_ptr<byte_stream> stream, std::string name);
 
   /// The path, or "standard input".
   const std::string& name() const { return name_; }
   /// 0 if it is not known, as for a pipe.
   std::uint64_t size() const { return size_.value_or(0); }
   /// The bytes returned since the beginning.
-  std::uint64_t position() const { return position_; }
+  std::uint64_t position() const { return stream_ ? stream_->position() : position_; }
 
   /// Appends what has arrived, at most `bytes` and at least one. False at the end.
   result<bool> read_some(std::string& into, std::size_t bytes);
+  /// Replaces `into`, and leaves the position. Precondition: can_rewind(), and it is no stream.
+  result<void> read_at(std::uint64_t offset, std::string& into, std::size_t bytes) const;
   /// Everything that is left; too_large if that is more than `bytes_max`.
   result<std::string> read_all(std::size_t bytes_max);
   /// The refusal of a file that exceeds a limit.
@@ -58,6 +72,7 @@ private:
 
   std::unique_ptr<std::FILE, closer> file_; ///< read through its descriptor; null for a string
   std::string bytes_;
+  std::unique_ptr<byte_stream> stream_;
   std::string name_;
   std::optional<std::uint64_t> size_;
   std::uint64_t position_ = 0;

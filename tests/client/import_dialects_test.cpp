@@ -1,7 +1,7 @@
 // Random tables, written in random dialects, are read back as the same records.
 
 #include "base/utf8.hpp"
-#include "client/import/column.hpp"
+#include "net/import/column.hpp"
 #include "net/json/text.hpp"
 #include "tests/client/import_fixture.hpp"
 #include "tests/seed.hpp"
@@ -45,12 +45,13 @@ public:
     made.has_id = one_in(2);
     made.rows.resize(1 + below(one_in(20) ? 300 : 8));
     const auto width = 2 + below(5);
+    const auto decimal_mark = below(2);
     for (std::size_t i = 0; i < width; ++i) {
       const bool is_id = i == 0 && made.has_id;
       made.names.push_back(is_id ? any_of({"id", "ID", "Key"})
                                  : any_of({"name", "in stock", "größe", "a.b"}) + std::to_string(i));
       const auto type = below(5);
-      const auto style = below(60);
+      const auto style = type == 0 ? 2 * below(30) + decimal_mark : below(60);
       for (std::size_t row = 0; row < made.rows.size(); ++row) {
         const auto id = "k" + std::to_string(row);
         made.rows[row].push_back(is_id                           ? cell{id, json_string(id)}

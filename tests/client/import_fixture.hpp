@@ -2,7 +2,7 @@
 
 // Reads an input as `troupe import` does, and keeps what would be written.
 
-#include "client/import/check.hpp"
+#include "net/import/check.hpp"
 
 #include <string>
 #include <utility>

@@ -117,6 +117,70 @@ TEST(import_types, a_typing_mistake_does_not_decide_the_decimal_mark) {
     EXPECT_THAT(read_text(table).records, testing::Contains(HasSubstr(R"({"v":1.234,)"))) << table;
 }
 
+TEST(import_types, the_whole_file_decides_what_a_comma_means) {
+  const auto first = [](const std::string& table) {
+    const auto read = read_text(table);
+    return read.records.empty() ? read.refusal : read.records.front();
+  };
+  const std::string sizes = "sizes,price\n\"3,7\",9.99\n5,1.50\n";
+  EXPECT_EQ(first(sizes), R"(1 {"sizes":"3,7","price":9.99})");
+  EXPECT_THAT(read_text(sizes).warnings, HasSubstr("--type sizes=list"));
+  EXPECT_EQ(first("sizes\tprice\n3,7\t9.99\n"), R"(1 {"sizes":"3,7","price":9.99})");
+  EXPECT_EQ(first("sizes,w\n\"3,7\",x\n\"4,8\",x\n\"1,2,3\",x\n"), R"(1 {"sizes":"3,7","w":"x"})");
+  EXPECT_EQ(first("a,b\n\"15,224\",\"2,639,808\"\n"), R"(1 {"a":15224,"b":2639808})");
+  EXPECT_EQ(first("a;b\n15.224;2.639.808\n"), R"(1 {"a":15224,"b":2639808})");
+  EXPECT_EQ(first("price;version\n3,7;1.5\n"), R"(1 {"price":3.7,"version":1.5})");
+  EXPECT_EQ(first("price,w\n\"3,7\",x\n"), R"(1 {"price":3.7,"w":"x"})");
+  EXPECT_THAT(first("a,b\n\"3,7\",1.234\n"), HasSubstr("two ways"));
+}
+
+TEST(import_types, lists) {
+  const auto list = typed("v=list");
+  EXPECT_EQ(values_of({"red|blue", "a, b", " x | | y "}, list), R"(["red","blue"]|["a, b"]|["x","y"]|)");
+  EXPECT_EQ(values_of({"red, blue", "", "3,7"}, list), R"(["red","blue"]||["3","7"]|)");
+  EXPECT_EQ(values_of({"['a, b', 'it\\'s']", "[1, 2]", "[]"}, list), R"(["a, b","it's"]|[1,2]|[]|)");
+  EXPECT_THAT(read_text(R"([{"v":"a;b"},{"v":["c"]}])", list).records,
+              ElementsAre(R"(1 {"v":["a","b"]})", R"(2 {"v":["c"]})"));
+}
+
+TEST(import_tables, other_formats_are_refused) {
+  const std::string even = "Hello, world\nBye, now\n";
+  const std::vector<std::pair<std::string, std::string>> cases{
+      {"notes.md", even},
+      {"notes.md", "[a, b](c)\n"},
+      {"dump.SQL", even},
+      {"input", "-- dump, of today\nINSERT INTO t VALUES (a, b);\nINSERT INTO t VALUES (c, d);\n"},
+      {"misnamed.csv", "CREATE TABLE t (a, b);\n"},
+      {"input", "| a | b |\n|---|---|\n| x | y |\n"},
+      {"notes.txt", "# Notes\n\nMilk, eggs, and bread.\nCall Ada.\nThen, rest.\nGood night.\n"},
+      {"input", "Well, one, two, three.\nFour, five.\nSix, seven, eight.\nNine, ten.\n"},
+  };
+  for (const auto& [name, text] : cases)
+    EXPECT_THAT(read_text(text, {}, name).refusal, HasSubstr("troupe put KEY --file")) << text;
+  EXPECT_EQ(read_text(even, {.form = format::csv}, "notes.md").records.size(), 1U);
+  EXPECT_EQ(read_text("set,query\na,b\nc,INSERT INTO t\n").records.size(), 2U);
+}
+
+TEST(import_tables, windows_1252_is_read_where_it_is_sure) {
+  const std::vector<std::pair<std::string, std::string>> western{{"Caf\351 cr\350me", "Café crème"},
+                                                                 {"Gr\366\337e \334bel", "Größe Übel"},
+                                                                 {"S\343o Paulo", "São Paulo"},
+                                                                 {"\223it\222s\224 5 \200", "“it’s” 5 €"},
+                                                                 {"Espa\361a", "España"},
+                                                                 {"K\370benhavn m\262", "København m²"}};
+  for (const auto& [bytes, text] : western) {
+    const auto read = read_text("a,b\n" + bytes + ",x\n");
+    EXPECT_THAT(read.records, ElementsAre(HasSubstr(text))) << read.refusal;
+    EXPECT_EQ(read.about.encoding, "windows-1252");
+    EXPECT_THAT(read.warnings, HasSubstr("--encoding"));
+  }
+  // Russian, Polish, Czech, Turkish and Japanese; Mac OS and DOS; UTF-8 with a wrong byte.
+  for (const std::string other : {"\314\356\361\352\342\340", "\243\363d\237 Wroc\263aw", "Dvo\370\341k",
+                                  "Plze\362 m\354sto", "\375\376\375k", "\223\214\213\236", "caf\216",
+                                  "M\204dchen", "caf\303\251 caf\351", "caf\351 caf\303\251"})
+    EXPECT_THAT(read_text("a,b\n" + other + ",x\n").refusal, HasSubstr("--encoding")) << other;
+}
+
 TEST(import_types, the_last_cell_of_a_long_column_counts) {
   texts cells(5'000, "03/04/2024");
   cells.emplace_back("04/13/2024");
@@ -253,6 +317,41 @@ TEST(import_json, records_keep_their_values) {
   for (const auto& text : {"[\n " + record + " ]", record + "\n\n", "[][" + record + "]"})
     EXPECT_THAT(read_text(text).records, ElementsAre("a\"} " + record)) << text;
   EXPECT_THAT(read_text("{\n \"a\": \"x y\"\n}\n{}").records, ElementsAre(R"(1 {"a":"x y"})", "2 {}"));
+}
+
+TEST(import_json, records_inside_an_object) {
+  const std::string page =
+      R"({"links":[{"a":"]}"}], "data": {"n":1,"goods": [{"id":1},{"id":2}], "x.y":[{"id":3}]},"z":0})";
+  EXPECT_THAT(read_text(page).refusal, HasSubstr("--records data.goods"));
+  for (const auto* path : {"data.goods", ".data.goods[]", "$.data.goods[*]"})
+    EXPECT_THAT(read_text(page, {.records = path}).records, ElementsAre(R"(1 {"id":1})", R"(2 {"id":2})"));
+  EXPECT_THAT(read_text(page, {.records = "data.x.y"}).records, ElementsAre(R"(3 {"id":3})"));
+  EXPECT_EQ(read_text("{\"a\":[{}]}\n{\"a\":[{},{}]}", {.records = "a"}).records.size(), 3U);
+  EXPECT_THAT(read_text(page, {.records = "data.n"}).refusal, HasSubstr("try --records data.goods"));
+  EXPECT_THAT(read_text(page.substr(0, page.size() - 1), {.records = "data.goods"}).refusal,
+              HasSubstr("ends before"));
+  EXPECT_THAT(read_text("a,b\nx,1\n", {.records = "a"}).refusal, HasSubstr("--records does not apply"));
+  EXPECT_THAT(read_text(R"({"id":7,"a":{"b":[{}]}})").warnings, HasSubstr("--records a.b"));
+  EXPECT_THAT(read_text(page, {.bounds = {.record_bytes_max = 60}}).refusal,
+              HasSubstr("--records data.goods"));
+}
+
+TEST(import_json, features_are_records) {
+  const std::string feature = R"({"geometry":null,"properties":{"name":"Inn"},"type":"Feature"})";
+  for (const auto& text : {R"({"type": "FeatureCollection", "name": "x", "features": [)" + feature + "]}",
+                           R"({"features":[)" + feature + R"(],"type":"FeatureCollection"})"}) {
+    EXPECT_THAT(read_text(text, {.key_field = "properties.name"}).records, ElementsAre("Inn " + feature));
+    EXPECT_THAT(read_text(text, {.form = format::jsonl}).records,
+                ElementsAre(HasSubstr("FeatureCollection")));
+  }
+}
+
+TEST(import_json, a_nested_field_is_the_key) {
+  const std::string record = R"({"_id":{"$oid":"5f"}})";
+  EXPECT_THAT(read_text(record, {.key_field = "_id.$oid"}).records, ElementsAre("5f " + record));
+  EXPECT_THAT(read_text(record, {.key_field = "_id"}).refusal, HasSubstr("--key-field '_id.$oid'"));
+  EXPECT_THAT(read_text(record + "{}", {.key_field = "_id.$oid"}).refusal, HasSubstr("empty in line 1"));
+  EXPECT_THAT(read_text(record, {.key_field = "_id.oid"}).refusal, HasSubstr("no column is named"));
 }
 
 TEST(import_json, types_are_converted_only_on_request) {

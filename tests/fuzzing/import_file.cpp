@@ -1,13 +1,10 @@
 // The input of troupe import. The first byte chooses the options, the rest is the file.
 
 #include "base/rfc3339.hpp"
-#include "client/import/dates.hpp"
-#include "client/import/summary.hpp"
-#include "net/json/json.hpp"
-#include "tests/fuzzing/fuzz_target.hpp"
+#include "net/import/dates.hpp"
+#include "tests/fuzzing/import_check.hpp"
 
 #include <array>
-#include <set>
 
 namespace troupe::fuzzing {
 
@@ -23,22 +20,9 @@ importer::options options_for(unsigned char choice) {
   given.row_numbers = (choice & 0x20) != 0;
   if ((choice & 0x40) != 0) given.columns = {"id", "b", "b"};
   if ((choice & 0x80) != 0) given.encoding = "windows-1252";
-  // The target http_request has the parser of dump lines.
-  given.parse_dump_line = [](std::string_view) { return importer::refusal("no dump is expected"); };
+  if (choice % 4 == 3 && (choice & 0x40) != 0) given = {.key_field = "k.v", .records = "a.b"};
+  if (choice == 0x3F) given = {.types = {{"*", importer::column_type::list}}};
   return given;
-}
-
-void read_again(importer::source& from, const importer::checked_input& checked) {
-  require_success(from.rewind(), "what was checked can be read again");
-  std::set<std::string> keys;
-  for (importer::item one;;) {
-    const auto more = from.next(one);
-    require_success(more, "what was checked can be read again");
-    if (!*more) break;
-    require(!one.key().empty() && keys.insert(one.key()).second, "each record has a key of its own");
-    require_success(net::check_json(one.put()->value.view(), net::json_depth_any), "a record is JSON");
-  }
-  require(keys.size() == checked.items, "as many records are written as were checked");
 }
 
 void run(std::string_view input) {
@@ -50,17 +34,7 @@ void run(std::string_view input) {
     importer::append_date(stored, *date, 3);
     require(parse_rfc3339(stored).has_value(), "a date is stored as filters read it");
   }
-  const auto from = importer::open_source(files::byte_source::of_bytes(std::string{input}, "input"), given);
-  const auto unseen = [](std::uint64_t, std::uint64_t) {};
-  if (!from || !(*from)->analyse(unseen)) return;
-  const auto checked = importer::check_items(**from, unseen);
-  if (!checked) return;
-  read_again(**from, *checked);
-  const auto summary = net::json_object([&](net::json_writer& out) {
-    add_preview(out, *checked);
-    add_summary(out, (*from)->about());
-  });
-  require_success(net::check_json(summary, net::json_depth_any), "the summary is JSON");
+  check_import(std::string{input}, given);
 }
 
 } // namespace

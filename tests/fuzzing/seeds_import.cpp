@@ -16,6 +16,16 @@ void make_import_seeds(const seed_sink& keep) {
   seed("array", 0, R"([{"id":1.0,"a":[{"b":"\u00e9}"}]}, {"ID":"x","a":null}])");
   seed("lines-as-numbers", 3 * 4, "{\"p\":\"1,5\"}\n{\"p\":2,\"q\":\"n/a\"}\n");
   seed("dump", 0, "{\"key\":\"a\",\"value\":1}\n");
+  seed("path", 0x43, R"({"x":[1,"]"],"a":{"b":[{"k":{"v":1}},{"k":{"v":"w"}}],"c":{}}})");
+  seed("features", 0, R"({"type":"FeatureCollection","features":[{"id":1,"geometry":null}]})");
+  seed("lists", 0x3F, "a,b\nx|y,\"['p, q', 'r']\"\n");
+  seed("western", 0, "a,b\nCaf\xE9,5 \x80\n");
+  keep("import_workbook", "cells",
+       "<si><r><t>a_x000D_</t></r><rPh><t>b</t></rPh></si>\n"
+       "<numFmts><numFmt numFmtId='164' formatCode='[h]:mm \"x\"'/></numFmts>"
+       "<cellXfs><xf numFmtId='14'/><xf numFmtId='164'/></cellXfs>\n"
+       "<row r='2'><c t='s'><v>0</v></c><c r='C2' t='inlineStr'><is><t>id</t></is></c></row>"
+       "<row><c><v>45370.5</v></c><c s='1'><f>A1</f><v>1.5</v></c><c t='b'><v>1</v></c></row>");
   seed("time", 0, "Tue, 19 Mar 2024 23:59:60.125 -01:30");
 }
 

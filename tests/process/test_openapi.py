@@ -90,6 +90,9 @@ def leases(api):
 def transactions(api):
     api("POST /v1/bulk", {"items": [{"key": BINARY, "value": BINARY, "ttl": "1h"}], "delete": ["none"]})
     api("POST /v1/bulk", {"items": [{"key": "k", "value": 1, "lease": "404"}]}, 409)
+    for query in ("dry_run=true", "prefix=imported/"):
+        api(f"POST /v1/import?{query}", b"id,n\na,1\n")
+    api("POST /v1/import", b"id,n\na,1\na,2\n", 400)
     api("POST /v1/incr", {"key": "count", "by": -2})
     api("POST /v1/incr", {"key": BINARY}, 409)
     api("POST /v1/touch", {"key": "count", "ttl": "1h"})

@@ -31,14 +31,15 @@ MAY_INCLUDE = {
     "client": ("messages/client_protocol.hpp", "messages/tick.hpp", "messages/type_ids.hpp", "messages/dialer.hpp",
                "net/peers/middleman.hpp", "config/member.hpp", "config/units.hpp", "command", "base"),
     # A directory that is listed here has its own rule, in the place of that of its folder.
-    "client/cli": ("program", "net/json/", "config/limit_settings.hpp", "config/member.hpp", "config/units.hpp", "command", "base",
+    "client/cli": ("program", "net/json/", "net/import/", "config/limit_settings.hpp", "config/member.hpp", "config/units.hpp", "command", "base",
                    # It draws tokens and hashes passwords itself, so that neither travels.
                    "net/secrets/secrets.hpp",
                    # A backup is a snapshot file, which the command line checks, and restores key by key.
                    "storage/snapshots/snapshot_file.hpp", "storage/snapshots/read_view.hpp"),
-    "client/import": ("program/files/", "net/json/", "net/etcd/rpc.pb.h", "command", "base"),
+    "client/import": ("program/files/", "net/json/", "net/import/", "net/etcd/rpc.pb.h", "command", "base"),
     "program/files": ("base",),
     "net/json": ("config/units.hpp", "command", "base"),
+    "net/import": ("program/files/", "command", "base"),
     # Of the code that serves clients, only the event loop in net/frontend knows actors and their messages.
     "net/transport": ("config/limit_settings.hpp", "base"),
     **{f"net/{name}": ("config", "command", "base") for name in ("http", "rest", "grpc", "etcd")},
@@ -52,11 +53,13 @@ SUBFOLDER_MAY_INCLUDE = {
     # The transport and the front end know no protocol, and HTTP knows no routes. REST and etcd are mounted on it, and
     # know nothing of each other. None of them knows the event loop and its CAF.
     "net/json": (),
+    "net/import": ("net/json",),
     "net/transport": ("net/tls",),
     "net/frontend": ("net/json", "net/secrets", "net/transport/listener.hpp", "net/transport/node_budget.hpp"),
     "net/http": ("net/json", "net/transport", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
                  "net/frontend/request_metrics.hpp", "net/frontend/request_order.hpp"),
-    "net/rest": ("net/http", "net/json", "net/secrets", "net/frontend/passwords.hpp", "net/frontend/recent_metrics.hpp",
+    "net/rest": ("net/http", "net/import", "net/json", "net/secrets", "net/frontend/lost_answer.hpp",
+                 "net/frontend/passwords.hpp", "net/frontend/recent_metrics.hpp",
                  "net/frontend/reply_handler.hpp", "net/frontend/watch_sink.hpp"),
     # etcd's protocol is a translation too, which knows of gRPC only what a call is.
     "net/etcd/translation": ("net/json", "net/grpc/call.hpp", "net/etcd/rpc.pb.h"),
@@ -82,7 +85,7 @@ SUBFOLDER_MAY_INCLUDE = {
     "actors": ("actors/messages",),
     **{f"actors/{name}": ("actors/messages", "actors/answer_collector.hpp", "actors/audit.hpp", "actors/steady_clock.hpp")
        for name in ("cluster", "raft", "search", "storage", "watch")},
-    # The library knows nothing of the command line, and the readers of files know no cluster.
+    # The library knows nothing of the command line, and the reader of etcd knows no cluster.
     "client": (),
     "client/import": (),
     "client/cli": ("client", "client/import"),

@@ -1,0 +1,77 @@
+#pragma once
+
+// What the user says about the input of an import. All that is left out is detected.
+
+#include "base/result.hpp"
+#include "command/limits.hpp"
+#include "command/transaction.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace troupe::importer {
+
+enum class format : std::uint8_t { csv, tsv, json, jsonl, dump, directory, xlsx };
+
+enum class column_type : std::uint8_t {
+  text,
+  boolean,
+  number,        ///< with a decimal point; in an option: unless the cells show a decimal comma
+  decimal_comma, ///< a number
+  date,          ///< the cells show whether the day or the month comes first, if that matters
+  date_dmy,
+  date_mdy,
+  list, ///< an array of strings
+};
+
+struct type_option {
+  std::string column; ///< "*": all that no other option names
+  column_type type = column_type::text;
+};
+
+using dump_parser = std::function<result<std::vector<operation>>(std::string_view line)>;
+
+struct reading_bounds {
+  /// Of a compressed file, and of each part of a workbook.
+  std::uint64_t unpacked_bytes_max = std::uint64_t{64} << 30;
+  /// Of a JSON record or a line. JSON needs up to six characters for a byte.
+  std::size_t record_bytes_max = 6 * limits::command_bytes_max;
+  /// Is asked before each chunk is read, if it is set. Its error ends the reading.
+  std::function<result<void>()> may_go_on{};
+};
+
+struct options {
+  std::optional<format> form{};
+  std::string encoding{};
+  std::string prefix{}; ///< is put before each key
+  std::string key_field{};
+  bool row_numbers = false; ///< are the keys, whatever columns there are
+  std::vector<type_option> types{};
+  char delimiter = 0;
+  std::uint64_t header_line = 0;
+  std::vector<std::string> columns{}; ///< the names for a table without a header
+  std::string records{};              ///< the path of the array that holds the records
+  std::string sheet{};                ///< its name, or its number from 1 on
+  std::string extension{};            ///< as ".csv", for a file whose name does not tell its format
+  dump_parser parse_dump_line{};
+  reading_bounds bounds{};
+};
+
+/// Whether the options say that the input is a table.
+inline bool describes_table(const options& given) {
+  return given.form || given.delimiter != 0 || given.header_line != 0 || !given.columns.empty();
+}
+
+// As the command line spells them.
+std::string_view to_string(format form);
+std::string_view to_string(column_type type);
+result<format> parse_format(std::string_view name);
+/// COLUMN=TYPE
+result<type_option> parse_type_option(std::string_view text);
+result<char> parse_delimiter(std::string_view text);
+
+} // namespace troupe::importer

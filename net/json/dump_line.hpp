@@ -1,0 +1,31 @@
+#pragma once
+
+// The lines of `troupe scan --json`, which an import stores again.
+
+#include "base/result.hpp"
+#include "command/outcome.hpp"
+#include "command/query.hpp"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace troupe::net {
+
+struct line_write {
+  std::vector<operation> operations;
+  bool vector_superseded = false; ///< the scan that printed the line could not read the vector
+};
+
+/// {"key":..,"value":..} puts, perhaps with a vector; {"delete":"key"} deletes; a dump_line_document() puts
+/// the same bytes with the same media type, expiry and vectors. Checks only the hard limits of the formats.
+result<line_write> read_dump_line(std::string_view line);
+/// The envelope of a value. JSON with blanks between its tokens, or with more escapes than necessary, is
+/// there a second time, as the string "exact".
+std::string dump_line_document(const key_value& item, const item_end* end, const item_vectors* vectors);
+
+/// Whether a cluster that takes vectors of this dimension from its clients could use these.
+result<void> check_client_vectors(const put_embedding_operation& embedding, std::uint32_t dimension,
+                                  bool by_direction);
+
+} // namespace troupe::net

@@ -1,0 +1,192 @@
+#include "net/rest/import_call.hpp"
+
+#include "command/role_keys.hpp"
+#include "net/http/problems.hpp"
+#include "net/import/fields.hpp"
+#include "net/json/media_types.hpp"
+#include "net/json/text.hpp"
+#include "net/rest/charset.hpp"
+#include "net/rest/import_advice.hpp"
+#include "net/rest/parameters.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace troupe::net {
+
+namespace {
+
+using namespace api;
+
+/// Bodies have no name, so the Content-Type stands for its extension.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 10> extensions_of_types{{
+    {"text/csv", ".csv"},
+    {"text/tab-separated-values", ".tsv"},
+    {"application/json", ".json"},
+    {"application/x-ndjson", ".jsonl"},
+    {"application/jsonl", ".jsonl"},
+    {"text/markdown", ".md"},
+    {"application/sql", ".sql"},
+    {"application/yaml", ".yaml"},
+    {"text/html", ".html"},
+    {"text/calendar", ".ics"},
+}};
+
+http_response bad_import_parameter(const std::string& detail) {
+  return problem(problems::bad_parameter, as_parameters(detail).text);
+}
+
+/// The value of the parameter charset; empty if there is none.
+std::string charset_name(std::string_view content_type) {
+  std::string lower{content_type};
+  std::ranges::transform(lower, lower.begin(),
+                         [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c; });
+  const auto at = lower.find("charset=");
+  if (at == std::string::npos) return {};
+  auto name = lower.substr(at + 8, lower.find(';', at) - at - 8);
+  std::erase_if(name, [](char c) { return c == '"' || c == ' '; });
+  return name;
+}
+
+parsed<void> read_import_headers(const http_request& http, importer::options& reading) {
+  if (!http.length_known)
+    return problem(problems::length_required,
+                   "the request needs a body with Content-Length or chunked encoding");
+  if (http.if_match || http.if_none_match)
+    return problem(problems::bad_header, "If-Match and If-None-Match are for one key, not for an import");
+  // The reader knows these by their first bytes.
+  if (const auto coding = essence(http.content_encoding.value_or("identity"));
+      coding != "identity" && coding != "gzip" && coding != "zstd")
+    return problem(problems::unsupported_media_type, "Content-Encoding must be gzip or zstd");
+  if (!http.content_type) return {};
+  const auto type = essence(*http.content_type);
+  if (type.starts_with("multipart/"))
+    return problem(problems::unsupported_media_type,
+                   "send the file itself as the body, as curl --data-binary @FILE does");
+  for (const auto& [known, extension] : extensions_of_types)
+    if (known == type) reading.extension = extension;
+  // Libraries add a charset by default, so only an unusual one is believed.
+  if (reading.encoding.empty() && charset_of(*http.content_type) == charset::other)
+    reading.encoding = charset_name(*http.content_type);
+  return {};
+}
+
+template <class T, class Into>
+parsed<void> take_option(result<T> read, Into&& into) {
+  if (!read) return bad_import_parameter(read.error().detail);
+  into = *std::move(read);
+  return {};
+}
+
+parsed<void> read_import_parameter(const std::string& name, const std::string& value,
+                                   importer::options& reading) {
+  if (value.empty() && name != "prefix") return problem(problems::bad_parameter, name + " must not be empty");
+  if (name == "format") return take_option(importer::parse_format(value), reading.form);
+  if (name == "delimiter") return take_option(importer::parse_delimiter(value), reading.delimiter);
+  if (name == "type") return take_option(importer::parse_type_option(value), reading.types.emplace_back());
+  if (name == "prefix") reading.prefix = value;
+  if (name == "encoding") reading.encoding = value;
+  if (name == "key_field") reading.key_field = value;
+  if (name == "records") reading.records = value;
+  if (name == "sheet") reading.sheet = value;
+  if (name == "columns")
+    for (std::size_t at = 0; at <= value.size(); at = std::min(value.find(',', at), value.size()) + 1)
+      reading.columns.emplace_back(
+          importer::trimmed(std::string_view{value}.substr(at, value.find(',', at) - at)));
+  if (name == "header_line" && (reading.header_line = parse_u64(value).value_or(0)) == 0)
+    return problem(problems::bad_parameter, "header_line must be a number from 1 on");
+  return {};
+}
+
+parsed<void> read_import_parameters(const http_target& target, import_call& call) {
+  auto once = target;
+  std::erase_if(once.parameters, [](const auto& one) { return one.first == "type"; });
+  if (auto valid =
+          check_parameters(once, {"prefix", "collection", "dry_run", "format", "encoding", "key_field",
+                                  "row_numbers", "delimiter", "header_line", "columns", "records", "sheet"});
+      !valid)
+    return valid;
+  auto dry_run = read_flag(target, "dry_run");
+  if (!dry_run) return std::move(dry_run).response();
+  auto row_numbers = read_flag(target, "row_numbers");
+  if (!row_numbers) return std::move(row_numbers).response();
+  auto& reading = call.reading;
+  call.dry_run = *dry_run;
+  reading.row_numbers = *row_numbers;
+  for (const auto& [name, value] : target.parameters)
+    if (name != "dry_run" && name != "row_numbers")
+      if (auto read = read_import_parameter(name, value, reading); !read) return read;
+  if (reading.row_numbers && !reading.key_field.empty())
+    return problem(problems::bad_parameter, "row_numbers cannot be combined with key_field");
+  if (reading.header_line != 0 && !reading.columns.empty())
+    return problem(problems::bad_parameter, "columns cannot be combined with header_line");
+  call.collection = target.parameter("collection").value_or("");
+  if (call.collection.empty()) return {};
+  if (auto valid = validate_name(call.collection, "a collection"); !valid)
+    return problem(problems::bad_parameter, valid.error().detail);
+  return {};
+}
+
+parsed<http_call> post_import(route_request& request) {
+  auto call = std::make_shared<import_call>();
+  if (auto read = read_import_parameters(request.target, *call); !read) return std::move(read).response();
+  if (auto read = read_import_headers(request.http, call->reading); !read) return std::move(read).response();
+  call->target = request.target;
+  // The caller still reads the headers.
+  auto body = std::move(request.http.body);
+  request.http.body.clear();
+  call->http = request.http;
+  call->http.body = std::move(body);
+  return http_call{
+      .body = {}, .timeout_ms = request.options.timeout_ms, .renderer = {}, .file = std::move(call)};
+}
+
+constexpr route import_table[]{{http_method::post, "/v1/import", route_family::imports, post_import}};
+
+key_ranges keys_of_roles(const std::vector<access_role>& roles,
+                         std::vector<key_ranges::range> (*ranges_of)(const access_role&)) {
+  std::vector<key_ranges::range> all;
+  for (const auto& role : roles)
+    std::ranges::move(ranges_of(role), std::back_inserter(all));
+  return key_ranges::union_of(std::move(all));
+}
+
+bool may_change_collections(const access_role& role) {
+  return std::ranges::any_of(role.cluster, [](permission one) {
+    return one == permission::collections || one == permission::users;
+  });
+}
+
+} // namespace
+
+constinit const route_table import_routes{import_table};
+
+parsed<import_permit> permit_import(const import_call& call, const access_listing& own,
+                                    const collection_listing& named) {
+  import_permit permit{"", key_ranges{{""}}, key_ranges{{""}}, call.reading.prefix};
+  if (!call.collection.empty()) {
+    permit.creates_collection = named.collections.empty();
+    const auto usual =
+        permit.creates_collection ? call.collection + "/" : named.collections.front().settings.prefix;
+    if (permit.prefix.empty()) permit.prefix = usual;
+    if (!permit.creates_collection && !permit.prefix.starts_with(usual))
+      return problem(problems::bad_parameter, "the keys of the collection " + call.collection +
+                                                  " begin with " + quoted_key(usual) +
+                                                  ", and prefix does not");
+  }
+  if (!own.on || own.users.empty()) return permit;
+  permit.user = own.users.front().name;
+  permit.read = keys_of_roles(own.roles, readable_ranges);
+  permit.write = keys_of_roles(own.roles, writable_ranges);
+  if (permit.write.with_prefix(permit.prefix).empty())
+    return problem(problems::forbidden,
+                   "the user " + permit.user + " may not write any key" +
+                       (permit.prefix.empty() ? "" : " with the prefix " + quoted_key(permit.prefix)));
+  if (permit.creates_collection && std::ranges::none_of(own.roles, may_change_collections))
+    return problem(problems::forbidden, "the user " + permit.user +
+                                            " lacks the permission collections, and sees no collection " +
+                                            call.collection + "; import with prefix instead");
+  return permit;
+}
+
+} // namespace troupe::net

@@ -1,0 +1,176 @@
+#include "net/rest/import_job.hpp"
+
+#include "command/request_limits.hpp"
+#include "net/http/problems.hpp"
+#include "net/import/summary.hpp"
+#include "net/json/dump_line.hpp"
+#include "net/json/media_types.hpp"
+#include "net/rest/import_advice.hpp"
+#include "net/rest/import_writer.hpp"
+#include "net/rest/responses.hpp"
+#include "net/rest/write_call.hpp"
+
+namespace troupe::net {
+
+namespace {
+
+constexpr std::uint64_t import_unpacked_bytes_max = std::uint64_t{1} << 30;
+/// What reading one more chunk may allocate.
+constexpr std::size_t import_step_bytes = std::size_t{8} << 20;
+constexpr std::size_t import_warnings_max = 30;
+constexpr std::string_view name_of_body = "the body";
+
+class import_job {
+public:
+  import_job(import_call& call, const import_permit& permit, const api_options& options, import_host& host)
+      : call_(call), permit_(permit), options_(options), host_(host) {}
+
+  http_response run() {
+    std::optional<idempotency_stamp> stamp;
+    if (call_.http.idempotency_key) {
+      auto made = api::idempotency_stamp_of(call_.http, call_.target);
+      if (!made) return std::move(made).response();
+      stamp = *std::move(made);
+    }
+    const auto opened = importer::open_source(
+        files::byte_source::of_bytes(std::move(call_.http.body), std::string{name_of_body}),
+        reading_options());
+    if (!opened) return refused(opened.error());
+    auto& from = **opened;
+    const auto checked = check(from);
+    if (!checked) return refused(from.named(checked.error()));
+    warnings_ = from.about().warnings;
+    if (checked->items == 0) warnings_.emplace_back("the file has no records");
+    if (superseded_vectors_ > 0)
+      warnings_.push_back(importer::counted(superseded_vectors_, "line") +
+                          " with \"vector_superseded\" will get no vector");
+    import_writer writer{options_, host_, std::move(stamp)};
+    if (!call_.dry_run)
+      if (auto written = write(from, writer); !written)
+        return writer.stopped(std::move(written).response(), checked->items);
+    return summary(from, *checked, writer);
+  }
+
+private:
+  importer::options reading_options() {
+    auto reading = call_.reading;
+    reading.prefix = permit_.prefix;
+    reading.parse_dump_line = [this](std::string_view line) { return parse_dump_line(line); };
+    reading.bounds.unpacked_bytes_max = import_unpacked_bytes_max;
+    reading.bounds.record_bytes_max =
+        std::max<std::size_t>(6 * options_.bounds.value_bytes_max, import_step_bytes);
+    reading.bounds.may_go_on = [this]() -> result<void> {
+      if (host_.is_stopping())
+        interruption_ = unavailable(problems::stopping, "the node is stopping; ask another", 1'000);
+      else if (!options_.memory_fits(import_step_bytes))
+        interruption_ = unavailable(problems::memory_full,
+                                    "this node has too little free memory to read the file", 10'000);
+      return interruption_ ? result<void>{error{errc::unavailable, "interrupted"}} : result<void>{};
+    };
+    return reading;
+  }
+
+  result<std::vector<operation>> parse_dump_line(std::string_view text) {
+    auto line = read_dump_line(text);
+    if (!line) return line.error();
+    superseded_vectors_ += line->vector_superseded ? 1 : 0;
+    for (const auto& one : line->operations) {
+      result<void> valid;
+      if (const auto* put = std::get_if<put_operation>(&one))
+        valid = validate_value(put->type, put->value.view(), options_.json_depth_max);
+      if (const auto* vectors = std::get_if<put_embedding_operation>(&one);
+          vectors != nullptr && options_.vector_dimension != 0)
+        valid = check_client_vectors(*vectors, options_.vector_dimension, options_.vectors_by_direction);
+      if (!valid) return valid.error();
+    }
+    return std::move(line->operations);
+  }
+
+  result<void> check_permission(const importer::item& item) {
+    const bool reads = item.put() == nullptr || item.put()->footprint().reads;
+    const char* lacking = !permit_.write.contains(item.key())           ? "write"
+                          : reads && !permit_.read.contains(item.key()) ? "read"
+                                                                        : nullptr;
+    if (lacking == nullptr) return {};
+    interruption_ =
+        problem(problems::forbidden, to_string(item.where) + ": the user " + permit_.user + " may not " +
+                                         lacking + " the key " + quoted_key(item.key()));
+    return error{errc::inaccessible, "forbidden"};
+  }
+
+  result<importer::checked_input> check(importer::source& from) {
+    const auto unseen = [](std::uint64_t, std::uint64_t) {};
+    if (auto analysed = from.analyse(unseen); !analysed) return analysed.error();
+    auto checked =
+        importer::check_items(from, unseen, [this](const auto& item) { return check_permission(item); });
+    if (!checked) return checked;
+    for (const auto& item : checked->largest) {
+      transaction trial;
+      trial.success = item.operations;
+      if (const auto fits = import_writer::encode(std::move(trial), options_); !fits)
+        return error{fits.error().code, to_string(item.where) + ": " + fits.error().detail};
+    }
+    return checked;
+  }
+
+  http_response refused(const error& why) {
+    if (interruption_) return *std::move(interruption_);
+    const auto advice = as_parameters(why.detail);
+    return problem(why.code == errc::too_large ? problems::too_large : problems::bad_file, advice.text, {},
+                   [&](json_writer& out) {
+                     out.objects("suggestions", advice.suggestions, [&](const auto& one) {
+                       out.add("name", one.first).add("value", one.second);
+                     });
+                   });
+  }
+
+  parsed<void> write(importer::source& from, import_writer& writer) {
+    if (permit_.creates_collection)
+      if (auto made = writer.create_collection(call_.collection, permit_.prefix); !made) return made;
+    if (auto rewound = from.rewind(); !rewound) return refused(rewound.error());
+    for (importer::item item;;) {
+      const auto more = from.next(item);
+      if (!more) return refused(more.error());
+      if (!*more) return writer.flush();
+      if (auto added = writer.add(std::move(item.operations)); !added) return added;
+    }
+  }
+
+  http_response summary(const importer::source& from, const importer::checked_input& checked,
+                        const import_writer& writer) {
+    for (auto& warning : warnings_)
+      warning = as_parameters(warning).text;
+    if (const auto count = warnings_.size(); count > import_warnings_max) {
+      warnings_.resize(import_warnings_max);
+      warnings_.push_back("and " + std::to_string(count - import_warnings_max) + " more");
+    }
+    std::ranges::copy(writer.warnings(), std::back_inserter(warnings_));
+    auto document = json_object([&](json_writer& out) {
+      out.add("written", writer.written())
+          .add("items", checked.items)
+          .add("prefix", json_bytes{permit_.prefix});
+      if (writer.revision()) out.add("revision", writer.revision().value);
+      add_summary(out, from.about());
+      if (call_.dry_run) add_preview(out, checked);
+      out.add("warnings", warnings_);
+    });
+    return api::json_response(200, std::move(document), writer.headers());
+  }
+
+  import_call& call_;
+  const import_permit& permit_;
+  const api_options& options_;
+  import_host& host_;
+  std::optional<http_response> interruption_; ///< why the reading has failed, if the file is not at fault
+  std::uint64_t superseded_vectors_ = 0;
+  std::vector<std::string> warnings_;
+};
+
+} // namespace
+
+http_response run_import(import_call& call, const import_permit& permit, const api_options& options,
+                         import_host& host) {
+  return import_job{call, permit, options, host}.run();
+}
+
+} // namespace troupe::net

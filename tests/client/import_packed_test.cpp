@@ -1,0 +1,160 @@
+// Compressed files, archives and workbooks.
+
+#include "tests/client/import_fixture.hpp"
+#include "tests/client/packed_samples.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace troupe::importer::import_packed_tests {
+namespace {
+
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+constexpr std::array compressions{packing::gzip, packing::zstd, packing::xz, packing::bzip2};
+
+std::string table_of(int rows) {
+  std::string table = "id,name\n";
+  for (int row = 0; row < rows; ++row)
+    table += std::to_string(row) + ",caf\xE9 " + std::to_string(row * 7'919 % 10'007) + "\n";
+  return table;
+}
+
+std::string text_cell(const std::string& text) {
+  return "<c t='inlineStr'><is><t>" + text + "</t></is></c>";
+}
+
+std::string row_of(const std::string& cells) {
+  return "<row>" + cells + "</row>";
+}
+
+read_input read_book(const workbook_sample& book, const options& given = {}) {
+  return read_text(zipped(parts_of(book)), given);
+}
+
+TEST(import_packed, reads_the_same_as_the_plain_file) {
+  const auto table = table_of(9'000);
+  const auto plain = read_text(table).records;
+  ASSERT_EQ(plain.size(), 9'000U);
+  for (const auto how : compressions) {
+    const auto read = read_text(compressed(how, table));
+    EXPECT_EQ(read.records, plain) << read.refusal;
+    EXPECT_EQ(read.about.origin.compression, to_string(how));
+    EXPECT_EQ(read_text(compressed(how, "a,b\n1,") + compressed(how, "x\n")).records.size(), 1U)
+        << to_string(how);
+  }
+  const auto archive = read_text(zipped({{"d/", ""}, {"d/t.csv", table}, {"__MACOSX/d/._t.csv", "x"}}));
+  EXPECT_EQ(archive.records, plain) << archive.refusal;
+  EXPECT_EQ(archive.about.origin.member, "d/t.csv");
+}
+
+TEST(import_packed, the_inner_name_tells_the_format) {
+  EXPECT_EQ(read_text(compressed(packing::gzip, "c\nv\n"), {}, "one.csv.gz").records.size(), 1U);
+  EXPECT_THAT(read_text(zipped({{"notes.md", "a, b\nc, d\n"}})).refusal, HasSubstr("Markdown"));
+  EXPECT_THAT(read_text(zipped({{"a.csv", ""}, {"b.csv", ""}})).refusal,
+              HasSubstr(R"(2 files, such as "a.csv")"));
+}
+
+TEST(import_packed, damage_is_never_read_as_records) {
+  const auto table = table_of(30);
+  const auto plain = read_text(table).records;
+  std::vector<std::string> files{zipped({{"t.csv", table}})};
+  for (const auto how : compressions)
+    files.push_back(compressed(how, table));
+  for (const auto& whole : files)
+    for (std::size_t at = 12; at < whole.size(); at += 3) {
+      auto changed = whole;
+      changed[at] ^= 4;
+      for (const auto& damaged : {changed, whole.substr(0, at)}) {
+        const auto read = read_text(damaged);
+        // Frames of Zstandard need not have a checksum.
+        const bool is_unprotected = packing_of(whole) == packing::zstd && damaged.size() == whole.size();
+        ASSERT_TRUE(!read.refusal.empty() || read.records == plain || is_unprotected)
+            << to_string(*packing_of(whole)) << " " << at << " of " << damaged.size();
+      }
+    }
+}
+
+TEST(import_packed, keeps_to_its_bounds) {
+  const auto table = table_of(9'000);
+  for (const auto how : compressions)
+    EXPECT_THAT(read_text(compressed(how, table), {.bounds = {.unpacked_bytes_max = 100'000}}).refusal,
+                HasSubstr("more than the limit of 100000 bytes"));
+  EXPECT_EQ(read_text(table, {.bounds = {.unpacked_bytes_max = 100'000}}).refusal, "");
+  const auto stop = []() -> result<void> { return refusal("stop"); };
+  EXPECT_THAT(read_text(table, {.bounds = {.may_go_on = stop}}).refusal, HasSubstr("stop"));
+}
+
+TEST(import_workbooks, cells_have_their_values) {
+  const auto read = read_book(
+      {{{"Films",
+         row_of(text_cell("Our films")) + "<row r='3'>" + text_cell("id") + text_cell("long&#10;name") +
+             text_cell("price") + text_cell("seen") + text_cell("sizes") + "</row>" +
+             row_of(
+                 "<c><v>1</v></c><c t='s'><v>0</v></c><c><v>9.9900000000000002</v></c><c t='b'><v>1</v></c>" +
+                 text_cell("3,7")) +
+             row_of("<c><f>A4+1</f><v>2</v></c><c r='C5'><v>1.234</v></c><c><f>B1</f></c>")}},
+       "<si><r><t>a &quot;b&quot;,</t></r><r><t>_x000D_\nc_d</t></r><rPh><t>no</t></rPh></si>"});
+  EXPECT_THAT(read.records,
+              ElementsAre(R"(1 {"id":1,"long name":"a \"b\",\nc_d","price":9.99,"seen":true,"sizes":"3,7"})",
+                          R"(2 {"id":2,"price":1.234})"))
+      << read.refusal;
+  EXPECT_EQ(read.about.header_line, 3U);
+  EXPECT_THAT(read.warnings, AllOf(HasSubstr("1 formula"), testing::Not(HasSubstr("fewer cells"))));
+}
+
+TEST(import_workbooks, formats_tell_dates_from_numbers) {
+  const auto stored = [](const std::string& code, const std::string& number, bool from_1904 = false) {
+    const auto id = code.empty() ? "14" : std::string{"164"};
+    const auto read =
+        read_book({{{"S", row_of(text_cell("v")) + row_of("<c s='1'><v>" + number + "</v></c>")}},
+                   "",
+                   "<numFmts><numFmt numFmtId='164' formatCode='" + code +
+                       "'/></numFmts><cellStyleXfs><xf/></cellStyleXfs><cellXfs><xf/><xf numFmtId='" + id +
+                       "'/></cellXfs>",
+                   from_1904});
+    return read.records.empty() ? read.refusal
+                                : read.records.front().substr(7, read.records.front().size() - 8);
+  };
+  EXPECT_EQ(stored("", "45370"), R"("2024-03-19")");
+  EXPECT_EQ(stored("", "43908", true), R"("2024-03-19")");
+  EXPECT_EQ(stored("mmm", "59"), R"("1900-02-28")");
+  EXPECT_EQ(stored("[$-409]d/m/yy\\ h:mm;@", "45370.895833333336"), R"("2024-03-19T21:30:00Z")");
+  EXPECT_EQ(stored("[h]:mm", "1.5"), R"("36:00:00")");
+  EXPECT_EQ(stored("[Red]0.0 \"days\"", "45370"), "45370");
+  EXPECT_EQ(stored("00000", "1067"), R"("01067")");
+}
+
+TEST(import_workbooks, sheets) {
+  const auto sheet = [](const std::string& value) {
+    return row_of(text_cell("v")) + row_of(text_cell(value));
+  };
+  const workbook_sample book{{{"Empty", ""}, {"One", sheet("a")}, {"Two", sheet("b")}}};
+  EXPECT_THAT(read_book(book).records, ElementsAre(R"(1 {"v":"a"})"));
+  EXPECT_THAT(read_book(book).warnings, HasSubstr(R"(--sheet names another of "Empty", "One", "Two")"));
+  for (const auto* wanted : {"two", "3"})
+    EXPECT_THAT(read_book(book, {.sheet = wanted}).records, ElementsAre(R"(1 {"v":"b"})"));
+  EXPECT_THAT(read_book(book, {.sheet = "4"}).refusal, HasSubstr("no sheet is named"));
+  EXPECT_THAT(read_book(book, {.delimiter = ';'}).refusal, HasSubstr("--delimiter does not apply"));
+  EXPECT_THAT(read_text("a,b\nx,1\n", {.sheet = "1"}).refusal, HasSubstr("--sheet does not apply"));
+}
+
+TEST(import_workbooks, mistakes_are_named) {
+  const auto refusal_of = [](const std::string& rows) { return read_book({{{"S", rows}}}).refusal; };
+  EXPECT_THAT(refusal_of("<row>"), HasSubstr(R"(the sheet "S" cannot be read: it is damaged)"));
+  EXPECT_THAT(refusal_of("<row r='2'/><row r='1'/>"), HasSubstr("out of order"));
+  EXPECT_THAT(refusal_of("<row r='2000000'/>"), HasSubstr("more rows"));
+  EXPECT_THAT(refusal_of(row_of("<c t='s'><v>7</v></c>")), HasSubstr("string that is missing"));
+  EXPECT_THAT(refusal_of(row_of(text_cell("id") + text_cell("n")) +
+                         row_of("<c><v>1</v></c>" + text_cell("a&#10;b")) + "<row r='9'><c><v>1</v></c>" +
+                         text_cell("c") + "</row>"),
+              HasSubstr("in line 2 and line 9"));
+  auto parts = parts_of({{{"S", ""}}});
+  parts.front().second.insert(0, "<!DOCTYPE sst [<!ENTITY a 'b'>]>");
+  EXPECT_THAT(read_text(zipped(parts)).refusal, HasSubstr("document type"));
+}
+
+} // namespace
+} // namespace troupe::importer::import_packed_tests

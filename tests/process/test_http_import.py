@@ -1,0 +1,123 @@
+"""POST /v1/import at real nodes. tests/client/import_*_test.cpp have the details of reading files."""
+
+import gzip
+import socket
+
+import pytest
+from support.access import manage, new_user, start_with_access_control
+from support.cluster import Cluster
+from support.deadline import wait_until
+
+FILMS = b"id,title,tags\n1,Harbour Lights,sea|night\n2,The Long Field,land\n"
+MIB = 1 << 20
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("import")) as made:
+        start_with_access_control(made).wait_feature_level(16)
+        yield made
+
+
+@pytest.fixture
+def node(cluster):
+    manage(cluster, "DELETE /v1/kv?all=true")
+    return cluster.follower()
+
+
+def post(node, query, body, status=200, **headers):
+    answer = node.request("POST", f"/v1/import?{query}", body, headers, timeout=120)
+    assert answer.status == status, answer
+    return answer.json()
+
+
+def stored(node):
+    return {item["key"]: item["value"] for item in node.request("GET", "/v1/kv").json()["items"]}
+
+
+def as_user(of, **role):
+    return {"Authorization": "Bearer " + new_user(of, **role)["token"]}
+
+
+def send_header(node, query, length, token):
+    """Returns the connection, and the first line of the answer to the header alone."""
+    connection = socket.create_connection(("127.0.0.1", node.http_port), timeout=30)
+    connection.sendall(f"POST /v1/import?{query} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {length}\r\n"
+                       f"Authorization: Bearer {token}\r\nExpect: 100-continue\r\n\r\n".encode())
+    return connection, connection.recv(4096).split(b"\r\n")[0].decode()
+
+
+def test_a_file_becomes_a_collection(node):
+    preview = post(node, "collection=films&dry_run=true&type=tags=list&type=id=text", FILMS)
+    assert (preview["written"], preview["items"], preview["columns"]["tags"]) == (0, 2, "list")
+    assert preview["first"][1] == {"key": "films/2", "value": {"id": "2", "title": "The Long Field", "tags": ["land"]}}
+    assert stored(node) == {} and node.request("GET", "/v1/collections/films").status == 404
+    done = post(node, "collection=films&type=tags=list", gzip.compress(FILMS))
+    assert (done["written"], done["compression"], done["prefix"]) == (2, "gzip", "films/")
+    hits = node.request("GET", "/v1/search?collection=films&filter=tags=sea").json()["hits"]
+    assert [hit["key"] for hit in hits] == ["films/1"]
+    assert "begin with" in post(node, "collection=films&prefix=other/", FILMS, 400)["detail"]
+
+
+def test_chunks_and_dumps(node):
+    post(node, "prefix=d/", iter([b'{"key":"a","val', b'ue":"x"}\n']))
+    assert stored(node) == {"d/a": "x"}
+
+
+def test_a_mistake_writes_nothing_and_suggests_parameters(node):
+    refusal = post(node, "", b"id,seen\n1,03/04/2024\n", 400)
+    assert {"name": "type", "value": "seen=date-dmy"} in refusal["suggestions"] and "--" not in refusal["detail"]
+    rows = b"id,v\n" + b"".join(b"%d,x\n" % number for number in range(10_001))
+    assert "line 10003" in post(node, "", rows + b"k" * 4097 + b",x\n", 413)["detail"]
+    assert "line 10003" in post(node, "", rows + b"7,x\n", 400)["detail"]
+    assert "Markdown" in post(node, "", b"a, b\nc, d\n", 400, **{"Content-Type": "text/markdown"})["detail"]
+    post(node, "", FILMS, 415, **{"Content-Type": "multipart/form-data; boundary=x"})
+    for query in ("path=x", "format=directory", "type=x", "sheet=1", "header_line=0", "row_numbers=true&key_field=id",
+                  "key_field=", "prefix=a&prefix=b"):
+        post(node, query, FILMS, 400)
+    assert stored(node) == {}
+
+
+def test_permissions(cluster, node):
+    writer = as_user(cluster, write=["w/"], write_ranges=[{"start": "r/1", "end": "r/2"}])
+    assert post(node, "prefix=w/", FILMS, **writer)["written"] == 2
+    assert '"r/2"' in post(node, "prefix=r/", FILMS, 403, **writer)["detail"]
+    deletes = b'{"key":"a","value":1}\n{"delete":"1"}\n'
+    assert "may not read" in post(node, "prefix=w/", deletes, 403, **writer)["detail"]
+    assert "collections" in post(node, "collection=w", FILMS, 403, **writer)["detail"]
+    assert list(stored(node)) == ["w/1", "w/2"]
+    manage(cluster, "PUT /v1/collections/w", {"prefix": "w/", "language": "german"})
+    post(node, "collection=w", FILMS, **as_user(cluster, write=["w/"], cluster=["collections"]))
+    assert manage(cluster, "GET /v1/collections/w")["language"] == "german"
+
+
+def test_the_header_decides_whether_the_body_is_read(cluster, node):
+    reader = new_user(cluster, read=[""])["token"]
+    for token, length, status in (("wrong", MIB, "401"), (reader, MIB, "403"), (cluster.token, 128 * MIB + 1, "413")):
+        connection, line = send_header(node, "", length, token)
+        connection.close()
+        assert status in line
+    held = [send_header(node, "", 128 * MIB, cluster.token) for _ in range(3)]
+    assert [line.split()[1] for _, line in held] == ["100", "100", "503"]
+    assert node.request("PUT", "/v1/kv/beside", b"x" * MIB).status == 201
+    for connection, _ in held:
+        connection.close()
+    wait_until(lambda: node.request("POST", "/v1/import", FILMS).status == 200, 20, "the memory is free again")
+
+
+def test_a_retry_with_the_same_key_writes_nothing_again(node):
+    rows = b"v,w\n" + b"x,1\n" * 10_001
+    key = {"Idempotency-Key": "k" * 255}
+    revision = post(node, "", rows, **key)["revision"]
+    again = node.request("POST", "/v1/import", rows, key)
+    assert (again.json()["written"], again.json()["revision"]) == (10_001, revision)
+    assert again.headers["Idempotent-Replayed"] == "true"
+    post(node, "", rows + b"y,2\n", 422, **key)
+
+
+def test_a_body_may_be_larger_than_others_and_a_full_cluster_says_how_far_it_came(make_cluster):
+    settings = {"limits": {"memory_quota_bytes": "4MiB"}}
+    node = make_cluster(size=1, settings=settings).start().nodes[0]
+    stopped = post(node, "", b"v,w\n" + (b"x" * 10_000 + b",1\n") * 2_600, 500)
+    assert stopped["cause"].endswith(":memory-full") and 0 < stopped["written"] < stopped["items"] == 2_600
+    assert node.request("GET", "/v1/kv?count=true").json()["count"] == stopped["written"]

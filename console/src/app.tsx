@@ -6,6 +6,8 @@ import { AccessPage } from "./access/page";
 import { SignIn } from "./access/sign_in";
 import { ClusterPage } from "./cluster/page";
 import { verdictOf, waitsToBeAdded } from "./cluster/verdict";
+import { ImportPage } from "./import/page";
+import { LeasesPage } from "./keys/leases";
 import { KeysPage } from "./keys/page";
 import { link, linkToNode, type Route, useRoute } from "./lib/route";
 import { useStore } from "./lib/store";
@@ -22,7 +24,9 @@ import { theme, toggleTheme } from "./ui/theme";
 const PAGES = {
   search: ["Search", SearchPage],
   collections: ["Collections", CollectionsPage],
+  import: ["Import", ImportPage],
   keys: ["Keys", KeysPage],
+  leases: ["Leases and locks", LeasesPage],
   live: ["Live", LivePage],
   cluster: ["Cluster", ClusterPage],
   access: ["Access", AccessPage],
@@ -30,6 +34,7 @@ const PAGES = {
 type PageName = keyof typeof PAGES;
 
 const SECTIONS = ["search", "keys", "live", "cluster", "access"] as const;
+const SECTION_OF: Partial<Record<PageName, PageName>> = { collections: "search", import: "search", leases: "keys" };
 const TROUBLES: Record<Exclude<Reach, "ok">, string> = {
   down: "unreachable",
   silent: "not responding",
@@ -59,7 +64,7 @@ function HealthLink() {
 function Header({ page }: { page: PageName }) {
   const dark = useStore(theme, (now) => now.dark);
   const identity = useSession((now) => now.identity);
-  const section = page === "collections" ? "search" : page;
+  const section = SECTION_OF[page] ?? page;
   return (
     <header class="top">
       <a class="brand" href={link("search")}>

@@ -127,6 +127,14 @@ def test_edges(play, make_cluster, scenario):
     play(scenario, on=make_cluster(size=1).start())
 
 
+@pytest.mark.parametrize("scenario", ("fileToFacets", "sampleOnAPhone", "exportsKeepValuesAndMakeNoFormulas",
+                                      "copyRenameAndDelete", "treeFollowsChanges", "leasesAndLocks"))
+def test_files_and_many_keys(play, make_cluster, scenario):
+    own = make_cluster(size=1).start()
+    own.wait_feature_level(16)
+    play(scenario, on=own)
+
+
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_scenario(play, data, scenario):
     play(scenario)

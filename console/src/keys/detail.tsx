@@ -2,8 +2,9 @@
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type Bytes, shown, toArray, toText } from "../lib/bytes";
+import { download } from "../lib/download";
 import { duration, number, size } from "../lib/format";
-import { link } from "../lib/route";
+import { go, link } from "../lib/route";
 import { type Kind, KIND_NAMES } from "../lib/value";
 import * as actions from "../node/actions";
 import { follow } from "../node/follow";
@@ -15,6 +16,7 @@ import { CopyAsCode } from "../ui/copy";
 import { Badge, Empty, toast, WhenLoaded } from "../ui/feedback";
 import { ValueView } from "../ui/value";
 import { Editor } from "./editor";
+import { MoveDialog, type Verb } from "./move_dialog";
 import { readKey, type Stored } from "./stored";
 import { VersionList } from "./versions";
 
@@ -43,14 +45,6 @@ function Facts({ stored }: { stored: Stored }) {
   );
 }
 
-function download(name: Bytes, { bytes }: Stored): void {
-  const anchor = document.createElement("a");
-  anchor.href = URL.createObjectURL(new Blob([toArray(bytes)], { type: "application/octet-stream" }));
-  anchor.download = shown(name);
-  anchor.click();
-  URL.revokeObjectURL(anchor.href);
-}
-
 function ValueTab({ name, stored }: { name: Bytes; stored: Stored }) {
   const [chosen, setChosen] = useState<Kind>(stored.kind);
   const options: Partial<Record<Kind, string>> = { ...KIND_NAMES };
@@ -62,7 +56,7 @@ function ValueTab({ name, stored }: { name: Bytes; stored: Stored }) {
       <div class="row">
         <Segments label="Show as" value={as} options={options} onChange={setChosen} />
         <span class="grow" />
-        <Button look="quiet" onClick={() => download(name, stored)}>
+        <Button look="quiet" onClick={() => download(shown(name), [toArray(stored.bytes)])}>
           Download
         </Button>
       </div>
@@ -89,6 +83,7 @@ export function Detail({ name, tab, onExistence }: Props) {
   // Both keep the value that the user saw when they began.
   const [editing, setEditing] = useState<{ base: Stored | null } | null>(null);
   const [deleting, setDeleting] = useState<Stored | null>(null);
+  const [moving, setMoving] = useState<Verb | null>(null);
 
   // A browser has only six connections to a node, for all its tabs.
   const visible = useVisible();
@@ -128,6 +123,8 @@ export function Detail({ name, tab, onExistence }: Props) {
         </h2>
         {writable && !editing && stored !== undefined && (
           <>
+            {stored && <Button onClick={() => setMoving("Copy")}>Duplicate</Button>}
+            {stored && <Button onClick={() => setMoving("Rename")}>Rename</Button>}
             {stored && <Button onClick={() => setDeleting(stored)}>Delete</Button>}
             <Button look="primary" onClick={() => setEditing({ base: stored })}>
               {stored ? "Edit" : "Create"}
@@ -168,6 +165,15 @@ export function Detail({ name, tab, onExistence }: Props) {
             }
           </WhenLoaded>
         </>
+      )}
+      {moving && (
+        <MoveDialog
+          verb={moving}
+          from={name}
+          isPrefix={false}
+          onDone={(key) => go("keys", { key })}
+          onClose={() => setMoving(null)}
+        />
       )}
       {deleting && (
         <ActionDialog

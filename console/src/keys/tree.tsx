@@ -32,9 +32,11 @@ interface Props {
   tree: Tree;
   selected: Bytes | undefined;
   onSelect: (key: Bytes) => void;
+  /** A directory was opened or closed. */
+  onDirectory: (prefix: Bytes) => void;
 }
 
-export function TreeView({ tree, selected, onSelect }: Props) {
+export function TreeView({ tree, selected, onSelect, onDirectory }: Props) {
   const state = useStore(tree, (now) => now);
   const rows = useMemo(() => rowsOf(state, tree.root), [state, tree]);
   const scroller = useRef<HTMLDivElement>(null);
@@ -75,7 +77,9 @@ export function TreeView({ tree, selected, onSelect }: Props) {
   const choose = (row: Row) => {
     setActiveId(idOf(row));
     if (row.kind === "key") onSelect(row.path);
-    if (row.kind === "directory") tree.setOpen(row.path, !isOpen(row));
+    if (row.kind !== "directory") return;
+    tree.setOpen(row.path, !isOpen(row));
+    onDirectory(row.path);
   };
   const onKeyDown = (event: KeyboardEvent) => {
     const row = rows[active];

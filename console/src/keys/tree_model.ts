@@ -40,6 +40,7 @@ const REFRESHED_MAX = 2000;
 export class Tree extends Store<TreeState> {
   readonly root: Bytes;
   readonly #requests = new Map<Bytes, AbortController>();
+  readonly #outdated = new Set<Bytes>();
 
   constructor(root: Bytes) {
     super({ levels: new Map(), open: new Set() });
@@ -69,13 +70,28 @@ export class Tree extends Store<TreeState> {
   }
 
   refresh(): void {
-    for (const [directory, { entries }] of this.state.levels) {
-      void this.#load(directory, { entries: [], cursor: "" }, Math.min(entries.length || 1, REFRESHED_MAX));
+    for (const directory of this.state.levels.keys()) this.#reload(directory);
+  }
+
+  /** As refresh(), for the directories in which these keys have come or gone. It waits for a load under way. */
+  follow(keys: Bytes[]): void {
+    for (const directory of this.state.levels.keys()) {
+      if (keys.some((key) => key.startsWith(directory))) this.#outdated.add(directory);
+    }
+    for (const directory of this.#outdated) {
+      if (this.#requests.has(directory)) continue;
+      this.#outdated.delete(directory);
+      if (this.state.levels.has(directory)) this.#reload(directory);
     }
   }
 
   cancel(): void {
     for (const request of this.#requests.values()) request.abort();
+  }
+
+  #reload(directory: Bytes): void {
+    const listed = this.state.levels.get(directory)?.entries.length ?? 0;
+    void this.#load(directory, { entries: [], cursor: "" }, Math.min(listed || 1, REFRESHED_MAX));
   }
 
   async #load(directory: Bytes, { entries, cursor }: Level, wanted: number): Promise<void> {

@@ -49,9 +49,9 @@ export function jsonMistake(text: string): string | null {
 
 /**
  * Parses an answer of a node. The members `value` and `lease` of list elements and of `previous` become strings
- * with their JSON text, and so do the numbers in `facet_stats`.
+ * with their JSON text, and so do the numbers in `facet_stats`. `exact`: with the white space around them.
  */
-export function parseKeepingValues(text: string): unknown {
+export function parseKeepingValues(text: string, exact = false): unknown {
   const holdsValues: boolean[] = [];
   let out = "";
   let copied = 0;
@@ -63,15 +63,17 @@ export function parseKeepingValues(text: string): unknown {
     if (!kept && last === ":") {
       const isValue = holdsValues.at(-1) && (name === '"value"' || name === '"lease"');
       const isBound = section === '"facet_stats"' && holdsValues.length === 3;
-      if (isValue || isBound) kept = { at, depth: holdsValues.length };
+      if (isValue || isBound) kept = { at: exact ? text.lastIndexOf(":", at) + 1 : at, depth: holdsValues.length };
     }
     if (token === ":") name = last;
     if (token === ":" && holdsValues.length === 1) section = last;
     if (opens(token)) holdsValues.push(last === ":" ? name === '"previous"' : last !== "");
     if (closes(token)) holdsValues.pop();
     if (kept?.depth === holdsValues.length) {
-      out += text.slice(copied, kept.at) + JSON.stringify(text.slice(kept.at, at + token.length));
-      copied = at + token.length;
+      let end = at + token.length;
+      while (exact && /\s/.test(text.charAt(end))) end++;
+      out += text.slice(copied, kept.at) + JSON.stringify(text.slice(kept.at, end));
+      copied = end;
       kept = undefined;
     }
     last = token;

@@ -72,6 +72,35 @@ export function listDirectory(prefix: Bytes, cursor = ""): Action {
   };
 }
 
+export function countKeys(prefix: Bytes): Action {
+  return get("/v1/kv", { prefix, count: true, ...freshness() });
+}
+
+interface PageOptions {
+  cursor?: string;
+  contains?: Bytes;
+  keys_only?: boolean;
+  vectors?: boolean;
+  limit?: number;
+  start?: Bytes;
+  end?: Bytes;
+}
+
+export const readPage = (prefix: Bytes, options: PageOptions): Action =>
+  get("/v1/kv", { prefix, ...options, ...freshness() });
+
+/** `end`: only the keys before it. */
+export const deletePrefix = (prefix: Bytes, end?: Bytes): Action => ({
+  method: "DELETE",
+  target: target("/v1/kv", { prefix, end }),
+});
+
+export const transact = (body: string): Action => ({ ...withJson("POST", "/v1/txn", {}), body: fromText(body) });
+
+export const leases = (): Action => get("/v1/leases", freshness());
+export const keysOfLease = (lease: string, limit: number): Action =>
+  get(`/v1/leases/${lease}`, { limit, ...freshness() });
+
 export const getKey = (key: Bytes, revision?: number): Action => ({
   ...get("/v1/kv", { key, revision, ...freshness() }),
   ...calls("get", "get", argumentsOf([keyCode(key)], { revision }), true),
@@ -148,6 +177,8 @@ function longPoll(parameters: object, from: number | undefined): Action {
 
 export const watchKey = (key: Bytes, from: number): Action => longPoll({ key, values: false }, from);
 
+export const watchKeys = (prefix: Bytes, from: number): Action => longPoll({ prefix, values: false }, from);
+
 export function watchPrefix(prefix: Bytes, filter: string, from?: number): Action {
   const parameters = { prefix, filter: fromText(filter) || undefined, previous: true };
   const args = argumentsOf([keyCode(prefix)], { filter: filter || undefined, previous: true });
@@ -170,6 +201,7 @@ export interface Search {
   relevant?: boolean;
   min_similarity?: "auto";
   collection?: string;
+  prefix?: string;
   filter?: string;
   sort?: string;
   near?: { field?: string; lat: number; lng: number; radius?: string };
@@ -178,6 +210,7 @@ export interface Search {
   facets?: { field: string; limit: number; query?: string }[];
   limit?: number;
   offset?: number;
+  paged?: boolean;
   explain?: boolean;
   values?: boolean;
   highlights?: boolean;
@@ -192,6 +225,8 @@ export function search({ q, ...options }: Search): Action {
     ...calls("search", "search", argumentsOf([q], { ...options, near, box }), true),
   };
 }
+
+export const nextHits = (cursor: string, limit: number): Action => get("/v1/search", { cursor, limit });
 
 export const collections = (): Action => ({
   ...get("/v1/collections"),

@@ -11,6 +11,39 @@ export interface Envelope {
   version: number;
 }
 
+export interface Item extends Envelope {
+  ttl_ms?: number;
+  lease?: string;
+  vector?: number[] | null;
+  vector_source?: string;
+}
+
+export interface Page {
+  items: Item[];
+  cursor: string | null;
+}
+
+export interface Lease {
+  lease: string;
+  ttl_ms: number;
+  keys: number;
+  remaining_ms?: number;
+}
+
+export interface Imported {
+  written: number;
+  items: number;
+  prefix: WireKey;
+  format: string;
+  encoding?: string;
+  sheet?: string;
+  sheets?: string[];
+  key_field?: string;
+  columns?: Record<string, string>;
+  first?: ({ key: WireKey; value: string } | { delete: WireKey })[];
+  warnings: string[];
+}
+
 export interface Listing {
   items: Omit<Envelope, "value">[];
   directories: { prefix: WireKey; count: number }[];
@@ -52,6 +85,7 @@ export interface Explanation {
 export interface Hit {
   key: WireKey;
   score: number;
+  mod_revision: number;
   value: string;
   media_type: string;
   /** In metres. */
@@ -71,6 +105,7 @@ export interface Found {
   hits: Hit[];
   total: number;
   took_ms: number;
+  cursor?: string | null;
   indexed_revision: number;
   vector_revision: number;
   facets?: Record<string, FacetValue[]>;

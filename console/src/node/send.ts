@@ -13,7 +13,8 @@ const TIMEOUT_MS = 12_000;
 /** An election is over by then. Somebody who looks at the page would rather be told than wait on. */
 const PATIENCE_MS = 2000;
 
-type FailureKind = "down" | "silent" | "no-quorum" | "busy" | "signed-out" | "forbidden" | "unknown" | "refused";
+type FailureKind =
+  "down" | "silent" | "no-quorum" | "busy" | "signed-out" | "forbidden" | "unknown" | "incomplete" | "refused";
 
 export class Failure extends Error {
   readonly kind: FailureKind;
@@ -34,7 +35,7 @@ export class Failure extends Error {
 
 const nodeIsDown = () => new Failure("down", "It is stopped, or the network to it is interrupted.");
 
-function sentence(detail: string): string {
+export function sentence(detail: string): string {
   return detail.replace(/^[a-z]+(?= )/, (word) => word.charAt(0).toUpperCase() + word.slice(1)).replace(/\.?$/, ".");
 }
 

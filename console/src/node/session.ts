@@ -64,8 +64,9 @@ export const mayWrite = (identity: Identity | null, key: Bytes): boolean =>
   prefixes(identity, "write").some((prefix) => key.startsWith(prefix)) ||
   ranges(identity, "write").some(({ start, end }) => fromWire(start) <= key && (end === "" || key < fromWire(end)));
 
-/** Every permission includes `monitor`. */
+/** Every permission includes `monitor`, and `users` includes `collections`. */
 export function may(identity: Identity | null, permission: string): boolean {
   if (!identity || unrestricted(identity)) return true;
-  return identity.roles.some((role) => role.cluster.some((one) => one === permission || permission === "monitor"));
+  const includes = (one: string) => permission === "monitor" || (one === "users" && permission === "collections");
+  return identity.roles.some((role) => role.cluster.some((one) => one === permission || includes(one)));
 }

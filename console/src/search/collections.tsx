@@ -14,8 +14,8 @@ import { Button } from "../ui/controls";
 import { CopyAsCode } from "../ui/copy";
 import { Badge, Empty, Notice, toast, WhenLoaded } from "../ui/feedback";
 import { Table } from "../ui/table";
+import { SectionTabs } from "../ui/tabs";
 import { Settings } from "./settings";
-import { SearchTabs } from "./tabs";
 
 const REBUILD_POLL_MS = 1000;
 
@@ -64,7 +64,7 @@ export function CollectionsPage() {
   ];
   return (
     <>
-      <SearchTabs page="collections" />
+      <SectionTabs of="Search" page="collections" />
       <section class="card" aria-label="Collections">
         <div class="row">
           <h2 class="grow">Collections</h2>

@@ -2,8 +2,9 @@
 
 import { number } from "../lib/format";
 import type { FacetValue } from "../node/documents";
-import { Check } from "../ui/controls";
-import { fieldsOfKind, type Query, type Results, VALUES_SHOWN } from "./query";
+import { Button, Check, Select } from "../ui/controls";
+import { FACETS_MAX } from "./facet_choice";
+import { type Query, type Results, VALUES_SHOWN } from "./query";
 
 interface Props {
   query: Query;
@@ -12,7 +13,7 @@ interface Props {
 }
 
 /** Longer numbers do not fit side by side. */
-const SHORT_NUMBER = 7;
+const SHORT_NUMBER = 6;
 /** A node takes 256 bytes. */
 const SOUGHT_MAX = 64;
 
@@ -26,8 +27,6 @@ function Choice({ field, query, results, change }: Props & { field: string }) {
   // The results lag behind what is typed, and the box must not vanish in between.
   const seeking = Boolean(sought || results.query.sought.get(field));
   const partial = seeking || found.length > counted.length;
-  // A field whose values all differ, such as a name, narrows nothing down.
-  if (ticked.length === 0 && !seeking && !counted.some(({ count }) => count > 1)) return null;
   const absent = ticked.filter((one) => !counted.some(({ filter }) => filter === one.filter));
   const tick = (value: FacetValue, on: boolean) => {
     const others = ticked.filter((one) => one.filter !== value.filter);
@@ -52,7 +51,7 @@ function Choice({ field, query, results, change }: Props & { field: string }) {
           }
         />
       )}
-      {seeking && counted.length === 0 && <small>No such value among the results.</small>}
+      {counted.length === 0 && <small>{seeking ? "No such value" : "No value"} among the results.</small>}
       {[...counted, ...absent.map((one) => ({ ...one, count: 0 }))].map((one) => (
         <Check
           key={one.filter}
@@ -70,7 +69,6 @@ function Choice({ field, query, results, change }: Props & { field: string }) {
 function Range({ field, query, results, change }: Props & { field: string }) {
   const range = query.ranges.get(field) ?? { min: "", max: "" };
   const known = results.facet_stats?.[field];
-  if (!results.choices.has(field) && !query.ranges.has(field)) return null;
   const long = known && Math.max(known.min.length, known.max.length) > SHORT_NUMBER;
   const bound = (end: "min" | "max", label: string) => (
     <input
@@ -94,16 +92,39 @@ function Range({ field, query, results, change }: Props & { field: string }) {
   );
 }
 
+function without<T>(map: ReadonlyMap<string, T>, field: string): Map<string, T> {
+  return new Map([...map].filter(([other]) => other !== field));
+}
+
 export function Facets(props: Props) {
-  const { fields } = props.results;
+  const { query, results, change } = props;
+  const { fields, shown } = results;
+  const chosen = query.facets ?? shown;
+  const others = [...fields].flatMap(([field, kind]) => (kind === "time" || shown.includes(field) ? [] : field));
+  const remove = (field: string) =>
+    change({
+      facets: chosen.filter((one) => one !== field),
+      ticked: without(query.ticked, field),
+      ranges: without(query.ranges, field),
+      sought: without(query.sought, field),
+    });
   return (
     <>
-      {fieldsOfKind(fields, "number").map((field) => (
-        <Range key={field} field={field} {...props} />
+      {others.length > 0 && shown.length < FACETS_MAX && (
+        <Select
+          label="Add a facet"
+          value=""
+          options={[["", "Choose a field"], ...others.map((field): [string, string] => [field, field])]}
+          onChange={(field) => change({ page: query.page, facets: [...new Set([field, ...chosen])] })}
+        />
+      )}
+      {shown.map((field) => (
+        <div key={field} class="facet">
+          {fields.get(field) === "number" ? <Range field={field} {...props} /> : <Choice field={field} {...props} />}
+          <Button look="quiet" icon="close" label={`Remove the facet ${field}`} onClick={() => remove(field)} />
+        </div>
       ))}
-      {fieldsOfKind(fields, "choice").map((field) => (
-        <Choice key={field} field={field} {...props} />
-      ))}
+      {query.facets && <Button onClick={() => change({ facets: null })}>Choose facets for me</Button>}
     </>
   );
 }

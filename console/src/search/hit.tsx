@@ -3,6 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { fromText, fromWire, shown, toText } from "../lib/bytes";
+import { cellsOf, cellText, columnsOf } from "../lib/cells";
 import { distance, rounded } from "../lib/format";
 import { members } from "../lib/json";
 import { link } from "../lib/route";
@@ -10,6 +11,7 @@ import { kindOf, preview, valueIn } from "../lib/value";
 import type { Search } from "../node/actions";
 import type { Explanation, Hit, Snippet } from "../node/documents";
 import { Badge } from "../ui/feedback";
+import { Grid, GRID_COLUMNS_MAX, shortened } from "../ui/grid";
 
 const MEMBERS_MAX = 10;
 const TEXT_MAX = 200;
@@ -41,11 +43,15 @@ function membersOf(hit: Hit): Member[] {
       .reverse()
       .map((one) => [one.field, one]),
   );
-  const first = members(hit.value, MEMBERS_MAX).map(([name, json]): Member => {
+  // A feature of GeoJSON says what it is in its properties.
+  const inner = /"type":\s*"Feature"/.test(hit.value) && new Map(members(hit.value, MEMBERS_MAX)).get("properties");
+  const properties = inner ? members(inner, MEMBERS_MAX) : [];
+  const path = properties.length > 0 ? "properties." : "";
+  const first = (path ? properties : members(hit.value, MEMBERS_MAX)).map(([name, json]): Member => {
     const isText = json.startsWith('"');
     const text = isText ? (JSON.parse(json) as string) : json;
-    const snippet = isText ? snippets.get(name) : undefined;
-    if (snippet) snippets.delete(name);
+    const snippet = isText ? snippets.get(path + name) : undefined;
+    if (snippet) snippets.delete(path + name);
     const cut = text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
     return { name, long: text.length > SHORT_TEXT, content: snippet ? marked(snippet) : cut };
   });
@@ -122,6 +128,27 @@ function Why({ why, pinned, search }: { why: Explanation; pinned?: boolean; sear
         </p>
       ))}
     </div>
+  );
+}
+
+export function HitTable({ hits }: { hits: Hit[] }) {
+  const rows = useMemo(() => hits.map(({ value }) => cellsOf(value)), [hits]);
+  const columns = columnsOf(rows).slice(0, GRID_COLUMNS_MAX);
+  const cell = (hit: Hit, column: string, json: string | undefined) => {
+    const snippet = json?.startsWith('"') && hit.highlights?.find(({ field }) => (field || "value") === column);
+    return snippet ? marked(snippet) : shortened(cellText(json));
+  };
+  return (
+    <Grid
+      label="Hits"
+      columns={["Key", ...columns]}
+      rows={hits.map((hit, at) => [
+        <a class="key" href={link("keys", { key: fromWire(hit.key) })}>
+          {shortened(shown(fromWire(hit.key)))}
+        </a>,
+        ...columns.map((column) => cell(hit, column, rows[at]?.get(column))),
+      ])}
+    />
   );
 }
 

@@ -9,18 +9,21 @@ import { Button, Field, Segments, Select } from "../ui/controls";
 import { CopyAsCode } from "../ui/copy";
 import { Failed, Skeleton, Slow } from "../ui/feedback";
 import { Icon } from "../ui/icon";
+import { SectionTabs } from "../ui/tabs";
 import { parametersOf, queryIn } from "./address";
+import { fieldsOfKind } from "./facet_choice";
 import { Facets } from "./facets";
 import { NOWHERE, placeOf } from "./place";
 import { PlaceFields } from "./place_fields";
-import { BY_DISTANCE, fieldsOfKind, isNarrowed, type Mode, type Query, type Results, runQuery, sortOf } from "./query";
-import { Hits, Remarks } from "./results";
-import { SearchTabs } from "./tabs";
+import { BY_DISTANCE, isNarrowed, type Mode, type Query, type Results, runQuery, sortOf } from "./query";
+import { ExportHits, Hits, Remarks } from "./results";
 
 const TYPING_PAUSE_MS = 100;
 const MODES: Record<Mode, string> = { hybrid: "Both", text: "Words", semantic: "Meaning" };
+const VIEWS = { list: "List", table: "Table" };
 const UNNARROWED = {
   filter: "",
+  prefix: "",
   place: NOWHERE,
   ticked: new Map(),
   ranges: new Map(),
@@ -61,7 +64,7 @@ function Filters({ query, results, geo, change }: FiltersProps) {
   return (
     <>
       {placed && <PlaceFields place={place} geo={geo} onChange={(typed) => change({ place: typed })} />}
-      {results && <Facets query={query} results={results} change={change} />}
+      <Field label="Prefix" placeholder="products/" value={query.prefix} onInput={(prefix) => change({ prefix })} />
       <Field
         label="Filter"
         placeholder="price<30 has:brand"
@@ -69,6 +72,7 @@ function Filters({ query, results, geo, change }: FiltersProps) {
         onInput={(filter) => change({ filter })}
       />
       {results && isNarrowed(results.search) && <Button onClick={() => change(UNNARROWED)}>Clear filters</Button>}
+      {results && <Facets query={query} results={results} change={change} />}
       {(boostable || boost) && (
         <Field
           label="Boosts"
@@ -113,7 +117,7 @@ export function SearchPage(route: Route) {
 
   return (
     <>
-      <SearchTabs page="search" />
+      <SectionTabs of="Search" page="search" />
       <div class="box" role="search">
         <Icon name="search" />
         <input
@@ -135,7 +139,7 @@ export function SearchPage(route: Route) {
             label="Collection"
             value={query.collection}
             options={[["", "All values"], ...Array.from(names, (name): [string, string] => [name, name])]}
-            onChange={(collection) => change({ ...UNNARROWED, sort: "", boost: "", collection })}
+            onChange={(collection) => change({ ...UNNARROWED, sort: "", boost: "", facets: null, collection })}
           />
         )}
         <span class="grow" />
@@ -170,10 +174,17 @@ export function SearchPage(route: Route) {
                   <b>{counted(results.total, "result")}</b>{" "}
                   <span class="muted">in&nbsp;{results.took_ms.toFixed(1)}&nbsp;ms</span>
                 </p>
+                <Segments
+                  label="View"
+                  value={query.view}
+                  options={VIEWS}
+                  onChange={(view) => change({ page: query.page, view })}
+                />
+                {results.total > 0 && <ExportHits results={results} />}
                 <CopyAsCode action={() => actions.search(results.search)} />
               </div>
               <Remarks results={results} change={change} />
-              <Hits results={results} change={change} />
+              <Hits results={results} view={query.view} change={change} />
             </>
           )}
         </section>

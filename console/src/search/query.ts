@@ -5,10 +5,10 @@ import type { FacetValue, Found, Hit } from "../node/documents";
 import { ask, Failure } from "../node/send";
 import { partsOf } from "../lib/lists";
 import { kindOf } from "../lib/value";
+import { candidatesOf, chosenAmong, FACETS_MAX, type FieldKind, type Fields } from "./facet_choice";
 import { type Place, placeOf } from "./place";
 
 export type Mode = "hybrid" | "text" | "semantic";
-export type FieldKind = "choice" | "number" | "time";
 
 export interface Query {
   q: string;
@@ -16,6 +16,10 @@ export interface Query {
   /** Also what is hardly similar in meaning. */
   distant: boolean;
   collection: string;
+  prefix: string;
+  view: "list" | "table";
+  /** Null: the console chooses them. */
+  facets: string[] | null;
   filter: string;
   sort: string;
   /** One on each line. */
@@ -34,17 +38,18 @@ export interface Results extends Found {
   search: actions.Search;
   /** False: the cluster cannot embed a query, and has searched by words. */
   byMeaning: boolean;
-  fields: ReadonlyMap<string, FieldKind>;
+  fields: Fields;
+  /** The fields that are shown as facets. */
+  shown: string[];
   choices: ReadonlyMap<string, FacetValue[]>;
 }
 
 export const PAGE = 20;
 export const REACHABLE_HITS = 10_000;
+const EXPORT_PAGE = 500;
 export const VALUES_SHOWN = 10;
 export const BY_DISTANCE = "@distance";
-const CHOICES_MAX = 6;
-const NUMBERS_MAX = 6;
-const CHOICE_LENGTH_MAX = 40;
+const CHOICE_LENGTH_MAX = 60;
 const NAME_LENGTH_MAX = 64;
 
 export const fieldName = (field: string): string =>
@@ -70,32 +75,33 @@ function kindOfField(value: unknown): FieldKind | null {
   return value.length <= CHOICE_LENGTH_MAX ? "choice" : null;
 }
 
-function fieldsOf(hits: Hit[], known: Results["fields"], geo: string[]): Results["fields"] {
-  const fields = new Map<string, FieldKind | null>();
-  for (const hit of hits.filter((one) => kindOf(one.media_type) === "json")) {
-    for (const [field, value] of leaves(JSON.parse(hit.value))) {
-      // Lists of facets and sort keys give these signs a meaning. An id or half a point narrows nothing down.
-      if (
-        fields.get(field) !== null &&
-        !/[,:"]|^[-@\s]|\s$/.test(field) &&
-        field !== "id" &&
-        !geo.some((point) => field.startsWith(`${point}.`)) &&
-        field.length <= NAME_LENGTH_MAX
-      )
-        fields.set(field, kindOfField(value));
-    }
-  }
-  const found = [...fields].filter((pair): pair is [string, FieldKind] => pair[1] !== null);
-  return new Map([...known, ...found.filter(([field]) => !known.has(field))]);
+/** By field: its values in these hits. */
+function samplesOf(hits: Hit[], geo: string[]): Map<string, unknown[]> {
+  const samples = new Map<string, unknown[]>();
+  for (const hit of hits.filter((one) => kindOf(one.media_type) === "json"))
+    for (const [field, value] of leaves(JSON.parse(hit.value)))
+      if (!samples.get(field)?.push(value)) samples.set(field, [value]);
+  // Lists of facets and sort keys give these signs a meaning. An id or half a point narrows nothing down.
+  const isUsable = (field: string) =>
+    !/[,:"]|^[-@\s]|\s$/.test(field) &&
+    !/^id$|(?:^|\.)geometry\.coordinates$/.test(field) &&
+    !geo.some((point) => field.startsWith(`${point}.`)) &&
+    field.length <= NAME_LENGTH_MAX;
+  return new Map([...samples].filter(([field]) => isUsable(field)));
 }
 
-export const fieldsOfKind = (fields: Results["fields"], kind: FieldKind): string[] =>
-  [...fields].flatMap(([field, its]) => (its === kind ? field : []));
-
-const facetsOf = (fields: Results["fields"]) => [
-  ...fieldsOfKind(fields, "choice").slice(0, CHOICES_MAX),
-  ...fieldsOfKind(fields, "number").slice(0, NUMBERS_MAX),
-];
+/** A field has the kind that most of its values have. */
+function fieldsOf(samples: Map<string, unknown[]>, known: Fields): Fields {
+  const fields = new Map(known);
+  for (const [field, values] of samples) {
+    const kinds = values.map(kindOfField);
+    const usual = (["number", "time", "choice"] as const).find(
+      (kind) => 2 * kinds.filter((one) => one === kind).length >= kinds.length,
+    );
+    if (usual && !fields.has(field)) fields.set(field, usual);
+  }
+  return fields;
+}
 
 /** In the syntax of JSON. A whole number keeps its digits. */
 const numberIn = (typed: string) => String(/^-?\d+$/.test(typed) ? BigInt(typed) : Number(typed));
@@ -112,7 +118,8 @@ function filterOf({ filter, ticked, ranges }: Query, except?: string): string | 
   return parts.length > 1 ? parts.map((part) => `(${part})`).join(" ") : parts[0];
 }
 
-export const isNarrowed = ({ filter, near, box }: actions.Search): boolean => Boolean(filter ?? near ?? box);
+export const isNarrowed = ({ filter, prefix, near, box }: actions.Search): boolean =>
+  Boolean(filter ?? prefix ?? near ?? box);
 
 /** The order by distance waits for its point. */
 export const sortOf = ({ sort, place }: Query): string => (sort === BY_DISTANCE && !placeOf(place).near ? "" : sort);
@@ -128,6 +135,7 @@ function searchOf(query: Query, byMeaning: boolean): actions.Search {
     relevant: mode !== "text" || undefined,
     min_similarity: mode === "text" || query.distant ? undefined : "auto",
     collection: query.collection || undefined,
+    prefix: query.prefix || undefined,
     filter: filterOf(query),
     ...placeOf(query.place),
     boost: boosts.length > 0 ? boosts : undefined,
@@ -151,6 +159,15 @@ async function filled(first: Found, search: actions.Search, find: (search: actio
   return { ...first, hits: hits.slice(0, PAGE) };
 }
 
+/** All that a cursor reaches, as it was at the first page. */
+export async function* hitsOf(search: actions.Search, signal: AbortSignal): AsyncGenerator<Hit[]> {
+  // The first limit stays, because it decides whether partial matches count.
+  const first = { ...search, offset: undefined, explain: undefined, highlights: false, paged: true };
+  let found = await ask<Found>(actions.search(first), { signal });
+  for (yield found.hits; found.cursor; yield found.hits)
+    found = await ask<Found>(actions.nextHits(found.cursor, EXPORT_PAGE), { signal });
+}
+
 /**
  * `geo`: the fields that have points.
  * `last`: the results that are shown. Their fields keep their order, and stay while they are in use.
@@ -162,7 +179,7 @@ export async function runQuery(
   signal: AbortSignal,
 ): Promise<Results> {
   const find = (search: actions.Search) => ask<Found>(actions.search(search), { signal });
-  const sameData = last?.query.collection === query.collection;
+  const sameData = last?.query.collection === query.collection && last.query.prefix === query.prefix;
   let byMeaning = !sameData || last.byMeaning;
   let search = searchOf(query, byMeaning);
   const first = await find(search).catch((error: unknown) => {
@@ -173,12 +190,27 @@ export async function runQuery(
   });
   const found = await filled(first, search, find);
 
-  const inUse = (field: string) =>
-    Boolean(query.ticked.get(field)?.length || query.sought.get(field)) ||
-    query.ranges.has(field) ||
-    query.sort.startsWith(`${field}:`);
-  const kept = [...(sameData ? last.fields : [])].filter(([field]) => inUse(field));
-  const all = fieldsOf(found.hits, new Map(kept), geo);
+  const samples = samplesOf(found.hits, geo);
+  const narrowing = [
+    ...[...query.ticked].flatMap(([field, values]): [string, FieldKind][] =>
+      values.length > 0 ? [[field, "choice"]] : [],
+    ),
+    ...[...query.sought].flatMap(([field, typed]): [string, FieldKind][] => (typed ? [[field, "choice"]] : [])),
+    ...[...query.ranges].map(([field]): [string, FieldKind] => [field, "number"]),
+  ];
+  // Facets must not move while they are used, so only other words or another filter choose them again.
+  const stays = sameData && last.query.q === query.q && last.query.filter === query.filter && last.shown.length > 0;
+  const settled = query.facets ?? (stays && !last.query.facets ? last.shown : null);
+  const kept = [...(sameData ? last.fields : [])].filter(
+    ([field]) => settled?.includes(field) || query.sort.startsWith(`${field}:`),
+  );
+  const all = new Map(fieldsOf(samples, new Map([...kept, ...narrowing])));
+  for (const field of settled ?? []) if (!all.has(field)) all.set(field, "choice");
+  const withNarrowing = (some: string[]) => {
+    const others = narrowing.map(([field]) => field).filter((field) => !some.includes(field));
+    return [...new Set([...some.slice(0, Math.max(0, FACETS_MAX - others.length)), ...others])].slice(0, FACETS_MAX);
+  };
+  const facets = withNarrowing(settled ?? candidatesOf(all, samples));
   // One more than is shown tells whether there are more.
   const facet = (field: string) => ({
     field,
@@ -200,7 +232,6 @@ export async function runQuery(
       if (!(error instanceof Failure && error.problem === "bad-search")) throw error;
       return { ...found, warnings: [error.message] };
     });
-  const facets = facetsOf(all);
   // The values of one field are alternatives, so they are counted without that field's own filter.
   const ticked = facets.filter((field) => query.ticked.get(field)?.length);
   const [counts, ...alternatives] = await Promise.all([
@@ -210,6 +241,7 @@ export async function runQuery(
   const choices = new Map([counts, ...alternatives].flatMap((one) => Object.entries(one.facets ?? {})));
   const order = [...(last?.fields.keys() ?? []), ...all.keys()];
   const fields = new Map([...all].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)));
+  const shown = settled ? facets : withNarrowing(chosenAmong(facets, all, choices, found.total));
   const warnings = [...new Set([found, counts].flatMap((one) => one.warnings ?? []))];
-  return { ...found, facet_stats: counts.facet_stats, warnings, query, search, byMeaning, fields, choices };
+  return { ...found, facet_stats: counts.facet_stats, warnings, query, search, byMeaning, fields, shown, choices };
 }

@@ -1,5 +1,7 @@
 // The list of hits, what is said above it, and what stands in its place.
 
+import { useState } from "preact/hooks";
+import { ExportDialog } from "../export/dialog";
 import { counted, number } from "../lib/format";
 import { link } from "../lib/route";
 import { shellWord } from "../node/quoting";
@@ -8,8 +10,8 @@ import { useSession } from "../node/session";
 import { Button } from "../ui/controls";
 import { Copyable } from "../ui/copy";
 import { Empty, Notice } from "../ui/feedback";
-import { HitView } from "./hit";
-import { isNarrowed, PAGE, type Query, REACHABLE_HITS, type Results } from "./query";
+import { HitTable, HitView } from "./hit";
+import { hitsOf, isNarrowed, PAGE, type Query, REACHABLE_HITS, type Results } from "./query";
 
 interface ResultsProps {
   results: Results;
@@ -19,11 +21,14 @@ interface ResultsProps {
 function NoData() {
   return (
     <Empty icon="search" title="Nothing to search yet">
-      <p>Import CSV, JSON or a directory with the command line. Every value can be found as soon as it is written.</p>
-      <Copyable text="troupe import products.csv --prefix products/" />
+      <p>Every value can be found as soon as it is written.</p>
+      <a class="button primary" href={link("import")}>
+        Import a file, or the sample
+      </a>
       <p>
-        Or <a href={link("keys", { create: "1" })}>create a key</a>, here or from a terminal:
+        You can also <a href={link("keys", { create: "1" })}>create a key</a>, or use a terminal:
       </p>
+      <Copyable text="troupe import products.csv --prefix products/" />
       <Copyable text={`curl -X PUT ${shellWord(`${NODE_URL}/v1/kv/greeting`)} -d 'Hello, world'`} />
     </Empty>
   );
@@ -56,7 +61,30 @@ export function Remarks({ results, change }: ResultsProps) {
   );
 }
 
-export function Hits({ results, change }: ResultsProps) {
+export function ExportHits({ results: { search, total } }: { results: Results }) {
+  const [open, setOpen] = useState(false);
+  const what =
+    total > REACHABLE_HITS
+      ? `The first ${number(REACHABLE_HITS)} of ${counted(total, "result")}. The page Keys exports a whole prefix.`
+      : `${counted(total, "result")}.`;
+  return (
+    <>
+      <Button look="quiet" onClick={() => setOpen(true)}>
+        Export
+      </Button>
+      {open && (
+        <ExportDialog
+          name={search.collection ?? "results"}
+          what={what}
+          pages={(signal) => hitsOf(search, signal)}
+          onClose={() => setOpen(false)}
+        />
+      )}
+    </>
+  );
+}
+
+export function Hits({ results, view, change }: ResultsProps & { view: Query["view"] }) {
   const { hits, total, search, query } = results;
   const pages = Math.ceil(Math.min(total, REACHABLE_HITS) / PAGE);
   const turnTo = (page: number) => (change({ page }), scrollTo(0, 0));
@@ -77,11 +105,15 @@ export function Hits({ results, change }: ResultsProps) {
   }
   return (
     <>
-      <ol class="entries" aria-label="Hits">
-        {hits.map((hit) => (
-          <HitView key={JSON.stringify(hit.key)} hit={hit} search={search} />
-        ))}
-      </ol>
+      {view === "table" ? (
+        <HitTable hits={hits} />
+      ) : (
+        <ol class="entries" aria-label="Hits">
+          {hits.map((hit) => (
+            <HitView key={JSON.stringify(hit.key)} hit={hit} search={search} />
+          ))}
+        </ol>
+      )}
       {search.min_similarity && query.page + 1 >= pages && (
         <div class="row centred">
           <Button look="quiet" onClick={showDistant}>

@@ -39,6 +39,7 @@ const TITLES: Record<Failure["kind"], string> = {
   "signed-out": "You are not signed in.",
   forbidden: "You lack the permission for this.",
   unknown: "It is not known whether the change was applied.",
+  incomplete: "Only a part was done.",
   refused: "The request was refused.",
 };
 

@@ -8,6 +8,7 @@ const PATHS = {
   access: "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4",
   chevron: "M9 6l6 6-6 6",
   file: "M6 3h8l4 4v14H6zM14 3v4h4",
+  more: "M5 12h.01M12 12h.01M19 12h.01",
   plus: "M12 5v14M5 12h14",
   refresh: "M20 12a8 8 0 1 1-2.5-5.8L20 9M20 4v5h-5",
   code: "M8 7l-5 5 5 5M16 7l5 5-5 5",

@@ -7,6 +7,7 @@ import { launch } from "../chromium.mjs";
 import * as access from "./access.mjs";
 import * as cluster from "./cluster.mjs";
 import * as edges from "./edges.mjs";
+import * as files from "./files.mjs";
 import * as keys from "./keys.mjs";
 import * as live from "./live.mjs";
 import * as search from "./search.mjs";
@@ -15,7 +16,18 @@ import * as tuning from "./tuning.mjs";
 import * as units from "./units.mjs";
 import { Visit } from "./visit.mjs";
 
-const scenarios = { ...access, ...cluster, ...edges, ...keys, ...live, ...search, ...texts, ...tuning, ...units };
+const scenarios = {
+  ...access,
+  ...cluster,
+  ...edges,
+  ...files,
+  ...keys,
+  ...live,
+  ...search,
+  ...texts,
+  ...tuning,
+  ...units,
+};
 const input = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 
 async function control(verb, node) {

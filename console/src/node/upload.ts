@@ -1,0 +1,81 @@
+// POST /v1/import. The client is not used: it would hold the file in memory, and give up after seconds.
+
+import { parseKeepingValues } from "../lib/json";
+import type { Imported } from "./documents";
+import { Failure, NODE_URL, sentence } from "./send";
+import { refused, session } from "./session";
+
+export type Parameter = [name: string, value: string];
+
+/** The node names the parameters with which it could read the file. */
+export class Unreadable extends Failure {
+  readonly suggestions: Parameter[];
+
+  constructor(message: string, suggestions: Parameter[]) {
+    super("refused", message, "bad-file");
+    this.suggestions = suggestions;
+  }
+}
+
+interface Problem {
+  type: string;
+  detail: string;
+  suggestions?: { name: string; value: string }[];
+}
+
+/** Browsers on Windows call a CSV file an Excel workbook. */
+const TYPES = new Map([
+  ["csv", "text/csv"],
+  ["tsv", "text/tab-separated-values"],
+  ["md", "text/markdown"],
+  ["sql", "application/sql"],
+  ["yaml", "application/yaml"],
+  ["yml", "application/yaml"],
+]);
+
+function typeOf({ name, type }: File): string {
+  const extension = /\.(\w+?)(?:\.(?:gz|zst|xz|bz2))?$/i.exec(name)?.[1] ?? "";
+  return TYPES.get(extension.toLowerCase()) ?? (type || "application/octet-stream");
+}
+
+function failureIn(status: number, { type, detail, suggestions = [] }: Problem, fileName: string): Failure {
+  const problem = type.slice(type.lastIndexOf(":") + 1);
+  const message = detail.startsWith("the body") ? `${fileName}${detail.slice("the body".length)}.` : sentence(detail);
+  if (problem === "bad-file")
+    return new Unreadable(
+      message,
+      suggestions.map(({ name, value }) => [name, value]),
+    );
+  if (problem === "import-incomplete") return new Failure("incomplete", message, problem);
+  if (problem === "outcome-unknown") return new Failure("unknown", message, problem);
+  if (status === 401) refused();
+  const kind = status === 401 ? "signed-out" : status === 403 ? "forbidden" : status === 503 ? "busy" : "refused";
+  return new Failure(kind, message, problem);
+}
+
+export async function upload(
+  file: File,
+  parameters: Parameter[],
+  write: boolean,
+  signal?: AbortSignal,
+): Promise<Imported> {
+  const query = new URLSearchParams([...parameters, ["dry_run", String(!write)]]);
+  const { token } = session.state;
+  const headers = { "Content-Type": typeOf(file), ...(token && { Authorization: `Bearer ${token.secret}` }) };
+  const lost = (why: string) =>
+    write
+      ? new Failure("unknown", `${why} Some records may be written. Importing the file again does no harm.`)
+      : new Failure("refused", why);
+  const response = await fetch(`${NODE_URL}/v1/import?${query.toString()}`, {
+    method: "POST",
+    headers,
+    body: file,
+    signal,
+  }).catch(() => {
+    throw lost("The upload was cut off. The file may be too large, or may have changed since you chose it.");
+  });
+  if (response.ok) return parseKeepingValues(await response.text()) as Imported;
+  if (response.headers.get("Content-Type") !== "application/problem+json")
+    throw lost(`A proxy answered with status ${response.status}; it may limit the size or the time of an upload.`);
+  throw failureIn(response.status, (await response.json()) as Problem, file.name);
+}

@@ -1,0 +1,72 @@
+// Which fields make good facets. No schema tells, so the hits and the counts do.
+
+import type { FacetValue } from "../node/documents";
+
+export type FieldKind = "choice" | "number" | "time";
+export type Fields = ReadonlyMap<string, FieldKind>;
+
+/** Of one search. */
+export const FACETS_MAX = 16;
+const CANDIDATES: Record<string, number> = { choice: 11, number: 5 };
+const SHOWN: Record<string, number> = { choice: 5, number: 3 };
+
+export const fieldsOfKind = (fields: Fields, kind: FieldKind): string[] =>
+  [...fields].flatMap(([field, its]) => (its === kind ? field : []));
+
+const isIdentifier = (field: string) =>
+  /(?:^|[\W_])(?:id|ID|Id|index|rank|no)$|[a-z](?:Id|ID)$|^column_\d+$/.test(field);
+
+function best(
+  fields: Fields,
+  counts: Record<string, number>,
+  worth: (field: string, kind: FieldKind) => number,
+): string[] {
+  return (["choice", "number"] as const).flatMap((kind) =>
+    fieldsOfKind(fields, kind)
+      .map((field) => ({ field, worth: worth(field, kind) }))
+      .filter((one) => one.worth > 0)
+      .sort((a, b) => b.worth - a.worth)
+      .slice(0, counts[kind])
+      .map(({ field }) => field),
+  );
+}
+
+/** Those worth counting. `samples`: by field, its values in the hits. */
+export function candidatesOf(fields: Fields, samples: ReadonlyMap<string, unknown[]>): string[] {
+  return best(fields, CANDIDATES, (field, kind) => {
+    const values = samples.get(field) ?? [];
+    if (kind === "number")
+      return isIdentifier(field)
+        ? 0
+        : (1 + values.length) / (3 + Math.max(0, ...values.map((one) => String(one).length)));
+    // Sorted hits may all have one value, so that is no reason to leave a field out.
+    const different = new Set(values).size;
+    return different === values.length ? 1 : different === 1 ? 2 : 2 + values.length;
+  });
+}
+
+/** What a click on one of the listed values tells about the results: their entropy, by their share of all. */
+function divisionOf(values: FacetValue[], total: number): number {
+  if (!values.some(({ count }) => count > 1)) return 0;
+  const listed = values.reduce((sum, { count }) => sum + count, 0);
+  const shares = values.map(({ count }) => count / Math.max(listed, total));
+  const entropy = -shares.reduce((sum, share) => sum + share * Math.log2(share), 0);
+  const covered = Math.min(1, listed / total);
+  // A few repeated titles among thousands are no facet.
+  return covered < 0.05 ? 0 : entropy * Math.sqrt(covered);
+}
+
+/** The best first, and lists before ranges. */
+export function chosenAmong(
+  candidates: string[],
+  fields: Fields,
+  counts: ReadonlyMap<string, FacetValue[]>,
+  total: number,
+): string[] {
+  return best(fields, SHOWN, (field, kind) => {
+    if (!candidates.includes(field)) return 0;
+    return kind === "number"
+      ? candidates.length - candidates.indexOf(field)
+      : divisionOf(counts.get(field) ?? [], total);
+  });
+}

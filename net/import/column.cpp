@@ -115,6 +115,12 @@ void column::observe(std::string_view cell, place where) {
   constexpr std::size_t example_bytes_max = 100;
   ++cells_;
   if (given_ == column_type::text) return;
+  if (const auto inner = trimmed(without_formula(cell)); inner.size() < cell.size() && !inner.empty()) {
+    if (given_)
+      cell = inner;
+    else if (is_number(kind_of(inner)))
+      ++numbers_as_text_;
+  }
   if (given_ == column_type::list) return observe_separators(cell);
   const auto kind = classify(cell, given_.has_value(), fraction_digits_);
   if ((kind == cell_kind::comma_number || kind == cell_kind::text) && is_list_of_integers(cell)) {
@@ -214,9 +220,6 @@ result<column_type> column::date_type() const {
 
 std::string column::doubt_about_commas(usual_mark mark) const {
   const auto& commas = of(cell_kind::comma_number);
-  const auto& lone_commas = of(cell_kind::comma_either);
-  if (mark == usual_mark::typed && commas.count + lone_commas.count > 0)
-    return example(commas.count > 0 ? commas : lone_commas) + " is text in the sheet";
   // A few such cells among numbers with a point or with thousands are typing mistakes.
   if (!proves(cell_kind::comma_number) || !has_only_lists() || of(cell_kind::point_number).count > 0)
     return {};
@@ -236,6 +239,12 @@ result<column_type> column::likely_type(usual_mark mark, std::vector<std::string
   if (const auto& amounts = of(cell_kind::amount); is_most(amounts.count)) {
     warnings.push_back("column " + in_quotes(name_) + " stays text, because " + example(amounts) +
                        " has a unit; " + type_flag(name_, column_type::number) + " stores the numbers alone");
+    return column_type::text;
+  }
+  if (is_most(numbers_as_text_)) {
+    warnings.push_back("column " + in_quotes(name_) +
+                       " stays text, because its numbers are marked as text; " +
+                       type_flag(name_, column_type::number) + " converts them");
     return column_type::text;
   }
   if (!is_most(numbers())) return column_type::text;
@@ -315,7 +324,8 @@ bool column::append_typed(std::string& out, std::string_view cell) const {
 }
 
 result<void> column::append(std::string& out, std::string_view cell, place where) const {
-  const auto content = trimmed(cell);
+  const auto content =
+      given_ && type_ != column_type::text ? trimmed(without_formula(trimmed(cell))) : trimmed(cell);
   if (content.empty()) return {};
   if (type_ == column_type::list) {
     append_list(out, content, list_separators[separator_]);

@@ -50,7 +50,6 @@ public:
     comma,
     shown_point, ///< by the numbers of another column
     shown_comma,
-    typed, ///< of a workbook, in which a cell with a comma was entered as text
     both,
     unknown
   };
@@ -115,8 +114,9 @@ private:
   std::uint64_t cells_ = 0;
   std::size_t fraction_digits_ = 0; ///< of seconds, the most in any cell
   std::array<tally, kind_count> tallies_;
-  std::uint64_t lists_ = 0;      ///< cells of the kind comma_number that have only digits and commas
-  bool has_longer_list_ = false; ///< such as 1,2,3
+  std::uint64_t lists_ = 0;           ///< cells of the kind comma_number that have only digits and commas
+  std::uint64_t numbers_as_text_ = 0; ///< such as ="12"
+  bool has_longer_list_ = false;      ///< such as 1,2,3
   std::size_t separator_ = list_separators.size() - 1; ///< of a list: the first that a cell has
 };
 

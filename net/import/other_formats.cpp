@@ -76,6 +76,24 @@ std::optional<std::string_view> other_format_by_content(std::string_view head) {
   return std::nullopt;
 }
 
+bool has_punctuation_of_prose(std::string_view head, char delimiter, bool is_even) {
+  const auto times = [head](const std::string& part) {
+    std::size_t count = 0;
+    for (auto at = head.find(part); at != std::string_view::npos; at = head.find(part, at + 1))
+      ++count;
+    return count;
+  };
+  const std::string mark{delimiter};
+  if (10 * (times(mark + " ") + times(mark + "\n")) < 9 * times(mark) || times(mark + " \"") > 0)
+    return false;
+  const auto first = trimmed(head.substr(0, head.find('\n')));
+  const bool has_heading = first.starts_with("# ") && head.substr(first.size()).starts_with("\n\n");
+  const bool has_sentences = first.find(delimiter) != std::string_view::npos &&
+                             (first.ends_with('.') || first.ends_with('?') || first.ends_with('!')) &&
+                             times(".\n") + times("?\n") + times("!\n") > 1;
+  return !is_even || has_heading || has_sentences;
+}
+
 error not_a_table(std::string_view what) {
   return refusal(
       "is " + std::string{what} +

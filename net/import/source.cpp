@@ -116,7 +116,11 @@ result<void> check_options(format form, const options& given) {
 }
 
 result<files::text_reader> read_as_text(files::byte_source bytes, const options& given) {
+  const char* advice =
+      "save it as UTF-8, or name its encoding: --encoding windows-1252 for Western Europe, "
+      "--encoding windows-1250 for Central Europe, --encoding windows-1251 for Cyrillic, or another";
   return files::text_reader::open(std::move(bytes), {.encoding = given.encoding,
+                                                     .encoding_advice = advice,
                                                      .binary_advice = "save it as CSV",
                                                      .line_bytes_max = given.bounds.record_bytes_max});
 }

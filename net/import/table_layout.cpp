@@ -257,19 +257,11 @@ result<bool> is_prose(files::text_reader& from, const sample& taken) {
         std::ranges::count_if(rows, [=](const auto& row) { return row.cells.size() == count; }));
   };
   if (2 * with_cells(1) > rows.size()) return true;
-  if (4 * with_cells(rows.front().cells.size()) >= 3 * rows.size()) return false;
   if (auto rewound = from.rewind(); !rewound) return rewound.error();
   const auto text = from.next_chunk();
-  if (!text) return text.error();
-  std::size_t spaced = 0;
-  std::size_t all = 0;
-  for (auto at = text->find(taken.dialect.delimiter); at < text->size() - 1;
-       at = text->find(taken.dialect.delimiter, at + 1)) {
-    ++all;
-    if ((*text)[at + 1] == ' ' || (*text)[at + 1] == '\n') ++spaced;
-  }
-  return 10 * spaced >= 9 * all &&
-         text->find(std::string{taken.dialect.delimiter} + " \"") == std::string_view::npos;
+  if (!text) return false; // reading the rows reports it
+  const bool is_even = 4 * with_cells(rows.front().cells.size()) >= 3 * rows.size();
+  return has_punctuation_of_prose(*text, taken.dialect.delimiter, is_even);
 }
 
 result<std::vector<std::string>> read_names(files::text_reader& from, const table_layout& layout) {
@@ -300,7 +292,7 @@ result<table_layout> detect_layout(files::text_reader& from, const options& give
   if (!named_as && !describes_table(given) && *announced == 0) {
     const auto prose = is_prose(from, *taken);
     if (!prose) return prose.error();
-    if (*prose) return not_a_table("text whose lines have different numbers of delimiters");
+    if (*prose) return not_a_table("prose, by its punctuation");
   }
   if (taken->stopped_by) return *taken->stopped_by;
   if (taken->rows.empty() && given.header_line != 0)

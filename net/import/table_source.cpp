@@ -66,8 +66,10 @@ public:
     layout_ = *std::move(layout);
     if (is_sheet()) {
       layout_.dialect.line_break = sheet_line_break;
-      for (auto& name : layout_.names)
+      for (auto& name : layout_.names) {
+        name = std::string{without_formula(name)};
         std::ranges::replace(name, sheet_line_break, ' ');
+      }
       describe().form = format::xlsx;
       describe().encoding.clear();
     } else {
@@ -224,7 +226,7 @@ private:
   /// Spreadsheets separate cells by semicolons where numbers have a decimal comma.
   column::usual_mark usual_mark() const {
     using enum column::usual_mark;
-    if (is_sheet()) return typed;
+    if (is_sheet()) return point;
     const auto any = [this](auto test) { return std::ranges::any_of(columns_, test); };
     const bool semicolons = layout_.dialect.delimiter == ';';
     const bool points = any(&column::shows_decimal_point);

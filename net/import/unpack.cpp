@@ -33,6 +33,8 @@ result<unpacked_file> unzip(const packed_file& file, std::string_view head, cons
   std::erase_if(*members, is_hidden_member);
   if (members->size() == 1) {
     const auto& only = members->front();
+    if (same_name(extension_of(only.path), ".xlsx"))
+      return file.refusal("is a ZIP archive with the workbook " + in_quotes(only.path) + "; unpack it first");
     return unpacked_file{unzipped(file, only), extension_of(only.path), {"zip", only.path}};
   }
   // The reader of text names the kind of document.

@@ -63,6 +63,7 @@ bool fits_before(char letter, char next) {
   case '\xF2':
   case '\xF9': return at_end;
   case '\xE3': return at_end || is_among("eos", next);
+  case '\xE7': return at_end || is_among("aou\xE0\xE1\xE2\xE3\xF3\xF4\xF5\xFA\xFB", next);
   case '\xF5': return next == 'e';
   case '\xF1': return vowel;
   case '\x9C': return is_among("ui", next);

@@ -1,11 +1,13 @@
 #include "net/import/workbook.hpp"
 
 #include "base/ascii.hpp"
+#include "net/import/column.hpp"
 #include "net/import/csv_rows.hpp"
 #include "net/import/workbook_parts.hpp"
 #include "net/json/text.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace troupe::importer {
 
@@ -23,6 +25,25 @@ std::uint64_t column_number(std::string_view reference) {
   return number;
 }
 
+/// 0 if it has no digits.
+std::uint64_t row_number(std::string_view reference) {
+  return net::parse_u64(reference.substr(std::min(reference.find_first_of("123456789"), reference.size())))
+      .value_or(0);
+}
+
+/// Text such as 1.10 must not become a number.
+std::string kept_as_text(const std::string& cell) {
+  const auto content = trimmed(cell);
+  if (content.empty() || !is_digit(content.back()) || !is_number(kind_of(content))) return cell;
+  return "=\"" + std::string{content} + "\"";
+}
+
+struct sheet_layout {
+  std::uint64_t width = 0;
+  /// Of cells that are merged with those below them: the last row, by the row and column of the first.
+  std::map<std::pair<std::uint64_t, std::uint64_t>, std::uint64_t> merges;
+};
+
 /// Passes on the cells that are not empty, in their order.
 class sheet_handler : public cell_text_handler {
 public:
@@ -31,6 +52,7 @@ public:
   void on_begin(const xml_element& element) final {
     cell_text_handler::on_begin(element);
     if (element.name == "sheetData") in_data_ = true;
+    if (element.name == "mergeCell") on_merge(element["ref"]);
     if (!in_data_) return;
     if (element.name == "row") {
       advance(row_, net::parse_u64(element["r"]).value_or(0), sheet_rows_max);
@@ -60,6 +82,7 @@ public:
 
 private:
   virtual void on_cell(std::uint64_t row, std::uint64_t column, std::string_view text) = 0;
+  virtual void on_merge(std::string_view /*range*/) {}
 
   /// `named`: 0 for the next one.
   void advance(std::uint64_t& place, std::uint64_t named, std::uint64_t most) {
@@ -74,9 +97,9 @@ private:
     if (type_.empty() || type_ == "n")
       return number_cell_text(stored, style_ < parts_.formats.size() ? parts_.formats[style_] : cell_format{},
                               parts_.from_1904);
-    if (type_ != "s") return stored;
+    if (type_ != "s") return kept_as_text(stored);
     const auto number = net::parse_u64(stored).value_or(UINT64_MAX);
-    if (number < parts_.strings.size()) return parts_.strings[number];
+    if (number < parts_.strings.size()) return kept_as_text(parts_.strings[number]);
     fail("row " + std::to_string(row_) + " refers to a string that is missing");
     return {};
   }
@@ -91,34 +114,70 @@ private:
   std::uint64_t formulas_without_value_ = 0;
 };
 
-/// A sheet leaves out the empty cells at the end of a row, and the size that it states is often wrong.
-class width_finder final : public sheet_handler {
+/// A sheet leaves out the empty cells at the end of a row, often states a wrong size, and lists its merges
+/// last.
+class layout_finder final : public sheet_handler {
 public:
   using sheet_handler::sheet_handler;
-  std::uint64_t width() const { return width_; }
+  sheet_layout& layout() { return layout_; }
 
 private:
   void on_cell(std::uint64_t, std::uint64_t column, std::string_view) override {
-    width_ = std::max(width_, column);
+    layout_.width = std::max(layout_.width, column);
   }
 
-  std::uint64_t width_ = 0;
+  void on_merge(std::string_view range) override {
+    const auto first = range.substr(0, range.find(':'));
+    const auto last_row = row_number(range.substr(range.find(':') + 1));
+    if (last_row > row_number(first)) layout_.merges[{row_number(first), column_number(first)}] = last_row;
+    if (layout_.merges.size() > sheet_rows_max)
+      fail("it has more than " + counted(sheet_rows_max, "merged cell"));
+  }
+
+  sheet_layout layout_;
 };
 
+/// A cell that is merged with those below it counts for each of their rows.
 class sheet_writer final : public sheet_handler {
 public:
-  sheet_writer(const workbook_parts& parts, std::uint64_t width) : sheet_handler(parts), width_(width) {}
+  sheet_writer(const workbook_parts& parts, const sheet_layout& layout)
+      : sheet_handler(parts), layout_(layout) {}
 
   void end_row() {
-    if (column_ > 0) text_.append(width_ - std::min(width_, column_), ',');
-    column_ = 0;
+    if (column_ == 0) return;
+    write_merged_before(layout_.width + 1);
+    text_.append(layout_.width - std::min(layout_.width, std::exchange(column_, 0)), ',');
   }
   std::string& text() { return text_; }
 
 private:
+  struct merged_cell {
+    std::uint64_t last_row = 0;
+    std::string text;
+  };
+
   void on_cell(std::uint64_t row, std::uint64_t column, std::string_view cell) override {
     if (row > row_) end_row();
     text_.append(row - std::exchange(row_, row), '\n');
+    write_merged_before(column);
+    write(column, cell);
+    if (const auto merge = layout_.merges.find({row, column}); merge != layout_.merges.end())
+      merged_[column] = {merge->second, std::string{cell}};
+  }
+
+  void write_merged_before(std::uint64_t column) {
+    for (auto above = merged_.upper_bound(column_); above != merged_.end() && above->first < column;) {
+      if (above->second.last_row < row_) {
+        above = merged_.erase(above);
+      } else {
+        write(above->first, above->second.text);
+        ++above;
+      }
+    }
+  }
+
+  void write(std::uint64_t column, std::string_view cell) {
+    if (!mistake().empty()) return;
     text_.append(column - std::max<std::uint64_t>(std::exchange(column_, column), 1), ',');
     text_ += '"';
     char last = 0;
@@ -129,11 +188,12 @@ private:
     }
     text_ += '"';
     if (text_.size() > csv_rows::row_bytes_max)
-      fail("row " + std::to_string(row) + " and its neighbours have more than " +
+      fail("row " + std::to_string(row_) + " and its neighbours have more than " +
            counted(csv_rows::row_bytes_max, "byte"));
   }
 
-  std::uint64_t width_;
+  const sheet_layout& layout_;
+  std::map<std::uint64_t, merged_cell> merged_; ///< by column
   std::uint64_t row_ = 1;
   std::uint64_t column_ = 0;
   std::string text_ = "\xEF\xBB\xBF"; ///< no other encoding or format is to be detected
@@ -145,15 +205,15 @@ std::string title_of(const worksheet& sheet) {
 
 class sheet_stream final : public packed_stream {
 public:
-  sheet_stream(packed_file file, workbook_parts parts, std::size_t sheet, std::uint64_t width)
+  sheet_stream(packed_file file, workbook_parts parts, std::size_t sheet, sheet_layout layout)
       : packed_stream(std::move(file)), parts_(std::move(parts)), sheet_(parts_.sheets[sheet]),
-        width_(width) {}
+        layout_(std::move(layout)) {}
 
   std::uint64_t position() const override { return xml_ ? xml_->position() : 0; }
 
 private:
   result<void> begin() override {
-    xml_.emplace(unzipped(file(), sheet_.part), writer_.emplace(parts_, width_), title_of(sheet_));
+    xml_.emplace(unzipped(file(), sheet_.part), writer_.emplace(parts_, layout_), title_of(sheet_));
     taken_ = 0;
     return {};
   }
@@ -179,7 +239,7 @@ private:
 
   workbook_parts parts_;
   const worksheet& sheet_;
-  std::uint64_t width_;
+  sheet_layout layout_;
   std::optional<sheet_writer> writer_;
   std::optional<xml_part> xml_;
   std::size_t taken_ = 0; ///< of the writer's text
@@ -220,19 +280,19 @@ result<files::byte_source> open_sheet(const packed_file& file, const std::vector
   const auto candidates = sheets_to_try(*parts, origin.sheets, wanted);
   for (const auto number : candidates) {
     const auto& sheet = parts->sheets[number];
-    width_finder cells{*parts};
+    layout_finder cells{*parts};
     if (auto read = xml_part{unzipped(file, sheet.part), cells, title_of(sheet)}.parse_all(); !read)
       return read.error();
-    if (cells.width() == 0 && number != candidates.back()) continue;
+    if (cells.layout().width == 0 && number != candidates.back()) continue;
     origin.sheet = sheet.name;
     if (candidates.size() > 1)
-      origin.warnings.push_back("only " + title_of(sheet) + " is read; --sheet names another of " +
-                                listed_names(origin.sheets));
+      origin.warnings.push_back("only " + title_of(sheet) +
+                                " is read; for another, give --sheet: " + listed_names(origin.sheets));
     if (const auto count = cells.formulas_without_value(); count > 0)
       origin.warnings.push_back(
           "left out " + counted(count, "formula") +
           " without a stored result; open the workbook in a spreadsheet, and save it again");
-    return source_of<sheet_stream>(file, std::move(*parts), number, cells.width());
+    return source_of<sheet_stream>(file, std::move(*parts), number, std::move(cells.layout()));
   }
   return file.refusal("--sheet: no sheet is named " + in_quotes(wanted) + "; there are " +
                       listed_names(origin.sheets));

@@ -13,7 +13,6 @@ namespace troupe::importer {
 
 namespace {
 
-constexpr std::string_view workbook_path = "xl/workbook.xml";
 /// Excel has at most 65,490 styles.
 constexpr std::size_t part_elements_max = 1'000'000;
 constexpr std::uint64_t shared_string_bytes_max = std::uint64_t{1} << 30;
@@ -22,6 +21,15 @@ const zip_member* member_at(const std::vector<zip_member>& members, std::string_
   const auto found =
       std::ranges::find_if(members, [&](const auto& one) { return same_name(one.path, path); });
   return found == members.end() ? nullptr : &*found;
+}
+
+/// Excel has it in "xl/", and some programs at the top.
+std::optional<std::string> directory_of_workbook(const std::vector<zip_member>& members) {
+  if (member_at(members, "xl/workbook.xml") != nullptr) return "xl/";
+  if (member_at(members, "workbook.xml") != nullptr &&
+      member_at(members, "_rels/workbook.xml.rels") != nullptr)
+    return "";
+  return std::nullopt;
 }
 
 /// For the parts that say all in attributes.
@@ -60,13 +68,13 @@ private:
 class parts_reader {
 public:
   parts_reader(const packed_file& file, const std::vector<zip_member>& members)
-      : file_(file), members_(members) {}
+      : file_(file), members_(members), directory_(directory_of_workbook(members).value_or("")) {}
 
   result<workbook_parts> read() && {
-    auto done = each_element(member_at(members_, "xl/_rels/workbook.xml.rels"),
+    auto done = each_element(member_at(members_, directory_ + "_rels/workbook.xml.rels"),
                              [this](const xml_element& one) { add_relationship(one); });
     if (done)
-      done = each_element(member_at(members_, workbook_path),
+      done = each_element(member_at(members_, directory_ + "workbook.xml"),
                           [this](const xml_element& one) { add_sheet(one); });
     if (done) done = each_element(styles_, [this](const xml_element& one) { add_style(one); });
     shared_string_handler strings{parts_.strings};
@@ -93,7 +101,7 @@ private:
     if (element.name != "Relationship" || ++relationships_ > zip_entries_max) return;
     const auto target = element["Target"];
     const auto* part = member_at(members_, target.starts_with('/') ? std::string{target.substr(1)}
-                                                                   : "xl/" + std::string{target});
+                                                                   : directory_ + std::string{target});
     const auto type = element["Type"];
     if (type.ends_with("/worksheet") && part != nullptr) sheets_.emplace(element["Id"], part);
     if (type.ends_with("/sharedStrings")) strings_ = part;
@@ -123,6 +131,7 @@ private:
 
   const packed_file& file_;
   const std::vector<zip_member>& members_;
+  std::string directory_;
   workbook_parts parts_;
   std::size_t relationships_ = 0;
   std::map<std::string, const zip_member*> sheets_; ///< by the id of their relationship
@@ -173,7 +182,7 @@ std::string cell_text_handler::take_text() {
 }
 
 bool is_workbook(const std::vector<zip_member>& members) {
-  return member_at(members, workbook_path) != nullptr;
+  return directory_of_workbook(members).has_value();
 }
 
 result<workbook_parts> read_workbook_parts(const packed_file& file, const std::vector<zip_member>& members) {

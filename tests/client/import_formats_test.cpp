@@ -149,6 +149,8 @@ TEST(import_tables, other_formats_are_refused) {
       {"notes.md", even},
       {"notes.md", "[a, b](c)\n"},
       {"dump.SQL", even},
+      {"input", "# Notes\n\n" + even},
+      {"input", "Dear Ann, how are you?\nI am fine, thank you.\nSee you soon, Bob\n"},
       {"input", "-- dump, of today\nINSERT INTO t VALUES (a, b);\nINSERT INTO t VALUES (c, d);\n"},
       {"misnamed.csv", "CREATE TABLE t (a, b);\n"},
       {"input", "| a | b |\n|---|---|\n| x | y |\n"},
@@ -158,6 +160,7 @@ TEST(import_tables, other_formats_are_refused) {
   for (const auto& [name, text] : cases)
     EXPECT_THAT(read_text(text, {}, name).refusal, HasSubstr("troupe put KEY --file")) << text;
   EXPECT_EQ(read_text(even, {.form = format::csv}, "notes.md").records.size(), 1U);
+  EXPECT_EQ(read_text("name, no.\nAda, 1\nBob, 2\n").records.size(), 2U);
   EXPECT_EQ(read_text("set,query\na,b\nc,INSERT INTO t\n").records.size(), 2U);
 }
 
@@ -175,9 +178,10 @@ TEST(import_tables, windows_1252_is_read_where_it_is_sure) {
     EXPECT_THAT(read.warnings, HasSubstr("--encoding"));
   }
   // Russian, Polish, Czech, Turkish and Japanese; Mac OS and DOS; UTF-8 with a wrong byte.
-  for (const std::string other : {"\314\356\361\352\342\340", "\243\363d\237 Wroc\263aw", "Dvo\370\341k",
-                                  "Plze\362 m\354sto", "\375\376\375k", "\223\214\213\236", "caf\216",
-                                  "M\204dchen", "caf\303\251 caf\351", "caf\351 caf\303\251"})
+  for (const std::string other :
+       {"\314\356\361\352\342\340", "\243\363d\237 Wroc\263aw", "Dvo\370\341k", "Plze\362 m\354sto",
+        "\375\376\375k", "\223\214\213\236", "caf\216", "M\204dchen", "R\356ga C\347sis",
+        "caf\303\251 caf\351", "caf\351 caf\303\251"})
     EXPECT_THAT(read_text("a,b\n" + other + ",x\n").refusal, HasSubstr("--encoding")) << other;
 }
 

@@ -127,13 +127,41 @@ TEST(import_workbooks, formats_tell_dates_from_numbers) {
   EXPECT_EQ(stored("00000", "1067"), R"("01067")");
 }
 
+TEST(import_workbooks, text_stays_text_unless_a_type_is_given) {
+  const workbook_sample book{
+      {{"S", row_of(text_cell("2024")) + row_of(text_cell("1.10")) + row_of(text_cell("1E5"))}}};
+  EXPECT_THAT(read_book(book).records, ElementsAre(R"(1 {"2024":"1.10"})", R"(2 {"2024":"1E5"})"));
+  EXPECT_THAT(read_book(book).warnings, HasSubstr("--type 2024=number"));
+  EXPECT_THAT(read_book(book, {.types = {{"*", column_type::number}}}).records,
+              ElementsAre(R"(1 {"2024":1.10})", R"(2 {"2024":1e5})"));
+}
+
+TEST(import_workbooks, a_merged_cell_counts_for_each_of_its_rows) {
+  const auto middle = row_of("<c/>" + text_cell("x"));
+  const auto read =
+      read_book({{{"S", row_of(text_cell("a") + text_cell("b") + text_cell("c")) +
+                            row_of(text_cell("N") + text_cell("x") + text_cell("M")) + middle + middle +
+                            middle + "<mergeCell ref='A2:A3'/><mergeCell ref='C2:C4'/>"}}});
+  EXPECT_THAT(read.records, ElementsAre(R"(1 {"a":"N","b":"x","c":"M"})", R"(2 {"a":"N","b":"x","c":"M"})",
+                                        R"(3 {"b":"x","c":"M"})", R"(4 {"b":"x"})"))
+      << read.refusal;
+}
+
+TEST(import_workbooks, need_not_be_in_the_usual_directory) {
+  auto parts = parts_of({{{"S", row_of(text_cell("v")) + row_of(text_cell("a"))}}});
+  EXPECT_THAT(read_text(zipped({{"b.xlsx", zipped(parts)}})).refusal, HasSubstr("unpack it first"));
+  for (auto& part : parts)
+    part.first.erase(0, 3);
+  EXPECT_EQ(read_text(zipped(parts)).records.size(), 1U);
+}
+
 TEST(import_workbooks, sheets) {
   const auto sheet = [](const std::string& value) {
     return row_of(text_cell("v")) + row_of(text_cell(value));
   };
   const workbook_sample book{{{"Empty", ""}, {"One", sheet("a")}, {"Two", sheet("b")}}};
   EXPECT_THAT(read_book(book).records, ElementsAre(R"(1 {"v":"a"})"));
-  EXPECT_THAT(read_book(book).warnings, HasSubstr(R"(--sheet names another of "Empty", "One", "Two")"));
+  EXPECT_THAT(read_book(book).warnings, HasSubstr(R"(--sheet: "Empty", "One", "Two")"));
   for (const auto* wanted : {"two", "3"})
     EXPECT_THAT(read_book(book, {.sheet = wanted}).records, ElementsAre(R"(1 {"v":"b"})"));
   EXPECT_THAT(read_book(book, {.sheet = "4"}).refusal, HasSubstr("no sheet is named"));

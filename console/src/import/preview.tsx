@@ -40,13 +40,15 @@ export function KeyChoice({ found, choices, choose }: Props) {
 export function Preview({ found, choices, choose }: Props) {
   const records = recordsOf(found);
   const isDump = found.format === "dump";
-  const rows = records.map(({ value }) => new Map(isDump ? [["value", value]] : members(value, Infinity)));
+  const rows = records.map(({ value }) => (isDump ? new Map([["value", value]]) : cellsOf(value)));
+  // Only fields at the top take a type.
+  const typed = new Set(records.flatMap(({ value }) => (isDump ? [] : members(value, Infinity).map(([name]) => name))));
   const detected = new Map(Object.entries(found.columns ?? {}));
   const columns = [...new Set([...columnsOf(rows), ...detected.keys()])].slice(0, GRID_COLUMNS_MAX);
   const heading = (column: string) => (
     <>
       {column}
-      {!isDump && (
+      {(typed.has(column) || detected.has(column)) && (
         <select
           aria-label={`Type of ${column}`}
           value={chosenType(choices, column) || (detected.get(column) ?? "")}

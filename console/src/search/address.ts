@@ -42,6 +42,7 @@ export function queryIn({ parameters }: Route): Query {
     prefix: text("prefix"),
     view: text("view") === "table" ? "table" : "list",
     facets: text("facets") ? [...new Set(text("facets").split(",").filter(Boolean))] : null,
+    offered: [...new Set(text("offered").split(",").filter(Boolean))],
     filter: text("filter"),
     sort: text("sort"),
     boost: text("boost"),
@@ -70,6 +71,7 @@ export function parametersOf(query: Query): Route["parameters"] {
     view: query.view === "list" ? "" : query.view,
     // A comma alone stands for no facets.
     facets: query.facets ? query.facets.join() || "," : "",
+    offered: !query.facets && ticked.size + ranges.size > 0 ? query.offered.join() : "",
     filter,
     sort,
     boost,

@@ -8,6 +8,7 @@ export type Fields = ReadonlyMap<string, FieldKind>;
 /** Of one search. */
 export const FACETS_MAX = 16;
 const CANDIDATES: Record<string, number> = { choice: 11, number: 5 };
+const LISTS_BEFORE_RANGES = 2;
 const SHOWN: Record<string, number> = { choice: 5, number: 3 };
 
 export const fieldsOfKind = (fields: Fields, kind: FieldKind): string[] =>
@@ -35,12 +36,11 @@ function best(
 export function candidatesOf(fields: Fields, samples: ReadonlyMap<string, unknown[]>): string[] {
   return best(fields, CANDIDATES, (field, kind) => {
     const values = samples.get(field) ?? [];
-    if (kind === "number")
-      return isIdentifier(field)
-        ? 0
-        : (1 + values.length) / (3 + Math.max(0, ...values.map((one) => String(one).length)));
-    // Sorted hits may all have one value, so that is no reason to leave a field out.
     const different = new Set(values).size;
+    // Short numbers, such as years and ratings, are easier to type. Flags of 0 and 1 make no range.
+    const digits = Math.max(0, ...values.map((one) => String(one).length));
+    if (kind === "number") return isIdentifier(field) ? 0 : (1 + values.length * Math.min(different, 4)) / (3 + digits);
+    // Sorted hits may all have one value, so that is no reason to leave a field out.
     return different === values.length ? 1 : different === 1 ? 2 : 2 + values.length;
   });
 }
@@ -56,17 +56,19 @@ function divisionOf(values: FacetValue[], total: number): number {
   return covered < 0.05 ? 0 : entropy * Math.sqrt(covered);
 }
 
-/** The best first, and lists before ranges. */
+/** The best first. Ranges take little room, and come before the later lists. */
 export function chosenAmong(
   candidates: string[],
   fields: Fields,
   counts: ReadonlyMap<string, FacetValue[]>,
   total: number,
 ): string[] {
-  return best(fields, SHOWN, (field, kind) => {
+  const chosen = best(fields, SHOWN, (field, kind) => {
     if (!candidates.includes(field)) return 0;
     return kind === "number"
       ? candidates.length - candidates.indexOf(field)
       : divisionOf(counts.get(field) ?? [], total);
   });
+  const lists = chosen.filter((field) => fields.get(field) === "choice");
+  return [...lists.slice(0, LISTS_BEFORE_RANGES), ...chosen.slice(lists.length), ...lists.slice(LISTS_BEFORE_RANGES)];
 }

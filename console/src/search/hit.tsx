@@ -14,6 +14,7 @@ import { Badge } from "../ui/feedback";
 import { Grid, GRID_COLUMNS_MAX, shortened } from "../ui/grid";
 
 const MEMBERS_MAX = 10;
+const MEMBERS_READ = 100;
 const TEXT_MAX = 200;
 /** Longer texts get a line of their own. */
 const SHORT_TEXT = 40;
@@ -35,7 +36,7 @@ interface Member {
   content: ComponentChildren;
 }
 
-/** The first members of an object, and all that have matched. */
+/** The first members of an object that have a value, its title, and all that have matched. */
 function membersOf(hit: Hit): Member[] {
   const snippets = new Map(
     hit.highlights
@@ -44,17 +45,21 @@ function membersOf(hit: Hit): Member[] {
       .map((one) => [one.field, one]),
   );
   // A feature of GeoJSON says what it is in its properties.
-  const inner = /"type":\s*"Feature"/.test(hit.value) && new Map(members(hit.value, MEMBERS_MAX)).get("properties");
-  const properties = inner ? members(inner, MEMBERS_MAX) : [];
+  const own = members(hit.value, MEMBERS_READ);
+  const byName = new Map(own);
+  const properties = byName.get("type") === '"Feature"' ? members(byName.get("properties") ?? "", MEMBERS_READ) : [];
   const path = properties.length > 0 ? "properties." : "";
-  const first = (path ? properties : members(hit.value, MEMBERS_MAX)).map(([name, json]): Member => {
-    const isText = json.startsWith('"');
-    const text = isText ? (JSON.parse(json) as string) : json;
-    const snippet = isText ? snippets.get(path + name) : undefined;
-    if (snippet) snippets.delete(path + name);
-    const cut = text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
-    return { name, long: text.length > SHORT_TEXT, content: snippet ? marked(snippet) : cut };
-  });
+  const filled = (path ? properties : own).filter(([, json]) => json !== "null");
+  const first = filled
+    .filter(([name], at) => at < MEMBERS_MAX || TITLE.test(name))
+    .map(([name, json]): Member => {
+      const isText = json.startsWith('"');
+      const text = isText ? (JSON.parse(json) as string) : json;
+      const snippet = isText ? snippets.get(path + name) : undefined;
+      if (snippet) snippets.delete(path + name);
+      const cut = text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
+      return { name, long: text.length > SHORT_TEXT, content: snippet ? marked(snippet) : cut };
+    });
   return [...first, ...Array.from(snippets, ([name, one]) => ({ name, long: true, content: marked(one) }))];
 }
 

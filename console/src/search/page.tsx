@@ -110,7 +110,7 @@ export function SearchPage(route: Route) {
     box.current?.focus();
   }, [route.parameters]);
   const change = (changes: Partial<Query>) => {
-    const next = { ...query, page: 0, ...changes };
+    const next = { ...query, page: 0, offered: results?.shown ?? [], ...changes };
     setQuery(next);
     remember("search", parametersOf(next));
   };

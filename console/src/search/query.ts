@@ -20,6 +20,8 @@ export interface Query {
   view: "list" | "table";
   /** Null: the console chooses them. */
   facets: string[] | null;
+  /** The console's choice while some were in use, so that the address shows the same page again. */
+  offered: string[];
   filter: string;
   sort: string;
   /** One on each line. */
@@ -200,7 +202,8 @@ export async function runQuery(
   ];
   // Facets must not move while they are used, so only other words or another filter choose them again.
   const stays = sameData && last.query.q === query.q && last.query.filter === query.filter && last.shown.length > 0;
-  const settled = query.facets ?? (stays && !last.query.facets ? last.shown : null);
+  const offered = last ? (stays && !last.query.facets ? last.shown : []) : query.offered;
+  const settled = query.facets ?? (offered.length > 0 ? offered : null);
   const kept = [...(sameData ? last.fields : [])].filter(
     ([field]) => settled?.includes(field) || query.sort.startsWith(`${field}:`),
   );

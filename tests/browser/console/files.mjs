@@ -71,6 +71,10 @@ export async function fileToFacets(visit) {
   for (const early of [field(page, "Filter"), page.getByRole("checkbox", { name: "Western" })])
     assert.ok((await early.boundingBox()).y < 800);
   await page.getByRole("checkbox", { name: "Western" }).check();
+  await sees(page, "100 results");
+  const before = await facets(page).allTextContents();
+  await page.reload();
+  await hasTexts(facets(page), before);
   await button(page, "Remove the facet Tags").click();
   await field(page, "Add a facet").selectOption("Title");
   await radio(page, "Table").check();

@@ -111,6 +111,7 @@ def test_an_edit_keeps_the_vector_of_a_client(play, make_cluster):
     own.wait_feature_level(13)
     wait_until(lambda: own.nodes[0].status()["search"].get("model"), 30, "the cluster has its model")
     play("editKeepsVector", on=own)
+    play("anyWayThroughTheEditorKeepsAll", on=own)
 
 
 @pytest.mark.parametrize(

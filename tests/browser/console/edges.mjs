@@ -18,6 +18,50 @@ export async function editorKeepsBytes(visit) {
   assert.deepEqual([stored.bytes, stored.headers.has("Troupe-TTL-Ms")], [bytes, true]);
 }
 
+/** Seeded. The node takes vectors of two numbers from its clients. */
+export async function anyWayThroughTheEditorKeepsAll(visit) {
+  const seed = Number(process.env.TROUPE_SEED ?? Date.now()) % 2_147_483_646;
+  let state = seed + 1;
+  const anyOf = (some) => some[(state = (state * 48_271) % 2_147_483_647) % some.length];
+  const values = [
+    ["Bytes", "application/octet-stream", Buffer.from("ff0001fe", "hex")],
+    ["Bytes", "application/octet-stream", "ab12"],
+    ["Text", "text/plain", "one\r\ntwo\nthree\r"],
+    ["Text", "text/plain", '{"n": 1}'],
+    ["JSON", "application/json", ' {"n": 12345678901234567890.0}\n'],
+  ];
+  await visit.request("POST", "/v1/leases", { ttl: "1h", id: 7 });
+  const page = await visit.open("n1", "keys");
+  const form = page.locator("form");
+  for (let round = 0; round < 12; round++) {
+    const key = `k${round}`;
+    const [own, media_type, bytes] = anyOf(values);
+    const extras = { ...[{}, { ttl: "1h" }, { lease: 7 }][round % 3], ...(round % 2 && { vector: [1, 2] }) };
+    const value = { base64: Buffer.from(bytes).toString("base64") };
+    await visit.request("POST", "/v1/bulk", { items: [{ key, value, media_type, ...extras }] });
+    const facts = async () => {
+      const { value, media_type, ttl_ms, lease, vector, version } = (
+        await visit.request("GET", `/v1/kv/${key}?vectors=true`)
+      ).json();
+      return { value, media_type, expires: ttl_ms > 0, lease, vector, version, text: await visit.text(key) };
+    };
+    const before = await facts();
+    assert.deepEqual([before.lease, before.vector ?? undefined], [extras.lease, extras.vector]);
+    await page.goto(`${page.url().split("?")[0]}?key=${key}`);
+    await page.getByRole("heading", { name: key, exact: true }).waitFor();
+    await button(page, "Edit").click();
+    for (let step = 0; step < 3; step++) {
+      await radio(form, anyOf(["Text", "JSON", "Bytes"])).dispatchEvent("click");
+      await field(form, "Expires").selectOption(anyOf(["never", "ttl", "lease"]));
+    }
+    await radio(form, own).dispatchEvent("click");
+    await field(form, "Expires").selectOption({ index: 0 });
+    await button(page, "Save").click();
+    await button(page, "Edit").waitFor();
+    assert.deepEqual(await facts(), { ...before, version: 2 }, `TROUPE_SEED=${seed}, round ${round}`);
+  }
+}
+
 export async function newJsonIsJson(visit) {
   for (const [key, typed, chosen, type] of [
     ["a", '{"n": 1}', undefined, "application/json"],

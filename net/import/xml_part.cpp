@@ -12,6 +12,7 @@ namespace {
 constexpr std::size_t xml_chunk_bytes = 8 << 10;
 /// Expat keeps a whole tag, and scans it again with each chunk.
 constexpr std::uint64_t xml_tag_bytes_max = 1 << 20;
+constexpr std::size_t xml_depth_max = 100;
 
 std::string_view without_namespace(std::string_view name) {
   return name.substr(name.find(':') + 1);
@@ -42,10 +43,17 @@ xml_part::xml_part(files::byte_source from, xml_handler& handler, std::string ti
   XML_SetElementHandler(
       parser_.get(),
       [](void* data, const char* name, const char** attributes) {
-        if (auto* to = working_handler(data)) to->on_begin({without_namespace(name), attributes});
+        auto* to = working_handler(data);
+        if (to == nullptr) return;
+        if (++to->depth_ > xml_depth_max)
+          return to->fail("it has more than " + std::to_string(xml_depth_max) + " levels");
+        to->on_begin({without_namespace(name), attributes});
       },
       [](void* data, const char* name) {
-        if (auto* to = working_handler(data)) to->on_end(without_namespace(name));
+        auto* to = working_handler(data);
+        if (to == nullptr) return;
+        --to->depth_;
+        to->on_end(without_namespace(name));
       });
   XML_SetCharacterDataHandler(parser_.get(), [](void* data, const char* text, int size) {
     if (auto* to = working_handler(data)) to->on_text({text, static_cast<std::size_t>(size)});

@@ -31,7 +31,9 @@ public:
   void fail(std::string why) { mistake_ = std::move(why); }
 
 private:
+  friend class xml_part;
   std::string mistake_;
+  std::size_t depth_ = 0;
 };
 
 /// Errors begin with the name of the source.

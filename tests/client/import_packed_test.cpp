@@ -172,6 +172,10 @@ TEST(import_workbooks, sheets) {
 TEST(import_workbooks, mistakes_are_named) {
   const auto refusal_of = [](const std::string& rows) { return read_book({{{"S", rows}}}).refusal; };
   EXPECT_THAT(refusal_of("<row>"), HasSubstr(R"(the sheet "S" cannot be read: it is damaged)"));
+  std::string deep;
+  while (deep.size() < 400)
+    deep += "<a>";
+  EXPECT_THAT(refusal_of(deep), HasSubstr("more than 100 levels"));
   EXPECT_THAT(refusal_of("<row r='2'/><row r='1'/>"), HasSubstr("out of order"));
   EXPECT_THAT(refusal_of("<row r='2000000'/>"), HasSubstr("more rows"));
   EXPECT_THAT(refusal_of(row_of("<c t='s'><v>7</v></c>")), HasSubstr("string that is missing"));

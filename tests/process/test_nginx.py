@@ -140,6 +140,7 @@ def test_users_read_and_only_some_write(node, proxy):
             ("DELETE", "/v1/kv/secret", None),
             ("POST", "/v1/bulk", b'{"delete":["secret"]}'),
             ("POST", "/v1/bulk?/v1/search", b'{"delete":["secret"]}'),
+            ("POST", "/v1/import", b'{"delete":"secret"}'),
             ("POST", "/v1/cluster/transfer", None),
         ):
             assert proxy.request(user, method, target, body, JSON).status == 401, (user, method, target)
@@ -149,6 +150,11 @@ def test_users_read_and_only_some_write(node, proxy):
     assert proxy.request("bob", "POST", "/v1/bulk/../search", b'{"delete":["secret"]}', JSON).status == 400
     assert keys(node) == before
     assert proxy.request("ada", "DELETE", "/v1/kv/secret").status == 200
+
+
+def test_an_import_may_be_larger_than_other_bodies(proxy):
+    table = b"a,b\n" + (b"x" * 10_000 + b",1\n") * 2_600
+    assert proxy.request("ada", "POST", "/v1/import?dry_run=true", table).json()["items"] == 2_600
 
 
 def test_a_page_behind_the_proxy_may_write_and_a_foreign_name_may_not_read(proxy):

@@ -90,9 +90,7 @@ parsed<void> read_import_parameter(const std::string& name, const std::string& v
   if (name == "records") reading.records = value;
   if (name == "sheet") reading.sheet = value;
   if (name == "columns")
-    for (std::size_t at = 0; at <= value.size(); at = std::min(value.find(',', at), value.size()) + 1)
-      reading.columns.emplace_back(
-          importer::trimmed(std::string_view{value}.substr(at, value.find(',', at) - at)));
+    each_part(value, [&](std::string_view one) { reading.columns.emplace_back(importer::trimmed(one)); });
   if (name == "header_line" && (reading.header_line = parse_u64(value).value_or(0)) == 0)
     return problem(problems::bad_parameter, "header_line must be a number from 1 on");
   return {};

@@ -121,3 +121,8 @@ def test_a_body_may_be_larger_than_others_and_a_full_cluster_says_how_far_it_cam
     stopped = post(node, "", b"v,w\n" + (b"x" * 10_000 + b",1\n") * 2_600, 500)
     assert stopped["cause"].endswith(":memory-full") and 0 < stopped["written"] < stopped["items"] == 2_600
     assert node.request("GET", "/v1/kv?count=true").json()["count"] == stopped["written"]
+
+
+def test_columns_name_the_fields_of_a_table_without_a_header(node):
+    preview = post(node, "format=csv&dry_run=true&columns=id,%20title%20,year", b"a,Harbour Lights,1999\n")
+    assert preview["first"] == [{"key": "a", "value": {"id": "a", "title": "Harbour Lights", "year": 1999}}]

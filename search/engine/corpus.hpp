@@ -84,6 +84,12 @@ public:
     for (auto d : by_key_)
       if (rows_[d].present()) use(d);
   }
+  /// The same from this key on, until use() returns false.
+  template <class Use>
+  void each_from(std::string_view key, Use use) const {
+    for (auto at = by_key_.lower_bound(key); at != by_key_.end(); ++at)
+      if (rows_[*at].present() && !use(*at)) return;
+  }
 
   /// The callback by which the indexes order documents of equal score. `self` is a corpus.
   static std::string_view key_of(const void* self, doc_id d) {

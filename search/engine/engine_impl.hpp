@@ -58,7 +58,7 @@ struct engine::impl {
     const search_request& request;
     workspace& space;
     pace pacing;
-    bool restricted = false;                 ///< the caller may not read all keys
+    bool restricted = false; ///< the caller may not read all keys
     // Null without a text index.
     workspace::caches* caches = nullptr;
     const index_view* view = nullptr;        ///< of the keys that the caller may read
@@ -68,10 +68,10 @@ struct engine::impl {
     std::optional<query_node> query; ///< text and hybrid; semantic if the query can be parsed
     std::optional<doc_set> within;   ///< readable documents with the prefix; none: all of the view
     std::optional<slot_set>
-        among;                   ///< those that pass the filter too; none: all of the view, or no text index
-    bool is_filtered = false;    ///< by the filter, a place, or a rule that hides
-    std::optional<slot_set> unfiltered; ///< what `among` was before that
-    std::optional<doc_set> near; ///< found by meaning; none: all that have a vector
+        among;                ///< those that pass the filter too; none: all of the view, or no text index
+    bool is_filtered = false; ///< by the filter, a place, or a rule that hides
+    std::optional<slot_set> unfiltered;  ///< what `among` was before that
+    std::optional<doc_set> near;         ///< found by meaning; none: all that have a vector
     std::optional<query_node> all_words; ///< plain, if `query` finds values with only some of them
     std::optional<query_node> whole;     ///< plain, hybrid: finds values of which a text is the query itself
     std::vector<search_correction> corrections;
@@ -156,6 +156,7 @@ struct engine::impl {
                                       const hit_finder& first) const;
   void narrow(const plan& p, const sort_key& key, std::span<const scored_doc> scored,
               slot_choice& choice) const;
+  bool choose_among_first_keys(const plan& p, slot_choice& choice) const;
   void choose_by_key(const plan& p, slot_choice& choice) const;
 
   // engine_options.cpp

@@ -80,8 +80,25 @@ void engine::impl::narrow(const plan& p, const sort_key& key, std::span<const sc
   leading.decide(choice);
 }
 
+/// Among many, the first ones are soon met in the order of the keys. Gives up long before it has cost as much
+/// as comparing all.
+bool engine::impl::choose_among_first_keys(const plan& p, slot_choice& choice) const {
+  auto steps = choice.undecided.count() / 4;
+  if (steps < choice.wanted) return false;
+  std::vector<slot_t> first;
+  docs.each_from(p.request.prefix, [&](doc_id d) {
+    p.pacing.spend(20);
+    if (const auto s = slots().slot_of(d); s && choice.undecided.contains(*s)) first.push_back(*s);
+    return first.size() < choice.wanted && --steps > 0;
+  });
+  if (first.size() != choice.wanted) return false;
+  choice.chosen.insert(choice.chosen.end(), first.begin(), first.end());
+  return true;
+}
+
 /// The key decides last, so that pages neither repeat nor skip a hit.
 void engine::impl::choose_by_key(const plan& p, slot_choice& choice) const {
+  if (choose_among_first_keys(p, choice)) return;
   leading_slots<std::string_view> leading{choice.wanted, false};
   choice.undecided.each([&](slot_t s) {
     p.pacing.spend(20);
@@ -145,11 +162,12 @@ std::vector<engine::impl::ranked> engine::impl::first_matches(const plan& p, con
   auto ask = text_part(p, depth);
   if (among != nullptr) ask.among = among;
   ask.among_all_match = among != nullptr;
-  if (p.keys.empty()) return text_hits(ask, total);
-  const bool by_score = is_score(p.keys.front()) && p.keys.front().descending;
+  const bool scores_differ = p.boosts || p.query->tag != query_node::type::everything;
+  if (p.keys.empty() && scores_differ) return text_hits(ask, total);
   text_answer scored;
   slot_set found(slots().end());
-  if (p.has_scores() && (p.boosts || p.query->tag != query_node::type::everything)) {
+  if (p.has_scores() && scores_differ) {
+    const bool by_score = is_score(p.keys.front()) && p.keys.front().descending;
     if (!by_score) ask.hits_max = SIZE_MAX;
     scored = text->best_with_ties(ask);
     for (const auto& one : scored.hits) {

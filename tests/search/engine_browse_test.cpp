@@ -8,6 +8,7 @@
 
 #include <gmock/gmock.h>
 
+#include <map>
 #include <random>
 
 namespace troupe::search::engine_browse_tests {
@@ -161,6 +162,45 @@ TEST_F(engine_browse, warns_as_if_there_were_only_the_readable_keys) {
   EXPECT_THAT(warnings("author.born=1", &readable), IsEmpty());
   shop.erase("a2");
   EXPECT_EQ(warnings("author.born=1", &readable).size(), 1U);
+}
+
+/// The matches may be many or few, and at the beginning or the end of the keys.
+TEST(engine_browse_model, ties_are_in_the_order_of_the_keys) {
+  std::mt19937_64 random{test_seed()};
+  auto shop = make_engine(plain_settings(0));
+  std::map<std::string, std::uint64_t> stored;
+  for (std::uint64_t revision = 1; revision <= 1'500; ++revision) {
+    const auto number = random() % 900;
+    const auto key = std::to_string(100 + number);
+    if (random() % 8 == 0) {
+      stored.erase(key);
+      shop.erase(key);
+    } else {
+      stored[key] = random() % 4 == 0 ? random() % 900 : number;
+      put_json(shop, key, R"({"same":1,"n":)" + std::to_string(stored[key]) + "}", revision);
+    }
+  }
+  const key_ranges readable{{"2", "5", "9"}};
+  for (int round = 0; round < 300; ++round) {
+    const auto least = random() % 900;
+    const bool is_restricted = random() % 3 == 0;
+    search_request ask;
+    ask.filter = "n>=" + std::to_string(least);
+    ask.limit = static_cast<std::uint32_t>(1 + random() % 12);
+    ask.offset = static_cast<std::uint32_t>(random() % 3);
+    if (random() % 3 == 0) ask.prefix = std::to_string(1 + random() % 9);
+    if (random() % 2 == 0) ask.sort = "same";
+    if (random() % 2 == 0) ask.facets = {{"same"}};
+    keys expected;
+    for (const auto& [key, n] : stored)
+      if (n >= least && key.starts_with(ask.prefix) && (!is_restricted || readable.contains(key)))
+        expected.push_back(key);
+    const auto found = shop.search(ask, is_restricted ? &readable : nullptr);
+    ASSERT_EQ(found.total, expected.size());
+    expected.resize(std::min<std::size_t>(expected.size(), ask.offset + ask.limit));
+    expected.erase(expected.begin(), std::ranges::next(expected.begin(), ask.offset, expected.end()));
+    ASSERT_EQ(keys_of(found), expected) << ask.filter << " in " << ask.prefix;
+  }
 }
 
 /// Against stable sorts by one key at a time, from the last key to the first.

@@ -1,22 +1,8 @@
 #include "client/cli/loader.hpp"
 
-#include "command/codec.hpp"
-
-#include <algorithm>
-#include <iterator>
 #include <utility>
 
 namespace troupe::client {
-
-std::uint64_t count_refused_vectors(const std::vector<operation_result>& results) {
-  std::uint64_t count = 0;
-  for (const auto& r : results) {
-    if (const auto* nested = std::get_if<transaction_result>(&r))
-      count += count_refused_vectors(nested->results);
-    if (const auto* stored = std::get_if<put_embedding_result>(&r); stored && !stored->accepted) ++count;
-  }
-  return count;
-}
 
 void report_refused_vectors(const cli_options& o, std::uint64_t count) {
   if (count > 0)
@@ -34,24 +20,16 @@ void report_superseded_vectors(const cli_options& o, std::uint64_t count) {
 }
 
 result<void> bulk_loader::add(std::vector<operation> item) {
-  std::size_t bytes = 0;
-  for (auto& one : item)
-    bytes += encoded_size(one);
-  if (items_ > 0 && (items_ >= bulk_items || bytes_ + bytes > bulk_bytes))
+  if (!bulk_.has_room_for(item))
     if (auto done = flush(); !done) return done;
-  if (auto* put = std::get_if<put_operation>(&item.front()); put && only_absent_)
-    bulk_.compares.push_back({put->key, compare_target::exists, compare_op::equal, {}, 0});
-  std::ranges::move(item, std::back_inserter(bulk_.success));
-  ++items_;
-  bytes_ += bytes;
+  bulk_.add(std::move(item), only_absent_);
   return {};
 }
 
 result<void> bulk_loader::flush() {
-  if (items_ == 0) return {};
-  auto done = store_.transact(std::exchange(bulk_, {}));
-  const auto items = std::exchange(items_, 0);
-  bytes_ = 0;
+  const auto items = bulk_.items();
+  if (items == 0) return {};
+  auto done = store_.transact(bulk_.take());
   if (!done) return done.error();
   if (!done->succeeded)
     return failure{failure_kind::conflict, "a client has created one of the next keys meanwhile"};

@@ -3,6 +3,7 @@
 // Writes any number of keys in bulks within the limits of a transaction.
 
 #include "client/cli/commands.hpp"
+#include "command/bulk.hpp"
 #include "net/json/writer.hpp"
 
 #include <cstdint>
@@ -11,17 +12,12 @@
 
 namespace troupe::client {
 
-/// Vectors that a write brought and the cluster did not store.
-std::uint64_t count_refused_vectors(const std::vector<operation_result>& results);
 void report_refused_vectors(const cli_options& o, std::uint64_t count);
 /// Lines of a dump that lack the vector which their value had.
 void report_superseded_vectors(const cli_options& o, std::uint64_t count);
 
 class bulk_loader {
 public:
-  /// A larger item is written alone.
-  static constexpr std::size_t bulk_bytes = 1024 * 1024;
-  static constexpr std::size_t bulk_items = 10'000;
   static constexpr std::size_t warnings_max = 11;
 
   /// `only_absent`: a bulk whose key exists already fails with failure_kind::conflict, and writes nothing.
@@ -35,8 +31,8 @@ public:
   /// failure_kind::outcome_unknown, may have been.
   result<void> flush();
 
-  std::uint64_t written() const { return written_; } ///< items
-  std::uint64_t waiting() const { return items_; }   ///< items that are added and not written
+  std::uint64_t written() const { return written_; }      ///< items
+  std::uint64_t waiting() const { return bulk_.items(); } ///< items that are added and not written
   std::uint64_t refused_vectors() const { return refused_vectors_; }
   /// The first of those about values that search will not find.
   const std::vector<std::string>& warnings() const { return warnings_; }
@@ -44,9 +40,7 @@ public:
 private:
   client& store_;
   bool only_absent_;
-  transaction bulk_;
-  std::size_t items_ = 0;
-  std::size_t bytes_ = 0;
+  bulk_builder bulk_;
   std::uint64_t written_ = 0;
   std::uint64_t refused_vectors_ = 0;
   std::vector<std::string> warnings_;

@@ -31,6 +31,11 @@ std::string member_of_problem(const http_response& response, std::string_view na
 
 } // namespace
 
+import_writer::import_writer(const api_options& options, import_host& host,
+                             std::optional<idempotency_stamp> stamp)
+    : options_(options), host_(host), stamp_(std::move(stamp)),
+      bulk_(std::min<std::size_t>(bulk_builder::usual_bytes_max, options.bounds.command_bytes_max / 2)) {}
+
 result<blob> import_writer::encode(decltype(command::body) what, const api_options& options,
                                    std::optional<idempotency_stamp> stamp) {
   command proposed;
@@ -50,7 +55,7 @@ std::optional<idempotency_stamp> import_writer::next_stamp() {
   return stamp;
 }
 
-parsed<command_result> import_writer::send(const write_request& write) {
+parsed<command_result> import_writer::send(const write_request& write, std::size_t items) {
   for (unsigned attempt = 1;; ++attempt) {
     auto answer = host_.ask(write);
     if (auto* done = std::get_if<command_result>(&answer)) {
@@ -59,7 +64,7 @@ parsed<command_result> import_writer::send(const write_request& write) {
     }
     const auto* why = std::get_if<refusal>(&answer);
     if (why == nullptr) return api::render_unexpected_answer();
-    if (why->kind == refusal_kind::outcome_unknown) uncertain_ = items_;
+    if (why->kind == refusal_kind::outcome_unknown) uncertain_ = items;
     if (!has_changed() || !may_pass(*why) || attempt == attempts_max || host_.is_stopping())
       return api::render_refusal(*why);
     host_.pause(import_retry_pause);
@@ -78,41 +83,34 @@ parsed<void> import_writer::create_collection(const std::string& name, const std
   }
   auto encoded = encode(collection_change{name, collection_settings{prefix}}, options_);
   if (!encoded) return problem(problems::bad_parameter, encoded.error().detail);
-  auto done = send({*std::move(encoded)});
+  auto done = send({*std::move(encoded)}, 0);
   if (!done) return std::move(done).response();
   created_collection_ = true;
   return {};
 }
 
 parsed<void> import_writer::add(std::vector<operation> item) {
-  std::size_t bytes = 0;
-  for (const auto& one : item)
-    bytes += encoded_size(one);
-  if (items_ >= bulk_items ||
-      bytes_ + bytes > std::min<std::size_t>(bulk_bytes, options_.bounds.command_bytes_max / 2))
+  if (!bulk_.has_room_for(item))
     if (auto done = flush(); !done) return done;
-  std::ranges::move(item, std::back_inserter(bulk_.success));
-  ++items_;
-  bytes_ += bytes;
+  bulk_.add(std::move(item));
   return {};
 }
 
 parsed<void> import_writer::flush() {
-  if (items_ == 0) return {};
-  auto review = options_.review ? options_.review(bulk_, {.utf8_checked = true}) : nullptr;
-  auto encoded = encode(std::exchange(bulk_, {}), options_, next_stamp());
+  const auto items = bulk_.items();
+  if (items == 0) return {};
+  auto puts = bulk_.take();
+  auto review = options_.review ? options_.review(puts, {.utf8_checked = true}) : nullptr;
+  auto encoded = encode(std::move(puts), options_, next_stamp());
   if (!encoded) return problem(problems::bad_file, encoded.error().detail);
-  auto done = send({*std::move(encoded), false, std::move(review)});
+  auto done = send({*std::move(encoded), false, std::move(review)}, items);
   if (!done) return std::move(done).response();
-  written_ += std::exchange(items_, 0);
-  bytes_ = 0;
+  written_ += items;
   revision_ = done->revision;
   all_replayed_ = all_replayed_ && done->replayed;
   for (auto& warning : done->warnings)
     if (warnings_.size() <= write_warnings_max) warnings_.push_back(std::move(warning));
-  for (const auto& one : done->results)
-    if (const auto* stored = std::get_if<put_embedding_result>(&one); stored != nullptr && !stored->accepted)
-      ++refused_vectors_;
+  refused_vectors_ += count_refused_vectors(done->results);
   return {};
 }
 

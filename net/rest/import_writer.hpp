@@ -2,21 +2,18 @@
 
 // Writes the items of an import in bulks, one at a time, and knows how far it has come.
 
+#include "command/bulk.hpp"
 #include "net/rest/import_job.hpp"
 
 namespace troupe::net {
 
 class import_writer {
 public:
-  /// A larger item is written alone.
-  static constexpr std::size_t bulk_bytes = std::size_t{1} << 20;
-  static constexpr std::size_t bulk_items = 10'000;
   /// Once something is written, a bulk is sent so often while there is no leader or the node is overloaded.
   static constexpr unsigned attempts_max = 10;
 
   /// With a `stamp`, each bulk has an idempotency key that is made from it.
-  import_writer(const api_options& options, import_host& host, std::optional<idempotency_stamp> stamp)
-      : options_(options), host_(host), stamp_(std::move(stamp)) {}
+  import_writer(const api_options& options, import_host& host, std::optional<idempotency_stamp> stamp);
 
   /// Checks the limits of the node.
   static result<blob> encode(decltype(command::body) what, const api_options& options,
@@ -39,14 +36,12 @@ public:
 private:
   bool has_changed() const { return written_ > 0 || created_collection_; }
   std::optional<idempotency_stamp> next_stamp();
-  parsed<command_result> send(const write_request& write);
+  parsed<command_result> send(const write_request& write, std::size_t items);
 
   const api_options& options_;
   import_host& host_;
   std::optional<idempotency_stamp> stamp_;
-  transaction bulk_;
-  std::size_t items_ = 0; ///< of bulk_, as are the bytes
-  std::size_t bytes_ = 0;
+  bulk_builder bulk_;
   std::uint64_t bulks_ = 0;
   std::uint64_t written_ = 0;
   std::uint64_t uncertain_ = 0; ///< items of a bulk whose outcome is not known

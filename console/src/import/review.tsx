@@ -1,12 +1,12 @@
 // A dry run after each choice, and then the import.
 
 import { useEffect, useRef, useState } from "preact/hooks";
+import { countKeys } from "../keys/moves";
 import { type Bytes, fromText, fromWire, shown, toText } from "../lib/bytes";
 import { counted, number, size } from "../lib/format";
 import { allowLeaving, go, useLeaveWarning } from "../lib/route";
-import * as actions from "../node/actions";
 import { useLoad, useTask } from "../node/hooks";
-import { ask } from "../node/send";
+import { failureOf } from "../node/send";
 import { may, prefixes, useSession } from "../node/session";
 import { type Parameter, Unreadable, upload } from "../node/upload";
 import { Button, Field, Select, submitting } from "../ui/controls";
@@ -26,10 +26,10 @@ const FURTHER_OPTIONS = {
 
 /** Null if the user may write the keys, but not read them. */
 const countOf = (prefix: Bytes, signal?: AbortSignal) =>
-  ask<{ count: number }>(actions.countKeys(prefix), { signal }).then(
-    ({ count }) => count,
-    () => null,
-  );
+  countKeys(prefix, signal).catch((error: unknown) => {
+    if (failureOf(error).kind !== "forbidden") throw error;
+    return null;
+  });
 
 /** Only new keys can be counted while they are written. */
 function Progress({ prefix, items, isNew }: { prefix: Bytes; items: number; isNew: boolean }) {

@@ -109,6 +109,29 @@ export async function sampleOnAPhone(visit) {
   await sees(page, "products/ has 288 keys already");
 }
 
+/** Without the count, nobody is warned that the import overwrites keys. */
+export async function importNeedsItsCount(visit) {
+  await visit.put("products/1", "mine");
+  const page = await visit.open("n1", "import");
+  const answerCountsWith = (status, type) =>
+    page.route(/count=true/, (route) =>
+      route.fulfill({
+        status,
+        contentType: "application/problem+json",
+        json: { type: `urn:troupe:problem:${type}`, status, detail: "no count today" },
+      }),
+    );
+  await answerCountsWith(500, "internal");
+  await button(page, "Load the sample").click();
+  await page.getByText(/No count today|288 records/).waitFor();
+  assert.ok(await button(page, "Import").isDisabled());
+  // A user may be allowed to write the keys, but not to read them.
+  await answerCountsWith(403, "forbidden");
+  await button(page, "Try again").click();
+  await button(page, "Import").click();
+  await sees(page, "289 results");
+}
+
 const ODD_VALUES = [
   ["a/formula", '{"=x":"=1+1","n":-5,"t":" @a","big":12345678901234567890,"o":{"q":"a\\"b"}}', "application/json"],
   ["a/padded", ' {"a": "\\u00e9"}\n', "application/json"],

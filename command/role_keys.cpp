@@ -2,6 +2,9 @@
 
 #include "command/query.hpp"
 
+#include <algorithm>
+#include <iterator>
+
 namespace troupe {
 
 namespace {
@@ -34,6 +37,18 @@ range_list readable_ranges(const access_role& role) {
 
 range_list writable_ranges(const access_role& role) {
   return as_ranges(role.write, role.write_ranges);
+}
+
+void add_role(access_role& sum, const access_role& role) {
+  std::ranges::move(readable_ranges(role), std::back_inserter(sum.read_ranges));
+  std::ranges::move(writable_ranges(role), std::back_inserter(sum.write_ranges));
+  sum.cluster.insert(sum.cluster.end(), role.cluster.begin(), role.cluster.end());
+}
+
+bool includes(const std::vector<permission>& granted, permission wanted) {
+  if (wanted == permission::collections && includes(granted, permission::users)) return true;
+  return wanted == permission::monitor ? !granted.empty()
+                                       : std::ranges::find(granted, wanted) != granted.end();
 }
 
 bool set_role_keys(access_role& role, const key_ranges::range& keys, bool read, bool write) {

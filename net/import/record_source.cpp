@@ -156,11 +156,11 @@ private:
   }
 
   result<void> decide_fields() {
-    if (has_nested_key_ && !find_name(names_, given().key_field)) names_.push_back(given().key_field);
-    const auto key = choose_key(names_, given());
+    auto possible_keys = names_;
+    if (has_nested_key_ && !find_name(names_, given().key_field)) possible_keys.push_back(given().key_field);
+    const auto key = choose_key(possible_keys, given());
     if (!key) return key.error();
-    if (*key) describe().key_field = names_[**key];
-    if (names_.size() > fields_.size()) names_.pop_back();
+    if (*key) describe().key_field = possible_keys[**key];
     if (const auto known = given_types(names_, given()); !known) return known.error();
     auto& warnings = describe().warnings;
     if (begins_like_dump_ && records_->in_array() && !given().form && fields_.contains("value"))

@@ -24,17 +24,24 @@ charset charset_named(std::string_view label) {
 
 } // namespace
 
-charset charset_of(std::string_view content_type) {
+std::string_view charset_label(std::string_view content_type) {
   for (auto at = content_type.find(';'); at != std::string_view::npos;) {
     const auto end = content_type.find(';', at + 1);
     const auto parameter = content_type.substr(0, end).substr(at + 1);
     const auto equals = parameter.find('=');
     const auto name = trim(parameter.substr(0, equals));
-    if (equals != std::string_view::npos && absl::EqualsIgnoreCase({name.data(), name.size()}, "charset"))
-      return charset_named(parameter.substr(equals + 1));
+    if (equals != std::string_view::npos && absl::EqualsIgnoreCase({name.data(), name.size()}, "charset")) {
+      const auto label = trim(parameter.substr(equals + 1));
+      const bool is_quoted = label.size() > 1 && label.starts_with('"') && label.ends_with('"');
+      return is_quoted ? label.substr(1, label.size() - 2) : label;
+    }
     at = end;
   }
-  return charset::utf8;
+  return {};
+}
+
+charset charset_of(std::string_view content_type) {
+  return charset_named(charset_label(content_type));
 }
 
 std::string latin1_to_utf8(std::string_view text) {

@@ -15,6 +15,8 @@ enum class charset : std::uint8_t {
   other
 };
 
+/// Without quotes; empty if there is none.
+std::string_view charset_label(std::string_view content_type);
 /// Understands the common spellings, with or without quotes, among other parameters.
 charset charset_of(std::string_view content_type);
 /// Reads Latin-1 as browsers do: as Windows-1252, which has € and quotes in place of control characters.

@@ -36,18 +36,6 @@ http_response bad_import_parameter(const std::string& detail) {
   return problem(problems::bad_parameter, as_parameters(detail).text);
 }
 
-/// The value of the parameter charset; empty if there is none.
-std::string charset_name(std::string_view content_type) {
-  std::string lower{content_type};
-  std::ranges::transform(lower, lower.begin(),
-                         [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c; });
-  const auto at = lower.find("charset=");
-  if (at == std::string::npos) return {};
-  auto name = lower.substr(at + 8, lower.find(';', at) - at - 8);
-  std::erase_if(name, [](char c) { return c == '"' || c == ' '; });
-  return name;
-}
-
 parsed<void> read_import_headers(const http_request& http, importer::options& reading) {
   if (!http.length_known)
     return problem(problems::length_required,
@@ -67,7 +55,7 @@ parsed<void> read_import_headers(const http_request& http, importer::options& re
     if (known == type) reading.extension = extension;
   // Libraries add a charset by default, so only an unusual one is believed.
   if (reading.encoding.empty() && charset_of(*http.content_type) == charset::other)
-    reading.encoding = charset_name(*http.content_type);
+    reading.encoding = charset_label(*http.content_type);
   return {};
 }
 
@@ -141,20 +129,6 @@ parsed<http_call> post_import(route_request& request) {
 
 constexpr route import_table[]{{http_method::post, "/v1/import", route_family::imports, post_import}};
 
-key_ranges keys_of_roles(const std::vector<access_role>& roles,
-                         std::vector<key_ranges::range> (*ranges_of)(const access_role&)) {
-  std::vector<key_ranges::range> all;
-  for (const auto& role : roles)
-    std::ranges::move(ranges_of(role), std::back_inserter(all));
-  return key_ranges::union_of(std::move(all));
-}
-
-bool may_change_collections(const access_role& role) {
-  return std::ranges::any_of(role.cluster, [](permission one) {
-    return one == permission::collections || one == permission::users;
-  });
-}
-
 } // namespace
 
 constinit const route_table import_routes{import_table};
@@ -174,13 +148,16 @@ parsed<import_permit> permit_import(const import_call& call, const access_listin
   }
   if (!own.on || own.users.empty()) return permit;
   permit.user = own.users.front().name;
-  permit.read = keys_of_roles(own.roles, readable_ranges);
-  permit.write = keys_of_roles(own.roles, writable_ranges);
+  access_role sum;
+  for (const auto& role : own.roles)
+    add_role(sum, role);
+  permit.read = key_ranges::union_of(std::move(sum.read_ranges));
+  permit.write = key_ranges::union_of(std::move(sum.write_ranges));
   if (permit.write.with_prefix(permit.prefix).empty())
     return problem(problems::forbidden,
                    "the user " + permit.user + " may not write any key" +
                        (permit.prefix.empty() ? "" : " with the prefix " + quoted_key(permit.prefix)));
-  if (permit.creates_collection && std::ranges::none_of(own.roles, may_change_collections))
+  if (permit.creates_collection && !includes(sum.cluster, permission::collections))
     return problem(problems::forbidden, "the user " + permit.user +
                                             " lacks the permission collections, and sees no collection " +
                                             call.collection + "; import with prefix instead");

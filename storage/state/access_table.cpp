@@ -116,9 +116,7 @@ struct access_rows {
     for (auto& name : user.roles) {
       const auto* one = role(name);
       if (!one) return false;
-      std::ranges::move(readable_ranges(*one), std::back_inserter(sum.read_ranges));
-      std::ranges::move(writable_ranges(*one), std::back_inserter(sum.write_ranges));
-      sum.cluster.insert(sum.cluster.end(), one->cluster.begin(), one->cluster.end());
+      add_role(sum, *one);
     }
     auto& all = all_rights();
     users.put({user,
@@ -287,8 +285,7 @@ struct access_rows {
 struct access_table::content : access_rows {};
 
 bool access_rights::has(permission p) const {
-  if (p == permission::collections && has(permission::users)) return true;
-  return p == permission::monitor ? !cluster.empty() : std::ranges::find(cluster, p) != cluster.end();
+  return includes(cluster, p);
 }
 
 const access_table::content& access_table::now() const {

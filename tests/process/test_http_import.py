@@ -126,3 +126,17 @@ def test_a_body_may_be_larger_than_others_and_a_full_cluster_says_how_far_it_cam
 def test_columns_name_the_fields_of_a_table_without_a_header(node):
     preview = post(node, "format=csv&dry_run=true&columns=id,%20title%20,year", b"a,Harbour Lights,1999\n")
     assert preview["first"] == [{"key": "a", "value": {"id": "a", "title": "Harbour Lights", "year": 1999}}]
+
+
+@pytest.mark.parametrize("query, body, content_type, key", [
+    ("header_line=2", "a,b\nid,title\n7,Łódź\n".encode(), "text/csv", "7"),
+    ("delimiter=!", "id!title\n7!Łódź\n".encode(), "text/csv", "7"),
+    ("records=data.films", '{"data":{"films":[{"id":7,"title":"Łódź"}]}}'.encode(), "application/json", "7"),
+    ("key_field=title", "id,title\n7,Łódź\n".encode(), "text/csv", "Łódź"),
+    ("row_numbers=true", "id,title\n7,Łódź\n".encode(), "text/csv", "1"),
+    ("encoding=windows-1250", "id,title\n7,Łódź\n".encode("cp1250"), "text/csv", "7"),
+    ("", "id,title\n7,Łódź\n".encode("cp1250"), 'text/csv; header=present; Charset="Windows-1250"', "7"),
+])
+def test_parameters_describe_the_file(node, query, body, content_type, key):
+    preview = post(node, f"dry_run=true&{query}", body, **{"Content-Type": content_type})
+    assert preview["first"] == [{"key": key, "value": {"id": 7, "title": "Łódź"}}]

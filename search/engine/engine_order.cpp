@@ -140,6 +140,7 @@ void engine::impl::sort_hits(const plan& p, std::vector<ranked>& hits) const {
 std::vector<engine::impl::ranked> engine::impl::first_by_keys(const plan& p, slot_set among,
                                                               std::size_t depth,
                                                               std::span<const scored_doc> scored) const {
+  if (depth == 0) return {};
   slot_choice choice{depth, std::move(among)};
   for (const auto& key : p.keys)
     if (choice.undecided.count() > choice.wanted) narrow(p, key, scored, choice);

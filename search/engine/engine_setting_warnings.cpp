@@ -153,6 +153,10 @@ std::vector<std::string> engine::setting_warnings(const key_ranges* readable) co
     else if (const auto& field = std::get<query_node>(condition).field; !field.empty())
       check("boost", field, true);
   }
+  for (std::size_t rule = 0; rule < s.rules.size(); ++rule)
+    if (i.rules.never_applies(rule))
+      out.push_back("rules: " + quoted_key(s.rules[rule].query) +
+                    " has no words, so its rule never applies; * stands for a search without words");
   if (!s.collation.empty() && !collation::of_language(s.collation))
     out.push_back("collation: " + quoted_key(s.collation) +
                   " is no known language, so the common order is used");

@@ -21,6 +21,8 @@ public:
   query_rules(std::span<const query_rule> rules, analyzer& words);
 
   bool empty() const { return rules_.empty(); }
+  /// Whether its query has only punctuation.
+  bool never_applies(std::size_t rule) const;
   effect effect_on(std::string_view query, analyzer& words) const;
 
 private:

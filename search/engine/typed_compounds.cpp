@@ -249,10 +249,22 @@ void typed_query::find_inside(std::span<const typed_token> run) {
   for (const auto& one : run)
     joined += typed.emplace_back(one.spelling);
   if (joined.size() < infix_bytes_min || (run.size() == 1 && is_stop_word(run.front()))) return;
-  // "trikots" is inside "Fußballtrikot".
-  if (const auto& term = run.front().term;
-      run.size() == 1 && term.size() >= infix_stem_bytes_min && joined.starts_with(term))
-    joined = term;
+  const auto find = [&](std::vector<query_node> parts) {
+    look_up_part(*view_, parts.front());
+    auto phrase = phrase_of_parts({}, std::move(parts));
+    phrase.weight = infix_weight / static_cast<double>(run.size());
+    for (const auto field : context_.infix_fields) {
+      phrase.field = field;
+      if (has_match(phrase)) add_alternative(run, phrase);
+    }
+  };
+  // "trikots" is inside "Fußballtrikot". A short stem has to end the word, or "cars" would find "carpet".
+  if (const auto& term = run.front().term; run.size() == 1 && joined != term && joined.starts_with(term)) {
+    if (term.size() >= infix_stem_bytes_min)
+      joined = term;
+    else if (term.size() >= infix_bytes_min)
+      find({leaf_at({}, node_type::suffix, term)});
+  }
   std::vector<std::vector<std::string>> ways{{joined}};
   for (auto& pieces : {typed, letter_and_digit_runs(typed)})
     if (pieces.size() > 1 && pieces != ways.back()) ways.push_back(pieces);
@@ -266,13 +278,7 @@ void typed_query::find_inside(std::span<const typed_token> run) {
                                                  : leaf_at({}, node_type::word, analyzer_.stem(piece)));
     auto& first = parts.front();
     if (pieces.size() == 1) first.terms = other_forms_inside(first.text, run.front());
-    look_up_part(*view_, first);
-    auto phrase = phrase_of_parts({}, std::move(parts));
-    phrase.weight = infix_weight / static_cast<double>(run.size());
-    for (const auto field : context_.infix_fields) {
-      phrase.field = field;
-      if (has_match(phrase)) add_alternative(run, phrase);
-    }
+    find(std::move(parts));
   }
 }
 

@@ -39,8 +39,12 @@ void typed_query::complete_unknown(word& w) {
   auto terms = context_.rules != nullptr
                    ? context_.rules->typed_terms_from(w.spelling, unknown_completions_max)
                    : std::vector<std::string>{};
-  for (const auto whole : analyzer_.correct_words_from(w.spelling, unknown_completions_max))
+  for (const auto whole : analyzer_.correct_words_from(w.spelling, unknown_completions_max)) {
     if (auto term = analyzer_.stem(whole); w.spelling.starts_with(term)) terms.push_back(std::move(term));
+    if (!request_.typos) continue;
+    for (const auto& other : analyzer_.variants_of(whole))
+      terms.push_back(analyzer_.stem(other));
+  }
   std::ranges::sort(terms);
   terms.erase(std::unique(terms.begin(), terms.end()), terms.end());
   for (auto& term : terms) {

@@ -3,6 +3,7 @@
 #include "search/text/matching/phrase_parts.hpp"
 #include "search/text/snippet_window.hpp"
 #include "search/words/edit_distance.hpp"
+#include "search/words/language_folding.hpp"
 #include "search/words/word_parts.hpp"
 
 #include <algorithm>
@@ -75,7 +76,8 @@ struct field_leaves {
     auto out = words;
     for (auto& s : spellings)
       for (const auto& t : text)
-        if (s.fits(t.word)) out.push_back({t.term, s.number});
+        if (s.fits(t.word) || (!t.second_term.empty() && s.fits(with_dotted_i(t.word))))
+          out.push_back({t.term, s.number});
     std::ranges::stable_sort(out, {}, &numbered::term);
     return out;
   }
@@ -142,8 +144,11 @@ std::vector<marked_word> find_marks(std::string_view text, const std::vector<tok
     if (!w.may_have_parts) continue;
     const auto whole = text.substr(w.begin, w.end - w.begin);
     each_part(whole, [&](std::size_t begin, std::size_t end) {
-      const auto term = analysis.stem(analysis.fold(whole.substr(begin, end - begin)));
-      if (const auto leaf = leaf_of(term))
+      const auto part = analysis.fold(whole.substr(begin, end - begin));
+      auto leaf = leaf_of(analysis.stem(part));
+      for (auto& s : leaves.spellings)
+        if (!leaf && s.fits(part)) leaf = s.number;
+      if (leaf)
         out.push_back(
             {w.begin + static_cast<std::uint32_t>(begin), w.begin + static_cast<std::uint32_t>(end), *leaf});
     });

@@ -1,8 +1,8 @@
 // Places, boosts, rules, parts of words, collation, facet queries and HTML: their edges, by example.
 
 #include "catalog_support.hpp"
-#include "search/words/html_text.hpp"
 #include "search/engine/chosen_fields.hpp"
+#include "search/words/html_text.hpp"
 
 #include <gmock/gmock.h>
 
@@ -188,6 +188,23 @@ TEST(rules, go_by_the_words_that_a_query_looks_for_and_pins_obey_its_conditions)
   EXPECT_THAT(found("n<2"), ElementsAre("c/0"));
   EXPECT_TRUE(s.find("!!").empty());
   EXPECT_TRUE(found("??? -kettle").empty());
+}
+
+TEST(rules, one_without_words_never_applies) {
+  store s;
+  s.add_collection("c", {.prefix = {}, .rules = {{"!!!", false, {}, {"c/0"}}, {"-", true, {}, {"c/1"}}}},
+                   {R"({"t":"kettle"})", R"({"t":"pan"})"});
+  EXPECT_THAT(s.find("*"), ElementsAre("c/0", "c/1"));
+  EXPECT_THAT(status_warnings(s), ElementsAre(HasSubstr("\"!!!\" has no words"), HasSubstr("\"-\"")));
+}
+
+TEST(infix, the_plural_of_a_short_word_finds_the_words_that_end_with_it) {
+  store s;
+  s.add_collection("a", {.prefix = {}, .language = "english", .infix = {"t"}},
+                   {R"({"t":"toolbox"})", R"({"t":"boxer"})", R"({"t":"postboxes"})"});
+  EXPECT_THAT(s.find("boxes", "a"), UnorderedElementsAre("a/0", "a/2"));
+  s.add_collection("b", {.prefix = {}, .language = "german", .infix = {"t"}}, {R"({"t":"Fahrrad"})"});
+  EXPECT_THAT(s.find("räder", "b"), ElementsAre("b/0"));
 }
 
 TEST(infix, finds_the_other_forms_and_spellings_of_a_part) {

@@ -61,6 +61,15 @@ TEST(precision, a_beginning_that_says_little_makes_no_partial_match) {
   EXPECT_THAT(while_typing(s, "a p"), ElementsAre("c/0"));
 }
 
+TEST(precision, what_a_beginning_finds_is_marked) {
+  const auto marked = [](const char* language, const char* value, const char* typed) {
+    return marked_in(shop_of(language, {value}).answer(plain_ask_of(typed, true)).hits.at(0));
+  };
+  EXPECT_THAT(marked("english", "XMLParser", "pars"), ElementsAre("Parser"));
+  EXPECT_THAT(marked("english", "snake_case", "cas"), ElementsAre("case"));
+  EXPECT_THAT(marked("turkish", "IPHONE", "iph"), ElementsAre("IPHONE"));
+}
+
 TEST(precision, words_that_make_no_partial_match_are_marked_too) {
   const auto s = shop_of("english", {"Red Bull", "red wine", "red hat", "blue hat"});
   EXPECT_THAT(marked_in(s.answer(plain_ask_of("red bu", true)).hits.at(0)), ElementsAre("Red", "Bull"));
@@ -89,6 +98,8 @@ TEST(precision, american_and_british_spellings_find_each_other) {
     EXPECT_THAT(shop_of("english", {british, "colon"}).find(american), ElementsAre("c/0")) << american;
     EXPECT_THAT(shop_of("english", {american}).find(british), ElementsAre("c/0")) << british;
   }
+  for (const auto* typed : {"jewell", "jewelle", "jeweller"})
+    EXPECT_THAT(while_typing(shop_of("english", {"jewelry"}), typed), ElementsAre("c/0")) << typed;
   EXPECT_THAT(while_typing(shop_of("english", {"favourite"}), "favor"), ElementsAre("c/0"));
   EXPECT_THAT(while_typing(shop_of("english", {"favorite"}), "favour"), ElementsAre("c/0"));
 }

@@ -124,9 +124,10 @@ void column::observe(std::string_view cell, place where) {
   if (given_ == column_type::list) return observe_separators(cell);
   const auto kind = classify(cell, given_.has_value(), fraction_digits_);
   if ((kind == cell_kind::comma_number || kind == cell_kind::text) && is_list_of_integers(cell)) {
-    if (kind == cell_kind::comma_number) ++lists_;
-    has_longer_list_ = has_longer_list_ || kind == cell_kind::text;
+    ++(kind == cell_kind::comma_number ? lists_ : longer_lists_);
   }
+  if (kind == cell_kind::amount && kind_of_number(without_unit(cell)) == cell_kind::point_number)
+    ++point_amounts_;
   auto& cells = tallies_[static_cast<std::size_t>(kind)];
   if (!cells.has_two_marks && (kind == cell_kind::point_number || kind == cell_kind::comma_number))
     cells.has_two_marks = std::ranges::count_if(cell, [](char c) { return c == '.' || c == ','; }) > 1;
@@ -178,9 +179,18 @@ result<column_type> column::number_type(usual_mark mark, std::vector<std::string
   const auto& lone_points = of(cell_kind::point_either);
   const auto& lone_commas = of(cell_kind::comma_either);
   const auto likelier = commas.count > points.count ? column_type::decimal_comma : column_type::number;
-  if (given_ || lone_points.count + lone_commas.count == 0) return likelier;
+  if (given_) return likelier;
+  const bool may_have_lists = commas.count > 0 && points.count == 0 && has_only_lists();
+  if (lone_points.count + lone_commas.count == 0) {
+    if (may_have_lists && mark == usual_mark::comma)
+      warnings.push_back("column " + in_quotes(name_) + ": " + example(commas) +
+                         " is read with a decimal comma; if it is a list, add " +
+                         type_flag(name_, column_type::list));
+    return likelier;
+  }
   const auto choices = type_flag(name_, column_type::number) + " for a decimal point, " +
-                       type_flag(name_, column_type::decimal_comma) + " for a decimal comma";
+                       type_flag(name_, column_type::decimal_comma) + " for a decimal comma" +
+                       (may_have_lists ? ", " + type_flag(name_, column_type::list) + " for lists" : "");
   if (points.count > 0 && commas.count > 0)
     return ambiguous("it has " + example(points) + " and " + example(commas), choices);
   const auto why = example(lone_commas.count > 0 ? lone_commas : lone_points) +
@@ -220,10 +230,13 @@ result<column_type> column::date_type() const {
 
 std::string column::doubt_about_commas(usual_mark mark) const {
   const auto& commas = of(cell_kind::comma_number);
+  if (const auto& thousands = of(cell_kind::comma_either);
+      thousands.count > 0 && 20 * longer_lists_ >= cells_ && mark != usual_mark::shown_comma)
+    return example(thousands) + " may be a list, as other cells are";
   // A few such cells among numbers with a point or with thousands are typing mistakes.
   if (!proves(cell_kind::comma_number) || !has_only_lists() || of(cell_kind::point_number).count > 0)
     return {};
-  if (has_longer_list_ && mark != usual_mark::shown_comma)
+  if (longer_lists_ > 0 && mark != usual_mark::shown_comma)
     return example(commas) + " may be a list, as other cells are";
   if (mark == usual_mark::shown_point)
     return example(commas) + " may be a list: other columns have decimal points";

@@ -72,6 +72,8 @@ public:
   bool shows_decimal_comma() const { return shows(cell_kind::comma_number); }
   /// Also by a cell that cannot be a list, as 3,7 can.
   bool surely_has_decimal_comma() const { return shows_decimal_comma() && !has_only_lists(); }
+  /// As in $9.99.
+  bool has_amounts_with_points() const { return 2 * point_amounts_ > cells_; }
   bool groups_by_commas() const { return shows_decimal_point() && of(cell_kind::point_number).has_two_marks; }
   bool has_only_numbers() const { return cells_ > 0 && numbers() == cells_; }
   bool has_only_dates() const { return cells_ > 0 && dates() == cells_; }
@@ -116,7 +118,8 @@ private:
   std::array<tally, kind_count> tallies_;
   std::uint64_t lists_ = 0;           ///< cells of the kind comma_number that have only digits and commas
   std::uint64_t numbers_as_text_ = 0; ///< such as ="12"
-  bool has_longer_list_ = false;      ///< such as 1,2,3
+  std::uint64_t longer_lists_ = 0;    ///< such as 1,2,3
+  std::uint64_t point_amounts_ = 0;
   std::size_t separator_ = list_separators.size() - 1; ///< of a list: the first that a cell has
 };
 

@@ -108,14 +108,15 @@ result<void> json_records::copy_object() {
   return {};
 }
 
-void json_records::find_members() {
-  members_.clear();
-  json_cursor in{compact()};
+std::vector<json_member> members_of(std::string_view object, std::vector<json_member> room) {
+  room.clear();
+  json_cursor in{object};
   in.elements([&] {
     auto name = unescaped(in.name());
-    members_.push_back({std::move(name), in.value()});
+    room.push_back({std::move(name), in.value()});
     return true;
   });
+  return room;
 }
 
 result<bool> json_records::next() {
@@ -127,7 +128,7 @@ result<bool> json_records::next() {
     if (at_.line == start_.line) return valid.error();
     return refusal("the record of " + to_string(place{start_.line}) + ": " + valid.error().detail);
   }
-  find_members();
+  members_ = members_of(compact(), std::move(members_));
   return true;
 }
 

@@ -44,6 +44,9 @@ struct json_member {
   std::string_view value; ///< as JSON
 };
 
+/// `object`: valid JSON. The result reuses the memory of `room`.
+std::vector<json_member> members_of(std::string_view object, std::vector<json_member> room = {});
+
 class json_records {
 public:
   /// Reads on where `from` is, which has to live as long. With a `path`, the file has objects, and the
@@ -80,7 +83,6 @@ private:
   error misplaced(char found) const;
   error unexpected(char found) const;
   result<void> copy_object();
-  void find_members();
 
   files::text_reader& from_;
   std::size_t depth_max_;

@@ -48,6 +48,7 @@ public:
       }
       for (const auto& member : records_->members())
         observe(member);
+      observe_nested_fields();
       has_nested_key_ = has_nested_key_ || (given().key_field.find('.') != std::string::npos &&
                                             value_at(records_->members(), given().key_field));
       progress(position(), size());
@@ -155,6 +156,17 @@ private:
     seen->strings.observe(trimmed(text), records_->where());
   }
 
+  /// Only those that are given a type.
+  void observe_nested_fields() {
+    const auto& members = records_->members();
+    for (const auto& option : given().types) {
+      const auto is_whole_name = [&](const json_member& one) { return same_name(one.name, option.column); };
+      if (option.column.find('.') == std::string::npos || std::ranges::any_of(members, is_whole_name))
+        continue;
+      if (const auto value = value_at(members, option.column)) observe({option.column, *value});
+    }
+  }
+
   result<void> decide_fields() {
     auto possible_keys = names_;
     if (has_nested_key_ && !find_name(names_, given().key_field)) possible_keys.push_back(given().key_field);
@@ -201,9 +213,13 @@ private:
                    " is neither a string nor a number; " + choice + ", or add --row-numbers");
   }
 
-  result<void> append_value(const json_member& member) {
-    const auto known = fields_.find(member.name);
-    const auto value = member.value;
+  result<void> append_value(const std::string& path, std::string_view value) {
+    const auto leads_inside = [&](const auto& option) {
+      return !path_below(option.column, path).value_or("").empty();
+    };
+    if (value.starts_with('{') && std::ranges::any_of(given().types, leads_inside))
+      return append_object(members_of(value), path + ".");
+    const auto known = fields_.find(path);
     if (known != fields_.end() && known->second.has_given_type) {
       const auto& cells = known->second.strings;
       if (value.starts_with('"')) return cells.append(converted_, unescaped(value), records_->where());
@@ -217,14 +233,20 @@ private:
   }
 
   result<void> convert() {
-    converted_ = '{';
-    for (const auto& member : records_->members()) {
+    converted_.clear();
+    return append_object(records_->members(), "");
+  }
+
+  result<void> append_object(const std::vector<json_member>& members, const std::string& above) {
+    converted_ += '{';
+    const auto first = converted_.size();
+    for (const auto& member : members) {
       const auto before = converted_.size();
-      if (before > 1) converted_ += ',';
+      if (before > first) converted_ += ',';
       net::append_json_string(converted_, member.name);
       converted_ += ':';
       const auto labelled = converted_.size();
-      if (auto fits = append_value(member); !fits) return fits;
+      if (auto fits = append_value(above + member.name, member.value); !fits) return fits;
       if (converted_.size() == labelled) converted_.resize(before);
     }
     converted_ += '}';

@@ -234,6 +234,7 @@ private:
     const bool sure_commas = (commas && semicolons) || any(&column::surely_has_decimal_comma);
     if (sure_commas) return points ? both : shown_comma;
     if (points) return !semicolons || any(&column::groups_by_commas) ? shown_point : point;
+    if (!semicolons && any(&column::has_amounts_with_points)) return shown_point;
     if (commas || semicolons) return comma;
     return layout_.dialect.delimiter == ',' ? point : unknown;
   }

@@ -58,7 +58,13 @@ result<unpacked_file> unpack(files::byte_source bytes, const options& given) {
   const auto how = packing_of(head);
   if (!how) return unpacked_file{plain_bytes(file), extension_of(name)};
   if (*how == packing::zip) return unzip(file, head, given);
-  return unpacked_file{decompressed(file, *how), extension_of(name.stem()), {std::string{to_string(*how)}}};
+  auto inner = decompressed(file, *how);
+  head.clear();
+  if (const auto read = inner.read_some(head, files::head_bytes); !read) return read.error();
+  if (packing_of(head) == packing::zip)
+    return file.refusal("is a compressed workbook or ZIP archive; unpack it first");
+  if (auto rewound = inner.rewind(); !rewound) return rewound.error();
+  return unpacked_file{std::move(inner), extension_of(name.stem()), {std::string{to_string(*how)}}};
 }
 
 } // namespace troupe::importer

@@ -52,7 +52,7 @@ parsed<void> read_import_headers(const http_request& http, importer::options& re
     return problem(problems::unsupported_media_type,
                    "send the file itself as the body, as curl --data-binary @FILE does");
   for (const auto& [known, extension] : extensions_of_types)
-    if (known == type) reading.extension = extension;
+    if (known == type && reading.extension.empty()) reading.extension = extension;
   // Libraries add a charset by default, so only an unusual one is believed.
   if (reading.encoding.empty() && charset_of(*http.content_type) == charset::other)
     reading.encoding = charset_label(*http.content_type);
@@ -74,6 +74,7 @@ parsed<void> read_import_parameter(const std::string& name, const std::string& v
   if (name == "type") return take_option(importer::parse_type_option(value), reading.types.emplace_back());
   if (name == "prefix") reading.prefix = value;
   if (name == "encoding") reading.encoding = value;
+  if (name == "extension") reading.extension = value.starts_with('.') ? value : "." + value;
   if (name == "key_field") reading.key_field = value;
   if (name == "records") reading.records = value;
   if (name == "sheet") reading.sheet = value;
@@ -87,9 +88,9 @@ parsed<void> read_import_parameter(const std::string& name, const std::string& v
 parsed<void> read_import_parameters(const http_target& target, import_call& call) {
   auto once = target;
   std::erase_if(once.parameters, [](const auto& one) { return one.first == "type"; });
-  if (auto valid =
-          check_parameters(once, {"prefix", "collection", "dry_run", "format", "encoding", "key_field",
-                                  "row_numbers", "delimiter", "header_line", "columns", "records", "sheet"});
+  if (auto valid = check_parameters(once, {"prefix", "collection", "dry_run", "format", "encoding",
+                                           "key_field", "row_numbers", "delimiter", "header_line", "columns",
+                                           "records", "sheet", "extension"});
       !valid)
     return valid;
   auto dry_run = read_flag(target, "dry_run");

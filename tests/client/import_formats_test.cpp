@@ -132,6 +132,12 @@ TEST(import_types, the_whole_file_decides_what_a_comma_means) {
   EXPECT_EQ(first("price;version\n3,7;1.5\n"), R"(1 {"price":3.7,"version":1.5})");
   EXPECT_EQ(first("price,w\n\"3,7\",x\n"), R"(1 {"price":3.7,"w":"x"})");
   EXPECT_THAT(first("a,b\n\"3,7\",1.234\n"), HasSubstr("two ways"));
+  EXPECT_THAT(read_text("price,w\n\"3,7\",x\n").warnings, HasSubstr("--type price=list"));
+  EXPECT_EQ(first("sizes,price\n\"3,7\",$9.99\n"), R"(1 {"sizes":"3,7","price":"$9.99"})");
+  EXPECT_EQ(first("rooms,price\n\"101,102\",9.99\n\"7,8,9\",1\n\"200,300\",2\n"),
+            R"(1 {"rooms":"101,102","price":9.99})");
+  EXPECT_THAT(first("rooms,price\n\"101,102\",9.99\n\"7,8\",1\n\"200,300\",2\n"),
+              HasSubstr("--type rooms=list"));
 }
 
 TEST(import_types, lists) {
@@ -348,6 +354,15 @@ TEST(import_json, features_are_records) {
     EXPECT_THAT(read_text(text, {.form = format::jsonl}).records,
                 ElementsAre(HasSubstr("FeatureCollection")));
   }
+}
+
+TEST(import_json, a_nested_field_takes_a_type) {
+  const std::string records = R"([{"p":{"n":1,"tags":",a,b,"},"tags":"c,d"},{"p":{"tags":""}},{"p":7}])";
+  EXPECT_THAT(
+      read_text(records, typed("p.tags=list")).records,
+      ElementsAre(R"(1 {"p":{"n":1,"tags":["a","b"]},"tags":"c,d"})", R"(2 {"p":{}})", R"(3 {"p":7})"));
+  EXPECT_THAT(read_text(records, typed("p.tags=number")).refusal, HasSubstr("does not have the type"));
+  EXPECT_THAT(read_text(records, typed("p.tag=list")).refusal, HasSubstr("no column is named"));
 }
 
 TEST(import_json, a_nested_field_is_the_key) {

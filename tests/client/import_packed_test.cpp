@@ -150,6 +150,7 @@ TEST(import_workbooks, a_merged_cell_counts_for_each_of_its_rows) {
 TEST(import_workbooks, need_not_be_in_the_usual_directory) {
   auto parts = parts_of({{{"S", row_of(text_cell("v")) + row_of(text_cell("a"))}}});
   EXPECT_THAT(read_text(zipped({{"b.xlsx", zipped(parts)}})).refusal, HasSubstr("unpack it first"));
+  EXPECT_THAT(read_text(compressed(packing::gzip, zipped(parts))).refusal, HasSubstr("unpack it first"));
   for (auto& part : parts)
     part.first.erase(0, 3);
   EXPECT_EQ(read_text(zipped(parts)).records.size(), 1U);

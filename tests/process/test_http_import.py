@@ -71,6 +71,7 @@ def test_a_mistake_writes_nothing_and_suggests_parameters(node):
     assert "line 10003" in post(node, "", rows + b"k" * 4097 + b",x\n", 413)["detail"]
     assert "line 10003" in post(node, "", rows + b"7,x\n", 400)["detail"]
     assert "Markdown" in post(node, "", b"a, b\nc, d\n", 400, **{"Content-Type": "text/markdown"})["detail"]
+    assert "source code" in post(node, "extension=py", b"import os, sys\nprint(1, 2)\n", 400)["detail"]
     post(node, "", FILMS, 415, **{"Content-Type": "multipart/form-data; boundary=x"})
     for query in ("path=x", "format=directory", "type=x", "sheet=1", "header_line=0", "row_numbers=true&key_field=id",
                   "key_field=", "prefix=a&prefix=b"):

@@ -147,6 +147,13 @@ describe("Algolia's parameters", LIMIT, () => {
     assert.deepEqual((await ask(params)).warnings, []);
   });
 
+  it("may be one string, as in a URL", async () => {
+    const params = new URLSearchParams({ query: "radio ", hitsPerPage: "1", facetFilters: '["price:9"]' });
+    const { found, hitsPerPage, warnings } = await ask(String(params));
+    assert.deepEqual([found, hitsPerPage, warnings], [[2], 1, []]);
+    assert.deepEqual((await ask("query=404")).query, "404");
+  });
+
   it("pass on the warnings of the node", async () => {
     assert.match(String((await ask({ numericFilters: ["prize<10"] })).warnings), /^filter: .* did you mean "price"\?$/);
   });

@@ -44,7 +44,8 @@ export interface InstantSearchParameters extends GeoParameters {
 /** Parameters may also stand beside `indexName`, as Autocomplete's `query` does. */
 export interface InstantSearchRequest extends InstantSearchParameters {
   indexName: string;
-  params?: InstantSearchParameters | undefined;
+  /** A string has the form of a URL's query. */
+  params?: InstantSearchParameters | string | undefined;
   /** "facet" searches the values of `facet`. */
   type?: string | undefined;
   facet?: string | undefined;
@@ -58,8 +59,21 @@ export interface Asked {
   forFacet: boolean;
 }
 
+const TEXTS = /^(?:query|facetQuery|facetName|filters|snippetEllipsisText|highlightP\w+Tag)$/;
+
+/** Lists, numbers and booleans are written as JSON. */
+function parametersIn(encoded: string): [string, unknown][] {
+  const all: [string, unknown][] = [];
+  new URLSearchParams(encoded).forEach((text, name) => {
+    const isJson = !TEXTS.test(name) && /^(?:\[.*\]|\d+|true|false)$/s.test(text);
+    all.push([name, isJson ? (JSON.parse(text) as unknown) : text]);
+  });
+  return all;
+}
+
 export function askedBy({ indexName, params, type, facet, ...beside }: InstantSearchRequest): Asked {
-  const given = Object.entries(params ?? {}).filter(([, value]) => value !== undefined);
+  const all = typeof params === "string" ? parametersIn(params) : Object.entries(params ?? {});
+  const given = all.filter(([, value]) => value !== undefined);
   return {
     indexName,
     params: { ...beside, ...(facet !== undefined && { facetName: facet }), ...Object.fromEntries(given) },

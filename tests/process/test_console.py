@@ -130,7 +130,7 @@ def test_edges(play, make_cluster, scenario):
 
 @pytest.mark.parametrize("scenario", ("fileToFacets", "sampleOnAPhone", "exportsKeepValuesAndMakeNoFormulas",
                                       "copyRenameAndDelete", "treeFollowsChanges", "leasesAndLocks",
-                                      "importNeedsItsCount"))
+                                      "importNeedsItsCount", "fieldsWithSignsInTheirNames"))
 def test_files_and_many_keys(play, make_cluster, scenario):
     own = make_cluster(size=1).start()
     own.wait_feature_level(16)

@@ -2,7 +2,6 @@
 
 import { fromWire, shown } from "../lib/bytes";
 import { cellsOf, cellText, columnsOf } from "../lib/cells";
-import { members } from "../lib/json";
 import type { Imported } from "../node/documents";
 import type { Parameter } from "../node/upload";
 import { Select } from "../ui/controls";
@@ -41,14 +40,12 @@ export function Preview({ found, choices, choose }: Props) {
   const records = recordsOf(found);
   const isDump = found.format === "dump";
   const rows = records.map(({ value }) => (isDump ? new Map([["value", value]]) : cellsOf(value)));
-  // Only fields at the top take a type.
-  const typed = new Set(records.flatMap(({ value }) => (isDump ? [] : members(value, Infinity).map(([name]) => name))));
   const detected = new Map(Object.entries(found.columns ?? {}));
   const columns = [...new Set([...columnsOf(rows), ...detected.keys()])].slice(0, GRID_COLUMNS_MAX);
   const heading = (column: string) => (
     <>
       {column}
-      {(typed.has(column) || detected.has(column)) && (
+      {!isDump && (
         <select
           aria-label={`Type of ${column}`}
           value={chosenType(choices, column) || (detected.get(column) ?? "")}

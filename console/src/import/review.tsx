@@ -1,6 +1,6 @@
 // A dry run after each choice, and then the import.
 
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { countKeys } from "../keys/moves";
 import { type Bytes, fromText, fromWire, shown, toText } from "../lib/bytes";
 import { counted, number, size } from "../lib/format";
@@ -17,6 +17,7 @@ import { KeyChoice, Preview } from "./preview";
 const CHOOSING_PAUSE_MS = 300;
 const PROGRESS_POLL_MS = 400;
 const FURTHER_OPTIONS = {
+  key_field: ["Column with the keys", "sku"],
   encoding: ["Encoding", "windows-1250"],
   delimiter: ["Delimiter", ";"],
   header_line: ["Header line", "3"],
@@ -49,7 +50,9 @@ function Progress({ prefix, items, isNew }: { prefix: Bytes; items: number; isNe
 export function Review({ file, onCancel }: { file: File; onCancel: () => void }) {
   const identity = useSession((now) => now.identity);
   const writable = toText(prefixes(identity, "write")[0] ?? "") ?? "";
-  const target = may(identity, "collections") && writable === "" ? "collection" : "prefix";
+  // A dump has whole keys, which get a prefix only on request.
+  const [isDump, setIsDump] = useState(false);
+  const target = !isDump && may(identity, "collections") && writable === "" ? "collection" : "prefix";
   const [name, setName] = useState(target === "prefix" ? `${writable}${nameFor(file.name)}/` : nameFor(file.name));
   const [choices, setChoices] = useState<Parameter[]>([]);
   const choose = (choice: Parameter) => setChoices(withChoice(choices, choice));
@@ -63,6 +66,11 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
     CHOOSING_PAUSE_MS,
   );
   const { data: found, failure, loading } = checked;
+  useLayoutEffect(() => {
+    if (found?.format !== "dump" || isDump) return;
+    setIsDump(true);
+    setName("");
+  }, [found]);
   const task = useTask();
   const isShown = useRef(true);
   useEffect(() => () => void (isShown.current = false), []);
@@ -92,7 +100,12 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
       </div>
       <fieldset class="stack" disabled={task.busy}>
         <div class="row fields">
-          <Field label={target === "prefix" ? "Prefix" : "Collection"} required value={name} onInput={setName} />
+          <Field
+            label={target === "prefix" ? "Prefix" : "Collection"}
+            required={!isDump}
+            value={name}
+            onInput={setName}
+          />
           {found?.sheets && found.sheets.length > 1 && (
             <Select
               label="Sheet"
@@ -141,7 +154,10 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
         </Notice>
       )}
       {found?.existing && !failure ? (
-        <Notice tone="warn" title={`${shown(fromWire(found.prefix))} has ${counted(found.existing, "key")} already.`}>
+        <Notice
+          tone="warn"
+          title={`${shown(fromWire(found.prefix)) || "The cluster"} has ${counted(found.existing, "key")} already.`}
+        >
           <p>Records with the same keys overwrite them.</p>
         </Notice>
       ) : null}

@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { rangeShown } from "../access/ranges";
 import { type Bytes, fromText, fromWire, shown, toText } from "../lib/bytes";
+import { unescaped } from "../lib/lists";
 import { allowLeaving, go, link, type Route } from "../lib/route";
 import * as actions from "../node/actions";
 import type { Watched } from "../node/documents";
@@ -117,7 +118,7 @@ export function KeysPage({ parameters: { key, create, tab, prefix } }: Route) {
           </div>
         )}
         {part ? (
-          <Matches prefix={root} part={fromText(part)} />
+          <Matches prefix={root} part={unescaped(part)} />
         ) : (
           <TreeView
             key={root}

@@ -2,7 +2,7 @@
 
 import { type Bytes, fromText, hex, toText } from "./bytes";
 
-type Separator = "," | "\n";
+type Separator = "," | ":" | "\n";
 
 const escapes = (bytes: Bytes) => Array.from(bytes, (byte) => `\\x${hex(byte)}`).join("");
 
@@ -12,7 +12,7 @@ function escaped(entry: Bytes, separator: Separator): string {
   return text.replace(/[\p{Cc}\p{Bidi_Control}\u200b\ufeff]|^\s|\s$/gu, (one) => escapes(fromText(one)));
 }
 
-const unescaped = (text: string): Bytes =>
+export const unescaped = (text: string): Bytes =>
   fromText(text).replace(/\\x([0-9a-f]{2})/gi, (_, digits: string) => String.fromCharCode(parseInt(digits, 16)));
 
 export const partsOf = (text: string, separator: Separator): string[] =>

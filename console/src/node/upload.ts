@@ -23,19 +23,10 @@ interface Problem {
   suggestions?: { name: string; value: string }[];
 }
 
-/** Browsers on Windows call a CSV file an Excel workbook. */
-const TYPES = new Map([
-  ["csv", "text/csv"],
-  ["tsv", "text/tab-separated-values"],
-  ["md", "text/markdown"],
-  ["sql", "application/sql"],
-  ["yaml", "application/yaml"],
-  ["yml", "application/yaml"],
-]);
-
-function typeOf({ name, type }: File): string {
-  const extension = /\.(\w+?)(?:\.(?:gz|zst|xz|bz2))?$/i.exec(name)?.[1] ?? "";
-  return TYPES.get(extension.toLowerCase()) ?? (type || "application/octet-stream");
+/** The name tells more than the type: browsers on Windows call a CSV file an Excel workbook. */
+function extensionOf({ name }: File): Parameter[] {
+  const extension = /\.(\w+?)(?:\.(?:gz|zst|xz|bz2))?$/i.exec(name)?.[1];
+  return extension ? [["extension", extension]] : [];
 }
 
 function failureIn(status: number, { type, detail, suggestions = [] }: Problem, fileName: string): Failure {
@@ -59,9 +50,12 @@ export async function upload(
   write: boolean,
   signal?: AbortSignal,
 ): Promise<Imported> {
-  const query = new URLSearchParams([...parameters, ["dry_run", String(!write)]]);
+  const query = new URLSearchParams([...parameters, ...extensionOf(file), ["dry_run", String(!write)]]);
   const { token } = session.state;
-  const headers = { "Content-Type": typeOf(file), ...(token && { Authorization: `Bearer ${token.secret}` }) };
+  const headers = {
+    "Content-Type": "application/octet-stream",
+    ...(token && { Authorization: `Bearer ${token.secret}` }),
+  };
   const lost = (why: string) =>
     write
       ? new Failure("unknown", `${why} Some records may be written. Importing the file again does no harm.`)

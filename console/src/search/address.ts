@@ -2,6 +2,7 @@
 
 import { fromText, toText } from "../lib/bytes";
 import { jsonMistake } from "../lib/json";
+import { listAsText, listIn } from "../lib/lists";
 import type { Route } from "../lib/route";
 import type { FacetValue } from "../node/documents";
 import { PAGE, type Query, REACHABLE_HITS } from "./query";
@@ -18,6 +19,8 @@ function rowsIn(text: string): Row[] {
 }
 
 const textOf = (rows: Row[]) => (rows.length > 0 ? JSON.stringify(rows) : "");
+
+const fieldsAsText = (fields: string[]) => fields.map((field) => listAsText([field], ",")).join();
 
 function tickedIn(text: string): Query["ticked"] {
   const ticked = new Map<string, FacetValue[]>();
@@ -41,8 +44,8 @@ export function queryIn({ parameters }: Route): Query {
     collection: text("collection"),
     prefix: text("prefix"),
     view: text("view") === "table" ? "table" : "list",
-    facets: text("facets") ? [...new Set(text("facets").split(",").filter(Boolean))] : null,
-    offered: [...new Set(text("offered").split(",").filter(Boolean))],
+    facets: text("facets") ? [...new Set(listIn(text("facets"), ","))] : null,
+    offered: [...new Set(listIn(text("offered"), ","))],
     filter: text("filter"),
     sort: text("sort"),
     boost: text("boost"),
@@ -56,7 +59,7 @@ export function queryIn({ parameters }: Route): Query {
     page: /^[1-9]\d*$/.test(text("page")) ? Math.min(Number(text("page")), REACHABLE_HITS / PAGE) - 1 : 0,
     ticked: tickedIn(text("ticked")),
     ranges: rangesIn(text("ranges")),
-    sought: new Map(sought.map(([, field = "", typed = ""]) => [field, typed])),
+    sought: new Map(sought.map(([, field = "", typed = ""]) => [listIn(field, ":").join(), typed])),
   };
 }
 
@@ -70,14 +73,16 @@ export function parametersOf(query: Query): Route["parameters"] {
     prefix: query.prefix,
     view: query.view === "list" ? "" : query.view,
     // A comma alone stands for no facets.
-    facets: query.facets ? query.facets.join() || "," : "",
-    offered: !query.facets && ticked.size + ranges.size > 0 ? query.offered.join() : "",
+    facets: query.facets ? fieldsAsText(query.facets) || "," : "",
+    offered: !query.facets && ticked.size + ranges.size > 0 ? fieldsAsText(query.offered) : "",
     filter,
     sort,
     boost,
     geo: place.field,
     ...(place.shape === "box" ? { box: place.edges } : { near: place.point, radius: place.radius }),
-    facet_query: [...sought].flatMap(([field, typed]) => (typed ? `${field}:${typed}` : [])).join("\n"),
+    facet_query: [...sought]
+      .flatMap(([field, typed]) => (typed ? `${listAsText([field], ":")}:${typed}` : []))
+      .join("\n"),
     ticked: textOf([...ticked].flatMap(([field, all]) => all.map(({ value, filter }): Row => [field, value, filter]))),
     ranges: textOf([...ranges].flatMap(([field, { min, max }]): Row[] => (min || max ? [[field, min, max]] : []))),
     page: page > 0 ? String(page + 1) : "",

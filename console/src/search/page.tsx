@@ -15,7 +15,7 @@ import { fieldsOfKind } from "./facet_choice";
 import { Facets } from "./facets";
 import { NOWHERE, placeOf } from "./place";
 import { PlaceFields } from "./place_fields";
-import { BY_DISTANCE, isNarrowed, type Mode, type Query, type Results, runQuery, sortOf } from "./query";
+import { BY_DISTANCE, isNarrowed, type Mode, type Query, type Results, runQuery, sortName, sortOf } from "./query";
 import { ExportHits, Hits, Remarks } from "./results";
 
 const TYPING_PAUSE_MS = 100;
@@ -35,8 +35,8 @@ function sortOptions(fields: Results["fields"], query: Query): [string, string][
   const byDistance: [string, string][] = placeOf(query.place).near ? [[BY_DISTANCE, "Nearest first"]] : [];
   const both = (kind: "number" | "time", up: string, down: string) =>
     fieldsOfKind(fields, kind).flatMap((field): [string, string][] => [
-      [`${field}:asc`, `${field}, ${up} first`],
-      [`${field}:desc`, `${field}, ${down} first`],
+      [`${sortName(field)}:asc`, `${field}, ${up} first`],
+      [`${sortName(field)}:desc`, `${field}, ${down} first`],
     ]);
   const options: [string, string][] = [
     ["", "Best match"],
@@ -44,7 +44,7 @@ function sortOptions(fields: Results["fields"], query: Query): [string, string][
     ["@revision:desc", "Last written"],
     ...both("number", "lowest", "highest"),
     ...both("time", "oldest", "newest"),
-    ...fieldsOfKind(fields, "choice").map((field): [string, string] => [`${field}:asc`, `${field}, A to Z`]),
+    ...fieldsOfKind(fields, "choice").map((field): [string, string] => [`${sortName(field)}:asc`, `${field}, A to Z`]),
   ];
   return options.some(([value]) => value === chosen) ? options : [...options, [chosen, chosen]];
 }

@@ -59,6 +59,9 @@ export const fieldName = (field: string): string =>
     ? field
     : `"${field.replace(/["\\]/g, "\\$&")}"`;
 
+/** As a key of an order. */
+export const sortName = (field: string): string => (/[,:"]|^[-\s]|\s$/.test(field) ? fieldName(field) : field);
+
 /** Its strings, numbers and booleans, by the names that filters use. */
 function* leaves(value: unknown, path = "", depth = 0): Generator<[string, unknown]> {
   if (typeof value !== "object") {
@@ -83,9 +86,9 @@ function samplesOf(hits: Hit[], geo: string[]): Map<string, unknown[]> {
   for (const hit of hits.filter((one) => kindOf(one.media_type) === "json"))
     for (const [field, value] of leaves(JSON.parse(hit.value)))
       if (!samples.get(field)?.push(value)) samples.set(field, [value]);
-  // Lists of facets and sort keys give these signs a meaning. An id or half a point narrows nothing down.
+  // Orders give @ a meaning. An id or half a point narrows nothing down.
   const isUsable = (field: string) =>
-    !/[,:"]|^[-@\s]|\s$/.test(field) &&
+    !field.startsWith("@") &&
     !/^id$|(?:^|\.)geometry\.coordinates$/.test(field) &&
     !geo.some((point) => field.startsWith(`${point}.`)) &&
     field.length <= NAME_LENGTH_MAX;
@@ -205,7 +208,7 @@ export async function runQuery(
   const offered = last ? (stays && !last.query.facets ? last.shown : []) : query.offered;
   const settled = query.facets ?? (offered.length > 0 ? offered : null);
   const kept = [...(sameData ? last.fields : [])].filter(
-    ([field]) => settled?.includes(field) || query.sort.startsWith(`${field}:`),
+    ([field]) => settled?.includes(field) || query.sort.startsWith(`${sortName(field)}:`),
   );
   const all = new Map(fieldsOf(samples, new Map([...kept, ...narrowing])));
   for (const field of settled ?? []) if (!all.has(field)) all.set(field, "choice");

@@ -109,6 +109,33 @@ export async function sampleOnAPhone(visit) {
   await sees(page, "products/ has 288 keys already");
 }
 
+export async function fieldsWithSignsInTheirNames(visit) {
+  const page = await visit.open("n1", "import");
+  await chooseFile(page, "count.py", "import os, sys\nprint(1, 2)\n");
+  await sees(page, "is source code");
+  await button(page, "Choose another file").click();
+  const features = Array.from({ length: 48 }, (_, at) => ({
+    type: "Feature",
+    geometry: null,
+    properties: { "addr:city": `Town ${at % 12}`, "Weight, kg": at, tags: at % 2 ? "sea|night" : "land" },
+  }));
+  await chooseFile(page, "places.geojson", JSON.stringify({ type: "FeatureCollection", features }));
+  await field(page, "Type of properties.tags").selectOption("list");
+  await sees(page, '["sea","night"]');
+  await button(page, "Import").click();
+  await sees(page, "48 results");
+  await button(page, "Remove the facet properties.tags").click();
+  await page.getByRole("group", { name: "properties.addr:city" }).locator("input").first().fill("town 11");
+  await page.getByRole("checkbox", { name: "Town 11" }).check();
+  await field(page, "properties.Weight, kg from").fill("20");
+  await field(page, "Sort").selectOption({ label: "properties.Weight, kg, highest first" });
+  const expected = ["places/48", "places/36", "places/24"];
+  await hasTexts(page.locator(".hit .key"), expected);
+  await page.reload();
+  await hasTexts(page.locator(".hit .key"), expected);
+  await hasTexts(facets(page), ["properties.addr:city", "properties.Weight, kg"]);
+}
+
 /** Without the count, nobody is warned that the import overwrites keys. */
 export async function importNeedsItsCount(visit) {
   await visit.put("products/1", "mine");
@@ -158,6 +185,15 @@ export async function exportsKeepValuesAndMakeNoFormulas(visit) {
   const lines = await exported(page, "Export all", "JSON Lines");
   assert.equal((await visit.request("POST", "/v1/import?prefix=copy/", lines)).status, 200);
   await hasOddValues(visit, "copy/a/");
+
+  await visit.request("DELETE", "/v1/kv?prefix=a/");
+  await page.goto(page.url().replace(/#.*/, "#/import"));
+  await chooseFile(page, "a.jsonl", lines);
+  await sees(page, "6 records");
+  await button(page, "Import").click();
+  await radio(page, "Table").waitFor();
+  assert.equal((await keysOf(visit, "a/"))[0], "a/formula");
+  await hasOddValues(visit, "a/");
 }
 
 export async function copyRenameAndDelete(visit) {

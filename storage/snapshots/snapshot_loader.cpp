@@ -250,8 +250,9 @@ void snapshot_loader::impl::read_collections(input_archive& in) {
   in >> record;
   require(record.version && record.version <= parts->index, "collections of the future");
   require(record.count <= limits::collections_max, "too many collections");
-  std::vector<collection> rows(record.count);
-  for (auto& row : rows) {
+  std::vector<collection> rows;
+  while (rows.size() < record.count) {
+    auto& row = rows.emplace_back();
     in >> row.name >> row.settings; // as of the first level
     if (parts->level >= levels::places) serialize_level_16(in, row.settings);
     in >> row.embedded_since;

@@ -179,15 +179,8 @@ result<column_type> column::number_type(usual_mark mark, std::vector<std::string
   const auto& lone_points = of(cell_kind::point_either);
   const auto& lone_commas = of(cell_kind::comma_either);
   const auto likelier = commas.count > points.count ? column_type::decimal_comma : column_type::number;
-  if (given_) return likelier;
+  if (given_ || lone_points.count + lone_commas.count == 0) return likelier;
   const bool may_have_lists = commas.count > 0 && points.count == 0 && has_only_lists();
-  if (lone_points.count + lone_commas.count == 0) {
-    if (may_have_lists && mark == usual_mark::comma)
-      warnings.push_back("column " + in_quotes(name_) + ": " + example(commas) +
-                         " is read with a decimal comma; if it is a list, add " +
-                         type_flag(name_, column_type::list));
-    return likelier;
-  }
   const auto choices = type_flag(name_, column_type::number) + " for a decimal point, " +
                        type_flag(name_, column_type::decimal_comma) + " for a decimal comma" +
                        (may_have_lists ? ", " + type_flag(name_, column_type::list) + " for lists" : "");

@@ -132,7 +132,6 @@ TEST(import_types, the_whole_file_decides_what_a_comma_means) {
   EXPECT_EQ(first("price;version\n3,7;1.5\n"), R"(1 {"price":3.7,"version":1.5})");
   EXPECT_EQ(first("price,w\n\"3,7\",x\n"), R"(1 {"price":3.7,"w":"x"})");
   EXPECT_THAT(first("a,b\n\"3,7\",1.234\n"), HasSubstr("two ways"));
-  EXPECT_THAT(read_text("price,w\n\"3,7\",x\n").warnings, HasSubstr("--type price=list"));
   EXPECT_EQ(first("sizes,price\n\"3,7\",$9.99\n"), R"(1 {"sizes":"3,7","price":"$9.99"})");
   EXPECT_EQ(first("rooms,price\n\"101,102\",9.99\n\"7,8,9\",1\n\"200,300\",2\n"),
             R"(1 {"rooms":"101,102","price":9.99})");

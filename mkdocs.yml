@@ -62,6 +62,7 @@ nav:
       - operate/security.md
       - operate/monitoring.md
       - operate/members.md
+      - operate/backups.md
       - operate/recovery.md
       - operate/upgrade.md
       - operate/troubleshooting.md

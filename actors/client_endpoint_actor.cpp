@@ -185,7 +185,9 @@ void accept_requests(client_endpoint_pointer self, const client_requests& batch)
     }
     if (auto* read = std::get_if<read_request>(&r.body))
       limit_page(*read, {s.options.range_items_max, s.options.range_bytes_max});
-    r.timeout_ms = std::min(r.timeout_ms, s.options.timeout_ms_max);
+    r.timeout_ms =
+        std::min(r.timeout_ms, std::holds_alternative<verify_request>(r.body) ? verify_request::timeout_ms_max
+                                                                              : s.options.timeout_ms_max);
     auto id = ++s.last_id;
     s.open.emplace(id, client_endpoint_state::open_request{caf::actor_cast<caf::actor_addr>(sender), r.id});
     ++client->open;

@@ -1,6 +1,6 @@
 #pragma once
 
-// The clocks that a node measures durations with. Neither jumps when the date is set.
+// The clocks of a node. Those that measure durations do not jump when the date is set.
 
 #include <chrono>
 #include <cstdint>
@@ -23,6 +23,13 @@ inline std::int64_t boot_now_us() {
   timespec now{};
   ::clock_gettime(CLOCK_BOOTTIME, &now);
   return static_cast<std::int64_t>(now.tv_sec) * 1'000'000 + now.tv_nsec / 1000;
+}
+
+/// The date, for what people and archives are told. No duration is measured with it.
+inline std::int64_t unix_now_ms() {
+  using std::chrono::duration_cast;
+  using std::chrono::milliseconds;
+  return duration_cast<milliseconds>(std::chrono::system_clock::now().time_since_epoch()).count();
 }
 
 /// Milliseconds that the calling thread has worked.

@@ -41,8 +41,10 @@ public:
 
   virtual ~object_store() = default;
 
-  /// Several uploads may be open, and other calls may be made meanwhile.
-  virtual result<std::unique_ptr<object_upload>> begin_upload(const std::string& name) = 0;
+  /// Several uploads may be open, and other calls may be made meanwhile. An object of more than some
+  /// dozen GiB needs `bytes_expected`, which may be too high.
+  virtual result<std::unique_ptr<object_upload>> begin_upload(const std::string& name,
+                                                              std::uint64_t bytes_expected) = 0;
   /// Returns fewer than `bytes` only at the end of the object, and none from there on.
   virtual result<std::string> read(const std::string& name, std::uint64_t offset, std::size_t bytes) = 0;
   /// The objects under `directory` whose names sort after `after`, ascending. `directory` is empty or ends

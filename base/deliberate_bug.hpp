@@ -56,6 +56,8 @@ enum class bug {
   skip_events_between_watches,  ///< a watch that goes on misses what happened since the one before
   watch_from_own_revision,      ///< a new watch does not begin behind a linearizable read
   forget_expiry_in_snapshot,    ///< a snapshot says that keys which ended by themselves were deleted
+  archive_from_own_term,        ///< a new leader archives the log from its own first entry on
+  apply_differently,            ///< one node applies an entry without its proposal id
 };
 
 inline constexpr std::array bug_names{
@@ -96,6 +98,8 @@ inline constexpr std::array bug_names{
     std::pair{bug::skip_events_between_watches, std::string_view{"skip_events_between_watches"}},
     std::pair{bug::watch_from_own_revision, std::string_view{"watch_from_own_revision"}},
     std::pair{bug::forget_expiry_in_snapshot, std::string_view{"forget_expiry_in_snapshot"}},
+    std::pair{bug::archive_from_own_term, std::string_view{"archive_from_own_term"}},
+    std::pair{bug::apply_differently, std::string_view{"apply_differently"}},
 };
 
 #ifdef TROUPE_DELIBERATE_BUGS

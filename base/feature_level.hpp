@@ -18,7 +18,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 16;
+inline constexpr feature_level feature_level_newest = 17;
 
 /// The level that brought each feature. Features that came together share a number.
 namespace levels {
@@ -51,12 +51,14 @@ inline constexpr feature_level certificate_users = 11;
 inline constexpr feature_level evictable_tokens = 11;
 inline constexpr feature_level memory_reports = 12; ///< resident memory by part, and its limit
 inline constexpr feature_level slow_disk_reports = 12;
-inline constexpr feature_level unique_lease_ids = 12; ///< among clusters
-inline constexpr feature_level kept_vectors = 13;     ///< and vectors in reads
+inline constexpr feature_level unique_lease_ids = 12;   ///< among clusters
+inline constexpr feature_level kept_vectors = 13;       ///< and vectors in reads
 inline constexpr feature_level compaction_records = 14; ///< of clients' compactions, and of dropped deletions
 inline constexpr feature_level access_edits = 15;       ///< and ranges in roles
 inline constexpr feature_level revision_skips = 15;
 inline constexpr feature_level places = 16; ///< and boosts, rules, parts of words, collation, HTML fields
+/// And reports of backups. It changes no apply rule, so two nodes that know it use it at any level in force.
+inline constexpr feature_level replica_checks = 17;
 
 } // namespace levels
 

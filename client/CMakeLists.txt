@@ -15,5 +15,6 @@ troupe_library(etcd_import FOLDERS import LINKS troupe::etcd_schema troupe::impo
 
 troupe_program(troupe
   SOURCES ${cli_sources}
-  LINKS troupe::client troupe::command_line troupe::config troupe::etcd_import troupe::files troupe::json troupe::secrets troupe::storage)
+  LINKS troupe::backup_options troupe::client troupe::command_line troupe::config troupe::etcd_import troupe::files troupe::json
+  troupe::secrets troupe::storage)
 target_compile_definitions(troupe PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")

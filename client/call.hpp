@@ -23,7 +23,7 @@ using call_body =
     std::variant<transaction, hold_feature_level, grant_lease, revoke_lease, read_request, status_request,
                  snapshot_now_request, search_request, transfer_request, member_request, backup_request,
                  renew_leases_request, watch_request, access_change, access_request, retry_embeddings,
-                 collection_change, collections_request, skip_to_revision>;
+                 collection_change, collections_request, skip_to_revision, verify_request, restore_notice>;
 
 struct call {
   call_body body;
@@ -42,7 +42,7 @@ struct call {
 /// has a result, too.
 using call_result = std::variant<command_result, query_result, cluster_status, snapshot_result, search_result,
                                  transfer_result, member_result, backup_part, watch_result, access_listing,
-                                 failure, collection_listing>;
+                                 failure, collection_listing, comparison>;
 
 struct call_answer {
   cluster_id cluster; ///< that the client talks to; none: no node has named it

@@ -54,6 +54,10 @@ bool asks_for_places(const call_body& body) {
   return search != nullptr && needs_level_16(*search);
 }
 
+bool needs_replica_checks(const call_body& body) {
+  return std::holds_alternative<verify_request>(body) || std::holds_alternative<restore_notice>(body);
+}
+
 } // namespace
 
 void call_tracker::node_answered(feature_level level, cluster_id cluster) {
@@ -102,12 +106,15 @@ void call_tracker::node_belongs_to(cluster_id cluster) {
 bool call_tracker::must_wait(const open_call& c) const {
   if (awaits_cluster()) return !std::holds_alternative<status_request>(c.body);
   const auto* leases = lease_query_in(c.body);
-  return node_level_ == 0 && ((leases && leases->with_time_left) || asks_for_count(c.body) ||
-                              asks_for_new_search(c.body) || asks_for_result_page(c.body) ||
-                              asks_for_places(c.body) || sorts_or_filters(c.body) || reads_vectors(c.body));
+  return node_level_ == 0 &&
+         ((leases && leases->with_time_left) || asks_for_count(c.body) || asks_for_new_search(c.body) ||
+          asks_for_result_page(c.body) || asks_for_places(c.body) || sorts_or_filters(c.body) ||
+          reads_vectors(c.body) || needs_replica_checks(c.body));
 }
 
 std::optional<call_result> call_tracker::result_for_old_node(const open_call& c) const {
+  if (node_level_ < levels::replica_checks && needs_replica_checks(c.body))
+    return failure{failure_kind::conflict, "the node's version is too old for this request; upgrade it"};
   if (node_level_ < levels::kept_vectors && reads_vectors(c.body))
     return failure{failure_kind::conflict, "the node's version is too old to return vectors; upgrade it"};
   if ((node_level_ < levels::result_pages && asks_for_result_page(c.body)) ||

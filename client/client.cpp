@@ -221,6 +221,10 @@ result<snapshot_result> client::snapshot() {
   return parts_->ask<snapshot_result>(snapshot_now_request{});
 }
 
+result<comparison> client::verify() {
+  return parts_->ask<comparison>(verify_request{});
+}
+
 result<backup_part> client::read_backup(backup_request what) {
   return parts_->ask<backup_part>(what);
 }

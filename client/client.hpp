@@ -120,6 +120,8 @@ public:
   result<cluster_status> status();
   /// Makes the connected node write a snapshot now and compact its log.
   result<snapshot_result> snapshot();
+  /// Has all nodes hash their data at one log index. The timeout has to allow for that.
+  result<comparison> verify();
   /// Reads a part of a snapshot file of one node (command/request.hpp), to copy the whole file. Fails with
   /// failure_kind::conflict if that node was lost or has closed the file: then begin again.
   result<backup_part> read_backup(backup_request what);

@@ -382,6 +382,7 @@ connection_actor::behavior_type connection(self_pointer self, connection_options
       accept<skip_to_revision, command_result>(self),
       accept<collection_change, command_result>(self),
       accept<collections_request, collection_listing>(self),
+      accept<verify_request, comparison>(self),
       accept<call, call_answer>(self),
       [=](caf::close_atom) -> caf::result<caf::ok_atom> {
         auto promise = self->make_response_promise<caf::ok_atom>();

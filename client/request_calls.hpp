@@ -31,11 +31,11 @@ result<call> call_of(call_body r);
 
 /// The answers to requests that change no data.
 template <class Done>
-concept answer_of_read =
-    std::same_as<Done, get_done> || std::same_as<Done, query_result> || std::same_as<Done, search_result> ||
-    std::same_as<Done, cluster_status> || std::same_as<Done, snapshot_result> ||
-    std::same_as<Done, backup_part> || std::same_as<Done, watch_result> ||
-    std::same_as<Done, access_listing> || std::same_as<Done, collection_listing>;
+concept answer_of_read = std::same_as<Done, get_done> || std::same_as<Done, query_result> ||
+    std::same_as<Done, search_result> || std::same_as<Done, cluster_status> ||
+    std::same_as<Done, snapshot_result> || std::same_as<Done, backup_part> ||
+    std::same_as<Done, watch_result> || std::same_as<Done, access_listing> ||
+    std::same_as<Done, collection_listing> || std::same_as<Done, comparison>;
 
 /// The failure of a request whose answer is `Done` when its outcome cannot be known.
 template <class Done>

@@ -82,6 +82,8 @@ using store_actor = caf::typed_actor<
     // command/collection.hpp
     caf::replies_to<collection_change>::with<command_result>,
     caf::replies_to<collections_request>::with<collection_listing>,
+    // compares the replicas (command/replicas.hpp)
+    caf::replies_to<verify_request>::with<comparison>,
     // any of the above with a shorter timeout (client/request_calls.hpp); a failure is part of the answer
     caf::replies_to<call>::with<call_answer>,
     // Ends all requests, closes the session and stops the actor; answered when that is done, at most 0.5 s
@@ -158,5 +160,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::skip_to_revision)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::collection_change)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::collections_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::collection_listing)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::verify_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::comparison)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::call)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::call_answer)

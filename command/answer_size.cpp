@@ -75,6 +75,8 @@ struct answer_estimator {
   void operator()(const backup_part& part) { size.content += part.bytes.size(); }
   void operator()(const cluster_status&) {}
   void operator()(const snapshot_result&) {}
+  void operator()(const comparison&) {}
+  void operator()(const key_hash&) {}
   void operator()(const refusal&) {}
   void operator()(const transfer_result&) {}
   void operator()(const member_result&) {}

@@ -177,6 +177,9 @@ bool lists_directories_or_versions(const request& r) {
 }
 
 feature_level level_needed(const request& r) {
+  if (std::holds_alternative<verify_request>(r.body) || std::holds_alternative<key_hash_request>(r.body) ||
+      std::holds_alternative<restore_notice>(r.body))
+    return levels::replica_checks;
   if (const auto* read = std::get_if<read_request>(&r.body); read && asks_for_vectors(read->body))
     return levels::kept_vectors;
   if (lists_directories_or_versions(r)) return levels::directories;

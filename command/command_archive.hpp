@@ -9,6 +9,7 @@
 #include "command/access_archive.hpp"
 #include "command/collection_archive.hpp"
 #include "command/limits.hpp"
+#include "command/replicas_archive.hpp"
 #include "command/request.hpp"
 #include "command/search_archive.hpp"
 #include "command/transaction_archive.hpp"
@@ -349,6 +350,7 @@ void serialize(Archive& ar, member_status& v, unsigned level) {
   ar& v.known_level;
   if (level >= levels::lost_log_detection) ar& v.lost_log;
   if (level >= levels::node_reports) ar& v.usage;
+  if (level >= levels::replica_checks) ar& v.replica;
 }
 template <class Archive>
 void serialize(Archive& ar, cluster_status& v, unsigned level) {
@@ -378,6 +380,9 @@ void serialize(Archive& ar, cluster_status& v, unsigned level) {
   ar& v.search;
   ar& v.recovered;
   if (level >= levels::node_reports) ar& v.by_leader;
+  if (level < levels::replica_checks) return;
+  ar& v.backup;
+  ar& v.compared_unix_ms;
 }
 template <class Archive>
 void serialize(Archive& ar, snapshot_result& v, unsigned) {

@@ -28,6 +28,8 @@ member_health assess_member(const cluster_status& status, const member_status& m
     out.state = member_state::lost_log;
   else if (!heard)
     out.state = member_state::unreachable;
+  else if (m.replica == replica_state::quarantined)
+    out.state = member_state::quarantined;
   else if (m.disk_full)
     out.state = member_state::disk_full;
   else if (!behind)
@@ -51,6 +53,7 @@ void describe_member(const cluster_status& status, const member_status& m, const
                      std::vector<std::string>& problems) {
   switch (h.state) {
   case member_state::ok:
+  case member_state::quarantined: // describe_node() names it, also on followers
   case member_state::unknown: return;
   case member_state::unreachable:
     problems.push_back(m.id.name +
@@ -88,6 +91,14 @@ void describe_memory_of_members(const cluster_status& status, std::vector<std::s
 }
 
 void describe_node(const cluster_status& status, health& out) {
+  for (const auto& m : status.members) {
+    if (m.replica == replica_state::differs)
+      out.problems.push_back("the data of " + m.id.name +
+                             " differs from that of other nodes, see troupe verify");
+    if (m.replica == replica_state::quarantined)
+      out.problems.push_back("the data of " + m.id.name + " differs from that of the majority, replace " +
+                             m.id.name);
+  }
   describe_memory_of_members(status, out.problems);
   for (const auto& m : status.members)
     if (m.usage && m.usage->disk_slow) out.problems.push_back("the disk of " + m.id.name + " is slow");
@@ -143,6 +154,7 @@ std::string_view to_string(member_state state) {
   case member_state::lost_log: return "log lost";
   case member_state::disk_full: return "disk full";
   case member_state::unknown: return "unknown";
+  case member_state::quarantined: return "quarantined";
   }
   return "unknown";
 }

@@ -26,11 +26,12 @@ enum class member_state {
   lost_log,  ///< its disk lost acknowledged entries: it does not count for majorities and has to be replaced
   disk_full, ///< reachable, but has no space for new log entries; its existing entries still count
   unknown,   ///< only the leader knows
+  quarantined, ///< its state differs from that of the majority: it only votes, and has to be replaced
 };
 
 /// "forming", "follower", "candidate", "leader", "learner"
 std::string_view to_string(node_role role);
-/// "ok", "behind", "unreachable", "catching up", "log lost", "disk full", "unknown"
+/// "ok", "behind", "unreachable", "catching up", "log lost", "disk full", "unknown", "quarantined"
 std::string_view to_string(member_state state);
 
 struct member_health {

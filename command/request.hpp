@@ -4,10 +4,12 @@
 // request ids that the client chooses.
 
 #include "base/entry.hpp"
+#include "command/backup_status.hpp"
 #include "command/command.hpp"
 #include "command/node_report.hpp"
 #include "command/outcome.hpp"
 #include "command/query.hpp"
+#include "command/replicas.hpp"
 #include "command/search.hpp"
 #include "command/watch.hpp"
 
@@ -117,7 +119,7 @@ struct request {
   std::uint32_t timeout_ms = 10'000; ///< counted from its arrival; the node then answers with a refusal
   std::variant<write_request, read_request, status_request, snapshot_now_request, search_request,
                transfer_request, member_request, backup_request, renew_leases_request, watch_request,
-               access_request, collections_request>
+               access_request, collections_request, verify_request, key_hash_request, restore_notice>
       body;
   credentials from = {};
   local_options local = {};
@@ -174,6 +176,8 @@ struct member_status {
   /// Its disk lost acknowledged entries, as the asked node found as leader; it does not count for majorities.
   bool lost_log = false;
   std::optional<node_usage> usage = {}; ///< none: it has not reported in the last seconds
+  /// As it last told the asked node. replica_state::agrees: no comparison has found a difference.
+  replica_state replica = replica_state::agrees;
 
   friend bool operator==(const member_status&, const member_status&) = default;
 };
@@ -208,6 +212,8 @@ struct cluster_status {
   std::string recovered; ///< how `troupe recover` or `restore` made its data folder; empty: they did not
   /// What the leader reported in the last seconds, if that is another node.
   std::optional<leader_view> by_leader = {};
+  std::optional<backup_status> backup = {}; ///< none: there is no continuous backup
+  std::int64_t compared_unix_ms = 0;        ///< the last comparison of the replicas; 0: none is known
 
   friend bool operator==(const cluster_status&, const cluster_status&) = default;
 };
@@ -251,7 +257,8 @@ struct backup_part {
 struct answer {
   std::uint64_t id = 0;
   std::variant<command_result, query_result, cluster_status, snapshot_result, refusal, search_result,
-               transfer_result, member_result, backup_part, watch_result, access_listing, collection_listing>
+               transfer_result, member_result, backup_part, watch_result, access_listing, collection_listing,
+               comparison, key_hash>
       body;
 
   friend bool operator==(const answer&, const answer&) = default;

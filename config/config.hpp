@@ -8,6 +8,7 @@
 #include "command/embedding.hpp"
 #include "command/search.hpp"
 #include "config/address.hpp"
+#include "config/backup_settings.hpp"
 #include "config/limit_settings.hpp"
 
 #include <chrono>
@@ -57,6 +58,7 @@ struct storage_settings {
   std::uint64_t history_keep_revisions = 1'000'000; ///< ... and no more of them than this ...
   std::uint64_t history_keep_bytes = 0;             ///< ... or of their bytes; 0: a tenth of the quota
   std::uint64_t reserve_bytes = 64u << 20;          ///< disk space kept for when the disk is full
+  milliseconds verify_every = std::chrono::days{1}; ///< the leader compares the replicas; 0: never
 
   friend bool operator==(const storage_settings&, const storage_settings&) = default;
 };
@@ -185,6 +187,7 @@ struct settings {
   std::optional<tls_settings> tls;        ///< absent: no encryption, and all peer addresses are loopback
   std::optional<tls_settings> client_tls; ///< likewise, of the client ports
   etcd_settings etcd_port = {};           ///< [etcd]; node_config::etcd is an address
+  backup_settings backup = {};
 
   friend bool operator==(const settings&, const settings&) = default;
 };

@@ -160,6 +160,19 @@ void check_embedding(draft& all) {
     all.problems.add(all.where("embedding.api_key_header"), "needs api_key_file");
 }
 
+void check_backup(draft& all) {
+  if (all.problems.blames(all.where("backup.target"))) return;
+  const auto& to = all.shared.backup.to;
+  for (const auto key : key_names("backup")) {
+    const auto name = "backup." + std::string(key);
+    if (!all.set_at.contains(name) || all.problems.blames(all.where(name))) continue;
+    if (to.target.empty())
+      all.problems.add(all.where(name), "needs a target, or there is no backup");
+    else if (key.starts_with("s3_") && !to.is_s3())
+      all.problems.add(all.where(name), "needs a target that begins with s3://");
+  }
+}
+
 void check_search(draft& all) {
   const auto& s = all.shared.search;
   if (s.stop_words && s.language != "english" && !all.problems.blames(all.where("search.language")))
@@ -287,6 +300,7 @@ void cross_check(draft& all) {
   check_whole_ticks(all);
   check_lease(all);
   check_search(all);
+  check_backup(all);
   check_certificate_users(all);
   check_embedding(all);
   for (std::size_t i = 0; i < all.nodes.size() && i < cluster_config::nodes_max; ++i) {

@@ -53,16 +53,25 @@ std::string words_of(const log_settings& log) {
          (log.file.empty() ? "# file: standard error\n" : "file = " + toml_text(log.file) + "\n");
 }
 
+std::string words_of(const backup_target& to) {
+  std::string out;
+  for (const auto& key : backup_target_keys)
+    if (const auto& text = to.*key.member; !text.empty())
+      out.append(key.name) += " = " + toml_text(text) + "\n";
+  return out;
+}
+
 /// The numbers and switches of all sections but [embedding], where only the keys of the provider are valid.
 std::string scalars_of(const settings& all) {
   std::string out;
   std::string_view section;
   for (const auto& row : scalar_settings()) {
-    if (row.section == "embedding") continue;
+    if (row.section == "embedding" || (row.section == "backup" && all.backup.to.target.empty())) continue;
     if (row.section != section) {
       out.append("\n[").append(section = row.section).append("]\n");
       if (section == "search") out += words_of(all.search);
       if (section == "log") out += words_of(all.log);
+      if (section == "backup") out += words_of(all.backup.to);
     }
     append_scalar(out, row, all);
   }

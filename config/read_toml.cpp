@@ -156,6 +156,9 @@ private:
         return;
       } else if (section == "embedding" && read_embedding(key, value, where)) {
         return;
+      } else if (const auto* row = std::ranges::find(backup_target_keys, key, &backup_target_key::name);
+                 section == "backup" && row != backup_target_keys.end()) {
+        parse_into(text_of(value, where), row->parse, where, draft_.shared.backup.to.*row->member);
       } else {
         read_scalar(section, key, value, where);
       }

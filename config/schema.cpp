@@ -79,6 +79,12 @@ constexpr setting etcd(std::string_view key, std::uint64_t least, std::uint64_t 
   return entry<&settings::etcd_port, Member>("etcd", key, least, most, meaning);
 }
 
+template <auto Member>
+constexpr setting backup(std::string_view key, std::uint64_t least, std::uint64_t most,
+                         std::string_view meaning) {
+  return entry<&settings::backup, Member>("backup", key, least, most, meaning);
+}
+
 constexpr setting by(setting row, std::string_view fallback) {
   row.fallback = fallback;
   return row;
@@ -91,6 +97,7 @@ constexpr setting or_auto(setting row) {
 
 using r = raft_settings;
 using s = storage_settings;
+using b = backup_settings;
 using l = limit_settings;
 using f = search_settings;
 using e = embedding_settings;
@@ -159,6 +166,22 @@ constexpr std::array table{
     storage<&s::reserve_bytes>("reserve_bytes", 128 * KiB, 1024 * GiB,
                                "Disk space that is set aside, so that a node with a full disk can still "
                                "vote, delete keys and write a snapshot."),
+    storage<&s::verify_every>(
+        "verify_every", 0, 365 * day,
+        "The leader compares the data of all nodes this often, as `troupe verify` does. "
+        "`\"0\"` turns this off."),
+
+    backup<&b::every>("every", second, 365 * day, "A full backup is uploaded this often."),
+    backup<&b::log_every>(
+        "log_every", 100, day,
+        "The committed log entries are uploaded this often. A lost site loses the writes of "
+        "about this long."),
+    backup<&b::keep>("keep", second, 36'500 * day,
+                     "Every moment of this time can be restored. Older backups are removed."),
+    backup<&b::backlog_bytes>(
+        "backlog_bytes", 0, 1024 * GiB,
+        "While the target is unreachable, each node keeps this much more log, so that the "
+        "archive gets no gap. It uses at most half of the free disk space for that."),
 
     limits<&l::key_bytes>("key_bytes", 1, troupe::limits::key_bytes_max,
                           "The longest key. A longer key in the path of a request gets 414."),
@@ -285,9 +308,9 @@ constexpr std::array table{
         "key. `\"0\"` turns this off."),
 };
 
-constexpr std::array<std::string_view, 12> sections{"cluster", "node", "raft",       "storage",
-                                                    "limits",  "http", "search",     "embedding",
-                                                    "log",     "tls",  "client_tls", "etcd"};
+constexpr std::array<std::string_view, 13> sections{"cluster",    "node",   "raft",      "storage", "limits",
+                                                    "http",       "search", "embedding", "log",     "tls",
+                                                    "client_tls", "etcd",   "backup"};
 
 constexpr std::array<renamed_key, 4> renamed{{{"embedding", "maker", "provider"},
                                               {"search", "hnsw_links", "hnsw_m"},

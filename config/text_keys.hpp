@@ -107,6 +107,25 @@ inline constexpr auto text_keys = std::to_array<text_key>({
      "For `http` and `model_dir`: up to 1,024 bytes that are put before each passage of a value, such as "
      "`\"passage: \"` for e5 or `\"search_document: \"` for nomic."},
 
+    {"backup", "target", "none",
+     "Where the continuous backup goes: `\"s3://BUCKET/PREFIX\"`, or a directory that all nodes share. "
+     "Without "
+     "it there is none."},
+    {"backup", "key_file", "none",
+     "Encrypt with the key in this file, which has at least 32 random bytes or characters: `openssl rand "
+     "-hex "
+     "32`. Every node needs the same one."},
+    {"backup", "s3_endpoint", "`AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL`, or that of AWS",
+     "The address of the service, such as `\"https://s3.example.com:9000\"`."},
+    {"backup", "s3_region", "`AWS_REGION`, `AWS_DEFAULT_REGION`, or `\"us-east-1\"`",
+     "The region of the bucket."},
+    {"backup", "s3_addressing", "`\"path\"` with an endpoint or a dot in the bucket's name, else `\"host\"`",
+     "Whether the name of the bucket is a part of the `\"path\"` or of the `\"host\"` of a request."},
+    {"backup", "s3_credentials_file", "the `AWS_*` variables",
+     "A file in the format of `~/.aws/credentials`. It is read again when it changes."},
+    {"backup", "s3_ca_file", "`AWS_CA_BUNDLE`, or the system's CAs",
+     "A PEM file with the only CAs to trust for the endpoint."},
+
     {"log", "level", "`\"info\"`",
      "The least severe lines that are logged: `\"trace\"`, `\"debug\"`, `\"info\"`, `\"warn\"` or "
      "`\"error\"`."},

@@ -175,6 +175,41 @@ groups:
           description: The node replaces the file from its memory, and its log names it. Check the disk.
           runbook: docs/operate/recovery.md#damaged-files
 
+      - alert: TroupeReplicaDiffers
+        expr: troupe_replica_differs == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The data of {{ $labels.instance }} ({{ $labels.job }}) differs from that of other nodes"
+          description: >-
+            If a majority agrees against it, the node has stopped serving and has to be replaced. Otherwise it still
+            serves. troupe verify shows the result of each node.
+          runbook: docs/operate/recovery.md#a-node-whose-data-differs
+
+      # Raise the 900 seconds if log_every is longer than a few minutes.
+      - alert: TroupeBackupBehind
+        expr: >-
+          time() - max by (job) (troupe_backup_restorable_timestamp_seconds) > 900
+          and max by (job) (troupe_backup_enabled) == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The recent writes of {{ $labels.job }} cannot be restored"
+          description: >-
+            The continuous backup has stored nothing for a quarter of an hour, or has no full backup yet. troupe status
+            shows the cause.
+          runbook: docs/operate/backups.md#when-the-target-fails
+
+      - alert: TroupeBackupFailing
+        expr: max by (job) (troupe_backup_failing) == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "Uploads of the backup of {{ $labels.job }} keep failing"
+          description: >-
+            If only the full backups fail, every moment can still be restored, but restores take longer and the archive
+            keeps growing. troupe status shows the cause.
+          runbook: docs/operate/backups.md#when-the-target-fails
+
       # Syncs are counted when they complete, so TroupeSlowSyncs does not see this.
       - alert: TroupeDiskHangs
         expr: troupe_log_stalled_seconds > 10
@@ -354,7 +389,7 @@ groups:
 
       # The number is the newest feature level of this version.
       - alert: TroupeFeatureLevelHeld
-        expr: max by (job) (troupe_feature_level) < 16
+        expr: max by (job) (troupe_feature_level) < 17
         for: 3d
         labels: { severity: info }
         annotations:

@@ -107,6 +107,42 @@ void serialize(Archive& ar, lease_times_answer& v, unsigned) {
   ar& v.times.more;
 }
 
+template <class Archive>
+void serialize(Archive& ar, backup_progress& v, unsigned) {
+  ar& v.status;
+  ar& v.needed_after;
+}
+template <class Archive>
+void serialize(Archive&, forward_verify&, unsigned) {}
+template <class Archive>
+void serialize(Archive& ar, comparison_id& v, unsigned) {
+  ar& v.term;
+  ar& v.number;
+}
+template <class Archive>
+void serialize(Archive& ar, hash_order& v, unsigned) {
+  ar& v.of;
+  ar& v.index;
+}
+template <class Archive>
+void serialize(Archive& ar, hash_answer& v, unsigned) {
+  ar& v.of;
+  ar& v.index;
+  ar& v.version;
+  ar& v.hash;
+  ar& v.why_not;
+}
+template <class Archive>
+void serialize(Archive& ar, comparison_done& v, unsigned) {
+  ar& v.of;
+  ar& v.result;
+}
+template <class Archive>
+void serialize(Archive& ar, replica_report& v, unsigned) {
+  ar& v.state;
+  ar& v.compared_unix_ms;
+}
+
 namespace {
 
 /// About the size of the encoded entries. A string that grew to it would copy them twice more.

@@ -160,9 +160,54 @@ struct lease_times_answer {
   lease_times times;
 };
 
+// The following messages are sent between nodes that know feature level 17.
+
+/// From the leader, once a second.
+struct backup_progress {
+  backup_status status;
+  index_t needed_after; ///< the archive may still need the entries after this one
+};
+
+/// Asks the leader for a comparison of the replicas. Repeated until a hash_order comes.
+struct forward_verify {};
+
+/// The term of the leader that makes a comparison, and how many it has begun.
+struct comparison_id {
+  term_t term;
+  std::uint64_t number = 0;
+
+  friend bool operator==(const comparison_id&, const comparison_id&) = default;
+};
+
+/// From the leader, before any entry after `index`: hash the state when that entry is applied.
+struct hash_order {
+  comparison_id of;
+  index_t index;
+};
+
+struct hash_answer {
+  comparison_id of;
+  index_t index;
+  std::uint32_t version = 0; ///< storage::state_hash_version
+  std::string hash;          ///< empty: there is none
+  std::string why_not;
+};
+
+struct comparison_done {
+  comparison_id of;
+  comparison result;
+};
+
+/// From every node, once a second.
+struct replica_report {
+  replica_state state = replica_state::agrees;
+  std::int64_t compared_unix_ms = 0;
+};
+
 using peer_message = std::variant<raft::message, forward_proposals, forward_refusal, forward_transfer,
                                   peer_health, forward_member, member_answer, forward_renewal,
-                                  renewal_counted, lease_times_request, lease_times_answer>;
+                                  renewal_counted, lease_times_request, lease_times_answer, backup_progress,
+                                  forward_verify, hash_order, hash_answer, comparison_done, replica_report>;
 
 /// Encodes a batch at a feature level that the receiver must know. The first byte is the level.
 std::string encode_peer_messages(const std::vector<peer_message>& batch,

@@ -10,7 +10,7 @@ set(recover_sources reachable_members.cpp recover_main.cpp)
 file(GLOB server_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
 list(REMOVE_ITEM server_sources ${data_sources} ${recover_sources} main.cpp)
 troupe_library(node SOURCES ${server_sources}
-  LINKS troupe::node_data troupe::actors troupe::search troupe::http_embedder troupe::config troupe::files troupe::rest_mount troupe::etcd troupe::grpc troupe::middleman spdlog::spdlog prometheus-cpp::core)
+  LINKS troupe::node_data troupe::backup_target troupe::actors troupe::search troupe::http_embedder troupe::config troupe::files troupe::rest_mount troupe::etcd troupe::grpc troupe::middleman spdlog::spdlog prometheus-cpp::core)
 target_compile_definitions(troupe_node PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")
 target_precompile_headers(troupe_node PRIVATE <caf/all.hpp> <spdlog/spdlog.h>)
 
@@ -23,5 +23,5 @@ endif()
 target_compile_definitions(trouped PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")
 
 # What `troupe recover` runs: it reads data folders, which the command line itself may not know.
-troupe_program(troupe-recover SOURCES ${recover_sources} LINKS troupe::config troupe::middleman troupe::node_data troupe::command_line)
+troupe_program(troupe-recover SOURCES ${recover_sources} LINKS troupe::config troupe::middleman troupe::node_data troupe::backup_options)
 target_compile_definitions(troupe-recover PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")

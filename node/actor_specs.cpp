@@ -1,5 +1,6 @@
 #include "node/actor_specs.hpp"
 
+#include "actors/backup/uploader_actor.hpp"
 #include "actors/cluster/ticker_actor.hpp"
 #include "actors/steady_clock.hpp"
 #include "actors/storage/log_reader_actor.hpp"
@@ -34,6 +35,8 @@ constexpr std::int64_t joining_patience_ms = 1'000;
 constexpr unsigned request_handler_restarts_max = 3;
 /// Watches are requests that their callers repeat.
 constexpr unsigned watch_restarts_max = 3;
+/// The uploader learns from the target where to go on.
+constexpr unsigned uploader_restarts_max = 3;
 /// Search actors may be restarted: indexes are derived data, and the list of values without a vector is
 /// replicated.
 constexpr unsigned search_restarts_max = 3;
@@ -99,14 +102,18 @@ raft_options options_of_raft(node_parts& p) {
                              ? config::default_history_bytes(c.limits.memory_quota_bytes)
                              : c.storage.history_keep_bytes;
   o.history.keep_newest_deletions = c.etcd.has_value();
+  o.backup = {c.backup.to.target, c.backup.log_every.count(), c.backup.backlog_bytes};
+  o.verify_every_ms = c.storage.verify_every.count();
   o.memory_quota_bytes = c.limits.memory_quota_bytes;
   o.cluster = p.cluster;
   o.initial_token = p.initial_token;
   o.allow_auth_disable = c.etcd_port.allow_auth_disable;
   o.memory = p.memory;
-  o.report = [metrics = p.metrics, memory = p.memory_gauges, gateway = p.gateway](const raft_report& now) {
+  o.report = [metrics = p.metrics, memory = p.memory_gauges, backups = p.backup_gauges,
+              gateway = p.gateway](const raft_report& now) {
     metrics->show(now);
     memory->show(now.usage);
+    backups->show(now.status);
     gateway->set_members(now.status.members, now.facts.access.on_since() != index_t{});
   };
   return o;
@@ -198,6 +205,7 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
       {"raft", [p](const supervisor_actor&) {
          raft_start start{std::move(p->data.recovered), facts_of(*p->data.state), p->data.identity.level};
          if (p->data.newest_snapshot) start.snapshot_bytes = p->data.newest_snapshot->bytes;
+         start.replica = p->data.replica;
          p->data.state.reset(); // the storage actor owns the state now
          p->raft = p->system->spawn(raft_behavior, options_of_raft(*p), p->workers, std::move(start));
          return caf::actor_cast<caf::actor>(p->raft);
@@ -323,6 +331,22 @@ void add_watch_hub(std::vector<child_spec>& out, const shared_parts& p) {
   out.push_back(std::move(hub));
 }
 
+void add_uploader(std::vector<child_spec>& out, const shared_parts& p) {
+  if (!p->archive) return;
+  const auto start = [p, log = p->data.log->map()](const supervisor_actor&) {
+    const auto& settings = p->config->backup;
+    auto& files = real_file_system();
+    auto core = std::make_shared<backup::uploader>(
+        *p->archive, backup::upload_options{settings.every.count(), settings.keep.count()},
+        std::make_shared<storage::log_reader>(files, log, storage::wal_options{}.record_bytes_max), files,
+        p->data.folder.snapshot_folder());
+    const auto uploader = p->system->spawn<caf::detached>(uploader_behavior, std::move(core));
+    caf::anon_send(p->raft, uploader_ready{uploader});
+    return caf::actor_cast<caf::actor>(uploader);
+  };
+  out.push_back({"uploader", start, uploader_restarts_max});
+}
+
 void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
   // Behind all actors that it sends ticks to.
   out.push_back({"ticker", [p](const supervisor_actor& supervisor) {
@@ -379,6 +403,7 @@ std::vector<child_spec> actor_specs(const std::shared_ptr<node_parts>& parts) {
   add_links(out, parts);
   add_search(out, parts);
   add_watch_hub(out, parts);
+  add_uploader(out, parts);
   add_request_handlers(out, parts);
   return out;
 }

@@ -9,11 +9,13 @@
 #include "actors/cluster/peer_link_actor.hpp"
 #include "actors/raft/raft_actor.hpp"
 #include "actors/supervisor_actor.hpp"
+#include "backup/object_format.hpp"
 #include "config/config.hpp"
 #include "net/frontend/event_loop.hpp"
 #include "net/http/gateway.hpp"
 #include "net/peers/middleman.hpp"
 #include "node/admin_token.hpp"
+#include "node/backup_metrics.hpp"
 #include "node/memory_metrics.hpp"
 #include "node/node_metrics.hpp"
 #include "node/open_data.hpp"
@@ -22,6 +24,7 @@
 
 #include <caf/actor_system.hpp>
 
+#include <atomic>
 #include <memory>
 #include <random>
 #include <vector>
@@ -55,6 +58,9 @@ struct node_parts {
   std::shared_ptr<known_cluster> cluster;
   std::shared_ptr<node_memory> memory;
   std::shared_ptr<memory_metrics> memory_gauges;
+  std::shared_ptr<backup_metrics> backup_gauges;
+  std::optional<backup::archive_access> archive; ///< none: there is no continuous backup
+  std::shared_ptr<std::atomic<bool>> stopping;   ///< ends the requests to the archive
 
   raft_workers workers = {};
   raft_actor raft = {};

@@ -35,6 +35,10 @@ troupe::exit_code check(const troupe::config::node_config& config) {
     std::fprintf(stderr, "trouped: %s\n", token.error().detail.c_str());
     return troupe::exit_code::refused;
   }
+  if (const auto archive = troupe::open_backup_target(config); !archive) {
+    std::fprintf(stderr, "trouped: %s\n", archive.error().detail.c_str());
+    return troupe::exit_code::refused;
+  }
   std::string model;
   if (!config.embedding.model_dir.empty()) {
     const auto opened = troupe::open_builtin_model(config.embedding);

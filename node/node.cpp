@@ -1,5 +1,7 @@
 #include "node/node.hpp"
 
+#include "actors/audit.hpp"
+#include "backup/target/open_target.hpp"
 #include "base/ascii.hpp"
 #include "config/units.hpp"
 #include "messages/type_ids.hpp"
@@ -304,6 +306,12 @@ void log_recovery(const opened_data& opened, const std::string& data_dir) {
   if (!opened.notes.empty()) spdlog::warn("recovery: {}", ascii::trimmed(opened.notes));
   for (auto& line : opened.recoveries)
     spdlog::warn("THIS DATA DIRECTORY WAS REBUILT, acknowledged writes may be missing: {}", line);
+  // With the user who made the directory; until the log has grown, so at the first start.
+  if (!opened.recoveries.empty() && opened.recovered &&
+      opened.recovered->last_index == opened.recovered->snapshot.index)
+    audit("{}", opened.recoveries.back());
+  if (opened.replica != replica_state::agrees)
+    spdlog::error("verify: this node's data differed from that of other nodes, and will be compared again");
 }
 
 [[noreturn]] void end_process(const node_end& end, caf::actor_system& system,
@@ -341,6 +349,7 @@ void log_recovery(const opened_data& opened, const std::string& data_dir) {
   supervisor_options options;
   options.children = actor_specs(parts);
   options.prepare_stop = [parts](const supervisor_actor& supervisor) {
+    *parts->stopping = true;
     caf::anon_send(parts->raft, prepare_stop{supervisor});
   };
   options.ended = [&end](exit_code code, const std::string& why) { end.announce(code, why, true); };
@@ -355,6 +364,14 @@ void log_recovery(const opened_data& opened, const std::string& data_dir) {
 }
 
 } // namespace
+
+result<std::optional<backup::archive_access>> open_backup_target(const config::node_config& config,
+                                                                 std::function<bool()> cancelled) {
+  if (config.backup.to.target.empty()) return std::optional<backup::archive_access>{};
+  auto opened = backup::open_target(config.backup.to, std::move(cancelled));
+  if (!opened) return error{opened.error().code, "[backup]: " + opened.error().detail};
+  return std::optional{*std::move(opened)};
+}
 
 void prepare_signals() {
   ::signal(SIGPIPE, SIG_IGN);
@@ -372,6 +389,10 @@ exit_code run_node(const config::node_config& config, const char* program) {
   auto random = seeded();
   const auto initial_token = read_initial_token(config.initial_admin_token_file);
   if (!initial_token) return report({exit_code::refused, initial_token.error().detail});
+
+  const auto stopping = std::make_shared<std::atomic<bool>>(false);
+  const auto archive = open_backup_target(config, [stopping] { return stopping->load(); });
+  if (!archive) return report({exit_code::refused, archive.error().detail});
 
   auto registry = std::make_shared<prometheus::Registry>();
   const auto cluster = std::make_shared<known_cluster>();
@@ -428,7 +449,10 @@ exit_code run_node(const config::node_config& config, const char* program) {
                                               .initial_token = *initial_token,
                                               .cluster = cluster,
                                               .memory = memory,
-                                              .memory_gauges = std::make_shared<memory_metrics>(*registry)});
+                                              .memory_gauges = std::make_shared<memory_metrics>(*registry),
+                                              .backup_gauges = std::make_shared<backup_metrics>(*registry),
+                                              .archive = *archive,
+                                              .stopping = stopping});
   run_actors(std::move(parts), program, *log, tls.certificates);
 }
 

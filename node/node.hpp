@@ -3,7 +3,10 @@
 // Runs a whole node: reads the data folder, spawns the actors and waits for the end.
 
 #include "actors/messages/supervisor_messages.hpp"
+#include "backup/object_format.hpp"
 #include "config/config.hpp"
+
+#include <functional>
 
 #include <string>
 
@@ -17,5 +20,9 @@ void prepare_signals();
 /// to stop, prints the reason in one line on standard error. Call once, from main, before any other thread
 /// exists: signals are blocked for all threads that this function starts.
 exit_code run_node(const config::node_config& config, const char* program);
+
+/// Reads the key and the credentials of [backup], but sends no request. Nothing without a target.
+result<std::optional<backup::archive_access>> open_backup_target(const config::node_config& config,
+                                                                 std::function<bool()> cancelled = {});
 
 } // namespace troupe

@@ -2,6 +2,7 @@
 
 #include "node/recover.hpp"
 #include "raft/identity_errors.hpp"
+#include "storage/folder/divergence_file.hpp"
 
 #include <algorithm>
 
@@ -220,6 +221,9 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
   auto recoveries = read_recoveries(files, options.folder);
   if (!recoveries) return start_failure(recoveries.error());
   out.recoveries = std::move(*recoveries);
+  const auto replica = storage::read_divergence(files, options.folder);
+  if (!replica) return start_failure(replica.error());
+  out.replica = *replica;
 
   const auto snapshot = out.newest_snapshot ? out.newest_snapshot->meta : snapshot_meta{};
   const auto wal_options = options_of_log(out, options, snapshot);

@@ -6,6 +6,7 @@
 #include "actors/cluster/folder_record.hpp"
 #include "actors/messages/supervisor_messages.hpp"
 #include "base/file.hpp"
+#include "command/replicas.hpp"
 #include "raft/recovered.hpp"
 #include "storage/folder/data_folder.hpp"
 #include "storage/folder/node_id_file.hpp"
@@ -50,6 +51,7 @@ struct opened_data {
   std::vector<std::string> recoveries; ///< audit lines of `troupe recover` or `troupe restore`; empty: the
                                        ///< folder was not rebuilt
   std::string missing = {};            ///< with also_lost_log: where the log is damaged and what it has lost
+  replica_state replica = replica_state::agrees; ///< by the last comparison
 };
 
 /// Name of the marker file in a folder that `troupe recover` has not finished (node/recover.hpp).

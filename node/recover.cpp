@@ -290,6 +290,8 @@ result<surveyed_folder> survey(file_system& files, const std::string& folder) {
   if (!self || self->storage != out.storage)
     return error{errc::foreign, folder + ": its log says that " + out.node.name + " was removed or replaced"};
   out.notes = opened->notes;
+  if (opened->replica != replica_state::agrees)
+    out.notes += "A COMPARISON FOUND ITS DATA TO DIFFER from that of other nodes; prefer another directory. ";
   return out;
 }
 
@@ -361,11 +363,16 @@ result<recovered_folder> restore(file_system& files, const std::string& snapshot
                                  const recovery_order& order) {
   auto state = storage::load_snapshot(files, snapshot);
   if (!state) return state.error();
-  auto& old = state->members();
-  auto what = "restored from=" + snapshot + " old_cluster=" + old.cluster.to_string() +
-              " old_members=" + names_of(old) + " last_index=" + number(state->applied().value) +
-              " last_term=" + number(state->applied_term().value);
-  const initial_state begin{*state, state->revision(), state->applied_term() + 1, self};
+  return restore(files, *state, snapshot, self, order);
+}
+
+result<recovered_folder> restore(file_system& files, storage::state_machine& state, const std::string& source,
+                                 const member& self, const recovery_order& order) {
+  auto& old = state.members();
+  auto what = "restored from=" + source + " old_cluster=" + old.cluster.to_string() +
+              " old_members=" + names_of(old) + " last_index=" + number(state.applied().value) +
+              " last_term=" + number(state.applied_term().value);
+  const initial_state begin{state, state.revision(), state.applied_term() + 1, self};
   return build(files, begin, order, {}, what);
 }
 

@@ -9,6 +9,7 @@
 #include "base/entry.hpp"
 #include "base/file.hpp"
 #include "node/scratch_files.hpp"
+#include "storage/state/state_machine.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -98,6 +99,10 @@ result<membership> members_in(file_system& files, const std::string& snapshot);
 /// order.storage. errc::corrupt, with the name of the file, when it is damaged.
 result<recovered_folder> restore(file_system& files, const std::string& snapshot, const member& self,
                                  const recovery_order& order);
+
+/// Likewise from a state that `source` has held.
+result<recovered_folder> restore(file_system& files, storage::state_machine& state, const std::string& source,
+                                 const member& self, const recovery_order& order);
 
 /// Reads recoveries.log of a data folder, oldest line first; empty when the folder was never recovered.
 result<std::vector<std::string>> read_recoveries(file_system& files, const std::string& folder);

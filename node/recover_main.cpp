@@ -7,7 +7,7 @@
 #include "config/member.hpp"
 #include "node/reachable_members.hpp"
 #include "node/recover.hpp"
-#include "program/command_line.hpp"
+#include "program/backup_options.hpp"
 
 #include <pwd.h>
 #include <sys/utsname.h>
@@ -184,16 +184,42 @@ int run(const arguments& given) {
 
 struct restore_arguments : common_arguments {
   std::string snapshot;
+  client::archive_arguments archive;
   member self;
 };
 
-int run(const restore_arguments& given) {
+result<recovered_folder> restore_file(const restore_arguments& given, const recovery_order& order) {
   auto snapshot = absolute(given.snapshot);
   auto old = members_in(real_file_system(), snapshot);
-  if (!old) return report(old.error(), "restore");
-  if (auto stopped = check_stopped(old->members, given); !stopped) return report(stopped.error(), "restore");
-  auto order = order_for(given);
-  auto built = restore(real_file_system(), snapshot, given.self, order);
+  if (!old) return old.error();
+  if (auto stopped = check_stopped(old->members, given); !stopped) return stopped.error();
+  return restore(real_file_system(), snapshot, given.self, order);
+}
+
+result<recovered_folder> restore_archive(const restore_arguments& given, recovery_order order) {
+  auto restored = client::restore_from_archive(given.archive);
+  if (!restored) return restored.error();
+  auto& [state, unix_ms, warnings] = restored->moment;
+  for (const auto& warning : warnings)
+    std::fprintf(stderr, "troupe restore: warning: %s; an older full backup was used\n", warning.c_str());
+  if (auto stopped = check_stopped(state.members().members, given); !stopped) return stopped.error();
+  order.above = std::max(order.above, restored->highest_number);
+  const auto reached = backup::describe_moment(state.revision(), unix_ms);
+  const auto& where = given.archive.where;
+  const auto source = (where.is_s3() ? where.target : absolute(where.target)) +
+                      " revision=" + std::to_string(state.revision().value) + " time=" + utc_text_ms(unix_ms);
+  auto built = restore(real_file_system(), state, source, given.self, order);
+  if (built) std::printf("restored %s\n", reached.c_str());
+  return built;
+}
+
+int run(const restore_arguments& given) {
+  if (given.snapshot.empty() && given.archive.where.target.empty())
+    return report(
+        {errc::invalid_argument, "--snapshot is required, or --from with the target of a continuous backup"},
+        "restore");
+  const auto order = order_for(given);
+  const auto built = given.snapshot.empty() ? restore_archive(given, order) : restore_file(given, order);
   if (!built) return report(built.error(), "restore");
   std::printf("%s is the folder of %s in the new cluster %s: %llu keys, as in the backup.\n"
               "Revisions and log indexes go on from %llu.\n"
@@ -229,6 +255,9 @@ const CLI::Validator not_empty{client::refuse_empty, ""};
 constexpr const char* restore_footer = R"(Examples:
   # Create the data directory of n1 from a backup
   $ troupe restore --snapshot monday.snap --new-dir n1-new --node n1 --peer db1:7000 --http db1:8000
+  # The same from a moment of a continuous backup
+  $ troupe restore --from /mnt/backups --to-time 2026-02-28T13:00:00Z --new-dir n1-new --node n1 \
+      --peer db1:7000 --http db1:8000
 
 Exit codes:
   0  success
@@ -262,10 +291,10 @@ int restore_main(int argc, char** argv) {
                "troupe restore"};
   app.footer(restore_footer);
   app.set_version_flag("--version", TROUPE_VERSION);
-  app.add_option("--snapshot", given.snapshot, "a backup, or a file from the snapshots directory of a node")
-      ->required()
-      ->check(not_empty)
-      ->type_name("FILE");
+  auto* snapshot = app.add_option("--snapshot", given.snapshot,
+                                  "a backup, or a file from the snapshots directory of a node")
+                       ->check(not_empty)
+                       ->type_name("FILE");
   app.add_option("--new-dir", given.output, "data directory to create; must be absent or empty")
       ->required()
       ->check(not_empty)
@@ -279,6 +308,7 @@ int restore_main(int argc, char** argv) {
   app.add_option("--http", given.self.http_address, "HTTP address of the node, as in the configuration file")
       ->required()
       ->type_name("HOST:PORT");
+  client::add_moment_options(app, given.archive)->excludes(snapshot);
   add_common(app, given);
   try {
     client::parse_command_line(app, argc, argv);

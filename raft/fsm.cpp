@@ -62,8 +62,8 @@ void fsm::tick(std::int64_t clock_ms) {
   // Votes and requests for votes leave only after the sync, however long it takes.
   if (!leader_ && !durability_.state_is_durable()) return;
   // A node that installs a snapshot cannot lead, because its log is about to be replaced.
-  if (++election_ticks_ >= election_timeout_ && may_elect() && may_campaign() && !receiver_.installing())
-    campaign();
+  const auto patience = election_timeout_ + (reluctant_ ? 4 * limits_.election_ticks_max : 0);
+  if (++election_ticks_ >= patience && may_elect() && may_campaign() && !receiver_.installing()) campaign();
 }
 
 void fsm::step(const node_id& from, message m) {

@@ -105,6 +105,9 @@ public:
   /// The feature level in force on this node; initially the first one. Messages from ready() are to be
   /// encoded at this level or a later one.
   void set_level(feature_level level);
+  /// A reluctant node accepts no transfer, and campaigns only when the others have had several time-outs to
+  /// elect a leader. It may be the only one whose log can win.
+  void set_reluctant(bool reluctant) { reluctant_ = reluctant; }
 
   /// Everything that the driver has to do since the last call. With settings::lease_promise_us, `clock_us` is
   /// the time of a clock that goes on while the process or the machine is suspended (CLOCK_BOOTTIME). It must
@@ -259,6 +262,7 @@ private:
   unsigned election_timeout_ = 0; ///< campaign when election_ticks_ reaches it
   unsigned promise_ticks_ = 0;    ///< until a lease promise expires: no votes and no campaigns before
   feature_level level_ = feature_level_first; ///< in force
+  bool reluctant_ = false;
   std::vector<envelope> held_; ///< until the hard state is durable; at most one a receiver and kind
   output next_;                ///< the next result of ready()
   status reported_;            ///< role, term and leader as of the previous ready()

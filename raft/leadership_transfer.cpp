@@ -77,7 +77,7 @@ void fsm::tell_transferee(leader_role& role) {
 
 void fsm::step(follower_role&, const node_id& from, timeout_now&) {
   // A late message of a transfer that has ended only causes an unnecessary election.
-  if (from != leader_ || !may_campaign() || receiver_.installing()) return;
+  if (from != leader_ || reluctant_ || !may_campaign() || receiver_.installing()) return;
   become_follower(state_.term, {});
   become_candidate(true);
 }

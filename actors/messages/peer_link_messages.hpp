@@ -18,7 +18,7 @@ namespace troupe {
 /// Messages for the consensus core of the other node. Dropped when the link is down or its window is full.
 struct link_send {
   std::vector<peer_message> messages;
-  feature_level level = feature_level_first; ///< in force, and so known to every member
+  feature_level level = feature_level_first; ///< that the receiver knows
 };
 
 /// The identities of the two ends. The link drops consensus messages until it has them, and afterwards all

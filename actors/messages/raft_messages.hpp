@@ -10,6 +10,7 @@
 #include "actors/messages/snapshotter_messages.hpp"
 #include "actors/messages/storage_messages.hpp"
 #include "actors/messages/supervisor_messages.hpp"
+#include "actors/messages/uploader_messages.hpp"
 #include "actors/messages/wal_writer_messages.hpp"
 #include "actors/messages/watch_hub_messages.hpp"
 #include "messages/requests.hpp"
@@ -92,6 +93,7 @@ using raft_actor = caf::typed_actor<
     caf::reacts_to<request_batch, answer_sink_actor>,
     // from the supervisor
     caf::reacts_to<search_parts>, caf::reacts_to<watch_hub_ready>, caf::reacts_to<prepare_stop>,
+    caf::reacts_to<uploader_ready>,
     // from the indexer
     caf::reacts_to<search_report>,
     // from the peer identity actor, once
@@ -105,7 +107,9 @@ using raft_actor = caf::typed_actor<
     // from the log reader
     caf::reacts_to<entries_loaded>, caf::reacts_to<log_damaged>,
     // from the storage actor
-    caf::reacts_to<applied_notice>,
+    caf::reacts_to<applied_notice>, caf::reacts_to<state_hashed>,
+    // from the uploader
+    caf::reacts_to<upload_progress>,
     // from the snapshotter
     caf::reacts_to<snapshot_report>, caf::reacts_to<snapshot_piece>, caf::reacts_to<chunk_stored>,
     caf::reacts_to<snapshot_received>, caf::reacts_to<snapshot_damaged>,

@@ -79,6 +79,11 @@ struct verify_snapshot_part {
 /// writes a snapshot even if nothing was applied since.
 struct snapshot_damaged {};
 
+/// Writes the file `diverged`, or removes it (storage/folder/divergence_file.hpp).
+struct record_divergence {
+  replica_state state = replica_state::agrees;
+};
+
 using snapshotter_actor = caf::typed_actor<
     // from raft; answered by snapshot_report
     caf::reacts_to<snapshot_trigger>,
@@ -89,7 +94,7 @@ using snapshotter_actor = caf::typed_actor<
     // from raft; answered to the caller
     caf::reacts_to<backup_read>,
     // from raft
-    caf::reacts_to<close_silent>, caf::reacts_to<verify_snapshot_part>>;
+    caf::reacts_to<close_silent>, caf::reacts_to<verify_snapshot_part>, caf::reacts_to<record_divergence>>;
 
 } // namespace troupe
 
@@ -103,4 +108,5 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::backup_read)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::close_silent)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::verify_snapshot_part)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::snapshot_damaged)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::record_divergence)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::snapshot_received)

@@ -178,6 +178,24 @@ struct keep_events {
   std::optional<revision_t> after;
 };
 
+/// Hash the state when this entry is applied. Answered by state_hashed, unless a later order replaces it.
+struct hash_state {
+  index_t index;
+};
+struct state_hashed {
+  index_t index;
+  revision_t revision;
+  std::string hash; ///< empty: there is none
+  std::string why_not;
+};
+/// A key_hash_request and the address of its answer.
+struct hash_keys {
+  answer_sink_actor sink;
+  std::uint64_t id = 0;
+  std::optional<revision_t> revision;
+};
+struct hash_step {};
+
 /// Replaces the whole state by that of a newer snapshot.
 struct state_install {
   std::shared_ptr<storage::state_machine> state;
@@ -216,6 +234,8 @@ using storage_actor = caf::typed_actor<
     caf::reacts_to<prepare_events>,
     // from itself: go on counting a range at an older revision
     caf::reacts_to<count_step>,
+    // from raft, and from itself to go on
+    caf::reacts_to<hash_state>, caf::reacts_to<hash_keys>, caf::reacts_to<hash_step>,
     // from the embedder; waits in the same way
     caf::replies_to<pending_request>::with<pending_values>,
     // from the snapshotter and the indexer, when they no longer need the read view
@@ -239,6 +259,10 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::position)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::keep_events)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::prepare_events)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::count_step)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::hash_state)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::state_hashed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::hash_keys)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::hash_step)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::storage::event_batch)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::query_batch)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::open_read_view_request)

@@ -27,6 +27,7 @@ public:
   raft_driver* driver = nullptr; ///< receives the responses
   search_parts search;
   watch_hub_actor watches;
+  uploader_actor uploader;
   peer_identity_actor peer_identity; ///< null until the cluster has formed
   supervisor_actor supervisor;
 
@@ -41,15 +42,19 @@ private:
   void deliver(T&& m) {
     self_->send(peers_.log, std::forward<T>(m));
   }
-  template <one_of<apply_batch, query_batch> T>
+  template <one_of<apply_batch, query_batch, hash_state, hash_keys> T>
   void deliver(T&& m) {
     self_->send(peers_.storage, std::move(m));
   }
   template <one_of<snapshot_trigger, raft::snapshot_request, raft::incoming_chunk, backup_read, close_silent,
-                   verify_snapshot_part>
+                   verify_snapshot_part, record_divergence>
                 T>
   void deliver(T&& m) {
     self_->send(peers_.snapshotter, std::move(m));
+  }
+  template <one_of<backup::upload_order, stop_uploading> T>
+  void deliver(T&& m) {
+    self_->send(uploader, std::forward<T>(m));
   }
   void deliver(search_batch&& m) { self_->send(search.indexer, std::move(m)); }
   void deliver(watch_batch&& m) { self_->send(watches, std::move(m)); }
@@ -134,6 +139,15 @@ raft_actor::behavior_type raft_behavior(raft_pointer self, raft_options options,
         d->finish_turn();
       },
       [=](const watch_hub_ready& hub) { out->watches = hub.hub; },
+      [=](const uploader_ready& ready) {
+        out->uploader = ready.uploader;
+        d->backups.uploader_started();
+      },
+      [=](const upload_progress& progress) { d->backups.uploader_reported(progress); },
+      [=](const state_hashed& own) {
+        d->replicas.hashed(own);
+        d->finish_turn();
+      },
       [=](const prepare_stop& p) {
         out->supervisor = p.supervisor;
         d->committed.stopping();
@@ -178,8 +192,9 @@ raft_actor::behavior_type raft_behavior(raft_pointer self, raft_options options,
       [=](snapshot_damaged) { d->snapshots.replace_newest(); },
       [=](const log_damaged& found) { d->snapshots.replace_log(found); },
       [=](snapshot_piece& p) {
-        // There is no snapshot: do not answer the core, which repeats the request.
-        if (p.ok) d->ctx.core->snapshot_chunk(p.request, p.meta, p.total_size, std::move(p.bytes), p.done);
+        // Without a snapshot that may be sent, do not answer the core, which repeats the request.
+        if (p.ok && d->ctx.replica != replica_state::quarantined)
+          d->ctx.core->snapshot_chunk(p.request, p.meta, p.total_size, std::move(p.bytes), p.done);
         d->finish_turn();
       },
       [=](const chunk_stored& c) {

@@ -41,6 +41,12 @@ struct raft_report {
   std::uint64_t history_cuts = 0; ///< memory_space::history_cuts()
 };
 
+struct backup_options {
+  std::string target; ///< as people know it; empty: this node makes no continuous backup
+  std::int64_t log_every_ms = 10'000;
+  std::uint64_t backlog_bytes = 0; ///< of log that is kept for the archive, beyond the usual
+};
+
 struct raft_options {
   raft::settings core;
   node_id self;
@@ -49,6 +55,8 @@ struct raft_options {
   std::int64_t tick_ms = 25;
   /// Read only with core.lease_promise_us, once for each output of the core.
   std::function<std::int64_t()> lease_clock_us = boot_now_us;
+  /// Read for comparisons, and with a continuous backup for each batch of entries that the leader commits.
+  std::function<std::int64_t()> unix_ms = unix_now_ms;
   std::shared_ptr<node_memory> memory = std::make_shared<node_memory>();
 
   std::size_t writes_max = 65'536; ///< accepted and not answered
@@ -63,6 +71,8 @@ struct raft_options {
 
   snapshot_limits snapshots;
   history_limits history;
+  backup_options backup;
+  std::int64_t verify_every_ms = 0; ///< the leader compares the replicas; 0: only on request
   /// Logical bytes of the state. Above it writes that could grow the state are refused.
   std::uint64_t memory_quota_bytes = std::uint64_t{8} << 30;
 
@@ -93,6 +103,7 @@ struct raft_start {
   storage_facts facts;
   feature_level level = feature_level_first; ///< in node.id; facts.level may be behind it
   std::uint64_t snapshot_bytes = 0;          ///< of the newest snapshot's file
+  replica_state replica = replica_state::agrees;
 };
 
 class raft_driver;

@@ -8,7 +8,8 @@
 namespace troupe {
 
 raft_context::raft_context(raft_options o, raft_outbox& to, const raft_start& found)
-    : options(std::move(o)), out(to), facts(found.facts), level(std::max(found.facts.level, found.level)) {}
+    : options(std::move(o)), out(to), facts(found.facts), replica(found.replica),
+      level(std::max(found.facts.level, found.level)) {}
 
 void raft_context::send(const connected_peer& to, peer_message message) {
   link_send one;
@@ -19,6 +20,20 @@ void raft_context::send(const connected_peer& to, peer_message message) {
 void raft_context::send(const connected_peer& to, link_send messages) {
   messages.level = level;
   out.send(to, std::move(messages));
+}
+
+bool raft_context::send_if_known(const connected_peer& to, peer_message message, feature_level needed) {
+  if (std::min(options.build.known_level, to.build.known_level) < needed) return false;
+  link_send one;
+  one.messages.push_back(std::move(message));
+  one.level = std::max(level, needed);
+  out.send(to, std::move(one));
+  return true;
+}
+
+void raft_context::deny(const answer_sink_actor& sink, std::uint64_t id, caller_id caller, refusal why) {
+  denials.add(facts.access, caller, why);
+  answers.refuse(sink, id, std::move(why));
 }
 
 std::optional<index_t> raft_context::propose(const command& c) {

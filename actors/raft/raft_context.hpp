@@ -7,6 +7,7 @@
 #include "actors/messages/peer_identity_messages.hpp"
 #include "actors/raft/members/connected_peers.hpp"
 #include "actors/raft/raft_actor.hpp"
+#include "actors/raft/requests/refusal_audit.hpp"
 #include "actors/raft/resources/memory_guard.hpp"
 #include "base/deadline.hpp"
 #include "command/command.hpp"
@@ -32,7 +33,8 @@ using node_message =
                  query_batch, facts_request, leases_request, watch_batch, snapshot_trigger,
                  raft::snapshot_request, raft::incoming_chunk, backup_read, close_silent, search_batch,
                  embedded_write, leadership, log_started, level_in_force, members_known, log_lost,
-                 ready_to_stop, process_ready>;
+                 ready_to_stop, process_ready, hash_state, hash_keys, record_divergence, backup::upload_order,
+                 stop_uploading>;
 
 /// Sends messages in the order of the calls. Called a few times in each turn of the actor, not for each
 /// request.
@@ -65,6 +67,11 @@ struct raft_context {
   void send(const connected_peer& to, peer_message message);
   /// Encoded by the feature level in force.
   void send(const connected_peer& to, link_send messages);
+  /// For a message that changes no replicated state, and so need not wait until its level is in force. False:
+  /// one of the two nodes does not know that level.
+  bool send_if_known(const connected_peer& to, peer_message message, feature_level needed);
+  /// Refuses a request, with an audit line if its caller lacks a token or a permission.
+  void deny(const answer_sink_actor& sink, std::uint64_t id, caller_id caller, refusal why);
   /// Proposes a command of the leader itself, such as a compaction. Returns the index of its entry. None: the
   /// proposal was refused, and the caller tries again later.
   std::optional<index_t> propose(const command& c);
@@ -85,6 +92,10 @@ struct raft_context {
   log_health log;                        ///< as the WAL writer last reported
   std::optional<node_report> own_report; ///< for the peers; made anew once a second
   memory_guard memory{options.self, options.memory, facts};
+  refusal_audit denials;
+  replica_state replica; ///< of this node, by the last comparison
+  /// The archive may still need the entries after this one. None: this node has no continuous backup.
+  std::optional<index_t> archive_needs_after;
   bool quota_reached = false; ///< the logical bytes alone are a reason for the memory alarm
   /// The feature level by which this node writes and sends, as recorded in node.id. A level that was applied
   /// is recorded a little later. After a start, facts.level can be lower until the log is applied again.

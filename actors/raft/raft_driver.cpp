@@ -66,6 +66,17 @@ struct request_dispatch {
       to.reads.accept_backup(r, caller);
   }
   void operator()(const snapshot_now_request&) const { to.snapshots.accept(r, caller); }
+  void operator()(const verify_request&) const { to.replicas.accept(r, caller); }
+  void operator()(const key_hash_request& asked) const {
+    to.ctx.out.send(hash_keys{caller, r.id, asked.revision});
+  }
+  void operator()(const restore_notice& notice) const {
+    constexpr auto shown = restore_notice::text_bytes_max;
+    audit("by={} restores revision {} of {}{}", to.ctx.facts.access.name_of(r.from.caller),
+          notice.revision.value, quoted_key(notice.source, shown),
+          notice.prefix.empty() ? "" : " with the prefix " + quoted_key(notice.prefix, shown));
+    to.ctx.answers.add(caller, answer{r.id, query_result{}});
+  }
 };
 
 /// Hands a message of a peer to the part that it is for. Precondition: there is a core.
@@ -88,6 +99,12 @@ struct peer_dispatch {
   void operator()(const renewal_counted& counted) const { to.expiry.leader_answered(counted); }
   void operator()(const lease_times_request& asked) const { to.leases.accept_forwarded(in.from, asked); }
   void operator()(lease_times_answer& times) const { to.leases.leader_answered(times); }
+  void operator()(const backup_progress& progress) const { to.backups.peer_reported(in.from, progress); }
+  void operator()(const forward_verify&) const { to.replicas.accept_forwarded(); }
+  void operator()(const hash_order& order) const { to.replicas.ordered(in.from, order); }
+  void operator()(const hash_answer& hashed) const { to.replicas.peer_hashed(in.from, hashed); }
+  void operator()(const comparison_done& done) const { to.replicas.finished(done); }
+  void operator()(const replica_report& report) const { to.replicas.peer_reported(in.from, report); }
   void operator()(const peer_health& health) const {
     to.memory.peer_reported(in.from, health);
     to.disk.peer_reported(in.from, health.disk_full);
@@ -129,6 +146,7 @@ void raft_driver::peer_changed(const peer_state& p) {
     bool is_other_process = ctx.peers.connect(p);
     if (is_other_process && ctx.core) ctx.core->restarted(p.peer);
     disk.peer_connected(*ctx.peers.find(p.peer));
+    replicas.peer_connected(p.peer);
     if (is_leader) writes.submit_waiting();
     return;
   }
@@ -140,6 +158,7 @@ void raft_driver::peer_changed(const peer_state& p) {
     expiry.leader_lost();
   }
   members.peer_lost(p.peer);
+  replicas.peer_lost(p.peer);
   if (ctx.core) ctx.core->unreachable(p.peer);
 }
 
@@ -192,6 +211,9 @@ void raft_driver::time_passed(std::int64_t now_ms) {
     snapshots.refuse_overdue();
     transfers.refuse_overdue();
     members.advance_and_refuse_overdue();
+    replicas.advance_and_refuse_overdue();
+    backups.advance();
+    ctx.denials.time_passed(now_ms);
     if (ctx.core) stall.time_entries();
   }
   if (now_ms >= next_maintenance_ms_) {
@@ -222,6 +244,8 @@ void raft_driver::maintain() {
   memory.maintain();
   without_leader.maintain();
   stall.maintain();
+  backups.maintain();
+  replicas.maintain();
 }
 
 void raft_driver::finish_turn() {
@@ -233,6 +257,8 @@ void raft_driver::finish_turn() {
 cluster_status raft_driver::status() const {
   auto now = make_status(ctx, memory, disk, stall, snapshots, search);
   without_leader.add_last_contact(now);
+  now.backup = backups.status();
+  replicas.describe(now);
   return now;
 }
 

@@ -14,6 +14,8 @@
 #include "actors/raft/members/level_upgrade.hpp"
 #include "actors/raft/members/member_changes.hpp"
 #include "actors/raft/raft_context.hpp"
+#include "actors/raft/replicas/backup_schedule.hpp"
+#include "actors/raft/replicas/replica_check.hpp"
 #include "actors/raft/requests/access_gate.hpp"
 #include "actors/raft/requests/client_reads.hpp"
 #include "actors/raft/requests/client_writes.hpp"
@@ -66,6 +68,8 @@ public:
   search_services search{ctx};
   leader_loss without_leader{ctx};
   disk_stall stall{ctx};
+  backup_schedule backups{ctx, reads, snapshots};
+  replica_check replicas{ctx, [this] { backups.leader_changed(); }};
 
 private:
   void accept(const request& r, const answer_sink_actor& caller);

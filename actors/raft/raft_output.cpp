@@ -66,6 +66,7 @@ void raft_driver::carry_out(raft::output& out) {
   report_lost_logs(ctx, out.lost_logs);
   if (!out.apply.empty()) {
     snapshots.log_grew(out.apply);
+    backups.committed(out.apply);
     committed.applying(out.apply.back());
     ctx.out.send(apply_batch{std::move(out.apply)});
   }
@@ -93,6 +94,8 @@ void raft_driver::leadership_changed() {
   memory.leader_changed();
   expiry.leader_changed();
   upgrade.leader_changed();
+  backups.leader_changed();
+  replicas.leader_changed();
   search.report_leadership();
   spdlog::info("raft: role={} term={} leader={}", to_string(core.role()), last_term_.value,
                last_leader_ ? last_leader_.name : "none");

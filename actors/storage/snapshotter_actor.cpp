@@ -2,6 +2,8 @@
 
 #include "actors/messages/raft_messages.hpp"
 #include "actors/storage/snapshot_room.hpp"
+#include "storage/folder/divergence_file.hpp"
+#include "storage/log/segment.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -297,6 +299,14 @@ void store(snapshotter_pointer self, const raft::incoming_chunk& chunk) {
   self->send(raft_of(self), chunk_stored{chunk.meta, chunk.offset + chunk.bytes.size(), true});
 }
 
+void record(snapshotter_pointer self, replica_state state) {
+  const auto done =
+      storage::write_divergence(*self->state.files, storage::folder_above(self->state.folder), state);
+  if (done) return;
+  if (is_disk_in_doubt(done.error())) return fail_stop(self, done.error());
+  spdlog::error("verify: a restart will forget the result: {}", done.error().detail);
+}
+
 } // namespace
 
 snapshotter_actor::behavior_type snapshotter_behavior(snapshotter_pointer self, file_system* files,
@@ -333,6 +343,7 @@ snapshotter_actor::behavior_type snapshotter_behavior(snapshotter_pointer self, 
         verify(self, part.bytes);
       },
       [=](const close_silent& now) { self->state.backups.close_silent(now.now_ms); },
+      [=](const record_divergence& now) { record(self, now.state); },
   };
 }
 

@@ -150,12 +150,25 @@ void go_on_preparing(storage_pointer self) {
   if (s.events.prepares() && !std::exchange(s.prepare_sent, true)) self->send(self, prepare_events{});
 }
 
+void go_on_hashing(storage_pointer self) {
+  auto& s = self->state;
+  if (auto done = s.hashes.take_result()) self->send(caf::actor_cast<raft_actor>(s.raft), *std::move(done));
+  s.answers.flush(static_cast<storage_actor::base*>(self));
+  if (s.hashes.has_work() && !std::exchange(s.hash_step_sent, true)) self->send(self, hash_step{});
+}
+
 void stop_at(storage_pointer self, const entry& e) {
   self->state.stopped = true;
   self->send(self->state.options.supervisor,
              fatal_failure{exit_code::refused, "entry " + std::to_string(e.index.value) +
                                                    " of the log was written by a later version of trouped; "
                                                    "nothing from it on was applied. Install that version"});
+}
+
+/// For bug::apply_differently. No client can see the difference.
+entry as_applied_by_its_node(const storage_state& s, entry e) {
+  if (e.from.incarnation == s.options.incarnation && e.index.value % 64 == 0) e.from = {};
+  return e;
 }
 
 void apply(storage_pointer self, const apply_batch& batch) {
@@ -166,8 +179,10 @@ void apply(storage_pointer self, const apply_batch& batch) {
     // A snapshot that was installed in the meantime may cover the beginning of the batch.
     if (e.index <= s.machine->applied()) continue;
     if (!s.machine->can_apply(e)) return stop_at(self, e);
-    auto result = s.machine->apply(e);
+    auto result = deliberately(bug::apply_differently) ? s.machine->apply(as_applied_by_its_node(s, e))
+                                                       : s.machine->apply(e);
     if (auto& line = s.machine->audit(); !line.empty()) audit("entry={} {}", e.index.value, line);
+    s.hashes.applied(e.index, *s.machine);
     // A repeated proposal was answered when it was first applied.
     bool mine = e.from.number != 0 && e.from.incarnation == s.options.incarnation;
     if (mine && result.code != outcome::repeated)
@@ -182,6 +197,7 @@ void apply(storage_pointer self, const apply_batch& batch) {
   answer_followers(self);
   s.events.applied(*s.machine);
   go_on_preparing(self);
+  go_on_hashing(self);
 }
 
 void read(storage_pointer self, query_batch& batch) {
@@ -240,6 +256,8 @@ read_view_items pull_items(storage_pointer self, const read_view_items_pull& p) 
 storage_facts install_state(storage_pointer self, const state_install& install) {
   auto& s = self->state;
   TROUPE_ASSERT(install.state->applied() > s.machine->applied(), "a snapshot never takes state back");
+  s.hashes.abandon(install.state->applied(), s.answers);
+  go_on_hashing(self);
   // The sender frees the former state: that takes a second for ten million keys.
   std::swap(*s.machine, *install.state);
   for (auto& q : s.counts.abandon())
@@ -262,6 +280,7 @@ state_released release_state(storage_pointer self, const state_release& release)
   // These keep the state alive.
   s.read_views.clear();
   s.pages.clear();
+  s.hashes.abandon(release.for_index, s.answers);
   std::ranges::for_each(s.counts.abandon(), refuse);
   s.answers.flush(static_cast<storage_actor::base*>(self));
   std::swap(*s.machine, *release.into);
@@ -364,6 +383,20 @@ storage_actor::behavior_type storage_behavior(storage_pointer self,
         go_on_preparing(self);
       },
       [=](count_step) { advance_counts(self); },
+      [=](const hash_state& order) {
+        self->state.raft = self->current_sender();
+        self->state.hashes.order(order.index, *self->state.machine);
+        go_on_hashing(self);
+      },
+      [=](const hash_keys& asked) {
+        self->state.hashes.add(asked, *self->state.machine, self->state.answers);
+        go_on_hashing(self);
+      },
+      [=](hash_step) {
+        self->state.hash_step_sent = false;
+        self->state.hashes.step(self->state.answers);
+        go_on_hashing(self);
+      },
       [=](const pending_request& what) { return ask_pending(self, what); },
       [=](const close_read_view& p) { self->state.read_views.erase(p.number); },
       [=](const state_install& install) { return install_state(self, install); },

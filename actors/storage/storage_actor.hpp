@@ -9,6 +9,7 @@
 #include "actors/storage/event_reader.hpp"
 #include "actors/storage/paged_reads.hpp"
 #include "actors/storage/pending_counts.hpp"
+#include "actors/storage/pending_hashes.hpp"
 #include "actors/storage/waiting_reads.hpp"
 #include "storage/snapshots/read_view.hpp"
 #include "storage/state/state_machine.hpp"
@@ -55,6 +56,9 @@ struct storage_state {
   pending_counts counts;
   paged_reads pages;
   bool count_step_sent = false;
+  pending_hashes hashes;
+  bool hash_step_sent = false;
+  caf::strong_actor_ptr raft; ///< that has ordered a hash
   answer_collector answers;
   std::map<std::uint64_t, held_read_view> read_views; ///< at most storage::read_views_max
   std::int64_t log_time_ms = 0;                       ///< as raft last said

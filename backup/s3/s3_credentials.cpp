@@ -125,7 +125,7 @@ std::string s3_credentials::made_safe(std::string_view text) const {
 
 result<s3_credential_source> s3_credential_source::open(const s3_options& options) {
   s3_credential_source made;
-  std::string setting = "credentials_file";
+  std::string setting = "s3_credentials_file";
   made.file_ = options.credentials_file;
   if (made.file_.empty()) {
     auto keys = read_credential_variables(options);
@@ -137,7 +137,7 @@ result<s3_credential_source> s3_credential_source::open(const s3_options& option
   }
   if (made.file_.empty())
     return error{errc::invalid_argument,
-                 "no credentials for S3: set credentials_file, or AWS_ACCESS_KEY_ID and "
+                 "no credentials for S3: set s3_credentials_file, or AWS_ACCESS_KEY_ID and "
                  "AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE"};
   made.profile_ = aws_variable(options, "AWS_PROFILE");
   if (made.profile_.empty()) made.profile_ = "default";

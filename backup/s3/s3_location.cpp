@@ -122,19 +122,21 @@ std::string aws_variable(const s3_options& options, const std::string& name) {
 
 result<s3_location> locate_bucket(const s3_options& options) {
   s3_location out;
-  if (auto taken = take_bucket_url({options.url, "url"}, out); !taken) return taken.error();
+  if (auto taken = take_bucket_url({options.url, "target"}, out); !taken) return taken.error();
 
-  const auto region = first_given(options, {options.region, "region"}, {"AWS_REGION", "AWS_DEFAULT_REGION"});
+  const auto region =
+      first_given(options, {options.region, "s3_region"}, {"AWS_REGION", "AWS_DEFAULT_REGION"});
   if (!is_made_of(region.value, "-_.")) return region.refused("write a name such as eu-west-1");
   out.region = region.value.empty() ? "us-east-1" : region.value;
 
   const auto endpoint =
-      first_given(options, {options.endpoint, "endpoint"}, {"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"});
+      first_given(options, {options.endpoint, "s3_endpoint"}, {"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"});
   if (auto taken = take_endpoint(endpoint, out); !taken) return taken.error();
-  if (auto taken = take_addressing({options.addressing, "addressing"}, !endpoint.value.empty(), out); !taken)
+  if (auto taken = take_addressing({options.addressing, "s3_addressing"}, !endpoint.value.empty(), out);
+      !taken)
     return taken.error();
 
-  const auto authorities = first_given(options, {options.ca_file, "ca_file"}, {"AWS_CA_BUNDLE"});
+  const auto authorities = first_given(options, {options.ca_file, "s3_ca_file"}, {"AWS_CA_BUNDLE"});
   if (authorities.value.empty() || out.scheme != "https") return out;
   if (const auto file = files::byte_source::open(authorities.value); !file)
     return authorities.refused(file.error().detail);

@@ -33,8 +33,9 @@ class s3_store final : public object_store {
 public:
   explicit s3_store(s3_client client) : client_(std::move(client)) {}
 
-  result<std::unique_ptr<object_upload>> begin_upload(const std::string& name) override {
-    return make_s3_upload(client_, key_of(name));
+  result<std::unique_ptr<object_upload>> begin_upload(const std::string& name,
+                                                      std::uint64_t bytes_expected) override {
+    return make_s3_upload(client_, key_of(name), s3_part_bytes(client_.limits().part_bytes, bytes_expected));
   }
 
   result<std::string> read(const std::string& name, std::uint64_t offset, std::size_t bytes) override {

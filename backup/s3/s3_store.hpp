@@ -17,7 +17,7 @@ struct s3_limits {
   int attempts = 4; ///< of each request
   /// The pause before the second attempt is random up to this. The bound doubles with each attempt.
   std::chrono::milliseconds first_pause{500};
-  /// Of the first parts of an upload, and the most that is sent in a single PUT. S3 wants at least 5 MiB.
+  /// The least size of the parts of an upload. What fits into one is a single PUT. S3 wants at least 5 MiB.
   std::size_t part_bytes = std::size_t{8} << 20;
 };
 

@@ -18,7 +18,8 @@ std::string random_upload_mark() {
 
 class s3_upload final : public object_upload {
 public:
-  s3_upload(s3_client& client, std::string key) : client_(client), key_(std::move(key)) {}
+  s3_upload(s3_client& client, std::string key, std::size_t part_bytes)
+      : client_(client), key_(std::move(key)), part_bytes_(part_bytes) {}
   s3_upload(const s3_upload&) = delete;
   s3_upload& operator=(const s3_upload&) = delete;
 
@@ -30,11 +31,11 @@ public:
   result<void> write(std::string_view bytes) override {
     while (!bytes.empty()) {
       // A full part waits for the next byte, so that the last part is never empty.
-      if (part_.size() == part_bytes()) {
+      if (part_.size() == part_bytes_) {
         if (auto sent = send_part(); !sent) return sent;
-        part_.reserve(part_bytes());
+        part_.reserve(part_bytes_);
       }
-      const auto piece = bytes.substr(0, part_bytes() - part_.size());
+      const auto piece = bytes.substr(0, part_bytes_ - part_.size());
       part_ += piece;
       bytes.remove_prefix(piece.size());
     }
@@ -52,8 +53,6 @@ public:
   }
 
 private:
-  std::size_t part_bytes() const { return s3_part_bytes(client_.limits().part_bytes, parts_); }
-
   result<void> create() {
     mark_ = random_upload_mark();
     const auto answer = client_.call({.method = "POST",
@@ -109,6 +108,7 @@ private:
 
   s3_client& client_;
   std::string key_;
+  std::size_t part_bytes_;
   std::string part_;
   std::string id_; ///< while there is something to abort
   std::string mark_;
@@ -118,8 +118,8 @@ private:
 
 } // namespace
 
-std::unique_ptr<object_upload> make_s3_upload(s3_client& client, std::string key) {
-  return std::make_unique<s3_upload>(client, std::move(key));
+std::unique_ptr<object_upload> make_s3_upload(s3_client& client, std::string key, std::size_t part_bytes) {
+  return std::make_unique<s3_upload>(client, std::move(key), part_bytes);
 }
 
 result<void> abort_s3_upload(s3_client& client, const std::string& key, const std::string& id, int attempts) {

@@ -24,5 +24,7 @@ result<unnamed_snapshot> copy_snapshot_unnamed(const cli_options& o);
 
 /// What is wrong with a file, as a failure that changed nothing.
 failure file_failure(const error& e);
+/// Likewise for the target of a continuous backup, which may also be unreachable.
+failure archive_failure(const error& e);
 
 } // namespace troupe::client

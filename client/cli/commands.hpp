@@ -59,6 +59,7 @@ struct cli_options {
   bool keys_only = false;
   bool force = false;              ///< overwrite the file of a backup
   bool replace = false;            ///< overwrite keys that exist
+  bool missing_only = false;       ///< leave keys that exist as they are
   std::vector<std::string> source; ///< endpoints of the cluster to import from; empty: none
   std::string source_token;        ///< for that cluster
 
@@ -121,7 +122,6 @@ exit_code run_embeddings_retry(const cli_options& o);
 exit_code run_status(const cli_options& o);
 exit_code run_snapshot(const cli_options& o);
 exit_code run_backup(const cli_options& o);
-exit_code run_restore(const cli_options& o);
 exit_code run_import_cluster(const cli_options& o);
 exit_code run_transfer(const cli_options& o);
 exit_code run_upgrade(const cli_options& o);

@@ -157,7 +157,20 @@ constexpr command_help command_helps[]{
   $ troupe backup monday.snap
   # Compress it on the way
   $ troupe backup - | gzip > monday.snap.gz)sh"},
+    {"backups", backups_group, R"sh(
+  # Check that a continuous backup can be restored
+  $ troupe backups verify /mnt/backups)sh"},
+    {"backups list", nullptr, R"sh(
+  # Show what a continuous backup can restore
+  $ troupe backups list s3://bucket/troupe)sh"},
+    {"backups verify", nullptr, R"sh(
+  # Check a file
+  $ troupe backups verify monday.snap
+  # Replay an encrypted continuous backup
+  $ troupe backups verify /mnt/backups --key-file backup.key)sh"},
     {"restore", backups_group, R"sh(
+  # Undo the deletion of a prefix
+  $ troupe restore --from /mnt/backups --to-time "10m ago" --prefix users/ --missing-only
   # Load a backup into an empty cluster
   $ troupe restore monday.snap
   # Restore one prefix, and overwrite the keys that exist
@@ -166,6 +179,9 @@ constexpr command_help command_helps[]{
     {"status", cluster_group, R"sh(
   # Show the leader, the members and their health
   $ troupe status)sh"},
+    {"verify", cluster_group, R"sh(
+  # Check that all nodes hold the same data
+  $ troupe verify)sh"},
     {"snapshot", cluster_group, R"sh(
   # Write a snapshot, so that the node can shorten its log
   $ troupe snapshot)sh"},

@@ -1,5 +1,6 @@
 #include "client/cli/loader.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace troupe::client {
@@ -26,6 +27,14 @@ result<void> bulk_loader::add(std::vector<operation> item) {
   return {};
 }
 
+result<void> bulk_loader::add_if_missing(std::vector<operation> item) {
+  transaction guarded;
+  guarded.compares.push_back(
+      {std::get<put_operation>(item.front()).key, compare_target::exists, compare_op::equal, {}, 0});
+  guarded.success = std::move(item);
+  return add({std::move(guarded)});
+}
+
 result<void> bulk_loader::flush() {
   const auto items = bulk_.items();
   if (items == 0) return {};
@@ -33,7 +42,13 @@ result<void> bulk_loader::flush() {
   if (!done) return done.error();
   if (!done->succeeded)
     return failure{failure_kind::conflict, "a client has created one of the next keys meanwhile"};
-  written_ += items;
+  const auto existed =
+      static_cast<std::uint64_t>(std::ranges::count_if(done->results, [](const operation_result& one) {
+        const auto* guarded = std::get_if<transaction_result>(&one);
+        return guarded != nullptr && !guarded->succeeded;
+      }));
+  left_out_ += existed;
+  written_ += items - existed;
   for (auto& warning : done->warnings)
     if (warnings_.size() < warnings_max) warnings_.push_back(std::move(warning));
   refused_vectors_ += count_refused_vectors(done->results);

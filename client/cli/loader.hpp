@@ -27,11 +27,14 @@ public:
   /// order of the calls. Writes the items before this one if the bulk would become too large; if that fails,
   /// this item is not added.
   result<void> add(std::vector<operation> item);
+  /// As add(), for a put that is left out if its key exists then. Needs feature level 10.
+  result<void> add_if_missing(std::vector<operation> item);
   /// Writes what was added and not written yet. After a failure the bulk was not applied, or, for
   /// failure_kind::outcome_unknown, may have been.
   result<void> flush();
 
   std::uint64_t written() const { return written_; }      ///< items
+  std::uint64_t left_out() const { return left_out_; }    ///< items of add_if_missing() whose keys existed
   std::uint64_t waiting() const { return bulk_.items(); } ///< items that are added and not written
   std::uint64_t refused_vectors() const { return refused_vectors_; }
   /// The first of those about values that search will not find.
@@ -42,6 +45,7 @@ private:
   bool only_absent_;
   bulk_builder bulk_;
   std::uint64_t written_ = 0;
+  std::uint64_t left_out_ = 0;
   std::uint64_t refused_vectors_ = 0;
   std::vector<std::string> warnings_;
 };

@@ -102,9 +102,11 @@ cli_actions add_commands(CLI::App& app, cli_options& o, raw_options& raw) {
   add_collection_commands(app, actions);
   add_import_command(app, o, raw, actions);
   add_backup_command(app, o, actions);
+  add_backups_commands(app, actions);
   add_restore_command(app, o, actions);
   add_recover_command(app, actions);
   add_status_commands(app, raw, actions);
+  add_verify_command(app, o, actions);
   add_maintenance_commands(app, o, actions);
   add_member_commands(app, o, actions);
   add_access_commands(app, actions);

@@ -52,8 +52,10 @@ void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_act
 void add_collection_commands(CLI::App& app, cli_actions& actions);
 void add_status_commands(CLI::App& app, raw_options& raw, cli_actions& actions);
 void add_backup_command(CLI::App& app, cli_options& o, cli_actions& actions);
+void add_backups_commands(CLI::App& app, cli_actions& actions);
 void add_restore_command(CLI::App& app, cli_options& o, cli_actions& actions);
 void add_import_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions);
+void add_verify_command(CLI::App& app, cli_options& o, cli_actions& actions);
 void add_maintenance_commands(CLI::App& app, cli_options& o, cli_actions& actions);
 void add_member_commands(CLI::App& app, cli_options& o, cli_actions& actions);
 void add_access_commands(CLI::App& app, cli_actions& actions);

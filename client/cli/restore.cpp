@@ -1,12 +1,14 @@
-// troupe restore FILE, and troupe import --from: load keys into a running cluster.
+// troupe restore, and troupe import --from: load keys into a running cluster.
 
 #include "base/assert.hpp"
+#include "base/utc_text.hpp"
 #include "client/bounded_calls.hpp"
 #include "client/cli/backup.hpp"
 #include "client/cli/backup_stream.hpp"
 #include "client/cli/loader.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
+#include "program/backup_options.hpp"
 #include "storage/snapshots/read_view.hpp"
 
 #include <unistd.h>
@@ -62,13 +64,19 @@ result<void> load_collections(const cli_options& o, client& to, const collection
   for (const auto& one : present->collections) {
     const auto same = std::ranges::find(wanted, one.name, &collection::name);
     if (same == wanted.end()) continue;
-    if ((*same)->settings == one.settings)
+    if ((*same)->settings == one.settings || o.missing_only)
       wanted.erase(same);
     else if (!o.replace)
       return failure{failure_kind::conflict,
                      "the cluster has a collection " + one.name +
                          " with other settings; nothing was changed. --replace overwrites them"};
   }
+  if (o.missing_only)
+    std::erase_if(wanted, [&](const collection* one) {
+      return std::ranges::any_of(present->collections, [&](const auto& other) {
+        return overlap(one->settings.prefix, other.settings.prefix);
+      });
+    });
   for (const auto* one : wanted)
     for (const auto& other : present->collections)
       if (other.name != one->name && overlap(one->settings.prefix, other.settings.prefix))
@@ -147,9 +155,10 @@ result<void> load_keys(const cli_options& o, storage::read_view& from, restored_
   while (!from.items_done()) {
     for (auto& item : from.next_items()) {
       if (!item.key.starts_with(o.prefix)) continue;
-      if (auto added = loader.add(operations_for(item, ends.of(item.key), with_vectors)); !added)
-        return added;
-      line.show(loader.written(), o.prefix.empty() ? keys : 0);
+      auto put = operations_for(item, ends.of(item.key), with_vectors);
+      auto added = o.missing_only ? loader.add_if_missing(std::move(put)) : loader.add(std::move(put));
+      if (!added) return added;
+      line.show(loader.written() + loader.left_out(), o.prefix.empty() ? keys : 0);
     }
   }
   return loader.flush();
@@ -161,39 +170,85 @@ auto load_backup(const cli_options& o, const std::string& path) {
   return storage::load_snapshot(real_file_system(), path);
 }
 
-exit_code load_state(const cli_options& o, storage::state_machine& state) {
+/// For the audit log. An older node cannot be told.
+result<void> announce(const cli_options& o, client& to, const std::string& source, revision_t revision) {
+  constexpr auto shown = restore_notice::text_bytes_max;
+  const auto noted = bounded_calls{to}.ask<query_result>(
+      restore_notice{source.substr(0, shown), revision, o.prefix.substr(0, shown)});
+  if (noted || noted.error().kind == failure_kind::conflict) return {};
+  return noted.error();
+}
+
+/// `unix_ms`: of the moment that an archive has restored.
+load_summary summary_of(const cli_options& o, const bulk_loader& loader, revision_t revision,
+                        std::optional<std::int64_t> unix_ms) {
+  load_summary summary;
+  if (unix_ms) summary.lines = "restored " + backup::describe_moment(revision, *unix_ms) + "\n";
+  if (o.missing_only)
+    summary.lines += std::to_string(loader.left_out()) + " keys exist and were left as they are\n";
+  summary.members = [=, &o, &loader](net::json_writer& out) {
+    if (o.missing_only) out.add("existing", loader.left_out());
+    if (unix_ms) out.add("revision", revision.value).add("time", utc_text_ms(*unix_ms));
+  };
+  return summary;
+}
+
+exit_code load_state(const cli_options& o, storage::state_machine& state, const std::string& source,
+                     std::optional<std::int64_t> unix_ms = {}) {
   auto view = storage::open_read_view(state, 0);
   TROUPE_ASSERT(view, "the first read view of a state can be opened");
   client to{o.endpoints, options_for_loading(o)};
-  if (!o.replace)
+  const bool only_into_empty = !o.replace && !o.missing_only;
+  if (only_into_empty)
     if (auto empty = check_empty(to, o.prefix, "the backup"); !empty) return say(o, empty.error());
   auto with_vectors = takes_vectors(o, to, view->embedding().model);
   if (!with_vectors) return say(o, with_vectors.error());
   if (const auto warned = warn_if_unprotected(o, to, state); !warned) return say(o, warned.error());
   auto ends = restored_ends::make(state, to);
   if (!ends) return say(o, ends.error());
+  if (const auto told = announce(o, to, source, state.revision()); !told) return say(o, told.error());
   if (const auto made = load_collections(o, to, state.collections()); !made) return say(o, made.error());
-  bulk_loader loader{to, !o.replace};
+  bulk_loader loader{to, only_into_empty};
   const auto done = load_keys(o, *view, *ends, *with_vectors, state.keys(), loader);
   if (loader.written() > 0) ends->report_detached(o);
   if (!done)
     return loading_stopped(
         o, loader, done.error(),
-        "With --replace the command writes all of them, also over what clients have written since");
-  return show_written(o, loader);
+        o.missing_only
+            ? "The same command writes the rest"
+            : "With --replace the command writes all of them, also over what clients have written since");
+  return show_written(o, loader, summary_of(o, loader, state.revision(), unix_ms));
 }
 
-} // namespace
-
-exit_code run_restore(const cli_options& o) {
+exit_code restore_file(const cli_options& o) {
   const auto path = backup_to_read(o.file);
   if (!path) return say(o, path.error());
   // The whole file is read and checked before the first write.
   auto state = load_backup(o, *path);
-  if (state) return load_state(o, *state);
-  return say(o, {failure_kind::invalid,
-                 without_path(state.error().detail, *path, o.file == "-" ? "standard input" : o.file)});
+  const auto name = o.file == "-" ? "standard input" : o.file;
+  if (state) return load_state(o, *state, name);
+  return say(o, {failure_kind::invalid, without_path(state.error().detail, *path, name)});
 }
+
+auto replay_archive(const cli_options& o, const archive_arguments& given) {
+  progress line{o, "replaying", progress::unit::bytes};
+  std::uint64_t done = 0;
+  return restore_from_archive(given, [&](std::uint64_t bytes) { line.show(done += bytes, 0); });
+}
+
+exit_code run_restore(const cli_options& o, const archive_arguments& given) {
+  if (!o.file.empty()) return restore_file(o);
+  if (given.where.target.empty())
+    return say(o,
+               {failure_kind::invalid, "FILE is required, or --from with the target of a continuous backup"});
+  auto restored = replay_archive(o, given);
+  if (!restored) return say(o, archive_failure(restored.error()));
+  for (const auto& warning : restored->moment.warnings)
+    report(o, "warning", warning + "; an older full backup was used");
+  return load_state(o, restored->moment.state, given.where.target, restored->moment.unix_ms);
+}
+
+} // namespace
 
 exit_code run_import_cluster(const cli_options& o) {
   auto from = o;
@@ -203,21 +258,25 @@ exit_code run_import_cluster(const cli_options& o) {
   if (!copied) return say(o, copied.error());
   auto state = load_backup(o, copied->info.path);
   ::close(copied->descriptor);
-  return state ? load_state(o, *state) : say(o, file_failure(state.error()));
+  if (!state) return say(o, file_failure(state.error()));
+  return load_state(o, *state, "the cluster " + state->members().cluster.to_string());
 }
 
 void add_restore_command(CLI::App& app, cli_options& o, cli_actions& actions) {
   auto* restore = add_command(
       app, "restore",
       "restore a backup\n"
-      "The keys are loaded into the running cluster, which must be empty unless --replace is given.\n"
-      "With --snapshot and --new-dir it creates a data directory: see troupe restore --new-dir --help.");
-  restore->add_option("FILE", o.file, "a file written by troupe backup; - is standard input")
-      ->required()
-      ->check(not_empty);
+      "The keys are loaded into the running cluster, which must be empty unless --replace or --missing-only\n"
+      "is given. With --new-dir it creates a data directory: see troupe restore --new-dir --help.");
+  auto* file = restore->add_option("FILE", o.file, "a file written by troupe backup; - is standard input")
+                   ->check(not_empty);
   restore->add_option("--prefix", o.prefix, "only keys with this prefix")->check(not_empty);
-  restore->add_flag("--replace", o.replace, "overwrite keys that exist");
-  actions[restore] = run_restore;
+  auto* replace = restore->add_flag("--replace", o.replace, "overwrite keys that exist");
+  restore->add_flag("--missing-only", o.missing_only, "write only the keys that do not exist now")
+      ->excludes(replace);
+  const auto given = std::make_shared<archive_arguments>();
+  add_moment_options(*restore, *given)->excludes(file);
+  actions[restore] = [given](const cli_options& chosen) { return run_restore(chosen, *given); };
 }
 
 } // namespace troupe::client

@@ -1,5 +1,6 @@
 #include "client/cli/table.hpp"
 
+#include "base/utc_text.hpp"
 #include "command/health.hpp"
 #include "command/memory_text.hpp"
 
@@ -96,6 +97,15 @@ std::string embedding_progress(const cluster_status& s) {
          std::to_string(100 * done / all) + "%)";
 }
 
+std::string backup_lines(const backup_status& b) {
+  auto text = "backup    " +
+              (b.restorable_unix_ms == 0 ? "nothing is known to be restorable"
+                                         : "restorable up to " + utc_text_ms(b.restorable_unix_ms) +
+                                               ", revision " + std::to_string(b.revision.value) + ",") +
+              " from " + b.target + "\n";
+  return b.problem.empty() ? text : text + "          FAILING: " + b.problem + "\n";
+}
+
 } // namespace
 
 std::string snapshot_text(const snapshot_result& done) {
@@ -126,6 +136,8 @@ std::string status_table(const cluster_status& s) {
     out += "embedding " + std::to_string(s.search.failed) +
            (s.search.failed == 1 ? " value has" : " values have") +
            " failed; troupe embeddings retry tries again\n";
+  if (s.backup) out += backup_lines(*s.backup);
+  if (s.compared_unix_ms != 0) out += "compared  " + utc_text(s.compared_unix_ms / 1'000) + "\n";
   if (!s.recovered.empty()) out += "REBUILT   " + s.recovered + "\n";
   out += "version   " + s.version + ", feature level " + std::to_string(s.level) +
          (s.level_held ? " (held)" : "") + "\n";

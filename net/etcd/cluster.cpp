@@ -75,6 +75,9 @@ void show_status(handler& h, const pb::EmptyRequest&) {
     else
       response.add_errors(std::string{errors::no_leader.text});
     if (status.memory_alarm || status.disk_full) response.add_errors("alarm:NOSPACE");
+    const auto self = std::ranges::find(status.members, status.self, &member_status::id);
+    if (self != status.members.end() && self->replica != replica_state::agrees)
+      response.add_errors("alarm:CORRUPT");
     h.respond(response, status.revision);
   });
 }
@@ -85,15 +88,32 @@ void list_alarms(handler& h, const pb::AlarmRequest& asked) {
                        "troupe raises and clears its alarms by itself; `troupe status` shows the cause"}};
   with_status(h, [&h, &asked](const cluster_status& status) {
     pb::AlarmResponse response;
-    for (const auto& member : status.members) {
-      const bool full = status.memory_alarm || member.disk_full;
-      if (!full || asked.alarm() == pb::AlarmMember::CORRUPT) continue;
+    const auto add = [&](const member_status& member, pb::AlarmMember::AlarmType type) {
+      if (asked.alarm() != pb::AlarmMember::NONE && asked.alarm() != type) return;
       auto& alarm = *response.add_alarms();
       alarm.set_memberid(member_id_of(member.id.name));
-      alarm.set_alarm(pb::AlarmMember::NOSPACE);
+      alarm.set_alarm(type);
+    };
+    for (const auto& member : status.members) {
+      if (status.memory_alarm || member.disk_full) add(member, pb::AlarmMember::NOSPACE);
+      if (member.replica != replica_state::agrees) add(member, pb::AlarmMember::CORRUPT);
     }
     h.send(response);
     h.call().finish({});
+  });
+}
+
+/// Unlike etcd's, the hash leaves out the history, so it is the same after a compaction.
+void hash_keys(handler& h, const pb::HashKVRequest& asked) {
+  const auto at = asked.revision() > 0 ? std::optional{from_etcd(asked.revision())} : std::nullopt;
+  h.ask<key_hash>(key_hash_request{at}, [&h](const key_hash& found) {
+    if (found.hash.empty())
+      throw bad_request{found.hashed > found.revision ? errors::future_revision : errors::compacted};
+    pb::HashKVResponse response;
+    response.set_hash(static_cast<std::uint32_t>(std::stoul(found.hash.substr(0, 8), nullptr, 16)));
+    response.set_compact_revision(found.compacted ? to_etcd(found.compacted) : -1);
+    response.set_hash_revision(to_etcd(found.hashed));
+    h.respond(response, found.revision);
   });
 }
 
@@ -127,6 +147,8 @@ std::vector<method_row> cluster_methods() {
                                                              "maintenance/status"),
       row<pb::AlarmRequest, pb::AlarmResponse, list_alarms>("/etcdserverpb.Maintenance/Alarm",
                                                             "maintenance/alarm"),
+      row<pb::HashKVRequest, pb::HashKVResponse, hash_keys>("/etcdserverpb.Maintenance/HashKV",
+                                                            "maintenance/hashkv"),
       row<pb::EmptyRequest, pb::HeaderResponse, defragment>("/etcdserverpb.Maintenance/Defragment",
                                                             "maintenance/defragment"),
       row<pb::MoveLeaderRequest, pb::HeaderResponse, move_leader>("/etcdserverpb.Maintenance/MoveLeader",

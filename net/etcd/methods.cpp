@@ -15,8 +15,7 @@ struct unserved {
 
 constexpr auto unserved_methods = std::to_array<unserved>({
     {"/etcdserverpb.Cluster/Member", "cluster/member/", "use `troupe member`"},
-    {"/etcdserverpb.Maintenance/Hash", "maintenance/hash",
-     "nodes verify checksums themselves; see `troupe status`"},
+    {"/etcdserverpb.Maintenance/Hash", "maintenance/hash", "use HashKV, or `troupe verify`"},
     {"/etcdserverpb.Maintenance/Downgrade", "maintenance/downgrade", "use `troupe upgrade`"},
 });
 

@@ -26,6 +26,9 @@ inline bool may_take_effect(const decltype(request::body)& body) {
     bool operator()(const watch_request&) const { return false; }
     bool operator()(const access_request&) const { return false; }
     bool operator()(const collections_request&) const { return false; }
+    bool operator()(const verify_request&) const { return false; }
+    bool operator()(const key_hash_request&) const { return false; }
+    bool operator()(const restore_notice&) const { return false; }
   };
   return std::visit(of_kind{}, body);
 }

@@ -1,5 +1,6 @@
 // The state of the cluster, and changes of it, as JSON.
 
+#include "base/utc_text.hpp"
 #include "command/health.hpp"
 #include "command/memory_text.hpp"
 #include "net/json/documents.hpp"
@@ -22,6 +23,16 @@ void add_usage(json_writer& out, const node_usage& usage) {
   });
 }
 
+std::optional<std::string> time_or_null(std::int64_t unix_ms) {
+  return unix_ms <= 0 ? std::nullopt : std::optional{utc_text_ms(unix_ms)};
+}
+
+void add_backup_status(json_writer& out, const backup_status& b) {
+  out.add("target", b.target).add("restorable_time", time_or_null(b.restorable_unix_ms));
+  out.add("restorable_revision", b.revision.value).add("full_backup_time", time_or_null(b.full_unix_ms));
+  out.add("problem", or_null(b.problem));
+}
+
 void add_addresses(json_writer& out, const member_status& m) {
   out.add("id", m.id.name).add("peer_address", m.peer_address).add("http_address", m.http_address);
 }
@@ -33,6 +44,7 @@ void add_member_status(json_writer& out, const member_status& m) {
   out.add("voter", m.voter).add("keeps_up", m.keeps_up);
   out.add("disk_full", m.disk_full).add("lost_log", m.lost_log);
   out.add("version", or_null(m.version)).add("known_feature_level", m.known_level);
+  if (m.replica != replica_state::agrees) out.add("replica", to_string(m.replica));
   if (m.usage) out.member("usage").object([&] { add_usage(out, *m.usage); });
 }
 
@@ -77,6 +89,18 @@ std::string cluster_document(const cluster_status& s) {
     out.member("health").object([&] { add_health(out, assess(s)); });
     if (s.by_leader) out.member("leader_health").object([&] { add_health(out, assess_with_leader(s)); });
     out.add("recovered", or_null(s.recovered));
+    if (s.backup) out.member("backup").object([&] { add_backup_status(out, *s.backup); });
+    if (s.compared_unix_ms != 0) out.add("compared_time", time_or_null(s.compared_unix_ms));
+  });
+}
+
+std::string comparison_document(const comparison& done) {
+  return json_object([&](json_writer& out) {
+    out.add("index", done.index.value).add("revision", done.revision.value);
+    out.objects("nodes", done.nodes, [&](const replica_result& node) {
+      out.add("id", node.id.name).add("result", to_string(node.state));
+      out.add("hash", or_null(node.hash)).add("reason", or_null(node.why_not));
+    });
   });
 }
 

@@ -84,6 +84,7 @@ std::string token_document(std::string_view secret, const add_token& token);
 inline constexpr std::string_view access_changed_document = "{\"applied\":true}";
 
 std::string cluster_document(const cluster_status& status);
+std::string comparison_document(const comparison& done);
 std::string snapshot_document(const snapshot_result& result);
 std::string transfer_document(const transfer_result& result);
 std::string member_document(std::string_view id, const member_result& result);

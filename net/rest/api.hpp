@@ -29,6 +29,7 @@ struct api_options : json_options {
   std::uint32_t timeout_ms = config::default_limits.request_timeout.count(); ///< of reads and writes
   std::uint32_t ready_timeout_ms = 1'000;     ///< of the read behind GET /readyz
   std::uint32_t snapshot_timeout_ms = 60'000; ///< of POST /v1/snapshot
+  std::uint32_t verify_timeout_ms = 600'000;  ///< of POST /v1/cluster/verify
   std::uint32_t range_limit_default = 1'000;  ///< items on one page
   std::uint32_t range_limit_max = config::default_limits.range_items;
   std::uint32_t range_bytes_max = config::default_limits.range_bytes; ///< of keys and values on one page

@@ -1,4 +1,4 @@
-// GET /v1/cluster, POST /v1/cluster/transfer, POST /v1/snapshot
+// GET /v1/cluster, POST /v1/cluster/transfer, POST /v1/cluster/verify, POST /v1/snapshot
 
 #include "net/http/problems.hpp"
 #include "net/json/documents.hpp"
@@ -25,6 +25,10 @@ struct snapshot_answer {
   }
 };
 
+struct verify_answer {
+  http_response render(const comparison& done) const { return json_response(200, comparison_document(done)); }
+};
+
 struct transfer_answer {
   http_response render(const transfer_result& result) const {
     return json_response(200, transfer_document(result));
@@ -40,6 +44,12 @@ parsed<http_call> post_snapshot(route_request& request) {
   if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
   if (auto valid = check_no_body(request.http); !valid) return std::move(valid).response();
   return http_call{snapshot_now_request{}, request.options.snapshot_timeout_ms, snapshot_answer{}};
+}
+
+parsed<http_call> post_verify(route_request& request) {
+  if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
+  if (auto valid = check_no_body(request.http); !valid) return std::move(valid).response();
+  return http_call{verify_request{}, request.options.verify_timeout_ms, verify_answer{}};
 }
 
 /// The body is {"to":"n2"}, or empty.
@@ -64,6 +74,7 @@ parsed<http_call> post_transfer(route_request& request) {
 constexpr route cluster_table[]{
     {http_method::get, "/v1/cluster", route_family::cluster, get_cluster},
     {http_method::post, "/v1/cluster/transfer", route_family::cluster, post_transfer},
+    {http_method::post, "/v1/cluster/verify", route_family::cluster, post_verify},
     {http_method::post, "/v1/snapshot", route_family::snapshot, post_snapshot},
 };
 

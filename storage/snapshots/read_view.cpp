@@ -7,7 +7,6 @@
 #include "storage/state/state_machine_parts.hpp"
 
 #include <algorithm>
-#include <cstring>
 
 namespace troupe::storage {
 
@@ -54,6 +53,7 @@ struct read_view::impl {
   revision_t compacted_by_client;
   deletion_summary deletions;
   std::int64_t opened_at_ms = 0;
+  bool with_embeddings = true;
 
   // Progress of next_chunk.
   enum class part {
@@ -79,7 +79,7 @@ struct read_view::impl {
   history_position history;
   revision_t last_order;
   revision_t summarized; ///< `deletions` and those of the key space together have all up to here
-  std::string last_key; ///< only its newest version is written with its embedding
+  std::string last_key;  ///< only its newest version is written with its embedding
   std::uint64_t records = 0;
   /// Progress of next_items.
   history_position items;
@@ -146,6 +146,11 @@ void read_view::renumber(const renumbering& how) {
   i.state.meta.index = how.index;
   i.state.revision = i.state.compacted = how.revision;
   i.deletions = deletion_summary{how.revision};
+}
+
+void read_view::leave_out_embeddings() {
+  TROUPE_ASSERT(impl_->at == impl::part::state, "no chunk was read");
+  impl_->with_embeddings = false;
 }
 
 query_result read_view::run(const query& q) const {
@@ -290,7 +295,7 @@ void read_view::impl::write_versions(std::string& out, std::size_t bytes_max) {
       if (v.end()) archive << v.end().bits();
     }
     ++records;
-    if (model.id && key != last_key) {
+    if (model.id && with_embeddings && key != last_key) {
       last_key = key;
       if (auto* e = embedding_of(key, v))
         write(out, snapshot_record::stored_embedding, e->outcome, e->vectors);
@@ -357,61 +362,6 @@ std::vector<key_change> read_view::next_items(std::size_t bytes_max) {
 std::optional<read_view> open_read_view(state_machine& machine, std::int64_t now_ms) {
   if (machine.read_views() >= read_views_max) return std::nullopt;
   return read_view{machine.parts(), now_ms};
-}
-
-namespace {
-
-/// Two 64-bit lanes that multiply and fold 8 bytes per step, with different odd constants. Detects mistakes,
-/// not deliberate manipulation.
-class digest_lanes {
-public:
-  /// Independent of how the bytes are divided into calls.
-  void add(std::string_view bytes) {
-    size_ += bytes.size();
-    pending_ += bytes;
-    std::size_t at = 0;
-    for (; pending_.size() - at >= sizeof(std::uint64_t); at += sizeof(std::uint64_t))
-      add(word_at(at));
-    pending_.erase(0, at);
-  }
-  std::string finish() {
-    pending_.resize(sizeof(std::uint64_t));
-    add(word_at(0));
-    add(size_);
-    return hex128(high_, low_);
-  }
-
-private:
-  std::uint64_t word_at(std::size_t at) const {
-    std::uint64_t word;
-    std::memcpy(&word, pending_.data() + at, sizeof word);
-    return word;
-  }
-  void add(std::uint64_t word) {
-    high_ = fold(high_ ^ word, 0xa0761d6478bd642f);
-    low_ = fold(low_ ^ word, 0xe7037ed1a0b428db) + word;
-  }
-  static std::uint64_t fold(std::uint64_t a, std::uint64_t b) {
-    b *= (a | 1);
-    return (b ^ (b >> 32)) + (a << 29 | a >> 35);
-  }
-
-  std::uint64_t high_ = 0x9e3779b97f4a7c15;
-  std::uint64_t low_ = 0xd1b54a32d192ed03;
-  std::uint64_t size_ = 0;
-  std::string pending_;
-};
-
-} // namespace
-
-std::string digest_of(const state_machine& machine) {
-  // Not limited by read_views_max, which bounds the memory that open views hold: this view is closed on
-  // return.
-  read_view everything{machine.parts(), 0};
-  digest_lanes lanes;
-  while (!everything.done())
-    lanes.add(everything.next_chunk());
-  return lanes.finish();
 }
 
 } // namespace troupe::storage

@@ -64,6 +64,8 @@ public:
   /// Changes meta() and the chunks to those of the first state of a new cluster, without history.
   /// Precondition: no chunk was read.
   void renumber(const renumbering& how);
+  /// The chunks then depend on the log up to meta() alone. Precondition: no chunk was read.
+  void leave_out_embeddings();
 
   /// All chunks were read.
   bool done() const;
@@ -99,9 +101,5 @@ private:
 /// Opens a read view of the state after machine.applied(). Nothing if read_views_max views are open. The view
 /// only stores `now_ms`, the caller's clock.
 std::optional<read_view> open_read_view(state_machine& machine, std::int64_t now_ms);
-
-/// 32 hexadecimal digits over the whole logical state: equal for equal histories, whatever was compacted,
-/// expired or restored in between. Takes time proportional to the state.
-std::string digest_of(const state_machine& machine);
 
 } // namespace troupe::storage

@@ -38,8 +38,8 @@ public:
   bool may(const one_of<open_session, close_session> auto&) {
     return rights_.has(permission::members) || rights_.has(permission::collections) || writes_some();
   }
-  bool
-  may(const one_of<grant_lease, revoke_lease, renew_leases_request, lease_query, lease_keys_query> auto&) {
+  bool may(const one_of<grant_lease, revoke_lease, renew_leases_request, lease_query, lease_keys_query,
+                        restore_notice> auto&) {
     return writes_some();
   }
   bool may(const compact_history& compact) {
@@ -74,7 +74,9 @@ public:
   }
   bool may(const search_request&) { return !rights_.read.empty() || lacks("may not read any key"); }
   bool may(const collections_request&) { return true; } // the answer has what the caller may see
-  bool may(const status_request&) { return has(permission::monitor); }
+  bool may(const one_of<status_request, verify_request, key_hash_request> auto&) {
+    return has(permission::monitor);
+  }
   bool may(const one_of<transfer_request, member_request, hold_feature_level, retry_embeddings> auto&) {
     return has(permission::members);
   }

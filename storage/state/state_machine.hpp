@@ -90,7 +90,8 @@ public:
   const membership& members() const;
   const access_table& access() const;
   const collection_table& collections() const;
-  /// One line if the entry that was applied last changed members, access, collections or the feature level.
+  /// One line if the entry that was applied last changed members, access, collections or the feature level,
+  /// or deleted a range.
   const std::string& audit() const;
   /// When the next key ends by itself, in log time; nothing if no key does. Leases do not count.
   std::optional<std::int64_t> next_end_ms() const;

@@ -110,7 +110,13 @@ struct state_parts::executor {
   const access_rights& rights;
   caller_id author;
 
-  command_result operator()(transaction& t) const { return run_transaction(s, t, rights); }
+  command_result operator()(transaction& t) const {
+    auto r = run_transaction(s, t, rights);
+    if (!s.audit.empty())
+      s.audit = "by=" + s.access.name_of(author) + " " + s.audit + " at revision " +
+                std::to_string(r.revision.value);
+    return r;
+  }
   command_result operator()(const open_session&) const {
     session_id id{s.index.value};
     if (!s.sessions.open(id, s.time_ms, rules_of(s), rights.user)) return s.answer(outcome::sessions_full);

@@ -180,13 +180,25 @@ std::size_t write_transaction::erase_range(std::string_view start, std::string_v
     refuse(outcome::range_too_large);
     return 0;
   }
-  return keys_.erase_range(start, end, [this, previous](std::string_view key, const version& newest) {
-    if (auto value = previous ? value_for_result(key, &newest) : std::nullopt)
-      previous->push_back(*std::move(value));
-    const bool own = newest.mod_revision == writing();
-    record(own ? side_effect::kind::erase_own_write : side_effect::kind::erase,
-           erased_keys_.emplace_front(key), before_write(newest));
-  });
+  const auto count =
+      keys_.erase_range(start, end, [this, previous](std::string_view key, const version& newest) {
+        if (auto value = previous ? value_for_result(key, &newest) : std::nullopt)
+          previous->push_back(*std::move(value));
+        const bool own = newest.mod_revision == writing();
+        record(own ? side_effect::kind::erase_own_write : side_effect::kind::erase,
+               erased_keys_.emplace_front(key), before_write(newest));
+      });
+  if (count != 0 && ++erased_ranges_ <= described_ranges_max)
+    erased_text_ += (erased_text_.empty() ? "deleted " : ", ") + std::to_string(count) +
+                    (count == 1 ? " key from " : " keys from ") + quoted_key(start, described_bound_bytes) +
+                    (end.empty() ? " on" : " to " + quoted_key(end, described_bound_bytes));
+  return count;
+}
+
+std::string write_transaction::describe_erased_ranges() const {
+  if (erased_ranges_ <= described_ranges_max) return erased_text_;
+  return erased_text_ + ", and keys of " + std::to_string(erased_ranges_ - described_ranges_max) +
+         " more ranges";
 }
 
 bool write_transaction::put_embedding(put_embedding_operation& op) {

@@ -75,8 +75,13 @@ public:
   bool is_decided() const;
   /// Commits and returns outcome::applied, or rolls back and returns the refusal.
   outcome finish();
+  /// For the audit log: the first ranges in which keys were deleted; empty if there were none.
+  std::string describe_erased_ranges() const;
 
 private:
+  static constexpr std::size_t described_ranges_max = 8;
+  static constexpr std::size_t described_bound_bytes = 256;
+
   /// What one write means for the change feed and the embeddings.
   struct side_effect {
     /// A rewrite leaves the value as it is, and its stored embedding. An inheriting put keeps its vectors.
@@ -107,6 +112,8 @@ private:
   scan_budget budget_;
   std::vector<side_effect> journal_;
   std::forward_list<std::string> erased_keys_; ///< of ranges, for the journal
+  std::size_t erased_ranges_ = 0;              ///< that had keys
+  std::string erased_text_;
   bool wrote_ = false;
   outcome refusal_ = outcome::applied;
 

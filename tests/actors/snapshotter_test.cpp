@@ -3,6 +3,7 @@
 #include "actors/messages/raft_messages.hpp"
 #include "actors/storage/snapshotter_actor.hpp"
 #include "actors/storage/storage_actor.hpp"
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/actors/actor_samples.hpp"
 #include "tests/actors/actor_stage.hpp"
 #include "tests/actors/fake_memory.hpp"

@@ -114,7 +114,7 @@ TEST(s3_listings, abort_nothing_elsewhere_or_without_an_id) {
 }
 
 result<void> put(object_store& store, std::string_view bytes) {
-  const auto upload = std::move(store.begin_upload("x").value());
+  const auto upload = std::move(store.begin_upload("x", 0).value());
   if (auto written = upload->write(bytes); !written) return written;
   return upload->finish();
 }
@@ -157,17 +157,15 @@ TEST(s3_uploads, send_parts_and_repeat_one_that_fails) {
                                            "<Part><PartNumber>2</PartNumber><ETag>b</ETag></Part>"));
 }
 
-TEST(s3_uploads, hold_about_a_tebibyte) {
-  std::uint64_t all = 0;
-  for (std::size_t part = 0; part < s3_parts_max; ++part)
-    all += s3_part_bytes(s3_limits{}.part_bytes, part);
-  EXPECT_EQ(all >> 20, 1'040'000U);
-  EXPECT_EQ(s3_part_bytes(s3_limits{}.part_bytes, s3_parts_max - 1) >> 20, 200U);
+TEST(s3_uploads, have_parts_that_hold_the_expected_size) {
+  constexpr std::uint64_t tebibyte = std::uint64_t{1} << 40;
+  EXPECT_EQ(s3_part_bytes(s3_limits{}.part_bytes, 0), s3_limits{}.part_bytes);
+  EXPECT_GT(s3_part_bytes(s3_limits{}.part_bytes, tebibyte) * s3_parts_max, tebibyte);
 }
 
 TEST(s3_uploads, are_aborted_when_abandoned) {
   scripted_bucket b{{creates(), takes_part(), says(503)}};
-  EXPECT_EQ(outcome(b.store().begin_upload("x").value()->write("01234")), "ok");
+  EXPECT_EQ(outcome(b.store().begin_upload("x", 0).value()->write("01234")), "ok");
   EXPECT_EQ(b.server.lines().size(), 3U);
   EXPECT_EQ(b.server.lines().back(), abort_line);
 }

@@ -45,15 +45,15 @@ TEST(s3_locations, prefer_options_to_variables) {
 TEST(s3_locations, are_refused_with_the_setting_and_without_its_value) {
   for (const auto* url : {"", "b/p", "https://b", "s3://", "s3:///p", "s3://u:hidden@b", "s3://..",
                           "s3://b?x", "s3://b/../p", "s3://b/\n", "s3://b/\xff"})
-    EXPECT_THAT(located({url}), AllOf(StartsWith("url: "), Not(HasSubstr("hidden")))) << url;
+    EXPECT_THAT(located({url}), AllOf(StartsWith("target: "), Not(HasSubstr("hidden")))) << url;
   for (const auto* endpoint : {"a:9000", "ftp://a", "http://", "http://a:0", "http://a:hidden", "http://a b",
                                "http://a?hidden", "http://u:hidden@a", "http://u:1/hidden@a", "u:hidden@a"})
     EXPECT_THAT(located({"s3://b"}, {{"AWS_ENDPOINT_URL", endpoint}}),
                 AllOf(StartsWith("AWS_ENDPOINT_URL: "), Not(HasSubstr("hidden"))))
         << endpoint;
-  EXPECT_THAT(located({.url = "s3://b", .region = "a/b"}), StartsWith("region: "));
-  EXPECT_THAT(located({.url = "s3://b", .addressing = "virtual"}), StartsWith("addressing: "));
-  EXPECT_THAT(located({"s3://b", "http://127.0.0.1:1", "", "host"}), StartsWith("addressing: "));
+  EXPECT_THAT(located({.url = "s3://b", .region = "a/b"}), StartsWith("s3_region: "));
+  EXPECT_THAT(located({.url = "s3://b", .addressing = "virtual"}), StartsWith("s3_addressing: "));
+  EXPECT_THAT(located({"s3://b", "http://127.0.0.1:1", "", "host"}), StartsWith("s3_addressing: "));
   EXPECT_THAT(located({"s3://b"}, {{"AWS_CA_BUNDLE", "/no/such.pem"}}),
               StartsWith("AWS_CA_BUNDLE: /no/such"));
 }
@@ -104,11 +104,11 @@ TEST_F(s3_credential_files, come_before_or_after_the_variables) {
 }
 
 TEST_F(s3_credential_files, are_never_quoted) {
-  EXPECT_THAT(found(path), StartsWith("credentials_file: " + path));
+  EXPECT_THAT(found(path), StartsWith("s3_credentials_file: " + path));
   for (const auto& text : std::vector<std::string>{
            "hidden", "[hidden", "[hidden]", "[default]\nhidden=", "hidden\xff", profile("hidden id"), ""}) {
     save(text);
-    EXPECT_THAT(found(path), AllOf(StartsWith("credentials_file: " + path), Not(HasSubstr("hidden"))));
+    EXPECT_THAT(found(path), AllOf(StartsWith("s3_credentials_file: " + path), Not(HasSubstr("hidden"))));
   }
 }
 

@@ -3,6 +3,7 @@
 #include "command/codec.hpp"
 #include "storage/snapshots/read_view.hpp"
 #include "storage/snapshots/snapshot_loader.hpp"
+#include "storage/snapshots/state_hash.hpp"
 #include "storage/state/state_machine.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 

@@ -4,6 +4,7 @@
 #include "node/open_data.hpp"
 #include "raft/bootstrap.hpp"
 #include "raft/fsm.hpp"
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/storage/state_driver.hpp"
 #include "tests/support/fault_file.hpp"
 

@@ -317,3 +317,23 @@ tests:
               description: The node serves keys, and answers searches with 503. Delete keys, index less, or add memory.
               runbook: docs/operate/troubleshooting.md#the-indexes-do-not-fit
       - { eval_time: 10m, alertname: TroupeIndexMissing }
+
+  - name: one cluster has no continuous backup, and that of another stops after ten minutes
+    interval: 1m
+    input_series:
+      - { series: 'troupe_backup_enabled{job="troupe-plain",instance="n1"}', values: "0x40" }
+      - { series: 'troupe_backup_restorable_timestamp_seconds{job="troupe-plain",instance="n1"}', values: "0x40" }
+      - { series: 'troupe_backup_enabled{job="troupe",instance="n1"}', values: "1x40" }
+      - { series: 'troupe_backup_restorable_timestamp_seconds{job="troupe",instance="n1"}', values: "0+60x10 600x30" }
+    alert_rule_test:
+      - { eval_time: 24m, alertname: TroupeBackupBehind }
+      - eval_time: 35m
+        alertname: TroupeBackupBehind
+        exp_alerts:
+          - exp_labels: { severity: critical, job: troupe }
+            exp_annotations:
+              summary: The recent writes of troupe cannot be restored
+              description: >-
+                The continuous backup has stored nothing for a quarter of an hour, or has no full backup yet. troupe status
+                shows the cause.
+              runbook: docs/operate/backups.md#when-the-target-fails

@@ -27,7 +27,7 @@ DIFFERENT = {
     "v2": (404, "no-such-route"),
     "wrong type": (400, "the field key must be base64"),
     "grant TTL largest": (200, '"TTL": "315360000"'),
-    "hash": (501, "troupe status"),
+    "hash": (501, "troupe verify"),
     "auth status": (200, '"header"'),
 }
 

@@ -161,6 +161,7 @@ def operation(api):
     for target in ("/healthz", "/readyz", "/readyz?for=kv", "/metrics", "/v1/metrics/recent", "/openapi.json"):
         api(f"GET {target}")
     api("POST /v1/snapshot")
+    api("POST /v1/cluster/verify")
     api("POST /v1/cluster/transfer", {"to": "n1"})
     api("POST /v1/cluster/transfer", {"to": "n9"}, 400)
 

@@ -16,6 +16,7 @@ GROUPS = {
     "http": "_http_",
     "grpc": "_grpc_",
     "search": "_search_|_embedding_",
+    "backup": "_backup_|_replica_",
     "cluster": "_raft_|_members_|_feature_level",
     "memory and disk": "_memory_|_history_|_disk_|_log_|_damaged_",
     "data": "",

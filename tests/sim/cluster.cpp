@@ -54,6 +54,9 @@ cluster::cluster(surroundings& around, const scenario& plan) : around_(around), 
   raft_.snapshots.heard_ticks_max = 20; // so that a node that was away needs a snapshot
   raft_.history.keep_ms = 4'000;
   raft_.history.keep_revisions = random.one_in(2) ? 20 : 1'000;
+  raft_.unix_ms = [&around] { return around.unix_ms(); };
+  raft_.verify_every_ms = 2'000;
+  if (plan.archives) raft_.backup = {"/target", archive_observer::log_every_ms, std::uint64_t{1} << 30};
   if (plan.tight) {
     raft_.writes_max = 4;
     raft_.reads_max = 4;
@@ -198,6 +201,7 @@ void cluster::end_faults() {
   around_.say("all faults end");
   around_.wires.heal();
   around_.wires.set({});
+  around_.archive.repair_target();
   for (auto& n : nodes_) {
     repair(*n);
     n->disk.power_off_after(fault_file_system::unlimited);

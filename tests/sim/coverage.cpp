@@ -100,6 +100,9 @@ const std::vector<std::string>& coverage::required() {
       "lease revoked",
       "lease ended",
       "states compared",
+      "replicas compared by the nodes",
+      "revision restored from the archive",
+      "old backups removed",
   };
   return paths;
 }

@@ -22,10 +22,12 @@ constexpr std::int64_t copy_lives_ms = 1'500;
 
 const std::vector<std::string>& fault_kinds() {
   static const std::vector<std::string> kinds{
-      "kill",      "power_cut", "torn_power_cut", "power_cut_inside", "stop",       "pause",       "slow",
-      "slow_disk", "bad_sync",  "full_disk",      "bit_rot",          "part",       "one_way",     "isolate",
-      "flaky",     "clock",     "transfer",       "snapshot",         "kill_index", "reopening",   "members",
-      "lost_disk", "old_copy",  "upgrade",        "copied_folder",    "backup",     "kill_watches"};
+      "kill",    "power_cut",    "torn_power_cut", "power_cut_inside", "stop",
+      "pause",   "slow",         "slow_disk",      "bad_sync",         "full_disk",
+      "bit_rot", "part",         "one_way",        "isolate",          "flaky",
+      "clock",   "transfer",     "snapshot",       "kill_index",       "reopening",
+      "members", "lost_disk",    "old_copy",       "upgrade",          "copied_folder",
+      "backup",  "kill_watches", "target_outage",  "slow_upload"};
   return kinds;
 }
 
@@ -59,6 +61,15 @@ void cluster::strike(const std::string& kind) {
     auto until = around_.time.now() + random.between(100, 3'000);
     says("the disk of " + n->name() + " stalls");
     around_.actors.hold(n->number(), random.one_in(4) ? part::snapshotter : part::wal_writer, until);
+    around_.time.at(until, [] {});
+  } else if (kind == "target_outage") {
+    says("the target of the backup fails");
+    around_.archive.break_target(random);
+    after(100, 4'000, [this] { around_.archive.repair_target(); });
+  } else if (kind == "slow_upload") {
+    const auto until = around_.time.now() + random.between(100, 3'000);
+    says("the uploader of " + n->name() + " stalls");
+    around_.actors.hold(n->number(), part::uploader, until);
     around_.time.at(until, [] {});
   } else if (kind == "bad_sync") {
     says("a sync of " + n->name() + " will fail");

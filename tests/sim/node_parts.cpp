@@ -1,5 +1,6 @@
 // The actors of a node, and the taps through which the observer reads the messages between them.
 
+#include "actors/backup/uploader_actor.hpp"
 #include "actors/search/embed_worker_actor.hpp"
 #include "actors/storage/log_reader_actor.hpp"
 #include "actors/storage/snapshotter_actor.hpp"
@@ -51,6 +52,7 @@ std::vector<child_spec> node::children(const std::shared_ptr<opened_data>& data)
   add_links(out);
   if (plan_.model) add_search(out);
   add_watch_hub(out);
+  if (archives()) add_uploader(out, *data);
   out.push_back({"client_endpoint", [this](const supervisor_actor&) {
                    parts_->endpoint =
                        spawn(part::endpoint, client_endpoint_behavior, plan_.endpoint, parts_->raft);
@@ -99,6 +101,7 @@ void node::add_cores(std::vector<child_spec>& out, const std::shared_ptr<opened_
                    o.lease_clock_us = [this] { return local_ms() * 1'000; };
                    auto snapshot_bytes = data->newest_snapshot ? data->newest_snapshot->bytes : 0;
                    raft_start start{std::move(data->recovered), facts, data->identity.level, snapshot_bytes};
+                   start.replica = data->replica;
                    p->raft = spawn(part::raft, raft_behavior, o, watched(p->workers), std::move(start));
                    return caf::actor_cast<caf::actor>(p->raft);
                  }});
@@ -139,6 +142,7 @@ raft_workers node::watched(const raft_workers& real) {
     } else if (auto* reset = as<log_reset>(m)) {
       around_.check.resetting(name(), *reset);
       around_.reached("snapshot installed");
+      around_.archive.snapshot_installed(reset->meta.index);
       if (receiving_again_) around_.reached("snapshot installed across a change of leader");
       receiving_in_ = {};
     } else if (as<log_compaction>(m)) {
@@ -151,6 +155,7 @@ raft_workers node::watched(const raft_workers& real) {
   out.storage = stage.tap(real.storage, [this](const caf::type_erased_tuple& m) {
     if (auto* batch = as<apply_batch>(m)) {
       around_.check.applying(name(), batch->entries);
+      if (archives()) around_.archive.committed(batch->entries);
       handed_ = batch->entries.back().index;
       if (auto wrong = around_.keys.committed(batch->entries, around_.time.now()))
         around_.check.violated(*wrong);
@@ -259,6 +264,20 @@ void node::add_search(std::vector<child_spec>& out) {
                    around_.reached("indexer started again");
                    announce();
                  }});
+}
+
+void node::add_uploader(std::vector<child_spec>& out, const opened_data& data) {
+  out.push_back(
+      {"uploader", [this, log = data.log->map()](const supervisor_actor&) {
+         auto core = std::make_shared<backup::uploader>(
+             around_.archive.open((number_ + 1) * 1'000 + generation_),
+             backup::upload_options{archive_observer::every_ms, archive_observer::keep_ms},
+             std::make_shared<storage::log_reader>(disk, log, storage::wal_options{}.record_bytes_max), disk,
+             folder_->snapshot_folder());
+         const auto uploader = spawn(part::uploader, uploader_behavior, std::move(core));
+         caf::anon_send(parts_->raft, uploader_ready{uploader});
+         return caf::actor_cast<caf::actor>(uploader);
+       }});
 }
 
 void node::add_watch_hub(std::vector<child_spec>& out) {

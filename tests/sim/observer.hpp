@@ -3,6 +3,7 @@
 // Reads the messages between the actors of all nodes and checks the guarantees of Raft (figure 3 of the
 // paper), and that equal logs lead to equal states.
 
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/sim/durable_image.hpp"
 
 #include <cstdint>

@@ -34,6 +34,8 @@ public:
         s.searches = node.value_or(false);
       else if (name == "leases")
         s.leases = node.value_or(false);
+      else if (name == "archives")
+        s.archives = node.value_or(false);
       else if (name == "tight")
         s.tight = node.value_or(false);
       else if (name == "upgrades")

@@ -20,6 +20,7 @@ struct scenario {
   std::int64_t joiners = 0; ///< nodes that wait to be added
   bool searches = false;    ///< the nodes index values and compute vectors
   bool upgrades = false;    ///< the nodes begin with the previous version
+  bool archives = false;    ///< the nodes make a continuous backup
   bool tight = false;       ///< the limits on requests in flight are so small that clients reach them
   std::int64_t storm_ms = 20'000; ///< how long faults are injected
   std::int64_t clients = 6;

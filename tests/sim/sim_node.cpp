@@ -2,6 +2,7 @@
 
 #include "actors/raft/raft_driver.hpp"
 #include "actors/storage/wal_writer_actor.hpp"
+#include "storage/snapshots/state_hash.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -239,7 +240,13 @@ void node::turn_ended(stage::player& p) {
 
 void node::watch_raft() {
   auto s = status();
+  if (s.compared_unix_ms == around_.unix_ms()) around_.reached("replicas compared by the nodes");
+  for (const auto& m : s.members)
+    if (m.replica != replica_state::agrees)
+      around_.check.violated("a comparison: " + name() + " says that the state of " + m.id.name + " differs");
   if (s.role != node_role::leader) return;
+  if (auto wrong = s.backup ? around_.archive.check_claim(*s.backup) : std::nullopt)
+    around_.check.violated(*wrong);
   if (s.commit > commit_seen_) {
     commit_seen_ = s.commit;
     std::vector<std::string> voters;
@@ -256,10 +263,10 @@ void node::watch_raft() {
 }
 
 /// Compares states at every 16th index, the same ones on all nodes: a digest of each state would take too
-/// long.
+/// long. With a continuous backup that is left to the nodes' own comparisons, which are tested thereby.
 void node::watch_state() {
   auto* m = machine();
-  if (!m || m->applied() == applied_seen_) return;
+  if (archives() || !m || m->applied() == applied_seen_) return;
   applied_seen_ = m->applied();
   constexpr std::uint64_t every = 16;
   if (applied_seen_.value % every == 0) around_.check.state_reached(name(), applied_seen_, digest_of(*m));

@@ -151,6 +151,8 @@ private:
   void add_cores(std::vector<child_spec>& out, const std::shared_ptr<opened_data>& data);
   void add_search(std::vector<child_spec>& out);
   void add_watch_hub(std::vector<child_spec>& out);
+  void add_uploader(std::vector<child_spec>& out, const opened_data& data);
+  bool archives() const { return !plan_.raft.backup.target.empty(); }
   raft_workers watched(const raft_workers& real);
   void add_links(std::vector<child_spec>& out);
   std::vector<std::string> known_addresses() const;

@@ -36,6 +36,7 @@ enum class part : std::uint8_t {
   indexer,
   watch_hub,
   endpoint,
+  uploader,
 };
 
 struct stage_config : caf::actor_system_config {

@@ -2,6 +2,7 @@
 
 // What the parts of one history share.
 
+#include "tests/sim/archive_observer.hpp"
 #include "tests/sim/calendar.hpp"
 #include "tests/sim/coverage.hpp"
 #include "tests/sim/dice.hpp"
@@ -25,12 +26,16 @@ struct surroundings {
   /// A time in microseconds that is larger at each call. Histories are recorded in it.
   std::int64_t moment() { return last_moment = std::max(last_moment + 1, time.now() * 1'000); }
 
+  /// The date that all nodes see.
+  std::int64_t unix_ms() const { return 1'800'000'000'000 + time.now(); }
+
   dice random;
   coverage& seen;
   trace log;
   calendar time;
   observer check;
   key_history keys;
+  archive_observer archive;
   stage actors;
   network wires;
   std::int64_t last_moment = 0;

@@ -3,6 +3,7 @@
 #include "command/codec.hpp"
 #include "search/engine/catalog.hpp"
 #include "search/engine/chosen_fields.hpp"
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/actors/fake_model.hpp"
 #include "tests/actors/search_samples.hpp"
 #include "tests/checkers/check.hpp"
@@ -80,6 +81,7 @@ verdict world::run() {
     compare_states();
     read_everything();
     compare_indexes();
+    if (scenario_.archives) check_archive();
   }
   if (!around_.check.violation().empty()) violated("observer", around_.check.violation());
   if (around_.check.judges())
@@ -265,6 +267,20 @@ void world::compare_indexes() {
     }
     if (!n->machine()->collections().empty()) around_.reached("searches in collections compared");
   }
+}
+
+void world::check_archive() {
+  const auto is_archived = [this, since_ms = around_.unix_ms()] {
+    const auto* leader = cluster_.leader();
+    return leader != nullptr && leader->status().backup->restorable_unix_ms >= since_ms;
+  };
+  // The pauses between failed full backups grow with the outage.
+  if (!pass(2 * scenario_.storm_ms, is_archived)) {
+    if (!broken()) violated("archive", "it does not reach the present after the last fault");
+    return;
+  }
+  if (auto wrong = around_.archive.check_at_end(around_.unix_ms(), around_.random, around_.seen))
+    violated("archive", *wrong);
 }
 
 void world::check_history() {

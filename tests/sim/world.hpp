@@ -43,6 +43,7 @@ private:
   void read_everything();
   void compare_states();
   void compare_indexes();
+  void check_archive();
   search::catalog built_afresh(const storage::state_machine& m);
   void check_history();
   void begin_from_backup();

@@ -2,6 +2,7 @@
 
 #include "command/limits.hpp"
 #include "command/role_keys.hpp"
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>

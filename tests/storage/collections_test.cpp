@@ -1,6 +1,7 @@
 // Collections in the replicated state, and what they do to embeddings.
 
 #include "command/limits.hpp"
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>

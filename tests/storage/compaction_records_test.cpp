@@ -1,5 +1,6 @@
 // What the state remembers of compacted history, and the holds that keep a revision readable.
 
+#include "storage/snapshots/state_hash.hpp"
 #include "storage/state/deletion_summary.hpp"
 #include "storage/state/history_hold.hpp"
 #include "tests/storage/state_driver.hpp"

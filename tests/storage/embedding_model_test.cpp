@@ -2,6 +2,7 @@
 // random histories with followers that pull changes or rebuild, and snapshots written while embeddings are
 // stored.
 
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,6 @@
 // The embedding model, stored embeddings, and the values that wait for them.
 
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,6 @@
 // The feature level in the state: raising it, holding it, and refusing entries that a build does not support.
 
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>

@@ -2,6 +2,7 @@
 
 #include "base/proposal_number.hpp"
 #include "command/limits.hpp"
+#include "storage/snapshots/state_hash.hpp"
 #include "storage/state/proposal_table.hpp"
 #include "tests/expect_mark.hpp"
 #include "tests/storage/state_driver.hpp"

@@ -1,6 +1,7 @@
 // What feature level 10 adds to transactions, compared with a model that copies a whole map for each
 // transaction, and at its limits.
 
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>

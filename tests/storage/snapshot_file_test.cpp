@@ -1,5 +1,6 @@
 // Snapshot files: writing, finding, sending, receiving and removing them, and detecting damage at every byte.
 
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/storage/snapshot_support.hpp"
 
 #include <gtest/gtest.h>

@@ -2,6 +2,7 @@
 // state.
 
 #include "storage/snapshots/snapshot_records.hpp"
+#include "storage/snapshots/state_hash.hpp"
 #include "storage/state/key_space.hpp"
 #include "tests/storage/snapshot_support.hpp"
 

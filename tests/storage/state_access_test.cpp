@@ -1,6 +1,7 @@
 // Users, roles and tokens in the replicated state, and what each command needs when it is applied.
 
 #include "command/limits.hpp"
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>

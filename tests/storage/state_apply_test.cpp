@@ -1,6 +1,7 @@
 // The effects of single entries on the state.
 
 #include "command/limits.hpp"
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,6 @@
 // Atomic counters (command/counter.hpp), as the state machine applies them.
 
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/storage/state_driver.hpp"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,6 @@
 // The state machine compared with a model that keeps a whole map for every revision.
 
+#include "storage/snapshots/state_hash.hpp"
 #include "tests/storage/state_model.hpp"
 
 #include <gtest/gtest.h>

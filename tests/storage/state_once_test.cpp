@@ -1,6 +1,7 @@
 // At-most-once execution: sessions and idempotency keys, their bounds and their expiry.
 
 #include "command/limits.hpp"
+#include "storage/snapshots/state_hash.hpp"
 #include "storage/state/idempotency_table.hpp"
 #include "storage/state/state_machine_memory.hpp"
 #include "tests/storage/state_driver.hpp"

@@ -1,6 +1,7 @@
 // The memory of a million keys, and the time of operations (printed, not checked).
 
 #include "command/limits.hpp"
+#include "storage/snapshots/state_hash.hpp"
 #include "storage/state/key_space.hpp"
 #include "tests/storage/state_driver.hpp"
 

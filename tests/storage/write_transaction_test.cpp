@@ -1,5 +1,6 @@
 // A transaction that is refused leaves no trace, and of several refusals always the same one wins.
 
+#include "storage/snapshots/state_hash.hpp"
 #include "storage/state/state_machine_parts.hpp"
 #include "tests/storage/state_model.hpp"
 

@@ -6,7 +6,7 @@ The first table is that of docs/internals/architecture.md, "Folders". An excepti
 import re
 
 PURE = ("base", "command", "raft", "storage", "search", "config")
-ACTOR_SIDE = ("messages", "actors", "net", "program", "node", "client")
+ACTOR_SIDE = ("backup", "messages", "actors", "net", "program", "node", "client")
 CHECKED_FOLDERS = PURE + ACTOR_SIDE
 OTHER_FOLDERS = ("tests", "bench", "deploy", "cmake", "docs", "console", ".ci", ".github", "examples")
 
@@ -21,17 +21,19 @@ MAY_INCLUDE = {
     "search": ("base", "command"),
     "config": ("base", "command"),
     "messages": ("base", "command", "storage/state/change.hpp") + RAFT_VALUES,
-    "actors": ("messages",) + PURE,
+    "actors": ("backup", "messages") + PURE,
     # The external embedding service is an embedder like the built-in one, and cuts texts by the same rules.
     "net": ("messages", "command", "base", "config", "search/model/embedder.hpp", "search/model/passages.hpp"),
-    "program": ("base", "config"),
-    "node": PURE + ("messages", "actors", "net", "program"),
+    "backup": ("base", "command", "storage"),
+    **{f"backup/{name}": ("base", "config", "program/files/") for name in ("s3", "target")},
+    "program": ("backup", "base", "config"),
+    "node": PURE + ("backup", "messages", "actors", "net", "program"),
     # A client actor announces the same message types as a node and dials as carefully (net/peers/middleman.hpp). Names,
     # addresses and times that a cluster file may not have are refused by the same checks.
     "client": ("messages/client_protocol.hpp", "messages/tick.hpp", "messages/type_ids.hpp", "messages/dialer.hpp",
                "net/peers/middleman.hpp", "config/member.hpp", "config/units.hpp", "command", "base"),
     # A directory that is listed here has its own rule, in the place of that of its folder.
-    "client/cli": ("program", "net/json/", "net/import/", "config/limit_settings.hpp", "config/member.hpp", "config/units.hpp", "command", "base",
+    "client/cli": ("backup", "program", "net/json/", "net/import/", "config/limit_settings.hpp", "config/member.hpp", "config/units.hpp", "command", "base",
                    # It draws tokens and hashes passwords itself, so that neither travels.
                    "net/secrets/secrets.hpp",
                    # A backup is a snapshot file, which the command line checks, and restores key by key.
@@ -84,7 +86,11 @@ SUBFOLDER_MAY_INCLUDE = {
     "actors/messages": (),
     "actors": ("actors/messages",),
     **{f"actors/{name}": ("actors/messages", "actors/answer_collector.hpp", "actors/audit.hpp", "actors/steady_clock.hpp")
-       for name in ("cluster", "raft", "search", "storage", "watch")},
+       for name in ("backup", "cluster", "raft", "search", "storage", "watch")},
+    # The archive knows no kind of target but directories.
+    "backup": (),
+    "backup/s3": ("backup/object_store.hpp",),
+    "backup/target": ("backup", "backup/s3/s3_store.hpp"),
     # The library knows nothing of the command line, and the reader of etcd knows no cluster.
     "client": (),
     "client/import": (),
@@ -101,7 +107,7 @@ SUBFOLDER_MAY_INCLUDE = {
 THREADS = ("thread", "mutex", "shared_mutex", "condition_variable", "future", "atomic", "semaphore", "latch",
            "barrier", "stop_token", "pthread.h")
 RESTRICTED_SYSTEM = (
-    ("caf/", ACTOR_SIDE),
+    ("caf/", ACTOR_SIDE[1:]),
     ("spdlog/", ("actors", "net", "node", "client")),
     ("prometheus/", ("actors", "net", "node")),
     ("CLI/", ("program", "node", "client")),
@@ -109,9 +115,9 @@ RESTRICTED_SYSTEM = (
     ("boost/asio", ("net", "node", "client")),
     ("boost/beast", ("net", "client")),
     ("boost/json", ("search", "net", "client", "node")),
-    ("curl/", ("net", "client")),
+    ("curl/", ("backup", "net", "client")),
     ("nghttp2/", ("net",)),
-    ("openssl/", ("net", "node", "client", "base")),
+    ("openssl/", ("backup", "net", "node", "client", "base")),
     ("gtest/", ()),
     ("gmock/", ()),
 ) + tuple((name, ACTOR_SIDE) for name in THREADS) + (

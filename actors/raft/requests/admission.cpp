@@ -32,6 +32,12 @@ bool needs_newest_state(const request& r) {
   return search && search->freshness == consistency::linearizable && search->cursor.empty();
 }
 
+/// What a quarantined node still does: it neither depends on its data, nor passes that on.
+bool is_for_operators(const request& r) {
+  return std::holds_alternative<verify_request>(r.body) || std::holds_alternative<key_hash_request>(r.body) ||
+         std::holds_alternative<member_request>(r.body) || std::holds_alternative<transfer_request>(r.body);
+}
+
 } // namespace
 
 bool could_grow(const blob& command) {
@@ -47,6 +53,9 @@ std::optional<refusal> refuse_at_once(const raft_context& ctx, const disk_stall&
                    self + " is not a member of a cluster yet; ask a member" +
                        (waits.empty() ? "" : "; " + waits)};
   if (auto why = refuse_until_ready(ctx, r)) return why;
+  if (ctx.replica == replica_state::quarantined && !is_for_operators(r))
+    return refusal{refusal_kind::not_ready, 1'000,
+                   "the data of " + self + " differs from that of the majority; ask another node"};
   if (is_stuck_on_disk(ctx) && needs_newest_state(r))
     return refusal{refusal_kind::not_ready, 1'000,
                    "the disk of " + self + " is full, so it accepts no new writes; ask another node"};

@@ -210,7 +210,8 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
     if (forgotten || copy_refused)
       ctx_.answers.refuse(w->caller, w->id, outcome_unknown());
     else if (result.code == outcome::denied)
-      ctx_.answers.refuse(w->caller, w->id, why_denied(ctx_.facts, *w));
+      ctx_.deny(w->caller, w->id, decode_command(w->command.view()).value().author,
+                why_denied(ctx_.facts, *w));
     else
       ctx_.answers.add(w->caller, answer{w->id, std::move(result)});
   }

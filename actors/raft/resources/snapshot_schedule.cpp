@@ -1,5 +1,6 @@
 #include "actors/raft/resources/snapshot_schedule.hpp"
 
+#include "actors/audit.hpp"
 #include "actors/raft/requests/refusals.hpp"
 #include "base/assert.hpp"
 
@@ -28,6 +29,9 @@ void snapshot_schedule::accept(const request& r, const backup_request& backup,
   // A stale backup waits for the replay of the log, like a stale read.
   const auto covers = std::max(backup.covers, ctx_.replay.committed);
   if (backup.offset > 0 || (newest().index >= covers && !newest_is_damaged_)) {
+    if (backup.offset == 0)
+      audit("by={} takes a backup at log index {}", ctx_.facts.access.name_of(r.from.caller),
+            newest().index.value);
     backups_silent_ = ctx_.due_in(backup_silence_ms + 1'000);
     return ctx_.out.send(backup_read{caller, r.id, backup, ctx_.due_in(backup_silence_ms)});
   }
@@ -126,6 +130,14 @@ void snapshot_schedule::compact_log() {
   compact_log(false);
 }
 
+/// Followers keep the entries too, because one of them may upload them as the next leader.
+index_t snapshot_schedule::first_for_archive(bool has_space) const {
+  const auto usual_bytes = 2 * std::max(ctx_.options.snapshots.log_bytes, policy_.bytes());
+  const bool keeps = ctx_.archive_needs_after && has_space && !ctx_.log.disk_full &&
+                     ctx_.log.bytes <= usual_bytes + ctx_.options.backup.backlog_bytes;
+  return (keeps ? *ctx_.archive_needs_after : newest().index) + 1;
+}
+
 /// `is_new_snapshot`: reports the snapshot to the core and the log even if there are few entries to remove.
 void snapshot_schedule::compact_log(bool is_new_snapshot) {
   // While the newest snapshot is damaged, a start needs the one before it and the log from there on.
@@ -133,7 +145,8 @@ void snapshot_schedule::compact_log(bool is_new_snapshot) {
   auto s = ctx_.core->get_status();
   // The next snapshot and the log need the disk more than followers need old entries.
   bool has_space = ctx_.log.space >= ctx_.log.bytes + policy_.bytes();
-  auto first = std::max(s.first_index, policy_.first_kept(s, has_space, ctx_.log.disk_full));
+  auto first = std::max(s.first_index, std::min(policy_.first_kept(s, has_space, ctx_.log.disk_full),
+                                                first_for_archive(has_space)));
   auto removable = newest().index + 1 - std::min(s.first_index, newest().index + 1);
   if (const auto end = damaged_log_end(); end && *end <= newest().index) {
     spdlog::info("log: dropping the damaged part; the snapshot has its entries, up to {}", end->value);

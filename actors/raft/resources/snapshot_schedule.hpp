@@ -27,6 +27,7 @@ public:
   /// Otherwise writes one, and tells the caller to ask again, or why the last one could not be written.
   void accept(const request& r, const backup_request& backup, const answer_sink_actor& caller);
   void write();
+  bool is_writing() const { return running_; }
   /// Call about once a second.
   void maintain();
   /// Whether a new snapshot could free log space; false while one is being written.
@@ -62,6 +63,7 @@ private:
   };
 
   void compact_log(bool is_new_snapshot);
+  index_t first_for_archive(bool has_space) const;
   void close_silent_backups();
   void verify_and_repair();
   void repair();

@@ -1,4 +1,4 @@
-import { number, size } from "../lib/format";
+import { dateAndTime, number, size } from "../lib/format";
 import { link, linkToNode } from "../lib/route";
 import * as actions from "../node/actions";
 import type { Member, Status, Usage } from "../node/documents";
@@ -15,6 +15,7 @@ const TONES: Partial<Record<string, Tone>> = {
   "catching up": "warn",
   "disk full": "bad",
   "log lost": "bad",
+  quarantined: "bad",
   unreachable: "bad",
 };
 
@@ -72,7 +73,7 @@ function cellsOf(status: Status, { id, http_address, role, version, usage }: Mem
   ];
 }
 
-function Figures({ status: { keys, revision, term, memory } }: { status: Status }) {
+function Figures({ status: { keys, revision, term, memory, backup } }: { status: Status }) {
   const figures = {
     Keys: number(keys),
     Revision: number(revision),
@@ -84,6 +85,7 @@ function Figures({ status: { keys, revision, term, memory } }: { status: Status 
         text={`${size(memory.logical_bytes)} of ${size(memory.quota_bytes)}`}
       />
     ),
+    ...(backup && { "Restorable up to": backup.restorable_time ? dateAndTime(backup.restorable_time) : "nothing yet" }),
   };
   return (
     <dl class="figures">
@@ -118,6 +120,11 @@ export function ClusterPage() {
         <Notice tone={tone} title={sentence}>
           {advice && <p>{advice}</p>}
           {command && <Copyable text={command} />}
+        </Notice>
+      )}
+      {current && status.backup?.problem && (
+        <Notice tone="warn" title={`The backup to ${status.backup.target} is failing.`}>
+          <p>{status.backup.problem}</p>
         </Notice>
       )}
       <Figures status={status} />

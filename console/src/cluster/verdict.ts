@@ -83,6 +83,22 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
     status.members.filter(({ usage }) => usage?.memory?.[flag]).map(({ id }) => id);
   const [atLimit, unindexed] = [flagged("full"), flagged("index_missing")];
   const makeRoom = { ...shrink, advice: "Give the node more memory ([limits] memory_limit_bytes), or delete keys:" };
+  const odd = status.members.find(({ replica }) => replica === "quarantined")?.id;
+  if (odd !== undefined) {
+    return {
+      sentence: `The data of ${odd} differs from that of the majority, so it has stopped serving.`,
+      advice: "Give the node an empty data directory, and replace the member:",
+      command: `${start([odd], " --join")}\ntroupe member replace ${shellWord(odd)}`,
+    };
+  }
+  const differing = status.members.filter(({ replica }) => replica).map(({ id }) => id);
+  if (differing.length > 0) {
+    return {
+      sentence: `The data of ${listed(differing)} differs from that of other nodes.`,
+      advice: "Bring all voters up, and compare them again:",
+      command: "troupe verify",
+    };
+  }
   if (atLimit.length > 0) {
     const sentence = `${verb(atLimit, "is", "are")} at the memory limit, so only deletes are accepted.`;
     return { sentence, ...makeRoom };

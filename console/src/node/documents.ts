@@ -173,6 +173,7 @@ export interface Member {
   role: string;
   version: string | null;
   usage?: Usage;
+  replica?: "differs" | "quarantined";
 }
 
 export interface Health {
@@ -197,6 +198,7 @@ export interface Status {
   search: { vectors_on: boolean; pending: number; failed: number };
   health: Health;
   leader_health?: Health;
+  backup?: { target: string; restorable_time: string | null; problem: string | null };
 }
 
 export interface Sample {

@@ -58,6 +58,7 @@ command_result run_transaction(state_parts& state, transaction& t, const access_
     r.results = run_branch(txn, branch);
     if (const auto code = txn.finish(); code != outcome::applied) return state.answer(code);
     r.truncated = r.truncated || txn.results_too_large();
+    if (auto erased = txn.describe_erased_ranges(); !erased.empty()) state.audit = std::move(erased);
   }
   if (r.truncated) r.results = std::vector<operation_result>{};
   r.revision = state.keys->revision();

@@ -1,0 +1,77 @@
+#pragma once
+
+// When the leader has its uploader write the continuous backup, and what every node knows of that backup.
+// Each upload follows a read index, so a leader that was deposed cannot claim that nothing has happened.
+
+#include "actors/raft/requests/client_reads.hpp"
+#include "actors/raft/resources/snapshot_schedule.hpp"
+
+#include <optional>
+
+namespace troupe {
+
+class backup_schedule {
+public:
+  backup_schedule(raft_context& ctx, client_reads& reads, snapshot_schedule& snapshots);
+
+  /// The uploader has started, perhaps in place of another.
+  void uploader_started();
+  /// Also call it when this node is quarantined or released.
+  void leader_changed();
+  /// These entries are about to be applied.
+  void committed(const std::vector<entry>& entries) {
+    if (uploads_) note_commit(entries);
+  }
+  void uploader_reported(const upload_progress& progress);
+  void peer_reported(const node_id& from, const backup_progress& progress);
+  /// Call several times a second.
+  void advance();
+  /// Call about once a second.
+  void maintain();
+
+  /// None if neither this node nor a peer has a target.
+  std::optional<backup_status> status() const;
+
+private:
+  /// A failed upload is tried again after log_every_ms, or after this long.
+  static constexpr std::int64_t retry_ms = 10'000;
+  /// The pause between failed full backups doubles up to this: each costs a snapshot.
+  static constexpr std::int64_t full_pause_ms_max = 3'600'000;
+  static constexpr std::int64_t report_valid_ms = 5'000;
+
+  enum class phase { idle, confirming, applying, syncing, uploading };
+  /// A full backup that waits for its snapshot.
+  struct wanted_snapshot {
+    index_t covers;
+    std::int64_t unix_ms = 0; ///< when `covers` was the last committed entry
+    unsigned asked = 0;
+  };
+
+  bool is_on() const { return !ctx_.options.backup.target.empty(); }
+  void note_commit(const std::vector<entry>& entries);
+  void advance_snapshot();
+  void confirm();
+  void fix_order();
+  std::int64_t time_of(index_t index, std::int64_t confirmed_ms) const;
+
+  raft_context& ctx_;
+  client_reads& reads_;
+  snapshot_schedule& snapshots_;
+  backup_status status_;
+  std::int64_t peer_reported_ms_ = 0; ///< when the leader last did, or, without a target here, any peer
+  bool has_uploader_ = false;
+  bool uploads_ = false;
+
+  phase phase_ = phase::idle;
+  std::uint64_t rounds_ = 0;
+  std::int64_t next_round_ms_ = 0;
+  backup::upload_order order_; ///< of this round, or of the last one
+  index_t snapshot_seen_;      ///< the newest when the last round began
+  backup::commit_times times_;
+  std::optional<wanted_snapshot> wanted_;
+  std::int64_t full_pause_ms_ = 0;
+  std::int64_t next_full_ms_ = 0;
+  bool lacks_snapshot_ = false; ///< the last one that was wanted could not be written
+};
+
+} // namespace troupe

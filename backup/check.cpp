@@ -1,0 +1,94 @@
+#include "backup/check.hpp"
+
+#include "storage/snapshots/state_hash.hpp"
+
+#include <algorithm>
+
+namespace troupe::backup {
+
+namespace {
+
+class archive_check {
+public:
+  explicit archive_check(const cluster_archive& archive) : archive_(archive) {}
+
+  result<checked_archive> run() {
+    for (const auto& one : archive_.objects)
+      if (auto done = one.is_full() ? go_on_from(one) : result<void>{}; !done) return done.error();
+    if (const auto reached = advance({}); !reached) return reached.error();
+    if (run_ && found_.problems.empty() && run_->state().applied() < archive_.objects.back().last)
+      found_.problems.push_back("the log entries after " + std::to_string(run_->state().applied().value) +
+                                " are missing, so the later ones cannot be restored");
+    if (run_) found_.newest = restored_moment{std::move(run_->state()), run_->unix_ms(), {}};
+    end_run();
+    for (const auto& one : archive_.objects)
+      if (auto done = checked_.contains(one.name()) ? result<void>{} : note(read_through(one)); !done)
+        return done.error();
+    if (!found_.newest && found_.problems.empty()) found_.problems.emplace_back("there is no full backup");
+    return std::move(found_);
+  }
+
+private:
+  /// Keeps what is wrong with the archive, and passes on failures of the target. Retention may have removed
+  /// an object since it was listed.
+  result<void> note(const result<void>& outcome) {
+    if (outcome) return {};
+    const auto& [code, detail] = outcome.error();
+    if (code == errc::unavailable || code == errc::io_error) return outcome;
+    if (code != errc::not_found && std::ranges::count(found_.problems, detail) == 0)
+      found_.problems.push_back(detail);
+    return {};
+  }
+
+  result<void> read_through(const archived& one) {
+    auto reader = object_reader::open(archive_.access, one);
+    if (!reader) return reader.error();
+    for (;;) {
+      const auto record = reader->next();
+      if (!record) return record.error();
+      if (!*record) return {};
+    }
+  }
+
+  result<bool> advance(const replay_goal& goal) {
+    if (!run_) return false;
+    auto reached = run_->advance(goal);
+    if (reached) return reached;
+    if (auto noted = note(reached.error()); !noted) return noted.error();
+    return false;
+  }
+
+  void end_run() {
+    if (run_) checked_.insert(run_->checked().begin(), run_->checked().end());
+    run_.reset();
+  }
+
+  result<void> go_on_from(const archived& full) {
+    const auto reached = advance({.index = full.last});
+    if (!reached) return reached.error();
+    const auto replayed = *reached ? storage::hash_of_state(run_->state()) : std::string{};
+    // The replay so far goes on past a damaged backup, and two states may not fit in memory.
+    if (auto intact = run_ ? read_through(full) : result<void>{}; !intact) return note(intact);
+    end_run();
+    auto loaded = replay::from(archive_, full);
+    if (!loaded) return note(loaded.error());
+    run_ = std::move(*loaded);
+    if (*reached && replayed != storage::hash_of_state(run_->state()))
+      found_.problems.push_back(full.name() +
+                                " differs from the replay of the log before it; see troupe verify");
+    return {};
+  }
+
+  const cluster_archive& archive_;
+  std::optional<replay> run_;
+  std::set<std::string> checked_;
+  checked_archive found_;
+};
+
+} // namespace
+
+result<checked_archive> check_archive(const cluster_archive& archive) {
+  return archive_check{archive}.run();
+}
+
+} // namespace troupe::backup

@@ -1,0 +1,19 @@
+#pragma once
+
+// Proves that an archive can be restored: reads every object, replays every log, and compares the result
+// with each later full backup.
+
+#include "backup/replay.hpp"
+
+namespace troupe::backup {
+
+struct checked_archive {
+  /// The last state that was reached; none if no full backup can be read.
+  std::optional<restored_moment> newest;
+  std::vector<std::string> problems;
+};
+
+/// Needs the memory of one state. An error means that the target failed, not that the archive is damaged.
+result<checked_archive> check_archive(const cluster_archive& archive);
+
+} // namespace troupe::backup

@@ -1,0 +1,254 @@
+#include "backup/uploader.hpp"
+
+#include "base/deliberate_bug.hpp"
+#include "storage/snapshots/snapshot_records.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+
+namespace troupe::backup {
+
+namespace {
+
+constexpr std::size_t entries_record_bytes = std::size_t{1} << 20;
+
+result<storage::state_record> state_record_in(std::string_view first_chunk, const std::string& path) {
+  try {
+    input_archive in{first_chunk};
+    storage::snapshot_record kind{};
+    storage::state_record state;
+    in >> kind >> state;
+    return state;
+  } catch (const archive_error& e) {
+    return error{errc::corrupt, path + ": " + e.what()};
+  }
+}
+
+error another_history(const archived& newest) {
+  return {errc::foreign, "the target holds another history of this cluster, up to entry " +
+                             std::to_string(newest.last.value) +
+                             ". A copy of a data directory was started; give it a target of its own"};
+}
+
+} // namespace
+
+uploader::uploader(archive_access to, upload_options options, std::shared_ptr<storage::log_reader> log,
+                   file_system& files, std::string snapshot_directory)
+    : to_(std::move(to)), options_(options), log_(std::move(log)), files_(files),
+      snapshot_directory_(std::move(snapshot_directory)),
+      retention_(*to_.store, options.keep_ms, options.every_ms) {}
+
+void uploader::stop() {
+  full_.reset();
+  retention_.stop();
+  surveyed_in_ = {};
+  span_.reset();
+  goes_on_.reset();
+  needed_after_.reset();
+  log_problem_.clear();
+  full_problem_.clear();
+}
+
+upload_report uploader::report() const {
+  upload_report now{.needed_after = needed_after_,
+                    .problem = log_problem_.empty() ? full_problem_ : log_problem_};
+  if (span_) {
+    now.newest = span_->to;
+    now.full_unix_ms = span_->from.unix_ms;
+  }
+  // The absolute value: a backup that a wrong clock has dated ahead must not put off the next.
+  const bool is_due = !goes_on_ || std::abs(unix_ms_ - span_->from.unix_ms) >= options_.every_ms ||
+                      retention_.is_damaged(span_->from);
+  now.wants_snapshot = is_due && surveyed_in_ && !full_ && log_problem_.empty();
+  return now;
+}
+
+void uploader::carry_out(const upload_order& order) {
+  unix_ms_ = order.unix_ms;
+  if (order.disk_full && full_) full_failed({errc::disk_full, "this node's disk is full"});
+  const auto done = upload(order);
+  log_problem_ = done ? std::string{} : done.error().detail;
+  if (!done) {
+    surveyed_in_ = {}; // the object may have arrived
+    return;
+  }
+  // After the log, or the next leader would go on from this full backup and leave a gap before it.
+  if (order.snapshot && !full_)
+    if (auto begun = begin_full(order); !begun) full_failed(begun.error());
+  needed_after_ = goes_on_ ? span_->to.last : full_ ? full_->end.object.last : order.last;
+}
+
+result<void> uploader::upload(const upload_order& order) {
+  if (auto checked = check_target(order); !checked) return checked;
+  if (!goes_on_) return {};
+  auto done = upload_log(order);
+  if (done || done.error().code != errc::compacted) return done;
+  goes_on_.reset();
+  events_.warnings.push_back("this node's log no longer has the entries after " +
+                             std::to_string(span_->to.last.value) +
+                             ", so the archive has a gap there; a full backup follows");
+  return {};
+}
+
+result<void> uploader::check_target(const upload_order& order) {
+  if (surveyed_in_ != order.term ||
+      std::abs(order.unix_ms - surveyed_ms_) >= std::min(survey_every_ms, options_.every_ms))
+    return survey(order);
+  if (!span_) return {};
+  // Logs without their full backup restore nothing, and uploads to an emptied target would not fail.
+  const auto found = to_.store->read(span_->from.name(), 0, 1);
+  if (found) return {};
+  if (found.error().code != errc::not_found) return found.error();
+  events_.warnings.push_back("the newest full backup has disappeared from the target: " + span_->from.name());
+  return survey(order);
+}
+
+result<void> uploader::survey(const upload_order& order) {
+  auto full_backups = list_full_backups(*to_.store, order.cluster);
+  if (!full_backups) return full_backups.error();
+  const bool had_gap = surveyed_in_ == order.term && span_ && !goes_on_;
+  if (full_backups->empty()) {
+    span_.reset();
+    goes_on_.reset();
+  } else {
+    auto objects = list_logs(*to_.store, order.cluster, full_backups->back().last);
+    if (!objects) return objects.error();
+    objects->push_back(full_backups->back());
+    span_ = spans_of(*std::move(objects)).front();
+    goes_on_.reset();
+    if (auto found = had_gap ? result<void>{} : continue_at(span_->to, order); !found) {
+      if (found.error().code == errc::foreign) span_.reset();
+      return found;
+    }
+  }
+  surveyed_in_ = order.term;
+  surveyed_ms_ = order.unix_ms;
+  retention_.plan(*std::move(full_backups), order.unix_ms);
+  return {};
+}
+
+/// Sets goes_on_, unless what follows could not be restored together with `newest`.
+result<void> uploader::continue_at(const archived& newest, const upload_order& order) {
+  // Or this node has just lost its leadership; then it gets no further order.
+  if (newest.last > order.last) return another_history(newest);
+  const auto reader = object_reader::open(*to_.store, newest);
+  if (!reader && reader.error().code != errc::corrupt && reader.error().code != errc::foreign)
+    return reader.error();
+  if (!reader) {
+    events_.warnings.push_back(reader.error().detail + "; a full backup follows");
+    return {};
+  }
+  const auto own = own_stamp(newest.last);
+  if (!own) return own.error();
+  if (*own && **own != reader->header().last) return another_history(newest);
+  if (reader->header().key_id == (to_.key ? to_.key->id() : std::string{}))
+    goes_on_ = reader->header().last;
+  else
+    events_.warnings.emplace_back("the key differs from that of the archive; a full backup follows");
+  return {};
+}
+
+/// Nothing if the log no longer has the entry.
+result<std::optional<entry_stamp>> uploader::own_stamp(index_t index) {
+  const auto entries = log_->read(index, index, 0);
+  if (entries) return std::optional{entry_stamp::of(entries->front())};
+  if (entries.error().code == errc::compacted) return std::optional<entry_stamp>{};
+  return entries.error();
+}
+
+result<void> uploader::upload_log(const upload_order& order) {
+  const auto former = span_->to;
+  archived next{order.cluster, former.last + 1, order.last, order.revision, order.unix_ms};
+  if (!ends_before(former, next)) return {};
+  while (deliberately(bug::archive_from_own_term) && next.first < next.last && !order.times.of(next.first))
+    next.first = next.first + 1;
+  const auto last = next.is_empty() ? goes_on_ : own_stamp(next.last);
+  if (!last) return last.error();
+  if (!*last) return error{errc::compacted, {}};
+  auto writer = object_writer::begin(to_, next, *goes_on_, **last);
+  if (!writer) return writer.error();
+  if (auto added = append_entries(*writer, next.first, order); !added) return added;
+  if (auto finished = writer->finish(); !finished) return finished;
+  span_->to = next;
+  goes_on_ = *last;
+  // It only said that nothing had happened until its time, and its successor says so too.
+  if (auto removed = former.is_empty() ? to_.store->remove(former.name()) : result<void>{}; !removed)
+    events_.warnings.push_back("an outdated object was not removed: " + removed.error().detail);
+  return {};
+}
+
+result<void> uploader::append_entries(object_writer& to, index_t first, const upload_order& order) {
+  while (first <= order.last) {
+    auto entries = log_->read(first, order.last, entries_record_bytes);
+    if (!entries) return entries.error();
+    first = entries->back().index + 1;
+    std::vector<timed_entry> timed;
+    timed.reserve(entries->size());
+    for (auto& e : *entries) {
+      const auto seen = order.times.of(e.index);
+      const auto unix_ms =
+          seen.value_or(std::min(e.leader_time_ms + order.log_time_offset_ms, order.unix_ms));
+      timed.push_back({std::move(e), unix_ms, !seen});
+    }
+    if (auto added = to.append(encode_entries(timed)); !added) return added;
+  }
+  return {};
+}
+
+result<void> uploader::begin_full(const upload_order& order) {
+  const auto& snapshot = *order.snapshot;
+  const auto path = snapshot_directory_ + "/" + storage::snapshot_name(snapshot.index, snapshot.term);
+  auto from = storage::snapshot_reader::open(files_, path);
+  if (!from) return from.error();
+  const auto chunk = from->next();
+  if (!chunk) return chunk.error();
+  const auto state = state_record_in(chunk->value_or(""), path);
+  if (!state) return state.error();
+  // Killed leaders leave them, and a bucket charges for them.
+  if (auto removed = to_.store->remove_unfinished(order.cluster.to_string() + "/"); !removed)
+    events_.warnings.push_back("unfinished uploads were not removed: " + removed.error().detail);
+  const archive_end end{
+      {order.cluster, {}, snapshot.index, state->revision, snapshot.unix_ms, from->info().bytes},
+      {snapshot.term, state->leader_time_ms}};
+  auto writer = object_writer::begin(to_, end.object, {}, end.stamp);
+  if (!writer) return writer.error();
+  if (auto added = writer->append(encode(from->info().meta)); !added) return added;
+  if (auto added = writer->append(**chunk); !added) return added;
+  full_.emplace(full_upload{std::move(*from), std::move(*writer), end});
+  return {};
+}
+
+void uploader::step() {
+  if (full_) {
+    if (auto done = continue_full(); !done) full_failed(done.error());
+  } else if (retention_.has_work()) {
+    if (auto done = retention_.step(); !done)
+      events_.warnings.push_back("old backups were not removed: " + done.error().detail);
+  }
+}
+
+result<void> uploader::continue_full() {
+  const auto chunk = full_->from.next();
+  if (!chunk) return chunk.error();
+  if (*chunk) return full_->to.append(**chunk);
+  if (auto finished = full_->to.finish(); !finished) return finished;
+  auto end = full_->end;
+  end.object.bytes = full_->to.bytes();
+  full_.reset();
+  full_problem_.clear();
+  events_.full_backups.push_back(end.object);
+  if (!goes_on_ || ends_before(span_->to, end.object)) {
+    span_ = span{end.object, end.object};
+    goes_on_ = end.stamp;
+  }
+  span_->from = end.object;
+  surveyed_ms_ = 0; // retention may have work now
+  return {};
+}
+
+void uploader::full_failed(const error& why) {
+  full_.reset();
+  full_problem_ = "the full backup failed: " + why.detail;
+}
+
+} // namespace troupe::backup

@@ -1,0 +1,238 @@
+"""The continuous backup of real clusters, with a directory as its target. tests/backup does the same with S3."""
+
+import datetime
+import json
+import re
+import secrets
+import subprocess
+
+import pytest
+from support.cli import INVALID, NO, Cli, peers
+from support.cluster import program
+from support.deadline import wait_until
+
+
+def backup_of(cluster):
+    return cluster.leader().status()["backup"]
+
+
+def wait_archived(cluster):
+    """Until everything up to now can be restored."""
+    since = now()
+    wait_until(lambda: (backup_of(cluster)["restorable_time"] or "") > since, 30, lambda: backup_of(cluster))
+
+
+def now():
+    return datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+
+
+def a_moment_between_writes():
+    before = now()
+    moment = wait_until(lambda: (time := now()) > before and time, 5, "the next millisecond")
+    wait_until(lambda: now() > moment, 5, "the next millisecond")
+    return moment
+
+
+@pytest.fixture
+def target(tmp_path):
+    return tmp_path / "the target"
+
+
+@pytest.fixture
+def start(make_cluster, target):
+    def started(size=3, storage=None, **backup):
+        settings = {"backup": {"target": str(target), "log_every": "100ms", **backup}, "storage": storage or {}}
+        cluster = make_cluster(size=size, settings=settings).start()
+        wait_archived(cluster)
+        return cluster, Cli(peers(cluster))
+
+    return started
+
+
+def contents(cli):
+    return {item["key"]: item["value"] for item in map(json.loads, cli.ok("scan", "--json").splitlines())}
+
+
+def spans(cli, target):
+    return json.loads(cli.ok("--output", "json", "backups", "list", str(target)))["clusters"][0]["spans"]
+
+
+def restore_as_new(make_cluster, *arguments):
+    cluster = make_cluster(size=1)
+    node = cluster.nodes[0]
+    cli = Cli(peers(cluster))
+    said = cli.ok("restore", *arguments, "--new-dir", str(node.data_dir), "--node", "n1", "--peer", peers(cluster)[0],
+                  "--http", node.address, "--ignore-running").decode()
+    return cluster.start(), cli, said
+
+
+def test_a_deletion_is_undone_and_nothing_newer_is_overwritten(start, target):
+    cluster, cli = start()
+    cli.ok("collection", "put", "shop", "--prefix", "shop/")
+    for key in ("shop/a", "shop/b", "other"):
+        cli.ok("put", key, "old")
+    moment = a_moment_between_writes()
+    cli.ok("del", "--prefix", "shop/")
+    cli.ok("collection", "remove", "shop")
+    cli.ok("del", "other")
+    cli.ok("put", "shop/b", "new")
+    cluster.leader().kill()
+    wait_archived(cluster)
+
+    said = cli.ok("restore", "--from", str(target), "--to-time", moment, "--prefix", "shop/", "--missing-only").decode()
+    assert re.fullmatch(r"restored revision 3 \(\S+Z\)\n1 keys exist and were left as they are\n1 items written\n", said)
+    assert contents(cli) == {"shop/a": "old", "shop/b": "new"}
+    assert b"shop" in cli.ok("collection", "list")
+    assert len(spans(cli, target)) == 1
+    assert re.search(r"^backup +restorable up to \S+Z, revision \d+, from .*the target$",
+                     cli("status")[1].decode(), re.MULTILINE)
+
+
+def test_a_new_cluster_continues_above_all_revisions_of_the_target(start, make_cluster, target):
+    cluster, cli = start(size=1)
+    cli.ok("put", "a", "1")
+    cli.ok("put", "a", "2")
+    wait_archived(cluster)
+    old_id = cluster.leader().status()["cluster_id"]
+    second, second_cli, said = restore_as_new(make_cluster, "--from", str(target), "--to-revision", "1")
+    assert said.startswith("restored revision 1 (") and contents(second_cli) == {"a": "1"}
+    assert re.search(r"audit: \S+ version=\S+ by=\S+ restored from=.* revision=1 ", second.nodes[0].process.log())
+
+    second.nodes[0].kill()
+    with second.config_path.open("a") as config:
+        config.write(f'[backup]\ntarget = "{target}"\nlog_every = "100ms"\n')
+    second.start()
+    second_cli.ok("put", "a", "3")
+    wait_archived(second)
+    assert "--cluster" in cli.refused("restore", "--from", str(target), "--replace", code=INVALID)
+    third, third_cli, _ = restore_as_new(make_cluster, "--from", str(target), "--cluster", old_id[:8])
+    assert contents(third_cli) == {"a": "2"}
+    assert third.leader().status()["revision"] > second.leader().status()["revision"]
+
+
+def test_an_encrypted_archive_needs_its_key_and_shows_a_changed_byte(start, target, tmp_path):
+    key, other = tmp_path / "backup.key", tmp_path / "other.key"
+    for file in key, other:
+        file.write_text(secrets.token_hex(32) + "\n")
+    cluster, cli = start(size=1, key_file=str(key))
+    cli.ok("put", "secret", "plain text")
+    wait_archived(cluster)
+    cluster.nodes[0].kill()
+    assert not any(b"plain text" in file.read_bytes() for file in target.rglob("*Z"))
+    assert b"intact: revision 1 " in cli.ok("backups", "verify", str(target), "--key-file", str(key))
+    assert "give its key with --key-file" in cli.refused("restore", "--from", str(target), code=INVALID)
+    assert "another key" in cli.refused("restore", "--from", str(target), "--key-file", str(other), code=INVALID)
+
+    full = next(target.glob("*/full/*Z"))
+    damaged = bytearray(full.read_bytes())
+    damaged[-40] ^= 1
+    full.write_bytes(damaged)
+    code, out, _ = cli("backups", "verify", str(target), "--key-file", str(key))
+    assert code == NO and f"{full.name} is damaged".encode() in out
+
+
+def point(link, to):
+    link.with_name("next").symlink_to(to)
+    link.with_name("next").replace(link)
+
+
+@pytest.mark.parametrize("backlog, expected_spans", [("1GiB", 1), ("0", 2)])
+def test_an_outage_holds_up_no_write_and_keeps_a_bounded_log(start, target, backlog, expected_spans):
+    storage = {"segment_bytes": "16KiB", "snapshot_log_bytes": "64KiB", "snapshot_keep_entries": 0}
+    mounted = target.with_name("mounted")
+    mounted.mkdir()
+    point(target, mounted)
+    cluster, cli = start(storage=storage, backlog_bytes=backlog)
+    point(target, "/dev/null")
+    wait_until(lambda: all(node.metrics()["troupe_backup_failing"] for node in cluster.nodes), 20, "all nodes know")
+    assert "FAILING: " in cli("status")[1].decode()
+    former = cluster.leader()
+    former.kill()
+    former.start().wait_ready()
+    cluster.write("key", "written during the outage")
+    # These fill the log, but not the snapshots, by whose size the log is bounded too.
+    for _ in range(300):
+        assert former.request("PUT", "/v1/kv/key", "x" * 1000, {"If-None-Match": "*"}).status == 412
+    cluster.wait_settled()
+    for node in cluster.nodes:
+        assert node.request("POST", "/v1/snapshot").status == 200
+    wait_until(lambda: all((node.status()["log_bytes"] > 300_000) == (expected_spans == 1) for node in cluster.nodes),
+               20, "the size of the logs")
+
+    point(target, mounted)
+    wait_archived(cluster)
+    assert len(spans(cli, target)) == expected_spans and backup_of(cluster)["problem"] is None
+    assert b"intact" in cli.ok("backups", "verify", str(target))
+
+
+def test_old_backups_are_removed(start, target):
+    cluster, cli = start(size=1, every="1s", keep="2s")
+    first = spans(cli, target)[0]["from_time"]
+    wait_until(lambda: cli.ok("put", "a", "b") and spans(cli, target)[0]["from_time"] > first, 30, "retention")
+    assert len(spans(cli, target)) == 1 and spans(cli, target)[0]["full_backups"] >= 3
+    cli.ok("restore", "--from", str(target), "--to-time", "2s ago", "--replace")
+    assert "audit: by=(member) uploaded the full backup" in cluster.nodes[0].process.log()
+
+
+def test_a_leader_without_a_backup_is_reported(make_cluster, target):
+    cluster = make_cluster(size=2)
+    plain = cluster.config_path.read_text()
+    cluster.nodes[1].config_path = cluster.folder / "with backup.toml"
+    cluster.nodes[1].config_path.write_text(plain + f'[backup]\ntarget = "{target}"\n')
+    cluster.start()
+    Cli(peers(cluster)).ok("transfer", "n1")
+    wait_until(lambda: all("n1 has no [backup]" in (node.status().get("backup", {}).get("problem") or "")
+                           for node in cluster.nodes), 30, "both nodes say so")
+
+
+def test_a_file_is_verified_without_a_cluster(make_cluster, tmp_path):
+    cluster = make_cluster(size=1).start()
+    cli = Cli(peers(cluster))
+    cli.ok("put", "a", "b")
+    file = tmp_path / "monday.snap"
+    cli.ok("backup", str(file))
+    cluster.nodes[0].kill()
+    assert b"intact: revision 1 has 1 key," in cli.ok("backups", "verify", str(file))
+    assert "damaged" in cli.refused("backups", "verify", "-", stdin=file.read_bytes()[:-1], code=NO)
+    assert "the options are for targets" in cli.refused("backups", "verify", str(file), "--cluster", "a", code=INVALID)
+
+
+@pytest.mark.parametrize("arguments, message", [
+    (["restore"], "FILE is required, or --from"),
+    (["restore", "x.snap", "--to-revision", "3"], "--from"),
+    (["restore", "--from", "nowhere"], "nowhere holds no backups"),
+    (["restore", "--from", "t", "--to-time", "noon"], "write a time such as"),
+    (["restore", "--from", "t", "--to-time", "2026-01-01 12:00"], "has no zone"),
+    (["restore", "--from", "t", "--to-time", "2026-01-01"], "has no zone"),
+    (["restore", "--from", "t", "--replace", "--missing-only"], "--missing-only"),
+    (["backups", "list", "t", "--s3-region", "eu"], "--s3-region needs a target that begins with s3://"),
+    (["backups", "list", "gs://bucket"], "neither a directory nor"),
+])
+def test_wrong_arguments_are_named(arguments, message):
+    cli = Cli(["127.0.0.1:1"])
+    cli.environment["TZ"] = "CET-1"
+    assert message in cli.refused(*arguments, code=INVALID)
+
+
+def check_config(tmp_path, backup, **environment):
+    file = tmp_path / "node.toml"
+    file.write_text("[backup]\n" + backup)
+    done = subprocess.run([program("trouped"), "--config", file, "--check-config"], capture_output=True, text=True,
+                          env=environment, cwd=tmp_path)
+    return done.returncode, done.stdout + done.stderr
+
+
+def test_the_configuration_is_checked_and_shows_no_credential(tmp_path):
+    s3 = 'target = "s3://bucket/troupe"\n'
+    code, said = check_config(tmp_path, s3, AWS_ACCESS_KEY_ID="KEYID", AWS_SECRET_ACCESS_KEY="SECRET")
+    assert code == 0 and s3 in said and 'keep = "7d"' in said and "KEYID" not in said and "SECRET" not in said
+    for backup, message in [
+        (s3, "no credentials"),
+        ('keep = "1d"', "needs a target"),
+        ('target = "t"\ns3_region = "eu"', "needs a target that begins with s3://"),
+        ('target = "t"\nkey_file = "missing"', "the key file missing: No such file"),
+        ('target = "s3://id:SEC/RET@bucket"', "must not contain '@'"),
+        (s3 + 's3_endpoint = "http://id:SECRET@127.0.0.1"', "must not contain '@'"),
+    ]:
+        code, said = check_config(tmp_path, backup)
+        assert code == 2 and message in said and "SEC" not in said.replace("AWS_SECRET", ""), backup

@@ -16,7 +16,8 @@ public:
     for (const auto& one : archive_.objects)
       if (auto done = one.is_full() ? go_on_from(one) : result<void>{}; !done) return done.error();
     if (const auto reached = advance({}); !reached) return reached.error();
-    if (run_ && found_.problems.empty() && run_->state().applied() < archive_.objects.back().last)
+    if (run_ && found_.problems.empty() && !first_refused_ &&
+        run_->state().applied() < archive_.objects.back().last)
       found_.problems.push_back("the log entries after " + std::to_string(run_->state().applied().value) +
                                 " are missing, so the later ones cannot be restored");
     if (run_) found_.newest = restored_moment{std::move(run_->state()), run_->unix_ms(), {}};
@@ -24,6 +25,9 @@ public:
     for (const auto& one : archive_.objects)
       if (auto done = checked_.contains(one.name()) ? result<void>{} : note(read_through(one)); !done)
         return done.error();
+    if (!found_.newest && first_refused_) return *first_refused_;
+    if (first_refused_)
+      found_.problems.push_back("not all objects can be read with this key: " + first_refused_->detail);
     if (!found_.newest && found_.problems.empty()) found_.problems.emplace_back("there is no full backup");
     return std::move(found_);
   }
@@ -35,7 +39,8 @@ private:
     if (outcome) return {};
     const auto& [code, detail] = outcome.error();
     if (code == errc::unavailable || code == errc::io_error) return outcome;
-    if (code != errc::not_found && std::ranges::count(found_.problems, detail) == 0)
+    if (code == errc::inaccessible && !first_refused_) first_refused_ = outcome.error();
+    if (code != errc::not_found && code != errc::inaccessible && noted_.insert(detail).second)
       found_.problems.push_back(detail);
     return {};
   }
@@ -83,6 +88,8 @@ private:
   std::optional<replay> run_;
   std::set<std::string> checked_;
   checked_archive found_;
+  std::set<std::string> noted_;
+  std::optional<error> first_refused_; ///< a wrong key would be a problem of every object
 };
 
 } // namespace

@@ -13,7 +13,8 @@ struct checked_archive {
   std::vector<std::string> problems;
 };
 
-/// Needs the memory of one state. An error means that the target failed, not that the archive is damaged.
+/// Needs the memory of one state. An error means that the target has failed or that the key opens no full
+/// backup, not that the archive is damaged.
 result<checked_archive> check_archive(const cluster_archive& archive);
 
 } // namespace troupe::backup

@@ -71,7 +71,16 @@ std::string encode_entries(const std::vector<timed_entry>& entries) {
 }
 
 result<std::vector<timed_entry>> decode_entries(std::string_view record, const std::string& object) {
-  return decode<std::vector<timed_entry>>(record, object);
+  auto entries = decode<std::vector<timed_entry>>(record, object);
+  // Sums of these must not overflow.
+  const auto is_wrong = [](const timed_entry& one) {
+    constexpr std::int64_t ms_max = std::int64_t{1} << 60;
+    return std::min(one.unix_ms, one.what.leader_time_ms) < -ms_max ||
+           std::max(one.unix_ms, one.what.leader_time_ms) > ms_max;
+  };
+  if (entries && std::ranges::any_of(*entries, is_wrong))
+    return error{errc::corrupt, object + ": the time of an entry is out of range"};
+  return entries;
 }
 
 result<object_writer> object_writer::begin(const archive_access& to, const archived& what, entry_stamp before,

@@ -25,9 +25,10 @@ result<storage::state_record> state_record_in(std::string_view first_chunk, cons
 }
 
 error another_history(const archived& newest) {
-  return {errc::foreign, "the target holds another history of this cluster, up to entry " +
-                             std::to_string(newest.last.value) +
-                             ". A copy of a data directory was started; give it a target of its own"};
+  return {errc::foreign,
+          "the target holds another history of this cluster, up to entry " +
+              std::to_string(newest.last.value) +
+              ". If this lasts, a copy of a data directory was started; give it a target of its own"};
 }
 
 } // namespace
@@ -50,8 +51,7 @@ void uploader::stop() {
 }
 
 upload_report uploader::report() const {
-  upload_report now{.needed_after = needed_after_,
-                    .problem = log_problem_.empty() ? full_problem_ : log_problem_};
+  upload_report now{.needed_after = needed_after_};
   if (span_) {
     now.newest = span_->to;
     now.full_unix_ms = span_->from.unix_ms;
@@ -60,6 +60,8 @@ upload_report uploader::report() const {
   const bool is_due = !goes_on_ || std::abs(unix_ms_ - span_->from.unix_ms) >= options_.every_ms ||
                       retention_.is_damaged(span_->from);
   now.wants_snapshot = is_due && surveyed_in_ && !full_ && log_problem_.empty();
+  // A full backup may have arrived although its upload has failed.
+  now.problem = log_problem_.empty() && is_due ? full_problem_ : log_problem_;
   return now;
 }
 
@@ -248,6 +250,7 @@ result<void> uploader::continue_full() {
 
 void uploader::full_failed(const error& why) {
   full_.reset();
+  surveyed_ms_ = 0;
   full_problem_ = "the full backup failed: " + why.detail;
 }
 

@@ -115,15 +115,15 @@ inline constexpr auto text_keys = std::to_array<text_key>({
      "Encrypt with the key in this file, which has at least 32 random bytes or characters: `openssl rand "
      "-hex "
      "32`. Every node needs the same one."},
-    {"backup", "s3_endpoint", "`AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL`, or that of AWS",
+    {"backup", "s3_endpoint", "the variable `AWS_ENDPOINT_URL_S3` or `AWS_ENDPOINT_URL`, or that of AWS",
      "The address of the service, such as `\"https://s3.example.com:9000\"`."},
-    {"backup", "s3_region", "`AWS_REGION`, `AWS_DEFAULT_REGION`, or `\"us-east-1\"`",
+    {"backup", "s3_region", "the variable `AWS_REGION` or `AWS_DEFAULT_REGION`, or `\"us-east-1\"`",
      "The region of the bucket."},
-    {"backup", "s3_addressing", "`\"path\"` with an endpoint or a dot in the bucket's name, else `\"host\"`",
+    {"backup", "s3_addressing", "as a rule `\"path\"` with an endpoint, and `\"host\"` without",
      "Whether the name of the bucket is a part of the `\"path\"` or of the `\"host\"` of a request."},
     {"backup", "s3_credentials_file", "the `AWS_*` variables",
      "A file in the format of `~/.aws/credentials`. It is read again when it changes."},
-    {"backup", "s3_ca_file", "`AWS_CA_BUNDLE`, or the system's CAs",
+    {"backup", "s3_ca_file", "the variable `AWS_CA_BUNDLE`, or the system's CAs",
      "A PEM file with the only CAs to trust for the endpoint."},
 
     {"log", "level", "`\"info\"`",

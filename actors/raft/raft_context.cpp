@@ -31,11 +31,6 @@ bool raft_context::send_if_known(const connected_peer& to, peer_message message,
   return true;
 }
 
-void raft_context::deny(const answer_sink_actor& sink, std::uint64_t id, caller_id caller, refusal why) {
-  denials.add(facts.access, caller, why);
-  answers.refuse(sink, id, std::move(why));
-}
-
 std::optional<index_t> raft_context::propose(const command& c) {
   if (log.disk_full && !log.room) return std::nullopt;
   std::vector<raft::proposal> batch;

@@ -7,8 +7,8 @@
 #include "actors/messages/peer_identity_messages.hpp"
 #include "actors/raft/members/connected_peers.hpp"
 #include "actors/raft/raft_actor.hpp"
-#include "actors/raft/requests/refusal_audit.hpp"
 #include "actors/raft/resources/memory_guard.hpp"
+#include "actors/refusal_audit.hpp"
 #include "base/deadline.hpp"
 #include "command/command.hpp"
 #include "raft/fsm.hpp"
@@ -70,8 +70,6 @@ struct raft_context {
   /// For a message that changes no replicated state, and so need not wait until its level is in force. False:
   /// one of the two nodes does not know that level.
   bool send_if_known(const connected_peer& to, peer_message message, feature_level needed);
-  /// Refuses a request, with an audit line if its caller lacks a token or a permission.
-  void deny(const answer_sink_actor& sink, std::uint64_t id, caller_id caller, refusal why);
   /// Proposes a command of the leader itself, such as a compaction. Returns the index of its entry. None: the
   /// proposal was refused, and the caller tries again later.
   std::optional<index_t> propose(const command& c);

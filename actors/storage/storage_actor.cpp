@@ -19,10 +19,14 @@ std::optional<revision_t> revision_asked(const query& q) {
   return std::visit([](auto& what) { return what.at; }, q);
 }
 
+void deny(storage_state& s, const routed_query& q, refusal why) {
+  s.denials.add(s.machine->access(), q.caller, why);
+  s.answers.refuse(q.sink, q.id, std::move(why));
+}
+
 void answer_transaction(storage_state& s, const routed_query& q) {
   const auto& access = s.machine->access();
-  if (auto why = authorize(access, q.caller, *q.read_only))
-    return s.answers.refuse(q.sink, q.id, *std::move(why));
+  if (auto why = authorize(access, q.caller, *q.read_only)) return deny(s, q, *std::move(why));
   s.answers.add(q.sink, answer{q.id, s.machine->read(*q.read_only, *access.rights_of(q.caller))});
 }
 
@@ -43,8 +47,7 @@ void answer_read(storage_pointer self, routed_query q, std::optional<std::uint64
   if (q.read_only) return answer_transaction(self->state, q);
   auto& s = self->state;
   const auto& access = s.machine->access();
-  if (auto why = authorize(access, q.caller, q.request))
-    return s.answers.refuse(q.sink, q.id, *std::move(why));
+  if (auto why = authorize(access, q.caller, q.request)) return deny(s, q, *std::move(why));
   if (auto count = counted ? std::nullopt : s.machine->begin_count(q.request)) {
     s.counts.add(std::move(q), *std::move(count));
     return go_on_counting(self);
@@ -60,8 +63,7 @@ void answer_read(storage_pointer self, routed_query q, std::optional<std::uint64
     result.compacted_writes = s.machine->compacted_writes(range->start, range->end);
   if (auto* of = std::get_if<lease_keys_query>(&q.request);
       of && !may_read_lease(*s.machine, rights, of->lease))
-    return s.answers.refuse(q.sink, q.id,
-                            {refusal_kind::forbidden, 0, "the user may not read all keys of the lease"});
+    return deny(s, q, {refusal_kind::forbidden, 0, "the user may not read all keys of the lease"});
   if (result.code == query_outcome::future && q.wait_for_revision) {
     auto revision = *revision_asked(q.request);
     s.waiting.until_revision(revision, std::move(q));
@@ -317,6 +319,7 @@ void on_tick(storage_pointer self, const tick& t) {
   });
   s.events.time_passed(t.steady_ms, *s.machine);
   s.pages.forget_abandoned();
+  s.denials.time_passed(t.steady_ms);
   s.machine->compact_some(s.options.compaction_work);
 }
 

@@ -6,6 +6,7 @@
 #include "actors/answer_collector.hpp"
 #include "actors/messages/storage_messages.hpp"
 #include "actors/messages/supervisor_messages.hpp"
+#include "actors/refusal_audit.hpp"
 #include "actors/storage/event_reader.hpp"
 #include "actors/storage/paged_reads.hpp"
 #include "actors/storage/pending_counts.hpp"
@@ -60,6 +61,7 @@ struct storage_state {
   bool hash_step_sent = false;
   caf::strong_actor_ptr raft; ///< that has ordered a hash
   answer_collector answers;
+  refusal_audit denials;
   std::map<std::uint64_t, held_read_view> read_views; ///< at most storage::read_views_max
   std::int64_t log_time_ms = 0;                       ///< as raft last said
   event_reader events;                                ///< requests of the watch hub

@@ -4,7 +4,6 @@
 #include "base/assert.hpp"
 #include "storage/state/state_machine.hpp"
 
-#define XXH_INLINE_ALL
 #include <xxhash.h>
 
 #include <utility>
@@ -16,15 +15,18 @@ namespace {
 /// Independent of how the bytes are divided into calls.
 class running_hash {
 public:
-  running_hash() { XXH3_128bits_reset(&state_); }
-  void add(std::string_view bytes) { XXH3_128bits_update(&state_, bytes.data(), bytes.size()); }
+  running_hash() {
+    const auto begun = XXH3_128bits_reset(state_.get());
+    TROUPE_ASSERT(begun == XXH_OK, "there is memory for a hash");
+  }
+  void add(std::string_view bytes) { XXH3_128bits_update(state_.get(), bytes.data(), bytes.size()); }
   std::string text() const {
-    const auto hash = XXH3_128bits_digest(&state_);
+    const auto hash = XXH3_128bits_digest(state_.get());
     return hex128(hash.high64, hash.low64);
   }
 
 private:
-  XXH3_state_t state_{};
+  std::unique_ptr<XXH3_state_t, decltype(&XXH3_freeState)> state_{XXH3_createState(), &XXH3_freeState};
 };
 
 } // namespace

@@ -91,7 +91,10 @@ TEST(describe, what_it_prints_of_search_can_be_read_back) {
 
 TEST(describe, prints_every_number_once) {
   const auto with = [](const std::string& provider) {
-    return describe(node_of("[embedding]\nprovider = " + provider + "\n" + three_nodes).load().value());
+    return describe(
+        node_of("[backup]\ntarget = 't'\n[embedding]\nprovider = " + provider + "\n" + three_nodes)
+            .load()
+            .value());
   };
   const auto http = with("\"http\"\nurl = \"http://h/v1/embeddings\"\nname = \"m\"\ndimension = 3");
   const auto builtin = with("\"builtin\"\nmodel_file = \"model\"");

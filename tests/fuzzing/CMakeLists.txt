@@ -11,12 +11,13 @@ if(TROUPE_PURE_ONLY)
   set(fuzz_libraries ${pure_libraries})
 else()
   set(fuzz_targets ${pure_targets} client_port embedder_answer http_answer http_request http_text peer_messages
-      etcd_messages grpc_frames import_file import_workbook text_file)
+      etcd_messages grpc_frames import_file import_workbook text_file archive)
   set(fuzz_libraries ${pure_libraries} troupe::etcd_translation troupe::grpc_session
-      troupe::rest troupe::http_embedder troupe::messages troupe::files troupe::import)
+      troupe::rest troupe::http_embedder troupe::messages troupe::files troupe::import troupe::backup_target)
   list(APPEND seed_sources seeds_grpc.cpp seeds_http.cpp seeds_import.cpp seeds_peers.cpp)
 endif()
 # Listed one by one, so that a target that needs no CAF links without it.
+set(links_of_archive troupe::backup_target)
 set(links_of_client_port troupe::messages)
 set(links_of_embedder_answer troupe::http_embedder)
 set(links_of_etcd_messages troupe::etcd_translation)

@@ -26,6 +26,7 @@ std::span<const std::string_view> all_names();
 
 // Each is defined in a file of its own.
 extern const target apply;
+extern const target archive;
 extern const target client_port;
 extern const target cluster_file;
 extern const target commands;

@@ -25,6 +25,6 @@ void make_text_seeds(const seed_sink& keep);    ///< cluster_file, start_line
 void make_grpc_seeds(const seed_sink& keep);    ///< grpc_frames, etcd_messages
 void make_http_seeds(const seed_sink& keep);    ///< http_request, http_text, embedder_answer
 void make_import_seeds(const seed_sink& keep);  ///< import_file, import_workbook
-void make_peer_seeds(const seed_sink& keep);    ///< client_port, peer_messages
+void make_peer_seeds(const seed_sink& keep);    ///< archive, client_port, peer_messages
 
 } // namespace troupe::fuzzing

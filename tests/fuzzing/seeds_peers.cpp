@@ -1,3 +1,5 @@
+#include "backup/object_format.hpp"
+#include "command/codec.hpp"
 #include "messages/peer_protocol.hpp"
 #include "messages/slices.hpp"
 #include "tests/fuzzing/pieces.hpp"
@@ -56,6 +58,25 @@ void make_peer_seeds(const seed_sink& keep) {
        lease_times_answer{incarnation_t{38}, 39, index_t{40}, {{{lease_id{7}, 500}}, false}}},
       9);
   keep("peer_messages", "lease-times", times);
+  const comparison_id first{term_t{2}, 1};
+  keep("peer_messages", "replicas",
+       encode_peer_messages(
+           {backup_progress{{"/backups", revision_t{3}, 4, 5, "full"}, index_t{6}}, forward_verify{},
+            hash_order{first, index_t{7}}, hash_answer{first, index_t{7}, 1, "ab", {}},
+            comparison_done{first,
+                            {index_t{7}, revision_t{3}, 8, {{node_id{"n1"}, replica_state::differs, "ab"}}}},
+            replica_report{replica_state::quarantined, 8}},
+           levels::replica_checks));
+  const auto put = encode_command({{}, {}, transaction{{}, {put_operation{"a", blob{"b"}}}, {}}});
+  keep("archive", "entries",
+       "e" + backup::encode_entries(
+                 {{{term_t{1}, index_t{2}, entry_kind::command, 10, {}, put}, 1'400, false},
+                  {{term_t{1}, index_t{3}, entry_kind::command, 20, {}, put}, 1'900, true}}));
+  keep("archive", "object", std::string{"otroupeAR\1\0\0\0\0\0\0\0", 17});
+  keep("archive", "name",
+       "n" + backup::archived{{1, 2}, index_t{2}, index_t{3}, revision_t{2}, 2'000}.name());
+  keep("archive", "listing",
+       "x<ListBucketResult><Contents><Key>a</Key><Size>1</Size></Contents></ListBucketResult>");
   std::string slices = "\xff";
   append_stretch(slices, encode_slice(times, 0, 10));
   append_stretch(slices, encode_slice(times, 10, times.size() - 10));

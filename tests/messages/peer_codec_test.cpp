@@ -72,6 +72,25 @@ bool operator==(const lease_times_request& a, const lease_times_request& b) {
 bool operator==(const lease_times_answer& a, const lease_times_answer& b) {
   return a.process == b.process && a.number == b.number && a.index == b.index && a.times == b.times;
 }
+bool operator==(const backup_progress& a, const backup_progress& b) {
+  return a.status == b.status && a.needed_after == b.needed_after;
+}
+bool operator==(const forward_verify&, const forward_verify&) {
+  return true;
+}
+bool operator==(const hash_order& a, const hash_order& b) {
+  return a.of == b.of && a.index == b.index;
+}
+bool operator==(const hash_answer& a, const hash_answer& b) {
+  return a.of == b.of && a.index == b.index && a.version == b.version && a.hash == b.hash &&
+         a.why_not == b.why_not;
+}
+bool operator==(const comparison_done& a, const comparison_done& b) {
+  return a.of == b.of && a.result == b.result;
+}
+bool operator==(const replica_report& a, const replica_report& b) {
+  return a.state == b.state && a.compared_unix_ms == b.compared_unix_ms;
+}
 
 namespace {
 
@@ -118,6 +137,14 @@ std::vector<peer_message> one_of_each() {
       renewal_counted{incarnation_t{49}, 50, index_t{51}},
       lease_times_request{incarnation_t{52}, 53, {lease_id{54}}, lease_id{55}, user_id{56}},
       lease_times_answer{incarnation_t{57}, 58, index_t{59}, {{{lease_id{60}, 61}}, true}},
+      backup_progress{{"/backups", revision_t{62}, 63, 64, "it is full"}, index_t{65}},
+      forward_verify{},
+      hash_order{{term_t{66}, 67}, index_t{68}},
+      hash_answer{{term_t{69}, 70}, index_t{71}, 72, "hash", "why not"},
+      comparison_done{
+          {term_t{73}, 74},
+          {index_t{75}, revision_t{76}, 77, {{node_id{"n1"}, replica_state::differs, "hash", "why not"}}}},
+      replica_report{replica_state::quarantined, 78},
   };
 }
 

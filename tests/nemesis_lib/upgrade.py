@@ -106,6 +106,10 @@ class Upgrade(Run):
             time.sleep(self.options.pause_s)
         self.world.large_values.check_and_delete()
 
+    def compare(self):
+        """Nodes that have applied the log with two versions must hold the same state."""
+        self.say(self.cluster.command("verify").splitlines()[0])
+
     def replace_all(self, by, what):
         """One node is killed, since a version finds other files after a crash than after a clean stop."""
         leader, killed = self.cluster.leader(), self.random.choice(self.cluster.nodes)
@@ -124,12 +128,14 @@ class WhileItWorks(Upgrade):
         self.cluster.command("upgrade", "--hold")
         self.replace_all(self.this, "this version, the level is held")
         assert self.cluster.level() == before, f"the level rose to {self.cluster.level()} though it is held"
+        self.compare()
         self.replace_all(self.earlier, "the earlier version again")
         self.replace_all(self.this, "this version")
         print(self.cluster.command("upgrade", "--release"), end="")
         newest = self.cluster.wait_newest_level()
         self.say(f"feature level {before} -> {newest}")
         self.work()
+        self.compare()
         if newest > before:
             self._cannot_go_back(self.cluster.nodes[0])
 
@@ -158,6 +164,7 @@ class WithAStop(Upgrade):
         self.cluster.wait_caught_up(60)
         self.say("all nodes were stopped and run this version")
         time.sleep(self.options.pause_s)
+        self.compare()
 
 
 def judged(kind, options, network, earlier):

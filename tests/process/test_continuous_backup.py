@@ -121,6 +121,7 @@ def test_an_encrypted_archive_needs_its_key_and_shows_a_changed_byte(start, targ
     assert not any(b"plain text" in file.read_bytes() for file in target.rglob("*Z"))
     assert b"intact: revision 1 " in cli.ok("backups", "verify", str(target), "--key-file", str(key))
     assert "give its key with --key-file" in cli.refused("restore", "--from", str(target), code=INVALID)
+    assert "give its key with --key-file" in cli.refused("backups", "verify", str(target), code=INVALID)
     assert "another key" in cli.refused("restore", "--from", str(target), "--key-file", str(other), code=INVALID)
 
     full = next(target.glob("*/full/*Z"))

@@ -146,8 +146,11 @@ def test_the_audit_log_names_who_did_what(make_cluster, tmp_path):
     for _ in range(100):
         ask(node, None, "GET /v1/kv/shop/a", status=401)
     ask(node, user["token"], "GET /v1/kv/secret", status=403)
+    ask(node, user["token"], "POST /v1/txn", {"success": [{"get": {"key": "in a transaction"}}]}, 403)
+    ask(node, user["token"], "GET /v1/cluster", status=403)
 
     log = node.process.log(100_000)
+    assert "lacks the permission monitor" not in log
     for line in [
         r"by=\(member\) takes a backup at log index \d+",
         rf"entry=\d+ {by} put collection shop .*",
@@ -155,6 +158,7 @@ def test_the_audit_log_names_who_did_what(make_cluster, tmp_path):
         r'by=\(member\) restores revision 1 of ".*file\\x0[aA]with a line break" with the prefix "shop/"',
         rf'{by} was refused: the user \S+ may not write the key "secret\\x0[aA]audit:"',
         rf'{by} was refused: the user \S+ may not read the key "secret"',
+        rf'{by} was refused: the user \S+ may not read the key "in a transaction"',
     ]:
         assert re.search(f"audit: {line}$", log, re.MULTILINE), line
     assert 20 <= log.count("audit: by=(anonymous) was refused") < 100

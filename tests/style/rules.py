@@ -85,7 +85,8 @@ SUBFOLDER_MAY_INCLUDE = {
     # Actors know each other only by their messages.
     "actors/messages": (),
     "actors": ("actors/messages",),
-    **{f"actors/{name}": ("actors/messages", "actors/answer_collector.hpp", "actors/audit.hpp", "actors/steady_clock.hpp")
+    **{f"actors/{name}": ("actors/messages", "actors/answer_collector.hpp", "actors/audit.hpp",
+                          "actors/refusal_audit.hpp", "actors/steady_clock.hpp")
        for name in ("backup", "cluster", "raft", "search", "storage", "watch")},
     # The archive knows no kind of target but directories.
     "backup": (),

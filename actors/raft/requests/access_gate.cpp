@@ -59,6 +59,13 @@ std::size_t command_bytes_of(const request& r) {
   return write ? write->command.size() : 0;
 }
 
+/// Clients ask for the status by themselves, and do without it if their user may not see it.
+void deny(raft_context& ctx, const request& r, const answer_sink_actor& caller, refusal why) {
+  if (why.kind != refusal_kind::forbidden || !std::holds_alternative<status_request>(r.body))
+    ctx.denials.add(ctx.facts.access, r.from.caller, why);
+  ctx.answers.refuse(caller, r.id, std::move(why));
+}
+
 } // namespace
 
 /// By the table that this node has now.
@@ -98,7 +105,7 @@ bool access_gate::admit(request& r, const answer_sink_actor& caller) {
   if (!joins_ && is_stale_backup(ctx_, r)) {
     auto why = check(r);
     if (!why) return true;
-    ctx_.deny(caller, r.id, r.from.caller, *std::move(why));
+    deny(ctx_, r, caller, *std::move(why));
     return false;
   }
   // After a start the table may be one from before access control, which ignores the credentials.
@@ -115,7 +122,7 @@ bool access_gate::admit(request& r, const answer_sink_actor& caller) {
   // only token that does not look like one came with the entry that turned it on.
   const bool may_be_open = ctx_.options.allow_auth_disable && ctx_.has_leader();
   if (why && !may_be_open && (r.from.token ? r.from.maybe_for_proxy : r.from.certified_name.empty()))
-    ctx_.deny(caller, r.id, r.from.caller, *std::move(why));
+    deny(ctx_, r, caller, *std::move(why));
   else
     wait(std::move(r), caller, why || needs_no_permission(r));
   return false;
@@ -153,7 +160,7 @@ void access_gate::ask_read_index() {
 void access_gate::decide(waiting_request& w) {
   caught_up_ = true;
   w.what.from.unix_ms += w.due.elapsed_ms(ctx_.now_ms); // the token has aged
-  if (auto why = check(w.what)) return ctx_.deny(w.caller, w.what.id, w.what.from.caller, *std::move(why));
+  if (auto why = check(w.what)) return deny(ctx_, w.what, w.caller, *std::move(why));
   pass_(w.what, w.caller);
 }
 
@@ -195,7 +202,7 @@ std::optional<refusal> access_gate::denial_without_leader(waiting_request& w) co
 void access_gate::refuse_overdue() {
   std::erase_if(waiting_, [this](auto& w) {
     if (auto why = denial_without_leader(w)) {
-      ctx_.deny(w.caller, w.what.id, w.what.from.caller, *std::move(why));
+      deny(ctx_, w.what, w.caller, *std::move(why));
       return true;
     }
     if (!w.due.passed(ctx_.now_ms)) return false;

@@ -33,6 +33,12 @@ refusal why_denied(const storage_facts& facts, const pending_write& w) {
                                                             : "the user lacked a permission for this"};
 }
 
+void deny(raft_context& ctx, const pending_write& w) {
+  auto why = why_denied(ctx.facts, w);
+  ctx.denials.add(ctx.facts.access, decode_command(w.command.view()).value().author, why);
+  ctx.answers.refuse(w.caller, w.id, std::move(why));
+}
+
 refusal held_too_long() {
   auto why = overloaded();
   why.detail = "earlier writes and their indexing may take all free memory; the request was not applied";
@@ -210,8 +216,7 @@ void client_writes::applied(std::vector<std::pair<std::uint64_t, command_result>
     if (forgotten || copy_refused)
       ctx_.answers.refuse(w->caller, w->id, outcome_unknown());
     else if (result.code == outcome::denied)
-      ctx_.deny(w->caller, w->id, decode_command(w->command.view()).value().author,
-                why_denied(ctx_.facts, *w));
+      deny(ctx_, *w);
     else
       ctx_.answers.add(w->caller, answer{w->id, std::move(result)});
   }

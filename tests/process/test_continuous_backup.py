@@ -5,11 +5,13 @@ import json
 import re
 import secrets
 import subprocess
+import tarfile
 
 import pytest
 from support.cli import INVALID, NO, Cli, peers
 from support.cluster import program
 from support.deadline import wait_until
+from support.programs import CHECKOUT
 
 
 def backup_of(cluster):
@@ -130,6 +132,21 @@ def test_an_encrypted_archive_needs_its_key_and_shows_a_changed_byte(start, targ
     full.write_bytes(damaged)
     code, out, _ = cli("backups", "verify", str(target), "--key-file", str(key))
     assert code == NO and f"{full.name} is damaged".encode() in out
+
+
+@pytest.mark.parametrize("moment, expected", [
+    (["--to-revision", "1"], {"shop/a": "written by 0.3.0"}),
+    (["--to-time", "2026-12-29T20:36:29.500Z"], {"shop/a": "written by 0.3.0", "shop/b": "at level 11"}),
+    (["--to-revision", "3"], {"shop/a": "written by 0.3.0", "shop/b": "at level 11", "shop/c": "at level 17"}),
+    ([], {"shop/b": "at level 11", "shop/c": "at level 17"}),
+])
+def test_an_archive_of_0_4_0_is_restored_across_feature_levels(make_cluster, tmp_path, moment, expected):
+    with tarfile.open(CHECKOUT / "tests" / "data" / "archive-0.4.0.tar.xz") as packed:
+        packed.extractall(tmp_path)
+    _, cli, _ = restore_as_new(make_cluster, "--from", str(tmp_path / "archive"),
+                               "--key-file", str(tmp_path / "backup.key"), *moment)
+    assert contents(cli) == expected
+    assert b"shop" in cli.ok("collection", "list")
 
 
 def point(link, to):

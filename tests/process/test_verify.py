@@ -147,7 +147,7 @@ def test_the_audit_log_names_who_did_what(make_cluster, tmp_path):
         ask(node, None, "GET /v1/kv/shop/a", status=401)
     ask(node, user["token"], "GET /v1/kv/secret", status=403)
     ask(node, user["token"], "POST /v1/txn", {"success": [{"get": {"key": "in a transaction"}}]}, 403)
-    ask(node, user["token"], "GET /v1/cluster", status=403)
+    ask(node, new_user(cluster, read=["shop/"])["token"], "GET /v1/cluster", status=403)
 
     log = node.process.log(100_000)
     assert "lacks the permission monitor" not in log

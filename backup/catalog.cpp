@@ -117,6 +117,7 @@ std::vector<span> spans_of(std::vector<archived> objects) {
         if (ends_before(one, log)) add(log);
     } else {
       unattached.push_back(one);
+      if (!spans.empty()) spans.back().is_cut = true;
     }
   }
   return spans;

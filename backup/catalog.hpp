@@ -40,6 +40,7 @@ struct span {
   archived to; ///< the object that reaches furthest
   std::size_t full_backups = 0;
   std::uint64_t bytes = 0;
+  bool is_cut = false; ///< later log objects lack their predecessor, which no outage explains
 };
 
 /// Oldest first. `objects` are of one cluster, in any order.

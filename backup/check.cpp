@@ -3,6 +3,7 @@
 #include "storage/snapshots/state_hash.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace troupe::backup {
 
@@ -13,13 +14,16 @@ public:
   explicit archive_check(const cluster_archive& archive) : archive_(archive) {}
 
   result<checked_archive> run() {
-    for (const auto& one : archive_.objects)
-      if (auto done = one.is_full() ? go_on_from(one) : result<void>{}; !done) return done.error();
+    std::vector<archived> full_backups;
+    std::ranges::copy_if(archive_.objects, std::back_inserter(full_backups), &archived::is_full);
+    // Before the replay, because two states may not fit in memory.
+    for (std::size_t i = 1; i < full_backups.size(); ++i)
+      if (auto done = note(hash(full_backups[i])); !done) return done.error();
+    for (const auto& full : full_backups)
+      if (auto done = go_on_to(full); !done) return done.error();
     if (const auto reached = advance({}); !reached) return reached.error();
-    if (run_ && found_.problems.empty() && !first_refused_ &&
-        run_->state().applied() < archive_.objects.back().last)
-      found_.problems.push_back("the log entries after " + std::to_string(run_->state().applied().value) +
-                                " are missing, so the later ones cannot be restored");
+    for (const auto& one : spans_of(archive_.objects))
+      if (one.is_cut) found_.problems.push_back(describe_cut(one));
     if (run_) found_.newest = restored_moment{std::move(run_->state()), run_->unix_ms(), {}};
     end_run();
     for (const auto& one : archive_.objects)
@@ -68,24 +72,38 @@ private:
     run_.reset();
   }
 
-  result<void> go_on_from(const archived& full) {
+  result<void> hash(const archived& full) {
+    auto loaded = replay::from(archive_, full);
+    if (!loaded) return loaded.error();
+    checked_.insert(full.name());
+    hashes_[full.name()] = storage::hash_of_state(loaded->state());
+    return {};
+  }
+
+  /// The replay goes on past a full backup that is damaged or differs, so the later ones get no blame.
+  result<void> go_on_to(const archived& full) {
     const auto reached = advance({.index = full.last});
     if (!reached) return reached.error();
-    const auto replayed = *reached ? storage::hash_of_state(run_->state()) : std::string{};
-    // The replay so far goes on past a damaged backup, and two states may not fit in memory.
-    if (auto intact = run_ ? read_through(full) : result<void>{}; !intact) return note(intact);
+    const auto stored = hashes_.find(full.name());
+    if (run_ && stored == hashes_.end()) return {};
+    if (*reached) {
+      if (stored->second != storage::hash_of_state(run_->state()))
+        found_.problems.push_back(full.name() + " differs from the replay of the log since " + base_ +
+                                  ": a node whose data differed has written one of the two");
+      return {};
+    }
     end_run();
     auto loaded = replay::from(archive_, full);
     if (!loaded) return note(loaded.error());
     run_ = std::move(*loaded);
-    if (*reached && replayed != storage::hash_of_state(run_->state()))
-      found_.problems.push_back(full.name() +
-                                " differs from the replay of the log before it; see troupe verify");
+    base_ = full.name();
     return {};
   }
 
   const cluster_archive& archive_;
   std::optional<replay> run_;
+  std::string base_;                          ///< the full backup with which run_ began
+  std::map<std::string, std::string> hashes_; ///< of the intact full backups after the first
   std::set<std::string> checked_;
   checked_archive found_;
   std::set<std::string> noted_;
@@ -93,6 +111,11 @@ private:
 };
 
 } // namespace
+
+std::string describe_cut(const span& one) {
+  return "the log entries after " + std::to_string(one.to.last.value) +
+         " are missing, so the objects that follow them are of no use";
+}
 
 result<checked_archive> check_archive(const cluster_archive& archive) {
   return archive_check{archive}.run();

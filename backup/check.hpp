@@ -13,6 +13,9 @@ struct checked_archive {
   std::vector<std::string> problems;
 };
 
+/// Precondition: span::is_cut.
+std::string describe_cut(const span& one);
+
 /// Needs the memory of one state. An error means that the target has failed or that the key opens no full
 /// backup, not that the archive is damaged.
 result<checked_archive> check_archive(const cluster_archive& archive);

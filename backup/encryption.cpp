@@ -17,10 +17,11 @@ unsigned char* unsigned_data(std::string& text) {
   return reinterpret_cast<unsigned char*>(text.data());
 }
 
-/// An editor or a copy from a password manager may change line ends.
+/// An editor or a copy from a password manager may change line ends, and PowerShell writes UTF-16.
 std::string key_material(std::string_view content) {
   const auto is_space = [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; };
   std::string text{content.substr(content.starts_with("\xEF\xBB\xBF") ? 3 : 0)};
+  if (content.starts_with("\xFF\xFE") || content.starts_with("\xFE\xFF")) std::erase(text.erase(0, 2), '\0');
   std::erase_if(text, is_space);
   return std::ranges::all_of(text, [](char c) { return c > ' ' && c < '\x7f'; }) ? text
                                                                                  : std::string{content};

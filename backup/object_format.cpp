@@ -31,7 +31,6 @@ void serialize(Archive& ar, timed_entry& v, unsigned) {
 
 namespace {
 
-constexpr std::string_view archive_magic = "troupeAR";
 constexpr std::size_t header_bytes_max = 4'096;
 constexpr std::size_t payload_bytes_max = ZSTD_COMPRESSBOUND(record_bytes_max) + 64;
 /// The first request gets the header, and all of most log objects.
@@ -135,7 +134,7 @@ result<object_reader> object_reader::open(object_store& store, const archived& w
 result<object_reader> object_reader::open(const archive_access& from, const archived& what) {
   auto reader = open(*from.store, what);
   if (!reader) return reader;
-  if (auto usable = reader->use_key(from.key); !usable) return usable.error();
+  if (auto usable = reader->use_key(from); !usable) return usable.error();
   return reader;
 }
 
@@ -162,13 +161,15 @@ result<void> object_reader::read_header() {
   return {};
 }
 
-result<void> object_reader::use_key(const std::optional<archive_key>& key) {
+result<void> object_reader::use_key(const archive_access& from) {
   const auto refuse = [this](const char* why) { return error{errc::inaccessible, name_ + why}; };
-  if (!key)
+  if (!from.key)
     return header_.key_id.empty() ? result<void>{} : refuse(" is encrypted; give its key with --key-file");
   if (header_.key_id.empty()) return refuse(" is not encrypted; leave out --key-file if you trust it");
-  if (header_.key_id != key->id()) return refuse(" is encrypted with another key than that of --key-file");
-  cipher_ = secret_stream::for_reading(*key, header_.stream_header);
+  const auto other = std::ranges::find(from.more_keys, header_.key_id, &archive_key::id);
+  const auto& key = other != from.more_keys.end() ? *other : *from.key;
+  if (header_.key_id != key.id()) return refuse(" is encrypted with another key; add a --key-file with that");
+  cipher_ = secret_stream::for_reading(key, header_.stream_header);
   return cipher_ ? result<void>{} : damaged("its header cannot be used");
 }
 

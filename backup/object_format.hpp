@@ -12,6 +12,7 @@
 
 namespace troupe::backup {
 
+inline constexpr std::string_view archive_magic = "troupeAR";
 inline constexpr std::uint32_t archive_format_version = 1;
 /// A chunk of a snapshot, or entries.
 inline constexpr std::size_t record_bytes_max = std::size_t{64} << 20;
@@ -20,6 +21,7 @@ inline constexpr std::size_t record_bytes_max = std::size_t{64} << 20;
 struct archive_access {
   std::shared_ptr<object_store> store;
   std::optional<archive_key> key = {};
+  std::vector<archive_key> more_keys = {}; ///< only for reading, and only beside `key`
 };
 
 /// Tells the entries at one index apart if a copied data directory has begun a second history.
@@ -95,7 +97,7 @@ private:
 
   object_reader(object_store& store, std::string name) : store_(&store), name_(std::move(name)) {}
   result<void> read_header();
-  result<void> use_key(const std::optional<archive_key>& key);
+  result<void> use_key(const archive_access& from);
   result<block> next_block(std::size_t bytes_max);
   result<void> fill(std::size_t bytes);
   result<std::string_view> take(std::size_t bytes);

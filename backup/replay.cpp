@@ -41,9 +41,9 @@ error of_another_history(const archived& log) {
                                       "has written to the same target"};
 }
 
-/// Damage, or retention, may leave another way to the same moment.
+/// Damage, retention or a change of the key may leave another way to the same moment.
 bool is_of_one_object(const error& e) {
-  return e.code == errc::corrupt || e.code == errc::not_found;
+  return e.code == errc::corrupt || e.code == errc::not_found || e.code == errc::inaccessible;
 }
 
 bool is_not_after(const archived& full, const replay_goal& goal) {
@@ -85,7 +85,7 @@ result<replay> replay::from(const cluster_archive& archive, const archived& full
 }
 
 bool replay::has_reached(const replay_goal& goal) const {
-  if (goal.revision) return state_.revision() >= *goal.revision;
+  if (goal.revision) return state_.revision() > *goal.revision;
   if (goal.index) return state_.applied() >= *goal.index;
   return !goal.unix_ms && state_.applied() >= archive_->objects.back().last;
 }
@@ -174,24 +174,34 @@ std::int64_t replay::time_of(const timed_entry& next) const {
 }
 
 result<restored_moment> restore_moment(const cluster_archive& archive, const replay_goal& goal) {
-  std::vector<std::string> damage;
+  std::optional<error> first_unreadable;
+  std::vector<std::string> warnings;
   for (auto full = archive.objects.rbegin(); full != archive.objects.rend(); ++full) {
     if (!full->is_full() || !is_not_after(*full, goal)) continue;
     auto run = replay::from(archive, *full);
     if (!run && !is_of_one_object(run.error())) return run.error();
     if (!run) {
-      damage.push_back(run.error().detail);
+      if (!first_unreadable) first_unreadable = run.error();
+      warnings.push_back(run.error().detail + "; an older full backup was used");
       continue;
     }
-    const auto reached = run->advance(goal);
+    auto reached = run->advance(goal);
+    if (goal.revision && run->state().revision() > *goal.revision) {
+      const replay_goal before{.index = run->state().applied() - 1};
+      run = error{}; // two states may not fit in memory
+      if (run = replay::from(archive, *full); !run) return run.error();
+      reached = run->advance(before);
+    } else if (goal.revision == run->state().revision() && (reached || is_of_one_object(reached.error()))) {
+      if (!reached) warnings.push_back(reached.error().detail + "; the revision was reached before that");
+      reached = true;
+    }
     if (!reached)
       return error{reached.error().code, reached.error().detail + ". The archive can be read up to " +
                                              describe_moment(run->state().revision(), run->unix_ms())};
     if (!*reached) break;
-    return restored_moment{std::move(run->state()), run->unix_ms(), std::move(damage)};
+    return restored_moment{std::move(run->state()), run->unix_ms(), std::move(warnings)};
   }
-  if (!damage.empty()) return error{errc::corrupt, damage.front()};
-  return outside_of_spans(archive, goal);
+  return first_unreadable ? *first_unreadable : outside_of_spans(archive, goal);
 }
 
 } // namespace troupe::backup

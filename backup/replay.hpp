@@ -20,6 +20,7 @@ struct cluster_archive {
 
 /// Where a replay stops. With no member: at the end of the archive.
 struct replay_goal {
+  /// The last state with this revision. replay::advance() stops one entry later, where that shows.
   std::optional<revision_t> revision = {};
   std::optional<std::int64_t> unix_ms = {}; ///< after the last entry that was committed by then
   std::optional<index_t> index = {};
@@ -59,7 +60,7 @@ private:
 struct restored_moment {
   storage::state_machine state;
   std::int64_t unix_ms = 0;          ///< as replay::unix_ms()
-  std::vector<std::string> warnings; ///< full backups that were damaged, so that an older one was used
+  std::vector<std::string> warnings; ///< of objects that could not be read, and were not needed
 };
 
 /// errc::not_found, with the spans that there are, if none has the moment.

@@ -30,7 +30,9 @@ struct upload_order {
   std::int64_t log_time_offset_ms = 0;
   commit_times times = {};
   std::optional<ordered_snapshot> snapshot = {};
-  bool disk_full = false; ///< a full backup is given up, because its open file holds space
+  bool disk_full = false;      ///< a full backup is given up, because its open file holds space
+  revision_t reported = {};    ///< as restorable, by this leader or an earlier one
+  std::int64_t doubted_ms = 0; ///< a node whose data differs may have made the full backups until then
 };
 
 struct upload_report {

@@ -26,8 +26,7 @@ result<storage::state_record> state_record_in(std::string_view first_chunk, cons
 
 error another_history(const archived& newest) {
   return {errc::foreign,
-          "the target holds another history of this cluster, up to entry " +
-              std::to_string(newest.last.value) +
+          "the target holds another history of this cluster, up to " + newest.name() +
               ". If this lasts, a copy of a data directory was started; give it a target of its own"};
 }
 
@@ -58,7 +57,8 @@ upload_report uploader::report() const {
   }
   // The absolute value: a backup that a wrong clock has dated ahead must not put off the next.
   const bool is_due = !goes_on_ || std::abs(unix_ms_ - span_->from.unix_ms) >= options_.every_ms ||
-                      retention_.is_damaged(span_->from);
+                      retention_.is_damaged(span_->from) ||
+                      (span_->from.unix_ms <= doubted_ms_ && doubted_ms_ < unix_ms_);
   now.wants_snapshot = is_due && surveyed_in_ && !full_ && log_problem_.empty();
   // A full backup may have arrived although its upload has failed.
   now.problem = log_problem_.empty() && is_due ? full_problem_ : log_problem_;
@@ -67,6 +67,7 @@ upload_report uploader::report() const {
 
 void uploader::carry_out(const upload_order& order) {
   unix_ms_ = order.unix_ms;
+  doubted_ms_ = order.doubted_ms;
   if (order.disk_full && full_) full_failed({errc::disk_full, "this node's disk is full"});
   const auto done = upload(order);
   log_problem_ = done ? std::string{} : done.error().detail;
@@ -123,6 +124,10 @@ result<void> uploader::survey(const upload_order& order) {
       return found;
     }
   }
+  if ((span_ ? span_->to.revision : revision_t{}) < order.reported)
+    events_.warnings.push_back("the target no longer reaches revision " +
+                               std::to_string(order.reported.value) +
+                               "; were objects removed, or does each node see another directory?");
   surveyed_in_ = order.term;
   surveyed_ms_ = order.unix_ms;
   retention_.plan(*std::move(full_backups), order.unix_ms);
@@ -143,6 +148,9 @@ result<void> uploader::continue_at(const archived& newest, const upload_order& o
   const auto own = own_stamp(newest.last);
   if (!own) return own.error();
   if (*own && **own != reader->header().last) return another_history(newest);
+  if (!to_.key && !reader->header().key_id.empty())
+    return error{errc::inaccessible, "the archive is encrypted, and the leader has no key_file; give it the "
+                                     "key, or give all nodes a new target"};
   if (reader->header().key_id == (to_.key ? to_.key->id() : std::string{}))
     goes_on_ = reader->header().last;
   else

@@ -70,6 +70,7 @@ private:
   term_t surveyed_in_; ///< 0: the target has to be listed
   std::int64_t surveyed_ms_ = 0;
   std::int64_t unix_ms_ = 0;            ///< of the last order
+  std::int64_t doubted_ms_ = 0;         ///< likewise
   std::optional<span> span_;            ///< from the newest full backup on
   std::optional<entry_stamp> goes_on_;  ///< of span_->to; none: a full backup has to come first
   std::optional<index_t> needed_after_; ///< as in upload_report

@@ -28,6 +28,7 @@ struct restore_notice {
   std::string source; ///< the log shows text_bytes_max of it, and of the prefix
   revision_t revision;
   std::string prefix = {};
+  bool replaces = false;
 
   friend bool operator==(const restore_notice&, const restore_notice&) = default;
 };

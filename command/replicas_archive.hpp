@@ -52,6 +52,7 @@ void serialize(Archive& ar, restore_notice& v, unsigned) {
   ar& v.source;
   ar& v.revision;
   ar& v.prefix;
+  ar& v.replaces;
 }
 
 } // namespace troupe

@@ -21,9 +21,19 @@ error credentials_in_url() {
                             "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
 }
 
+/// As a directory, it would silently keep the backups on the node's own disk.
+bool is_mistyped(std::string_view text) {
+  const auto first = text.substr(0, text.find('/'));
+  return first.starts_with('~') || first.starts_with('$') || first.ends_with(':') || text.starts_with("s3//");
+}
+
 result<std::string> parse_backup_target(std::string_view text) {
   auto path = parse_path(text);
   const auto url = split_url(text);
+  if (!url && path && is_mistyped(text))
+    return bad_backup_setting(
+        in_quotes(text) + " is not \"s3://BUCKET/PREFIX\", and neither hosts, ~ nor "
+                          "variables are understood; if it is the name of a directory, begin it with \"./\"");
   if (!url) return path;
   if (may_hold_credentials(text)) return credentials_in_url();
   if (!path) return path;

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace troupe::config {
 
@@ -21,6 +22,7 @@ struct backup_target {
   std::string s3_addressing;
   std::string s3_credentials_file;
   std::string s3_ca_file;
+  std::vector<std::string> more_key_files; ///< no setting: commands take several keys
 
   bool is_s3() const { return target.starts_with("s3://"); }
   friend bool operator==(const backup_target&, const backup_target&) = default;

@@ -160,19 +160,6 @@ void check_embedding(draft& all) {
     all.problems.add(all.where("embedding.api_key_header"), "needs api_key_file");
 }
 
-void check_backup(draft& all) {
-  if (all.problems.blames(all.where("backup.target"))) return;
-  const auto& to = all.shared.backup.to;
-  for (const auto key : key_names("backup")) {
-    const auto name = "backup." + std::string(key);
-    if (!all.set_at.contains(name) || all.problems.blames(all.where(name))) continue;
-    if (to.target.empty())
-      all.problems.add(all.where(name), "needs a target, or there is no backup");
-    else if (key.starts_with("s3_") && !to.is_s3())
-      all.problems.add(all.where(name), "needs a target that begins with s3://");
-  }
-}
-
 void check_search(draft& all) {
   const auto& s = all.shared.search;
   if (s.stop_words && s.language != "english" && !all.problems.blames(all.where("search.language")))
@@ -205,6 +192,28 @@ std::vector<port_of_node> ports_of(const draft_node& node) {
           {"monitoring", node.monitoring, node.monitoring_source}};
 }
 
+std::string normal_directory(const std::string& dir) {
+  return (std::filesystem::path(dir) / "").lexically_normal().string();
+}
+
+void check_backup(draft& all) {
+  if (all.problems.blames(all.where("backup.target"))) return;
+  const auto& to = all.shared.backup.to;
+  for (const auto& node : all.nodes)
+    if (node.data_dir && !to.target.empty() &&
+        normal_directory(to.target).starts_with(normal_directory(*node.data_dir)))
+      return all.problems.add(all.where("backup.target"),
+                              "lies within the data directory of " + name_of(node));
+  for (const auto key : key_names("backup")) {
+    const auto name = "backup." + std::string(key);
+    if (!all.set_at.contains(name) || all.problems.blames(all.where(name))) continue;
+    if (to.target.empty())
+      all.problems.add(all.where(name), "needs a target, or there is no backup");
+    else if (key.starts_with("s3_") && !to.is_s3())
+      all.problems.add(all.where(name), "needs a target that begins with s3://");
+  }
+}
+
 void check_pair(draft& all, const draft_node& a, const draft_node& b) {
   const bool one_machine = same_machine(a, b);
   if (a.id && b.id && *a.id == *b.id)
@@ -215,10 +224,7 @@ void check_pair(draft& all, const draft_node& a, const draft_node& b) {
         all.problems.add(later.source,
                          later.at->to_string() + " is also the " + first.role + " address of " + name_of(a));
   if (!one_machine || !a.data_dir || !b.data_dir) return;
-  const auto path = [](const std::string& dir) {
-    return (std::filesystem::path(dir) / "").lexically_normal().string();
-  };
-  const auto p = path(*a.data_dir), q = path(*b.data_dir);
+  const auto p = normal_directory(*a.data_dir), q = normal_directory(*b.data_dir);
   if (p == q)
     all.problems.add(b.data_dir_source,
                      in_quotes(*b.data_dir) + " is also the data directory of " + name_of(a));

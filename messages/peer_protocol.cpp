@@ -111,6 +111,7 @@ template <class Archive>
 void serialize(Archive& ar, backup_progress& v, unsigned) {
   ar& v.status;
   ar& v.needed_after;
+  ar& v.key_id;
 }
 template <class Archive>
 void serialize(Archive&, forward_verify&, unsigned) {}

@@ -165,7 +165,8 @@ struct lease_times_answer {
 /// From the leader, once a second.
 struct backup_progress {
   backup_status status;
-  index_t needed_after; ///< the archive may still need the entries after this one
+  index_t needed_after;    ///< the archive may still need the entries after this one
+  std::string key_id = {}; ///< of the sender's key; empty: it has none
 };
 
 /// Asks the leader for a comparison of the replicas. Repeated until a hash_order comes.

@@ -103,6 +103,7 @@ raft_options options_of_raft(node_parts& p) {
                              : c.storage.history_keep_bytes;
   o.history.keep_newest_deletions = c.etcd.has_value();
   o.backup = {c.backup.to.target, c.backup.log_every.count(), c.backup.backlog_bytes};
+  if (p.archive && p.archive->key) o.backup.key_id = p.archive->key->id();
   o.verify_every_ms = c.storage.verify_every.count();
   o.memory_quota_bytes = c.limits.memory_quota_bytes;
   o.cluster = p.cluster;

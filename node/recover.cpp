@@ -290,8 +290,10 @@ result<surveyed_folder> survey(file_system& files, const std::string& folder) {
   if (!self || self->storage != out.storage)
     return error{errc::foreign, folder + ": its log says that " + out.node.name + " was removed or replaced"};
   out.notes = opened->notes;
-  if (opened->replica != replica_state::agrees)
-    out.notes += "A COMPARISON FOUND ITS DATA TO DIFFER from that of other nodes; prefer another directory. ";
+  if (opened->replica == replica_state::quarantined)
+    out.notes += "ITS DATA DIFFERS FROM THAT OF THE MAJORITY; prefer another directory. ";
+  else if (opened->replica == replica_state::differs)
+    out.notes += "Its data has differed from that of another node, and no majority has said which is right. ";
   return out;
 }
 

@@ -201,7 +201,7 @@ result<recovered_folder> restore_archive(const restore_arguments& given, recover
   if (!restored) return restored.error();
   auto& [state, unix_ms, warnings] = restored->moment;
   for (const auto& warning : warnings)
-    std::fprintf(stderr, "troupe restore: warning: %s; an older full backup was used\n", warning.c_str());
+    std::fprintf(stderr, "troupe restore: warning: %s\n", warning.c_str());
   if (auto stopped = check_stopped(state.members().members, given); !stopped) return stopped.error();
   order.above = std::max(order.above, restored->highest_number);
   const auto reached = backup::describe_moment(state.revision(), unix_ms);

@@ -17,9 +17,8 @@ struct target_option {
   const char* what;
 };
 
-/// In the order of config::backup_target_keys, after the target itself.
-constexpr std::array<target_option, 6> target_options{{
-    {"--key-file", "FILE", "the key of an encrypted archive"},
+/// In the order of config::backup_target_keys, after the target and its key.
+constexpr std::array<target_option, 5> target_options{{
     {"--s3-endpoint", "URL", "address of the S3 service; default: AWS_ENDPOINT_URL, or that of AWS"},
     {"--s3-region", "REGION", "region of the bucket; default: AWS_REGION, or us-east-1"},
     {"--s3-addressing", "STYLE", "path or host: where requests name the bucket"},
@@ -73,9 +72,21 @@ CLI::Option* add_archive_options(CLI::App& command, archive_arguments& given, co
       ->check(CLI::Validator{refuse_empty, ""})
       ->type_name("ID")
       ->needs(target);
+  const auto set_keys = [&where = given.where](std::vector<std::string> files) {
+    std::ranges::replace(files, std::string{"-"}, std::string{"/dev/stdin"});
+    where.key_file = files.front();
+    where.more_key_files.assign(files.begin() + 1, files.end());
+  };
+  command
+      .add_option_function<std::vector<std::string>>(
+          "--key-file", set_keys, "the key of an encrypted archive; repeat it if the key has changed")
+      ->allow_extra_args(false)
+      ->check(CLI::Validator{refuse_empty, ""})
+      ->type_name("FILE")
+      ->needs(target);
   for (std::size_t i = 0; i < target_options.size(); ++i) {
     const auto& option = target_options.at(i);
-    add_target_key(command, given, config::backup_target_keys.at(i + 1), option.name, option.what)
+    add_target_key(command, given, config::backup_target_keys.at(i + 2), option.name, option.what)
         ->type_name(option.type)
         ->needs(target);
   }
@@ -101,8 +112,8 @@ CLI::Option* add_moment_options(CLI::App& command, archive_arguments& given) {
 
 troupe::result<void> check_archive_arguments(const archive_arguments& given) {
   for (std::size_t i = 0; i < target_options.size() && !given.where.is_s3(); ++i) {
-    const auto& key = config::backup_target_keys.at(i + 1);
-    if (key.name.starts_with("s3_") && !(given.where.*key.member).empty())
+    const auto& key = config::backup_target_keys.at(i + 2);
+    if (!(given.where.*key.member).empty())
       return error{errc::invalid_argument,
                    std::string{target_options.at(i).name} + " needs a target that begins with s3://"};
   }

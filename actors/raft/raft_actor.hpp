@@ -45,6 +45,7 @@ struct backup_options {
   std::string target; ///< as people know it; empty: this node makes no continuous backup
   std::int64_t log_every_ms = 10'000;
   std::uint64_t backlog_bytes = 0; ///< of log that is kept for the archive, beyond the usual
+  std::string key_id = {};         ///< empty: no encryption
 };
 
 struct raft_options {

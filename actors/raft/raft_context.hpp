@@ -91,7 +91,8 @@ struct raft_context {
   std::optional<node_report> own_report; ///< for the peers; made anew once a second
   memory_guard memory{options.self, options.memory, facts};
   refusal_audit denials;
-  replica_state replica; ///< of this node, by the last comparison
+  replica_state replica;               ///< of this node, by the last comparison
+  std::int64_t quarantine_unix_ms = 0; ///< when a comparison last quarantined a further node
   /// The archive may still need the entries after this one. None: this node has no continuous backup.
   std::optional<index_t> archive_needs_after;
   bool quota_reached = false; ///< the logical bytes alone are a reason for the memory alarm

@@ -72,9 +72,10 @@ struct request_dispatch {
   }
   void operator()(const restore_notice& notice) const {
     constexpr auto shown = restore_notice::text_bytes_max;
-    audit("by={} restores revision {} of {}{}", to.ctx.facts.access.name_of(r.from.caller),
+    audit("by={} begins to restore revision {} of {}{}{}", to.ctx.facts.access.name_of(r.from.caller),
           notice.revision.value, quoted_key(notice.source, shown),
-          notice.prefix.empty() ? "" : " with the prefix " + quoted_key(notice.prefix, shown));
+          notice.prefix.empty() ? "" : " with the prefix " + quoted_key(notice.prefix, shown),
+          notice.replaces ? ", replacing keys" : "");
     to.ctx.answers.add(caller, answer{r.id, query_result{}});
   }
 };

@@ -63,6 +63,8 @@ result<s3_credentials> read_aws_profile(files::text_reader& text, const std::str
   if (!found) return refused("has no profile [" + profile + "]");
   if (keys.key_id.empty()) return refused("[" + profile + "] has no aws_access_key_id");
   if (keys.secret.empty()) return refused("[" + profile + "] has no aws_secret_access_key");
+  if (keys.key_id.starts_with('"') || keys.key_id.starts_with('\''))
+    return refused("write the values of [" + profile + "] without quotes");
   if (!fits_into_headers(keys))
     return refused("the key id and the session token of [" + profile + "] must be ASCII without blanks");
   return keys;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <random>
 
@@ -67,16 +68,24 @@ result<archive_access> open_target(const config::backup_target& where, std::func
   auto key = read_key_file(where.key_file);
   if (!key) return key.error();
   access.key = *std::move(key);
+  for (const auto& path : where.more_key_files) {
+    if (key = read_key_file(path); !key) return key.error();
+    access.more_keys.push_back(*std::move(key));
+  }
   return access;
 }
 
 result<target_contents> read_target(const config::backup_target& where, const std::string& cluster) {
+  if (std::error_code unknown; !where.is_s3() && std::filesystem::is_regular_file(where.target, unknown))
+    return error{errc::invalid_argument, where.target + " is a file, not the target of a continuous backup"};
   const auto access = open_target(where);
   if (!access) return access.error();
   const auto objects = list_archives(*access->store);
   if (!objects) return objects.error();
   if (objects->empty())
-    return error{errc::not_found, where.target + " holds no backups; give the `target` of [backup]"};
+    return error{errc::not_found,
+                 where.target +
+                     " holds no backups; give the `target` of [backup], not a directory within it"};
   target_contents found;
   for (const auto& one : *objects) {
     found.highest_number = std::max({found.highest_number, one.revision.value, one.last.value});

@@ -1,5 +1,6 @@
 #include "client/cli/backup_stream.hpp"
 
+#include "backup/object_format.hpp"
 #include "program/files/byte_source.hpp"
 #include "program/files/signatures.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
@@ -58,11 +59,15 @@ int write_whole(int descriptor, std::string_view bytes) {
 
 /// Passes the path on. Whoever opens the file next reports all other faults.
 result<std::string> unless_other_format(const std::string& path, const std::string& name) {
+  if (std::error_code unknown; std::filesystem::is_directory(path, unknown))
+    return failure{failure_kind::invalid, name + ": is a directory; a continuous backup needs --from"};
   std::string head;
   auto from = files::byte_source::open(path);
   if (!from || !from->can_rewind() || !from->read_some(head, files::head_bytes)) return path;
   // A backup begins with a checksum, which may equal the signature of another format.
   if (storage::snapshot_reader::open(real_file_system(), path)) return path;
+  if (head.starts_with(backup::archive_magic))
+    return failure{failure_kind::invalid, name + ": is a part of a continuous backup; give its whole target"};
   if (head.starts_with("{\""))
     return failure{failure_kind::invalid, name + ": is JSON, not a backup; troupe import reads it"};
   // The magic number of bbolt, behind the header of its first page.

@@ -23,10 +23,15 @@ std::string counted(std::uint64_t count, const char* what) {
 std::string spans_text(const backup::cluster_archive& archive) {
   std::string out = "cluster " + archive.objects.front().cluster.to_string() + "\n";
   const auto spans = backup::spans_of(archive.objects);
-  for (const auto& one : spans)
+  for (const auto& one : spans) {
     out += "  " + backup::describe_moment(one.from.revision, one.from.unix_ms) + " to " +
            backup::describe_moment(one.to.revision, one.to.unix_ms) + ": " +
            counted(one.full_backups, "full backup") + ", " + size_of(one.bytes) + "\n";
+    if (one.is_cut || &one != &spans.back())
+      out += "  GAP: " +
+             (one.is_cut ? backup::describe_cut(one) : "no moment between these spans can be restored") +
+             "\n";
+  }
   return spans.empty() ? out + "  nothing can be restored: there is no full backup\n" : out;
 }
 
@@ -35,7 +40,7 @@ void add_spans(net::json_writer& out, const backup::cluster_archive& archive) {
   out.objects("spans", backup::spans_of(archive.objects), [&](const backup::span& one) {
     out.add("from_revision", one.from.revision.value).add("from_time", utc_text_ms(one.from.unix_ms));
     out.add("to_revision", one.to.revision.value).add("to_time", utc_text_ms(one.to.unix_ms));
-    out.add("full_backups", one.full_backups).add("bytes", one.bytes);
+    out.add("full_backups", one.full_backups).add("bytes", one.bytes).add("objects_missing", one.is_cut);
   });
 }
 
@@ -74,13 +79,13 @@ exit_code list_backups(const cli_options& o, const archive_arguments& given) {
 
 exit_code verify_backup_file(const cli_options& o, const archive_arguments& given) {
   const auto& name = given.where.target;
+  const auto path = backup_to_read(name);
+  if (!path) return say(o, path.error());
   config::backup_target file_alone;
   file_alone.target = name;
   if (given.where != file_alone || !given.cluster.empty())
     return say(
         o, {failure_kind::invalid, name + " is a file of troupe backup, and the options are for targets"});
-  const auto path = backup_to_read(name);
-  if (!path) return say(o, path.error());
   const auto state = storage::load_snapshot(real_file_system(), *path);
   if (!state) {
     const auto why = without_path(state.error().detail, *path, name == "-" ? "standard input" : name);

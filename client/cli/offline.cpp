@@ -44,7 +44,7 @@ split_line without_globals(const CLI::App& app, int argc, char** argv) {
 /// `restore` makes a data directory if it is told where; otherwise it writes into a running cluster.
 bool is_offline(const std::vector<std::string>& words) {
   const auto makes_directory = [](std::string_view word) {
-    return word.starts_with("--new-dir") || word.starts_with("--snapshot");
+    return word.starts_with("--new-dir") || word.starts_with("--snapshot") || word == "--node";
   };
   return !words.empty() &&
          (words[0] == "recover" || (words[0] == "restore" && std::ranges::any_of(words, makes_directory)));

@@ -50,15 +50,17 @@ result<void> warn_if_unprotected(const cli_options& o, client& to, const storage
   return {};
 }
 
-/// Before the first key: a collection may keep its values from the embedder.
-result<void> load_collections(const cli_options& o, client& to, const collection_table& backup) {
+/// Before the first key: a collection may keep its values from the embedder. Returns those that it has made.
+result<std::vector<std::string>> load_collections(const cli_options& o, client& to,
+                                                  const collection_table& backup) {
   const auto overlap = [](std::string_view a, std::string_view b) {
     return a.starts_with(b) || b.starts_with(a);
   };
   std::vector<const collection*> wanted;
   for (const auto& row : backup.rows())
     if (overlap(row->settings.prefix, o.prefix)) wanted.push_back(row.get());
-  if (wanted.empty()) return {};
+  std::vector<std::string> names;
+  if (wanted.empty()) return names;
   const auto present = to.collections();
   if (!present) return present.error();
   for (const auto& one : present->collections) {
@@ -83,13 +85,19 @@ result<void> load_collections(const cli_options& o, client& to, const collection
         return failure{failure_kind::conflict,
                        "the collection " + one->name + " of the backup overlaps " + other.name +
                            " of the cluster; nothing was changed. Remove that one first"};
-  for (const auto* one : wanted)
-    if (const auto made = to.put_collection(one->name, one->settings); !made) {
+  for (const auto* one : wanted) {
+    const auto made = to.put_collection(one->name, one->settings);
+    if (made) {
+      names.push_back(one->name);
+    } else if (o.missing_only && made.error().kind == failure_kind::forbidden) {
+      report(o, "warning", "the collection " + one->name + " is left out: " + made.error().detail);
+    } else {
       auto why = made.error();
       why.detail = "no key was written, because the collection " + one->name + " was not: " + why.detail;
       return why;
     }
-  return {};
+  }
+  return names;
 }
 
 /// The ends that the keys of a backup get in a running cluster.
@@ -174,20 +182,25 @@ auto load_backup(const cli_options& o, const std::string& path) {
 result<void> announce(const cli_options& o, client& to, const std::string& source, revision_t revision) {
   constexpr auto shown = restore_notice::text_bytes_max;
   const auto noted = bounded_calls{to}.ask<query_result>(
-      restore_notice{source.substr(0, shown), revision, o.prefix.substr(0, shown)});
+      restore_notice{source.substr(0, shown), revision, o.prefix.substr(0, shown), o.replace});
   if (noted || noted.error().kind == failure_kind::conflict) return {};
   return noted.error();
 }
 
 /// `unix_ms`: of the moment that an archive has restored.
 load_summary summary_of(const cli_options& o, const bulk_loader& loader, revision_t revision,
-                        std::optional<std::int64_t> unix_ms) {
+                        std::optional<std::int64_t> unix_ms, const std::vector<std::string>& collections) {
   load_summary summary;
   if (unix_ms) summary.lines = "restored " + backup::describe_moment(revision, *unix_ms) + "\n";
-  if (o.missing_only)
-    summary.lines += std::to_string(loader.left_out()) + " keys exist and were left as they are\n";
+  if (o.missing_only) {
+    for (const auto& name : collections)
+      summary.lines += "restored the collection " + name + "\n";
+    summary.lines += loader.left_out() == 1
+                         ? "1 key exists and was left as it is\n"
+                         : std::to_string(loader.left_out()) + " keys exist and were left as they are\n";
+  }
   summary.members = [=, &o, &loader](net::json_writer& out) {
-    if (o.missing_only) out.add("existing", loader.left_out());
+    if (o.missing_only) out.add("existing", loader.left_out()).add("collections", collections);
     if (unix_ms) out.add("revision", revision.value).add("time", utc_text_ms(*unix_ms));
   };
   return summary;
@@ -207,7 +220,8 @@ exit_code load_state(const cli_options& o, storage::state_machine& state, const 
   auto ends = restored_ends::make(state, to);
   if (!ends) return say(o, ends.error());
   if (const auto told = announce(o, to, source, state.revision()); !told) return say(o, told.error());
-  if (const auto made = load_collections(o, to, state.collections()); !made) return say(o, made.error());
+  const auto collections = load_collections(o, to, state.collections());
+  if (!collections) return say(o, collections.error());
   bulk_loader loader{to, only_into_empty};
   const auto done = load_keys(o, *view, *ends, *with_vectors, state.keys(), loader);
   if (loader.written() > 0) ends->report_detached(o);
@@ -217,7 +231,12 @@ exit_code load_state(const cli_options& o, storage::state_machine& state, const 
         o.missing_only
             ? "The same command writes the rest"
             : "With --replace the command writes all of them, also over what clients have written since");
-  return show_written(o, loader, summary_of(o, loader, state.revision(), unix_ms));
+  if (unix_ms && loader.written() + loader.left_out() == 0)
+    report(o, "warning",
+           "revision " + std::to_string(state.revision().value) + " has no keys" +
+               (o.prefix.empty() ? "" : " with this prefix") +
+               "; --to-revision and --to-time choose another moment");
+  return show_written(o, loader, summary_of(o, loader, state.revision(), unix_ms, *collections));
 }
 
 exit_code restore_file(const cli_options& o) {
@@ -244,7 +263,7 @@ exit_code run_restore(const cli_options& o, const archive_arguments& given) {
   auto restored = replay_archive(o, given);
   if (!restored) return say(o, archive_failure(restored.error()));
   for (const auto& warning : restored->moment.warnings)
-    report(o, "warning", warning + "; an older full backup was used");
+    report(o, "warning", warning);
   return load_state(o, restored->moment.state, given.where.target, restored->moment.unix_ms);
 }
 

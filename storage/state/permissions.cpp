@@ -85,10 +85,13 @@ public:
 
   bool reads(std::string_view start, std::string_view end) {
     return rights_.read.covers(start, end) ||
-           lacks("may not read all keys of this range; name a prefix or range that its roles allow");
+           lacks("may not read " + all_keys(start, end) + "; name a prefix or range that its roles allow");
   }
 
 private:
+  static std::string all_keys(std::string_view start, std::string_view end) {
+    return "all keys from " + quoted_key(start) + (end.empty() ? " on" : " to " + quoted_key(end));
+  }
   bool lacks(std::string what) {
     missing = std::move(what);
     return false;
@@ -99,7 +102,8 @@ private:
   }
   bool writes(const key_span& keys) {
     if (keys.is_range)
-      return rights_.write.covers(keys.start, keys.end) || lacks("may not write all keys of this range");
+      return rights_.write.covers(keys.start, keys.end) ||
+             lacks("may not write " + all_keys(keys.start, keys.end));
     return rights_.write.contains(keys.start) || lacks("may not write the key " + quoted_key(keys.start));
   }
   bool is_member() { return !rights_.user || lacks("is not a member of the cluster"); }

@@ -5,7 +5,7 @@
 namespace troupe::verdict_tests {
 
 /// One letter for each node: its hash. A capital is that of a learner, '-' none, and '2' one of a later
-/// version.
+/// version. A node with 'q' is quarantined.
 struct hashed {
   explicit hashed(std::string_view letters) {
     std::map<node_id, hash_answer> answers;
@@ -15,7 +15,8 @@ struct hashed {
       const std::string hash(letter == '-' ? 0 : 1, static_cast<char>(letter | ' '));
       answers[id] = {{}, {}, letter == '2' ? 2U : 1U, hash, "down"};
     }
-    result.nodes = judge_hashes(members, answers);
+    result.nodes =
+        judge_hashes(members, answers, [&](const node_id& id) { return answers.at(id).hash == "q"; });
   }
 
   membership members;
@@ -41,6 +42,11 @@ TEST(verdicts, blame_those_outside_a_majority_of_the_voters) {
   EXPECT_EQ(marks_of(hashed{"ab-"}.result), "dd-");
   EXPECT_EQ(marks_of(hashed{"ab-AA"}.result), "dd-dd");
   EXPECT_EQ(marks_of(hashed{"aab--"}.result), "ddd--");
+}
+
+TEST(verdicts, do_not_hold_a_quarantined_node_against_others) {
+  EXPECT_EQ(marks_of(hashed{"a-q"}.result), "=-q");
+  EXPECT_EQ(marks_of(hashed{"abq"}.result), "ddq");
 }
 
 TEST(verdicts, quarantine_only_a_node_that_a_majority_outvotes_twice) {

@@ -101,7 +101,7 @@ public:
   }
 
   storage::state_machine state;
-  std::map<revision_t, std::string> hashes; ///< of the first state with each revision
+  std::map<index_t, std::string> hashes;
   std::unique_ptr<uploader> core;
   term_t term{1};
   std::int64_t unix_ms = first_ms;
@@ -114,7 +114,7 @@ private:
     log_->sync().value();
     state.apply(e);
     times_.add(e.index, e.index, unix_ms);
-    hashes.emplace(state.revision(), hash_of_state(state));
+    hashes.emplace(state.applied(), hash_of_state(state));
   }
 
   snapshot_meta write_snapshot() {

@@ -192,7 +192,8 @@ TEST(s3_uploads, know_their_object_after_a_lost_answer) {
       return creates()(asked);
     };
     const auto gives_head = [&](const request&) {
-      return reply{"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n" + name + ": " + mark + "\r\n\r\n"};
+      std::string head = "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n";
+      return reply{head.append(name).append(": ").append(mark).append("\r\n\r\n")};
     };
     scripted_bucket b{{notes_mark, takes_part(), takes_part(), hangs_up(), refuses(404, "NoSuchUpload"),
                        gives_head, says(204), gives_range("0-0/5", "0")}};

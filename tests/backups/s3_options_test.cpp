@@ -87,6 +87,8 @@ TEST_F(s3_credential_files, are_read_as_people_save_them) {
   EXPECT_EQ(found(path), "id a#b= ");
   EXPECT_EQ(found(path, {{"AWS_PROFILE", "other"}}), "id2 s2 t==");
   EXPECT_THAT(found(path, {{"AWS_PROFILE", "third"}}), HasSubstr("has no profile [third]"));
+  save(profile("'id'"));
+  EXPECT_THAT(found(path), HasSubstr("without quotes"));
 }
 
 TEST_F(s3_credential_files, come_before_or_after_the_variables) {

@@ -11,7 +11,8 @@ using ::testing::HasSubstr;
 void expect_restored(leader& from, const cluster_archive& archive, std::uint64_t revision) {
   auto restored = restore_moment(archive, {.revision = revision_t{revision}});
   ASSERT_TRUE(restored) << restored.error().detail;
-  EXPECT_EQ(hash_of_state(restored->state), from.hashes.at(revision_t{revision})) << revision;
+  EXPECT_EQ(restored->state.revision(), revision_t{revision});
+  EXPECT_EQ(hash_of_state(restored->state), from.hashes.at(restored->state.applied())) << revision;
 }
 
 TEST(uploader, makes_every_revision_restorable_across_leaders_and_feature_levels) {
@@ -102,6 +103,7 @@ TEST(uploader, begins_a_new_span_after_a_gap) {
   l.put("d");
   l.upload();
   EXPECT_EQ(to.spans().size(), 2U);
+  EXPECT_THAT(check_archive(to.archive())->problems, ElementsAre());
   for (const std::uint64_t revision : {1, 3, 4})
     expect_restored(l, to.archive(), revision);
   EXPECT_EQ(restore_moment(to.archive(), {.revision = revision_t{2}}).error().code, errc::not_found);
@@ -143,6 +145,37 @@ TEST(uploader, begins_with_a_full_backup_when_the_key_changes) {
   l.upload();
   expect_restored(l, to.archive(key_of('a')), 1);
   expect_restored(l, to.archive(key_of('b')), 3);
+  auto both = to.archive(key_of('b'));
+  EXPECT_THAT(check_archive(both)->problems, ElementsAre(HasSubstr("another key")));
+  both.access.more_keys.push_back(key_of('a'));
+  EXPECT_THAT(check_archive(both)->problems, ElementsAre());
+}
+
+TEST(uploader, adds_nothing_unencrypted_to_an_encrypted_archive) {
+  target to;
+  leader l{to, key_of('a')};
+  l.upload();
+  l.restart();
+  l.put("a");
+  EXPECT_THAT(l.upload().problem, HasSubstr("has no key_file"));
+  EXPECT_EQ(to.archive().objects.size(), 1U);
+}
+
+TEST(uploader, warns_of_lost_objects_and_uploads_their_entries_again) {
+  target to;
+  leader l{to};
+  l.upload();
+  for (int i = 0; i < 3; ++i) {
+    l.put("a");
+    l.upload();
+  }
+  to.disk.remove("/target/" + to.archive().objects.at(2).name()).value();
+  l.pass(usual_options.every_ms);
+  auto order = l.order();
+  order.reported = revision_t{3};
+  l.core->carry_out(order);
+  EXPECT_THAT(l.core->take_events().warnings, ElementsAre(HasSubstr("no longer reaches revision 3")));
+  EXPECT_THAT(check_archive(to.archive())->problems, ElementsAre());
 }
 
 TEST(uploader, refuses_to_continue_the_history_of_a_copied_directory) {
@@ -254,6 +287,32 @@ TEST(moments, lie_between_the_commits) {
   EXPECT_EQ(restore_moment(to.archive(), {.unix_ms = first_ms - 1}).error().code, errc::not_found);
 }
 
+TEST(moments, of_a_revision_include_the_later_entries_that_change_no_key) {
+  target to;
+  leader l{to};
+  l.upload();
+  l.put("a");
+  l.apply({{}, {}, raise_feature_level{11}});
+  const auto last = l.state.applied();
+  l.put("the mistake");
+  l.upload();
+  EXPECT_EQ(restore_moment(to.archive(), {.revision = revision_t{1}})->state.applied(), last);
+}
+
+TEST(moments, of_a_revision_survive_damage_after_it) {
+  target to;
+  leader l{to};
+  l.upload();
+  for (int i = 0; i < 2; ++i) {
+    l.put("a");
+    l.upload();
+  }
+  to.damage(to.archive().objects.back());
+  EXPECT_THAT(restore_moment(to.archive(), {.revision = revision_t{1}})->warnings,
+              ElementsAre(HasSubstr("is damaged")));
+  EXPECT_EQ(restore_moment(to.archive(), {.revision = revision_t{2}}).error().code, errc::corrupt);
+}
+
 TEST(moments, of_entries_that_waited_while_no_node_ran_are_those_of_their_commit) {
   target to;
   leader l{to};
@@ -300,6 +359,12 @@ TEST(archive_checks, find_a_missing_log_object) {
   to.disk.remove("/target/" + to.archive().objects.at(2).name()).value();
   EXPECT_THAT(check_archive(to.archive())->problems, ElementsAre(HasSubstr("are missing")));
   EXPECT_THAT(restore_moment(to.archive(), {}).error().detail, HasSubstr("to revision 1 "));
+  l.put("a");
+  l.drop_log();
+  l.pass(usual_options.every_ms);
+  l.upload();
+  ASSERT_EQ(to.spans().size(), 2U);
+  EXPECT_THAT(check_archive(to.archive())->problems, ElementsAre(HasSubstr("are missing")));
 }
 
 } // namespace troupe::backup::uploader_tests

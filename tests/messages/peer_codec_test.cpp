@@ -73,7 +73,7 @@ bool operator==(const lease_times_answer& a, const lease_times_answer& b) {
   return a.process == b.process && a.number == b.number && a.index == b.index && a.times == b.times;
 }
 bool operator==(const backup_progress& a, const backup_progress& b) {
-  return a.status == b.status && a.needed_after == b.needed_after;
+  return a.status == b.status && a.needed_after == b.needed_after && a.key_id == b.key_id;
 }
 bool operator==(const forward_verify&, const forward_verify&) {
   return true;
@@ -137,7 +137,7 @@ std::vector<peer_message> one_of_each() {
       renewal_counted{incarnation_t{49}, 50, index_t{51}},
       lease_times_request{incarnation_t{52}, 53, {lease_id{54}}, lease_id{55}, user_id{56}},
       lease_times_answer{incarnation_t{57}, 58, index_t{59}, {{{lease_id{60}, 61}}, true}},
-      backup_progress{{"/backups", revision_t{62}, 63, 64, "it is full"}, index_t{65}},
+      backup_progress{{"/backups", revision_t{62}, 63, 64, "it is full"}, index_t{65}, "key"},
       forward_verify{},
       hash_order{{term_t{66}, 67}, index_t{68}},
       hash_answer{{term_t{69}, 70}, index_t{71}, 72, "hash", "why not"},

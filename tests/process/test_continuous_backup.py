@@ -82,7 +82,8 @@ def test_a_deletion_is_undone_and_nothing_newer_is_overwritten(start, target):
     wait_archived(cluster)
 
     said = cli.ok("restore", "--from", str(target), "--to-time", moment, "--prefix", "shop/", "--missing-only").decode()
-    assert re.fullmatch(r"restored revision 3 \(\S+Z\)\n1 keys exist and were left as they are\n1 items written\n", said)
+    assert re.fullmatch(r"restored revision 3 \(\S+Z\)\nrestored the collection shop\n"
+                        r"1 key exists and was left as it is\n1 items written\n", said)
     assert contents(cli) == {"shop/a": "old", "shop/b": "new"}
     assert b"shop" in cli.ok("collection", "list")
     assert len(spans(cli, target)) == 1
@@ -147,6 +148,54 @@ def test_an_archive_of_0_4_0_is_restored_across_feature_levels(make_cluster, tmp
                                "--key-file", str(tmp_path / "backup.key"), *moment)
     assert contents(cli) == expected
     assert b"shop" in cli.ok("collection", "list")
+
+
+def test_a_change_of_the_key_is_reported_until_all_nodes_have_it(start, target, tmp_path):
+    old, new = tmp_path / "old.key", tmp_path / "new.key"
+    old.write_text(secrets.token_hex(32))
+    new.write_text(secrets.token_hex(32), encoding="utf-16")
+    cluster, cli = start(size=2, key_file=str(old))
+    cli.ok("put", "a", "b")
+    wait_archived(cluster)
+    changed = cluster.folder / "changed.toml"
+    changed.write_text(cluster.config_path.read_text().replace("old.key", "new.key"))
+
+    def change(node):
+        node.terminate()
+        node.config_path = changed
+        node.start().wait_ready()
+
+    change(cluster.nodes[0])
+    wait_until(lambda: all("has another key" in (node.status()["backup"]["problem"] or "") for node in cluster.nodes),
+               30, "both nodes say so")
+    change(cluster.nodes[1])
+    wait_archived(cluster)
+    wait_until(lambda: backup_of(cluster)["problem"] is None, 30, "the report ends")
+    assert cli("backups", "verify", str(target), "--key-file", str(new))[0] == NO
+    assert b"intact" in cli.ok("backups", "verify", "--key-file", str(old), "--key-file", "-", str(target),
+                               stdin=new.read_text("utf-16").encode())
+
+
+def test_a_missing_object_is_named_and_the_wrong_form_of_a_command_too(start, target):
+    cluster, cli = start(size=1)
+    for value in "123":
+        cli.ok("put", "a", value)
+        wait_archived(cluster)
+    code, _, err = cli("restore", "--from", str(target), "--prefix", "typo/", "--missing-only")
+    assert code == 0 and "revision 3 has no keys with this prefix" in err
+    cluster.nodes[0].kill()
+    full = next(target.glob("*/full/*Z"))
+    for file in target.glob("*/log/*-2-2*Z"):
+        file.unlink()
+    assert b"are missing" in cli.ok("backups", "list", str(target))
+    for arguments, message in [
+        (["restore", target], "needs --from"),
+        (["restore", "--from", full], "is a file"),
+        (["backups", "verify", full], "is a part of a continuous backup"),
+        (["backups", "list", full.parent.parent], "not a directory within it"),
+        (["restore", "--from", target, "--node", "n1"], "--new-dir is required"),
+    ]:
+        assert message in cli.refused(*map(str, arguments), code=INVALID)
 
 
 def point(link, to):
@@ -249,6 +298,9 @@ def test_the_configuration_is_checked_and_shows_no_credential(tmp_path):
         ('keep = "1d"', "needs a target"),
         ('target = "t"\ns3_region = "eu"', "needs a target that begins with s3://"),
         ('target = "t"\nkey_file = "missing"', "the key file missing: No such file"),
+        *((f'target = "{typo}"', 'begin it with "./"') for typo in ("s3:/b", "s3//b", "~/b", "$HOME/b", "host:/b")),
+        ('target = "d/b"\n[[node]]\nid = "n"\npeer = "127.0.0.1:1"\nhttp = "127.0.0.1:2"\ndata_dir = "./d"',
+         "lies within the data directory"),
         ('target = "s3://id:SEC/RET@bucket"', "must not contain '@'"),
         (s3 + 's3_endpoint = "http://id:SECRET@127.0.0.1"', "must not contain '@'"),
     ]:

@@ -10,6 +10,7 @@ from support.access import ask, new_user, start_with_access_control
 from support.cli import NO, OK, Cli, peers
 from support.deadline import wait_until
 from test_backup import crc32c
+from test_continuous_backup import wait_archived
 
 
 def results(cli):
@@ -96,6 +97,8 @@ def test_a_leader_that_differs_is_quarantined_and_keeps_voting(make_cluster):
     third.kill()
     cluster.write("made with the vote of n1", "yes", timeout=40)
     wait_until(lambda: cluster.leader() is second, 20, "n2 leads")
+    wait_until(lambda: second.status()["members"][0].get("replica"), 20, "n2 knows of n1")
+    assert results(cli) == {"n1": "quarantined", "n2": "agrees", "n3": "not compared"}
 
     third.start().wait_ready()
     odd.kill()
@@ -106,6 +109,31 @@ def test_a_leader_that_differs_is_quarantined_and_keeps_voting(make_cluster):
     assert cli("member", "replace", "n1")[0] == OK
     assert set(results(cli).values()) == {"agrees"}
     wait_until(lambda: cli("status")[0] == OK, 20, "a healthy cluster")
+
+
+def test_a_new_full_backup_follows_that_of_a_node_that_differs(make_cluster, tmp_path):
+    target = tmp_path / "target"
+    cluster = make_cluster(settings={"backup": {"target": str(target), "log_every": "100ms"}}).start()
+    cli, odd = Cli(peers(cluster)), cluster.nodes[0]
+    cli.ok("put", "price", "one hundred")
+    cluster.wait_settled()
+    wait_archived(cluster)
+    good = set(target.glob("*/full/*Z"))
+    odd.config_path = cluster.folder / "eager.toml"
+    odd.config_path.write_text(cluster.config_path.read_text().replace("[backup]\n", '[backup]\nevery = "1s"\n'))
+    change_value(odd, b"one hundred", b"two hundred")
+    cli.ok("transfer", "n1")
+    wait_until(lambda: set(target.glob("*/full/*Z")) - good, 20, "n1 uploads its state")
+
+    assert results(cli)["n1"] == "quarantined"
+    since = odd.status()["compared_time"]
+    wait_until(lambda: cluster.leader().status()["backup"]["full_backup_time"] > since, 30, "a new full backup")
+    *wrong, _ = sorted(set(target.glob("*/full/*Z")) - good)
+    code, out, _ = cli("backups", "verify", str(target))
+    assert code == NO and re.findall(r"PROBLEM: (\S+)", out.decode()) == [str(f.relative_to(target)) for f in wrong]
+    for file in wrong:
+        file.unlink()
+    assert b"intact" in cli.ok("backups", "verify", str(target))
 
 
 def test_without_a_majority_the_leader_raises_an_alarm_by_itself_and_all_serve(make_cluster):
@@ -141,7 +169,8 @@ def test_the_audit_log_names_who_did_what(make_cluster, tmp_path):
     cli.ok("backup", str(tmp_path / "file\nwith a line break"))
     ask(node, user["token"], "PUT /v1/collections/shop", {"prefix": "shop/"})
     ask(node, user["token"], "DELETE /v1/kv?prefix=shop/", status=200)
-    cli.ok("restore", str(tmp_path / "file\nwith a line break"), "--prefix", "shop/")
+    cli.ok("restore", str(tmp_path / "file\nwith a line break"), "--prefix", "shop/", "--replace")
+    ask(node, user["token"], "DELETE /v1/kv?prefix=billing/", status=403)
     ask(node, user["token"], "PUT /v1/kv/secret%0Aaudit:", "x", 403)
     for _ in range(100):
         ask(node, None, "GET /v1/kv/shop/a", status=401)
@@ -155,7 +184,9 @@ def test_the_audit_log_names_who_did_what(make_cluster, tmp_path):
         r"by=\(member\) takes a backup at log index \d+",
         rf"entry=\d+ {by} put collection shop .*",
         rf'entry=\d+ {by} deleted 1 key from "shop/" to "shop0" at revision 2',
-        r'by=\(member\) restores revision 1 of ".*file\\x0[aA]with a line break" with the prefix "shop/"',
+        r'by=\(member\) begins to restore revision 1 of ".*file\\x0[aA]with a line break" with the prefix "shop/", '
+        "replacing keys",
+        rf'{by} was refused: the user \S+ may not write all keys from "billing/" to "billing0"',
         rf'{by} was refused: the user \S+ may not write the key "secret\\x0[aA]audit:"',
         rf'{by} was refused: the user \S+ may not read the key "secret"',
         rf'{by} was refused: the user \S+ may not read the key "in a transaction"',

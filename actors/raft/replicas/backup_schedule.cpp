@@ -87,6 +87,8 @@ void backup_schedule::fix_order() {
   order_.unix_ms = time_of(order_.last, order_.unix_ms);
   order_.log_time_offset_ms = ctx_.options.unix_ms() - ctx_.core->log_time_ms();
   order_.disk_full = ctx_.log.disk_full;
+  order_.reported = status_.revision;
+  order_.doubted_ms = ctx_.quarantine_unix_ms;
   const auto& snapshot = snapshots_.newest();
   if (!wanted_ || snapshot.index < wanted_->covers || snapshot.index > order_.last) return;
   order_.snapshot = {snapshot.index, snapshot.term, time_of(snapshot.index, wanted_->unix_ms)};
@@ -124,15 +126,20 @@ void backup_schedule::uploader_reported(const upload_progress& progress) {
 
 void backup_schedule::peer_reported(const node_id& from, const backup_progress& progress) {
   const bool of_leader = from == ctx_.core->leader();
-  if (!of_leader && (is_on() || !ctx_.leads())) return;
-  status_ = progress.status;
+  if (!of_leader && !ctx_.leads()) return;
+  const auto& own = ctx_.options.backup;
+  const bool has_own_target = progress.status.target == own.target;
+  if (is_on() && (!has_own_target || progress.key_id != own.key_id)) {
+    mismatch_ = from.name + " has " +
+                (has_own_target ? "another key" : "the target " + progress.status.target) +
+                "; give all nodes the same [backup]";
+    mismatch_until_ms_ = ctx_.now_ms + report_valid_ms;
+  }
+  if (!of_leader && is_on()) return;
+  // The leader's progress says nothing about another target.
+  status_ = has_own_target || !is_on() ? progress.status : backup_status{own.target};
   peer_reported_ms_ = ctx_.now_ms;
   if (!is_on()) return;
-  // The leader's progress says nothing about another target.
-  if (status_.target != ctx_.options.backup.target)
-    status_ = {.target = ctx_.options.backup.target,
-               .problem = "the leader " + from.name + " has the target " + status_.target +
-                          "; give all nodes the same [backup]"};
   ctx_.archive_needs_after = progress.needed_after;
   times_.forget_until(progress.needed_after);
 }
@@ -140,13 +147,14 @@ void backup_schedule::peer_reported(const node_id& from, const backup_progress& 
 void backup_schedule::maintain() {
   if (!is_on()) return;
   const auto tell = [this](const connected_peer& peer) {
-    ctx_.send_if_known(peer, backup_progress{status_, *ctx_.archive_needs_after}, levels::replica_checks);
+    ctx_.send_if_known(peer, backup_progress{status_, *ctx_.archive_needs_after, ctx_.options.backup.key_id},
+                       levels::replica_checks);
   };
   if (ctx_.leads())
     for (const auto& [id, peer] : ctx_.peers.connected())
       tell(peer);
   else if (const auto* leader = ctx_.leader_link();
-           leader && ctx_.now_ms - peer_reported_ms_ > report_valid_ms)
+           leader && (ctx_.now_ms - peer_reported_ms_ > report_valid_ms || ctx_.now_ms < mismatch_until_ms_))
     tell(*leader);
 }
 
@@ -154,6 +162,7 @@ std::optional<backup_status> backup_schedule::status() const {
   const bool is_fresh = !status_.target.empty() && ctx_.now_ms - peer_reported_ms_ <= report_valid_ms;
   if (!is_on() && !is_fresh) return std::nullopt;
   auto now = status_;
+  if (now.problem.empty() && ctx_.now_ms < mismatch_until_ms_) now.problem = mismatch_;
   if (ctx_.has_leader() && (ctx_.leads() ? !is_on() : !is_fresh))
     now.problem = "the leader " + ctx_.core->leader().name + " has no [backup], or an older version";
   return now;

@@ -59,6 +59,8 @@ private:
   snapshot_schedule& snapshots_;
   backup_status status_;
   std::int64_t peer_reported_ms_ = 0; ///< when the leader last did, or, without a target here, any peer
+  std::string mismatch_;              ///< between the settings of the leader and of a follower
+  std::int64_t mismatch_until_ms_ = 0;
   bool has_uploader_ = false;
   bool uploads_ = false;
 

@@ -1,7 +1,5 @@
 #include "actors/raft/replicas/comparison_rounds.hpp"
 
-#include "actors/raft/replicas/verdict.hpp"
-
 #include <utility>
 
 namespace troupe {
@@ -63,7 +61,7 @@ void comparison_rounds::answered(const node_id& from, const hash_answer& answer)
 void comparison_rounds::finish() {
   const auto ended = *std::exchange(round_, std::nullopt);
   comparison found{ended.order.index, ended.revision, ctx_.options.unix_ms(),
-                   judge_hashes(ended.members, ended.answers)};
+                   judge_hashes(ended.members, ended.answers, is_quarantined_)};
   if (!ended.first && has_difference(found)) return begin(std::move(found));
   const comparison_done done{ended.order.of,
                              ended.first ? confirmed(ended.members, *ended.first, std::move(found)) : found};

@@ -4,6 +4,7 @@
 // later one, so every node can stop at that entry, and nothing has to be written to the log.
 
 #include "actors/raft/raft_context.hpp"
+#include "actors/raft/replicas/verdict.hpp"
 
 #include <functional>
 #include <map>
@@ -15,10 +16,11 @@ public:
   /// Other nodes get this long after the leader's own hash is done, and five times as long as that took.
   static constexpr std::int64_t patience_ms = 10'000;
 
-  /// The two stand for the links, for this node itself.
+  /// `order` and `done` stand for the links, for this node itself.
   comparison_rounds(raft_context& ctx, std::function<void(const hash_order&)> order,
-                    std::function<void(const comparison_done&)> done)
-      : ctx_(ctx), order_self_(std::move(order)), tell_self_(std::move(done)) {}
+                    std::function<void(const comparison_done&)> done, node_predicate is_quarantined)
+      : ctx_(ctx), order_self_(std::move(order)), tell_self_(std::move(done)),
+        is_quarantined_(std::move(is_quarantined)) {}
 
   /// Begins a comparison now, or after the one that runs. Precondition: this node leads.
   void ask();
@@ -48,6 +50,7 @@ private:
   raft_context& ctx_;
   std::function<void(const hash_order&)> order_self_;
   std::function<void(const comparison_done&)> tell_self_;
+  node_predicate is_quarantined_;
   std::optional<round> round_;
   bool wanted_ = false;
   std::uint64_t begun_ = 0;

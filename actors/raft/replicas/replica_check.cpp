@@ -29,7 +29,8 @@ replica_check::replica_check(raft_context& ctx, std::function<void()> own_state_
     : ctx_(ctx), own_state_changed_(std::move(own_state_changed)),
       rounds_(
           ctx, [this](const hash_order& order) { ordered(ctx_.options.self, order); },
-          [this](const comparison_done& done) { finished(done); }),
+          [this](const comparison_done& done) { finished(done); },
+          [this](const node_id& id) { return state_of(id) == replica_state::quarantined; }),
       wants_recheck_(ctx.replica != replica_state::agrees) {}
 
 void replica_check::accept(const request& r, const answer_sink_actor& caller) {
@@ -81,10 +82,13 @@ void replica_check::hashed(const state_hashed& own) {
 void replica_check::finished(const comparison_done& done) {
   log_comparison(done.result);
   compared_unix_ms_ = done.result.unix_ms;
+  const auto quarantined =
+      std::ranges::count(done.result.nodes, replica_state::quarantined, &replica_result::state);
+  if (quarantined > std::exchange(quarantined_, quarantined)) ctx_.quarantine_unix_ms = done.result.unix_ms;
   const bool is_decisive = has_majority(ctx_.core->members(), done.result);
   for (const auto& node : done.result.nodes) {
     const bool is_self = node.id == ctx_.options.self;
-    const auto before = is_self ? ctx_.replica : peers_[node.id];
+    const auto before = state_of(node.id);
     // Only a majority lifts an alarm.
     const auto now = node.state == replica_state::not_compared            ? before
                      : node.state == replica_state::agrees && is_decisive ? replica_state::agrees
@@ -180,10 +184,13 @@ void replica_check::maintain() {
 void replica_check::describe(cluster_status& status) const {
   status.compared_unix_ms = compared_unix_ms_;
   for (auto& m : status.members)
-    if (m.id == ctx_.options.self)
-      m.replica = ctx_.replica;
-    else if (const auto found = peers_.find(m.id); found != peers_.end())
-      m.replica = found->second;
+    m.replica = state_of(m.id);
+}
+
+replica_state replica_check::state_of(const node_id& id) const {
+  if (id == ctx_.options.self) return ctx_.replica;
+  const auto found = peers_.find(id);
+  return found != peers_.end() ? found->second : replica_state::agrees;
 }
 
 } // namespace troupe

@@ -52,6 +52,7 @@ private:
 
   void ask_leader();
   bool is_due() const;
+  replica_state state_of(const node_id& id) const;
   void set_own_state(replica_state state);
   void hand_over_leadership();
 
@@ -65,6 +66,7 @@ private:
   bool wants_recheck_;                     ///< it differed before its start, which may have repaired that
   std::map<node_id, replica_state> peers_; ///< of members
   std::int64_t compared_unix_ms_ = 0;
+  std::ptrdiff_t quarantined_ = 0; ///< nodes, in that comparison
   std::optional<deadline> first_due_;
   unsigned reports_left_ = 0;
 };

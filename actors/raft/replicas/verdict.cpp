@@ -28,7 +28,8 @@ std::uint32_t most_frequent_version(const std::map<node_id, hash_answer>& answer
 } // namespace
 
 std::vector<replica_result> judge_hashes(const membership& members,
-                                         const std::map<node_id, hash_answer>& answers) {
+                                         const std::map<node_id, hash_answer>& answers,
+                                         const node_predicate& is_quarantined) {
   const auto version = most_frequent_version(answers);
   std::vector<replica_result> nodes;
   for (const auto& m : members.members) {
@@ -42,13 +43,13 @@ std::vector<replica_result> judge_hashes(const membership& members,
   for (auto& node : nodes) {
     if (node.hash.empty()) continue;
     const auto is_same = [&](const replica_result& other) {
-      return other.hash.empty() || other.hash == node.hash;
+      return other.hash.empty() || other.hash == node.hash || is_quarantined(other.id);
     };
     const auto has_it = [&](const node_id& id) {
       return std::ranges::find(nodes, id, &replica_result::id)->hash == node.hash;
     };
     if (!std::ranges::all_of(nodes, is_same) && !is_majority(members, has_it))
-      node.state = replica_state::differs;
+      node.state = is_quarantined(node.id) ? replica_state::quarantined : replica_state::differs;
   }
   return nodes;
 }

@@ -6,13 +6,18 @@
 #include "command/replicas.hpp"
 #include "messages/peer_protocol.hpp"
 
+#include <functional>
 #include <map>
 
 namespace troupe {
 
-/// `answers` has every member. Only hashes of the most frequent version are compared. No node is quarantined.
+using node_predicate = std::function<bool(const node_id&)>;
+
+/// `answers` has every member. Only hashes of the most frequent version are compared. No further node is
+/// quarantined, and the hash of one that is counts against no other.
 std::vector<replica_result> judge_hashes(const membership& members,
-                                         const std::map<node_id, hash_answer>& answers);
+                                         const std::map<node_id, hash_answer>& answers,
+                                         const node_predicate& is_quarantined);
 
 bool has_difference(const comparison& done);
 /// Whether the voters that agree are a majority.

@@ -14,8 +14,11 @@ def assemble(directory):
 
 
 def link_copy(source, directory):
-    """A copy that takes no space. Replace its files; do not write to them."""
-    shutil.copytree(source, directory, symlinks=True, copy_function=os.link, dirs_exist_ok=True)
+    """A copy that takes little space. Files from a megabyte on are shared: replace them, do not write to them."""
+    def copy(file, to):
+        (os.link if os.path.getsize(file) >= 1 << 20 else shutil.copy2)(file, to)
+
+    shutil.copytree(source, directory, symlinks=True, copy_function=copy, dirs_exist_ok=True)
     return directory
 
 

@@ -166,10 +166,8 @@ void add_backups_commands(CLI::App& app, cli_actions& actions) {
   add_archive_options(*list, *given, "TARGET", "a directory or s3://BUCKET/PREFIX")->required();
   actions[list] = [given](const cli_options& o) { return list_backups(o, *given); };
 
-  auto* verify =
-      add_command(*backups, "verify",
-                  "read and replay a backup, and report what it holds\n"
-                  "It needs as much memory as a node's data. Exit code 1: the backup has a problem.");
+  auto* verify = add_command(*backups, "verify",
+                             "replay a backup and report what it holds; exit code 1: it has a problem");
   add_archive_options(*verify, *given, "SOURCE", "a file of troupe backup, a directory or s3://BUCKET/PREFIX")
       ->required();
   actions[verify] = [given](const cli_options& o) { return verify_backups(o, *given); };

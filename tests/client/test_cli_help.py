@@ -11,9 +11,9 @@ from support.cluster import Cluster
 from support.deadline import wait_until
 from support.programs import CHECKOUT, MODEL, MODEL_DIR, program
 
-# These run until they are interrupted, or need other machines, an empty cluster or an id that was drawn.
+# These run until they are interrupted, or need other machines, an archive, an empty cluster or a drawn id.
 ONLY_PARSED = re.compile(r"troupe (watch|lease keep-alive|transfer|member (add|replace|promote|remove)|token revoke|"
-                         r"--endpoints|import --etcd|restore monday.snap)")
+                         r"--endpoints|import --etcd|restore monday.snap|.*(/mnt/backups|s3://))")
 # What a command's examples take for granted, besides the effects of the examples that --help lists before them.
 BEFORE = {
     "del": "troupe put cache/1 old",
@@ -102,13 +102,13 @@ def test_the_other_examples_are_parsed(shell):
 
 
 @pytest.mark.parametrize("command, missing", [("troupe-recover", "data/n1"),
-                                              ("troupe restore --new-dir", "monday.snap")])
+                                              ("troupe restore --new-dir", "monday.snap|/mnt/backups")])
 def test_the_offline_examples_come_as_far_as_their_input(shell, command, missing):
     lines = examples(help_of(*command.split()))
     assert lines
     for line in lines:
         error = shell(line).stderr
-        assert missing in error and "--help" not in error, (line, error)
+        assert re.search(missing, error) and "--help" not in error, (line, error)
 
 
 def test_the_examples_of_the_server_have_a_valid_configuration(shell):

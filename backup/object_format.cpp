@@ -168,7 +168,8 @@ result<void> object_reader::use_key(const archive_access& from) {
   if (header_.key_id.empty()) return refuse(" is not encrypted; leave out --key-file if you trust it");
   const auto other = std::ranges::find(from.more_keys, header_.key_id, &archive_key::id);
   const auto& key = other != from.more_keys.end() ? *other : *from.key;
-  if (header_.key_id != key.id()) return refuse(" is encrypted with another key; add a --key-file with that");
+  if (header_.key_id != key.id())
+    return refuse(" is encrypted with another key; add its file with --key-file");
   cipher_ = secret_stream::for_reading(key, header_.stream_header);
   return cipher_ ? result<void>{} : damaged("its header cannot be used");
 }

@@ -57,7 +57,7 @@ upload_report uploader::report() const {
   }
   // The absolute value: a backup that a wrong clock has dated ahead must not put off the next.
   const bool is_due = !goes_on_ || std::abs(unix_ms_ - span_->from.unix_ms) >= options_.every_ms ||
-                      retention_.is_damaged(span_->from) ||
+                      retention_.is_damaged(span_->from) || lacks_full_for_key_ ||
                       (span_->from.unix_ms <= doubted_ms_ && doubted_ms_ < unix_ms_);
   now.wants_snapshot = is_due && surveyed_in_ && !full_ && log_problem_.empty();
   // A full backup may have arrived although its upload has failed.
@@ -148,13 +148,23 @@ result<void> uploader::continue_at(const archived& newest, const upload_order& o
   const auto own = own_stamp(newest.last);
   if (!own) return own.error();
   if (*own && **own != reader->header().last) return another_history(newest);
-  if (!to_.key && !reader->header().key_id.empty())
-    return error{errc::inaccessible, "the archive is encrypted, and the leader has no key_file; give it the "
-                                     "key, or give all nodes a new target"};
-  if (reader->header().key_id == (to_.key ? to_.key->id() : std::string{}))
-    goes_on_ = reader->header().last;
-  else
-    events_.warnings.emplace_back("the key differs from that of the archive; a full backup follows");
+  if (to_.key.has_value() == reader->header().key_id.empty())
+    return error{
+        errc::inaccessible,
+        to_.key ? "the archive is not encrypted, and the leader has a key_file; give all nodes a new target"
+                : "the archive is encrypted, and the leader has no key_file; give it the key, or give all "
+                  "nodes a new target"};
+  goes_on_ = reader->header().last;
+  return to_.key ? check_key_of(span_->from) : result<void>{};
+}
+
+result<void> uploader::check_key_of(const archived& full) {
+  const auto reader = object_reader::open(*to_.store, full);
+  if (!reader && reader.error().code != errc::corrupt && reader.error().code != errc::foreign)
+    return reader.error();
+  const bool lacks = !reader || reader->header().key_id != to_.key->id();
+  if (!std::exchange(lacks_full_for_key_, lacks) && lacks)
+    events_.warnings.emplace_back("the key does not open the newest full backup; another follows");
   return {};
 }
 
@@ -246,6 +256,7 @@ result<void> uploader::continue_full() {
   end.object.bytes = full_->to.bytes();
   full_.reset();
   full_problem_.clear();
+  lacks_full_for_key_ = false;
   events_.full_backups.push_back(end.object);
   if (!goes_on_ || ends_before(span_->to, end.object)) {
     span_ = span{end.object, end.object};

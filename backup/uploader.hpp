@@ -52,6 +52,7 @@ private:
   result<void> check_target(const upload_order& order);
   result<void> survey(const upload_order& order);
   result<void> continue_at(const archived& newest, const upload_order& order);
+  result<void> check_key_of(const archived& full);
   result<std::optional<entry_stamp>> own_stamp(index_t index);
   result<void> upload_log(const upload_order& order);
   result<void> append_entries(object_writer& to, index_t first, const upload_order& order);
@@ -74,6 +75,7 @@ private:
   std::optional<span> span_;            ///< from the newest full backup on
   std::optional<entry_stamp> goes_on_;  ///< of span_->to; none: a full backup has to come first
   std::optional<index_t> needed_after_; ///< as in upload_report
+  bool lacks_full_for_key_ = false;     ///< the log goes on under a new key at once, so that it gets no gap
   std::optional<full_upload> full_;
   std::string log_problem_;
   std::string full_problem_;

@@ -24,7 +24,8 @@ error credentials_in_url() {
 /// As a directory, it would silently keep the backups on the node's own disk.
 bool is_mistyped(std::string_view text) {
   const auto first = text.substr(0, text.find('/'));
-  return first.starts_with('~') || first.starts_with('$') || first.ends_with(':') || text.starts_with("s3//");
+  return first.starts_with('~') || first.starts_with('$') || first.find(':') != std::string_view::npos ||
+         text.starts_with("s3//");
 }
 
 result<std::string> parse_backup_target(std::string_view text) {

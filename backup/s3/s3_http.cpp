@@ -33,6 +33,7 @@ public:
     set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(limits_.connect_timeout.count()));
     if (const auto ca = location.ca_file.empty() ? other_ca_file() : location.ca_file; !ca.empty()) {
       set(CURLOPT_CAINFO, ca.c_str());
+      set(CURLOPT_CA_CACHE_TIMEOUT, 0L); // or a changed file is not read for a day
       set(CURLOPT_CAPATH, static_cast<char*>(nullptr));
     }
     set(CURLOPT_ERRORBUFFER, message_.data());

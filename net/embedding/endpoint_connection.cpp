@@ -90,6 +90,7 @@ public:
     set(CURLOPT_NOPROXY, ""); // whatever the environment says
     if (const auto ca = options.ca_file.empty() ? other_ca_file() : options.ca_file; !ca.empty()) {
       set(CURLOPT_CAINFO, ca.c_str());
+      set(CURLOPT_CA_CACHE_TIMEOUT, 0L); // or a changed file is not read for a day
       set(CURLOPT_CAPATH, static_cast<char*>(nullptr));
       set(CURLOPT_PROXY_CAINFO, ca.c_str());
       set(CURLOPT_PROXY_CAPATH, static_cast<char*>(nullptr));

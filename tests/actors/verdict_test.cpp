@@ -5,9 +5,9 @@
 namespace troupe::verdict_tests {
 
 /// One letter for each node: its hash. A capital is that of a learner, '-' none, and '2' one of a later
-/// version. A node with 'q' is quarantined.
+/// version. The node `odd` is quarantined.
 struct hashed {
-  explicit hashed(std::string_view letters) {
+  explicit hashed(std::string_view letters, const std::string& odd = {}) {
     std::map<node_id, hash_answer> answers;
     for (const char letter : letters) {
       const node_id id{"n" + std::to_string(answers.size())};
@@ -15,8 +15,7 @@ struct hashed {
       const std::string hash(letter == '-' ? 0 : 1, static_cast<char>(letter | ' '));
       answers[id] = {{}, {}, letter == '2' ? 2U : 1U, hash, "down"};
     }
-    result.nodes =
-        judge_hashes(members, answers, [&](const node_id& id) { return answers.at(id).hash == "q"; });
+    result.nodes = judge_hashes(members, answers, [&](const node_id& id) { return id.name == odd; });
   }
 
   membership members;
@@ -45,8 +44,14 @@ TEST(verdicts, blame_those_outside_a_majority_of_the_voters) {
 }
 
 TEST(verdicts, do_not_hold_a_quarantined_node_against_others) {
-  EXPECT_EQ(marks_of(hashed{"a-q"}.result), "=-q");
-  EXPECT_EQ(marks_of(hashed{"abq"}.result), "ddq");
+  EXPECT_EQ(marks_of(hashed{"a-b", "n2"}.result), "=-q");
+  EXPECT_EQ(marks_of(hashed{"abc", "n2"}.result), "ddq");
+  EXPECT_EQ(marks_of(hashed{"abb", "n2"}.result), "ddq");
+}
+
+TEST(verdicts, release_a_node_only_by_a_majority_of_the_others) {
+  EXPECT_EQ(marks_of(hashed{"-aa", "n2"}.result), "-=q");
+  EXPECT_EQ(marks_of(hashed{"aaa", "n2"}.result), "===");
 }
 
 TEST(verdicts, quarantine_only_a_node_that_a_majority_outvotes_twice) {

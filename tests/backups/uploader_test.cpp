@@ -143,6 +143,8 @@ TEST(uploader, begins_with_a_full_backup_when_the_key_changes) {
   l.upload();
   l.put("c");
   l.upload();
+  EXPECT_EQ(to.spans().size(), 1U);
+  EXPECT_EQ(to.full_backups().size(), 2U);
   expect_restored(l, to.archive(key_of('a')), 1);
   expect_restored(l, to.archive(key_of('b')), 3);
   auto both = to.archive(key_of('b'));
@@ -151,14 +153,28 @@ TEST(uploader, begins_with_a_full_backup_when_the_key_changes) {
   EXPECT_THAT(check_archive(both)->problems, ElementsAre());
 }
 
-TEST(uploader, adds_nothing_unencrypted_to_an_encrypted_archive) {
+TEST(uploader, does_not_mix_encrypted_and_plain_objects) {
+  for (const bool encrypted : {true, false}) {
+    target to;
+    leader l{to, encrypted ? std::optional{key_of('a')} : std::nullopt};
+    l.upload();
+    l.restart(encrypted ? std::nullopt : std::optional{key_of('a')});
+    l.put("a");
+    EXPECT_THAT(l.upload().problem, HasSubstr(encrypted ? "has no key_file" : "is not encrypted"));
+    EXPECT_EQ(to.archive().objects.size(), 1U);
+  }
+}
+
+TEST(uploader, makes_the_full_backup_for_a_new_key_that_its_predecessor_has_not) {
   target to;
   leader l{to, key_of('a')};
   l.upload();
-  l.restart();
+  l.restart(key_of('b'));
   l.put("a");
-  EXPECT_THAT(l.upload().problem, HasSubstr("has no key_file"));
-  EXPECT_EQ(to.archive().objects.size(), 1U);
+  l.core->carry_out(l.order());
+  l.restart(key_of('b'));
+  l.upload();
+  expect_restored(l, to.archive(key_of('b')), 1);
 }
 
 TEST(uploader, warns_of_lost_objects_and_uploads_their_entries_again) {

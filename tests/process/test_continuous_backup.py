@@ -172,6 +172,7 @@ def test_a_change_of_the_key_is_reported_until_all_nodes_have_it(start, target, 
     wait_archived(cluster)
     wait_until(lambda: backup_of(cluster)["problem"] is None, 30, "the report ends")
     assert cli("backups", "verify", str(target), "--key-file", str(new))[0] == NO
+    assert len(spans(cli, target)) == 1
     assert b"intact" in cli.ok("backups", "verify", "--key-file", str(old), "--key-file", "-", str(target),
                                stdin=new.read_text("utf-16").encode())
 
@@ -298,7 +299,7 @@ def test_the_configuration_is_checked_and_shows_no_credential(tmp_path):
         ('keep = "1d"', "needs a target"),
         ('target = "t"\ns3_region = "eu"', "needs a target that begins with s3://"),
         ('target = "t"\nkey_file = "missing"', "the key file missing: No such file"),
-        *((f'target = "{typo}"', 'begin it with "./"') for typo in ("s3:/b", "s3//b", "~/b", "$HOME/b", "host:/b")),
+        *((f'target = "{typo}"', 'begin it with "./"') for typo in ("s3:/b", "s3//b", "~/b", "$HOME/b", "host:b")),
         ('target = "d/b"\n[[node]]\nid = "n"\npeer = "127.0.0.1:1"\nhttp = "127.0.0.1:2"\ndata_dir = "./d"',
          "lies within the data directory"),
         ('target = "s3://id:SEC/RET@bucket"', "must not contain '@'"),

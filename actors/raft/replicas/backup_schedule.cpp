@@ -131,7 +131,7 @@ void backup_schedule::peer_reported(const node_id& from, const backup_progress& 
   const bool has_own_target = progress.status.target == own.target;
   if (is_on() && (!has_own_target || progress.key_id != own.key_id)) {
     mismatch_ = from.name + " has " +
-                (has_own_target ? "another key" : "the target " + progress.status.target) +
+                (has_own_target ? "another key, or none" : "the target " + progress.status.target) +
                 "; give all nodes the same [backup]";
     mismatch_until_ms_ = ctx_.now_ms + report_valid_ms;
   }

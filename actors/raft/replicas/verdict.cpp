@@ -46,10 +46,13 @@ std::vector<replica_result> judge_hashes(const membership& members,
       return other.hash.empty() || other.hash == node.hash || is_quarantined(other.id);
     };
     const auto has_it = [&](const node_id& id) {
-      return std::ranges::find(nodes, id, &replica_result::id)->hash == node.hash;
+      return !is_quarantined(id) && std::ranges::find(nodes, id, &replica_result::id)->hash == node.hash;
     };
-    if (!std::ranges::all_of(nodes, is_same) && !is_majority(members, has_it))
-      node.state = is_quarantined(node.id) ? replica_state::quarantined : replica_state::differs;
+    if (is_majority(members, has_it)) continue;
+    if (is_quarantined(node.id))
+      node.state = replica_state::quarantined;
+    else if (!std::ranges::all_of(nodes, is_same))
+      node.state = replica_state::differs;
   }
   return nodes;
 }

@@ -14,7 +14,7 @@ namespace troupe {
 using node_predicate = std::function<bool(const node_id&)>;
 
 /// `answers` has every member. Only hashes of the most frequent version are compared. No further node is
-/// quarantined, and the hash of one that is counts against no other.
+/// quarantined, and the hash of one that is counts neither for nor against any node.
 std::vector<replica_result> judge_hashes(const membership& members,
                                          const std::map<node_id, hash_answer>& answers,
                                          const node_predicate& is_quarantined);

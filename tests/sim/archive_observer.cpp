@@ -44,8 +44,11 @@ std::optional<std::string> archive_observer::check_claim(const backup_status& st
   const auto spans = backup::spans_of(archive->objects);
   if (!spans.empty() && spans.back().to.revision >= status.revision && spans.back().to.unix_ms >= claimed_ms_)
     return std::nullopt;
-  return "a gap: a leader says that " + backup::describe_moment(status.revision, claimed_ms_) +
-         " can be restored, and the archive does not reach it";
+  auto wrong = "a gap: a leader says that " + backup::describe_moment(status.revision, claimed_ms_) +
+               " can be restored, and the archive has only:";
+  for (const auto& one : archive->objects)
+    wrong.append("\n  ").append(one.name());
+  return wrong;
 }
 
 std::optional<std::string> archive_observer::check_restore(const backup::cluster_archive& archive,
@@ -70,7 +73,9 @@ std::optional<std::string> archive_observer::check_at_end(std::int64_t unix_ms, 
   const auto spans = backup::spans_of(archive->objects);
   for (std::size_t i = 1; i < spans.size(); ++i) {
     seen.reached("archive with a gap, because a leader lacked the entries");
-    const auto excuse = installed_.upper_bound(spans[i - 1].to.last);
+    // A deposed leader may have added the last object after its successor had listed the target.
+    const auto& end = spans[i - 1].to;
+    const auto excuse = installed_.upper_bound(end.is_full() ? end.last : end.first - 1);
     if (excuse == installed_.end() || *excuse > spans[i].from.last)
       return "a gap after entry " + std::to_string(spans[i - 1].to.last.value) +
              ", although every leader had the next";

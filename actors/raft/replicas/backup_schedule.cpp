@@ -41,7 +41,11 @@ void backup_schedule::advance() {
   // A follower that installs the snapshot cannot archive the entries before it.
   const bool has_new_snapshot = snapshots_.newest().index != snapshot_seen_;
   if (phase_ == phase::idle && (ctx_.now_ms >= next_round_ms_ || has_new_snapshot)) confirm();
-  if (phase_ == phase::applying && ctx_.facts.applied >= order_.last) fix_order();
+  if (phase_ == phase::applying && ctx_.facts.applied >= order_.last) {
+    const auto confirmed_ms = order_.unix_ms;
+    fix_order();
+    if (order_.unix_ms > confirmed_ms) confirm_again();
+  }
   if (phase_ == phase::syncing && ctx_.core->durable_index() >= order_.last) {
     phase_ = phase::uploading;
     auto order = order_;
@@ -76,6 +80,17 @@ void backup_schedule::confirm() {
       order_ = {ctx_.core->members().cluster, ctx_.core->term(), *commit, {}, unix_ms};
     else
       next_round_ms_ = 0;
+  });
+}
+
+/// A deposed leader may see its last entries commit long after its successor has, and would date them too
+/// late.
+void backup_schedule::confirm_again() {
+  phase_ = phase::confirming;
+  reads_.confirm_leadership([this, round = rounds_](auto commit) {
+    if (round != rounds_) return;
+    phase_ = commit ? phase::syncing : phase::idle;
+    if (!commit) next_round_ms_ = 0;
   });
 }
 

@@ -51,6 +51,7 @@ private:
   void note_commit(const std::vector<entry>& entries);
   void advance_snapshot();
   void confirm();
+  void confirm_again();
   void fix_order();
   std::int64_t time_of(index_t index, std::int64_t confirmed_ms) const;
 

@@ -144,7 +144,8 @@ void snapshot_schedule::compact_log(bool is_new_snapshot) {
   if (!newest().index || received_ || newest_is_damaged_) return;
   auto s = ctx_.core->get_status();
   // The next snapshot and the log need the disk more than followers need old entries.
-  bool has_space = ctx_.log.space >= ctx_.log.bytes + policy_.bytes();
+  const bool is_measured = ctx_.log.bytes > 0; // not until the WAL writer's first report
+  bool has_space = !is_measured || ctx_.log.space >= ctx_.log.bytes + policy_.bytes();
   auto first = std::max(s.first_index, std::min(policy_.first_kept(s, has_space, ctx_.log.disk_full),
                                                 first_for_archive(has_space)));
   auto removable = newest().index + 1 - std::min(s.first_index, newest().index + 1);

@@ -10,7 +10,7 @@ from support.access import ask, new_user, start_with_access_control
 from support.cli import NO, OK, Cli, peers
 from support.deadline import wait_until
 from test_backup import crc32c
-from test_continuous_backup import wait_archived
+from test_continuous_backup import backup_of, wait_archived
 
 
 def results(cli):
@@ -127,7 +127,7 @@ def test_a_new_full_backup_follows_that_of_a_node_that_differs(make_cluster, tmp
 
     assert results(cli)["n1"] == "quarantined"
     since = odd.status()["compared_time"]
-    wait_until(lambda: cluster.leader().status()["backup"]["full_backup_time"] > since, 30, "a new full backup")
+    wait_until(lambda: (backup_of(cluster)["full_backup_time"] or "") > since, 30, "a new full backup")
     *wrong, _ = sorted(set(target.glob("*/full/*Z")) - good)
     code, out, _ = cli("backups", "verify", str(target))
     assert code == NO and re.findall(r"PROBLEM: (\S+)", out.decode()) == [str(f.relative_to(target)) for f in wrong]

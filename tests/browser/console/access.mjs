@@ -34,6 +34,7 @@ async function makeTill(page) {
   await field(dialog(page), "Name").fill("till");
   await dialog(page).getByRole("checkbox", { name: "reader" }).check();
   await confirm(page, "Save");
+  await sees(region(page, "Users"), "till");
   await button(page, "New token").click();
   await field(dialog(page), "User").selectOption("till");
   await field(dialog(page), "Name").fill("shop");

@@ -19,6 +19,13 @@ import {
 
 const rows = (page) => page.getByRole("treeitem");
 
+/** A change is refused until the page has read the key again. */
+async function showsCurrent(visit, page, key) {
+  const revision = JSON.parse((await visit.get(key)).headers.get("ETag"));
+  const text = `Revision ${Number(revision).toLocaleString("en-US")}`;
+  await page.locator(".facts").getByText(text, { exact: true }).waitFor();
+}
+
 export async function treeByKeyboard(visit) {
   const many = Array.from({ length: 450 }, (_, n) => `tree/many/${String(n).padStart(3, "0")}`);
   const items = ["tree/a", "tree/b/1", "tree/b/c/2", ...many].map((key) => ({ key, value: { base64: "AA==" } }));
@@ -74,7 +81,7 @@ export async function createEditDelete(visit) {
   assert.equal(String(stored.bytes), '{"id":12345678901234567890,"price":2.50}');
   assert.ok(stored.headers.has("Troupe-TTL-Ms"));
 
-  await sees(page, `Revision ${JSON.parse(stored.headers.get("ETag"))}`);
+  await showsCurrent(visit, page, "made/ü?#1");
   await button(page, "Delete").click();
   await confirm(page, "Delete");
   await sees(page, "This key does not exist");
@@ -97,6 +104,7 @@ export async function editKeepsVector(visit) {
   await button(page, "Edit").waitFor();
   const { value, vector } = JSON.parse((await visit.request("GET", "/v1/kv/lamp?vectors=true")).bytes);
   assert.deepEqual([value, vector], ["new", [1, 2]]);
+  await showsCurrent(visit, page, "lamp");
 
   const restoreFirst = () =>
     page
@@ -107,6 +115,7 @@ export async function editKeepsVector(visit) {
   await restoreFirst();
   await sees(page, "so the key keeps its current vector");
   await confirm(page, "Restore");
+  await showsCurrent(visit, page, "lamp");
   await page.goto(page.url().replace("&tab=versions", ""));
   await button(page, "Delete").click();
   await sees(page, "Its vector cannot be restored.");

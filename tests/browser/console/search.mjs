@@ -12,10 +12,10 @@ import {
   link,
   radio,
   region,
+  searchBox,
   sees,
 } from "./visit.mjs";
 
-const box = (page) => page.getByRole("searchbox", { name: "Search" });
 const hits = (page) => page.locator(".hit");
 const firstHitIs = (page, key) => hasTexts(hits(page).first().getByRole("link"), [key]);
 const total = async (visit, filter) => (await visit.request("POST", "/v1/search", { q: "*", filter })).json().total;
@@ -45,7 +45,7 @@ export async function newcomer(visit) {
   const other = await visit.open("n3", "live");
   await other.getByRole("status").getByText("Live").waitFor();
 
-  await box(page).pressSequentially("I forgot my login credentials");
+  await searchBox(page).pressSequentially("I forgot my login credentials");
   await firstHitIs(page, "help/password");
   await link(page, "help/password").click();
   await button(page, "Edit").click();
@@ -66,13 +66,13 @@ export async function newcomer(visit) {
 export async function wordsAndReasons(visit) {
   const page = await visit.open("n2");
   await radio(page, "Words").check();
-  await box(page).fill("pasword ");
+  await searchBox(page).fill("pasword ");
   await sees(page, "similar spellings: password");
   await firstHitIs(page, "help/password");
   await hasTexts(hits(page).first().locator("mark"), ["password"]);
 
   await visit.put("notes/1", "Größe €5 zymurgy");
-  await box(page).fill("zymur");
+  await searchBox(page).fill("zymur");
   await hasTexts(hits(page).locator("mark"), ["zymurgy"]);
   await radio(page, "Both").check();
   await hits(page)
@@ -84,7 +84,7 @@ export async function wordsAndReasons(visit) {
   await isAccessible(page);
 
   await radio(page, "Words").check();
-  await box(page).fill("qqqqqq");
+  await searchBox(page).fill("qqqqqq");
   await sees(page, "Nothing was found");
   await field(page, "Filter").fill("price<cheap");
   await page.getByRole("alert").getByText("compares with a number").waitFor();
@@ -97,7 +97,7 @@ export async function nonsenseFindsNothing(visit) {
   assert.ok(!marks.some((word) => /^(?:with|to)/i.test(word)), String(marks));
   for (const mode of ["Both", "Meaning"]) {
     await radio(page, mode).check();
-    await box(page).fill("zzqqxx");
+    await searchBox(page).fill("zzqqxx");
     await sees(page, "No value is close to this in meaning");
     await isAccessible(page);
     await button(page, "Show distant matches").click();
@@ -151,7 +151,7 @@ export async function collections(visit) {
 
   await link(page, "help").click();
   await radio(page, "Words").check();
-  await box(page).fill("shipment");
+  await searchBox(page).fill("shipment");
   await firstHitIs(page, "help/delivery");
 
   await link(page, "Collections").click();

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { runCopied } from "./copied.mjs";
-import { button, field, link, radio, sees } from "./visit.mjs";
+import { button, field, link, radio, searchBox, sees } from "./visit.mjs";
 
 export async function markupStaysText(visit) {
   const markup = '<img src=x onerror="document.title=1"><b class=stored>xylophone</b>';
@@ -19,7 +19,7 @@ export async function markupStaysText(visit) {
   await link(page, "odd\\xff\\x0a").click();
   await page.getByRole("heading", { name: "odd\\xff\\x0a" }).waitFor();
   await link(page, "Search").click();
-  await page.getByRole("searchbox").fill("xylophone");
+  await searchBox(page).fill("xylophone");
   await staysText();
   await link(page, markup).click();
   await staysText(JSON.stringify(markup));
@@ -48,7 +48,7 @@ export async function copiedCodeRuns(visit) {
   }
   await button(form, "Cancel").click();
   await link(page, "Search").click();
-  await page.getByRole("searchbox").fill("last month's invoice");
+  await searchBox(page).fill("last month's invoice");
   await page.locator(".hit").first().getByText("help/invoice").waitFor();
   await runCopied(page, page, (printed, language) => assert.match(printed, /help\/invoice/, language));
 }

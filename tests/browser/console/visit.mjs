@@ -12,6 +12,7 @@ export const link = (within, name) => within.getByRole("link", { name, exact: tr
 export const field = (within, label) => within.getByLabel(label, { exact: true });
 export const radio = (within, name) => within.getByRole("radio", { name, exact: true });
 export const region = (within, name) => within.getByRole("region", { name, exact: true });
+export const searchBox = (page) => page.getByRole("searchbox", { name: "Search" });
 export const dialog = (page) => page.getByRole("dialog").last();
 export const sees = (within, text) => within.getByText(text).first().waitFor();
 

@@ -43,6 +43,10 @@ def wait_indexed(node):
         raise RuntimeError(f"the index does not catch up: {answer}")
 
 
+class OverloadedError(RuntimeError):
+    """The request was not applied."""
+
+
 class KeptConnection:
     """Posts JSON over one persistent connection, because loading a million keys takes thousands of requests."""
 
@@ -55,8 +59,18 @@ class KeptConnection:
         response = self._connection.getresponse()
         answer = response.read()
         if response.status != status:
-            raise RuntimeError(f"{path}: {response.status} {answer[:300]!r}")
+            kind = OverloadedError if b"urn:troupe:problem:overloaded" in answer else RuntimeError
+            raise kind(f"{path}: {response.status} {answer[:300]!r}")
         return json.loads(answer)
+
+    def post_patiently(self, path, body, attempts=20):
+        """A load that outruns the indexer is refused at its timeout, until the index has caught up."""
+        for _ in range(attempts - 1):
+            try:
+                return self.post(path, body)
+            except OverloadedError as refusal:
+                print(f"sent again: {refusal}", flush=True)
+        return self.post(path, body)
 
 
 class Troupe:
@@ -93,7 +107,7 @@ class Troupe:
         """Writes pairs of key and value in batches."""
         connection, items = KeptConnection(self.port, self.cluster.tls, self.cluster.headers), iter(items)
         while batch := [{"key": key, "value": value} for key, value in itertools.islice(items, self.batch)]:
-            connection.post("/v1/bulk", {"items": batch})
+            connection.post_patiently("/v1/bulk", {"items": batch})
 
     def settle(self):
         """Waits until all nodes have applied and indexed every write, and finds the leader again."""

@@ -299,7 +299,8 @@ def test_the_configuration_is_checked_and_shows_no_credential(tmp_path):
         ('keep = "1d"', "needs a target"),
         ('target = "t"\ns3_region = "eu"', "needs a target that begins with s3://"),
         ('target = "t"\nkey_file = "missing"', "the key file missing: No such file"),
-        *((f'target = "{typo}"', 'begin it with "./"') for typo in ("s3:/b", "s3//b", "~/b", "$HOME/b", "host:b")),
+        *((f'target = "{typo}"', 'begin it with "./"')
+          for typo in ("s3:/b", "s3//b", "~/b", "$HOME/b", "host:/b", "host:b")),
         ('target = "d/b"\n[[node]]\nid = "n"\npeer = "127.0.0.1:1"\nhttp = "127.0.0.1:2"\ndata_dir = "./d"',
          "lies within the data directory"),
         ('target = "s3://id:SEC/RET@bucket"', "must not contain '@'"),

@@ -27,6 +27,7 @@ endif()
 
 include(cmake/toolchain.cmake)
 include(cmake/units.cmake)
+include(cmake/precompiled.cmake)
 include(cmake/targets.cmake)
 include(cmake/tests.cmake)
 include(cmake/dependencies.cmake)

@@ -16,24 +16,21 @@ target_compile_options(troupe_warnings INTERFACE $<$<AND:$<CXX_COMPILER_ID:GNU>,
 # clang 14 does not notice that a generic lambda uses `this` to call a member.
 target_compile_options(troupe_warnings INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-lambda-capture>)
 
-# troupe_library(<name> [FOLDERS ...] [SOURCES ...] LINKS ...): a static library named troupe_<name>, built
-# from all .cpp files in the folders and from the listed sources. Without either it is header-only. New files
-# in a folder are found automatically.
+# troupe_library(<name> [FOLDERS ...] [SOURCES ...] [PRECOMPILED <set>] LINKS ...): a static library named
+# troupe_<name>, built from all .cpp files in the folders and from the listed sources. New files in a folder are found
+# automatically. The sets are in precompiled.cmake.
 function(troupe_library name)
-  cmake_parse_arguments(arg "" "" "FOLDERS;SOURCES;LINKS" ${ARGN})
+  cmake_parse_arguments(arg "" "PRECOMPILED" "FOLDERS;SOURCES;LINKS" ${ARGN})
   foreach(folder ${arg_FOLDERS})
     file(GLOB found CONFIGURE_DEPENDS ${folder}/*.cpp)
     list(APPEND arg_SOURCES ${found})
   endforeach()
-  if(arg_SOURCES)
-    add_library(troupe_${name} STATIC ${arg_SOURCES})
-    target_link_libraries(troupe_${name} PUBLIC ${arg_LINKS} PRIVATE troupe_warnings)
-    target_include_directories(troupe_${name} PUBLIC ${PROJECT_SOURCE_DIR})
-    troupe_merge(troupe_${name})
-  else()
-    add_library(troupe_${name} INTERFACE)
-    target_link_libraries(troupe_${name} INTERFACE ${arg_LINKS})
-    target_include_directories(troupe_${name} INTERFACE ${PROJECT_SOURCE_DIR})
+  add_library(troupe_${name} STATIC ${arg_SOURCES})
+  target_link_libraries(troupe_${name} PUBLIC ${arg_LINKS} PRIVATE troupe_warnings)
+  target_include_directories(troupe_${name} PUBLIC ${PROJECT_SOURCE_DIR})
+  troupe_merge(troupe_${name})
+  if(arg_PRECOMPILED)
+    troupe_precompile(troupe_${name} ${arg_PRECOMPILED})
   endif()
   add_library(troupe::${name} ALIAS troupe_${name})
 endfunction()

@@ -3,14 +3,17 @@ find_program(TROUPE_CCACHE ccache)
 if(TROUPE_CCACHE)
   # A precompiled header contains a timestamp; without this sloppiness ccache never hits for files that use
   # one. Paths are hashed relative to the checkout, so that a fresh clone reuses what another one has
-  # compiled.
+  # compiled. Huge pages make the compiler faster.
   set(launcher ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
-               CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_MAXSIZE=5G ${TROUPE_CCACHE})
+               CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_MAXSIZE=5G
+               GLIBC_TUNABLES=glibc.malloc.hugetlb=1 ${TROUPE_CCACHE})
   set(CMAKE_C_COMPILER_LAUNCHER ${launcher})
   set(CMAKE_CXX_COMPILER_LAUNCHER ${launcher})
 endif()
 # A unity build includes sources by their absolute paths, which must reach neither assertions nor the cache's keys.
 add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
+# By default g++ collects its garbage from 128 MiB on, which most translation units pass several times.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1048576>)
 find_program(TROUPE_MOLD mold)
 if(TROUPE_MOLD AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)

@@ -40,7 +40,8 @@ function(troupe_merge target)
     list(JOIN aware_of_bugs "" lines)
     set(unit ${CMAKE_CURRENT_BINARY_DIR}/${target}_with_bugs.cpp)
     file(CONFIGURE OUTPUT ${unit} CONTENT "#define TROUPE_DELIBERATE_BUGS\n${lines}")
-    set_source_files_properties(${unit} PROPERTIES COMPILE_OPTIONS -Og) # the bugs are found sooner than -O2 compiles them
+    # The bugs are found sooner than -O2 compiles them.
+    set_source_files_properties(${unit} PROPERTIES COMPILE_OPTIONS -Og SKIP_PRECOMPILE_HEADERS ON)
     set_target_properties(${target} PROPERTIES SOURCES "${sources};${unit}")
   endif()
 endfunction()

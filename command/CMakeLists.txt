@@ -1,1 +1,1 @@
-troupe_library(command FOLDERS . operations LINKS troupe::base)
+troupe_library(command FOLDERS . operations PRECOMPILED values LINKS troupe::base)

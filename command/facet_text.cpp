@@ -25,7 +25,7 @@ bool is_plain(std::string_view text) {
   return !text.empty() && letter(text.front()) && std::all_of(text.begin(), text.end(), part);
 }
 
-std::string quoted(std::string_view text) {
+std::string as_literal(std::string_view text) {
   std::string out = "\"";
   for (char c : text) {
     if (c == '"' || c == '\\') out += '\\';
@@ -38,11 +38,11 @@ std::string quoted(std::string_view text) {
 
 std::string operand_text(const facet_value& v) {
   const bool as_it_is = v.tag != type::string || (is_plain(v.value) && !is_literal(v.value));
-  return as_it_is ? v.value : quoted(v.value);
+  return as_it_is ? v.value : as_literal(v.value);
 }
 
 std::string filter_text(std::string_view field, const facet_value& v) {
-  return (is_plain(field) ? std::string{field} : quoted(field)) + '=' + operand_text(v);
+  return (is_plain(field) ? std::string{field} : as_literal(field)) + '=' + operand_text(v);
 }
 
 } // namespace troupe

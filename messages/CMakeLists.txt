@@ -1,2 +1,1 @@
-troupe_library(messages FOLDERS . LINKS troupe::command troupe::raft CAF::core CAF::io)
-target_precompile_headers(troupe_messages PRIVATE <caf/all.hpp> <caf/io/all.hpp>)
+troupe_library(messages FOLDERS . PRECOMPILED caf LINKS troupe::command troupe::raft CAF::core CAF::io)

@@ -1,7 +1,7 @@
 # Apart from the rest, because tests start nodes from a folder without gateway and middleman.
 set(data_sources control_groups.cpp machine_cores.cpp machine_memory.cpp open_data.cpp process_stats.cpp recover.cpp
                  scratch_files.cpp)
-troupe_library(node_data SOURCES ${data_sources} LINKS troupe::actors troupe::config)
+troupe_library(node_data SOURCES ${data_sources} PRECOMPILED caf LINKS troupe::actors troupe::config)
 if(TROUPE_DELIBERATE_BUGS)
   return() # no server with bugs in it, whatever is asked for
 endif()
@@ -9,12 +9,12 @@ endif()
 set(recover_sources reachable_members.cpp recover_main.cpp)
 file(GLOB server_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
 list(REMOVE_ITEM server_sources ${data_sources} ${recover_sources} main.cpp)
-troupe_library(node SOURCES ${server_sources}
-  LINKS troupe::node_data troupe::backup_target troupe::actors troupe::search troupe::http_embedder troupe::config troupe::files troupe::rest_mount troupe::etcd troupe::grpc troupe::middleman spdlog::spdlog prometheus-cpp::core)
+troupe_library(node SOURCES ${server_sources} PRECOMPILED caf
+  LINKS troupe::node_data troupe::backup_target troupe::actors troupe::search troupe::http_embedder troupe::config troupe::files troupe::serving troupe::middleman spdlog::spdlog prometheus-cpp::core)
 target_compile_definitions(troupe_node PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")
-target_precompile_headers(troupe_node PRIVATE <caf/all.hpp> <spdlog/spdlog.h>)
 
 troupe_program(trouped SOURCES main.cpp LINKS troupe::node troupe::command_line)
+troupe_precompile(trouped values)
 # Most messages are allocated on one thread and freed on another, which jemalloc does with less processor time than
 # glibc. The sanitizers bring an allocator of their own.
 if(TROUPE_SANITIZE STREQUAL "")
@@ -23,5 +23,6 @@ endif()
 target_compile_definitions(trouped PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")
 
 # What `troupe recover` runs: it reads data folders, which the command line itself may not know.
-troupe_program(troupe-recover SOURCES ${recover_sources} LINKS troupe::config troupe::middleman troupe::node_data troupe::backup_options)
+troupe_program(troupe-recover SOURCES ${recover_sources} LINKS troupe::config troupe::middleman troupe::node_data troupe::command_line)
+troupe_precompile(troupe-recover values)
 target_compile_definitions(troupe-recover PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")

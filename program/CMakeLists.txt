@@ -5,5 +5,4 @@ find_package(ICU REQUIRED COMPONENTS uc)
 troupe_library(files FOLDERS files LINKS troupe::base ICU::uc)
 
 # How all programs read their arguments.
-troupe_library(command_line SOURCES command_line.cpp LINKS troupe::config CLI11::CLI11)
-troupe_library(backup_options SOURCES backup_options.cpp LINKS troupe::backup_target troupe::command_line)
+troupe_library(command_line FOLDERS . PRECOMPILED values LINKS troupe::backup_target CLI11::CLI11)

@@ -1,1 +1,1 @@
-troupe_library(raft FOLDERS . LINKS troupe::base)
+troupe_library(raft FOLDERS . PRECOMPILED values LINKS troupe::base)

@@ -3,7 +3,7 @@ include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
 # One archive with the objects of all libraries of ours that the client is made of.
-set(parts base command raft messages tls middleman client_core client)
+set(parts base command raft messages tls middleman client)
 list(TRANSFORM parts REPLACE "(.+)" "$<TARGET_OBJECTS:troupe_\\1>" OUTPUT_VARIABLE objects)
 add_library(troupe_client_package STATIC ${objects})
 set_target_properties(troupe_client_package PROPERTIES OUTPUT_NAME troupe EXPORT_NAME client LINKER_LANGUAGE CXX)

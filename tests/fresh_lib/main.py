@@ -21,10 +21,6 @@ ROOT = DIRECTORY / "root"
 CLONE = "/srv/troupe"
 CLONE_OUTSIDE = ROOT / CLONE.lstrip("/")
 CACHE = "/root/.cache/ccache"
-# The preset quickstart uses no compiler cache. These are the settings of cmake/toolchain.cmake.
-THROUGH_CACHE = ["CMAKE_C_COMPILER_LAUNCHER=ccache", "CMAKE_CXX_COMPILER_LAUNCHER=ccache", f"CCACHE_BASEDIR={CLONE}",
-                 "CCACHE_NOHASHDIR=1",
-                 "CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime"]
 PARTS = {"quickstart": "deploy/quickstart", "tests": "tests/run"}  # the first command of each paragraph
 READS = re.compile(r"(curl (?!-X)|etcdctl )")
 WRITTEN = "hello"
@@ -80,8 +76,8 @@ def make_system():
     run(["git", "checkout", "--detach", commit], CLONE_OUTSIDE)
 
 
-def inside(script, cache, variables=()):
-    command = [*debian.ENVIRONMENT, *debian.download_variables(), *variables, "bash", "-ec", f"cd {CLONE}\n{script}"]
+def inside(script, cache):
+    command = [*debian.ENVIRONMENT, *debian.download_variables(), "bash", "-ec", f"cd {CLONE}\n{script}"]
     return debian.isolated(command, ROOT, {CACHE: cache.resolve()} if cache else {})
 
 
@@ -97,7 +93,7 @@ def run_parts(options):
     outcomes, failed = [], False
     for part, script in scripts.items():
         started = time.monotonic()
-        code = inside(script, options.cache, THROUGH_CACHE if options.cache and part == "quickstart" else ())
+        code = inside(script, options.cache)
         failed = failed or code != 0
         outcomes.append(f"{'FAILED' if code else 'ok'} {PARTS[part]}: exit code {code} "
                         f"after {time.monotonic() - started:.0f} s")

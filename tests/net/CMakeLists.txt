@@ -1,4 +1,4 @@
 troupe_test(net_peers_test SOURCES client_frames_test.cpp dialer_test.cpp name_resolver_test.cpp peer_*_test.cpp tls_credentials_test.cpp
   LINKS troupe::middleman WITH_CAF)
 troupe_test(net_grpc_test SOURCES etcd_*_test.cpp grpc_*_test.cpp LINKS troupe::etcd_translation troupe::grpc_session)
-troupe_test(net_http_test SOURCES *_test.cpp SUPPORT http_client.cpp LINKS troupe::rest_mount troupe::http_embedder)
+troupe_test(net_http_test SOURCES *_test.cpp SUPPORT http_client.cpp LINKS troupe::serving troupe::http_embedder WITH_CAF)

@@ -23,7 +23,7 @@ def without_node(*command):
 def test_the_server_builds_and_serves_without_its_web_pages(make_cluster, tmp_path):
     if without_node("true").returncode != 0:
         pytest.skip("this user may not make namespaces (bwrap)")
-    configure = ["cmake", "--preset", "quickstart", "-B", BUILD, f"-DTROUPE_CCACHE={shutil.which('ccache')}"]
+    configure = ["cmake", "--preset", "quickstart", "-B", BUILD]
     refused = without_node(*configure, "-DTROUPE_WEB_PAGES=ON")
     assert refused.returncode != 0 and "-DTROUPE_WEB_PAGES=OFF" in refused.stdout
     for command in ([*configure, "-DTROUPE_WEB_PAGES=OFF"],

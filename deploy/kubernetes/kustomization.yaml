@@ -16,4 +16,4 @@ images:
   # No image is published: build deploy/Dockerfile, push it to your registry, and name it here.
   - name: troupe
     newName: registry.invalid/troupe
-    newTag: 0.4.0
+    newTag: 0.5.0-dev

@@ -45,16 +45,12 @@ def write_half(call, half, number):
 
 
 def write_until_the_graphs_are_saved(call, node):
-    """A node saves them after 1,000 changed vectors. Few keys are overwritten, so that the files stay small."""
-    def saved():
-        if all((node.data_dir / name).exists() for name in SAVED_GRAPHS):
-            return True
+    """A node saves them in a pause after 1,000 changed vectors. Few keys are overwritten, so the files stay small."""
+    for _ in range(1200 // POINTS):
         items = [{"key": f"point/{n}", "value": n, "vector": [0, 0, n + 1]} for n in range(POINTS)]
         revision = call("POST /v1/bulk", {"items": items})["revision"]
         call("POST /v1/search", {"mode": "semantic", "vector": [0, 0, 1], "vectors": "wait", "min_revision": revision})
-        return False
-
-    wait_until(saved, 120, "the vector graphs are saved")
+    wait_until(lambda: all((node.data_dir / name).exists() for name in SAVED_GRAPHS), 120, "the graphs are saved")
     call("POST /v3/kv/compaction", {"revision": call("POST /v3/kv/range", {"key": b64("a")})["header"]["revision"]})
 
 

@@ -8,13 +8,13 @@ from support.cluster import Cluster
 from support.other_commit import run
 from support.programs import CHECKOUT
 
-from . import basic_data, indexed_data
+from . import basic_data, indexed_data, tuned_data
 from .answers import send
 from .caller import Caller
 from .recording import OPENINGS, RELEASES, opened, replay, start_empty, troupe
 
 # Each has the feature LEVEL that it needs, its DIRECTORY in that of the release, write() and ask_everything().
-DATA_SETS = (basic_data, indexed_data)
+DATA_SETS = (basic_data, indexed_data, tuned_data)
 SETTINGS = {
     "storage": {"segment_bytes": "16KiB", "reserve_bytes": "128KiB", "snapshot_keep_entries": 0,
                 "history_keep_time": "365d"},

@@ -3,7 +3,8 @@
   data.tar.xz    a data directory, a backup, and setup.json with the settings of the node and the tokens of its users
   OPENING.jsonl  for each of OPENINGS, requests and what the release answered, in their order
 
-These are of basic_data.py. From 0.3.0 on, the directory `indexed` has the same files for indexed_data.py.
+These are of basic_data.py. The directories `indexed` (from 0.3.0 on) and `tuned` (from 0.4.0 on) have the same files
+for indexed_data.py and tuned_data.py.
 """
 
 import contextlib

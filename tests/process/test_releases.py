@@ -28,8 +28,10 @@ def name_of(recording):
 
 
 def test_every_release_is_recorded():
-    assert {"0.2.0", "0.3.0"} <= set(releases())
-    assert set(map(name_of, RECORDINGS)) == {*releases(), *(f"{one}/indexed" for one in releases() if one != "0.2.0")}
+    assert {"0.2.0", "0.3.0", "0.4.0"} <= set(releases())
+    oldest_first = list(reversed(releases()))
+    assert set(map(name_of, RECORDINGS)) == {
+        one + data_set for since, data_set in enumerate(("", "/indexed", "/tuned")) for one in oldest_first[since:]}
 
 
 @pytest.mark.parametrize("opening", OPENINGS)
@@ -55,10 +57,11 @@ def test_the_saved_indexes_of_the_release_are_read(release, tmp_path):
     # The words in the file depend on the machine's ICU and libstemmer.
     if not re.search(r"rebuilding the text index: .*the (Unicode|stemmer) library was", log):
         # German is analysed differently since 0.3.0, so the two values of that collection are indexed again.
-        assert re.findall(r"rebuilding the (.*?) was", log) == ['text index: collection "notes": the analyzer'], log
-        assert log.count("rebuilding the") == 1, log
+        rebuilt = ['text index: collection "notes": the analyzer'] if release.parent.name == "0.3.0" else []
+        assert re.findall(r"rebuilding the (.*?) was", log) == rebuilt, log
+        assert log.count("rebuilding the") == len(rebuilt), log
         had, values = map(int, re.search(r"the saved text index had (\d+) of (\d+) values", log).groups())
-        assert had == values - 2 > 0, log
+        assert had == values - 2 * len(rebuilt) > 0, log
 
 
 @pytest.mark.parametrize("words", sorted({*(words for words, _ in CORRECTIONS.values()), *CORRECTED.values()}))

@@ -35,7 +35,7 @@ include(cmake/dependencies.cmake)
 enable_testing()
 
 set(pure_folders base command raft storage search config)
-set(actor_folders backup messages actors net program node client)
+set(actor_folders formats backup messages actors net program node client)
 if(TROUPE_PURE_ONLY)
   set(folders ${pure_folders})
 elseif(TROUPE_DELIBERATE_BUGS)

@@ -6,7 +6,7 @@
 // Errors: those of the store; errc::corrupt, with the object's name, for damaged bytes; errc::foreign for a
 // later version; errc::inaccessible for a missing or wrong key.
 
-#include "backup/catalog.hpp"
+#include "backup/contents.hpp"
 #include "backup/encryption.hpp"
 #include "base/entry.hpp"
 

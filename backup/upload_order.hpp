@@ -2,8 +2,8 @@
 
 // What a leader and its uploader tell each other.
 
-#include "backup/catalog.hpp"
 #include "backup/commit_times.hpp"
+#include "backup/contents.hpp"
 
 namespace troupe::backup {
 

@@ -24,13 +24,6 @@ set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp
 
 troupe_library(tls FOLDERS tls LINKS troupe::base OpenSSL::SSL)
 
-troupe_library(json FOLDERS json PRECOMPILED values LINKS troupe::command troupe::config Boost::json absl::strings)
-
-# Readers of tables, workbooks, JSON records, dumps and directories, for POST /v1/import and the command line.
-troupe_library(import FOLDERS import PRECOMPILED values
-  LINKS troupe::files troupe::json absl::flat_hash_map absl::str_format absl::strings ${ARCHIVE_LIBRARY} ${CSV_LIBRARY}
-  ${EXPAT_LIBRARY} ZLIB::ZLIB)
-
 troupe_library(secrets FOLDERS secrets LINKS troupe::command OpenSSL::Crypto ${ARGON2_LIBRARY})
 
 # The parts of the protocols that know the front end.
@@ -43,7 +36,7 @@ endforeach()
 
 troupe_library(rest FOLDERS transport SOURCES ${http_sources} ${rest_sources}
   ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp ${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp PRECOMPILED values
-  LINKS troupe::import troupe::secrets troupe::tls Boost::url)
+  LINKS troupe::formats troupe::secrets troupe::tls Boost::url)
 add_dependencies(troupe_rest troupe_console)
 
 # troupe::etcd_schema: the messages of etcd's protocol. troupe::etcd_translation: they in troupe's terms and as JSON,
@@ -58,7 +51,7 @@ add_dependencies(troupe_etcd_schema generated_headers)
 target_include_directories(troupe_etcd_schema SYSTEM PUBLIC ${generated})
 target_link_libraries(troupe_etcd_schema PUBLIC protobuf::libprotobuf)
 add_library(troupe::etcd_schema ALIAS troupe_etcd_schema)
-troupe_library(etcd_translation FOLDERS etcd/translation PRECOMPILED values LINKS troupe::etcd_schema troupe::json)
+troupe_library(etcd_translation FOLDERS etcd/translation PRECOMPILED values LINKS troupe::etcd_schema troupe::formats)
 
 troupe_library(grpc_session SOURCES ${grpc_sources} PRECOMPILED values LINKS troupe::secrets ${NGHTTP2_LIBRARY} ZLIB::ZLIB)
 

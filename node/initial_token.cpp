@@ -1,8 +1,8 @@
 #include "node/initial_token.hpp"
 
 #include "config/read_file.hpp"
+#include "formats/files/secret_file.hpp"
 #include "net/secrets/secrets.hpp"
-#include "program/files/secret_file.hpp"
 
 #include <algorithm>
 #include <string_view>

@@ -2,10 +2,10 @@
 
 #include "actors/steady_clock.hpp"
 #include "config/read_file.hpp"
+#include "formats/files/secret_file.hpp"
 #include "net/embedding/http_embedder.hpp"
 #include "node/builtin_model.hpp"
 #include "node/machine_cores.hpp"
-#include "program/files/secret_file.hpp"
 #include "search/documents/value_review.hpp"
 
 #include <spdlog/spdlog.h>

@@ -1,7 +1,7 @@
 #include "node/text_file.hpp"
 
 #include "config/read_file.hpp"
-#include "program/files/text_reader.hpp"
+#include "formats/files/text_reader.hpp"
 
 #include <utility>
 

@@ -4,7 +4,7 @@
 #include "backup/s3/s3_text.hpp"
 #include "base/ascii.hpp"
 #include "base/utf8.hpp"
-#include "program/files/text_reader.hpp"
+#include "formats/files/text_reader.hpp"
 
 #include <algorithm>
 #include <filesystem>

@@ -4,7 +4,7 @@
 #include "base/ascii.hpp"
 #include "base/utf8.hpp"
 #include "config/url.hpp"
-#include "program/files/byte_source.hpp"
+#include "formats/files/byte_source.hpp"
 
 #include <algorithm>
 

@@ -3,9 +3,9 @@
 #include "base/utc_text.hpp"
 #include "client/cli/options.hpp"
 #include "command/key_ranges.hpp"
-#include "net/json/documents.hpp"
+#include "formats/files/secret_file.hpp"
+#include "formats/json/documents.hpp"
 #include "net/secrets/secrets.hpp"
-#include "program/files/secret_file.hpp"
 
 #include <cstdlib>
 

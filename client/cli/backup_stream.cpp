@@ -1,8 +1,8 @@
 #include "client/cli/backup_stream.hpp"
 
 #include "backup/object_format.hpp"
-#include "program/files/byte_source.hpp"
-#include "program/files/signatures.hpp"
+#include "formats/files/byte_source.hpp"
+#include "formats/files/signatures.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
 
 #include <fcntl.h>

@@ -7,7 +7,7 @@
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
 #include "client/cli/table.hpp"
-#include "net/json/writer.hpp"
+#include "formats/json/writer.hpp"
 #include "program/backup_options.hpp"
 
 #include <filesystem>

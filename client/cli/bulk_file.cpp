@@ -2,8 +2,8 @@
 
 #include "base/json_cursor.hpp"
 #include "client/cli/json.hpp"
-#include "net/json/json.hpp"
-#include "net/json/options.hpp"
+#include "formats/json/json.hpp"
+#include "formats/json/options.hpp"
 
 #include <algorithm>
 #include <iterator>

@@ -6,8 +6,8 @@
 #include "client/cli/table.hpp"
 #include "client/cli/text_input.hpp"
 #include "command/key_ranges.hpp"
-#include "net/json/collection_documents.hpp"
-#include "net/json/options.hpp"
+#include "formats/json/collection_documents.hpp"
+#include "formats/json/options.hpp"
 
 #include <sstream>
 

@@ -6,8 +6,8 @@
 #include "client/cli/options.hpp"
 #include "client/cli/text_input.hpp"
 #include "client/cli/vector_check.hpp"
-#include "net/json/json.hpp"
-#include "net/json/transaction.hpp"
+#include "formats/json/json.hpp"
+#include "formats/json/transaction.hpp"
 
 #include <unistd.h>
 
@@ -199,7 +199,7 @@ exit_code run_bulk(const cli_options& o) {
   auto done = store.transact(std::move(file->write), o.embed);
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
-  report_refused_vectors(o, count_refused_vectors(done->results));
+  report_refused_vectors(o, importer::count_refused_vectors(done->results));
   if (o.json_output) return show_change(o, bulk_json(count, *done));
   return show_change(o, at_revision(done->revision) + ", " + std::to_string(count) + " items\n");
 }
@@ -214,7 +214,7 @@ exit_code run_txn(const cli_options& o) {
   auto done = store.transact(*write, o.embed);
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
-  report_refused_vectors(o, count_refused_vectors(done->results));
+  report_refused_vectors(o, importer::count_refused_vectors(done->results));
   return show_change(o, transaction_json(*write, *done), done->succeeded ? exit_code::ok : exit_code::no);
 }
 

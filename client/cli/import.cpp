@@ -1,4 +1,4 @@
-// troupe import FILE: checks a file or a directory to its end, then writes it. net/import/ reads them.
+// troupe import FILE: checks a file or a directory to its end, then writes it. formats/import/ reads them.
 
 #include "client/cli/collections.hpp"
 #include "client/cli/import_etcd.hpp"
@@ -9,7 +9,7 @@
 #include "client/cli/text_input.hpp"
 #include "client/cli/vector_check.hpp"
 #include "config/limit_settings.hpp"
-#include "net/import/summary.hpp"
+#include "formats/import/summary.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -188,7 +188,7 @@ exit_code import_file(cli_options o, const import_flags& flags) {
     if (const auto fits = check_limits(to, from, item); !fits) return say(o, fits.error());
   if (creates_collection)
     if (const auto made = to.put_collection(flags.collection, {o.prefix}); !made) return say(o, made.error());
-  bulk_loader loader{to, false};
+  auto loader = make_loader(to, false);
   const auto done = write_items(o, from, loader);
   for (const auto& warning : loader.warnings())
     report(o, "warning", warning);

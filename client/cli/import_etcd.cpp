@@ -4,7 +4,7 @@
 #include "client/cli/loader.hpp"
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
-#include "net/json/text.hpp"
+#include "formats/json/text.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -155,7 +155,7 @@ exit_code run_import_etcd(const cli_options& o, const etcd_flags& flags, bool dr
     const auto skipped = to.skip_to_revision(revision_t{static_cast<std::uint64_t>(copy->revision)} + 1);
     if (!skipped) return say(o, skipped.error());
   }
-  bulk_loader loader{to, !o.replace};
+  auto loader = make_loader(to, !o.replace);
   std::optional<etcd_writer> writer{std::in_place, o, to, loader, *keys};
   const auto done = writer->write(*copy);
   const auto renumbered = writer->renumbered();

@@ -2,11 +2,11 @@
 
 #include "command/codec.hpp"
 #include "command/limits.hpp"
-#include "net/json/documents.hpp"
-#include "net/json/json.hpp"
-#include "net/json/search_call.hpp"
-#include "net/json/text.hpp"
-#include "net/json/transaction.hpp"
+#include "formats/json/documents.hpp"
+#include "formats/json/json.hpp"
+#include "formats/json/search_call.hpp"
+#include "formats/json/text.hpp"
+#include "formats/json/transaction.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -1,11 +1,11 @@
 #pragma once
 
 // JSON of the command line: the same as in the HTTP interface (docs/reference/http.md), parsed and written by
-// the same code (net/json/), so that both always agree.
+// the same code (formats/json/), so that both always agree.
 
 #include "client/client.hpp"
-#include "net/json/dump_line.hpp"
-#include "net/json/search_call.hpp"
+#include "formats/json/dump_line.hpp"
+#include "formats/json/search_call.hpp"
 
 #include <optional>
 #include <string>

@@ -1,15 +1,11 @@
 #include "client/cli/loader.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace troupe::client {
 
 void report_refused_vectors(const cli_options& o, std::uint64_t count) {
-  if (count > 0)
-    report(o, "note",
-           std::to_string(count) +
-               " values were written without their vectors: the cluster makes its own, or has another model");
+  if (count > 0) report(o, "note", importer::refused_vectors_text(count));
 }
 
 void report_superseded_vectors(const cli_options& o, std::uint64_t count) {
@@ -20,39 +16,19 @@ void report_superseded_vectors(const cli_options& o, std::uint64_t count) {
                "changed during the scan. `troupe backup` copies all vectors");
 }
 
-result<void> bulk_loader::add(std::vector<operation> item) {
-  if (!bulk_.has_room_for(item))
-    if (auto done = flush(); !done) return done;
-  bulk_.add(std::move(item), only_absent_);
-  return {};
-}
-
-result<void> bulk_loader::add_if_missing(std::vector<operation> item) {
-  transaction guarded;
-  guarded.compares.push_back(
-      {std::get<put_operation>(item.front()).key, compare_target::exists, compare_op::equal, {}, 0});
-  guarded.success = std::move(item);
-  return add({std::move(guarded)});
-}
-
-result<void> bulk_loader::flush() {
-  const auto items = bulk_.items();
-  if (items == 0) return {};
-  auto done = store_.transact(bulk_.take());
-  if (!done) return done.error();
-  if (!done->succeeded)
-    return failure{failure_kind::conflict, "a client has created one of the next keys meanwhile"};
-  const auto existed =
-      static_cast<std::uint64_t>(std::ranges::count_if(done->results, [](const operation_result& one) {
-        const auto* guarded = std::get_if<transaction_result>(&one);
-        return guarded != nullptr && !guarded->succeeded;
-      }));
-  left_out_ += existed;
-  written_ += items - existed;
-  for (auto& warning : done->warnings)
-    if (warnings_.size() < warnings_max) warnings_.push_back(std::move(warning));
-  refused_vectors_ += count_refused_vectors(done->results);
-  return {};
+bulk_loader make_loader(client& store, bool only_absent) {
+  return bulk_loader{
+      [&store, only_absent](transaction bulk, std::size_t, command_result& out) -> result<void> {
+        for (const auto& one : bulk.success)
+          if (const auto* put = std::get_if<put_operation>(&one); put != nullptr && only_absent)
+            bulk.compares.push_back({put->key, compare_target::exists, compare_op::equal, {}, 0});
+        auto done = store.transact(std::move(bulk));
+        if (!done) return done.error();
+        if (!done->succeeded)
+          return failure{failure_kind::conflict, "a client has created one of the next keys meanwhile"};
+        out = *std::move(done);
+        return {};
+      }};
 }
 
 result<void> check_empty(client& to, const std::string& prefix, const std::string& source) {

@@ -222,7 +222,7 @@ exit_code load_state(const cli_options& o, storage::state_machine& state, const 
   if (const auto told = announce(o, to, source, state.revision()); !told) return say(o, told.error());
   const auto collections = load_collections(o, to, state.collections());
   if (!collections) return say(o, collections.error());
-  bulk_loader loader{to, only_into_empty};
+  auto loader = make_loader(to, only_into_empty);
   const auto done = load_keys(o, *view, *ends, *with_vectors, state.keys(), loader);
   if (loader.written() > 0) ends->report_detached(o);
   if (!done)

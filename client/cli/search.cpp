@@ -5,7 +5,7 @@
 #include "client/cli/table.hpp"
 #include "client/cli/text_input.hpp"
 #include "command/several_searches.hpp"
-#include "net/json/writer.hpp"
+#include "formats/json/writer.hpp"
 
 #include <unistd.h>
 

@@ -1,7 +1,7 @@
 #include "client/cli/text_input.hpp"
 
 #include "client/cli/options.hpp"
-#include "program/files/text_reader.hpp"
+#include "formats/files/text_reader.hpp"
 
 #include <utility>
 

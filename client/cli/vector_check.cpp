@@ -1,6 +1,6 @@
 #include "client/cli/vector_check.hpp"
 
-#include "net/json/dump_line.hpp"
+#include "formats/json/dump_line.hpp"
 
 namespace troupe::client {
 

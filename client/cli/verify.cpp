@@ -1,7 +1,7 @@
 // troupe verify: compares the replicas.
 
 #include "client/cli/options.hpp"
-#include "net/json/documents.hpp"
+#include "formats/json/documents.hpp"
 
 #include <algorithm>
 

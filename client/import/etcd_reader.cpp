@@ -1,9 +1,9 @@
 #include "client/import/etcd_reader.hpp"
 
 #include "command/query.hpp"
+#include "formats/json/text.hpp"
+#include "formats/json/value_kind.hpp"
 #include "net/etcd/rpc.pb.h"
-#include "net/json/text.hpp"
-#include "net/json/value_kind.hpp"
 
 #include <algorithm>
 #include <map>

@@ -4,7 +4,7 @@
 
 #include "client/import/grpc_channel.hpp"
 #include "client/import/key_spool.hpp"
-#include "net/import/source.hpp"
+#include "formats/import/source.hpp"
 
 #include <cstdint>
 #include <string>

@@ -1,8 +1,8 @@
 #include "client/import/grpc_channel.hpp"
 
 #include "base/bundle.hpp"
-#include "net/import/fields.hpp"
-#include "net/json/text.hpp"
+#include "formats/import/fields.hpp"
+#include "formats/json/text.hpp"
 
 #include <absl/strings/ascii.h>
 #include <boost/endian/conversion.hpp>

@@ -1,7 +1,7 @@
 #include "client/import/key_spool.hpp"
 
-#include "net/json/value_kind.hpp"
-#include "program/files/unnamed_file.hpp"
+#include "formats/files/unnamed_file.hpp"
+#include "formats/json/value_kind.hpp"
 
 #include <array>
 #include <cerrno>

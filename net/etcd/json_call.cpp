@@ -1,8 +1,8 @@
 #include "net/etcd/json_call.hpp"
 
+#include "formats/json/writer.hpp"
 #include "net/etcd/translation/errors.hpp"
 #include "net/etcd/translation/json_messages.hpp"
-#include "net/json/writer.hpp"
 
 #include <array>
 

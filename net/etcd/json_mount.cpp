@@ -1,9 +1,9 @@
 #include "net/etcd/json_mount.hpp"
 
+#include "formats/json/media_types.hpp"
 #include "net/etcd/json_call.hpp"
 #include "net/etcd/pages.hpp"
 #include "net/etcd/translation/json_messages.hpp"
-#include "net/json/media_types.hpp"
 #include "net/secrets/secrets.hpp"
 
 #include <absl/strings/match.h>

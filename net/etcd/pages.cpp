@@ -1,9 +1,9 @@
 #include "net/etcd/pages.hpp"
 
+#include "formats/json/writer.hpp"
 #include "net/etcd/json_call.hpp"
 #include "net/http/refusal.hpp"
 #include "net/http/target.hpp"
-#include "net/json/writer.hpp"
 
 #include <algorithm>
 #include <array>

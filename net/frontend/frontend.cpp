@@ -1,7 +1,7 @@
 #include "net/frontend/frontend.hpp"
 
-#include "net/json/media_types.hpp"
-#include "net/json/options.hpp"
+#include "formats/json/media_types.hpp"
+#include "formats/json/options.hpp"
 
 #include <prometheus/registry.h>
 #include <prometheus/text_serializer.h>

@@ -1,6 +1,6 @@
 #include "net/frontend/recent_metrics.hpp"
 
-#include "net/json/writer.hpp"
+#include "formats/json/writer.hpp"
 
 #include <prometheus/metric_family.h>
 

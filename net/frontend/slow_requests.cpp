@@ -1,6 +1,6 @@
 #include "net/frontend/slow_requests.hpp"
 
-#include "net/json/text.hpp"
+#include "formats/json/text.hpp"
 
 #include <algorithm>
 #include <utility>

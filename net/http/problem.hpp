@@ -2,8 +2,8 @@
 
 // Errors as problem documents (RFC 9457).
 
+#include "formats/json/writer.hpp"
 #include "net/http/message.hpp"
-#include "net/json/writer.hpp"
 
 #include <string>
 #include <string_view>

@@ -1,6 +1,6 @@
 #include "net/http/reconnection.hpp"
 
-#include "net/json/text.hpp"
+#include "formats/json/text.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // /v1/roles, /v1/users, /v1/tokens, /v1/login and /v1/whoami: who may do what (docs/operate/security.md).
 
+#include "formats/json/documents.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/documents.hpp"
 #include "net/rest/body.hpp"
 #include "net/rest/ends.hpp"
 #include "net/rest/parameters.hpp"

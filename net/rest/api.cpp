@@ -1,8 +1,8 @@
 #include "net/rest/api.hpp"
 
+#include "formats/json/media_types.hpp"
 #include "net/http/problems.hpp"
 #include "net/http/request_checks.hpp"
-#include "net/json/media_types.hpp"
 #include "net/rest/routes.hpp"
 #include "net/secrets/secrets.hpp"
 

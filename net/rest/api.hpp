@@ -9,11 +9,11 @@
 #include "command/request.hpp"
 #include "command/write_warnings.hpp"
 #include "config/limit_settings.hpp"
+#include "formats/json/options.hpp"
 #include "net/frontend/passwords.hpp"
 #include "net/http/message.hpp"
 #include "net/http/parsed.hpp"
 #include "net/http/route_family.hpp"
-#include "net/json/options.hpp"
 #include "net/rest/answer_renderer.hpp"
 
 #include <cstdint>

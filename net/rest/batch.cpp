@@ -1,9 +1,9 @@
 // POST /v1/bulk, /v1/txn, /v1/incr and /v1/touch: JSON bodies that become transactions.
 
+#include "formats/json/documents.hpp"
+#include "formats/json/operations.hpp"
+#include "formats/json/transaction.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/documents.hpp"
-#include "net/json/operations.hpp"
-#include "net/json/transaction.hpp"
 #include "net/rest/body.hpp"
 #include "net/rest/responses.hpp"
 #include "net/rest/write_call.hpp"

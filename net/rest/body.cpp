@@ -1,8 +1,8 @@
 #include "net/rest/body.hpp"
 
 #include "config/member.hpp"
+#include "formats/json/media_types.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/media_types.hpp"
 #include "net/rest/charset.hpp"
 #include "net/rest/parameters.hpp"
 

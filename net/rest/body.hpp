@@ -2,7 +2,7 @@
 
 // Bodies of requests. For the .cpp files of net/rest only.
 
-#include "net/json/members.hpp"
+#include "formats/json/members.hpp"
 #include "net/rest/routes.hpp"
 
 namespace troupe::net::api {

@@ -1,7 +1,7 @@
 #include "net/rest/charset.hpp"
 
 #include "base/utf8.hpp"
-#include "net/json/media_types.hpp"
+#include "formats/json/media_types.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>

@@ -1,7 +1,7 @@
 // GET /v1/cluster, POST /v1/cluster/transfer, POST /v1/cluster/verify, POST /v1/snapshot
 
+#include "formats/json/documents.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/documents.hpp"
 #include "net/rest/body.hpp"
 #include "net/rest/parameters.hpp"
 #include "net/rest/responses.hpp"

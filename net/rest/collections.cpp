@@ -1,7 +1,7 @@
 // /v1/collections: key prefixes with their own index and settings (docs/guides/collections.md).
 
+#include "formats/json/collection_documents.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/collection_documents.hpp"
 #include "net/rest/body.hpp"
 #include "net/rest/parameters.hpp"
 #include "net/rest/responses.hpp"

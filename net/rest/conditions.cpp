@@ -1,9 +1,9 @@
 #include "net/rest/conditions.hpp"
 
+#include "formats/json/media_types.hpp"
+#include "formats/json/text.hpp"
 #include "net/http/append.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/media_types.hpp"
-#include "net/json/text.hpp"
 
 #include <algorithm>
 #include <utility>

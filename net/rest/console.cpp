@@ -1,9 +1,9 @@
 // GET /console/ and its files, which console/build.mjs makes, and GET /.
 
 #include "base/checksum.hpp"
+#include "formats/json/media_types.hpp"
+#include "formats/json/text.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/media_types.hpp"
-#include "net/json/text.hpp"
 #include "net/rest/docs_ui.hpp"
 #include "net/rest/embed.hpp"
 #include "net/rest/routes.hpp"

@@ -2,7 +2,7 @@
 
 #include "base/archive.hpp"
 #include "base/checksum.hpp"
-#include "net/json/text.hpp"
+#include "formats/json/text.hpp"
 
 namespace troupe::net {
 

@@ -1,6 +1,6 @@
 // POST /v1/embeddings/retry
 
-#include "net/json/documents.hpp"
+#include "formats/json/documents.hpp"
 #include "net/rest/body.hpp"
 #include "net/rest/parameters.hpp"
 #include "net/rest/responses.hpp"

@@ -1,7 +1,7 @@
 #include "net/rest/ends.hpp"
 
+#include "formats/json/text.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/text.hpp"
 
 namespace troupe::net::api {
 

@@ -2,9 +2,9 @@
 
 // The expiry of a key in the query of a request and in the headers of an answer.
 
+#include "formats/json/ends.hpp"
 #include "net/http/parsed.hpp"
 #include "net/http/target.hpp"
-#include "net/json/ends.hpp"
 
 #include <string>
 

@@ -1,7 +1,7 @@
 // GET /healthz, GET /readyz, GET /metrics, GET /v1/metrics/recent
 
+#include "formats/json/text.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/text.hpp"
 #include "net/rest/parameters.hpp"
 #include "net/rest/responses.hpp"
 

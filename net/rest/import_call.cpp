@@ -1,10 +1,10 @@
 #include "net/rest/import_call.hpp"
 
 #include "command/role_keys.hpp"
+#include "formats/import/fields.hpp"
+#include "formats/json/media_types.hpp"
+#include "formats/json/text.hpp"
 #include "net/http/problems.hpp"
-#include "net/import/fields.hpp"
-#include "net/json/media_types.hpp"
-#include "net/json/text.hpp"
 #include "net/rest/charset.hpp"
 #include "net/rest/import_advice.hpp"
 #include "net/rest/parameters.hpp"

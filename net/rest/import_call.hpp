@@ -3,9 +3,9 @@
 // POST /v1/import: what is asked, and what the caller may do.
 
 #include "command/request.hpp"
+#include "formats/import/options.hpp"
 #include "net/http/parsed.hpp"
 #include "net/http/target.hpp"
-#include "net/import/options.hpp"
 
 namespace troupe::net {
 

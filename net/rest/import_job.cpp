@@ -1,10 +1,10 @@
 #include "net/rest/import_job.hpp"
 
 #include "command/request_limits.hpp"
+#include "formats/import/summary.hpp"
+#include "formats/json/dump_line.hpp"
+#include "formats/json/media_types.hpp"
 #include "net/http/problems.hpp"
-#include "net/import/summary.hpp"
-#include "net/json/dump_line.hpp"
-#include "net/json/media_types.hpp"
 #include "net/rest/import_advice.hpp"
 #include "net/rest/import_writer.hpp"
 #include "net/rest/responses.hpp"

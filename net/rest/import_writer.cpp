@@ -2,8 +2,8 @@
 
 #include "command/limits.hpp"
 #include "command/request_limits.hpp"
+#include "formats/json/json.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/json.hpp"
 #include "net/rest/responses.hpp"
 
 #include <algorithm>
@@ -34,7 +34,8 @@ std::string member_of_problem(const http_response& response, std::string_view na
 import_writer::import_writer(const api_options& options, import_host& host,
                              std::optional<idempotency_stamp> stamp)
     : options_(options), host_(host), stamp_(std::move(stamp)),
-      bulk_(std::min<std::size_t>(bulk_builder::usual_bytes_max, options.bounds.command_bytes_max / 2)) {}
+      bulk_(std::bind_front(&import_writer::send_bulk, this),
+            std::min<std::size_t>(importer::bulk_bytes_max, options.bounds.command_bytes_max / 2)) {}
 
 result<blob> import_writer::encode(decltype(command::body) what, const api_options& options,
                                    std::optional<idempotency_stamp> stamp) {
@@ -89,39 +90,26 @@ parsed<void> import_writer::create_collection(const std::string& name, const std
   return {};
 }
 
-parsed<void> import_writer::add(std::vector<operation> item) {
-  if (!bulk_.has_room_for(item))
-    if (auto done = flush(); !done) return done;
-  bulk_.add(std::move(item));
-  return {};
-}
-
-parsed<void> import_writer::flush() {
-  const auto items = bulk_.items();
-  if (items == 0) return {};
-  auto puts = bulk_.take();
+parsed<void> import_writer::send_bulk(transaction puts, std::size_t items, command_result& out) {
   auto review = options_.review ? options_.review(puts, {.utf8_checked = true}) : nullptr;
   auto encoded = encode(std::move(puts), options_, next_stamp());
   if (!encoded) return problem(problems::bad_file, encoded.error().detail);
   auto done = send({*std::move(encoded), false, std::move(review)}, items);
   if (!done) return std::move(done).response();
-  written_ += items;
   revision_ = done->revision;
   all_replayed_ = all_replayed_ && done->replayed;
-  for (auto& warning : done->warnings)
-    if (warnings_.size() <= write_warnings_max) warnings_.push_back(std::move(warning));
-  refused_vectors_ += count_refused_vectors(done->results);
+  out = *std::move(done);
   return {};
 }
 
 http_response import_writer::stopped(http_response&& cause, std::uint64_t items) const {
   if (!has_changed()) return std::move(cause);
-  auto detail = std::to_string(written_) + " of " + std::to_string(items) + " items are written";
+  auto detail = std::to_string(written()) + " of " + std::to_string(items) + " items are written";
   if (uncertain_ > 0) detail += ", and perhaps the next " + std::to_string(uncertain_);
   detail += ". The request may be repeated with the same file. The next write failed: " +
             member_of_problem(cause, "detail");
   return problem(problems::import_incomplete, detail, {}, [&](json_writer& out) {
-    out.add("written", written_).add("uncertain", uncertain_).add("items", items);
+    out.add("written", written()).add("uncertain", uncertain_).add("items", items);
     out.add("cause", member_of_problem(cause, "type"));
   });
 }
@@ -136,11 +124,8 @@ std::string import_writer::headers() const {
 }
 
 std::vector<std::string> import_writer::warnings() const {
-  auto all = warnings_;
-  if (refused_vectors_ > 0)
-    all.push_back(
-        std::to_string(refused_vectors_) +
-        " values were written without their vectors: the cluster makes its own, or has another model");
+  auto all = bulk_.warnings();
+  if (bulk_.refused_vectors() > 0) all.push_back(importer::refused_vectors_text(bulk_.refused_vectors()));
   return all;
 }
 

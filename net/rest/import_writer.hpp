@@ -2,7 +2,7 @@
 
 // Writes the items of an import in bulks, one at a time, and knows how far it has come.
 
-#include "command/bulk.hpp"
+#include "formats/import/bulk_writer.hpp"
 #include "net/rest/import_job.hpp"
 
 namespace troupe::net {
@@ -14,6 +14,7 @@ public:
 
   /// With a `stamp`, each bulk has an idempotency key that is made from it.
   import_writer(const api_options& options, import_host& host, std::optional<idempotency_stamp> stamp);
+  import_writer(import_writer&&) = delete;
 
   /// Checks the limits of the node.
   static result<blob> encode(decltype(command::body) what, const api_options& options,
@@ -22,34 +23,32 @@ public:
   /// Unless somebody has done so meanwhile.
   parsed<void> create_collection(const std::string& name, const std::string& prefix);
   /// The operations on one key.
-  parsed<void> add(std::vector<operation> item);
-  parsed<void> flush();
+  parsed<void> add(std::vector<operation> item) { return bulk_.add(std::move(item)); }
+  parsed<void> flush() { return bulk_.flush(); }
   /// `cause` itself if nothing was changed, and otherwise a response that says what was.
   http_response stopped(http_response&& cause, std::uint64_t items) const;
 
-  std::uint64_t written() const { return written_; }
+  std::uint64_t written() const { return bulk_.written(); }
   /// Of the last bulk; 0 if there was none.
   revision_t revision() const { return revision_; }
   std::string headers() const;
   std::vector<std::string> warnings() const;
 
 private:
-  bool has_changed() const { return written_ > 0 || created_collection_; }
+  bool has_changed() const { return written() > 0 || created_collection_; }
   std::optional<idempotency_stamp> next_stamp();
   parsed<command_result> send(const write_request& write, std::size_t items);
+  parsed<void> send_bulk(transaction puts, std::size_t items, command_result& out);
 
   const api_options& options_;
   import_host& host_;
   std::optional<idempotency_stamp> stamp_;
-  bulk_builder bulk_;
+  importer::bulk_writer<parsed<void>> bulk_;
   std::uint64_t bulks_ = 0;
-  std::uint64_t written_ = 0;
   std::uint64_t uncertain_ = 0; ///< items of a bulk whose outcome is not known
-  std::uint64_t refused_vectors_ = 0;
   bool created_collection_ = false;
   bool all_replayed_ = true;
   revision_t revision_;
-  std::vector<std::string> warnings_;
 };
 
 } // namespace troupe::net

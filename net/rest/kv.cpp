@@ -1,10 +1,10 @@
 // GET, PUT, PATCH and DELETE /v1/kv/{key}
 
 #include "base/excess.hpp"
+#include "formats/json/documents.hpp"
+#include "formats/json/media_types.hpp"
+#include "formats/json/text.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/documents.hpp"
-#include "net/json/media_types.hpp"
-#include "net/json/text.hpp"
 #include "net/rest/body.hpp"
 #include "net/rest/charset.hpp"
 #include "net/rest/conditions.hpp"

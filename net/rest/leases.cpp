@@ -1,9 +1,9 @@
 // /v1/leases: keys that end together, when the holder of their lease no longer renews it.
 
 #include "command/limits.hpp"
+#include "formats/json/documents.hpp"
+#include "formats/json/ends.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/documents.hpp"
-#include "net/json/ends.hpp"
 #include "net/rest/body.hpp"
 #include "net/rest/parameters.hpp"
 #include "net/rest/responses.hpp"

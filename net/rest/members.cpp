@@ -2,8 +2,8 @@
 // /v1/cluster/members/{id}
 
 #include "config/member.hpp"
+#include "formats/json/documents.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/documents.hpp"
 #include "net/rest/body.hpp"
 #include "net/rest/parameters.hpp"
 #include "net/rest/responses.hpp"

@@ -2,9 +2,9 @@
 // DELETE /v1/kv: deletes a range at one revision.
 
 #include "base/ascii.hpp"
+#include "formats/json/documents.hpp"
+#include "formats/json/text.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/documents.hpp"
-#include "net/json/text.hpp"
 #include "net/rest/cursor.hpp"
 #include "net/rest/parameters.hpp"
 #include "net/rest/responses.hpp"

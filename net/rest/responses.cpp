@@ -1,8 +1,8 @@
 #include "net/rest/responses.hpp"
 
+#include "formats/json/text.hpp"
 #include "net/http/append.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/text.hpp"
 
 namespace troupe::net::api {
 

@@ -2,9 +2,9 @@
 // the JSON body of POST have.
 
 #include "command/several_searches.hpp"
+#include "formats/json/documents.hpp"
+#include "formats/json/search_call.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/documents.hpp"
-#include "net/json/search_call.hpp"
 #include "net/rest/body.hpp"
 #include "net/rest/parameters.hpp"
 #include "net/rest/responses.hpp"

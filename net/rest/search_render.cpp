@@ -1,9 +1,9 @@
 #include "net/rest/search_render.hpp"
 
+#include "formats/json/documents.hpp"
+#include "formats/json/search_call.hpp"
+#include "formats/json/text.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/documents.hpp"
-#include "net/json/search_call.hpp"
-#include "net/json/text.hpp"
 
 namespace troupe::net::api {
 

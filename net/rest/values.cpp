@@ -1,9 +1,9 @@
 #include "net/rest/values.hpp"
 
 #include "base/utf8.hpp"
+#include "formats/json/json.hpp"
+#include "formats/json/media_types.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/json.hpp"
-#include "net/json/media_types.hpp"
 #include "net/rest/charset.hpp"
 
 #include <algorithm>

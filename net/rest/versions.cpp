@@ -1,9 +1,9 @@
 // GET /v1/versions: the versions of a key that the history still has.
 
 #include "base/excess.hpp"
+#include "formats/json/documents.hpp"
+#include "formats/json/text.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/documents.hpp"
-#include "net/json/text.hpp"
 #include "net/rest/parameters.hpp"
 #include "net/rest/responses.hpp"
 

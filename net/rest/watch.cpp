@@ -3,10 +3,10 @@
 #include "net/rest/watch.hpp"
 
 #include "config/units.hpp"
+#include "formats/json/media_types.hpp"
+#include "formats/json/text.hpp"
 #include "net/frontend/watch_sink.hpp"
 #include "net/http/problems.hpp"
-#include "net/json/media_types.hpp"
-#include "net/json/text.hpp"
 #include "net/rest/parameters.hpp"
 #include "net/rest/responses.hpp"
 #include "net/rest/watch_text.hpp"

@@ -1,6 +1,6 @@
 #include "net/rest/watch_text.hpp"
 
-#include "net/json/documents.hpp"
+#include "formats/json/documents.hpp"
 #include "net/rest/answer_renderer.hpp"
 
 #include <algorithm>

@@ -3,8 +3,8 @@
 // Changes of keys as server-sent events, for GET /v1/watch and for the streams that it opens
 // (net/frontend/watch_streams.hpp).
 
+#include "formats/json/watch_documents.hpp"
 #include "net/frontend/reply_handler.hpp"
-#include "net/json/watch_documents.hpp"
 
 #include <string>
 #include <vector>

@@ -1,8 +1,8 @@
 // Random tables, written in random dialects, are read back as the same records.
 
 #include "base/utf8.hpp"
-#include "net/import/column.hpp"
-#include "net/json/text.hpp"
+#include "formats/import/column.hpp"
+#include "formats/json/text.hpp"
 #include "tests/client/import_fixture.hpp"
 #include "tests/seed.hpp"
 

@@ -2,7 +2,7 @@
 
 // Reads an input as `troupe import` does, and keeps what would be written.
 
-#include "net/import/check.hpp"
+#include "formats/import/check.hpp"
 
 #include <string>
 #include <utility>

@@ -2,7 +2,7 @@
 
 // Makes compressed files, archives and workbooks, for tests and fuzzing.
 
-#include "net/import/archives.hpp"
+#include "formats/import/packed_files.hpp"
 
 #include <string>
 #include <utility>

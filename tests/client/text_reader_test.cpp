@@ -1,7 +1,7 @@
-#include "program/files/text_reader.hpp"
+#include "formats/files/text_reader.hpp"
 
 #include "base/utf8.hpp"
-#include "program/files/secret_file.hpp"
+#include "formats/files/secret_file.hpp"
 #include "tests/seed.hpp"
 
 #include <gmock/gmock.h>

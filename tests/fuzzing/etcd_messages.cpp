@@ -1,10 +1,10 @@
 // Transactions of etcd's protocol: a body of the JSON gateway or, if it is none, one encoded message.
 
 #include "command/codec.hpp"
+#include "formats/json/json.hpp"
 #include "net/etcd/translation/errors.hpp"
 #include "net/etcd/translation/json_messages.hpp"
 #include "net/etcd/translation/operations.hpp"
-#include "net/json/json.hpp"
 #include "storage/state/state_machine.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 

@@ -1,8 +1,8 @@
 // Answers of a node, rendered as responses. First byte: the request that they answer.
 
 #include "command/codec.hpp"
+#include "formats/json/json.hpp"
 #include "net/frontend/lost_answer.hpp"
-#include "net/json/json.hpp"
 #include "net/rest/api.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"

@@ -3,8 +3,8 @@
 
 #include "command/check_search.hpp"
 #include "command/codec.hpp"
+#include "formats/json/json.hpp"
 #include "net/http/parser.hpp"
-#include "net/json/json.hpp"
 #include "net/rest/api.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"

@@ -1,10 +1,10 @@
 // The smaller parsers of the HTTP interface. The first byte chooses one.
 
 #include "base/checksum.hpp"
+#include "formats/json/json.hpp"
+#include "formats/json/mistake.hpp"
+#include "formats/json/text.hpp"
 #include "net/http/target.hpp"
-#include "net/json/json.hpp"
-#include "net/json/mistake.hpp"
-#include "net/json/text.hpp"
 #include "net/rest/cursor.hpp"
 #include "search/documents/json_scanner.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"

@@ -2,8 +2,8 @@
 
 // What holds for any file that an import accepts.
 
-#include "net/import/summary.hpp"
-#include "net/json/json.hpp"
+#include "formats/import/summary.hpp"
+#include "formats/json/json.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 
 #include <set>

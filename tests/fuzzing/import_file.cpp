@@ -1,7 +1,7 @@
 // The input of troupe import. The first byte chooses the options, the rest is the file.
 
 #include "base/rfc3339.hpp"
-#include "net/import/dates.hpp"
+#include "formats/import/dates.hpp"
 #include "tests/fuzzing/import_check.hpp"
 
 #include <array>

@@ -1,4 +1,4 @@
-#include "net/json/text.hpp"
+#include "formats/json/text.hpp"
 #include "net/rest/cursor.hpp"
 #include "tests/fuzzing/seeds.hpp"
 

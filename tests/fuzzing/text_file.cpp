@@ -1,7 +1,7 @@
 // The reader of text files. The first byte chooses the encoding that the user names.
 
 #include "base/utf8.hpp"
-#include "program/files/text_reader.hpp"
+#include "formats/files/text_reader.hpp"
 #include "tests/fuzzing/fuzz_target.hpp"
 #include "tests/fuzzing/pieces.hpp"
 

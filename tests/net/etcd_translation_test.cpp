@@ -1,9 +1,9 @@
 // What a comparison with etcd cannot reach: the edges of the JSON reader, and the cutting of encoded events.
 
+#include "formats/json/value_kind.hpp"
 #include "net/etcd/translation/json_messages.hpp"
 #include "net/etcd/translation/operations.hpp"
 #include "net/etcd/translation/watch_events.hpp"
-#include "net/json/value_kind.hpp"
 
 #include <gmock/gmock.h>
 

@@ -39,7 +39,7 @@ std::string imported(scripted_node& node, const api_options& options = {}, bool 
   import_call call;
   call.collection = "c";
   call.http.body = "a,b\n";
-  for (std::size_t row = 0; row <= 2 * bulk_builder::items_max; ++row)
+  for (std::size_t row = 0; row <= 2 * importer::bulk_items_max; ++row)
     call.http.body += "some words,1\n";
   const auto response =
       run_import(call, {"", key_ranges{{""}}, key_ranges{{""}}, "c/", creates_collection}, options, node);

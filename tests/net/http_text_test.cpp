@@ -1,8 +1,8 @@
 // Text, JSON, targets and cursors.
 
+#include "formats/json/json.hpp"
+#include "formats/json/text.hpp"
 #include "net/http/target.hpp"
-#include "net/json/json.hpp"
-#include "net/json/text.hpp"
 #include "net/rest/cursor.hpp"
 #include "tests/seed.hpp"
 

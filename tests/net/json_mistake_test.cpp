@@ -1,7 +1,7 @@
 // What people are told about text that is not JSON.
 
-#include "net/json/json.hpp"
-#include "net/json/mistake.hpp"
+#include "formats/json/json.hpp"
+#include "formats/json/mistake.hpp"
 #include "tests/seed.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "net/json/writer.hpp"
+#include "formats/json/writer.hpp"
 
 #include <gtest/gtest.h>
 

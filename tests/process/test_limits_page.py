@@ -57,7 +57,7 @@ ROWS = {
     "prefixes of a role": "role_prefixes_max role_prefix_bytes_max",
     "tokens": "tokens_max user_tokens_max",
     "tokens of etcd's `Authenticate`": "evictable_tokens_max user_evictable_tokens_max",
-    "line of a file with a password or token": "program/files/secret_file.hpp:secret_line_bytes_max",
+    "line of a file with a password or token": "formats/files/secret_file.hpp:secret_line_bytes_max",
     "unanswered writes": "actors/raft/raft_actor.hpp:writes_max actors/raft/raft_actor.hpp:writes_bytes_max",
     "results of patches that a node has not answered yet": "actors/raft/raft_actor.hpp:writes_bytes_max",
     "waiting read-only transactions": "actors/raft/raft_actor.hpp:writes_bytes_max",

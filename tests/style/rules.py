@@ -6,7 +6,7 @@ The first table is that of docs/internals/architecture.md, "Folders". An excepti
 import re
 
 PURE = ("base", "command", "raft", "storage", "search", "config")
-ACTOR_SIDE = ("backup", "messages", "actors", "net", "program", "node", "client")
+ACTOR_SIDE = ("formats", "backup", "messages", "actors", "net", "program", "node", "client")
 CHECKED_FOLDERS = PURE + ACTOR_SIDE
 OTHER_FOLDERS = ("tests", "bench", "deploy", "cmake", "docs", "console", ".ci", ".github", "examples")
 
@@ -23,28 +23,25 @@ MAY_INCLUDE = {
     "messages": ("base", "command", "storage/state/change.hpp") + RAFT_VALUES,
     "actors": ("backup", "messages") + PURE,
     # The external embedding service is an embedder like the built-in one, and cuts texts by the same rules.
-    "net": ("messages", "command", "base", "config", "search/model/embedder.hpp", "search/model/passages.hpp"),
-    "backup": ("base", "command", "storage"),
-    **{f"backup/{name}": ("base", "config", "program/files/") for name in ("s3", "target")},
+    "net": ("formats", "messages", "command", "base", "config", "search/model/embedder.hpp", "search/model/passages.hpp"),
+    "formats": ("base", "command", "config/units.hpp"),
+    "backup": ("base", "command", "config", "formats/files/", "storage"),
     "program": ("backup", "base", "config"),
-    "node": PURE + ("backup", "messages", "actors", "net", "program"),
+    "node": PURE + ("formats", "backup", "messages", "actors", "net", "program"),
     # A client actor announces the same message types as a node and dials as carefully (net/peers/middleman.hpp). Names,
     # addresses and times that a cluster file may not have are refused by the same checks.
     "client": ("messages/client_protocol.hpp", "messages/tick.hpp", "messages/type_ids.hpp", "messages/dialer.hpp",
                "net/peers/middleman.hpp", "config/member.hpp", "config/units.hpp", "command", "base"),
     # A directory that is listed here has its own rule, in the place of that of its folder.
-    "client/cli": ("backup", "program", "net/json/", "net/import/", "config/limit_settings.hpp", "config/member.hpp", "config/units.hpp", "command", "base",
+    "client/cli": ("backup", "program", "formats", "config/limit_settings.hpp", "config/member.hpp", "config/units.hpp", "command", "base",
                    # It draws tokens and hashes passwords itself, so that neither travels.
                    "net/secrets/secrets.hpp",
                    # A backup is a snapshot file, which the command line checks, and restores key by key.
                    "storage/snapshots/snapshot_file.hpp", "storage/snapshots/read_view.hpp"),
-    "client/import": ("program/files/", "net/json/", "net/import/", "net/etcd/rpc.pb.h", "command", "base"),
-    "program/files": ("base",),
-    "net/json": ("config/units.hpp", "command", "base"),
-    "net/import": ("program/files/", "command", "base"),
+    "client/import": ("formats", "net/etcd/rpc.pb.h", "command", "base"),
     # Of the code that serves clients, only the event loop in net/frontend knows actors and their messages.
     "net/transport": ("config/limit_settings.hpp", "base"),
-    **{f"net/{name}": ("config", "command", "base") for name in ("http", "rest", "grpc", "etcd")},
+    **{f"net/{name}": ("formats", "config", "command", "base") for name in ("http", "rest", "grpc", "etcd")},
 }
 
 # Their subdirectories only sort the files.
@@ -52,20 +49,21 @@ ONE_LAYER = ("search/text", "actors/raft")
 
 # The layers within a folder: a subfolder listed here may include itself and these directories or headers of its folder.
 SUBFOLDER_MAY_INCLUDE = {
+    "formats/files": (),
+    "formats/json": (),
+    "formats/import": ("formats/files", "formats/json"),
     # The transport and the front end know no protocol, and HTTP knows no routes. REST and etcd are mounted on it, and
     # know nothing of each other. None of them knows the event loop and its CAF.
-    "net/json": (),
-    "net/import": ("net/json",),
     "net/transport": ("net/tls",),
-    "net/frontend": ("net/json", "net/secrets", "net/transport/listener.hpp", "net/transport/node_budget.hpp"),
-    "net/http": ("net/json", "net/transport", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
+    "net/frontend": ("net/secrets", "net/transport/listener.hpp", "net/transport/node_budget.hpp"),
+    "net/http": ("net/transport", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
                  "net/frontend/request_metrics.hpp", "net/frontend/request_order.hpp"),
-    "net/rest": ("net/http", "net/import", "net/json", "net/secrets", "net/frontend/lost_answer.hpp",
+    "net/rest": ("net/http", "net/secrets", "net/frontend/lost_answer.hpp",
                  "net/frontend/passwords.hpp", "net/frontend/recent_metrics.hpp",
                  "net/frontend/reply_handler.hpp", "net/frontend/watch_sink.hpp"),
     # etcd's protocol is a translation too, which knows of gRPC only what a call is.
-    "net/etcd/translation": ("net/json", "net/grpc/call.hpp", "net/etcd/rpc.pb.h"),
-    "net/etcd": ("net/etcd/translation", "net/http", "net/json", "net/secrets", "net/frontend/frontend.hpp",
+    "net/etcd/translation": ("net/grpc/call.hpp", "net/etcd/rpc.pb.h"),
+    "net/etcd": ("net/etcd/translation", "net/http", "net/secrets", "net/frontend/frontend.hpp",
                  "net/grpc/call.hpp"),
     "net/grpc": ("net/secrets", "net/transport", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
                  "net/frontend/request_metrics.hpp"),
@@ -108,14 +106,14 @@ SUBFOLDER_MAY_INCLUDE = {
 THREADS = ("thread", "mutex", "shared_mutex", "condition_variable", "future", "atomic", "semaphore", "latch",
            "barrier", "stop_token", "pthread.h")
 RESTRICTED_SYSTEM = (
-    ("caf/", ACTOR_SIDE[1:]),
+    ("caf/", ACTOR_SIDE[2:]),
     ("spdlog/", ("actors", "net", "node", "client")),
     ("prometheus/", ("actors", "net", "node")),
     ("CLI/", ("program", "node", "client")),
     ("toml++/", ("config",)),
     ("boost/asio", ("net", "node", "client")),
     ("boost/beast", ("net", "client")),
-    ("boost/json", ("search", "net", "client", "node")),
+    ("boost/json", ("search", "formats", "net", "client", "node")),
     ("curl/", ("backup", "net", "client")),
     ("nghttp2/", ("net",)),
     ("openssl/", ("backup", "net", "node", "client", "base")),

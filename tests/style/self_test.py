@@ -96,7 +96,7 @@ class includes(unittest.TestCase):
                            ("net/transport/a.cpp", "net/http/message.hpp"), ("net/transport/a.cpp", "command/request.hpp"),
                            ("net/frontend/a.cpp", "net/http/message.hpp"), ("net/frontend/a.cpp", "net/rest/api.hpp"),
                            ("net/http/a.cpp", "net/frontend/event_loop.hpp"), ("net/http/a.cpp", "messages/requests.hpp"),
-                           ("net/http/a.cpp", "net/peers/tcp.hpp"), ("net/peers/a.cpp", "net/json/text.hpp")):
+                           ("net/http/a.cpp", "net/peers/tcp.hpp"), ("net/peers/a.cpp", "net/http/wire.hpp")):
             self.assert_refused(path, f'#include "{name}"')
         for path, name in (("net/rest/a.cpp", "net/http/message.hpp"), ("net/etcd/a.cpp", "net/http/gateway.hpp"),
                            ("net/http/a.cpp", "net/http/server.hpp"), ("net/http/a.cpp", "net/http/wire.hpp"),
@@ -119,17 +119,17 @@ class includes(unittest.TestCase):
 
     def test_directories_with_rules_of_their_own(self):
         for path, fine, refused in (
-                ("client/a.cpp", "net/peers/middleman.hpp", "net/json/text.hpp"),
+                ("client/a.cpp", "net/peers/middleman.hpp", "formats/json/text.hpp"),
                 ("client/a.cpp", "client/call.hpp", "client/cli/json.hpp"),
-                ("client/cli/a.cpp", "net/json/documents.hpp", "net/rest/api.hpp"),
-                ("client/cli/a.cpp", "net/import/source.hpp", "net/http/message.hpp"),
-                ("client/import/a.cpp", "program/files/text_reader.hpp", "client/client.hpp"),
-                ("client/import/a.cpp", "net/json/json.hpp", "client/cli/commands.hpp"),
-                ("program/files/a.cpp", "base/result.hpp", "command/limits.hpp"),
-                ("program/files/a.cpp", "program/files/decoder.hpp", "net/import/source.hpp"),
+                ("client/cli/a.cpp", "formats/json/documents.hpp", "net/rest/api.hpp"),
+                ("client/cli/a.cpp", "formats/import/source.hpp", "net/http/message.hpp"),
+                ("client/import/a.cpp", "formats/files/text_reader.hpp", "client/client.hpp"),
+                ("client/import/a.cpp", "formats/json/json.hpp", "client/cli/commands.hpp"),
+                ("formats/files/a.cpp", "base/result.hpp", "backup/contents.hpp"),
+                ("formats/files/a.cpp", "formats/files/decoder.hpp", "formats/import/source.hpp"),
                 ("node/a.cpp", "program/command_line.hpp", "client/client.hpp"),
-                ("net/json/a.cpp", "command/request.hpp", "messages/requests.hpp"),
-                ("net/json/a.cpp", "config/units.hpp", "net/http/message.hpp"),
+                ("formats/json/a.cpp", "command/request.hpp", "messages/requests.hpp"),
+                ("formats/json/a.cpp", "config/units.hpp", "net/http/message.hpp"),
                 ("command/operations/a.hpp", "command/key_end.hpp", "command/transaction.hpp"),
                 ("storage/state/operations/a.cpp", "storage/state/write_transaction.hpp", "storage/log/wal.hpp"),
                 ("storage/state/a.cpp", "storage/state/operations/operations.hpp", "storage/state/operations/put.hpp"),

@@ -1,9 +1,9 @@
 #include "net/etcd/translation/json_messages.hpp"
 
 #include "base/assert.hpp"
+#include "formats/json/json.hpp"
+#include "formats/json/text.hpp"
 #include "net/etcd/translation/message_parts.hpp"
-#include "net/json/json.hpp"
-#include "net/json/text.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/numbers.h>

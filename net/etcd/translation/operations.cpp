@@ -1,8 +1,8 @@
 #include "net/etcd/translation/operations.hpp"
 
+#include "formats/json/value_kind.hpp"
 #include "net/etcd/translation/errors.hpp"
 #include "net/etcd/translation/txn_rules.hpp"
-#include "net/json/value_kind.hpp"
 
 #include <algorithm>
 #include <array>

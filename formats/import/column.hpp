@@ -1,0 +1,126 @@
+#pragma once
+
+// The type of a column: inferred from all its cells, then applied to each.
+
+#include "formats/import/fields.hpp"
+#include "formats/import/lists.hpp"
+
+#include <array>
+#include <cstdint>
+#include <initializer_list>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace troupe::importer {
+
+/// What a cell can be, seen alone.
+enum class cell_kind : std::uint8_t {
+  text,
+  missing, ///< NA, null, - and the like
+  boolean,
+  no, ///< a boolean, but also Norway
+  code,
+  address,
+  amount,       ///< $5 or 12%: a number only if the type is given, because that drops the unit
+  number,       ///< 12
+  point_number, ///< 1.5
+  comma_number, ///< 1,5
+  point_either, ///< 1.234
+  comma_either, ///< 1,234
+  date,         ///< 2024-04-03
+  dmy_date,     ///< 13/04/2024
+  mdy_date,     ///< 04/13/2024
+  date_either,  ///< 03/04/2024
+  dotted_date,  ///< 03.04.2024: the day comes first, unless other cells disagree
+  short_date,   ///< 13/04/24
+};
+/// `cell`: trimmed, and not empty.
+cell_kind kind_of(std::string_view cell);
+bool is_number(cell_kind kind);
+bool is_date(cell_kind kind);
+
+/// First observe() every cell, then decide(), then append().
+class column {
+public:
+  /// The decimal mark that the rest of the file suggests.
+  enum class usual_mark : std::uint8_t {
+    point, ///< as the delimiter or weak evidence suggests
+    comma,
+    shown_point, ///< by the numbers of another column
+    shown_comma,
+    both,
+    unknown
+  };
+
+  column(std::string name, std::optional<column_type> given) : name_(std::move(name)), given_(given) {}
+
+  /// `cell`: trimmed, and not empty.
+  void observe(std::string_view cell, place where);
+  /// Fails if the column can be read in two ways.
+  result<void> decide(usual_mark mark, std::vector<std::string>& warnings);
+  /// Appends the cell as a JSON value, or nothing if it is empty or marks a missing value. A cell of another
+  /// type is appended as text, or refused if the type was given.
+  result<void> append(std::string& out, std::string_view cell, place where) const;
+
+  const std::string& name() const { return name_; }
+  column_type type() const { return type_; }
+  std::uint64_t cells() const { return cells_; }
+  /// Whether most cells are numbers that can be read with this decimal mark only.
+  bool shows_decimal_point() const { return shows(cell_kind::point_number); }
+  bool shows_decimal_comma() const { return shows(cell_kind::comma_number); }
+  /// Also by a cell that cannot be a list, as 3,7 can.
+  bool surely_has_decimal_comma() const { return shows_decimal_comma() && !has_only_lists(); }
+  /// As in $9.99.
+  bool has_amounts_with_points() const { return 2 * point_amounts_ > cells_; }
+  bool groups_by_commas() const { return shows_decimal_point() && of(cell_kind::point_number).has_two_marks; }
+  bool has_only_numbers() const { return cells_ > 0 && numbers() == cells_; }
+  bool has_only_dates() const { return cells_ > 0 && dates() == cells_; }
+
+private:
+  /// The cells of one kind.
+  struct tally {
+    std::uint64_t count = 0;
+    bool has_two_marks = false; ///< in one of them: 1,234.5
+    place first;
+    std::string example;
+  };
+  using kinds = std::initializer_list<cell_kind>;
+  static constexpr std::size_t kind_count = static_cast<std::size_t>(cell_kind::short_date) + 1;
+
+  const tally& of(cell_kind kind) const { return tallies_[static_cast<std::size_t>(kind)]; }
+  std::uint64_t count(kinds some) const;
+  std::uint64_t numbers() const;
+  std::uint64_t dates() const;
+  bool shows(cell_kind kind) const { return proves(kind) && 2 * numbers() > cells_; }
+  /// Whether the numbers of this kind are more than typing mistakes among those like 1,234.
+  bool proves(cell_kind kind) const;
+  bool has_only_lists() const { return lists_ == of(cell_kind::comma_number).count; }
+  /// Why numbers with commas are rather lists or codes; empty if they are not.
+  std::string doubt_about_commas(usual_mark mark) const;
+  void observe_separators(std::string_view cell);
+  /// `"1,5" in line 7`
+  static std::string example(const tally& cells);
+  error ambiguous(const std::string& why, const std::string& choices) const;
+  result<column_type> number_type(usual_mark mark, std::vector<std::string>& warnings) const;
+  result<column_type> date_type() const;
+  result<column_type> likely_type(usual_mark mark, std::vector<std::string>& warnings) const;
+  /// The cells that are neither of this type nor missing.
+  tally misfits(column_type type) const;
+  bool append_typed(std::string& out, std::string_view cell) const;
+
+  std::string name_;
+  std::optional<column_type> given_;
+  column_type type_ = column_type::text;
+  std::uint64_t cells_ = 0;
+  std::size_t fraction_digits_ = 0; ///< of seconds, the most in any cell
+  std::array<tally, kind_count> tallies_;
+  std::uint64_t lists_ = 0;           ///< cells of the kind comma_number that have only digits and commas
+  std::uint64_t numbers_as_text_ = 0; ///< such as ="12"
+  std::uint64_t longer_lists_ = 0;    ///< such as 1,2,3
+  std::uint64_t point_amounts_ = 0;
+  std::size_t separator_ = list_separators.size() - 1; ///< of a list: the first that a cell has
+};
+
+} // namespace troupe::importer

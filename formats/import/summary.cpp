@@ -1,0 +1,90 @@
+#include "formats/import/summary.hpp"
+
+#include "base/utf8.hpp"
+#include "formats/json/json.hpp"
+
+namespace troupe::importer {
+
+namespace {
+
+std::string format_text(const description& about) {
+  std::string text{to_string(about.form)};
+  const auto& origin = about.origin;
+  if (!origin.compression.empty()) text += " in " + origin.compression;
+  if (!origin.member.empty()) text += ", file " + in_quotes(origin.member);
+  if (!origin.sheets.empty()) text += ", sheet " + in_quotes(origin.sheet);
+  if (!about.encoding.empty()) text += ", " + about.encoding;
+  if (!about.records.empty()) text += ", records in " + in_quotes(about.records);
+  if (about.form == format::csv) text += ", delimiter " + in_quotes({&about.delimiter, 1});
+  if (about.header_line != 0) text += ", header in " + to_string(place{about.header_line});
+  return text;
+}
+
+std::string key_text(const description& about) {
+  if (about.form == format::directory) return "relative path";
+  if (about.form == format::dump) return "\"key\" of each line";
+  if (!about.key_field) return "row number";
+  return (about.delimiter != 0 || about.form == format::xlsx ? "column " : "field ") +
+         in_quotes(*about.key_field);
+}
+
+/// On one line.
+std::string value_json(const put_operation& put) {
+  std::string json;
+  net::append_json_value(json, put.value.view(), put.type);
+  return json.find_first_of("\r\n") == std::string::npos ? json : net::compact_json(json);
+}
+
+} // namespace
+
+std::string summary_text(const description& about, const std::string& prefix) {
+  auto text = "format   " + format_text(about) + "\nkey      " + key_text(about);
+  if (!prefix.empty()) text += ", after " + in_quotes(prefix);
+  const char* before = "\ncolumns  ";
+  for (const auto& [name, type] : about.columns)
+    text += std::exchange(before, ", ") + name + " (" + std::string{to_string(type)} + ")";
+  return text + "\n";
+}
+
+void add_summary(net::json_writer& out, const description& about) {
+  out.add("format", to_string(about.form));
+  const auto& origin = about.origin;
+  if (!origin.compression.empty()) out.add("compression", origin.compression);
+  if (!origin.member.empty()) out.add("member", origin.member);
+  if (!origin.sheets.empty()) out.add("sheet", origin.sheet).add("sheets", origin.sheets);
+  if (!about.records.empty()) out.add("records", about.records);
+  if (!about.encoding.empty()) out.add("encoding", about.encoding);
+  if (about.delimiter != 0) out.add("delimiter", std::string_view{&about.delimiter, 1});
+  if (about.header_line != 0) out.add("header_line", about.header_line);
+  out.add("key", about.form == format::directory                 ? "path"
+                 : about.key_field || about.form == format::dump ? "field"
+                                                                 : "row number");
+  if (about.key_field) out.add("key_field", *about.key_field);
+  if (about.columns.empty()) return;
+  out.member("columns").object([&] {
+    for (const auto& [name, type] : about.columns)
+      out.add(name, to_string(type));
+  });
+}
+
+std::string preview_text(const checked_input& checked) {
+  constexpr std::size_t value_bytes_max = 500;
+  std::string text;
+  for (const auto& one : checked.first_items) {
+    const auto value = one.put() ? value_json(*one.put()) : "(deleted)";
+    const auto shown = cut_utf8(value, value_bytes_max);
+    text += one.key() + "\t" + std::string{shown} + (shown.size() < value.size() ? "...\n" : "\n");
+  }
+  return text;
+}
+
+void add_preview(net::json_writer& out, const checked_input& checked) {
+  out.objects("first", checked.first_items, [&](const auto& one) {
+    if (one.put())
+      out.add("key", net::json_bytes{one.key()}).add("value", net::json_raw{value_json(*one.put())});
+    else
+      out.add("delete", net::json_bytes{one.key()});
+  });
+}
+
+} // namespace troupe::importer

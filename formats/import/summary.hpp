@@ -1,0 +1,22 @@
+#pragma once
+
+// What an import says about its input.
+
+#include "formats/import/check.hpp"
+#include "formats/json/writer.hpp"
+
+#include <string>
+
+namespace troupe::importer {
+
+/// Lines for format, key and columns.
+std::string summary_text(const description& about, const std::string& prefix);
+/// The same as members of a JSON object.
+void add_summary(net::json_writer& out, const description& about);
+
+/// A line for each of the first items, with the beginning of its value.
+std::string preview_text(const checked_input& checked);
+/// The member "first": an array of dump lines.
+void add_preview(net::json_writer& out, const checked_input& checked);
+
+} // namespace troupe::importer

@@ -1,0 +1,62 @@
+// Users, roles and tokens as JSON.
+
+#include "base/utc_text.hpp"
+#include "formats/json/documents.hpp"
+
+namespace troupe::net {
+
+namespace {
+
+void add_prefixes(json_writer& out, json_name name, const std::vector<std::string>& prefixes) {
+  out.member(name).array([&] {
+    for (const auto& one : prefixes)
+      out.add(json_bytes{one});
+  });
+}
+
+void add_role(json_writer& out, const access_role& role) {
+  const auto add_range = [&](const key_ranges::range& keys) {
+    out.add("start", json_bytes{keys.start}).add("end", json_bytes{keys.end});
+  };
+  out.add("name", role.name);
+  add_prefixes(out, "read", role.read);
+  add_prefixes(out, "write", role.write);
+  if (!role.read_ranges.empty()) out.objects("read_ranges", role.read_ranges, add_range);
+  if (!role.write_ranges.empty()) out.objects("write_ranges", role.write_ranges, add_range);
+  out.member("cluster").array([&] {
+    for (const auto one : role.cluster)
+      out.add(to_string(one));
+  });
+}
+
+void add_token_status(json_writer& out, const token_status& token) {
+  out.add("id", token_id_text(token.id)).add("user", token.user).add("name", token.name);
+  out.add("created", utc_text(token.created_s)).add("expires", utc_text(token.expires_s));
+}
+
+} // namespace
+
+std::string access_document(const access_listing& listing, access_view view) {
+  return json_object([&](json_writer& out) {
+    out.add("access_control", listing.on);
+    const bool own = view == access_view::own;
+    if (own) listing.users.empty() ? out.add("user", nullptr) : out.add("user", listing.users.front().name);
+    if (view == access_view::users)
+      out.objects("users", listing.users, [&](const user_status& user) {
+        out.add("name", user.name).add("roles", user.roles).add("has_password", user.has_password);
+      });
+    if (own || view == access_view::roles)
+      out.objects("roles", listing.roles, [&](auto& one) { add_role(out, one); });
+    if (own || view == access_view::tokens)
+      out.objects("tokens", listing.tokens, [&](auto& one) { add_token_status(out, one); });
+  });
+}
+
+std::string token_document(std::string_view secret, const add_token& token) {
+  return json_object([&](json_writer& out) {
+    add_token_status(out, {token.hash.id(), token.user, token.name, token.created_s, token.expires_s});
+    out.add("token", secret);
+  });
+}
+
+} // namespace troupe::net

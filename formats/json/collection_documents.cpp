@@ -1,0 +1,147 @@
+#include "formats/json/collection_documents.hpp"
+
+#include "formats/json/members.hpp"
+#include "formats/json/writer.hpp"
+
+namespace troupe::net {
+
+namespace {
+
+constexpr std::array<std::string_view, 20> collection_members{
+    "prefix",    "index",   "fields", "embed",    "language",     "synonyms",  "tie_break",
+    "geo",       "html",    "infix",  "boost",    "rules",        "collation", "name",
+    "documents", "vectors", "ready",  "progress", "memory_bytes", "warnings"};
+
+constexpr std::pair<std::string_view, std::vector<std::string> collection_settings::*> list_settings[]{
+    {"fields", &collection_settings::fields}, {"synonyms", &collection_settings::synonyms},
+    {"geo", &collection_settings::geo},       {"html", &collection_settings::html},
+    {"infix", &collection_settings::infix},   {"boost", &collection_settings::boosts}};
+
+result<void> read_setting_texts(const json_node& list, const std::string& name,
+                                std::vector<std::string>& into) {
+  const auto is_text = [](const json_node& n) { return n.tag == json_node::kind::string; };
+  if (list.tag != json_node::kind::array || !std::ranges::all_of(list.children, is_text))
+    return wrong(name, name == "embed" ? "must be true, false, or an array of fields"
+                                       : "must be an array of strings");
+  for (const auto& child : list.children)
+    into.push_back(child.text);
+  return {};
+}
+
+result<void> read_rule_keys(const json_node* list, const std::string& where, std::vector<std::string>& into) {
+  if (list && list->tag != json_node::kind::array) return wrong(where, "must be an array of keys");
+  for (std::size_t i = 0; list && i < list->children.size(); ++i) {
+    auto key = read_json_bytes(list->children[i]);
+    if (!key) return wrong(where, "must be an array of keys");
+    into.push_back(*std::move(key));
+  }
+  return {};
+}
+
+result<void> read_rule(json_node& node, const std::string& where, query_rule& into) {
+  const auto found =
+      members(node, std::array<std::string_view, 4>{"query", "contains", "pin", "hide"}, where);
+  if (!found) return found.error();
+  const auto [query, contains, pin, hide] = *found;
+  if (!query || query->tag != json_node::kind::string) return wrong(where, "\"query\" must be a string");
+  if (contains && contains->tag != json_node::kind::boolean)
+    return wrong(where, "\"contains\" must be true or false");
+  into.query = query->text;
+  into.contains = contains && contains->truth;
+  if (auto read = read_rule_keys(pin, where + ".pin", into.pin); !read) return read;
+  return read_rule_keys(hide, where + ".hide", into.hide);
+}
+
+/// Reads one member of the body. Precondition: it is not null.
+result<void> read_collection_setting(json_node& node, const std::string& name, collection_settings& into) {
+  for (const auto& [setting, list] : list_settings)
+    if (name == setting) return read_setting_texts(node, name, into.*list);
+  const bool is_boolean = node.tag == json_node::kind::boolean;
+  if (name == "prefix") {
+    auto bytes = read_json_bytes(node);
+    if (!bytes) return wrong(name, "must be a string");
+    into.prefix = *std::move(bytes);
+  } else if (name == "index") {
+    if (!is_boolean) return wrong(name, "must be true or false");
+    into.index = node.truth;
+  } else if (name == "embed") {
+    // An empty list names no field: nothing is embedded.
+    into.embed = is_boolean ? node.truth : !node.children.empty();
+    if (!is_boolean) return read_setting_texts(node, name, into.embedded_fields);
+  } else if (name == "rules") {
+    return read_rules(node, into.rules);
+  } else if (name == "collation") {
+    if (node.tag != json_node::kind::string) return wrong(name, "must be a string or null");
+    into.collation = node.text;
+  } else if (name == "language" || name == "tie_break") {
+    if (node.tag != json_node::kind::string) return wrong(name, "must be a string or null");
+    if (name == "language") into.language = node.text;
+    if (name == "language" || node.text.empty()) return {};
+    auto key = read_tie_break(node.text);
+    if (!key) return key.error();
+    into.tie_break = *std::move(key);
+  }
+  return {};
+}
+
+void add_collection(json_writer& out, const collection_status& status) {
+  const auto& s = status.settings;
+  out.add("name", or_null(status.name)).add("prefix", json_bytes{s.prefix});
+  out.add("index", s.index).add("fields", s.fields);
+  s.embedded_fields.empty() ? out.add("embed", s.embed) : out.add("embed", s.embedded_fields);
+  out.add("language", or_null(s.language)).add("synonyms", s.synonyms);
+  out.add("tie_break", or_null(s.tie_break ? tie_break_text(*s.tie_break) : ""));
+  out.add("geo", s.geo).add("html", s.html).add("infix", s.infix).add("boost", s.boosts);
+  out.objects("rules", s.rules, [&](const query_rule& rule) {
+    out.add("query", rule.query).add("contains", rule.contains);
+    for (const auto* keys : {&rule.pin, &rule.hide})
+      out.member(std::string{keys == &rule.pin ? "pin" : "hide"}).array([&] {
+        for (const auto& key : *keys)
+          out.add(json_bytes{key});
+      });
+  });
+  out.add("collation", or_null(s.collation));
+  out.add("documents", status.documents).add("vectors", status.vectors);
+  out.add("ready", status.ready).add("progress", status.progress());
+  out.add("memory_bytes", status.memory_bytes).add("warnings", status.warnings);
+}
+
+} // namespace
+
+result<void> read_rules(json_node& list, std::vector<query_rule>& into) {
+  if (list.tag != json_node::kind::array) return wrong("rules", "must be an array");
+  for (std::size_t i = 0; i < list.children.size(); ++i)
+    if (auto read = read_rule(list.children[i], "rules[" + std::to_string(i) + "]", into.emplace_back());
+        !read)
+      return read;
+  return {};
+}
+
+result<collection_change> read_collection(json_node& body, const std::string& name) {
+  if (const auto known = members(body, collection_members, "the body"); !known) return known.error();
+  collection_change change{name, collection_settings{name + "/"}};
+  for (std::size_t i = 0; i < body.names.size(); ++i) {
+    if (body.children[i].tag == json_node::kind::null) continue;
+    if (auto read = read_collection_setting(body.children[i], body.names[i], *change.settings); !read)
+      return read.error();
+  }
+  if (auto valid = validate(change); !valid) return valid.error();
+  return change;
+}
+
+std::string collection_document(const collection_status& status) {
+  return json_object([&](json_writer& out) { add_collection(out, status); });
+}
+
+std::string collections_document(const collection_listing& listing) {
+  return json_object([&](json_writer& out) {
+    out.objects("collections", listing.collections, [&](auto& one) { add_collection(out, one); });
+  });
+}
+
+std::string collection_changed_document(const command_result& result) {
+  return json_object(
+      [&](json_writer& out) { out.add("applied", true).add("revision", result.revision.value); });
+}
+
+} // namespace troupe::net

@@ -1,0 +1,35 @@
+#pragma once
+
+// Reads the members of an object in a request body.
+
+#include "formats/json/json.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace troupe::net {
+
+/// An error in a body: `where` it is, like "success[3].put", and what is wrong there.
+inline error wrong(const std::string& where, std::string_view what) {
+  return {errc::invalid_argument, where + ": " + std::string{what}};
+}
+
+/// The members of an object, in the order of `known`; null for each that is missing. Refuses names that are
+/// unknown or repeated.
+template <std::size_t N>
+result<std::array<json_node*, N>> members(json_node& node, const std::array<std::string_view, N>& known,
+                                          const std::string& where) {
+  if (node.tag != json_node::kind::object) return wrong(where, "must be an object");
+  std::array<json_node*, N> found{};
+  for (std::size_t i = 0; i < node.names.size(); ++i) {
+    const auto& name = node.names[i];
+    const auto place = std::find(known.begin(), known.end(), name);
+    if (place == known.end()) return wrong(where, "\"" + name + "\" is not known here");
+    auto& member = found[static_cast<std::size_t>(place - known.begin())];
+    if (member) return wrong(where, "\"" + name + "\" is given twice");
+    member = &node.children[i];
+  }
+  return found;
+}
+
+} // namespace troupe::net

@@ -3,7 +3,7 @@
 import { OutcomeUnknown, type TroupeError, Unavailable } from "./errors.js";
 import { randomHex } from "./json.js";
 import { type Answer, errorOf, hasProblem, type Request } from "./protocol.js";
-import { inBrowser } from "./runtime.js";
+import { type FailureKind, inBrowser } from "./runtime.js";
 import type { Settings } from "./settings.js";
 
 /** Before all nodes are tried again: the limit for a node's Retry-After, and the pause without it. */
@@ -45,9 +45,8 @@ export interface Attempt {
 
 /** Why no answer came. */
 export class NoAnswer extends Error {
-  /** @param kind "lost": the node may have got the request. "hopeless": not sent, and a retry would fail alike. */
   constructor(
-    readonly kind: "lost" | "not-sent" | "hopeless",
+    readonly kind: FailureKind,
     message: string,
     cause?: unknown,
   ) {

@@ -1,7 +1,5 @@
 // What differs between the `fetch` of Node.js, Bun, Deno and browsers.
 
-import type { NoAnswer } from "./attempts.js";
-
 const inBun = "Bun" in globalThis;
 const inDeno = "Deno" in globalThis;
 
@@ -37,7 +35,10 @@ export function causeOf(error: unknown): Cause | undefined {
   return cause?.errors?.[0] ?? cause; // one for each address of a name
 }
 
-export function failureOf(error: unknown): Pick<NoAnswer, "kind" | "message"> {
+/** "lost": the node may have got the request. "hopeless": not sent, and a retry would fail alike. */
+export type FailureKind = "lost" | "not-sent" | "hopeless";
+
+export function failureOf(error: unknown): { kind: FailureKind; message: string } {
   const cause = causeOf(error);
   const message = cause?.message ?? (error instanceof Error ? error.message : String(error));
   if (!cause && inBrowser())

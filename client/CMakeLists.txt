@@ -4,6 +4,6 @@ troupe_library(client FOLDERS . PRECOMPILED caf LINKS troupe::messages troupe::m
 
 file(GLOB cli_sources CONFIGURE_DEPENDS cli/*.cpp import/*.cpp)
 troupe_program(troupe SOURCES ${cli_sources}
-  LINKS troupe::client troupe::command_line troupe::etcd_schema troupe::formats troupe::secrets CURL::libcurl)
+  LINKS troupe::client troupe::command_line troupe::etcd_schema troupe::formats troupe::secrets troupe::curl)
 troupe_precompile(troupe values)
 target_compile_definitions(troupe PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")

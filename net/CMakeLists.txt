@@ -22,6 +22,8 @@ configure_file(${api_dir}/console_embedded.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/co
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp
   PROPERTIES OBJECT_DEPENDS "${console_files}" SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 
+troupe_library(curl FOLDERS curl LINKS troupe::base CURL::libcurl)
+
 troupe_library(tls FOLDERS tls LINKS troupe::base OpenSSL::SSL)
 
 troupe_library(secrets FOLDERS secrets LINKS troupe::command OpenSSL::Crypto ${ARGON2_LIBRARY})
@@ -59,6 +61,6 @@ troupe_library(serving FOLDERS frontend etcd SOURCES ${serving_sources} PRECOMPI
   LINKS troupe::etcd_translation troupe::grpc_session troupe::messages troupe::rest prometheus-cpp::core spdlog::spdlog)
 
 troupe_library(http_embedder FOLDERS embedding PRECOMPILED values
-  LINKS troupe::config troupe::search Boost::json CURL::libcurl)
+  LINKS troupe::config troupe::search Boost::json troupe::curl)
 
 troupe_library(middleman FOLDERS peers PRECOMPILED caf LINKS troupe::messages troupe::tls CAF::io)

@@ -1,15 +1,13 @@
 #include "client/import/grpc_channel.hpp"
 
-#include "base/bundle.hpp"
 #include "formats/import/fields.hpp"
 #include "formats/json/text.hpp"
+#include "net/curl/curl_handle.hpp"
 
 #include <absl/strings/ascii.h>
 #include <boost/endian/conversion.hpp>
-#include <curl/curl.h>
 
 #include <algorithm>
-#include <array>
 #include <optional>
 
 namespace troupe::importer {
@@ -53,68 +51,49 @@ result<std::string> grpc_url(const grpc_options& options) {
 class curl_grpc_channel final : public grpc_channel {
 public:
   curl_grpc_channel(std::string url, const grpc_options& options)
-      : url_(std::move(url)), has_certificate_(!options.certificate.empty()), handle_(curl_easy_init()) {
-    if (!handle_) return;
-    set(CURLOPT_HTTP_VERSION, long{is_tls() ? CURL_HTTP_VERSION_2TLS : CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE});
+      : url_(std::move(url)), has_certificate_(!options.certificate.empty()),
+        curl_(options.ca, options.timeout) {
+    curl_.set(CURLOPT_HTTP_VERSION,
+              long{is_tls() ? CURL_HTTP_VERSION_2TLS : CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE});
     // libcurl 7.88 fails on the second request of an HTTP/2 connection without TLS.
-    set(CURLOPT_FORBID_REUSE, is_tls() ? 0L : 1L);
-    set(CURLOPT_PROXY, ""); // whatever the environment says
-    if (const auto ca = options.ca.empty() ? other_ca_file() : options.ca; !ca.empty()) {
-      set(CURLOPT_CAINFO, ca.c_str());
-      set(CURLOPT_CAPATH, static_cast<char*>(nullptr));
-    }
+    curl_.set(CURLOPT_FORBID_REUSE, is_tls() ? 0L : 1L);
     if (has_certificate_) {
-      set(CURLOPT_SSLCERT, options.certificate.c_str());
-      set(CURLOPT_SSLKEY, options.key.c_str());
+      curl_.set(CURLOPT_SSLCERT, options.certificate.c_str());
+      curl_.set(CURLOPT_SSLKEY, options.key.c_str());
     }
-    set(CURLOPT_NOSIGNAL, 1L);
-    set(CURLOPT_USERAGENT, "troupe");
-    set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(options.timeout.count()));
-    set(CURLOPT_LOW_SPEED_LIMIT, 1L);
-    set(CURLOPT_LOW_SPEED_TIME,
-        static_cast<long>(std::chrono::ceil<std::chrono::seconds>(options.timeout).count()));
-    set(CURLOPT_ERRORBUFFER, problem_.data());
-    set(CURLOPT_WRITEFUNCTION, &curl_grpc_channel::take_body);
-    set(CURLOPT_WRITEDATA, this);
-    set(CURLOPT_HEADERFUNCTION, &curl_grpc_channel::take_header);
-    set(CURLOPT_HEADERDATA, this);
+    curl_.set(CURLOPT_LOW_SPEED_LIMIT, 1L);
+    curl_.set(CURLOPT_LOW_SPEED_TIME,
+              static_cast<long>(std::chrono::ceil<std::chrono::seconds>(options.timeout).count()));
   }
 
-  bool is_ready() const { return ready_; }
+  bool is_ready() const { return curl_.is_ready(); }
 
   result<grpc_reply> call(std::string_view method, std::string_view request,
                           const std::string& token) override {
-    std::unique_ptr<curl_slist, freed> headers{curl_slist_append(nullptr, "content-type: application/grpc")};
-    if (!headers || !curl_slist_append(headers.get(), "te: trailers") ||
-        (!token.empty() && !curl_slist_append(headers.get(), ("token: " + token).c_str())))
-      throw std::bad_alloc{};
     const auto body = with_grpc_prefix(request);
-    received_ = {};
-    problem_.front() = '\0';
-    set(CURLOPT_URL, (url_ + std::string{method}).c_str());
-    set(CURLOPT_HTTPHEADER, headers.get());
-    set(CURLOPT_POSTFIELDS, body.data());
-    set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
-    const auto code = curl_easy_perform(handle_.get());
-    if (received_.too_large) return grpc_reply{grpc_reply::resource_exhausted, "the response is too large"};
-    if (code != CURLE_OK && !received_.status) return explained(code);
-    if (!received_.status) return not_grpc("the response has no gRPC status");
-    if (*received_.status != 0) return grpc_reply{*received_.status, std::move(received_.detail)};
-    if (!is_one_grpc_message(received_.body)) return not_grpc("the response is not one gRPC message");
-    return grpc_reply{.message = std::move(received_.body.erase(0, grpc_prefix_bytes))};
+    received trailers;
+    net::curl_request sent{url_ + std::string{method},
+                           {"content-type: application/grpc", "te: trailers"},
+                           body,
+                           [] { return answer_bytes_max; }};
+    if (!token.empty()) sent.headers.push_back("token: " + token);
+    sent.take_header = [&](std::string_view line) {
+      take_header(line, trailers);
+      return true;
+    };
+    auto got = curl_.exchange(sent);
+    if (got.cut) return grpc_reply{grpc_reply::resource_exhausted, "the response is too large"};
+    if (got.code != CURLE_OK && !trailers.status) return explained(got.code, got.failure);
+    if (!trailers.status) return not_grpc("the response has no gRPC status");
+    if (*trailers.status != 0) return grpc_reply{*trailers.status, std::move(trailers.detail)};
+    if (!is_one_grpc_message(got.body)) return not_grpc("the response is not one gRPC message");
+    return grpc_reply{.message = std::move(got.body.erase(0, grpc_prefix_bytes))};
   }
 
 private:
-  struct freed {
-    void operator()(CURL* handle) const { curl_easy_cleanup(handle); }
-    void operator()(curl_slist* list) const { curl_slist_free_all(list); }
-    void operator()(char* text) const { curl_free(text); }
-  };
   struct received {
     std::optional<int> status;
     std::string detail;
-    std::string body;
-    bool too_large = false;
   };
 
   bool is_tls() const { return url_.starts_with("https:"); }
@@ -126,8 +105,7 @@ private:
     return refusal(why + ". Is this the port for clients" + or_else + "?");
   }
 
-  error explained(CURLcode code) const {
-    const std::string why = problem_.front() == '\0' ? curl_easy_strerror(code) : problem_.data();
+  error explained(CURLcode code, const std::string& why) const {
     switch (code) {
     case CURLE_COULDNT_RESOLVE_HOST:
     case CURLE_COULDNT_CONNECT:
@@ -141,45 +119,24 @@ private:
     }
   }
 
-  template <class Value>
-  void set(CURLoption option, Value value) {
-    if (curl_easy_setopt(handle_.get(), option, value) != CURLE_OK) ready_ = false;
-  }
-
-  static std::size_t take_body(const char* bytes, std::size_t one, std::size_t count, void* self) {
-    auto& into = static_cast<curl_grpc_channel*>(self)->received_;
-    into.too_large = one * count > answer_bytes_max - into.body.size();
-    if (into.too_large) return 0; // ends the transfer
-    into.body.append(bytes, one * count);
-    return one * count;
-  }
-
-  /// Also gets the trailers.
-  static std::size_t take_header(const char* bytes, std::size_t one, std::size_t count, void* self) {
-    auto& channel = *static_cast<curl_grpc_channel*>(self);
-    const std::string_view line{bytes, one * count};
+  void take_header(std::string_view line, received& into) {
     std::string value{line.substr(line.find(':') + 1)};
     absl::StripAsciiWhitespace(&value);
     if (line.starts_with("grpc-status:")) {
       constexpr std::uint64_t unknown = 2;
-      channel.received_.status =
-          static_cast<int>(std::min<std::uint64_t>(net::parse_u64(value).value_or(unknown), 99));
-      channel.has_answered_ = true;
+      into.status = static_cast<int>(std::min<std::uint64_t>(net::parse_u64(value).value_or(unknown), 99));
+      has_answered_ = true;
     } else if (line.starts_with("grpc-message:") && !value.empty()) {
-      const std::unique_ptr<char, freed> text{
-          curl_easy_unescape(channel.handle_.get(), value.data(), static_cast<int>(value.size()), nullptr)};
-      if (text) channel.received_.detail = text.get();
+      const std::unique_ptr<char, void (*)(void*)> text{
+          curl_easy_unescape(nullptr, value.data(), static_cast<int>(value.size()), nullptr), curl_free};
+      if (text) into.detail = text.get();
     }
-    return line.size();
   }
 
   std::string url_;
   bool has_certificate_;
   bool has_answered_ = false; ///< so a broken connection is an outage, and not the wrong server
-  received received_;
-  std::array<char, CURL_ERROR_SIZE> problem_{};
-  std::unique_ptr<CURL, freed> handle_; ///< refers to the members above
-  bool ready_ = handle_ != nullptr;
+  net::curl_handle curl_;
 };
 
 } // namespace

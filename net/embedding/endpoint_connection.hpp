@@ -47,7 +47,7 @@ public:
   static std::unique_ptr<endpoint_connection> make(const http_embedder_options& options);
   virtual ~endpoint_connection() = default;
 
-  /// Blocks for at most the timeout of the options, and about a second beyond `time_left_ms`.
+  /// Blocks for at most the timeout of the options, and 50 ms beyond `time_left_ms`.
   virtual endpoint_reply post(std::span<const std::string> inputs,
                               const std::function<std::int64_t()>& time_left_ms) = 0;
 };

@@ -25,7 +25,7 @@ MAY_INCLUDE = {
     # The external embedding service is an embedder like the built-in one, and cuts texts by the same rules.
     "net": ("formats", "messages", "command", "base", "config", "search/model/embedder.hpp", "search/model/passages.hpp"),
     "formats": ("base", "command", "config/units.hpp"),
-    "backup": ("base", "command", "config", "formats/files/", "storage"),
+    "backup": ("base", "command", "config", "formats/files/", "net/curl/", "storage"),
     "program": ("backup", "base", "config"),
     "node": PURE + ("formats", "backup", "messages", "actors", "net", "program"),
     # A client actor announces the same message types as a node and dials as carefully (net/peers/middleman.hpp). Names,
@@ -38,7 +38,7 @@ MAY_INCLUDE = {
                    "net/secrets/secrets.hpp",
                    # A backup is a snapshot file, which the command line checks, and restores key by key.
                    "storage/snapshots/snapshot_file.hpp", "storage/snapshots/read_view.hpp"),
-    "client/import": ("formats", "net/etcd/rpc.pb.h", "command", "base"),
+    "client/import": ("formats", "net/curl/", "net/etcd/rpc.pb.h", "command", "base"),
     # Of the code that serves clients, only the event loop in net/frontend knows actors and their messages.
     "net/transport": ("config/limit_settings.hpp", "base"),
     **{f"net/{name}": ("formats", "config", "command", "base") for name in ("http", "rest", "grpc", "etcd")},
@@ -67,7 +67,8 @@ SUBFOLDER_MAY_INCLUDE = {
                  "net/grpc/call.hpp"),
     "net/grpc": ("net/secrets", "net/transport", "net/frontend/frontend.hpp", "net/frontend/registered.hpp",
                  "net/frontend/request_metrics.hpp"),
-    "net/embedding": (),
+    "net/curl": (),
+    "net/embedding": ("net/curl",),
     "net/peers": ("net/tls",),
     "net/secrets": (),
     "net/tls": (),
@@ -114,7 +115,7 @@ RESTRICTED_SYSTEM = (
     ("boost/asio", ("net", "node", "client")),
     ("boost/beast", ("net", "client")),
     ("boost/json", ("search", "formats", "net", "client", "node")),
-    ("curl/", ("backup", "net", "client")),
+    ("curl/", ("net",)),
     ("nghttp2/", ("net",)),
     ("openssl/", ("backup", "net", "node", "client", "base")),
     ("gtest/", ()),

@@ -75,7 +75,7 @@ private:
 };
 
 /// The index that a snapshot has to cover to contain every acknowledged write.
-result<index_t> confirmed_index(const cli_options& o, client& from) {
+result<index_t> confirmed_index(const backup_arguments& o, client& from) {
   const auto part = from.read_backup({random_number(), {}, 0});
   if (part) return part->covers;
   const auto& why = part.error();
@@ -86,8 +86,8 @@ result<index_t> confirmed_index(const cli_options& o, client& from) {
   return failure{
       failure_kind::unavailable,
       "no copy was made, because a majority of the voters has to confirm that it is current: " + cause +
-          (o.source.empty() ? ". --stale copies what one node has"
-                            : ". troupe backup --stale copies what one node has")};
+          (!o.file.empty() ? ". --stale copies what one node has"
+                           : ". troupe backup --stale copies what one node has")};
 }
 
 /// What a copy of the node's state may lack.
@@ -112,7 +112,7 @@ std::string staleness_of(const cluster_status& s) {
 }
 
 /// In the order in which they are tried. For a stale copy, the node with the newest state comes first.
-std::vector<std::string> sources_of(const cli_options& o) {
+std::vector<std::string> sources_of(const backup_arguments& o) {
   auto endpoints = o.endpoints;
   if (!o.stale || endpoints.size() < 2) return endpoints;
   std::map<std::string, index_t> applied;
@@ -124,7 +124,7 @@ std::vector<std::string> sources_of(const cli_options& o) {
 }
 
 /// Waits until the node has written the snapshot, and returns its first part.
-result<backup_part> first_part(const cli_options& o, client& from, const backup_request& what) {
+result<backup_part> first_part(const backup_arguments& o, client& from, const backup_request& what) {
   progress line{o, "waiting until the node has written a snapshot", progress::unit::bytes};
   const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(o.wait_ms);
   for (;;) {
@@ -139,7 +139,7 @@ result<backup_part> first_part(const cli_options& o, client& from, const backup_
 }
 
 /// `suffix`: what the name has in addition until the file is complete.
-result<storage::snapshot_info> copy_once(const cli_options& o, client& from, index_t covers,
+result<storage::snapshot_info> copy_once(const backup_arguments& o, client& from, index_t covers,
                                          const std::string& folder, const std::string& name,
                                          const std::string& suffix) {
   if (!covers) return failure{failure_kind::unavailable, "the node has applied no log entry yet"};
@@ -174,7 +174,7 @@ bool is_failure_of_node(const failure& why) {
 }
 
 /// Standard output stays free for the copy.
-exit_code back_up_to_stream(const cli_options& o, const backup_stream& to) {
+exit_code back_up_to_stream(const backup_arguments& o, const backup_stream& to) {
   const auto copied = copy_snapshot_unnamed(o);
   if (!copied) return say(o, copied.error());
   if (const int error = to.write_file(copied->descriptor, copied->info.bytes); error != 0)
@@ -192,7 +192,7 @@ failure file_failure(const error& e) {
   return {failure_kind::invalid, e.detail};
 }
 
-result<storage::snapshot_info> copy_snapshot(const cli_options& o, const std::string& path) {
+result<storage::snapshot_info> copy_snapshot(const backup_arguments& o, const std::string& path) {
   const std::filesystem::path to{path};
   const auto folder = to.has_parent_path() ? to.parent_path().string() : std::string{"."};
   // Two backups to one name must not write to one file.
@@ -221,7 +221,7 @@ result<storage::snapshot_info> copy_snapshot(const cli_options& o, const std::st
   }
 }
 
-result<unnamed_snapshot> copy_snapshot_unnamed(const cli_options& o) {
+result<unnamed_snapshot> copy_snapshot_unnamed(const backup_arguments& o) {
   std::error_code ec;
   const auto directory = std::filesystem::temp_directory_path(ec);
   if (ec)
@@ -239,7 +239,7 @@ result<unnamed_snapshot> copy_snapshot_unnamed(const cli_options& o) {
   return unnamed_snapshot{*std::move(copied), descriptor};
 }
 
-exit_code run_backup(const cli_options& o) {
+static exit_code run_backup(const backup_arguments& o) {
   const auto stream = open_backup_stream(o.file);
   if (!stream) return say(o, stream.error());
   if (*stream) return back_up_to_stream(o, **stream);
@@ -257,7 +257,9 @@ exit_code run_backup(const cli_options& o) {
   return show(o, o.json_output ? snapshot_json(done) : snapshot_text(done));
 }
 
-void add_backup_command(CLI::App& app, cli_options& o, cli_actions& actions) {
+void add_backup_command(CLI::App& app, cli_actions& actions) {
+  const auto given = std::make_shared<backup_arguments>();
+  auto& o = *given;
   auto* backup = add_command(app, "backup", "save a backup of the whole cluster to a local file");
   backup
       ->add_option("FILE", o.file,
@@ -267,8 +269,8 @@ void add_backup_command(CLI::App& app, cli_options& o, cli_actions& actions) {
   backup->add_flag("--force", o.force, "replace FILE if it exists");
   backup->add_flag("--stale", o.stale,
                    "work without a quorum: copy the newest state among the endpoints, which may be stale");
-  add_wait(*backup, o, "how long the node may take to write its snapshot");
-  actions[backup] = run_backup;
+  add_wait(*backup, o.wait_ms, "how long the node may take to write its snapshot");
+  actions[backup] = run_with(given, run_backup);
 }
 
 } // namespace troupe::client

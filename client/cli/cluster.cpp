@@ -9,11 +9,12 @@
 
 namespace troupe::client {
 
-result<node_id> node_of(const cli_options& o) {
-  auto id = config::parse_node_id(o.node);
-  if (!id) return failure{failure_kind::invalid, id.error().detail};
-  return *std::move(id);
-}
+namespace {
+
+struct maintenance_arguments : cli_options {
+  std::string node;               ///< empty: any
+  std::optional<bool> hold_level; ///< nullopt: only show the level
+};
 
 exit_code run_status(const cli_options& o) {
   auto status = status_of_leader(o);
@@ -40,10 +41,10 @@ exit_code run_snapshot(const cli_options& o) {
   return show(o, o.json_output ? snapshot_json(*done) : snapshot_text(*done));
 }
 
-exit_code run_transfer(const cli_options& o) {
+exit_code run_transfer(const maintenance_arguments& o) {
   node_id to;
   if (!o.node.empty()) {
-    auto named = node_of(o);
+    auto named = node_of(o.node);
     if (!named) return say(o, named.error());
     to = *std::move(named);
   }
@@ -54,7 +55,7 @@ exit_code run_transfer(const cli_options& o) {
   return show_change(o, done->leader.name + " leads, in term " + std::to_string(done->term.value) + "\n");
 }
 
-exit_code run_upgrade(const cli_options& o) {
+exit_code run_upgrade(const maintenance_arguments& o) {
   auto status = status_of_leader(o);
   if (!status) return say(o, status.error());
   const auto before = status->level;
@@ -71,6 +72,14 @@ exit_code run_upgrade(const cli_options& o) {
   return o.hold_level ? show_change(o, text) : show(o, text);
 }
 
+} // namespace
+
+result<node_id> node_of(const std::string& name) {
+  auto id = config::parse_node_id(name);
+  if (!id) return failure{failure_kind::invalid, id.error().detail};
+  return *std::move(id);
+}
+
 void add_status_commands(CLI::App& app, raw_options& raw, cli_actions& actions) {
   auto* embeddings = add_command(app, "embeddings", "manage the embeddings that semantic search uses");
   embeddings->require_subcommand(1);
@@ -84,11 +93,13 @@ void add_status_commands(CLI::App& app, raw_options& raw, cli_actions& actions) 
   actions[add_command(app, "snapshot", "make the first reachable node write a snapshot now")] = run_snapshot;
 }
 
-void add_maintenance_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
+void add_maintenance_commands(CLI::App& app, cli_actions& actions) {
+  const auto given = std::make_shared<maintenance_arguments>();
+  auto& o = *given;
   auto* transfer = add_command(app, "transfer", "transfer the leadership to another node");
   transfer->add_option("NODE", o.node, "id of the new leader; by default the most up-to-date voter")
       ->check(not_empty);
-  actions[transfer] = run_transfer;
+  actions[transfer] = run_with(given, run_transfer);
 
   auto* upgrade = add_command(app, "upgrade", "show versions, and hold or release the feature level");
   auto* hold = upgrade->add_flag_callback(
@@ -99,7 +110,7 @@ void add_maintenance_commands(CLI::App& app, cli_options& o, cli_actions& action
           "--release", [&o] { o.hold_level = false; },
           "let the feature level rise once every member supports the next one")
       ->excludes(hold);
-  actions[upgrade] = run_upgrade;
+  actions[upgrade] = run_with(given, run_upgrade);
 }
 
 } // namespace troupe::client

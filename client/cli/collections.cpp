@@ -195,7 +195,7 @@ void add_collection_settings(CLI::App& put, collection_arguments& a) {
 
 } // namespace
 
-result<import_target> find_import_target(const cli_options& o, const std::string& collection) {
+result<import_target> find_import_target(const load_arguments& o, const std::string& collection) {
   if (auto valid = validate_name(collection, "a collection"); !valid)
     return failure{failure_kind::invalid, valid.error().detail};
   const auto listing = client{o.endpoints, o.client}.collections(collection);

@@ -2,7 +2,7 @@
 
 // What `troupe import --collection` needs of collections.
 
-#include "client/cli/commands.hpp"
+#include "client/cli/loader.hpp"
 
 namespace troupe::client {
 
@@ -12,6 +12,6 @@ struct import_target {
 };
 
 /// The prefix of the collection, or --prefix if that continues it. For a new one --prefix, or "NAME/".
-result<import_target> find_import_target(const cli_options& o, const std::string& collection);
+result<import_target> find_import_target(const load_arguments& o, const std::string& collection);
 
 } // namespace troupe::client

@@ -17,10 +17,46 @@ namespace troupe::client {
 
 namespace {
 
+struct read_arguments : cli_options {
+  std::optional<std::uint64_t> revision;
+  bool stale = false;
+  bool vectors = false; ///< print them with the values
+};
+
+struct key_arguments : read_arguments {
+  std::string key;
+  std::optional<std::string> value; ///< nullopt or "-": standard input
+  std::string file;                 ///< empty: not given; "-": standard input
+  std::string encoding;
+  bool value_is_json = false;
+  bool value_is_bytes = false;
+  bool if_absent = false;
+  std::optional<std::uint64_t> if_revision;
+  bool previous = false;
+  bool embed = false;
+  bool keep_vector = false;
+  expiry_arguments expiry;
+  std::int64_t by = 1;
+  range_to_delete range;
+};
+
+struct batch_arguments : cli_options {
+  std::string file;
+  std::string encoding;
+  bool embed = false;
+};
+
+struct scan_arguments : read_arguments {
+  std::string prefix;
+  std::optional<std::uint64_t> limit;
+  bool keys_only = false;
+  bool reverse = false;
+};
+
 constexpr std::uint32_t page_items = 1'000;
 
 /// The value for put: from --file, otherwise the argument, otherwise standard input.
-result<std::string> value_to_put(const cli_options& o) {
+result<std::string> value_to_put(const key_arguments& o) {
   if (o.file.empty() && o.value && *o.value != "-") return *o.value;
   return read_bytes(o.file.empty() ? o.value.value_or("") : o.file, "VALUE");
 }
@@ -29,23 +65,34 @@ std::string at_revision(revision_t revision) {
   return "revision " + std::to_string(revision.value);
 }
 
-condition condition_of(const cli_options& o) {
+condition condition_of(const key_arguments& o) {
   condition when;
   when.absent = o.if_absent;
   if (o.if_revision) when.mod_revision = revision_t{*o.if_revision};
   return when;
 }
 
-consistency mode_of(const cli_options& o) {
+consistency mode_of(const read_arguments& o) {
   return o.stale ? consistency::stale : consistency::linearizable;
 }
 
-void add_conditions(CLI::App& command, cli_options& o) {
+void add_read_options(CLI::App& command, read_arguments& o) {
+  command.add_option("--revision", o.revision, "read as of this revision")
+      ->check(CLI::PositiveNumber)
+      ->transform(natural_number);
+  command.add_flag("--stale", o.stale, "read the node's local copy: faster, but possibly stale");
+}
+
+void add_embed(CLI::App& command, bool& embed) {
+  command.add_flag("--embed", embed, "return only once semantic search can find the written values");
+}
+
+void add_conditions(CLI::App& command, key_arguments& o) {
   command.add_option("--if-revision", o.if_revision, "only if the key was last modified at this revision")
       ->transform(natural_number);
 }
 
-void add_previous(CLI::App& command, cli_options& o) {
+void add_previous(CLI::App& command, key_arguments& o) {
   command.add_flag("--previous,--prev", o.previous,
                    "print the previous value, in the format of get and scan");
 }
@@ -69,7 +116,7 @@ exit_code show_previous(const cli_options& o, const std::string& text, bool with
   return exit_code::unknown;
 }
 
-exit_code delete_range(const cli_options& o, client& store) {
+exit_code delete_range(const key_arguments& o, client& store) {
   const auto done = o.previous ? store.get_and_erase_range(o.range) : store.erase_range(o.range);
   if (!done) return say(o, done.error());
   const auto code = done->deleted > 0 || done->withheld ? exit_code::ok : exit_code::no;
@@ -83,7 +130,7 @@ exit_code delete_range(const cli_options& o, client& store) {
   return show_previous(o, lines, done->withheld, code);
 }
 
-exit_code run_patch(const cli_options& o) {
+exit_code run_patch(const key_arguments& o) {
   const bool in_argument = o.file.empty() && o.value && *o.value != "-";
   const auto patch = in_argument ? result<std::string>{*o.value} : read_text(o.file, "PATCH", o.encoding);
   if (!patch) return say(o, patch.error());
@@ -95,7 +142,7 @@ exit_code run_patch(const cli_options& o) {
   return show_change(o, at_revision(done->revision) + (done->created ? ", created\n" : ", patched\n"));
 }
 
-CLI::App* add_patch(CLI::App& app, cli_options& o) {
+CLI::App* add_patch(CLI::App& app, key_arguments& o) {
   auto* patch = add_command(app, "patch",
                             "update fields of a JSON value with a JSON Merge Patch\n"
                             "A field that is set to null is removed.");
@@ -108,7 +155,7 @@ CLI::App* add_patch(CLI::App& app, cli_options& o) {
   return patch;
 }
 
-CLI::App* add_del(CLI::App& app, cli_options& o) {
+CLI::App* add_del(CLI::App& app, key_arguments& o) {
   auto* del = add_command(app, "del", "delete a key, or a range of keys atomically");
   auto* key = del->add_option("KEY", o.key);
   add_conditions(*del, o);
@@ -124,9 +171,7 @@ CLI::App* add_del(CLI::App& app, cli_options& o) {
   return del;
 }
 
-} // namespace
-
-exit_code run_put(const cli_options& o) {
+exit_code run_put(const key_arguments& o) {
   auto value = value_to_put(o);
   if (!value) return say(o, value.error());
   auto type = o.value_is_bytes ? media_type::bytes : guess_media_type(*value);
@@ -137,10 +182,10 @@ exit_code run_put(const cli_options& o) {
   }
   client store{o.endpoints, o.client};
   auto done = store.put_with(
-      {o.key, blob{*value}, type, condition_of(o), o.embed, end_of(o), o.previous, o.keep_vector});
+      {o.key, blob{*value}, type, condition_of(o), o.embed, end_of(o.expiry), o.previous, o.keep_vector});
   if (!done) return say(o, done.error());
   warn(o, done->warnings);
-  if (o.json_output) return show_change(o, put_json(o.key, *done, end_of(o), o.previous));
+  if (o.json_output) return show_change(o, put_json(o.key, *done, end_of(o.expiry), o.previous));
   if (o.previous)
     return show_previous(o, done->previous ? as_output(*done->previous) : "", done->withheld, exit_code::ok);
   return show_change(o, at_revision(done->revision) + (done->withheld  ? ", written\n"
@@ -148,7 +193,7 @@ exit_code run_put(const cli_options& o) {
                                                                        : ", replaced\n"));
 }
 
-exit_code run_get(const cli_options& o) {
+exit_code run_get(const key_arguments& o) {
   client store{o.endpoints, o.client};
   read_options how{mode_of(o), std::nullopt, o.vectors};
   if (o.revision) how.at = revision_t{*o.revision};
@@ -162,7 +207,7 @@ exit_code run_get(const cli_options& o) {
   return show(o, as_output(*read->found));
 }
 
-exit_code run_del(const cli_options& o) {
+exit_code run_del(const key_arguments& o) {
   const auto& range = o.range;
   const bool names_range = range.prefix || range.start || range.end || range.all;
   if (!names_range && o.key.empty())
@@ -180,14 +225,14 @@ exit_code run_del(const cli_options& o) {
                      code);
 }
 
-exit_code run_incr(const cli_options& o) {
+exit_code run_incr(const key_arguments& o) {
   client store{o.endpoints, o.client};
-  auto done = store.increment(o.key, o.by, end_of(o, key_end::kept()));
+  auto done = store.increment(o.key, o.by, end_of(o.expiry, key_end::kept()));
   if (!done) return say(o, done.error());
   return show_change(o, o.json_output ? increment_json(o.key, *done) : std::to_string(done->value) + "\n");
 }
 
-exit_code run_bulk(const cli_options& o) {
+exit_code run_bulk(const batch_arguments& o) {
   auto text = read_text(o.file, "FILE", o.encoding);
   if (!text) return say(o, text.error());
   auto file = read_bulk_file(*text);
@@ -204,7 +249,7 @@ exit_code run_bulk(const cli_options& o) {
   return show_change(o, at_revision(done->revision) + ", " + std::to_string(count) + " items\n");
 }
 
-exit_code run_txn(const cli_options& o) {
+exit_code run_txn(const batch_arguments& o) {
   auto text = read_text(o.file, "FILE", o.encoding);
   if (!text) return say(o, text.error());
   auto write = transaction_from_json(*text);
@@ -218,7 +263,7 @@ exit_code run_txn(const cli_options& o) {
   return show_change(o, transaction_json(*write, *done), done->succeeded ? exit_code::ok : exit_code::no);
 }
 
-exit_code run_scan(const cli_options& o) {
+exit_code run_scan(const scan_arguments& o) {
   client store{o.endpoints, o.client};
   auto left = o.limit.value_or(UINT64_MAX);
   range_query first;
@@ -253,7 +298,7 @@ exit_code run_scan(const cli_options& o) {
   return exit_code::no;
 }
 
-exit_code run_count(const cli_options& o) {
+exit_code run_count(const scan_arguments& o) {
   client store{o.endpoints, o.client};
   read_options how;
   how.mode = mode_of(o);
@@ -264,7 +309,11 @@ exit_code run_count(const cli_options& o) {
               o.json_output ? count_json(done->count, done->revision) : std::to_string(done->count) + "\n");
 }
 
-void add_key_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
+} // namespace
+
+void add_key_commands(CLI::App& app, raw_options& raw, cli_actions& actions) {
+  const auto given = std::make_shared<key_arguments>();
+  auto& o = *given;
   auto* put = add_command(app, "put", "set the value of a key");
   put->add_option("KEY", o.key)->required();
   auto* value =
@@ -276,51 +325,55 @@ void add_key_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actio
       ->excludes(json);
   add_conditions(*put, o);
   add_previous(*put, o);
-  add_end(*put, o, "expire the key after this time, such as 30s; keep preserves the current expiry");
-  add_embed(*put, o);
+  add_end(*put, o.expiry, "expire the key after this time, such as 30s; keep preserves the current expiry");
+  add_embed(*put, o.embed);
   put->add_flag("--keep-vector", o.keep_vector, "keep the vector that a client stored for the key");
   put->add_flag("--if-absent", o.if_absent, "only if the key does not exist")->excludes("--if-revision");
-  actions[put] = run_put;
+  actions[put] = run_with(given, run_put);
 
   auto* get = add_command(app, "get", "print the value of a key, exactly as it was stored");
   get->add_option("KEY", o.key)->required();
   add_read_options(*get, o);
   get->add_flag("--json", raw.json, "print JSON, with revisions and media type");
   get->add_flag("--vectors", o.vectors, "like --json, and include the vector");
-  actions[get] = run_get;
+  actions[get] = run_with(given, run_get);
 
-  actions[add_patch(app, o)] = run_patch;
-  actions[add_del(app, o)] = run_del;
+  actions[add_patch(app, o)] = run_with(given, run_patch);
+  actions[add_del(app, o)] = run_with(given, run_del);
 
   auto* incr = add_command(app, "incr", "increment an integer value atomically, and print the result");
   incr->add_option("KEY", o.key)->required();
   incr->add_option("BY", o.by, "amount to add; may be negative")
       ->transform(whole_number)
       ->capture_default_str();
-  add_end(*incr, o, "expire the key after this time; by default its expiry is unchanged");
-  actions[incr] = run_incr;
+  add_end(*incr, o.expiry, "expire the key after this time; by default its expiry is unchanged");
+  actions[incr] = run_with(given, run_incr);
 }
 
-void add_batch_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
+void add_batch_commands(CLI::App& app, cli_actions& actions) {
+  const auto given = std::make_shared<batch_arguments>();
+  auto& o = *given;
   auto* bulk = add_command(app, "bulk",
                            "write and delete many keys atomically\n"
                            "The input is lines of {\"key\":..,\"value\":..} and {\"delete\":\"key\"},\n"
                            "or one document {\"items\":[..],\"delete\":[..]}.");
   bulk->add_option("FILE", o.file, "standard input if it is -, or missing and piped in")->check(not_empty);
   add_encoding_option(bulk, o.encoding);
-  add_embed(*bulk, o);
-  actions[bulk] = run_bulk;
+  add_embed(*bulk, o.embed);
+  actions[bulk] = run_with(given, run_bulk);
 
   auto* txn = add_command(app, "txn",
                           "run a transaction: compare, then read and write atomically\n"
                           "The input is {\"compare\":[..],\"success\":[..],\"failure\":[..]}.");
   txn->add_option("FILE", o.file, "standard input if it is -, or missing and piped in")->check(not_empty);
   add_encoding_option(txn, o.encoding);
-  add_embed(*txn, o);
-  actions[txn] = run_txn;
+  add_embed(*txn, o.embed);
+  actions[txn] = run_with(given, run_txn);
 }
 
-void add_scan_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
+void add_scan_commands(CLI::App& app, raw_options& raw, cli_actions& actions) {
+  const auto given = std::make_shared<scan_arguments>();
+  auto& o = *given;
   auto* scan = add_command(app, "scan", "list keys in order, one key<TAB>value per line");
   scan->add_option("PREFIX", o.prefix, "only keys with this prefix");
   scan->add_option("--limit", o.limit, "maximum number of results")->transform(natural_number);
@@ -329,13 +382,13 @@ void add_scan_commands(CLI::App& app, cli_options& o, raw_options& raw, cli_acti
   add_read_options(*scan, o);
   scan->add_flag("--json", raw.json, "print one JSON document per line");
   scan->add_flag("--vectors", o.vectors, "like --json, and include the vectors")->excludes("--keys-only");
-  actions[scan] = run_scan;
+  actions[scan] = run_with(given, run_scan);
 
   auto* count = add_command(app, "count", "print the number of keys");
   count->add_option("PREFIX", o.prefix, "only keys with this prefix");
   add_read_options(*count, o);
   count->add_flag("--json", raw.json, "print JSON, with the revision");
-  actions[count] = run_count;
+  actions[count] = run_with(given, run_count);
 }
 
 } // namespace troupe::client

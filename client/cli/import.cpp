@@ -1,5 +1,7 @@
 // troupe import FILE: checks a file or a directory to its end, then writes it. formats/import/ reads them.
 
+#include "client/cli/access.hpp"
+#include "client/cli/backup.hpp"
 #include "client/cli/collections.hpp"
 #include "client/cli/import_etcd.hpp"
 #include "client/cli/json.hpp"
@@ -19,7 +21,7 @@ namespace troupe::client {
 
 namespace {
 
-struct import_flags {
+struct import_arguments : load_arguments {
   importer::options reading; ///< the rest of it is made from the texts below
   std::optional<std::string> format;
   std::optional<std::string> delimiter;
@@ -27,6 +29,10 @@ struct import_flags {
   bool dry_run = false;
   etcd_flags etcd;
   std::string collection; ///< empty: not given
+  std::string encoding;
+  std::string source; ///< endpoints of another cluster
+  std::string source_token_file;
+  std::uint64_t wait_ms = 0;
 };
 
 failure bad_input(const error& why) {
@@ -49,22 +55,21 @@ struct dump_lines {
   }
 };
 
-result<importer::options> reading_options(const cli_options& o, const import_flags& flags,
-                                          dump_lines& lines) {
-  auto reading = flags.reading;
+result<importer::options> reading_options(const import_arguments& o, dump_lines& lines) {
+  auto reading = o.reading;
   reading.prefix = o.prefix;
   reading.encoding = o.encoding;
-  if (flags.format) {
-    const auto form = importer::parse_format(*flags.format);
+  if (o.format) {
+    const auto form = importer::parse_format(*o.format);
     if (!form) return bad_input(form.error());
     reading.form = *form;
   }
-  if (flags.delimiter) {
-    const auto delimiter = importer::parse_delimiter(*flags.delimiter);
+  if (o.delimiter) {
+    const auto delimiter = importer::parse_delimiter(*o.delimiter);
     if (!delimiter) return bad_input(delimiter.error());
     reading.delimiter = *delimiter;
   }
-  for (const auto& text : flags.types) {
+  for (const auto& text : o.types) {
     const auto type = importer::parse_type_option(text);
     if (!type) return bad_input(type.error());
     reading.types.push_back(*type);
@@ -117,7 +122,7 @@ bool is_within_default_limits(const importer::item& item) {
 }
 
 /// Needs a cluster only for sizes that the default limits refuse.
-exit_code show_dry_run(const cli_options& o, const importer::source& from,
+exit_code show_dry_run(const import_arguments& o, const importer::source& from,
                        const importer::checked_input& checked) {
   for (const auto& item : checked.largest) {
     if (is_within_default_limits(item)) continue;
@@ -161,18 +166,18 @@ result<void> write_items(const cli_options& o, importer::source& from, bulk_load
   return {};
 }
 
-exit_code import_file(cli_options o, const import_flags& flags) {
+exit_code import_file(import_arguments o) {
   bool creates_collection = false;
-  if (!flags.collection.empty()) {
-    const auto target = find_import_target(o, flags.collection);
+  if (!o.collection.empty()) {
+    const auto target = find_import_target(o, o.collection);
     if (!target) return say(o, target.error());
     o.prefix = target->prefix;
     creates_collection = !target->exists;
   }
   std::optional<client> cluster;
   dump_lines lines;
-  if (!flags.dry_run) lines.vectors.emplace(cluster.emplace(o.endpoints, options_for_loading(o)));
-  const auto reading = reading_options(o, flags, lines);
+  if (!o.dry_run) lines.vectors.emplace(cluster.emplace(o.endpoints, options_for_loading(o)));
+  const auto reading = reading_options(o, lines);
   if (!reading) return say(o, reading.error());
   const auto opened = importer::open_source(o.file, *reading);
   if (!opened) return say(o, bad_input(opened.error()));
@@ -187,7 +192,7 @@ exit_code import_file(cli_options o, const import_flags& flags) {
   for (const auto& item : checked->largest)
     if (const auto fits = check_limits(to, from, item); !fits) return say(o, fits.error());
   if (creates_collection)
-    if (const auto made = to.put_collection(flags.collection, {o.prefix}); !made) return say(o, made.error());
+    if (const auto made = to.put_collection(o.collection, {o.prefix}); !made) return say(o, made.error());
   auto loader = make_loader(to, false);
   const auto done = write_items(o, from, loader);
   for (const auto& warning : loader.warnings())
@@ -201,33 +206,45 @@ exit_code import_file(cli_options o, const import_flags& flags) {
                                   }});
 }
 
+exit_code run_import(const import_arguments& o) {
+  if (!o.etcd.reading.connection.endpoint.empty()) return run_import_etcd(o, o.etcd, o.dry_run);
+  if (o.source.empty())
+    return o.replace ? say(o, {failure_kind::invalid, "--replace requires --from or --etcd"})
+                     : import_file(o);
+  const auto token = o.source_token_file.empty() ? std::string{} : read_token(o.source_token_file);
+  if (!token) return say(o, token.error());
+  backup_arguments from{{split_at_commas(o.source), o.client, o.json_output}};
+  from.client.token = *token; // that of this cluster is not for the other one
+  from.wait_ms = o.wait_ms;
+  return run_import_cluster(o, from);
+}
+
 /// Returns the options that it adds.
-std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_flags& flags) {
-  auto& reading = flags.reading;
+std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_arguments& o) {
+  auto& reading = o.reading;
   auto* key_field = command.add_option("--key-field", reading.key_field,
                                        "column that holds the keys; by default id, key, or the row number");
   return {
       key_field->type_name("NAME")->check(not_empty),
       command
-          .add_option("--collection", flags.collection,
+          .add_option("--collection", o.collection,
                       "import into this collection, which is created if it does not exist")
           ->type_name("NAME")
           ->check(not_empty),
       command.add_flag("--row-numbers", reading.row_numbers, "use the row numbers 1, 2, 3 and so on as keys")
           ->excludes(key_field),
-      command.add_flag("--dry-run", flags.dry_run,
+      command.add_flag("--dry-run", o.dry_run,
                        "write nothing: check the input, and show its format and first records"),
       command
-          .add_option("--type", flags.types,
+          .add_option("--type", o.types,
                       "text, boolean, number, decimal-comma, date, date-dmy, date-mdy or list;\n"
                       "may be repeated; the column * means all others")
           ->type_name("COLUMN=TYPE")
           ->allow_extra_args(false),
-      command.add_option("--format", flags.format, "format of FILE; detected by default")
+      command.add_option("--format", o.format, "format of FILE; detected by default")
           ->type_name("{csv,tsv,xlsx,json,jsonl,dump,directory}"),
       command
-          .add_option("--delimiter", flags.delimiter,
-                      "cell delimiter: a character, or tab; detected by default")
+          .add_option("--delimiter", o.delimiter, "cell delimiter: a character, or tab; detected by default")
           ->type_name("CHARACTER"),
       command.add_option("--header-line", reading.header_line, "number of the line with the column names")
           ->check(CLI::PositiveNumber)
@@ -253,7 +270,9 @@ std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_flags& f
 
 } // namespace
 
-void add_import_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
+void add_import_command(CLI::App& app, cli_actions& actions) {
+  const auto given = std::make_shared<import_arguments>();
+  auto& o = *given;
   auto* command = add_command(app, "import",
                               "import a file, a directory, another cluster or etcd\n"
                               "A file is CSV, TSV, an Excel workbook, JSON, JSON Lines, or the output of\n"
@@ -265,10 +284,9 @@ void add_import_command(CLI::App& app, cli_options& o, raw_options& raw, cli_act
       ->add_option("--prefix", o.prefix,
                    "prefix to add to each key; with --from or --etcd: only keys with this prefix")
       ->check(not_empty);
-  const auto flags = std::make_shared<import_flags>();
-  const auto of_files = add_reading_options(*command, *flags);
+  const auto of_files = add_reading_options(*command, o);
   auto* from =
-      command->add_option("--from", raw.source, "copy from another cluster, at one revision: its peer ports")
+      command->add_option("--from", o.source, "copy from another cluster, at one revision: its peer ports")
           ->type_name("HOST:PORT,...")
           ->check(not_empty)
           ->excludes(file);
@@ -276,22 +294,15 @@ void add_import_command(CLI::App& app, cli_options& o, raw_options& raw, cli_act
   from->excludes("--encoding");
   for (auto* option : of_files)
     from->excludes(option);
-  command->add_option("--from-token-file", raw.source_token_file, "file with a token for the other cluster")
+  command->add_option("--from-token-file", o.source_token_file, "file with a token for the other cluster")
       ->check(not_empty)
       ->needs(from);
-  auto* etcd =
-      add_etcd_options(*command, flags->etcd)->excludes(file)->excludes(from)->excludes("--encoding");
+  auto* etcd = add_etcd_options(*command, o.etcd)->excludes(file)->excludes(from)->excludes("--encoding");
   for (auto* option : of_files)
     if (option->get_name() != "--dry-run") etcd->excludes(option);
   command->add_flag("--replace", o.replace, "with --from or --etcd: overwrite keys that exist");
-  add_wait(*command, o, "how long the other cluster may take to write its snapshot");
-  actions[command] = [flags](const cli_options& given) {
-    if (!given.source.empty()) return run_import_cluster(given);
-    if (!flags->etcd.reading.connection.endpoint.empty())
-      return run_import_etcd(given, flags->etcd, flags->dry_run);
-    if (given.replace) return say(given, {failure_kind::invalid, "--replace requires --from or --etcd"});
-    return import_file(given, *flags);
-  };
+  add_wait(*command, o.wait_ms, "how long the other cluster may take to write its snapshot");
+  actions[command] = run_with(given, run_import);
 }
 
 } // namespace troupe::client

@@ -22,7 +22,7 @@ failure etcd_failure(const error& why) {
   }
 }
 
-result<importer::etcd_copy> copy_etcd(const cli_options& o, const etcd_flags& flags) {
+result<importer::etcd_copy> copy_etcd(const load_arguments& o, const etcd_flags& flags) {
   auto reading = flags.reading;
   reading.prefix = o.prefix;
   reading.connection.timeout = o.client.timeout;
@@ -39,7 +39,7 @@ result<importer::etcd_copy> copy_etcd(const cli_options& o, const etcd_flags& fl
 }
 
 /// Returns the number of keys.
-result<std::uint64_t> check_etcd_copy(const cli_options& o, client& to, const importer::etcd_copy& copy) {
+result<std::uint64_t> check_etcd_copy(const load_arguments& o, client& to, const importer::etcd_copy& copy) {
   for (const auto& lease : copy.leases) {
     if (lease.keys.size() > limits::lease_keys_max)
       return failure{failure_kind::invalid, "the lease " + std::to_string(lease.id) + " has " +
@@ -135,7 +135,7 @@ load_summary etcd_summary(const importer::etcd_copy& copy, bool continues) {
 
 } // namespace
 
-exit_code run_import_etcd(const cli_options& o, const etcd_flags& flags, bool dry_run) {
+exit_code run_import_etcd(const load_arguments& o, const etcd_flags& flags, bool dry_run) {
   auto copy = copy_etcd(o, flags);
   if (!copy) return say(o, copy.error());
   if (copy->expired > 0)

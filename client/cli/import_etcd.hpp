@@ -2,7 +2,7 @@
 
 // troupe import --etcd: reads all keys of a running etcd, checks them, and then writes them.
 
-#include "client/cli/commands.hpp"
+#include "client/cli/loader.hpp"
 #include "client/import/etcd_reader.hpp"
 
 namespace CLI {
@@ -20,6 +20,6 @@ struct etcd_flags {
 
 /// Returns the option --etcd, which the others need.
 CLI::Option* add_etcd_options(CLI::App& command, etcd_flags& flags);
-exit_code run_import_etcd(const cli_options& o, const etcd_flags& flags, bool dry_run);
+exit_code run_import_etcd(const load_arguments& o, const etcd_flags& flags, bool dry_run);
 
 } // namespace troupe::client

@@ -12,14 +12,22 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 #include <thread>
 
 namespace troupe::client {
 
 namespace {
 
-std::vector<lease_id> leases_of(const cli_options& o) {
+struct lease_arguments : cli_options {
+  std::string key;
+  expiry_arguments expiry;
+  std::optional<std::uint64_t> lease; ///< to grant
+  std::uint64_t lease_ttl_ms = 0;
+  std::vector<std::uint64_t> leases;
+  bool remaining = false;
+};
+
+std::vector<lease_id> leases_of(const lease_arguments& o) {
   std::vector<lease_id> ids;
   for (auto id : o.leases)
     ids.emplace_back(id);
@@ -44,20 +52,9 @@ exit_code lease_is_gone(const cli_options& o, lease_id lease) {
   return say(o, {failure_kind::conflict, "the lease " + std::to_string(lease.value) + " does not exist"});
 }
 
-} // namespace
-
-key_end end_of(const cli_options& o, key_end otherwise) {
-  if (o.lease) return key_end::with(lease_id{*o.lease});
-  if (o.ttl == "keep") return key_end::kept();
-  if (o.ttl.empty()) return otherwise;
-  std::int64_t ttl_ms = 0; // read_ttl() has checked the digits
-  std::from_chars(o.ttl.data(), o.ttl.data() + o.ttl.size(), ttl_ms);
-  return key_end::after(ttl_ms);
-}
-
-exit_code run_touch(const cli_options& o) {
+exit_code run_touch(const lease_arguments& o) {
   client store{o.endpoints, o.client};
-  const auto done = store.touch(o.key, end_of(o));
+  const auto done = store.touch(o.key, end_of(o.expiry));
   if (!done) return say(o, done.error());
   const auto code = done->found ? exit_code::ok : exit_code::no;
   if (o.json_output) return show_change(o, touch_json(o.key, *done), code);
@@ -67,7 +64,7 @@ exit_code run_touch(const cli_options& o) {
                      code);
 }
 
-exit_code run_lease_grant(const cli_options& o) {
+exit_code run_lease_grant(const lease_arguments& o) {
   client store{o.endpoints, o.client};
   const auto ttl = std::chrono::milliseconds(o.lease_ttl_ms);
   const auto done = store.grant_lease(ttl, lease_id{o.lease.value_or(0)});
@@ -76,7 +73,7 @@ exit_code run_lease_grant(const cli_options& o) {
                                       : std::to_string(done->lease.value) + "\n");
 }
 
-exit_code run_lease_renew(const cli_options& o) {
+exit_code run_lease_renew(const lease_arguments& o) {
   client store{o.endpoints, o.client};
   const auto asked = leases_of(o);
   const auto renewed = store.renew_leases(asked);
@@ -92,7 +89,7 @@ exit_code run_lease_renew(const cli_options& o) {
   return shown;
 }
 
-exit_code run_lease_revoke(const cli_options& o) {
+exit_code run_lease_revoke(const lease_arguments& o) {
   client store{o.endpoints, o.client};
   const lease_id lease{o.leases.front()};
   const auto done = store.revoke_lease(lease);
@@ -102,7 +99,7 @@ exit_code run_lease_revoke(const cli_options& o) {
                             std::to_string(done->deleted) + " deleted\n");
 }
 
-exit_code run_lease_list(const cli_options& o) {
+exit_code run_lease_list(const lease_arguments& o) {
   client store{o.endpoints, o.client};
   std::vector<lease_status> all;
   while (true) {
@@ -120,7 +117,7 @@ exit_code run_lease_list(const cli_options& o) {
   return show(o, lines);
 }
 
-exit_code run_lease_keep_alive(const cli_options& o) {
+exit_code run_lease_keep_alive(const lease_arguments& o) {
   end_when_interrupted();
   client store{o.endpoints, o.client};
   const lease_id lease{o.leases.front()};
@@ -140,13 +137,17 @@ exit_code run_lease_keep_alive(const cli_options& o) {
   }
 }
 
-void add_lease_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
+} // namespace
+
+void add_lease_commands(CLI::App& app, cli_actions& actions) {
+  const auto given = std::make_shared<lease_arguments>();
+  auto& o = *given;
   auto* touch = add_command(app, "touch",
                             "change when a key expires\n"
                             "Without options, the key no longer expires.");
   touch->add_option("KEY", o.key)->required();
-  add_end(*touch, o, "expire the key after this time, such as 30s");
-  actions[touch] = run_touch;
+  add_end(*touch, o.expiry, "expire the key after this time, such as 30s");
+  actions[touch] = run_with(given, run_touch);
 
   auto* lease = add_command(app, "lease", "manage leases, whose keys expire together unless renewed");
   lease->require_subcommand(1);
@@ -156,10 +157,10 @@ void add_lease_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
       ->required();
   grant->add_option("--id", o.lease, "id of the lease; by default the cluster chooses one")
       ->transform(natural_number);
-  actions[grant] = run_lease_grant;
-  const auto about_lease = [&](const char* name, const char* what, cli_action run) {
+  actions[grant] = run_with(given, run_lease_grant);
+  const auto about_lease = [&](const char* name, const char* what, auto run) {
     auto* command = add_command(*lease, name, what);
-    actions[command] = std::move(run);
+    actions[command] = run_with(given, run);
     return command->add_option("ID", o.leases, "id of the lease")->transform(natural_number)->required();
   };
   about_lease("renew", "reset leases to their full TTL", run_lease_renew);
@@ -167,7 +168,7 @@ void add_lease_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
   about_lease("keep-alive", "renew a lease until interrupted", run_lease_keep_alive)->expected(1);
   auto* list = add_command(*lease, "list", "list all leases: id, TTL, number of keys");
   list->add_flag("--remaining", o.remaining, "also print the remaining time; always shown on a terminal");
-  actions[list] = run_lease_list;
+  actions[list] = run_with(given, run_lease_list);
 }
 
 } // namespace troupe::client

@@ -12,6 +12,14 @@
 
 namespace troupe::client {
 
+/// What restores and imports have in common.
+struct load_arguments : cli_options {
+  std::string file; ///< empty: not given; "-": standard input
+  std::string prefix;
+  bool replace = false;      ///< overwrite keys that exist
+  bool missing_only = false; ///< leave keys that exist as they are
+};
+
 void report_refused_vectors(const cli_options& o, std::uint64_t count);
 /// Lines of a dump that lack the vector which their value had.
 void report_superseded_vectors(const cli_options& o, std::uint64_t count);

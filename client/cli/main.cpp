@@ -17,17 +17,6 @@ namespace {
 
 using namespace troupe::client;
 
-std::vector<std::string> split_at_commas(const std::string& text) {
-  std::vector<std::string> parts;
-  std::size_t begin = 0;
-  for (auto end = text.find(','); end != std::string::npos; end = text.find(',', begin)) {
-    parts.push_back(text.substr(begin, end - begin));
-    begin = end + 1;
-  }
-  parts.push_back(text.substr(begin));
-  return parts;
-}
-
 void add_global(CLI::App& app, raw_options& raw) {
   app.add_option("--endpoints", raw.endpoints, "peer or client ports of nodes, tried in this order")
       ->type_name("HOST:PORT,...")
@@ -81,36 +70,37 @@ void add_recover_command(CLI::App& app, cli_actions& actions) {
       };
 }
 
-void add_help_command(CLI::App& app, cli_options& o, cli_actions& actions) {
+void add_help_command(CLI::App& app, cli_actions& actions) {
+  const auto words = std::make_shared<std::vector<std::string>>();
   auto* help = add_command(app, "help", "show the options and examples of a command");
-  help->add_option("COMMAND", o.words, "such as put, or member add");
-  actions[help] = [&app](const cli_options& given) {
-    auto text = help_for(app, given.words);
+  help->add_option("COMMAND", *words, "such as put, or member add");
+  actions[help] = [&app, words](const cli_options& given) {
+    auto text = help_for(app, *words);
     return text ? show(given, *text) : say(given, text.error());
   };
 }
 
 /// In the order in which the help lists them.
-cli_actions add_commands(CLI::App& app, cli_options& o, raw_options& raw) {
+cli_actions add_commands(CLI::App& app, raw_options& raw, std::vector<std::string> exec) {
   cli_actions actions;
-  add_key_commands(app, o, raw, actions);
-  add_lease_commands(app, o, actions);
-  add_batch_commands(app, o, actions);
-  add_scan_commands(app, o, raw, actions);
-  add_watch_command(app, o, actions);
-  add_search_command(app, o, raw, actions);
+  add_key_commands(app, raw, actions);
+  add_lease_commands(app, actions);
+  add_batch_commands(app, actions);
+  add_scan_commands(app, raw, actions);
+  add_watch_command(app, std::move(exec), actions);
+  add_search_command(app, raw, actions);
   add_collection_commands(app, actions);
-  add_import_command(app, o, raw, actions);
-  add_backup_command(app, o, actions);
+  add_import_command(app, actions);
+  add_backup_command(app, actions);
   add_backups_commands(app, actions);
-  add_restore_command(app, o, actions);
+  add_restore_command(app, actions);
   add_recover_command(app, actions);
   add_status_commands(app, raw, actions);
-  add_verify_command(app, o, actions);
-  add_maintenance_commands(app, o, actions);
-  add_member_commands(app, o, actions);
+  add_verify_command(app, actions);
+  add_maintenance_commands(app, actions);
+  add_member_commands(app, actions);
   add_access_commands(app, actions);
-  add_help_command(app, o, actions);
+  add_help_command(app, actions);
   complete_help(app);
   return actions;
 }
@@ -132,8 +122,7 @@ int main(int argc, char** argv) {
   if (const auto failed = run_offline(app, argc, argv)) return static_cast<int>(*failed);
   // Ignore SIGPIPE: when the reader ends early, the write fails.
   std::signal(SIGPIPE, SIG_IGN);
-  const auto actions = add_commands(app, o, raw);
-  const auto command = take_command(argc, argv);
+  const auto actions = add_commands(app, raw, take_command(argc, argv));
   try {
     parse_command_line(app, argc, argv);
   } catch (const CLI::ParseError& e) {
@@ -142,8 +131,6 @@ int main(int argc, char** argv) {
     return static_cast<int>(say(o, {failure_kind::invalid, explain(app, e)}));
   }
   o.endpoints = split_at_commas(raw.endpoints);
-  o.exec = command;
-  if (!raw.source.empty()) o.source = split_at_commas(raw.source);
   o.client.timeout = std::chrono::milliseconds(raw.timeout_ms);
   if (!raw.tls.certificate.empty()) o.client.tls = raw.tls;
   o.client.in_order = true;
@@ -153,9 +140,6 @@ int main(int argc, char** argv) {
   const auto token = read_token(raw.token_file);
   if (!token) return static_cast<int>(say(o, token.error()));
   o.client.token = *token;
-  const auto source_token = raw.source_token_file.empty() ? std::string{} : read_token(raw.source_token_file);
-  if (!source_token) return static_cast<int>(say(o, source_token.error()));
-  o.source_token = *source_token;
   auto* chosen = app.get_subcommands().front();
   if (auto nested = chosen->get_subcommands(); !nested.empty()) chosen = nested.front();
   return static_cast<int>(actions.at(chosen)(o));

@@ -16,23 +16,30 @@ namespace troupe::client {
 
 namespace {
 
+struct member_arguments : cli_options {
+  std::string node;
+  std::string peer; ///< address that the node must have; empty: any
+  bool as_learner = false;
+  std::uint64_t wait_ms = 0;
+};
+
 using clock = std::chrono::steady_clock;
 
 constexpr auto promote_again_after = std::chrono::milliseconds(200);
 constexpr std::chrono::milliseconds ask_for_progress_after{1'000};
 
-std::string sentence(const cli_options& o, const member_result& done, std::string_view what) {
+std::string sentence(const member_arguments& o, const member_result& done, std::string_view what) {
   return o.node + " " + std::string(what) + (done.changed ? "" : " already") + ": " +
          std::to_string(done.voters) + (done.voters == 1 ? " voter, " : " voters, ") +
          std::to_string(done.learners) + (done.learners == 1 ? " learner\n" : " learners\n");
 }
 
-exit_code tell(const cli_options& o, const member_result& done, std::string_view what) {
+exit_code tell(const member_arguments& o, const member_result& done, std::string_view what) {
   return show_change(o, o.json_output ? member_json(node_id{o.node}, done) : sentence(o, done, what));
 }
 
-result<member_request> request_for(const cli_options& o, member_action action) {
-  auto id = node_of(o);
+result<member_request> request_for(const member_arguments& o, member_action action) {
+  auto id = node_of(o.node);
   if (!id) return id.error();
   if (o.peer.empty()) return member_request{action, *std::move(id), {}};
   auto peer = config::parse_peer_address(o.peer);
@@ -41,7 +48,7 @@ result<member_request> request_for(const cli_options& o, member_action action) {
 }
 
 /// Sends a membership change that needs no further steps.
-exit_code change(const cli_options& o, member_action action, std::string_view what) {
+exit_code change(const member_arguments& o, member_action action, std::string_view what) {
   auto wanted = request_for(o, action);
   if (!wanted) return say(o, wanted.error());
   client store{o.endpoints, o.client};
@@ -50,7 +57,7 @@ exit_code change(const cli_options& o, member_action action, std::string_view wh
 }
 
 /// Fails when the node is a voter already: a voter cannot become a learner.
-std::optional<failure> votes_already(const cli_options& o) {
+std::optional<failure> votes_already(const member_arguments& o) {
   auto status = status_of_leader(o);
   if (!status) return status.error();
   for (auto& m : status->members)
@@ -72,7 +79,7 @@ struct learner_progress {
 };
 
 /// Only the leader knows, and tells only a caller who may monitor. Promoting goes on without an answer.
-learner_progress progress_of_learner(cli_options o) {
+learner_progress progress_of_learner(member_arguments o) {
   o.client.timeout = std::min(o.client.timeout, ask_for_progress_after);
   const auto status = status_of_leader(o);
   if (!status || status->role != node_role::leader) return {};
@@ -84,7 +91,7 @@ learner_progress progress_of_learner(cli_options o) {
 
 /// Tries to promote the learner until it has caught up or the time is over. Other reasons for a refusal are
 /// temporary, and so is a change of leader that leaves the outcome open.
-result<member_result> promote_when_ready(client& store, const cli_options& o) {
+result<member_result> promote_when_ready(client& store, const member_arguments& o) {
   const auto end = clock::now() + std::chrono::milliseconds(o.wait_ms);
   progress line{o, "waiting for " + o.node, progress::unit::entries};
   learner_progress learner;
@@ -113,7 +120,7 @@ result<member_result> promote_when_ready(client& store, const cli_options& o) {
   }
 }
 
-exit_code add_and_promote(const cli_options& o, member_action action, std::string_view what) {
+exit_code add_and_promote(const member_arguments& o, member_action action, std::string_view what) {
   auto wanted = request_for(o, action);
   if (!wanted) return say(o, wanted.error());
   if (o.as_learner && action == member_action::add)
@@ -128,21 +135,19 @@ exit_code add_and_promote(const cli_options& o, member_action action, std::strin
   return tell(o, *done, what);
 }
 
-} // namespace
-
-exit_code run_member_add(const cli_options& o) {
+exit_code run_member_add(const member_arguments& o) {
   return add_and_promote(o, member_action::add, "is a member");
 }
 
-exit_code run_member_replace(const cli_options& o) {
+exit_code run_member_replace(const member_arguments& o) {
   return add_and_promote(o, member_action::replace, "was replaced");
 }
 
-exit_code run_member_promote(const cli_options& o) {
+exit_code run_member_promote(const member_arguments& o) {
   return change(o, member_action::promote, "votes");
 }
 
-exit_code run_member_remove(const cli_options& o) {
+exit_code run_member_remove(const member_arguments& o) {
   auto wanted = request_for(o, member_action::remove);
   if (!wanted) return say(o, wanted.error());
   // The cluster answers "nothing to do" both for an unknown id and when it gets this removal a second time,
@@ -165,13 +170,17 @@ exit_code run_member_list(const cli_options& o) {
   return show(o, o.json_output ? status_json(*status) : member_table(*status));
 }
 
-void add_member_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
+} // namespace
+
+void add_member_commands(CLI::App& app, cli_actions& actions) {
+  const auto given = std::make_shared<member_arguments>();
+  auto& o = *given;
   auto* member = add_command(app, "member", "add, replace, remove and list cluster members");
   member->require_subcommand(1);
-  const auto about_node = [&](const char* name, const char* what, cli_action run) {
+  const auto about_node = [&](const char* name, const char* what, auto run) {
     auto* command = add_command(*member, name, what);
     command->add_option("NODE", o.node, "id of the node")->required();
-    actions[command] = std::move(run);
+    actions[command] = run_with(given, run);
     return command;
   };
   const auto brings_in = [&](CLI::App* command) {
@@ -180,7 +189,7 @@ void add_member_commands(CLI::App& app, cli_options& o, cli_actions& actions) {
         ->type_name("HOST:PORT");
     command->add_flag("--learner", o.as_learner,
                       "leave it a learner; do not wait for it to catch up and become a voter");
-    add_wait(*command, o, "how long it may take to catch up, such as 10m");
+    add_wait(*command, o.wait_ms, "how long it may take to catch up, such as 10m");
   };
   brings_in(about_node("add", "add a node that was started with --join", run_member_add));
   brings_in(about_node("replace", "replace a lost member with a node that was started with --join",

@@ -51,7 +51,7 @@ result<void> warn_if_unprotected(const cli_options& o, client& to, const storage
 }
 
 /// Before the first key: a collection may keep its values from the embedder. Returns those that it has made.
-result<std::vector<std::string>> load_collections(const cli_options& o, client& to,
+result<std::vector<std::string>> load_collections(const load_arguments& o, client& to,
                                                   const collection_table& backup) {
   const auto overlap = [](std::string_view a, std::string_view b) {
     return a.starts_with(b) || b.starts_with(a);
@@ -157,8 +157,8 @@ std::vector<operation> operations_for(storage::key_change& item, key_end end, bo
   return out;
 }
 
-result<void> load_keys(const cli_options& o, storage::read_view& from, restored_ends& ends, bool with_vectors,
-                       std::uint64_t keys, bulk_loader& loader) {
+result<void> load_keys(const load_arguments& o, storage::read_view& from, restored_ends& ends,
+                       bool with_vectors, std::uint64_t keys, bulk_loader& loader) {
   progress line{o, "writing", progress::unit::keys};
   while (!from.items_done()) {
     for (auto& item : from.next_items()) {
@@ -179,7 +179,7 @@ auto load_backup(const cli_options& o, const std::string& path) {
 }
 
 /// For the audit log. An older node cannot be told.
-result<void> announce(const cli_options& o, client& to, const std::string& source, revision_t revision) {
+result<void> announce(const load_arguments& o, client& to, const std::string& source, revision_t revision) {
   constexpr auto shown = restore_notice::text_bytes_max;
   const auto noted = bounded_calls{to}.ask<query_result>(
       restore_notice{source.substr(0, shown), revision, o.prefix.substr(0, shown), o.replace});
@@ -188,7 +188,7 @@ result<void> announce(const cli_options& o, client& to, const std::string& sourc
 }
 
 /// `unix_ms`: of the moment that an archive has restored.
-load_summary summary_of(const cli_options& o, const bulk_loader& loader, revision_t revision,
+load_summary summary_of(const load_arguments& o, const bulk_loader& loader, revision_t revision,
                         std::optional<std::int64_t> unix_ms, const std::vector<std::string>& collections) {
   load_summary summary;
   if (unix_ms) summary.lines = "restored " + backup::describe_moment(revision, *unix_ms) + "\n";
@@ -206,7 +206,7 @@ load_summary summary_of(const cli_options& o, const bulk_loader& loader, revisio
   return summary;
 }
 
-exit_code load_state(const cli_options& o, storage::state_machine& state, const std::string& source,
+exit_code load_state(const load_arguments& o, storage::state_machine& state, const std::string& source,
                      std::optional<std::int64_t> unix_ms = {}) {
   auto view = storage::open_read_view(state, 0);
   TROUPE_ASSERT(view, "the first read view of a state can be opened");
@@ -239,7 +239,7 @@ exit_code load_state(const cli_options& o, storage::state_machine& state, const 
   return show_written(o, loader, summary_of(o, loader, state.revision(), unix_ms, *collections));
 }
 
-exit_code restore_file(const cli_options& o) {
+exit_code restore_file(const load_arguments& o) {
   const auto path = backup_to_read(o.file);
   if (!path) return say(o, path.error());
   // The whole file is read and checked before the first write.
@@ -255,24 +255,25 @@ auto replay_archive(const cli_options& o, const archive_arguments& given) {
   return restore_from_archive(given, [&](std::uint64_t bytes) { line.show(done += bytes, 0); });
 }
 
-exit_code run_restore(const cli_options& o, const archive_arguments& given) {
+struct restore_arguments : load_arguments {
+  archive_arguments archive;
+};
+
+exit_code run_restore(const restore_arguments& o) {
   if (!o.file.empty()) return restore_file(o);
-  if (given.where.target.empty())
+  if (o.archive.where.target.empty())
     return say(o,
                {failure_kind::invalid, "FILE is required, or --from with the target of a continuous backup"});
-  auto restored = replay_archive(o, given);
+  auto restored = replay_archive(o, o.archive);
   if (!restored) return say(o, archive_failure(restored.error()));
   for (const auto& warning : restored->moment.warnings)
     report(o, "warning", warning);
-  return load_state(o, restored->moment.state, given.where.target, restored->moment.unix_ms);
+  return load_state(o, restored->moment.state, o.archive.where.target, restored->moment.unix_ms);
 }
 
 } // namespace
 
-exit_code run_import_cluster(const cli_options& o) {
-  auto from = o;
-  from.endpoints = o.source;
-  from.client.token = o.source_token; // that of this cluster is not for the other one
+exit_code run_import_cluster(const load_arguments& o, const backup_arguments& from) {
   const auto copied = copy_snapshot_unnamed(from);
   if (!copied) return say(o, copied.error());
   auto state = load_backup(o, copied->info.path);
@@ -281,7 +282,9 @@ exit_code run_import_cluster(const cli_options& o) {
   return load_state(o, *state, "the cluster " + state->members().cluster.to_string());
 }
 
-void add_restore_command(CLI::App& app, cli_options& o, cli_actions& actions) {
+void add_restore_command(CLI::App& app, cli_actions& actions) {
+  const auto given = std::make_shared<restore_arguments>();
+  auto& o = *given;
   auto* restore = add_command(
       app, "restore",
       "restore a backup\n"
@@ -293,9 +296,8 @@ void add_restore_command(CLI::App& app, cli_options& o, cli_actions& actions) {
   auto* replace = restore->add_flag("--replace", o.replace, "overwrite keys that exist");
   restore->add_flag("--missing-only", o.missing_only, "write only the keys that do not exist now")
       ->excludes(replace);
-  const auto given = std::make_shared<archive_arguments>();
-  add_moment_options(*restore, *given)->excludes(file);
-  actions[restore] = [given](const cli_options& chosen) { return run_restore(chosen, *given); };
+  add_moment_options(*restore, o.archive)->excludes(file);
+  actions[restore] = run_with(given, run_restore);
 }
 
 } // namespace troupe::client

@@ -13,8 +13,22 @@ namespace troupe::client {
 
 namespace {
 
+/// The server's defaults apply to what is not given.
+struct search_arguments : cli_options {
+  struct given_member {
+    std::optional<std::string> text;
+    std::optional<std::uint64_t> number;
+    bool flag = false;
+  };
+  std::map<std::string, given_member> members; ///< of net::search_options()
+  std::optional<std::string> query, min_similarity, near, box;
+  std::vector<std::string> fields, select, facets, facet_queries, boosts;
+  bool exact = false, stale = false, wait_vectors = false, html = false;
+  std::optional<std::string> searches_file; ///< with the body of POST /v1/searches
+};
+
 /// By way of the body of POST /v1/search, whose parser checks it.
-result<search_request> search_of(const cli_options& o) {
+result<search_request> search_of(const search_arguments& o) {
   search_request faceted;
   for (const auto& facet : o.facets)
     faceted.facets.push_back(net::read_facet(facet));
@@ -25,43 +39,31 @@ result<search_request> search_of(const cli_options& o) {
     const auto add_given = [&](net::json_name name, const auto& value) {
       if (value) body.add(name, value);
     };
+    for (const auto& [name, given] : o.members) {
+      add_given(name, given.text);
+      add_given(name, given.number);
+      add_given(name, given.flag);
+    }
     add_given("q", o.query);
-    add_given("mode", o.mode);
-    add_given("syntax", o.syntax);
-    add_given("sort", o.sort);
     if (double least = 0; o.min_similarity && CLI::detail::lexical_cast(*o.min_similarity, least))
       body.add("min_similarity", least);
     else
       add_given("min_similarity", o.min_similarity);
     if (o.exact) body.add("typos", "0");
-    add_given("limit", o.limit);
-    add_given("offset", o.offset);
-    add_given("prefix", net::or_null(o.prefix));
-    add_given("filter", o.filter);
     body.add("fields", o.fields).objects("facets", faceted.facets, [&](const facet_request& facet) {
       body.add("field", facet.field).add("limit", facet.limit).add("query", facet.query);
     });
     if (o.stale) body.add("consistency", "stale");
-    add_given("min_revision", o.min_revision);
     if (o.wait_vectors) body.add("vectors", "wait");
-    add_given("explain", o.explain);
-    add_given("paged", o.paged);
-    add_given("cursor", o.cursor);
-    add_given("collection", o.search_collection);
-    add_given("distinct", o.distinct);
     body.add("select", o.select);
-    add_given("relevant", o.relevant);
-    add_given("as_you_type", o.as_you_type);
-    add_given("fill", o.fill);
     add_given("near", o.near);
     add_given("box", o.box);
-    add_given("collation", o.collation);
     body.add("boost", o.boosts);
   }));
 }
 
-exit_code run_searches(const cli_options& o) {
-  const auto text = read_text(*o.searches_file, "--many", o.encoding);
+exit_code run_searches(const search_arguments& o) {
+  const auto text = read_text(*o.searches_file, "--many", "");
   if (!text) return say(o, text.error());
   const auto asked = searches_from_json(*text);
   if (!asked) return say(o, asked.error());
@@ -82,27 +84,22 @@ exit_code run_searches(const cli_options& o) {
   return o.json_output ? show(o, searches_json(*asked, *joined), code) : show_as_is(o, tables, code);
 }
 
-void add_page_options(CLI::App& search, cli_options& o) {
-  search.add_option("--collection", o.search_collection, "search only this collection, with its settings")
-      ->type_name("NAME");
-  search.add_option("--distinct", o.distinct, "return one hit for each distinct value of this field")
-      ->type_name("FIELD");
-  search
-      .add_option("--select", o.select,
-                  "return only these fields of JSON values; if the query has words, add --json to see them")
-      ->type_name("FIELDS")
-      ->delimiter(',')
-      ->allow_extra_args(false);
-  search.add_flag("--relevant", o.relevant,
-                  "in semantic and hybrid mode, return and count only close matches");
-  search.add_flag("--as-you-type", o.as_you_type, "match the last word as a prefix");
-  search
-      .add_option("--fill", o.fill,
-                  "add partial matches if fewer than this many values have all words; 0: never")
-      ->transform(natural_number);
+void add_member_options(CLI::App& search, search_arguments& o) {
+  for (const auto& one : net::search_options()) {
+    auto& given = o.members[std::string{one.name}];
+    auto name = "--" + std::string{one.name};
+    std::ranges::replace(name, '_', '-');
+    const std::string help{one.help};
+    if (one.type == net::json_node::kind::boolean)
+      search.add_flag(name, given.flag, help);
+    else if (one.type == net::json_node::kind::number)
+      search.add_option(name, given.number, help)->transform(natural_number);
+    else if (auto* text = search.add_option(name, given.text, help); !one.value_name.empty())
+      text->type_name(std::string{one.value_name});
+  }
 }
 
-void add_place_and_ranking_options(CLI::App& search, cli_options& o) {
+void add_place_and_ranking_options(CLI::App& search, search_arguments& o) {
   search.add_option("--near", o.near, "show distances from this point; with a radius, only values within it")
       ->type_name("[FIELD:]LAT,LNG[,RADIUS]");
   search.add_option("--box", o.box, "only values within this box")
@@ -113,17 +110,12 @@ void add_place_and_ranking_options(CLI::App& search, cli_options& o) {
       ->type_name("BOOST")
       ->allow_extra_args(false);
   search
-      .add_option("--collation", o.collation, "sort strings in the alphabetical order of this language: en")
-      ->type_name("LANGUAGE");
-  search
       .add_option("--facet-query", o.facet_queries, "count only the values of this field that match the text")
       ->type_name("FIELD:TEXT")
       ->allow_extra_args(false);
 }
 
-} // namespace
-
-exit_code run_search(const cli_options& o) {
+exit_code run_search(const search_arguments& o) {
   if (o.searches_file) return run_searches(o);
   auto asked = search_of(o);
   if (!asked) return say(o, asked.error());
@@ -137,36 +129,24 @@ exit_code run_search(const cli_options& o) {
   return show_as_is(o, search_table(*found, ::isatty(STDOUT_FILENO) != 0), code);
 }
 
-void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_actions& actions) {
+} // namespace
+
+void add_search_command(CLI::App& app, raw_options& raw, cli_actions& actions) {
+  const auto given = std::make_shared<search_arguments>();
+  auto& o = *given;
   auto* search = add_command(app, "search", "search values: full-text, semantic or hybrid");
   auto* query =
       search->add_option("QUERY", o.query, "the query; * matches all values, as does no query with --filter");
-  auto* cursor =
-      search->add_option("--cursor", o.cursor, "continue an earlier paged search, on the same node");
-  cursor->excludes(query);
-  search->add_option("--mode", o.mode, "search by words (text), by meaning (semantic), or by both (hybrid)")
-      ->check(CLI::IsMember({"text", "semantic", "hybrid"}));
-  search
-      ->add_option("--syntax", o.syntax,
-                   "plain, or query: \"phrases\", prefix*, fuzzy~1, -without, OR, field:word")
-      ->type_name("NAME");
+  add_member_options(*search, o);
+  search->get_option("--cursor")->excludes(query);
+  search->get_option("--mode")->check(CLI::IsMember({"text", "semantic", "hybrid"}));
+  search->get_option("--sort")->join(',');
+  search->get_option("--limit")->default_str("10");
   search->add_flag("--exact", o.exact, "turn typo tolerance off");
-  search
-      ->add_option("--sort", o.sort,
-                   "sort by up to four fields: price:desc,name; @revision:desc is newest first")
-      ->type_name("FIELDS")
-      ->join(',');
   search
       ->add_option("--min-similarity", o.min_similarity,
                    "minimum similarity, on the scale of the scores of --mode semantic, or auto")
       ->type_name("NUMBER");
-  search->add_option("--limit", o.limit, "maximum number of results")
-      ->transform(natural_number)
-      ->default_str("10");
-  search->add_option("--offset", o.offset, "skip this many hits")->transform(natural_number);
-  search->add_option("--prefix", o.prefix, "only keys with this prefix");
-  search->add_option("--filter", o.filter,
-                     "conditions that hits must meet, without effect on the ranking: 'price<20 tags=blue'");
   search->add_option("--fields", o.fields, "search only these fields, unless a word names its own")
       ->delimiter(',')
       ->allow_extra_args(false);
@@ -174,13 +154,14 @@ void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_act
       ->type_name("FIELD[:LIMIT]")
       ->allow_extra_args(false);
   search->add_flag("--stale", o.stale, "search the node's index as it is: faster, but possibly stale");
-  search->add_option("--min-revision", o.min_revision, "wait until the index includes this revision")
-      ->transform(natural_number);
   search->add_flag("--wait-vectors", o.wait_vectors,
                    "wait until the vector index has caught up with the text index");
-  search->add_flag("--explain", o.explain, "show the parts of each score");
-  search->add_flag("--paged", o.paged, "print a cursor for the next page, if there is one");
-  add_page_options(*search, o);
+  search
+      ->add_option("--select", o.select,
+                   "return only these fields of JSON values; if the query has words, add --json to see them")
+      ->type_name("FIELDS")
+      ->delimiter(',')
+      ->allow_extra_args(false);
   add_place_and_ranking_options(*search, o);
   auto* html = search->add_flag("--html", o.html, "with --json: also return highlights as escaped HTML");
   auto* many = search
@@ -191,7 +172,7 @@ void add_search_command(CLI::App& app, cli_options& o, raw_options& raw, cli_act
   for (auto* of_one_search : search->get_options())
     if (of_one_search != many && of_one_search != search->get_help_ptr()) many->excludes(of_one_search);
   html->needs(search->add_flag("--json", raw.json, "print JSON"));
-  actions[search] = run_search;
+  actions[search] = run_with(given, run_search);
 }
 
 } // namespace troupe::client

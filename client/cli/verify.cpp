@@ -9,6 +9,10 @@ namespace troupe::client {
 
 namespace {
 
+struct verify_arguments : cli_options {
+  std::uint64_t wait_ms = 0;
+};
+
 std::size_t count_in_state(const comparison& done, replica_state state) {
   return static_cast<std::size_t>(std::ranges::count(done.nodes, state, &replica_result::state));
 }
@@ -30,7 +34,7 @@ std::string comparison_text(const comparison& done) {
   return text;
 }
 
-exit_code run_verify(const cli_options& o) {
+exit_code run_verify(const verify_arguments& o) {
   // Nodes that cannot be reached are passed over within --timeout; only the comparison may take longer.
   const auto status = status_of_leader(o);
   if (!status) return say(o, status.error());
@@ -48,12 +52,14 @@ exit_code run_verify(const cli_options& o) {
 
 } // namespace
 
-void add_verify_command(CLI::App& app, cli_options& o, cli_actions& actions) {
+void add_verify_command(CLI::App& app, cli_actions& actions) {
+  const auto given = std::make_shared<verify_arguments>();
+  auto& o = *given;
   auto* verify = add_command(app, "verify",
                              "compare the data of all nodes, while writes go on\n"
                              "Exit code 1: a node differs, or was not compared.");
-  add_wait(*verify, o, "how long the comparison may take");
-  actions[verify] = run_verify;
+  add_wait(*verify, o.wait_ms, "how long the comparison may take");
+  actions[verify] = run_with(given, run_verify);
 }
 
 } // namespace troupe::client

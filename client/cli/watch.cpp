@@ -19,6 +19,16 @@ namespace troupe::client {
 
 namespace {
 
+struct watch_arguments : cli_options {
+  std::string prefix;
+  std::string key;
+  std::string filter;
+  std::optional<std::uint64_t> from;
+  bool previous = false;
+  bool keys_only = false;
+  std::vector<std::string> exec; ///< a command with its arguments; empty: print the changes
+};
+
 /// An open file without a name that contains the text; -1: errno says why not.
 int file_with(std::string_view text) {
   const int file = ::memfd_create("troupe-watch", MFD_CLOEXEC);
@@ -79,7 +89,7 @@ std::string run_command(const std::vector<std::string>& command, revision_t revi
   return {};
 }
 
-exit_code handle(const cli_options& o, const watch_request& asked, const revision_events& now) {
+exit_code handle(const watch_arguments& o, const watch_request& asked, const revision_events& now) {
   if (o.exec.empty()) {
     std::string lines;
     for (auto& change : now.changes)
@@ -94,12 +104,10 @@ exit_code handle(const cli_options& o, const watch_request& asked, const revisio
   return exit_code::no;
 }
 
-} // namespace
-
-exit_code run_watch(const cli_options& o) {
+exit_code run_watch(const watch_arguments& o) {
   auto& work = end_when_interrupted();
   client store{o.endpoints, o.client};
-  watch_keys what{o.prefix, o.key, std::nullopt, o.filter.value_or(""), !o.keys_only, o.previous};
+  watch_keys what{o.prefix, o.key, std::nullopt, o.filter, !o.keys_only, o.previous};
   if (o.from) what.from = revision_t{*o.from};
   watch_request asked;
   asked.values = what.values;
@@ -112,7 +120,12 @@ exit_code run_watch(const cli_options& o) {
   }
 }
 
-void add_watch_command(CLI::App& app, cli_options& o, cli_actions& actions) {
+} // namespace
+
+void add_watch_command(CLI::App& app, std::vector<std::string> exec, cli_actions& actions) {
+  const auto given = std::make_shared<watch_arguments>();
+  auto& o = *given;
+  o.exec = std::move(exec);
   auto* watch = add_command(app, "watch", "stream changes of keys, one JSON document per line");
   auto* prefix = watch->add_option("PREFIX", o.prefix, "only keys with this prefix");
   watch->add_option("--only", o.key, "watch only this key")
@@ -129,7 +142,7 @@ void add_watch_command(CLI::App& app, cli_options& o, cli_actions& actions) {
       ->add_option("--exec", o.exec,
                    "run this command for each revision, with the JSON as its input; must be the last option")
       ->type_name("COMMAND");
-  actions[watch] = run_watch;
+  actions[watch] = run_with(given, run_watch);
 }
 
 } // namespace troupe::client

@@ -170,6 +170,8 @@ struct scalar {
   std::string_view name;
   kind type; ///< of the member
   setter set;
+  std::string_view help = {}; ///< not empty: it is a search_option
+  std::string_view value_name = {};
   spelling other = nullptr;   ///< of a member that has another type
   std::string_view also = {}; ///< names those types
 };
@@ -177,38 +179,54 @@ struct scalar {
 using r = search_request;
 constexpr std::array scalars{
     scalar{"q", kind::string, set_words<&r::query>},
-    scalar{"mode", kind::string, set_mode},
-    scalar{"syntax", kind::string, set_syntax},
-    scalar{"typos", kind::string, set_typos, typos_text, ", 0, true or false"},
-    scalar{"as_you_type", kind::boolean, set_flag<&r::as_you_type>},
-    scalar{"sort", kind::string, set_sort, sort_text,
+    scalar{"mode", kind::string, set_mode,
+           "search by words (text), by meaning (semantic), or by both (hybrid)"},
+    scalar{"syntax", kind::string, set_syntax,
+           "plain, or query: \"phrases\", prefix*, fuzzy~1, -without, OR, field:word", "NAME"},
+    scalar{"typos", kind::string, set_typos, "", "", typos_text, ", 0, true or false"},
+    scalar{"as_you_type", kind::boolean, set_flag<&r::as_you_type>, "match the last word as a prefix"},
+    scalar{"sort", kind::string, set_sort,
+           "sort by up to four fields: price:desc,name; @revision:desc is newest first", "FIELDS", sort_text,
            " or an array of strings, such as [\"price:desc\",\"name\"]"},
-    scalar{"limit", kind::number, set_count<&r::limit>},
-    scalar{"offset", kind::number, set_count<&r::offset>},
-    scalar{"prefix", kind::string, set_text<&r::prefix>, read_json_bytes},
-    scalar{"filter", kind::string, set_words<&r::filter>, filter_array_text,
-           " such as \"price<20 colour=red\", or an array of strings"},
+    scalar{"limit", kind::number, set_count<&r::limit>, "maximum number of results"},
+    scalar{"offset", kind::number, set_count<&r::offset>, "skip this many hits"},
+    scalar{"prefix", kind::string, set_text<&r::prefix>, "only keys with this prefix", "", read_json_bytes},
+    scalar{"filter", kind::string, set_words<&r::filter>,
+           "conditions that hits must meet, without effect on the ranking: 'price<20 tags=blue'", "",
+           filter_array_text, " such as \"price<20 colour=red\", or an array of strings"},
     scalar{"consistency", kind::string, set_consistency},
-    scalar{"min_revision", kind::number, set_min_revision},
+    scalar{"min_revision", kind::number, set_min_revision, "wait until the index includes this revision"},
     scalar{"timeout", kind::string, set_timeout},
     scalar{"vectors", kind::string, set_vectors},
-    scalar{"explain", kind::boolean, set_flag<&r::explain>},
+    scalar{"explain", kind::boolean, set_flag<&r::explain>, "show the parts of each score"},
     scalar{"values", kind::boolean, set_flag<&r::values>},
-    scalar{"highlights", kind::boolean, set_highlights, highlights_text, ", or \"html\""},
+    scalar{"highlights", kind::boolean, set_highlights, "", "", highlights_text, ", or \"html\""},
     scalar{"text_weight", kind::number, set_number<&r::text_weight>},
     scalar{"vector_weight", kind::number, set_number<&r::vector_weight>},
-    scalar{"min_similarity", kind::number, set_min_similarity, auto_text, ", or \"auto\""},
-    scalar{"paged", kind::boolean, set_flag<&r::paged>},
-    scalar{"cursor", kind::string, set_text<&r::cursor>},
-    scalar{"collection", kind::string, set_words<&r::collection>},
-    scalar{"distinct", kind::string, set_words<&r::distinct>},
-    scalar{"relevant", kind::boolean, set_flag<&r::relevant>},
-    scalar{"fill", kind::number, set_count<&r::fill>},
-    scalar{"collation", kind::string, set_words<&r::collation>},
+    scalar{"min_similarity", kind::number, set_min_similarity, "", "", auto_text, ", or \"auto\""},
+    scalar{"paged", kind::boolean, set_flag<&r::paged>, "print a cursor for the next page, if there is one"},
+    scalar{"cursor", kind::string, set_text<&r::cursor>,
+           "continue an earlier paged search, on the same node"},
+    scalar{"collection", kind::string, set_words<&r::collection>,
+           "search only this collection, with its settings", "NAME"},
+    scalar{"distinct", kind::string, set_words<&r::distinct>,
+           "return one hit for each distinct value of this field", "FIELD"},
+    scalar{"relevant", kind::boolean, set_flag<&r::relevant>,
+           "in semantic and hybrid mode, return and count only close matches"},
+    scalar{"fill", kind::number, set_count<&r::fill>,
+           "add partial matches if fewer than this many values have all words; 0: never"},
+    scalar{"collation", kind::string, set_words<&r::collation>,
+           "sort strings in the alphabetical order of this language: en", "LANGUAGE"},
 };
 constexpr std::size_t lists = 7; ///< and objects: the other members of a body
 /// Several searches have these in common.
 constexpr std::array<std::string_view, 4> common_members{"consistency", "min_revision", "timeout", "vectors"};
+
+constexpr auto with_scalars(std::array<std::string_view, lists + scalars.size()> names) {
+  for (std::size_t i = 0; i < scalars.size(); ++i)
+    names[lists + i] = scalars[i].name;
+  return names;
+}
 
 result<facet_request> facet_of(json_node& node, const std::string& where) {
   if (node.tag == kind::string) return read_facet(node.text);
@@ -268,14 +286,22 @@ result<void> read_member(const scalar& one, json_node& node, search_call& call) 
 
 } // namespace
 
+std::vector<search_option> search_options() {
+  std::vector<search_option> options;
+  for (const auto& one : scalars)
+    if (!one.help.empty()) options.push_back({one.name, one.type, one.help, one.value_name});
+  return options;
+}
+
+std::span<const std::string_view> search_parameters() {
+  static constexpr auto names =
+      with_scalars({"fields", "select", "facets", "facet_query", "boost", "near", "box"});
+  return names;
+}
+
 result<void> read_search(json_node& root, search_call& call) {
-  static constexpr auto known = [] {
-    std::array<std::string_view, lists + scalars.size()> names{"fields", "select", "facets", "vector",
-                                                               "boost",  "near",   "box"};
-    for (std::size_t i = 0; i < scalars.size(); ++i)
-      names[lists + i] = scalars[i].name;
-    return names;
-  }();
+  static constexpr auto known =
+      with_scalars({"fields", "select", "facets", "vector", "boost", "near", "box"});
   auto found = members(root, known, "the body");
   if (!found) return found.error();
   for (std::size_t i = 0; i < scalars.size(); ++i)

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,17 @@ struct search_call {
   std::uint32_t timeout_ms = 0;
   bool html = false; ///< highlights are also wanted as HTML
 };
+
+/// A member of the body that `troupe search` takes as an option of the same name.
+struct search_option {
+  std::string_view name;
+  json_node::kind type; ///< a number is a whole one
+  std::string_view help;
+  std::string_view value_name; ///< empty: that of its type
+};
+std::vector<search_option> search_options();
+/// The names of all parameters that read_search() reads.
+std::span<const std::string_view> search_parameters();
 
 // Both leave in `call` what is not given.
 result<void> read_search(json_node& root, search_call& call);

@@ -81,7 +81,7 @@ std::optional<std::string_view> http_target::parameter(std::string_view name) co
   return std::nullopt;
 }
 
-result<void> http_target::allow(std::initializer_list<std::string_view> known) const {
+result<void> http_target::allow(std::span<const std::string_view> known) const {
   for (auto it = parameters.begin(); it != parameters.end(); ++it) {
     const auto& name = it->first;
     if (std::find(known.begin(), known.end(), name) == known.end())

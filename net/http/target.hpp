@@ -4,8 +4,8 @@
 
 #include "base/result.hpp"
 
-#include <initializer_list>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -21,7 +21,7 @@ struct http_target {
   /// The value of a parameter; none when it is not given.
   std::optional<std::string_view> parameter(std::string_view name) const;
   /// errc::invalid_argument when a parameter is not among `known`, or is given twice.
-  result<void> allow(std::initializer_list<std::string_view> known) const;
+  result<void> allow(std::span<const std::string_view> known) const;
   /// The target as a URL that is the same for every spelling: only letters, digits and `-._~` stand for
   /// themselves, and hexadecimal digits are large.
   std::string canonical() const;

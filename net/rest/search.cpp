@@ -70,15 +70,8 @@ parsed<http_call> get_search(route_request& request) {
   for (const auto& key : take_repeats(once, request.target, "sort")) // sort=a&sort=b is sort=a,b
     once->parameters.back().second.append(",").append(key);
   const auto& target = once ? *once : request.target;
-  if (auto valid = check_parameters(
-          target, {"q",          "mode",     "syntax",     "typos",       "as_you_type",   "sort",
-                   "limit",      "offset",   "prefix",     "fields",      "filter",        "facets",
-                   "timeout",    "values",   "highlights", "consistency", "min_revision",  "vectors",
-                   "explain",    "paged",    "cursor",     "text_weight", "vector_weight", "min_similarity",
-                   "collection", "distinct", "select",     "relevant",    "fill",          "near",
-                   "box",        "boost",    "collation",  "facet_query"});
-      !valid)
-    return std::move(valid).response();
+  if (auto known = target.allow(search_parameters()); !known)
+    return problem(problems::bad_parameter, known.error().detail);
   auto call = default_search(request.options);
   const auto parameter = [&](std::string_view name) { return target.parameter(name); };
   if (auto read = read_search(parameter, call); !read)

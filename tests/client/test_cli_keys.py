@@ -114,3 +114,4 @@ def test_a_command_for_each_revision(cli, tmp_path):
     assert [lines[1], lines[3]] == [first, second]
     assert [change["key"] for change in json.loads(lines[0])["changes"]] == ["e/1", "e/2"]
     assert "No such file" in cli.refused("watch", "--from", second, "--exec", "./absent", code=NO)
+    assert "No such file" in cli.refused("watch", "--from", second, "--exec=./absent", code=NO)

@@ -86,7 +86,8 @@ void run(std::string_view input) {
   case 2: return run_base64(in.rest());
   case 3: return run_cursor(in.rest());
   default:
-    if (auto parsed = net::parse_target(in.rest())) static_cast<void>(parsed->allow({"a", "b"}));
+    if (auto parsed = net::parse_target(in.rest()))
+      static_cast<void>(parsed->allow(std::array<std::string_view, 2>{"a", "b"}));
   }
 }
 

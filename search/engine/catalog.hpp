@@ -172,10 +172,9 @@ private:
   key_ranges without_hidden(const part& in, key_ranges keys) const;
   /// The parts that have documents with some of these keys, ascending by prefix.
   std::vector<selected> select(const key_ranges& keys) const;
-  merged_search::source source_of(const part& in, const search_request& request,
-                                  const key_ranges* readable) const;
-  std::vector<merged_search::source> sources_of(const key_ranges& keys, const search_request& request,
-                                                const key_ranges* readable) const;
+  search_source source_of(const part& in, const search_request& request, const key_ranges* readable) const;
+  std::vector<search_source> sources_of(const key_ranges& keys, const search_request& request,
+                                        const key_ranges* readable) const;
   collection_status status_of(const collection& wanted, const key_ranges& readable) const;
 
   engine_settings settings_;

@@ -3,6 +3,7 @@
 #include "command/check_search.hpp"
 #include "command/query.hpp"
 #include "search/engine/catalog.hpp"
+#include "search/engine/warnings.hpp"
 #include "search/engine/workspace.hpp"
 
 #include <algorithm>
@@ -105,9 +106,9 @@ std::vector<catalog::selected> catalog::select(const key_ranges& keys) const {
 }
 
 /// Leaves out the prefix and the readable keys where they exclude nothing of the part: that is much faster.
-merged_search::source catalog::source_of(const part& in, const search_request& request,
-                                         const key_ranges* readable) const {
-  merged_search::source out{&*in.index, request, std::nullopt};
+search_source catalog::source_of(const part& in, const search_request& request,
+                                 const key_ranges* readable) const {
+  search_source out{&*in.index, request, std::nullopt};
   auto& asked = out.request;
   if (asked.mode != search_mode::semantic && asks_for_all(asked)) asked.query = "*";
   if (const auto* named = table_.named(request.collection);
@@ -124,9 +125,9 @@ merged_search::source catalog::source_of(const part& in, const search_request& r
   return out;
 }
 
-std::vector<merged_search::source> catalog::sources_of(const key_ranges& keys, const search_request& request,
-                                                       const key_ranges* readable) const {
-  std::vector<merged_search::source> sources;
+std::vector<search_source> catalog::sources_of(const key_ranges& keys, const search_request& request,
+                                               const key_ranges* readable) const {
+  std::vector<search_source> sources;
   for (const auto& one : select(keys))
     sources.push_back(source_of(*one.in, request, readable));
   return sources;
@@ -149,8 +150,8 @@ search_result catalog::search(const search_request& request, const key_ranges* r
   }
   const auto& first = sources.front();
   workspace own;
-  auto found = sources.size() > 1 ? merged_search::run(request, sources, space ? *space : own)
-                                  : first.index->search(first.request, first.readable_keys(), space);
+  auto found = sources.size() > 1 ? merged_search(request, sources, space ? *space : own)
+                                  : first.index->search(first.request, or_null(first.readable), space);
   // The caller has not named the fields of a collection, so it is not warned of them.
   if (request.fields.empty())
     std::erase_if(found.warnings, [](const std::string& warning) { return warning.starts_with("fields: "); });
@@ -163,7 +164,7 @@ std::vector<mistyped_word> catalog::mistyped_words(const search_request& request
   std::optional<std::vector<mistyped_word>> everywhere;
   for (const auto& one : select(keys_of(request, readable).value_or(key_ranges{}))) {
     const auto source = source_of(*one.in, request, readable);
-    auto here = source.index->mistyped_words(source.request, source.readable_keys(), space);
+    auto here = source.index->mistyped_words(source.request, or_null(source.readable), space);
     const auto is_fine_here = [&](const mistyped_word& word) {
       return std::ranges::find(here, word.begin, &mistyped_word::begin) == here.end();
     };
@@ -183,18 +184,18 @@ void catalog::add_highlights(const search_request& request, search_hit& hit, std
   if (!owner.index || asks_for_all(request)) return;
   const auto source = source_of(owner, request, readable);
   workspace own;
-  std::vector<merged_search::source> all;
+  std::vector<search_source> all;
   known_elsewhere known;
   const known_elsewhere elsewhere = [&](std::uint32_t begin) {
     if (!known) {
       all = sources_of(keys_of(request, readable).value_or(key_ranges{}), request, readable);
-      known = merged_search::known_in(all, space ? *space : own);
+      known = known_in(all, space ? *space : own);
     }
     return known(begin);
   };
   const bool is_merged =
       request.collection.empty() && (!owner.of || !request.prefix.starts_with(owner.of->settings.prefix));
-  owner.index->add_highlights(source.request, hit, bytes_left, source.readable_keys(), space,
+  owner.index->add_highlights(source.request, hit, bytes_left, or_null(source.readable), space,
                               is_merged ? &elsewhere : nullptr);
 }
 
@@ -235,7 +236,7 @@ collection_status catalog::status_of(const collection& wanted, const key_ranges&
                              " is not used: " + problem.detail);
   if (out.ready)
     for (auto& warning :
-         newest->index->setting_warnings(covers_prefix(readable, prefix) ? nullptr : &readable))
+         setting_warnings(newest->index->indexes(), covers_prefix(readable, prefix) ? nullptr : &readable))
       out.warnings.push_back(std::move(warning));
   if (!covers_prefix(readable, prefix)) return out;
   const auto size = newest->index->size();

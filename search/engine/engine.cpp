@@ -42,6 +42,10 @@ engine::engine(engine&&) noexcept = default;
 engine& engine::operator=(engine&&) noexcept = default;
 engine::~engine() = default;
 
+const engine_indexes& engine::indexes() const {
+  return *impl_;
+}
+
 void engine::impl::set_embedding(doc_id d, value_embedding embedding) {
   value_embeddings.grow_to(d + std::size_t{1});
   passage_bytes -= allocated_bytes(capacity_bytes(value_embeddings[d].passages));

@@ -27,6 +27,7 @@ class block_writer;
 class index_reader;
 class index_writer;
 class workspace;
+struct engine_indexes;
 
 struct engine_settings {
   index_scope scope;
@@ -72,9 +73,6 @@ public:
   /// Takes what only concerns searches from a collection: synonyms, tie-break, parts of words, boosts, rules
   /// and collation.
   void configure(std::shared_ptr<const collection> of);
-  /// Of those settings and the fields, as far as these values show that they do not work as they were meant
-  /// to.
-  std::vector<std::string> setting_warnings(const key_ranges* readable) const;
   /// Lines of the synonyms that are not used.
   std::span<const synonym_problem> synonym_problems() const;
   /// The mod_revision of the indexed value, or of the synonyms; nothing when the key is not indexed.
@@ -129,6 +127,8 @@ public:
   /// Vectors that are not linked into the graph yet; each search compares them one by one.
   std::size_t unlinked() const;
 
+  /// What the stages of a search read (stages.hpp). The next three functions use nothing else.
+  const engine_indexes& indexes() const;
   /// Answers a request that check_search (command/check_search.hpp) accepts; its limit may be as large as
   /// limits::search_results_max. The outcome is ok, or bad_request with `part` "q", "filter" or "vector", or
   /// with "mode", "filter" or "facets" when they need an index that this engine lacks. Paging, freshness and
@@ -143,9 +143,6 @@ public:
                                             const key_ranges* readable = nullptr,
                                             workspace* space = nullptr) const;
 
-  /// Where the words of a plain query begin that a readable value has.
-  std::vector<std::uint32_t> known_words(const search_request& request, const key_ranges* readable,
-                                         workspace& space) const;
   /// Fills in the highlights of a hit that was found without them: marks the words of the request's query in
   /// the value that the hit holds, even if the engine holds a newer one by now. `bytes_left` is the number of
   /// bytes of texts that may still be read; the call reduces it.
@@ -175,7 +172,6 @@ public:
   std::string digest() const;
 
 private:
-  friend class merged_search;
   struct impl;
   explicit engine(std::unique_ptr<impl> parts);
   std::experimental::propagate_const<std::unique_ptr<impl>> impl_;

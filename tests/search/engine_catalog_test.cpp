@@ -304,6 +304,15 @@ TEST(catalog, every_indexed_value_is_found_once_whatever_changes_and_the_end_is_
   }
 }
 
+TEST(catalog, several_collections_are_searched_by_meaning_without_a_text_index) {
+  auto settings = plain_settings(2);
+  settings.text.reset();
+  store s{.index = catalog::make(settings).value()};
+  s.add_collection("a", {}, {"{}"});
+  s.add_collection("b", {}, {"{}"});
+  EXPECT_EQ(keys_of(s.answer(semantic_ask_of({1, 0}))), (keys{"a/0", "b/0"}));
+}
+
 TEST(catalog, the_graphs_of_collections_are_saved_and_adopted) {
   store s;
   s.change("a", {{"a/"}});

@@ -1,8 +1,7 @@
 // Warnings about the settings of a collection: in its status, and in the searches that they disappoint.
 
 #include "command/ranking_options.hpp"
-#include "search/engine/engine_impl.hpp"
-#include "search/text/known_fields.hpp"
+#include "search/engine/warnings.hpp"
 #include "search/words/query_parser.hpp"
 
 #include <algorithm>
@@ -19,14 +18,13 @@ std::string remedy_for_field(const known_fields& known, const std::string& name)
                                        : "; did you mean " + quoted_key(meant) + "?";
 }
 
-/// The fields in which the query looks for words.
-void add_word_fields(const query_node& tree, std::vector<std::string>& out) {
-  using type = query_node::type;
-  if (!tree.field.empty() && (tree.tag == type::word || tree.tag == type::phrase ||
-                              tree.tag == type::prefix || tree.tag == type::fuzzy))
-    out.push_back(tree.field);
+/// Calls check(part, field) for the fields in which the tree looks for words.
+void check_word_fields(std::string_view part, const query_node& tree, const auto& check) {
+  using enum query_node::type;
+  const bool is_text = tree.tag == word || tree.tag == phrase || tree.tag == prefix || tree.tag == fuzzy;
+  if (is_text && !tree.field.empty()) check(part, tree.field);
   for (const auto& child : tree.children)
-    add_word_fields(child, out);
+    check_word_fields(part, child, check);
 }
 
 /// The names in front of a colon in a plain query, as in "brand:acme".
@@ -42,15 +40,13 @@ std::vector<std::string> names_before_colons(std::string_view text) {
 }
 
 /// Empty if all are valid.
-std::string invalid_points(const text_index& text, const corpus& docs, const text_request& among,
-                           const std::string& field) {
-  const auto& index = text.inverted();
-  const field_places places{index, among.view->pacing(), field};
+std::string invalid_points(const search_context& c, const std::string& field) {
+  const field_places places{c.inverted(), c.pacing, field};
   if (!places.may_have_invalid()) return {};
-  const auto invalid = places.invalid_among(text.slots_matching(among));
+  const auto invalid = places.invalid_among(c.index.text->slots_matching(c.matching({})));
   std::optional<std::string_view> first;
   invalid.each([&](slot_t s) {
-    const auto key = docs.at(index.slots().doc(s)).key;
+    const auto key = c.index.docs.at(c.slots().doc(s)).key;
     first = std::min(key, first.value_or(key));
   });
   if (!first) return {};
@@ -61,53 +57,44 @@ std::string invalid_points(const text_index& text, const corpus& docs, const tex
 
 } // namespace
 
-std::vector<std::string> engine::impl::collection_warnings(const plan& p, bool found_nothing) const {
-  if (!of || p.view->documents() == 0) return {};
+std::vector<std::string> collection_warnings(const search_plan& p, bool found_nothing) {
+  if (!p.index.of || !p.index.text || p.view()->documents() == 0) return {};
   const auto& request = p.request;
-  const known_fields known{text->inverted(), p.view};
+  const auto known = p.known();
   std::vector<std::string> out;
   const auto warn = [&](std::string_view part, const std::string& text) {
-    auto whole = std::string{part} + ": in the collection " + of->name + ", " + text;
+    auto whole = std::string{part} + ": in the collection " + p.index.of->name + ", " + text;
     if (std::ranges::count(out, whole) == 0) out.push_back(std::move(whole));
   };
   const auto check_searched = [&](std::string_view part, const std::string& field) {
-    if (!settings.searched.empty() && std::ranges::count(settings.searched, field) == 0 &&
+    if (!p.index.settings.searched.empty() && std::ranges::count(p.index.settings.searched, field) == 0 &&
         known.contains(field))
       warn(part, "the words of " + quoted_key(field) +
                      " are not searched; add it to the collection's fields, or use the filter " + field +
                      "=VALUE");
   };
-  const bool has_words =
-      request.mode != search_mode::semantic && p.query->tag != query_node::type::everything;
+  const bool has_words = p.wants_text() && p.query.tree->tag != query_node::type::everything;
   // A field that only some collections of its kind use is no mistake, unless it looks like one.
-  for (const auto& name : settings.searched) {
+  for (const auto& name : p.index.settings.searched) {
     if (!has_words || known.contains(name)) continue;
     if (const auto remedy = remedy_for_field(known, name); found_nothing || !remedy.empty())
       warn("q", "no value has the searched field " + quoted_key(name) +
                     (remedy.empty() ? "; correct the collection's fields" : remedy));
   }
-  std::vector<std::string> in_query, in_filter;
-  if (has_words && request.syntax == search_syntax::query) add_word_fields(*p.query, in_query);
-  if (has_words && request.syntax == search_syntax::plain) in_query = names_before_colons(request.query);
-  if (p.filter) add_word_fields(*p.filter, in_filter);
-  for (const auto& field : in_query)
-    check_searched("q", field);
-  for (const auto& field : in_filter)
-    check_searched("filter", field);
-  std::vector<std::string> in_boosts;
-  for (const auto& boost : p.boost_conditions)
-    add_word_fields(boost, in_boosts);
-  for (const auto& field : in_boosts)
-    check_searched("boost", field);
+  if (has_words && request.syntax == search_syntax::query)
+    check_word_fields("q", *p.query.tree, check_searched);
+  if (has_words && request.syntax == search_syntax::plain)
+    for (const auto& field : names_before_colons(request.query))
+      check_searched("q", field);
+  if (p.filter.tree) check_word_fields("filter", *p.filter.tree, check_searched);
+  for (const auto& boost : p.boosts.asked)
+    check_word_fields("boost", boost, check_searched);
   for (const auto& field : p.fields)
     if (has_words) check_searched("fields", field.name);
-  const query_node all;
   const auto check_points = [&](std::string_view part, const std::string& field) {
-    auto readable = p.matching(all);
-    readable.among = nullptr;
-    const auto& geo = of->settings.geo;
+    const auto& geo = p.index.of->settings.geo;
     const auto& name = field.empty() && !geo.empty() ? geo.front() : field;
-    if (const auto wrong = invalid_points(*text, docs, readable, name); !wrong.empty()) warn(part, wrong);
+    if (const auto wrong = invalid_points(p, name); !wrong.empty()) warn(part, wrong);
     if (found_nothing && std::ranges::count(geo, name) > 0 && !known.contains_path(name))
       warn(part, "no value has the field " + quoted_key(name) + "; correct the collection's setting geo");
   };
@@ -116,45 +103,42 @@ std::vector<std::string> engine::impl::collection_warnings(const plan& p, bool f
   return out;
 }
 
-std::vector<std::string> engine::setting_warnings(const key_ranges* readable) const {
-  const auto& i = *impl_;
-  if (!i.text || !i.of) return {};
-  const auto& s = i.of->settings;
+std::vector<std::string> setting_warnings(const engine_indexes& index, const key_ranges* readable) {
+  if (!index.text || !index.of) return {};
+  const auto& s = index.of->settings;
   workspace space;
   const search_request nothing;
-  const impl::plan p{i, nothing, readable, space};
-  const known_fields known{i.text->inverted(), p.view};
+  const search_context c{index, nothing, readable, space};
+  const auto known = c.known();
   std::vector<std::string> out;
   const auto check = [&](const char* setting, const std::string& name, bool or_inside = false) {
-    if (p.view->documents() == 0 || (or_inside ? known.contains_path(name) : known.contains(name))) return;
+    if (c.view()->documents() == 0 || (or_inside ? known.contains_path(name) : known.contains(name))) return;
     out.push_back(setting + (": no value has the field " + quoted_key(name)) + remedy_for_field(known, name));
   };
-  for (const auto& [setting, names] : {std::pair{"fields", &i.settings.searched},
+  for (const auto& [setting, names] : {std::pair{"fields", &index.settings.searched},
                                        {"embed", &s.embedded_fields},
                                        {"html", &s.html},
                                        {"infix", &s.infix}})
     for (const auto& name : *names)
       check(setting, name);
   if (s.tie_break && s.tie_break->field != sort_by_revision) check("tie_break", s.tie_break->field);
-  const query_node all;
   for (const auto& field : s.geo) {
     check("geo", field, true);
-    if (auto wrong = invalid_points(*i.text, i.docs, p.matching(all), field); !wrong.empty())
-      out.push_back("geo: " + wrong);
+    if (auto wrong = invalid_points(c, field); !wrong.empty()) out.push_back("geo: " + wrong);
   }
   for (const auto& written : s.boosts) {
     const auto boost = read_boost(written).value();
     if (!boost.field.empty()) check("boost", boost.field);
     if (const auto wrong = known.problem_of_boosted(boost.field); !boost.field.empty() && !wrong.empty())
       out.push_back("boost: " + wrong);
-    const auto condition = parse_filter(boost.condition, *p.caches->words);
+    const auto condition = parse_filter(boost.condition, c.words());
     if (const auto* wrong = std::get_if<query_problem>(&condition))
       out.push_back("boost: " + quoted_key(written) + " is not used: " + wrong->detail);
     else if (const auto& field = std::get<query_node>(condition).field; !field.empty())
       check("boost", field, true);
   }
   for (std::size_t rule = 0; rule < s.rules.size(); ++rule)
-    if (i.rules.never_applies(rule))
+    if (index.rules.never_applies(rule))
       out.push_back("rules: " + quoted_key(s.rules[rule].query) +
                     " has no words, so its rule never applies; * stands for a search without words");
   if (!s.collation.empty() && !collation::of_language(s.collation))

@@ -2,8 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "base/utf8.hpp"
-#include "search/engine/engine_impl.hpp"
-#include "search/text/known_fields.hpp"
+#include "search/engine/warnings.hpp"
 #include "search/words/query_lexer.hpp"
 #include "search/words/query_scanner.hpp"
 
@@ -31,7 +30,7 @@ std::string_view advice_for_string(std::string_view text) {
 
 class warning_list {
 public:
-  warning_list(const inverted_index& index, const index_view* view) : known_(index, view) {}
+  explicit warning_list(known_fields known) : known_(known) {}
 
   /// `or_inside`: a field inside it would do.
   void check_field(std::string_view part, const std::string& name, bool or_inside = false) {
@@ -133,33 +132,32 @@ private:
 
 } // namespace
 
-std::vector<std::string> engine::impl::warnings(const plan& p) const {
+std::vector<std::string> request_warnings(const search_plan& p) {
   const auto& request = p.request;
-  warning_list list{text->inverted(), p.view};
-  const bool by_words = request.mode != search_mode::semantic;
-  if (p.filter) list.check_fields("filter", *p.filter);
-  for (const auto& key : p.order)
+  warning_list list{p.known()};
+  if (p.filter.tree) list.check_fields("filter", *p.filter.tree);
+  for (const auto& key : p.order.asked)
     if (!key.field.starts_with('@')) list.check_field("sort", key.field);
   for (const auto& facet : request.facets)
     list.check_field("facets", facet.field);
   if (!request.distinct.empty()) list.check_distinct(request.distinct);
   for (const auto& path : request.select)
     list.check_field("select", path, true);
-  if (by_words)
+  if (p.wants_text())
     for (const auto& field : p.fields)
       list.check_field("fields", field.name);
-  if (by_words && p.query && request.syntax == search_syntax::query) list.check_fields("q", *p.query);
-  for (const auto& boost : p.boost_conditions)
+  if (p.wants_text() && p.query.tree && request.syntax == search_syntax::query)
+    list.check_fields("q", *p.query.tree);
+  for (const auto& boost : p.boosts.asked)
     list.check_boost(boost);
-  if (!p.has_scores() && !request.boosts.empty()) list.add("boost: it has no effect unless sort has @score");
-  if (!p.filter) return list.take();
-  for (const auto& word : p.filter_words)
+  if (!p.order.has_scores() && !request.boosts.empty())
+    list.add("boost: it has no effect unless sort has @score");
+  if (!p.filter.tree) return list.take();
+  for (const auto& word : p.filter.words)
     list.check_word(word);
-  if (names_a_field(*p.filter)) list.check_clauses(p.filter_words);
-  list.check_conditions(*p.filter, [&](const query_node& wanted) {
-    auto ask = p.matching(wanted);
-    ask.among = nullptr;
-    return text->matches_at_least(ask, 1);
+  if (names_a_field(*p.filter.tree)) list.check_clauses(p.filter.words);
+  list.check_conditions(*p.filter.tree, [&](const query_node& wanted) {
+    return p.index.text->matches_at_least(p.matching(wanted), 1);
   });
   return list.take();
 }

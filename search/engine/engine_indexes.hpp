@@ -1,0 +1,34 @@
+#pragma once
+
+#include "search/engine/corpus.hpp"
+#include "search/engine/engine.hpp"
+#include "search/engine/query_rules.hpp"
+
+namespace troupe::search {
+
+/// All that a search reads of an engine. Only the engine changes it. Both indexes use the numbers of `docs`.
+struct engine_indexes {
+  /// The stored embedding of a document; its vectors are in the vector index.
+  struct value_embedding {
+    revision_t revision;           ///< of the embedded value; 0: the document has no vectors
+    std::vector<passage> passages; ///< empty while in reserve
+  };
+
+  document document_of(doc_id d) const {
+    const auto e = docs.at(d);
+    return {e.key, e.value.view(), e.type, e.mod_revision};
+  }
+
+  engine_settings settings;
+  std::shared_ptr<const collection> of; ///< null: the keys outside of collections
+  query_rules rules;
+  corpus docs;
+  std::optional<text_index> text;
+  /// Of what workspaces remember of `text` and of the synonyms; replacing it drops their caches.
+  std::shared_ptr<const void> cache_owner = std::make_shared<char>();
+  std::optional<vector_index> vectors;
+  std::optional<synonyms> synonym_rules;
+  paged_array<value_embedding> value_embeddings; ///< by document; grows only for those with vectors
+};
+
+} // namespace troupe::search

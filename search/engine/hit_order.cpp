@@ -1,0 +1,159 @@
+#include "search/engine/hit_order.hpp"
+
+#include "search/text/columns/field_order.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace troupe::search {
+
+namespace {
+
+bool is_score(const sort_key& key) {
+  return key.field == sort_by_score;
+}
+
+void narrow(const search_plan& p, const sort_key& key, std::span<const scored_doc> scored,
+            slot_choice& choice) {
+  if (key.field == sort_by_distance)
+    return p.filter.places->narrow_by_distance(*p.request.near, key.descending, choice);
+  if (!is_score(key) && key.field != sort_by_revision)
+    return narrow_by_field(p.inverted(), p.pacing, key, choice, or_null(p.order.alphabet));
+  if (is_score(key) && scored.empty()) return;
+  leading_slots<double> leading{choice.wanted, key.descending};
+  auto next = scored.begin();
+  choice.undecided.each([&](slot_t s) {
+    p.pacing.spend(20);
+    if (!is_score(key))
+      return leading.offer(s, static_cast<double>(p.index.docs.at(p.slots().doc(s)).mod_revision.value));
+    for (; next != scored.end() && p.slot_of(next->doc) < s; ++next)
+      p.pacing.spend(5);
+    leading.offer(s, next != scored.end() && next->doc == p.slots().doc(s) ? next->score : 0.0);
+  });
+  leading.decide(choice);
+}
+
+/// Among many, the first ones are soon met in the order of the keys. Gives up long before it has cost as much
+/// as comparing all.
+bool choose_among_first_keys(const search_plan& p, slot_choice& choice) {
+  auto steps = choice.undecided.count() / 4;
+  if (steps < choice.wanted) return false;
+  std::vector<slot_t> first;
+  p.index.docs.each_from(p.request.prefix, [&](doc_id d) {
+    p.pacing.spend(20);
+    if (const auto s = p.slots().slot_of(d); s && choice.undecided.contains(*s)) first.push_back(*s);
+    return first.size() < choice.wanted && --steps > 0;
+  });
+  if (first.size() != choice.wanted) return false;
+  choice.chosen.insert(choice.chosen.end(), first.begin(), first.end());
+  return true;
+}
+
+void choose_by_key(const search_plan& p, slot_choice& choice) {
+  if (choose_among_first_keys(p, choice)) return;
+  leading_slots<std::string_view> leading{choice.wanted, false};
+  choice.undecided.each([&](slot_t s) {
+    p.pacing.spend(20);
+    leading.offer(s, p.index.docs.at(p.slots().doc(s)).key);
+  });
+  leading.decide(choice);
+  choice.undecided.each([&](slot_t s) { choice.chosen.push_back(s); }); // the last one, if any
+}
+
+sort_value order_value(const ranked_hit& r, const sort_key& key) {
+  const auto& p = *r.plan;
+  if (is_score(key)) return {sort_value::kind::number, r.score};
+  if (key.field == sort_by_revision)
+    return {sort_value::kind::number, static_cast<double>(p.index.docs.at(r.doc).mod_revision.value)};
+  if (key.field != sort_by_distance)
+    return sort_value_of(p.inverted(), p.pacing, key, p.slot_of(r.doc), or_null(p.order.alphabet));
+  const auto metres = p.filter.places->distance_of(p.slot_of(r.doc), *p.request.near);
+  return metres ? sort_value{sort_value::kind::number, *metres} : sort_value{};
+}
+
+/// `same_keys`: all engines break ties alike. Otherwise their tie-breaks cannot be compared.
+bool precedes(const ranked_hit& a, const ranked_hit& b, bool same_keys) {
+  const auto &p = *a.plan, &q = *b.plan;
+  if (a.pin != b.pin) return a.pin != 0 && (b.pin == 0 || a.pin < b.pin);
+  if (a.pin == 0 && p.order.asked.empty()) {
+    // Each engine scores words by its own statistics, so the kind of match says more.
+    if (&p != &q && !p.wants_vectors()) {
+      const std::pair x{a.is_partial, p.query.corrections.size()},
+          y{b.is_partial, q.query.corrections.size()};
+      if (x != y) return x < y;
+    }
+    if (a.score != b.score) return a.score > b.score;
+  }
+  const auto keys = same_keys ? p.order.keys.size() : std::min(p.order.asked.size(), q.order.asked.size());
+  for (std::size_t i = 0; a.pin == 0 && i < keys; ++i)
+    if (const auto order = compare(a.order_values[i], b.order_values[i], p.order.keys[i].descending);
+        std::is_neq(order))
+      return std::is_lt(order);
+  return p.index.docs.at(a.doc).key < q.index.docs.at(b.doc).key;
+}
+
+} // namespace
+
+void sort_hits(hit_list& hits) {
+  for (auto& r : hits) {
+    r.plan->pacing.spend(100);
+    r.order_values.clear();
+    for (const auto& key : r.plan->order.keys)
+      r.order_values.push_back(order_value(r, key));
+  }
+  std::sort(hits.begin(), hits.end(), [](const ranked_hit& a, const ranked_hit& b) {
+    a.plan->pacing.spend(40);
+    return precedes(a, b, true);
+  });
+}
+
+/// Only the page is sorted. Each sort key chooses among the slots that the keys before it have left equal.
+hit_list first_by_keys(const search_plan& p, slot_set among, std::size_t depth,
+                       std::span<const scored_doc> scored) {
+  if (depth == 0) return {};
+  slot_choice choice{depth, std::move(among)};
+  for (const auto& key : p.order.keys)
+    if (choice.undecided.count() > choice.wanted) narrow(p, key, scored, choice);
+  choose_by_key(p, choice);
+  hit_list hits(choice.chosen.size(), {&p});
+  for (std::size_t i = 0; i < hits.size(); ++i) {
+    p.pacing.spend(200);
+    const auto s = choice.chosen[i];
+    hits[i].doc = p.slots().doc(s);
+    const auto known =
+        std::ranges::lower_bound(scored, s, {}, [&](const scored_doc& one) { return p.slot_of(one.doc); });
+    if (known != scored.end() && known->doc == hits[i].doc) hits[i].score = known->score;
+  }
+  sort_hits(hits);
+  return hits;
+}
+
+hit_list merge_hits(std::span<const search_plan> plans, std::span<hit_list> lists, std::size_t depth) {
+  const bool same_keys =
+      std::ranges::all_of(plans, [&](const auto& p) { return p.order.keys == plans.front().order.keys; });
+  const auto follows = [&](auto a, auto b) { return precedes(b.front(), a.front(), same_keys); };
+  std::set<sort_value> groups;
+  const auto begins_group = [&](const search_plan& p, doc_id d) {
+    auto group = sort_value_of(p.inverted(), p.pacing, {p.request.distinct}, p.slot_of(d));
+    return group.tag == sort_value::kind::none || groups.insert(std::move(group)).second;
+  };
+  std::vector<std::span<ranked_hit>> heap;
+  for (auto& hits : lists)
+    if (!hits.empty()) heap.emplace_back(hits);
+  std::make_heap(heap.begin(), heap.end(), follows);
+  hit_list merged;
+  while (merged.size() < depth && !heap.empty()) {
+    std::pop_heap(heap.begin(), heap.end(), follows);
+    auto& r = heap.back().front();
+    r.plan->pacing.spend(200);
+    if (r.plan->request.distinct.empty() || begins_group(*r.plan, r.doc)) merged.push_back(std::move(r));
+    heap.back() = heap.back().subspan(1);
+    if (heap.back().empty())
+      heap.pop_back();
+    else
+      std::push_heap(heap.begin(), heap.end(), follows);
+  }
+  return merged;
+}
+
+} // namespace troupe::search

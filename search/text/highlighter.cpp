@@ -242,6 +242,7 @@ std::vector<search_snippet> highlight(const extracted& d, const query_node& q, a
   shortlist kept{leaves.size(), settings.snippets_max};
   std::optional<field_leaves> here;
   std::vector<token> tokens;
+  tokens.reserve(32); // a sentence; growing moves the strings of every token
   std::size_t left = settings.text_bytes_max;
   const std::string* field = nullptr;
   for (const auto& part : d.texts) {

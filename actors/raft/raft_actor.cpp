@@ -9,6 +9,15 @@ namespace troupe {
 
 namespace {
 
+/// The handler of a message that can lead to an answer or give the core something to do.
+template <class Message>
+auto turn_for(raft_driver* driver) {
+  return [driver](Message m) {
+    driver->handle(m);
+    driver->finish_turn();
+  };
+}
+
 /// Sends each message of the driver to the actor that its type determines.
 class caf_outbox final : public raft_outbox {
 public:
@@ -68,28 +77,16 @@ private:
   void deliver(process_ready&& m) { self_->send(self_, m); }
 
   void deliver(facts_request&& m) {
-    self_->request(peers_.storage, caf::infinite, m).then([this](const storage_facts& now) {
-      driver->memory.facts_received(now);
-      driver->finish_turn();
-    });
+    self_->request(peers_.storage, caf::infinite, m).then(turn_for<const storage_facts&>(driver));
   }
   void deliver(leases_request&& m) {
-    self_->request(peers_.storage, caf::infinite, m).then([this](const all_leases& known) {
-      driver->expiry.leases_known(known.leases);
-      driver->finish_turn();
-    });
+    self_->request(peers_.storage, caf::infinite, m).then(turn_for<const all_leases&>(driver));
   }
   void deliver(log_started&& m) {
-    self_->request(peer_identity, caf::infinite, m).then([this](log_started) {
-      driver->start.first_entry_recorded();
-      driver->finish_turn();
-    });
+    self_->request(peer_identity, caf::infinite, m).then(turn_for<log_started>(driver));
   }
   void deliver(level_in_force&& m) {
-    self_->request(peer_identity, caf::infinite, m).then([this](const level_in_force& now) {
-      driver->upgrade.recorded(now.level);
-      driver->finish_turn();
-    });
+    self_->request(peer_identity, caf::infinite, m).then(turn_for<const level_in_force&>(driver));
   }
 
   raft_pointer self_;
@@ -106,109 +103,52 @@ raft_actor::behavior_type raft_behavior(raft_pointer self, raft_options options,
   auto* out = outbox.get();
   auto* d = self->state.driver.get();
   out->driver = d;
-  // finish_turn() follows every event that can lead to an answer or give the core something to do.
   // CAF tries the handlers in turn, so the frequent ones come first.
   return {
       [=](request_batch& batch, const answer_sink_actor& caller) {
         d->accept_requests(batch, caller);
         d->finish_turn();
       },
-      [=](peer_input& in) {
-        d->received(in);
-        d->finish_turn();
-      },
-      [=](const persisted_notice& p) {
-        d->persisted(p);
-        d->finish_turn();
-      },
-      [=](applied_notice& notice) {
-        d->applied(notice);
-        d->finish_turn();
-      },
-      [=](process_ready) {
-        d->process_ready();
-        d->stop.advance();
-      },
-      [=](const tick& t) {
-        d->time_passed(t.steady_ms);
-        d->finish_turn();
-      },
+      turn_for<peer_input&>(d),
+      turn_for<const persisted_notice&>(d),
+      turn_for<applied_notice&>(d),
+      [=](process_ready) { d->process_ready(); },
+      turn_for<const tick&>(d),
       [=](const search_parts& parts) {
         out->search = parts;
-        d->search.set_available(static_cast<bool>(parts.indexer), static_cast<bool>(parts.embedder));
+        d->handle(parts);
         d->finish_turn();
       },
       [=](const watch_hub_ready& hub) { out->watches = hub.hub; },
       [=](const uploader_ready& ready) {
         out->uploader = ready.uploader;
-        d->backups.uploader_started();
+        d->handle(ready);
       },
-      [=](const upload_progress& progress) { d->backups.uploader_reported(progress); },
-      [=](const state_hashed& own) {
-        d->replicas.hashed(own);
-        d->finish_turn();
-      },
+      [=](const upload_progress& progress) { d->handle(progress); },
+      turn_for<const state_hashed&>(d),
       [=](const prepare_stop& p) {
         out->supervisor = p.supervisor;
-        d->committed.stopping();
-        d->stop.begin();
+        d->handle(p);
         d->finish_turn();
       },
-      [=](const search_report& r) { d->search.reported(r.status); },
+      [=](const search_report& r) { d->handle(r); },
       [=](const cluster_formed& f) {
         out->peer_identity = caf::actor_cast<peer_identity_actor>(self->current_sender());
-        d->start.formed(f);
+        d->handle(f);
         d->finish_turn();
       },
-      [=](cluster_forming& f) { d->ctx.forming = std::move(f); },
-      [=](const peer_state& p) {
-        d->peer_changed(p);
-        d->finish_turn();
-      },
-      [=](const joiner_state& j) {
-        d->ctx.peers.joiner_changed(j);
-        d->members.advance();
-        d->finish_turn();
-      },
-      [=](const log_reset_done& r) {
-        d->snapshots.log_was_reset(r);
-        d->finish_turn();
-      },
-      [=](const log_health& now) {
-        d->disk.log_changed(now);
-        d->finish_turn();
-      },
-      [=](entries_loaded& l) {
-        if (l.found)
-          d->ctx.core->loaded(l.request, std::move(l.entries));
-        else
-          d->ctx.core->load_failed(l.request);
-        d->finish_turn();
-      },
-      [=](const snapshot_report& r) {
-        d->snapshots.reported(r);
-        d->finish_turn();
-      },
-      [=](snapshot_damaged) { d->snapshots.replace_newest(); },
-      [=](const log_damaged& found) { d->snapshots.replace_log(found); },
-      [=](snapshot_piece& p) {
-        // Without a snapshot that may be sent, do not answer the core, which repeats the request.
-        if (p.ok && d->ctx.replica != replica_state::quarantined)
-          d->ctx.core->snapshot_chunk(p.request, p.meta, p.total_size, std::move(p.bytes), p.done);
-        d->finish_turn();
-      },
-      [=](const chunk_stored& c) {
-        if (c.ok)
-          d->ctx.core->chunk_stored(c.meta, c.end);
-        else
-          d->ctx.core->snapshot_rejected(c.meta);
-        d->finish_turn();
-      },
-      [=](const snapshot_received& r) {
-        d->snapshots.received(r);
-        d->memory.state_replaced();
-        d->finish_turn();
-      },
+      [=](cluster_forming& f) { d->handle(f); },
+      turn_for<const peer_state&>(d),
+      turn_for<const joiner_state&>(d),
+      turn_for<const log_reset_done&>(d),
+      turn_for<const log_health&>(d),
+      turn_for<entries_loaded&>(d),
+      turn_for<const snapshot_report&>(d),
+      [=](snapshot_damaged found) { d->handle(found); },
+      [=](const log_damaged& found) { d->handle(found); },
+      turn_for<snapshot_piece&>(d),
+      turn_for<const chunk_stored&>(d),
+      turn_for<const snapshot_received&>(d),
   };
 }
 

@@ -82,34 +82,36 @@ struct raft_context {
   const raft_options options;
   raft_outbox& out;
   std::optional<raft::fsm> core; ///< none until the cluster has formed
-  cluster_forming forming;       ///< of interest until then
+  answer_collector answers;      ///< sent at the end of the turn
+  refusal_audit denials;
   connected_peers peers;
-  answer_collector answers;              ///< sent at the end of the turn
+
+  // Written only by raft_driver.
+  cluster_forming forming;               ///< of interest until there is a core
   std::int64_t now_ms = 0;               ///< of the last tick, on the node's steady clock
   storage_facts facts;                   ///< as the storage actor last reported
-  log_health log;                        ///< as the WAL writer last reported
   std::optional<node_report> own_report; ///< for the peers; made anew once a second
-  memory_guard memory{options.self, options.memory, facts};
-  refusal_audit denials;
-  replica_state replica;               ///< of this node, by the last comparison
-  std::int64_t quarantine_unix_ms = 0; ///< when a comparison last quarantined a further node
-  /// The archive may still need the entries after this one. None: this node has no continuous backup.
-  std::optional<index_t> archive_needs_after;
-  bool quota_reached = false; ///< the logical bytes alone are a reason for the memory alarm
-  /// The feature level by which this node writes and sends, as recorded in node.id. A level that was applied
-  /// is recorded a little later. After a start, facts.level can be lower until the log is applied again.
-  feature_level level;
   /// The last index of the log when the present leader was first seen. A new leader that has applied it knows
   /// everything that its predecessors committed.
   index_t leader_since;
-  /// How far the log that this node started with is applied without the help of other nodes.
+  bool ready_scheduled = false; ///< from schedule_ready() until the driver takes the core's output
+
+  memory_guard memory{options.self, options.memory, facts};
+
+  // Each is written only by the part that it names.
+  log_health log;             ///< disk_space: as the WAL writer last reported
+  replica_state replica;      ///< replica_check: of this node, by the last comparison
+  bool quota_reached = false; ///< memory_space: the logical bytes alone are a reason for the memory alarm
+  /// level_upgrade: the level by which this node writes and sends, as node.id records it soon after it is
+  /// applied. After a start, facts.level can be lower until the log is applied again.
+  feature_level level;
+  /// core_start: how far the log that this node started with is applied without the help of other nodes.
   struct {
     index_t committed; ///< known from the disk
     index_t expected;  ///< also what a single voter is about to commit
   } replay;
-  /// The peer identity actor has said that the cluster has formed, and can be sent messages.
+  /// core_start: the peer identity actor has said that the cluster has formed, and can be sent messages.
   bool formed = false;
-  bool ready_scheduled = false;
 };
 
 } // namespace troupe

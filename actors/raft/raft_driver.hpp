@@ -2,6 +2,9 @@
 
 // The Raft actor without CAF: its parts, each with its own state, and the events that concern several parts.
 // raft_actor.cpp calls it for each message, and sends the messages of the raft_outbox.
+//
+// What a part needs only as the leader is in its `leading_`, which each change of leader or term destroys.
+// That happens with the core's next output, so a part still checks raft_context::leads() before it acts.
 
 #include "actors/raft/clean_stop.hpp"
 #include "actors/raft/commit_notices.hpp"
@@ -37,11 +40,36 @@ public:
   raft_driver(const raft_driver&) = delete;
 
   void accept_requests(request_batch& batch, const answer_sink_actor& caller);
-  void peer_changed(const peer_state& p);
-  void received(peer_input& in);
-  void persisted(const persisted_notice& p);
-  void applied(applied_notice& notice);
-  void time_passed(std::int64_t now_ms);
+  // One for each message of the actor; raft_messages.hpp names the senders.
+  void handle(peer_input& in);
+  void handle(const persisted_notice& p);
+  void handle(applied_notice& notice);
+  void handle(const tick& t);
+  void handle(const search_parts& parts) { search_.set_available(bool{parts.indexer}, bool{parts.embedder}); }
+  void handle(const uploader_ready&) { backups_.uploader_started(); }
+  void handle(const upload_progress& progress) { backups_.uploader_reported(progress); }
+  void handle(const state_hashed& own) { replicas_.hashed(own); }
+  void handle(const prepare_stop&);
+  void handle(const search_report& r) { search_.reported(r.status); }
+  void handle(const cluster_formed& f) { start_.formed(f); }
+  void handle(cluster_forming& f) { ctx_.forming = std::move(f); }
+  void handle(const peer_state& p);
+  void handle(const joiner_state& j);
+  void handle(const log_reset_done& r) { snapshots_.log_was_reset(r); }
+  void handle(const log_health& now) { disk_.log_changed(now); }
+  void handle(entries_loaded& l);
+  void handle(const snapshot_report& r) { snapshots_.reported(r); }
+  void handle(snapshot_damaged) { snapshots_.replace_newest(); }
+  void handle(const log_damaged& found) { snapshots_.replace_log(found); }
+  void handle(snapshot_piece& p);
+  void handle(const chunk_stored& c);
+  void handle(const snapshot_received& r);
+  // Responses to its own requests.
+  void handle(const storage_facts& now);
+  void handle(const all_leases& known) { expiry_.leases_known(known.leases); }
+  void handle(log_started) { start_.first_entry_recorded(); }
+  void handle(const level_in_force& now) { upgrade_.recorded(now.level); }
+
   /// Carries out the output of the core (raft_output.cpp).
   void process_ready();
   /// Call after each event: sends the answers, and schedules process_ready().
@@ -49,29 +77,10 @@ public:
 
   cluster_status status() const;
 
-  raft_context ctx;
-  core_start start{ctx};
-  client_writes writes{ctx};
-  client_reads reads{ctx};
-  access_gate gate{ctx, reads, [this](auto& r, auto& caller) { accept(r, caller); }};
-  key_expiry expiry{ctx, reads};
-  lease_reads leases{ctx, reads, expiry};
-  first_administrator first_admin{ctx, reads};
-  leader_transfers transfers{ctx};
-  clean_stop stop{ctx};
-  commit_notices committed{ctx};
-  member_changes members{ctx, reads};
-  snapshot_schedule snapshots;
-  disk_space disk{ctx, snapshots};
-  memory_space memory{ctx};
-  level_upgrade upgrade{ctx, disk};
-  search_services search{ctx};
-  leader_loss without_leader{ctx};
-  disk_stall stall{ctx};
-  backup_schedule backups{ctx, reads, snapshots};
-  replica_check replicas{ctx, [this] { backups.leader_changed(); }};
-
 private:
+  struct request_dispatch;
+  struct peer_dispatch;
+
   void accept(const request& r, const answer_sink_actor& caller);
   void submit_accepted();
   void submit_waiting();
@@ -80,6 +89,28 @@ private:
   void carry_out(raft::output& out);
   void leadership_changed();
   void report_members();
+
+  raft_context ctx_;
+  core_start start_{ctx_};
+  client_writes writes_{ctx_};
+  client_reads reads_{ctx_};
+  access_gate gate_{ctx_, reads_, [this](auto& r, auto& caller) { accept(r, caller); }};
+  key_expiry expiry_{ctx_, reads_};
+  lease_reads leases_{ctx_, reads_, expiry_};
+  first_administrator first_admin_{ctx_, reads_};
+  leader_transfers transfers_{ctx_};
+  clean_stop stop_{ctx_};
+  commit_notices committed_{ctx_};
+  member_changes members_{ctx_, reads_};
+  snapshot_schedule snapshots_;
+  disk_space disk_{ctx_, snapshots_};
+  memory_space memory_{ctx_};
+  level_upgrade upgrade_{ctx_, disk_};
+  search_services search_{ctx_};
+  leader_loss without_leader_{ctx_};
+  disk_stall stall_{ctx_};
+  replica_check replicas_{ctx_, [this] { backups_.leader_changed(); }};
+  backup_schedule backups_{ctx_, reads_, snapshots_, replicas_};
 
   /// The entry of the newest membership, and whether it is committed, as last sent to the peer identity
   /// actor.

@@ -36,52 +36,53 @@ void report_lost_logs(raft_context& ctx, const std::vector<raft::lost_log>& foun
 } // namespace
 
 void raft_driver::process_ready() {
-  ctx.ready_scheduled = false;
-  if (!ctx.core) return;
-  if (ctx.leads())
-    commits_.leading({ctx.core->term(), ctx.core->last_index(), ctx.core->commit()},
+  ctx_.ready_scheduled = false;
+  if (!ctx_.core) return;
+  if (ctx_.leads())
+    commits_.leading({ctx_.core->term(), ctx_.core->last_index(), ctx_.core->commit()},
                      std::chrono::steady_clock::now);
   // The clock of the lease is read after the core was told of everything that had arrived, and again for each
   // output.
   auto ready = [this] {
-    return ctx.core->ready(ctx.options.core.lease_promise_us != 0 ? ctx.options.lease_clock_us() : 0);
+    return ctx_.core->ready(ctx_.options.core.lease_promise_us != 0 ? ctx_.options.lease_clock_us() : 0);
   };
   for (auto out = ready(); !out.empty(); out = ready())
     carry_out(out);
   report_members();
-  reads.submit_stale();
-  if (gate.advance()) {
+  reads_.submit_stale();
+  if (gate_.advance()) {
     submit_accepted();
-    ctx.schedule_ready();
+    ctx_.schedule_ready();
   }
-  members.advance();
-  transfers.advance();
-  ctx.answers.flush(&ctx.out);
+  members_.advance();
+  transfers_.advance();
+  ctx_.answers.flush(&ctx_.out);
+  stop_.advance();
 }
 
 void raft_driver::carry_out(raft::output& out) {
   log_events(out.events);
-  if (out.persist) ctx.out.send(std::move(*out.persist));
-  send_messages(ctx, out.messages);
-  report_lost_logs(ctx, out.lost_logs);
+  if (out.persist) ctx_.out.send(std::move(*out.persist));
+  send_messages(ctx_, out.messages);
+  report_lost_logs(ctx_, out.lost_logs);
   if (!out.apply.empty()) {
-    snapshots.log_grew(out.apply);
-    backups.committed(out.apply);
-    committed.applying(out.apply.back());
-    ctx.out.send(apply_batch{std::move(out.apply)});
+    snapshots_.log_grew(out.apply);
+    backups_.committed(out.apply);
+    committed_.applying(out.apply.back());
+    ctx_.out.send(apply_batch{std::move(out.apply)});
   }
-  reads.process(out);
+  reads_.process(out);
   for (auto& l : out.load)
-    ctx.out.send(std::move(l));
+    ctx_.out.send(std::move(l));
   for (auto& c : out.snapshot_chunks)
-    ctx.out.send(std::move(c));
-  if (out.store_chunk) ctx.out.send(std::move(*out.store_chunk));
+    ctx_.out.send(std::move(c));
+  if (out.store_chunk) ctx_.out.send(std::move(*out.store_chunk));
   if (out.leadership_changed) leadership_changed();
 }
 
 /// The core reports each change of its role as well; only another leader or term concerns the parts.
 void raft_driver::leadership_changed() {
-  auto& core = *ctx.core;
+  auto& core = *ctx_.core;
   if (core.leader() == last_leader_ && core.term() == last_term_) return;
   last_leader_ = core.leader();
   last_term_ = core.term();
@@ -90,31 +91,29 @@ void raft_driver::leadership_changed() {
     if (leader_term_) ++leader_changes_;
     leader_term_ = last_term_;
   }
-  ctx.leader_since = core.last_index();
-  memory.leader_changed();
-  expiry.leader_changed();
-  upgrade.leader_changed();
-  backups.leader_changed();
-  replicas.leader_changed();
-  search.report_leadership();
+  ctx_.leader_since = core.last_index();
+  expiry_.leader_changed();
+  backups_.leader_changed();
+  replicas_.leader_changed();
+  search_.report_leadership();
   spdlog::info("raft: role={} term={} leader={}", to_string(core.role()), last_term_.value,
                last_leader_ ? last_leader_.name : "none");
-  writes.leader_lost();
+  writes_.leader_lost();
   if (last_leader_) submit_waiting();
 }
 
 void raft_driver::report_members() {
-  if (!ctx.formed) return;
-  auto at = ctx.core->members_at();
-  bool committed = at.index <= ctx.core->commit();
+  if (!ctx_.formed) return;
+  auto at = ctx_.core->members_at();
+  bool committed = at.index <= ctx_.core->commit();
   if (members_reported_ == std::pair{at, committed}) return;
   members_reported_ = {at, committed};
-  auto known = ctx.core->get_known_members();
+  auto known = ctx_.core->get_known_members();
   auto& newest = known.newest.members;
   auto voters = std::count_if(newest.begin(), newest.end(), [](auto& m) { return m.voter; });
   spdlog::info("members: voters={} learners={} index={} committed={}", voters, newest.size() - voters,
                at.index.value, committed);
-  ctx.out.send(members_known{std::move(known)});
+  ctx_.out.send(members_known{std::move(known)});
 }
 
 } // namespace troupe

@@ -64,17 +64,20 @@ public:
 };
 
 struct group_node {
-  group_node(const std::string& name, const membership& members, std::uint64_t number)
-      : ctx(options_of(name, number), out, {}), start(ctx) {
+  group_node(const std::string& name, const membership& members, std::uint64_t number,
+             const backup_options& backup = {})
+      : ctx(options_of(name, number, backup), out, {}), start(ctx) {
     start.formed({members, false, *members.find(node_id{name})});
     start.first_entry_persisted({1, {}, {}, 1});
     start.first_entry_recorded();
   }
-  static raft_options options_of(const std::string& name, std::uint64_t number) {
+  static raft_options options_of(const std::string& name, std::uint64_t number,
+                                 const backup_options& backup = {}) {
     raft_options o;
     o.self = node_id{name};
     o.incarnation = incarnation_t{1'000 + number};
     o.seed = number;
+    o.backup = backup;
     o.core.log_time_step_ms = 38;
     return o;
   }
@@ -106,10 +109,11 @@ struct group_node {
 /// Everything is durable at once, unless a disk hangs. Time passes only when a test says so.
 class raft_group {
 public:
-  explicit raft_group(std::initializer_list<const char*> names) : members_(members_of(names)) {
+  explicit raft_group(std::initializer_list<const char*> names, const backup_options& backup = {})
+      : members_(members_of(names)) {
     spdlog::set_level(spdlog::level::off);
     for (auto& m : members_.members)
-      nodes_.emplace_back(m.id.name, members_, nodes_.size() + 1);
+      nodes_.emplace_back(m.id.name, members_, nodes_.size() + 1, backup);
     for (auto& n : nodes_)
       for (auto& m : members_.members)
         if (m.id != n.ctx.options.self) connect(n, m);

@@ -18,39 +18,23 @@ void key_expiry::accept(const request& r, const renew_leases_request& what, cons
   if (what.ids.empty())
     return ctx_.answers.refuse(caller, r.id,
                                {refusal_kind::invalid, 0, "a renewal must name at least one lease"});
-  if (renewals_.size() >= renewals_max || renewed_leases_ + what.ids.size() > renewed_leases_max)
-    return ctx_.answers.refuse(caller, r.id, overloaded());
-  renewed_leases_ += what.ids.size();
   const auto of = ctx_.facts.access.rights_of(r.from.caller)->leases_of();
-  renewal accepted{caller, r.id, what.ids, ctx_.due_in(r.timeout_ms), r.from.caller, of};
-  submit(renewals_.emplace(++last_number_, std::move(accepted)).first);
+  if (auto* w = renewals_.add(caller, r.id, r.timeout_ms, {what.ids, r.from.caller, of}, what.ids.size()))
+    submit(*w);
 }
 
 std::optional<refusal> key_expiry::authorize(caller_id author) const {
   return storage::authorize(ctx_.facts.access, author, lease_query{});
 }
 
-void key_expiry::refuse(renewal_map::iterator place, refusal why) {
-  auto& r = place->second;
-  ctx_.answers.refuse(r.caller, r.id, std::move(why));
-  renewed_leases_ -= r.leases.size();
-  renewals_.erase(place);
-}
-
 /// Without a leader the renewal keeps waiting. Renewing twice does no harm.
-void key_expiry::submit(renewal_map::iterator place) {
-  if (ctx_.facts.applied < place->second.not_before) return;
-  const auto author = place->second.author;
-  if (auto why = authorize(author)) return refuse(place, *std::move(why));
-  if (const auto of = ctx_.facts.access.rights_of(author)->leases_of(); of != place->second.leases_of) {
-    // A new number, because the answer to an earlier attempt is about other leases.
-    auto changed = renewals_.extract(place);
-    changed.key() = ++last_number_;
-    changed.mapped().leases_of = of;
-    place = renewals_.insert(std::move(changed)).position;
-  }
-  const auto number = place->first;
-  auto& r = place->second;
+void key_expiry::submit(waiter& w) {
+  if (ctx_.facts.applied < w.not_before) return;
+  if (auto why = authorize(w.author)) return renewals_.reply(w, *std::move(why));
+  const auto of = ctx_.facts.access.rights_of(w.author)->leases_of();
+  // With other rights, the answer to an earlier attempt is about other leases.
+  auto& r = std::exchange(w.leases_of, of) == of ? w : renewals_.renumber(w);
+  const auto number = r.number;
   if (ctx_.leads()) {
     r.waiting = false;
     count(r.leases, r.leases_of, [this, number](std::optional<index_t> index) { counted(number, index); });
@@ -63,8 +47,9 @@ void key_expiry::submit(renewal_map::iterator place) {
 void key_expiry::count(const std::vector<lease_id>& leases, user_id of,
                        std::function<void(std::optional<index_t>)> done) {
   index_t behind;
-  for (auto id : leases)
-    behind = std::max(behind, clock_.renewed(id, of));
+  if (leading_)
+    for (auto id : leases)
+      behind = std::max(behind, leading_->clock.renewed(id, of));
   if (deliberately(bug::renew_without_quorum)) return done(ctx_.core->commit());
   reads_.confirm_leadership([behind, done = std::move(done)](std::optional<index_t> confirmed) {
     done(confirmed ? std::optional{std::max(*confirmed, behind)} : std::nullopt);
@@ -92,65 +77,59 @@ void key_expiry::leader_answered(const renewal_counted& a) {
   if (a.process != ctx_.options.incarnation) return;
   if (!a.rights_differ) return counted(a.number, a.index);
   // The table of this node decides when it is as new. It may also be the leader's that is behind.
-  if (const auto place = renewals_.find(a.number); place != renewals_.end()) {
-    place->second.not_before = a.index;
-    place->second.waiting = true;
+  if (auto* w = renewals_.find(a.number)) {
+    w->not_before = a.index;
+    w->waiting = true;
   }
 }
 
 /// The state behind the index says which of the leases exist.
 void key_expiry::counted(std::uint64_t number, std::optional<index_t> index) {
-  auto place = renewals_.find(number);
-  if (place == renewals_.end()) return;
-  auto& r = place->second;
+  auto* w = renewals_.find(number);
+  if (!w) return;
   if (!index) {
-    r.waiting = true;
+    w->waiting = true;
     return;
   }
-  renewed_leases_ -= r.leases.size();
+  auto r = renewals_.take(*w);
   lease_query which;
   which.ids = std::move(r.leases);
   routed_query read{r.caller, r.id, std::move(which), r.due, r.author, r.leases_of};
   read.times = std::make_shared<const lease_times>(); // all have their whole TTL
   ctx_.out.send(query_batch{*index, {std::move(read)}, 0});
-  renewals_.erase(place);
 }
 
 void key_expiry::leases_known(const std::vector<storage::lease_change>& all) {
   if (!ctx_.leads()) return;
-  clock_.clear();
+  if (!leading_) leading_.emplace();
+  leading_->clock = {};
   for (auto& l : all)
-    clock_.granted(l.id, deliberately(bug::shorten_leases_of_new_leader) ? 1 : l.ttl_ms, l.owner);
-  clock_runs_ = true;
+    leading_->clock.granted(l.id, deliberately(bug::shorten_leases_of_new_leader) ? 1 : l.ttl_ms, l.owner);
 }
 
 void key_expiry::leases_changed(const std::vector<storage::lease_change>& changes) {
-  if (!clock_runs_) return;
+  if (!leading_) return;
   for (auto& l : changes) {
     if (l.ttl_ms != 0)
-      clock_.granted(l.id, l.ttl_ms, l.owner);
+      leading_->clock.granted(l.id, l.ttl_ms, l.owner);
     else
-      clock_.ended(l.id);
+      leading_->clock.ended(l.id);
   }
 }
 
 void key_expiry::leader_changed() {
-  clock_runs_ = false;
-  clock_.clear();
-  proposed_ = {};
-  ending_.clear();
+  leading_.reset();
   leader_lost();
   if (ctx_.leads()) ctx_.out.send(leases_request{});
 }
 
 void key_expiry::leader_lost() {
-  for (auto& [number, r] : renewals_)
-    r.waiting = true;
+  renewals_.for_each([](renewal& r) { r.waiting = true; });
 }
 
 void key_expiry::time_passed() {
   // Log time does not count while the process is halted, when renewals arrive and nobody handles them.
-  clock_.tick(ctx_.core->log_time_ms());
+  if (leading_) leading_->clock.tick(ctx_.core->log_time_ms());
   if (const auto last = ctx_.core->last_index(); std::exchange(last_entry_, last) != last)
     last_entry_ms_ = ctx_.core->log_time_ms();
   advance();
@@ -164,34 +143,33 @@ bool key_expiry::needs_checkpoint() const {
 
 void key_expiry::advance() {
   // A new leader first applies what its predecessors committed: it may remove the same keys.
-  if (!clock_runs_ || !ctx_.leads() || ctx_.facts.applied < std::max(proposed_, ctx_.leader_since)) return;
-  clock_.check_again(std::exchange(ending_, {}));
+  if (!leading_ || !proposer_.is_ready() || ctx_.facts.applied < ctx_.leader_since) return;
+  leading_->clock.check_again(std::exchange(leading_->ending, {}));
   expire_keys due;
   due.until_ms = ctx_.core->log_time_ms() - ctx_.options.expiry_delay_ms;
   due.keys_max = keys_at_once;
   due.granted_until = ctx_.facts.applied;
   const bool keys_due = ctx_.facts.next_end_ms && *ctx_.facts.next_end_ms <= due.until_ms;
-  due.leases = clock_.over(limits::leases_at_once_max);
+  due.leases = leading_->clock.over(limits::leases_at_once_max);
   if (!keys_due && due.leases.empty() && !needs_checkpoint()) return;
   command c;
   c.body = due;
-  ending_ = std::move(due.leases);
-  auto index = ctx_.propose(c);
-  if (!index) return;
-  proposed_ = *index;
-  clock_.ending(ending_, *index);
+  leading_->ending = std::move(due.leases);
+  if (const auto index = proposer_.propose(c)) leading_->clock.ending(leading_->ending, *index);
 }
 
 void key_expiry::submit_waiting_and_refuse_overdue() {
-  for (auto i = renewals_.begin(); i != renewals_.end();) {
-    const auto place = i++;
-    if (place->second.due.passed(ctx_.now_ms))
-      refuse(place, ctx_.has_leader()
-                        ? refusal{refusal_kind::timed_out, 0, "the leader did not confirm this in time"}
-                        : no_leader_known(ctx_));
-    else if (place->second.waiting)
-      submit(place);
-  }
+  renewals_.refuse_overdue([this](auto&) {
+    if (!ctx_.has_leader()) return no_leader_known(ctx_);
+    return refusal{refusal_kind::timed_out, 0, "the leader did not confirm this in time"};
+  });
+  renewals_.for_each([this](waiter& w) {
+    if (w.waiting) submit(w);
+  });
+}
+
+lease_times key_expiry::times(const lease_times_request& asked) const {
+  return leading_ ? leading_->clock.times(asked.leases, asked.after, asked.leases_of) : lease_times{};
 }
 
 } // namespace troupe

@@ -10,11 +10,11 @@
 // that is behind would keep the lease of a revoked token alive.
 
 #include "actors/raft/leases/lease_clock.hpp"
-#include "actors/raft/raft_context.hpp"
 #include "actors/raft/requests/client_reads.hpp"
+#include "actors/raft/requests/waiting_callers.hpp"
+#include "actors/raft/serial_proposer.hpp"
 
 #include <functional>
-#include <map>
 #include <optional>
 #include <vector>
 
@@ -56,28 +56,27 @@ public:
   void submit_waiting_and_refuse_overdue();
 
   /// Of the leader. Empty until it knows the leases, which then have their whole TTL.
-  const lease_clock& clock() const { return clock_; }
+  lease_times times(const lease_times_request& asked) const;
 
 private:
   struct renewal {
-    answer_sink_actor caller;
-    std::uint64_t id = 0;
     std::vector<lease_id> leases;
-    deadline due;
     caller_id author;
     user_id leases_of = {};  ///< as in storage::access_rights, when it was last submitted
     index_t not_before = {}; ///< this node has to apply so much to know the rights that the leader knows
     bool waiting = true;     ///< to be counted by a leader
   };
-
-  using renewal_map = std::map<std::uint64_t, renewal>;
+  using waiter = waiting_callers<renewal>::waiter;
+  struct leading {
+    lease_clock clock;
+    std::vector<lease_id> ending; ///< named by the last proposal, which may have ended only the first of them
+  };
 
   bool needs_checkpoint() const;
   /// By the access table of this node.
   std::optional<refusal> authorize(caller_id author) const;
-  /// May erase the renewal, as refuse() does.
-  void submit(renewal_map::iterator place);
-  void refuse(renewal_map::iterator place, refusal why);
+  /// May remove the renewal.
+  void submit(waiter& w);
   /// Counts on this leader. Calls `done` with the index behind which the leases that exist are renewed; with
   /// nothing if no majority confirmed the leadership.
   void count(const std::vector<lease_id>& leases, user_id of,
@@ -86,15 +85,11 @@ private:
 
   raft_context& ctx_;
   client_reads& reads_;
-  lease_clock clock_;
-  bool clock_runs_ = false;        ///< this node leads and knows all leases
-  index_t proposed_;               ///< the newest entry that this leader proposed here
-  std::vector<lease_id> ending_;   ///< leases that it names. It may have ended only the first of them
+  serial_proposer proposer_{ctx_};
+  std::optional<leading> leading_; ///< while this node leads and knows all leases
   index_t last_entry_;             ///< of the log, at the last tick
   std::int64_t last_entry_ms_ = 0; ///< log time of the tick that first saw it
-  renewal_map renewals_;
-  std::size_t renewed_leases_ = 0; ///< in renewals_
-  std::uint64_t last_number_ = 0;
+  waiting_callers<renewal> renewals_{ctx_, renewals_max, renewed_leases_max};
 };
 
 } // namespace troupe

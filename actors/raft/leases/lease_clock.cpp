@@ -6,12 +6,6 @@
 
 namespace troupe {
 
-void lease_clock::clear() {
-  leases_.clear();
-  fresh_.clear();
-  queue_.clear();
-}
-
 void lease_clock::count_anew(lease_id id, lease& l) {
   if (!std::exchange(l.fresh, true)) fresh_.push_back(id);
 }

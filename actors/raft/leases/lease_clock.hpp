@@ -18,8 +18,6 @@ namespace troupe {
 /// may be long past when it is handled (base/deadline.hpp).
 class lease_clock {
 public:
-  void clear();
-
   /// A lease exists from now on. One that is known already is renewed.
   void granted(lease_id id, std::int64_t ttl_ms, user_id owner = {});
   void ended(lease_id id);

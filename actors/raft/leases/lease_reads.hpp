@@ -4,11 +4,10 @@
 // from the leader together with their read index. The node that was asked then answers from its own state.
 
 #include "actors/raft/leases/key_expiry.hpp"
-#include "actors/raft/raft_context.hpp"
 #include "actors/raft/requests/client_reads.hpp"
+#include "actors/raft/requests/waiting_callers.hpp"
 
 #include <functional>
-#include <map>
 #include <optional>
 
 namespace troupe {
@@ -36,24 +35,21 @@ public:
 
 private:
   struct waiting_read {
-    routed_query read;
+    query what;
+    caller_id author;
     lease_times_request question;
     std::optional<deadline> again = {}; ///< none: no leader has the question
     term_t term = {};                   ///< of the leader that has it
   };
-  using read_map = std::map<std::uint64_t, waiting_read>;
 
   void ask(waiting_read& w);
   /// Calls `done` if a majority confirms that this node leads.
   void count(const lease_times_request& asked, std::function<void(lease_times_answer&)> done);
-  routed_query release(read_map::iterator place);
 
   raft_context& ctx_;
   client_reads& reads_;
   const key_expiry& expiry_;
-  read_map waiting_; ///< by lease_times_request::number
-  std::size_t waiting_leases_ = 0;
-  std::uint64_t last_number_ = 0;
+  waiting_callers<waiting_read> waiting_{ctx_, waiting_max, waiting_leases_max};
 };
 
 } // namespace troupe

@@ -32,7 +32,7 @@ refusal why_not_begun(raft::transfer_outcome outcome, const node_id& to) {
 
 void leader_transfers::accept(const request& r, const transfer_request& t, const answer_sink_actor& caller) {
   if (!ctx_.has_leader()) return ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));
-  if (requests_.size() >= requests_max) return ctx_.answers.refuse(caller, r.id, overloaded());
+  if (!requests_.has_room()) return ctx_.answers.refuse(caller, r.id, overloaded());
   auto& core = *ctx_.core;
   auto outcome = core.transfer_leadership(t.target);
   if (outcome == raft::transfer_outcome::leads)
@@ -43,8 +43,8 @@ void leader_transfers::accept(const request& r, const transfer_request& t, const
     spdlog::info("raft: transferring the leadership to {}, as requested", core.transferee().name);
   if (outcome != raft::transfer_outcome::begun)
     return ctx_.answers.refuse(caller, r.id, why_not_begun(outcome, t.target));
-  auto due = ctx_.due_in(std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms));
-  requests_.push_back({caller, r.id, t.target, core.term(), due});
+  const auto wait_ms = std::min<std::int64_t>(r.timeout_ms, ctx_.options.no_leader_wait_ms);
+  requests_.add(caller, r.id, wait_ms, {t.target, core.term()});
 }
 
 /// `begun` when the leader was asked; whether it agreed shows when another node leads.
@@ -67,33 +67,24 @@ void leader_transfers::accept_forwarded(const node_id& from, const forward_trans
 }
 
 void leader_transfers::advance() {
-  std::erase_if(requests_, [this](auto& t) { return answer_if_ended(t); });
+  requests_.for_each([this](auto& t) { answer_if_ended(t); });
 }
 
-bool leader_transfers::answer_if_ended(const transfer& t) {
+void leader_transfers::answer_if_ended(const waiting_callers<transfer>::waiter& t) {
   auto& core = *ctx_.core;
   if (core.term() != t.term) {
     auto& leader = core.leader();
-    if (!leader) return false;
-    if (!t.target || leader == t.target)
-      ctx_.answers.add(t.caller, answer{t.id, transfer_result{leader, core.term()}});
-    else
-      ctx_.answers.refuse(t.caller, t.id, not_possible(leader.name + " took over instead"));
-    return true;
+    if (!leader) return;
+    if (!t.target || leader == t.target) return requests_.reply(t, transfer_result{leader, core.term()});
+    requests_.reply(t, not_possible(leader.name + " took over instead"));
+  } else if (ctx_.leads() && !core.transferee()) {
+    requests_.reply(
+        t, not_possible(no_takeover(t.target) + "; " + ctx_.options.self.name + " is still the leader"));
   }
-  if (!ctx_.leads() || core.transferee()) return false;
-  ctx_.answers.refuse(
-      t.caller, t.id,
-      not_possible(no_takeover(t.target) + "; " + ctx_.options.self.name + " is still the leader"));
-  return true;
 }
 
 void leader_transfers::refuse_overdue() {
-  std::erase_if(requests_, [this](auto& t) {
-    if (!t.due.passed(ctx_.now_ms)) return false;
-    ctx_.answers.refuse(t.caller, t.id, not_possible(no_takeover(t.target)));
-    return true;
-  });
+  requests_.refuse_overdue([](auto& t) { return not_possible(no_takeover(t.target)); });
 }
 
 } // namespace troupe

@@ -2,9 +2,7 @@
 
 // Leadership transfers on request of this node's callers and of other nodes.
 
-#include "actors/raft/raft_context.hpp"
-
-#include <vector>
+#include "actors/raft/requests/waiting_callers.hpp"
 
 namespace troupe {
 
@@ -30,17 +28,14 @@ private:
   raft::transfer_outcome ask_leader(const node_id& to);
 
   struct transfer {
-    answer_sink_actor caller;
-    std::uint64_t id;
     node_id target; ///< empty: any other voter
     term_t term;    ///< when the request came; a successful transfer ends this term
-    deadline due;
   };
 
-  bool answer_if_ended(const transfer& t);
+  void answer_if_ended(const waiting_callers<transfer>::waiter& t);
 
   raft_context& ctx_;
-  std::vector<transfer> requests_; ///< at most requests_max
+  waiting_callers<transfer> requests_{ctx_, requests_max};
 };
 
 } // namespace troupe

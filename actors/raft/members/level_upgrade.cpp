@@ -9,7 +9,7 @@ namespace troupe {
 
 void level_upgrade::advance() {
   record_applied_level();
-  if (ctx_.facts.level < ctx_.options.build.known_level && ctx_.leads()) raise();
+  if (ctx_.facts.level < ctx_.options.build.known_level && proposer_.is_ready()) raise();
 }
 
 /// Records an applied level in node.id before this node uses it, so that a build that does not support the
@@ -44,14 +44,12 @@ std::optional<feature_level> level_upgrade::known_to_all() const {
 
 void level_upgrade::raise() {
   // Entries that earlier leaders committed may hold the level, so apply them first.
-  if (ctx_.facts.level_held || ctx_.facts.applied < std::max(proposed_, ctx_.leader_since)) return;
+  if (ctx_.facts.level_held || ctx_.facts.applied < ctx_.leader_since) return;
   auto next = known_to_all();
   if (!next || *next <= ctx_.facts.level) return;
   command c;
   c.body = raise_feature_level{*next};
-  auto index = ctx_.propose(c);
-  if (!index) return;
-  proposed_ = *index;
+  if (!proposer_.propose(c)) return;
   spdlog::info("upgrade: every member supports feature level {}, raising it from {}", *next,
                ctx_.facts.level);
 }

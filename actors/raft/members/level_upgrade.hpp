@@ -4,8 +4,8 @@
 // proposes the next level when every member supports it, and each node uses an applied level as soon as its
 // node.id records it.
 
-#include "actors/raft/raft_context.hpp"
 #include "actors/raft/resources/disk_space.hpp"
+#include "actors/raft/serial_proposer.hpp"
 
 #include <optional>
 
@@ -20,7 +20,6 @@ public:
   /// The answer to level_in_force: node.id records this level. It is lower than the requested one if the disk
   /// was full.
   void recorded(feature_level level);
-  void leader_changed() { proposed_ = {}; }
 
 private:
   void record_applied_level();
@@ -30,7 +29,7 @@ private:
   raft_context& ctx_;
   const disk_space& disk_;
   bool recording_ = false; ///< a level_in_force message has no answer yet
-  index_t proposed_;       ///< the newest entry by which this leader raised the level
+  serial_proposer proposer_{ctx_};
 };
 
 } // namespace troupe

@@ -41,10 +41,8 @@ void member_changes::accept(const request& r, const member_request& wanted, cons
   if (ctx_.leads()) return add(local_caller{caller, r.id}, wanted, r.timeout_ms);
   auto* leader = ctx_.leader_link();
   if (!leader) return ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));
-  auto number = ++last_number_;
-  forwarded_.insert_or_assign(
-      number, forwarded{{caller, r.id}, ctx_.due_in(r.timeout_ms + answer_travel_ms), ctx_.core->leader()});
-  ctx_.send(*leader, forward_member{ctx_.options.incarnation, number, r.timeout_ms, wanted});
+  if (auto* w = forwarded_.add(caller, r.id, r.timeout_ms + answer_travel_ms, {ctx_.core->leader()}))
+    ctx_.send(*leader, forward_member{ctx_.options.incarnation, w->number, r.timeout_ms, wanted});
 }
 
 void member_changes::accept_forwarded(const node_id& from, const forward_member& f) {
@@ -63,15 +61,13 @@ void member_changes::add(caller requester, const member_request& wanted, std::ui
 
 void member_changes::leader_answered(const member_answer& a) {
   if (a.process != ctx_.options.incarnation) return;
-  auto found = forwarded_.extract(a.number);
-  if (found) answer(found.mapped().requester, a.outcome);
+  if (auto* w = forwarded_.find(a.number))
+    std::visit([&](auto& body) { forwarded_.reply(*w, body); }, a.outcome);
 }
 
 void member_changes::peer_lost(const node_id& peer) {
-  std::erase_if(forwarded_, [&](auto& entry) {
-    if (entry.second.to != peer) return false;
-    answer(entry.second.requester, outcome_unknown());
-    return true;
+  forwarded_.for_each([&](auto& w) {
+    if (w.to == peer) forwarded_.reply(w, outcome_unknown());
   });
 }
 
@@ -195,11 +191,7 @@ void member_changes::advance_and_refuse_overdue() {
     answer(c.requester, may_be_done ? outcome_unknown() : not_possible(c.waits_for));
     return true;
   });
-  erase_values_if(forwarded_, [this](auto& entry) {
-    if (!entry.second.due.passed(ctx_.now_ms)) return false;
-    answer(entry.second.requester, outcome_unknown());
-    return true;
-  });
+  forwarded_.refuse_overdue([](auto&) { return outcome_unknown(); });
 }
 
 } // namespace troupe

@@ -4,10 +4,9 @@
 // entry at a time (raft::fsm, change_membership); a follower forwards them.
 
 #include "actors/raft/members/member_steps.hpp"
-#include "actors/raft/raft_context.hpp"
 #include "actors/raft/requests/client_reads.hpp"
+#include "actors/raft/requests/waiting_callers.hpp"
 
-#include <map>
 #include <optional>
 #include <string>
 #include <variant>
@@ -82,8 +81,6 @@ private:
     std::string waits_for = {}; ///< the reason for the caller if the deadline passes and nothing was changed
   };
   struct forwarded {
-    local_caller requester;
-    deadline due;
     node_id to;
   };
   using outcome = std::variant<member_result, refusal>;
@@ -99,7 +96,7 @@ private:
   raft_context& ctx_;
   client_reads& reads_;
   std::vector<change> changes_;
-  std::map<std::uint64_t, forwarded> forwarded_; ///< by the number that the leader answers with
+  waiting_callers<forwarded> forwarded_{ctx_, requests_max};
   std::uint64_t last_number_ = 0;
 };
 

@@ -5,10 +5,10 @@
 
 namespace troupe {
 
-backup_schedule::backup_schedule(raft_context& ctx, client_reads& reads, snapshot_schedule& snapshots)
-    : ctx_(ctx), reads_(reads), snapshots_(snapshots), status_{ctx.options.backup.target} {
-  if (is_on()) ctx_.archive_needs_after = index_t{};
-}
+backup_schedule::backup_schedule(raft_context& ctx, client_reads& reads, snapshot_schedule& snapshots,
+                                 const replica_check& replicas)
+    : ctx_(ctx), reads_(reads), snapshots_(snapshots),
+      replicas_(replicas), status_{ctx.options.backup.target} {}
 
 void backup_schedule::uploader_started() {
   has_uploader_ = true;
@@ -16,12 +16,9 @@ void backup_schedule::uploader_started() {
 }
 
 void backup_schedule::leader_changed() {
-  if (uploads_) ctx_.out.send(stop_uploading{});
-  uploads_ = has_uploader_ && ctx_.leads() && ctx_.replica != replica_state::quarantined;
-  phase_ = phase::idle;
+  if (std::exchange(leading_, std::nullopt)) ctx_.out.send(stop_uploading{});
+  if (has_uploader_ && ctx_.leads() && ctx_.replica != replica_state::quarantined) leading_ = leading{};
   ++rounds_;
-  next_round_ms_ = next_full_ms_ = full_pause_ms_ = 0;
-  wanted_.reset();
   if (is_on()) peer_reported_ms_ = ctx_.now_ms;
 }
 
@@ -36,18 +33,19 @@ std::int64_t backup_schedule::time_of(index_t index, std::int64_t confirmed_ms) 
 }
 
 void backup_schedule::advance() {
-  if (!uploads_ || !ctx_.leads()) return;
+  if (!leading_ || !ctx_.leads()) return;
   advance_snapshot();
   // A follower that installs the snapshot cannot archive the entries before it.
-  const bool has_new_snapshot = snapshots_.newest().index != snapshot_seen_;
-  if (phase_ == phase::idle && (ctx_.now_ms >= next_round_ms_ || has_new_snapshot)) confirm();
-  if (phase_ == phase::applying && ctx_.facts.applied >= order_.last) {
+  const bool has_new_snapshot = snapshots_.newest().index != leading_->snapshot_seen;
+  if (leading_->step == phase::idle && (ctx_.now_ms >= leading_->next_round_ms || has_new_snapshot))
+    confirm();
+  if (leading_->step == phase::applying && ctx_.facts.applied >= order_.last) {
     const auto confirmed_ms = order_.unix_ms;
     fix_order();
     if (order_.unix_ms > confirmed_ms) confirm_again();
   }
-  if (phase_ == phase::syncing && ctx_.core->durable_index() >= order_.last) {
-    phase_ = phase::uploading;
+  if (leading_->step == phase::syncing && ctx_.core->durable_index() >= order_.last) {
+    leading_->step = phase::uploading;
     auto order = order_;
     order.times = times_;
     ctx_.out.send(std::move(order));
@@ -55,88 +53,90 @@ void backup_schedule::advance() {
 }
 
 void backup_schedule::advance_snapshot() {
-  if (!wanted_) return;
-  if (snapshots_.newest().index >= wanted_->covers) {
-    if (phase_ == phase::idle) next_round_ms_ = 0;
-    lacks_snapshot_ = false;
+  if (!leading_->wanted) return;
+  if (snapshots_.newest().index >= leading_->wanted->covers) {
+    if (leading_->step == phase::idle) leading_->next_round_ms = 0;
+    leading_->lacks_snapshot = false;
   } else if (snapshots_.is_writing()) {
     return;
-  } else if (wanted_->asked++ == 0) {
+  } else if (leading_->wanted->asked++ == 0) {
     snapshots_.write();
   } else {
-    wanted_.reset();
-    lacks_snapshot_ = true;
+    leading_->wanted.reset();
+    leading_->lacks_snapshot = true;
   }
 }
 
 void backup_schedule::confirm() {
-  phase_ = phase::confirming;
-  snapshot_seen_ = snapshots_.newest().index;
-  next_round_ms_ = ctx_.now_ms + ctx_.options.backup.log_every_ms;
+  leading_->step = phase::confirming;
+  leading_->snapshot_seen = snapshots_.newest().index;
+  leading_->next_round_ms = ctx_.now_ms + ctx_.options.backup.log_every_ms;
   reads_.confirm_leadership([this, round = ++rounds_, unix_ms = ctx_.options.unix_ms()](auto commit) {
     if (round != rounds_) return;
-    phase_ = commit ? phase::applying : phase::idle;
+    leading_->step = commit ? phase::applying : phase::idle;
     if (commit)
       order_ = {ctx_.core->members().cluster, ctx_.core->term(), *commit, {}, unix_ms};
     else
-      next_round_ms_ = 0;
+      leading_->next_round_ms = 0;
   });
 }
 
 /// A deposed leader may see its last entries commit long after its successor has, and would date them too
 /// late.
 void backup_schedule::confirm_again() {
-  phase_ = phase::confirming;
+  leading_->step = phase::confirming;
   reads_.confirm_leadership([this, round = rounds_](auto commit) {
     if (round != rounds_) return;
-    phase_ = commit ? phase::syncing : phase::idle;
-    if (!commit) next_round_ms_ = 0;
+    leading_->step = commit ? phase::syncing : phase::idle;
+    if (!commit) leading_->next_round_ms = 0;
   });
 }
 
 /// Only the applied entry has a known revision.
 void backup_schedule::fix_order() {
-  phase_ = phase::syncing;
+  leading_->step = phase::syncing;
   order_.last = ctx_.facts.applied;
   order_.revision = ctx_.facts.revision;
   order_.unix_ms = time_of(order_.last, order_.unix_ms);
   order_.log_time_offset_ms = ctx_.options.unix_ms() - ctx_.core->log_time_ms();
   order_.disk_full = ctx_.log.disk_full;
   order_.reported = status_.revision;
-  order_.doubted_ms = ctx_.quarantine_unix_ms;
+  order_.doubted_ms = replicas_.quarantine_unix_ms();
   const auto& snapshot = snapshots_.newest();
-  if (!wanted_ || snapshot.index < wanted_->covers || snapshot.index > order_.last) return;
-  order_.snapshot = {snapshot.index, snapshot.term, time_of(snapshot.index, wanted_->unix_ms)};
-  wanted_.reset();
+  if (!leading_->wanted || snapshot.index < leading_->wanted->covers || snapshot.index > order_.last) return;
+  order_.snapshot = {snapshot.index, snapshot.term, time_of(snapshot.index, leading_->wanted->unix_ms)};
+  leading_->wanted.reset();
 }
 
 void backup_schedule::uploader_reported(const upload_progress& progress) {
-  if (!uploads_ || progress.term != ctx_.core->term()) return;
+  if (!leading_ || progress.term != ctx_.core->term()) return;
+  auto& lead = *leading_;
   const auto& report = progress.report;
   const auto retry_after_ms = std::min(ctx_.options.backup.log_every_ms, retry_ms);
   // Without a listing of the target, what an earlier leader has reported still holds.
   if (report.newest || report.needed_after) {
     if (report.full_unix_ms != status_.full_unix_ms) {
-      next_full_ms_ = full_pause_ms_ = 0;
-      next_round_ms_ = std::min(next_round_ms_, ctx_.now_ms + retry_after_ms);
+      lead.next_full_ms = lead.full_pause_ms = 0;
+      lead.next_round_ms = std::min(lead.next_round_ms, ctx_.now_ms + retry_after_ms);
     }
     const auto newest = report.newest.value_or(backup::archived{});
     status_ = {status_.target, newest.revision, newest.unix_ms, report.full_unix_ms};
   }
-  status_.problem = report.problem.empty() && lacks_snapshot_
+  status_.problem = report.problem.empty() && lead.lacks_snapshot
                         ? "the leader could not write a snapshot for the full backup; its log says why"
                         : report.problem;
   if (report.needed_after) {
-    ctx_.archive_needs_after = report.needed_after;
-    if (!wanted_) times_.forget_until(*report.needed_after);
+    snapshots_.set_archived(*report.needed_after);
+    if (!lead.wanted) times_.forget_until(*report.needed_after);
   }
   if (!progress.answers_order) return;
-  phase_ = phase::idle;
-  if (!status_.problem.empty()) next_round_ms_ = std::min(next_round_ms_, ctx_.now_ms + retry_after_ms);
-  if (!report.wants_snapshot || wanted_ || ctx_.now_ms < next_full_ms_) return;
-  wanted_ = {order_.last, order_.unix_ms};
-  full_pause_ms_ = std::min(std::max(2 * full_pause_ms_, retry_after_ms), full_pause_ms_max);
-  next_full_ms_ = ctx_.now_ms + full_pause_ms_;
+  lead.step = phase::idle;
+  if (!status_.problem.empty())
+    lead.next_round_ms = std::min(lead.next_round_ms, ctx_.now_ms + retry_after_ms);
+  if (!report.wants_snapshot || lead.wanted || ctx_.now_ms < lead.next_full_ms) return;
+  lead.wanted = {order_.last, order_.unix_ms};
+  lead.full_pause_ms = std::min(std::max(2 * lead.full_pause_ms, retry_after_ms), full_pause_ms_max);
+  lead.next_full_ms = ctx_.now_ms + lead.full_pause_ms;
 }
 
 void backup_schedule::peer_reported(const node_id& from, const backup_progress& progress) {
@@ -155,14 +155,14 @@ void backup_schedule::peer_reported(const node_id& from, const backup_progress& 
   status_ = has_own_target || !is_on() ? progress.status : backup_status{own.target};
   peer_reported_ms_ = ctx_.now_ms;
   if (!is_on()) return;
-  ctx_.archive_needs_after = progress.needed_after;
+  snapshots_.set_archived(progress.needed_after);
   times_.forget_until(progress.needed_after);
 }
 
 void backup_schedule::maintain() {
   if (!is_on()) return;
   const auto tell = [this](const connected_peer& peer) {
-    ctx_.send_if_known(peer, backup_progress{status_, *ctx_.archive_needs_after, ctx_.options.backup.key_id},
+    ctx_.send_if_known(peer, backup_progress{status_, snapshots_.archived(), ctx_.options.backup.key_id},
                        levels::replica_checks);
   };
   if (ctx_.leads())

@@ -3,6 +3,7 @@
 // When the leader has its uploader write the continuous backup, and what every node knows of that backup.
 // Each upload follows a read index, so a leader that was deposed cannot claim that nothing has happened.
 
+#include "actors/raft/replicas/replica_check.hpp"
 #include "actors/raft/requests/client_reads.hpp"
 #include "actors/raft/resources/snapshot_schedule.hpp"
 
@@ -12,7 +13,8 @@ namespace troupe {
 
 class backup_schedule {
 public:
-  backup_schedule(raft_context& ctx, client_reads& reads, snapshot_schedule& snapshots);
+  backup_schedule(raft_context& ctx, client_reads& reads, snapshot_schedule& snapshots,
+                  const replica_check& replicas);
 
   /// The uploader has started, perhaps in place of another.
   void uploader_started();
@@ -20,7 +22,7 @@ public:
   void leader_changed();
   /// These entries are about to be applied.
   void committed(const std::vector<entry>& entries) {
-    if (uploads_) note_commit(entries);
+    if (leading_) note_commit(entries);
   }
   void uploader_reported(const upload_progress& progress);
   void peer_reported(const node_id& from, const backup_progress& progress);
@@ -46,6 +48,15 @@ private:
     std::int64_t unix_ms = 0; ///< when `covers` was the last committed entry
     unsigned asked = 0;
   };
+  struct leading {
+    phase step = phase::idle;
+    std::int64_t next_round_ms = 0;
+    index_t snapshot_seen; ///< the newest when the last round began
+    std::optional<wanted_snapshot> wanted;
+    std::int64_t full_pause_ms = 0;
+    std::int64_t next_full_ms = 0;
+    bool lacks_snapshot = false; ///< the last one that was wanted could not be written
+  };
 
   bool is_on() const { return !ctx_.options.backup.target.empty(); }
   void note_commit(const std::vector<entry>& entries);
@@ -58,23 +69,17 @@ private:
   raft_context& ctx_;
   client_reads& reads_;
   snapshot_schedule& snapshots_;
+  const replica_check& replicas_;
   backup_status status_;
   std::int64_t peer_reported_ms_ = 0; ///< when the leader last did, or, without a target here, any peer
   std::string mismatch_;              ///< between the settings of the leader and of a follower
   std::int64_t mismatch_until_ms_ = 0;
   bool has_uploader_ = false;
-  bool uploads_ = false;
-
-  phase phase_ = phase::idle;
-  std::uint64_t rounds_ = 0;
-  std::int64_t next_round_ms_ = 0;
-  backup::upload_order order_; ///< of this round, or of the last one
-  index_t snapshot_seen_;      ///< the newest when the last round began
-  backup::commit_times times_;
-  std::optional<wanted_snapshot> wanted_;
-  std::int64_t full_pause_ms_ = 0;
-  std::int64_t next_full_ms_ = 0;
-  bool lacks_snapshot_ = false; ///< the last one that was wanted could not be written
+  std::optional<leading> leading_; ///< while this node leads, has an uploader and is not quarantined
+  // These outlive leading_.
+  std::uint64_t rounds_ = 0;   ///< tells a late confirmation from the awaited one
+  backup::upload_order order_; ///< of this round or the last, whose answer may come after a quarantine
+  backup::commit_times times_; ///< a later term of this node may archive these entries
 };
 
 } // namespace troupe

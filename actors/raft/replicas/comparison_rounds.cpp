@@ -9,11 +9,6 @@ void comparison_rounds::ask() {
   advance();
 }
 
-void comparison_rounds::leader_changed() {
-  round_.reset();
-  wanted_ = false;
-}
-
 void comparison_rounds::advance() {
   if (!ctx_.leads()) return;
   if (round_ && round_->due && round_->due->passed(ctx_.now_ms))

@@ -11,6 +11,7 @@
 
 namespace troupe {
 
+/// Serves one term, and begins and finishes nothing once this node is deposed.
 class comparison_rounds {
 public:
   /// Other nodes get this long after the leader's own hash is done, and five times as long as that took.
@@ -22,13 +23,12 @@ public:
       : ctx_(ctx), order_self_(std::move(order)), tell_self_(std::move(done)),
         is_quarantined_(std::move(is_quarantined)) {}
 
-  /// Begins a comparison now, or after the one that runs. Precondition: this node leads.
+  /// Begins a comparison now, or after the one that runs.
   void ask();
   bool runs() const { return round_.has_value(); }
   void answered(const node_id& from, const hash_answer& answer);
   void own_revision(revision_t revision);
   void peer_lost(const node_id& peer);
-  void leader_changed();
   /// Call several times a second.
   void advance();
 

@@ -27,10 +27,6 @@ void log_comparison(const comparison& done) {
 
 replica_check::replica_check(raft_context& ctx, std::function<void()> own_state_changed)
     : ctx_(ctx), own_state_changed_(std::move(own_state_changed)),
-      rounds_(
-          ctx, [this](const hash_order& order) { ordered(ctx_.options.self, order); },
-          [this](const comparison_done& done) { finished(done); },
-          [this](const node_id& id) { return state_of(id) == replica_state::quarantined; }),
       wants_recheck_(ctx.replica != replica_state::agrees) {}
 
 void replica_check::accept(const request& r, const answer_sink_actor& caller) {
@@ -40,21 +36,19 @@ void replica_check::accept(const request& r, const answer_sink_actor& caller) {
         caller, r.id,
         not_possible("the version of the leader " + leader->identity.id.name +
                      " is too old to compare replicas; troupe transfer chooses another"));
-  if (waiting_.size() >= requests_max) return ctx_.answers.refuse(caller, r.id, overloaded());
-  waiting_.push_back({caller, r.id, ctx_.due_in(r.timeout_ms)});
-  ask_leader();
+  if (waiting_.add(caller, r.id, r.timeout_ms, {})) ask_leader();
 }
 
 void replica_check::ask_leader() {
   next_ask_ms_ = ctx_.now_ms + ask_again_ms;
-  if (ctx_.leads())
-    rounds_.ask();
+  if (leading_ && ctx_.leads())
+    leading_->ask();
   else if (const auto* leader = ctx_.leader_link())
     ctx_.send_if_known(*leader, forward_verify{}, levels::replica_checks);
 }
 
 void replica_check::accept_forwarded() {
-  if (ctx_.leads()) rounds_.ask();
+  if (leading_) leading_->ask();
 }
 
 void replica_check::ordered(const node_id& leader, const hash_order& order) {
@@ -63,17 +57,16 @@ void replica_check::ordered(const node_id& leader, const hash_order& order) {
   ctx_.out.send(hash_state{order.index});
   if (std::exchange(last_ordered_, order.of) == order.of) return;
   // Also those whose result was lost on the way.
-  for (auto& w : waiting_)
-    w.answered_by = order.of;
+  waiting_.for_each([&](waiting& w) { w.answered_by = order.of; });
 }
 
 void replica_check::hashed(const state_hashed& own) {
   if (!order_ || order_->what.index != own.index) return;
   const auto order = *std::exchange(order_, std::nullopt);
   const hash_answer answer{order.what.of, own.index, storage::state_hash_version, own.hash, own.why_not};
-  if (order.leader == ctx_.options.self) {
-    rounds_.own_revision(own.revision);
-    rounds_.answered(order.leader, answer);
+  if (leading_ && order.leader == ctx_.options.self) {
+    leading_->own_revision(own.revision);
+    leading_->answered(order.leader, answer);
   } else if (const auto* leader = ctx_.peers.find(order.leader)) {
     ctx_.send_if_known(*leader, answer, levels::replica_checks);
   }
@@ -84,7 +77,7 @@ void replica_check::finished(const comparison_done& done) {
   compared_unix_ms_ = done.result.unix_ms;
   const auto quarantined =
       std::ranges::count(done.result.nodes, replica_state::quarantined, &replica_result::state);
-  if (quarantined > std::exchange(quarantined_, quarantined)) ctx_.quarantine_unix_ms = done.result.unix_ms;
+  if (quarantined > std::exchange(quarantined_, quarantined)) quarantine_unix_ms_ = done.result.unix_ms;
   const bool is_decisive = has_majority(ctx_.core->members(), done.result);
   for (const auto& node : done.result.nodes) {
     const bool is_self = node.id == ctx_.options.self;
@@ -99,9 +92,8 @@ void replica_check::finished(const comparison_done& done) {
     else
       peers_[node.id] = now;
   }
-  std::erase_if(waiting_, [&](const waiting& w) {
-    if (w.answered_by == done.of) ctx_.answers.add(w.caller, answer{w.id, done.result});
-    return w.answered_by == done.of;
+  waiting_.for_each([&](auto& w) {
+    if (w.answered_by == done.of) waiting_.reply(w, done.result);
   });
 }
 
@@ -129,26 +121,27 @@ void replica_check::peer_connected(const node_id& peer) {
   peers_.erase(peer);
   if (compared_unix_ms_ != 0) reports_left_ = repetitions;
   // What the leader has sent over the former connection may be lost.
-  if (ctx_.core && peer == ctx_.core->leader())
-    for (auto& w : waiting_)
-      w.answered_by = {};
+  if (ctx_.core && peer == ctx_.core->leader()) waiting_.for_each([](waiting& w) { w.answered_by = {}; });
 }
 
 void replica_check::leader_changed() {
-  rounds_.leader_changed();
-  for (auto& w : waiting_)
-    w.answered_by = {};
+  leading_.reset();
+  if (ctx_.leads())
+    leading_.emplace(
+        ctx_, [this](const hash_order& order) { ordered(ctx_.options.self, order); },
+        [this](const comparison_done& done) { finished(done); },
+        [this](const node_id& id) { return state_of(id) == replica_state::quarantined; });
+  waiting_.for_each([](waiting& w) { w.answered_by = {}; });
 }
 
 void replica_check::advance_and_refuse_overdue() {
-  rounds_.advance();
+  if (leading_) leading_->advance();
   if (ctx_.replica == replica_state::quarantined) hand_over_leadership();
-  std::erase_if(waiting_, [this](waiting& w) {
-    if (!w.due.passed(ctx_.now_ms)) return false;
-    ctx_.answers.refuse(w.caller, w.id, {refusal_kind::timed_out, 0, "the comparison has not ended in time"});
-    return true;
+  waiting_.refuse_overdue([](auto&) {
+    return refusal{refusal_kind::timed_out, 0, "the comparison has not ended in time"};
   });
-  const bool unasked = std::ranges::any_of(waiting_, [](const waiting& w) { return !w.answered_by.term; });
+  bool unasked = false;
+  waiting_.for_each([&](const waiting& w) { unasked |= !w.answered_by.term; });
   if (unasked && ctx_.now_ms >= next_ask_ms_) ask_leader();
 }
 
@@ -159,8 +152,7 @@ void replica_check::hand_over_leadership() {
 
 bool replica_check::is_due() const {
   const auto every_ms = ctx_.options.verify_every_ms;
-  if (every_ms == 0 || !ctx_.leads() || rounds_.runs() || ctx_.core->members().members.size() < 2)
-    return false;
+  if (every_ms == 0 || !leading_ || leading_->runs() || ctx_.core->members().members.size() < 2) return false;
   if (compared_unix_ms_ != 0) return std::abs(ctx_.options.unix_ms() - compared_unix_ms_) >= every_ms;
   return first_due_->elapsed_ms(ctx_.now_ms) >= std::min(every_ms, first_after_ms);
 }
@@ -168,7 +160,7 @@ bool replica_check::is_due() const {
 void replica_check::maintain() {
   if (!first_due_) first_due_ = ctx_.due_in(0);
   first_due_->passed(ctx_.now_ms);
-  if (is_due()) rounds_.ask();
+  if (is_due()) leading_->ask();
   if (wants_recheck_ && ctx_.has_leader() && ctx_.facts.applied >= ctx_.core->commit() &&
       ctx_.facts.applied >= ctx_.leader_since) {
     wants_recheck_ = false;

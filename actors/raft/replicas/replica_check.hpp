@@ -4,6 +4,7 @@
 // the result (docs/internals/decisions/0034).
 
 #include "actors/raft/replicas/comparison_rounds.hpp"
+#include "actors/raft/requests/waiting_callers.hpp"
 
 namespace troupe {
 
@@ -21,11 +22,15 @@ public:
   void accept_forwarded();
   void ordered(const node_id& leader, const hash_order& order);
   void hashed(const state_hashed& own);
-  void peer_hashed(const node_id& from, const hash_answer& answer) { rounds_.answered(from, answer); }
+  void peer_hashed(const node_id& from, const hash_answer& answer) {
+    if (leading_) leading_->answered(from, answer);
+  }
   void finished(const comparison_done& done);
   void peer_reported(const node_id& from, const replica_report& report);
   void peer_connected(const node_id& peer);
-  void peer_lost(const node_id& peer) { rounds_.peer_lost(peer); }
+  void peer_lost(const node_id& peer) {
+    if (leading_) leading_->peer_lost(peer);
+  }
   void leader_changed();
   /// Call several times a second.
   void advance_and_refuse_overdue();
@@ -33,6 +38,8 @@ public:
   void maintain();
 
   void describe(cluster_status& status) const;
+  /// When a comparison last quarantined a further node.
+  std::int64_t quarantine_unix_ms() const { return quarantine_unix_ms_; }
 
 private:
   static constexpr std::int64_t ask_again_ms = 1'000;
@@ -40,9 +47,6 @@ private:
   static constexpr unsigned repetitions = 3;
 
   struct waiting {
-    answer_sink_actor caller;
-    std::uint64_t id = 0;
-    deadline due;
     comparison_id answered_by = {}; ///< none: no comparison has begun since
   };
   struct own_order {
@@ -58,8 +62,8 @@ private:
 
   raft_context& ctx_;
   std::function<void()> own_state_changed_;
-  comparison_rounds rounds_;
-  std::vector<waiting> waiting_;
+  std::optional<comparison_rounds> leading_;
+  waiting_callers<waiting> waiting_{ctx_, requests_max};
   std::optional<own_order> order_; ///< that the storage actor works on
   comparison_id last_ordered_;
   std::int64_t next_ask_ms_ = 0;
@@ -67,6 +71,7 @@ private:
   std::map<node_id, replica_state> peers_; ///< of members
   std::int64_t compared_unix_ms_ = 0;
   std::ptrdiff_t quarantined_ = 0; ///< nodes, in that comparison
+  std::int64_t quarantine_unix_ms_ = 0;
   std::optional<deadline> first_due_;
   unsigned reports_left_ = 0;
 };

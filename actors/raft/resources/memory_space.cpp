@@ -43,11 +43,9 @@ void memory_space::applied() {
   watch_history();
 }
 
-void memory_space::facts_received(const storage_facts& now) {
+void memory_space::facts_received() {
   facts_requested_ = false;
-  ctx_.facts.logical_bytes = now.logical_bytes;
-  ctx_.facts.history_bytes = now.history_bytes;
-  ctx_.options.memory->data_bytes = now.logical_bytes;
+  ctx_.options.memory->data_bytes = ctx_.facts.logical_bytes;
   watch_memory();
 }
 
@@ -68,7 +66,7 @@ void memory_space::watch_memory() {
                 "memory: {} logical bytes, {} percent of the quota", counted, percent);
   }
   ctx_.quota_reached = policy_.alarms(counted, facts.memory_alarm);
-  if (!may_propose()) return;
+  if (!proposer_.is_ready()) return;
   // After a restart there only seems to be room, until the indexes are back.
   const bool alarm = ctx_.quota_reached || ctx_.memory.any_full() ||
                      (facts.memory_alarm && ctx_.memory.indexes_are_building());
@@ -79,9 +77,7 @@ void memory_space::watch_memory() {
   }
   command c;
   c.body = set_memory_alarm{alarm};
-  auto index = ctx_.propose(c);
-  if (!index) return;
-  proposed_ = *index;
+  if (!proposer_.propose(c)) return;
   if (ctx_.quota_reached)
     spdlog::error("memory: the quota of {} bytes is reached, refusing writes that add data", policy_.quota());
   else if (alarm)
@@ -104,7 +100,7 @@ void memory_space::watch_history() {
   auto due =
       history_.due_by_bytes(facts.history_bytes_ever, facts.history_bytes, facts.revision, facts.compacted,
                             policy_.room_for_history(facts.logical_bytes - facts.history_bytes));
-  if (due && may_propose())
+  if (due && proposer_.is_ready())
     compact(*due, ctx_.options.history.uses_free_quota ? "memory_quota_bytes has no more room for it"
                                                        : "it has reached history_keep_bytes");
 }
@@ -123,24 +119,18 @@ void memory_space::compact_by_age() {
   if (drops_history()) return; // watch_memory() does
   const bool keeps = ctx_.options.history.keep_newest_deletions && facts.newest_may_delete;
   const auto newest = keeps && facts.revision ? facts.revision - 1 : facts.revision;
-  // Not compact(): the memory alarm must not wait until this entry is applied.
+  // The memory alarm must not wait until this entry is applied.
   if (auto due = history_.due(ctx_.now_ms, newest, facts.compacted))
-    propose_compaction(*due, "it has reached history_keep_revisions");
+    compact(*due, "it has reached history_keep_revisions", /*awaited=*/false);
 }
 
-void memory_space::compact(revision_t below, std::string_view cause) {
-  if (auto index = propose_compaction(below, cause)) proposed_ = *index;
-}
-
-std::optional<index_t> memory_space::propose_compaction(revision_t below, std::string_view cause) {
-  if (ctx_.facts.compacted >= below) return std::nullopt;
+void memory_space::compact(revision_t below, std::string_view cause, bool awaited) {
+  if (ctx_.facts.compacted >= below) return;
   command c;
   c.body = compact_history{below};
-  auto index = ctx_.propose(c);
-  if (!index) return index;
+  if (!(awaited ? proposer_.propose(c) : ctx_.propose(c))) return;
   spdlog::debug("history: {} bytes, compacting below revision {}", ctx_.facts.history_bytes, below.value);
   if (const auto left_ms = history_.cut_short_to(below, ctx_.now_ms)) report_history_cut(*left_ms, cause);
-  return index;
 }
 
 void memory_space::report_history_cut(std::int64_t left_ms, std::string_view cause) {

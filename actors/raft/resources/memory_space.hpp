@@ -4,9 +4,9 @@
 // history, and raises and clears the memory alarm. While the alarm is on, every node refuses writes that
 // could grow the state (admission.hpp).
 
-#include "actors/raft/raft_context.hpp"
 #include "actors/raft/resources/history_policy.hpp"
 #include "actors/raft/resources/memory_policy.hpp"
+#include "actors/raft/serial_proposer.hpp"
 
 #include <map>
 #include <optional>
@@ -21,11 +21,10 @@ public:
   void peer_reported(const node_id& peer, const peer_health& health);
   /// Call when ctx.facts has changed with an applied batch.
   void applied();
-  /// Answers facts_request.
-  void facts_received(const storage_facts& now);
+  /// Call when ctx.facts has the answer to facts_request.
+  void facts_received();
   /// A snapshot of the leader has replaced the state, and with it the history.
   void state_replaced();
-  void leader_changed() { proposed_ = {}; }
   /// Call about once a second.
   void maintain();
 
@@ -40,13 +39,9 @@ private:
   bool drops_history() const;
   void watch_history();
   void compact_by_age();
-  /// As propose_compaction(); the next proposal of this class waits until the entry is applied.
-  void compact(revision_t below, std::string_view cause);
-  /// `cause`: why, if the revisions are not old enough.
-  std::optional<index_t> propose_compaction(revision_t below, std::string_view cause);
+  /// `cause`: why, if the revisions are not old enough. `awaited`: proposer_ waits until it is applied.
+  void compact(revision_t below, std::string_view cause, bool awaited = true);
   void report_history_cut(std::int64_t left_ms, std::string_view cause);
-  /// One entry at a time: its effect is unknown until it is applied.
-  bool may_propose() const { return ctx_.leads() && ctx_.facts.applied >= proposed_; }
 
   raft_context& ctx_;
   history_policy history_;
@@ -56,7 +51,7 @@ private:
   std::optional<deadline> next_cut_warning_;
   bool warned_ = false;
   bool facts_requested_ = false;
-  index_t proposed_; ///< the newest entry that this leader proposed here
+  serial_proposer proposer_{ctx_};
 };
 
 } // namespace troupe

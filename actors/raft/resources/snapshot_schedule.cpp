@@ -18,9 +18,7 @@ snapshot_schedule::snapshot_schedule(raft_context& ctx, const raft_start& found)
 
 void snapshot_schedule::accept(const request& r, const answer_sink_actor& caller) {
   if (!ctx_.core) return ctx_.answers.refuse(caller, r.id, no_leader_known(ctx_));
-  if (requests_.size() >= requests_max) return ctx_.answers.refuse(caller, r.id, overloaded());
-  requests_.push_back({caller, r.id, ctx_.due_in(r.timeout_ms), ctx_.facts.applied});
-  write();
+  if (requests_.add(caller, r.id, r.timeout_ms, {ctx_.facts.applied})) write();
 }
 
 void snapshot_schedule::accept(const request& r, const backup_request& backup,
@@ -113,17 +111,14 @@ void snapshot_schedule::reported(const snapshot_report& r) {
   }
   const refusal not_written{refusal_kind::disk_full, 5'000, r.why_not};
   if (!r.ok) failed_ = failed_snapshot{not_written, ctx_.due_in(failure_told_ms)};
-  std::erase_if(requests_, [&](auto& w) {
+  requests_.for_each([&](auto& w) {
+    if (!r.ok) return requests_.reply(w, not_written);
     // The request came while this snapshot was being written, and the snapshot lacks entries that were
     // applied by then.
-    if (r.ok && r.meta.index < w.applied) return false;
-    if (r.ok)
-      ctx_.answers.add(w.caller, answer{w.id, snapshot_result{r.meta.index, r.meta.term, r.bytes}});
-    else
-      ctx_.answers.refuse(w.caller, w.id, not_written);
-    return true;
+    if (r.meta.index < w.applied) return;
+    requests_.reply(w, snapshot_result{r.meta.index, r.meta.term, r.bytes});
   });
-  if (!requests_.empty()) write();
+  if (requests_.size() > 0) write();
 }
 
 void snapshot_schedule::compact_log() {
@@ -133,9 +128,9 @@ void snapshot_schedule::compact_log() {
 /// Followers keep the entries too, because one of them may upload them as the next leader.
 index_t snapshot_schedule::first_for_archive(bool has_space) const {
   const auto usual_bytes = 2 * std::max(ctx_.options.snapshots.log_bytes, policy_.bytes());
-  const bool keeps = ctx_.archive_needs_after && has_space && !ctx_.log.disk_full &&
+  const bool keeps = !ctx_.options.backup.target.empty() && has_space && !ctx_.log.disk_full &&
                      ctx_.log.bytes <= usual_bytes + ctx_.options.backup.backlog_bytes;
-  return (keeps ? *ctx_.archive_needs_after : newest().index) + 1;
+  return (keeps ? archived_ : newest().index) + 1;
 }
 
 /// `is_new_snapshot`: reports the snapshot to the core and the log even if there are few entries to remove.
@@ -163,7 +158,6 @@ void snapshot_schedule::compact_log(bool is_new_snapshot) {
 void snapshot_schedule::received(const snapshot_received& r) {
   policy_.reset(r.meta, r.bytes);
   newest_is_damaged_ = false;
-  ctx_.facts = r.facts;
   received_ = r;
   ctx_.out.send(log_reset{r.meta});
 }
@@ -175,10 +169,8 @@ void snapshot_schedule::log_was_reset(const log_reset_done& r) {
 }
 
 void snapshot_schedule::refuse_overdue() {
-  std::erase_if(requests_, [this](auto& w) {
-    if (!w.due.passed(ctx_.now_ms)) return false;
-    ctx_.answers.refuse(w.caller, w.id, {refusal_kind::timed_out, 0, "the snapshot is still being written"});
-    return true;
+  requests_.refuse_overdue([](auto&) {
+    return refusal{refusal_kind::timed_out, 0, "the snapshot is still being written"};
   });
 }
 

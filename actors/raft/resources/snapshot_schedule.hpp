@@ -3,7 +3,7 @@
 // When this node writes a snapshot, which log entries it keeps, and the callers that wait for a snapshot.
 // A snapshot also replaces damaged files, which are looked for in the background.
 
-#include "actors/raft/raft_context.hpp"
+#include "actors/raft/requests/waiting_callers.hpp"
 #include "actors/raft/resources/snapshot_policy.hpp"
 
 #include <optional>
@@ -35,6 +35,9 @@ public:
   /// Removes the log entries that are in the newest snapshot and that no follower needs, if there are enough
   /// of them to justify a record in the log and a sync.
   void compact_log();
+  /// With a continuous backup, the entries after this one are kept for it while there is space.
+  void set_archived(index_t last) { archived_ = last; }
+  index_t archived() const { return archived_; }
 
   /// These entries are about to be applied.
   void log_grew(const std::vector<entry>& entries);
@@ -70,16 +73,14 @@ private:
   std::optional<index_t> damaged_log_end() const;
 
   struct waiting {
-    answer_sink_actor caller;
-    std::uint64_t id;
-    deadline due;
     index_t applied; ///< when the request came: the snapshot has to cover it
   };
 
   raft_context& ctx_;
   snapshot_policy policy_;
+  waiting_callers<waiting> requests_{ctx_, requests_max};
+  index_t archived_;
   bool running_ = false;                      ///< the snapshotter writes one
-  std::vector<waiting> requests_;             ///< at most requests_max
   std::optional<snapshot_received> received_; ///< until the log was reset to this snapshot
   std::optional<failed_snapshot> failed_;     ///< the last one, for as long as waiting backups are told
   std::optional<deadline> backups_silent_;    ///< until then the snapshotter may have files open for backups

@@ -2,7 +2,7 @@
 
 // node_memory for this process, as the kernel and the allocator count it.
 
-#include "messages/node_memory.hpp"
+#include "actors/node_memory.hpp"
 
 #include <memory>
 

@@ -3,12 +3,12 @@
 // The Raft actor: options, state and behaviour. What it does is in raft_driver.hpp and its parts.
 
 #include "actors/messages/raft_messages.hpp"
+#include "actors/node_memory.hpp"
 #include "actors/raft/resources/history_policy.hpp"
 #include "actors/raft/resources/snapshot_policy.hpp"
 #include "actors/steady_clock.hpp"
 #include "command/write_warnings.hpp"
 #include "messages/known_cluster.hpp"
-#include "messages/node_memory.hpp"
 #include "raft/recovered.hpp"
 #include "raft/settings.hpp"
 
@@ -38,7 +38,7 @@ struct raft_report {
   const warning_counts& warned;           ///< values that search will not find, written through this process
   const node_usage& usage;
   damage_counts damaged = {};
-  std::uint64_t history_cuts = 0; ///< memory_space::history_cuts()
+  std::uint64_t history_cuts = 0; ///< history_compactor::cuts()
 };
 
 struct backup_options {

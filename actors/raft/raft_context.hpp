@@ -56,7 +56,7 @@ struct raft_context {
   const connected_peer* leader_link() const { return core ? peers.find(core->leader()) : nullptr; }
 
   /// Whether writes that could grow the state are refused. The alarm follows a full node a moment later.
-  bool memory_is_full() const { return facts.memory_alarm || memory.any_full(); }
+  bool memory_is_full() const { return facts.memory_alarm || memory.verdict().any_full; }
 
   /// For everything that a caller waits for.
   deadline due_in(std::int64_t ms) const { return {now_ms, ms}; }
@@ -96,12 +96,11 @@ struct raft_context {
   index_t leader_since;
   bool ready_scheduled = false; ///< from schedule_ready() until the driver takes the core's output
 
-  memory_guard memory{options.self, options.memory, facts};
+  memory_guard memory{options, facts};
 
   // Each is written only by the part that it names.
-  log_health log;             ///< disk_space: as the WAL writer last reported
-  replica_state replica;      ///< replica_check: of this node, by the last comparison
-  bool quota_reached = false; ///< memory_space: the logical bytes alone are a reason for the memory alarm
+  log_health log;        ///< disk_space: as the WAL writer last reported
+  replica_state replica; ///< replica_check: of this node, by the last comparison
   /// level_upgrade: the level by which this node writes and sends, as node.id records it soon after it is
   /// applied. After a start, facts.level can be lower until the log is applied again.
   feature_level level;

@@ -226,7 +226,7 @@ void raft_driver::handle(const tick& t) {
                          writes_.warned(), ctx_.own_report->usage, snapshots_.damaged(),
                          memory_.history_cuts()});
     if (ctx_.core) maintain();
-  } else if (ctx_.own_report && ctx_.own_report->usage.memory.full != ctx_.memory.full()) {
+  } else if (ctx_.own_report && ctx_.own_report->usage.memory.full != ctx_.memory.verdict().full) {
     // The other nodes must learn of that at once.
     ctx_.memory.describe(ctx_.own_report->usage);
     disk_.tell_peers();
@@ -295,7 +295,7 @@ void raft_driver::finish_turn() {
 }
 
 cluster_status raft_driver::status() const {
-  auto now = make_status(ctx_, memory_, disk_, stall_, snapshots_, search_);
+  auto now = make_status(ctx_, disk_, stall_, snapshots_, search_);
   without_leader_.add_last_contact(now);
   now.backup = backups_.status();
   replicas_.describe(now);

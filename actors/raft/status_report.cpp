@@ -62,9 +62,8 @@ member_status row_of(const raft_context& ctx, const raft::status& status, const 
 
 } // namespace
 
-cluster_status make_status(const raft_context& ctx, const memory_space& memory, const disk_space& disk,
-                           const disk_stall& stall, const snapshot_schedule& snapshots,
-                           const search_services& search) {
+cluster_status make_status(const raft_context& ctx, const disk_space& disk, const disk_stall& stall,
+                           const snapshot_schedule& snapshots, const search_services& search) {
   cluster_status out;
   out.self = ctx.options.self;
   out.applied = ctx.facts.applied;
@@ -74,7 +73,7 @@ cluster_status make_status(const raft_context& ctx, const memory_space& memory, 
   out.log_bytes = ctx.log.bytes;
   out.disk_full = ctx.log.disk_full;
   out.memory_bytes = ctx.facts.logical_bytes;
-  out.memory_quota = memory.quota();
+  out.memory_quota = ctx.memory.quota();
   out.memory_alarm = ctx.facts.memory_alarm;
   out.version = ctx.options.build.version;
   out.level = ctx.cluster_level();

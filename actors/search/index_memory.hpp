@@ -3,8 +3,8 @@
 // Keys come before indexes: decides when the indexer gives its indexes up for lack of memory, and when it
 // builds them again.
 
+#include "actors/node_memory.hpp"
 #include "base/ids.hpp"
-#include "messages/node_memory.hpp"
 
 #include <memory>
 #include <optional>

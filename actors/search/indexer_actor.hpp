@@ -8,8 +8,8 @@
 #include "actors/messages/embedder_messages.hpp"
 #include "actors/messages/indexer_messages.hpp"
 #include "actors/messages/storage_messages.hpp"
+#include "actors/node_memory.hpp"
 #include "base/file.hpp"
-#include "messages/node_memory.hpp"
 #include "search/engine/catalog.hpp"
 
 #include <caf/all.hpp>

@@ -3,7 +3,7 @@
 // A follower loads the leader's snapshot beside its own state, and serves stale reads meanwhile. If two
 // states do not fit its memory limit, its own state and the search indexes go first.
 
-#include "messages/node_memory.hpp"
+#include "actors/node_memory.hpp"
 
 #include <chrono>
 #include <thread>

@@ -6,9 +6,9 @@
 #include "actors/messages/snapshotter_messages.hpp"
 #include "actors/messages/storage_messages.hpp"
 #include "actors/messages/supervisor_messages.hpp"
+#include "actors/node_memory.hpp"
 #include "actors/storage/backup_files.hpp"
 #include "base/file.hpp"
-#include "messages/node_memory.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
 #include "storage/snapshots/snapshot_verifier.hpp"
 

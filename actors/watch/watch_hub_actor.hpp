@@ -6,8 +6,8 @@
 
 #include "actors/answer_collector.hpp"
 #include "actors/messages/storage_messages.hpp"
+#include "actors/node_memory.hpp"
 #include "actors/watch/watch_table.hpp"
-#include "messages/node_memory.hpp"
 
 #include <caf/all.hpp>
 

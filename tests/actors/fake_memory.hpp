@@ -1,6 +1,6 @@
 #pragma once
 
-#include "messages/node_memory.hpp"
+#include "actors/node_memory.hpp"
 
 #include <functional>
 

@@ -19,7 +19,9 @@ constexpr auto percent = fake_memory::percent;
 class memory_limit_test : public testing::Test {
 protected:
   memory_limit_test() {
-    n1.ctx.memory = memory_guard{node_id{"n1"}, memory, n1.ctx.facts};
+    auto options = n1.ctx.options;
+    options.memory = memory;
+    n1.ctx.memory = memory_guard{options, n1.ctx.facts};
     group.elect("n1");
     n1.ctx.facts.applied = n1.ctx.core->last_index();
     n1.applied.clear();
@@ -57,7 +59,7 @@ protected:
         facts.memory_alarm = alarm->on;
       if (e.from.number != 0) results.emplace_back(e.from.number, command_result{});
     }
-    n1.ctx.memory.state_changed(facts);
+    n1.ctx.memory.state_changed();
     writes.applied(results);
   }
   bool is_applied(std::uint64_t id) {
@@ -110,10 +112,10 @@ TEST_F(memory_limit_test, writes_resume_only_well_below_the_mark) {
 TEST_F(memory_limit_test, holes_that_deletes_leave_count_as_free_up_to_a_bound) {
   memory->holes = 10 * percent;
   use(70);
-  EXPECT_FALSE(n1.ctx.memory.full());
+  EXPECT_FALSE(n1.ctx.memory.verdict().full);
   memory->holes = 40 * percent;
   use(49);
-  EXPECT_TRUE(n1.ctx.memory.full());
+  EXPECT_TRUE(n1.ctx.memory.verdict().full);
 }
 
 TEST_F(memory_limit_test, freed_memory_and_caches_are_given_back_only_under_pressure) {

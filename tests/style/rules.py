@@ -85,6 +85,7 @@ SUBFOLDER_MAY_INCLUDE = {
     "actors/messages": (),
     "actors": ("actors/messages",),
     **{f"actors/{name}": ("actors/messages", "actors/answer_collector.hpp", "actors/audit.hpp",
+                          "actors/memory_policy.hpp", "actors/node_memory.hpp",
                           "actors/refusal_audit.hpp", "actors/steady_clock.hpp")
        for name in ("backup", "cluster", "raft", "search", "storage", "watch")},
     # The archive knows no kind of target but directories.

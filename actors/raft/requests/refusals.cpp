@@ -9,7 +9,7 @@ namespace troupe {
 namespace {
 
 std::string why_memory_lacks(const raft_context& ctx) {
-  if (ctx.quota_reached) return "the memory quota is reached";
+  if (ctx.memory.verdict().quota_reached) return "the memory quota is reached";
   const auto [node, usage] = ctx.memory.fullest();
   return "the memory limit leaves no room: " + node.name + " uses " + describe_memory(usage);
 }

@@ -58,7 +58,7 @@ public:
   /// Call on every node after each applied batch, because any node may become the leader. `bytes_ever`: bytes
   /// that have become history so far; `bytes`: those of them that are still in memory
   /// (storage::state_machine::history_bytes_ever). Returns the revision to compact to when there are too
-  /// many, and the same one until it is compacted. `room`: memory_policy::room_for_history().
+  /// many, and the same one until it is compacted. `room`: memory_verdict::history_room.
   std::optional<revision_t> due_by_bytes(std::uint64_t bytes_ever, std::uint64_t bytes, revision_t current,
                                          revision_t compacted, std::uint64_t room = 0) {
     const auto keep_bytes = std::max(limits_.keep_bytes, limits_.uses_free_quota ? room : 0);

@@ -15,6 +15,9 @@ constexpr std::uint64_t bytes_between_positions = 64 << 10;
 /// After deletes, pages stay resident while one object on them lives. Without this allowance, in percent of
 /// the limit, writes would never resume. It is bounded, because new values may be of other sizes.
 constexpr unsigned reusable_percent_max = 12;
+/// How often a write is in memory at once until it is applied: as a body, a command, a log record, and in
+/// messages to the other nodes.
+constexpr unsigned copies_of_a_write = 6;
 /// Never refused for its size alone.
 constexpr std::uint64_t small_command_bytes = 64 << 10;
 
@@ -22,43 +25,50 @@ std::uint64_t logical_bytes_ever(const storage_facts& facts) {
   return facts.logical_bytes - facts.history_bytes + facts.history_bytes_ever;
 }
 
-/// How much a node that is not full may grow until it has been measured again.
-std::uint64_t memory_headroom(std::uint64_t limit, std::uint64_t used) {
-  return bytes_below(memory_mark::in_flight, limit, std::min(used, bytes_at(memory_mark::full, limit)));
-}
-
-std::uint64_t writable_bytes(std::uint64_t headroom, std::uint64_t on_the_way) {
-  const auto all = headroom / memory_guard::growth_max;
-  return all - std::min(all, on_the_way);
-}
-
 } // namespace
 
-memory_guard::memory_guard(node_id self, std::shared_ptr<node_memory> memory, const storage_facts& facts)
-    : self_(std::move(self)), memory_(std::move(memory)), ever_(logical_bytes_ever(facts)) {
-  memory_->data_bytes = facts.logical_bytes;
+memory_guard::memory_guard(const raft_options& options, const storage_facts& facts)
+    : self_(options.self), memory_(options.memory),
+      facts_(&facts), settings_{memory_->limit(), options.memory_quota_bytes,
+                                options.history.uses_free_quota},
+      ever_(logical_bytes_ever(facts)) {
+  judge();
 }
 
-void memory_guard::state_changed(const storage_facts& facts) {
-  memory_->data_bytes.store(facts.logical_bytes, std::memory_order_relaxed);
-  if (memory_->limit() == 0) return;
-  const auto ever = logical_bytes_ever(facts);
+void memory_guard::judge() {
+  memory_->data_bytes.store(facts_->logical_bytes, std::memory_order_relaxed);
+  verdict_ = judge_memory({.logical = facts_->logical_bytes,
+                           .history = facts_->history_bytes,
+                           // A value that was overwritten before it was indexed never will be.
+                           .unindexed = std::min(written_ - indexed_, facts_->logical_bytes),
+                           .used = used_,
+                           .alarm = facts_->memory_alarm,
+                           .was_full = verdict_.full,
+                           .peer_full = std::ranges::any_of(peers_, is_full_peer),
+                           .indexes_building = memory_->indexes == index_state::building},
+                          settings_);
+}
+
+void memory_guard::state_changed() {
+  if (memory_->limit() == 0) return judge();
+  const auto ever = logical_bytes_ever(*facts_);
   written_ += ever - std::min(ever, ever_);
   ever_ = ever;
   if (written_ - (unindexed_.empty() ? indexed_ : unindexed_.back().written) >= bytes_between_positions)
-    unindexed_.push_back({facts.applied, written_});
-  if (written_ - measured_written_ >= bytes_between_measurements) measure();
+    unindexed_.push_back({facts_->applied, written_});
+  if (written_ - measured_written_ >= bytes_between_measurements) return measure();
+  judge();
 }
 
-void memory_guard::state_replaced(const storage_facts& facts) {
-  ever_ = logical_bytes_ever(facts);
-  state_changed(facts);
+void memory_guard::state_replaced() {
+  ever_ = logical_bytes_ever(*facts_);
+  state_changed();
   measure();
 }
 
 void memory_guard::time_passed() {
   if (memory_->limit() == 0) return;
-  if (written_ != measured_written_ || !unindexed_.empty() || indexes_are_building() ||
+  if (written_ != measured_written_ || !unindexed_.empty() || memory_->indexes == index_state::building ||
       memory_->request_bytes >= bytes_between_measurements)
     measure();
 }
@@ -80,41 +90,42 @@ void memory_guard::measure() {
   used_ = resident - std::min(reusable, limit / 100 * reusable_percent_max);
   command_bytes_max_ =
       std::max(small_command_bytes, bytes_below(memory_mark::ceiling, limit, resident) / copies_of_a_write);
-  const bool full = used_ >= bytes_at(full_ ? memory_mark::low : memory_mark::full, limit);
-  if (std::exchange(full_, full) == full) return;
+  const bool was_full = verdict_.full;
+  judge();
+  if (verdict_.full == was_full) return;
   node_usage now;
   describe(now);
-  spdlog::log(full ? spdlog::level::warn : spdlog::level::info, "memory: {}: {}",
-              full ? "this node is close to its limit" : "this node is below its limit again",
+  spdlog::log(verdict_.full ? spdlog::level::warn : spdlog::level::info, "memory: {}: {}",
+              verdict_.full ? "this node is close to its limit" : "this node is below its limit again",
               describe_memory(now));
 }
 
 void memory_guard::peer_reported(const node_id& peer, const node_usage& usage) {
   peers_[peer] = {usage, written_};
+  judge();
 }
 
-bool memory_guard::history_is_in_the_way(std::uint64_t history_bytes) const {
-  const auto limit = memory_->limit();
-  return limit != 0 && used_ >= bytes_at(memory_mark::low, limit) && history_bytes >= limit / 100;
+void memory_guard::peer_lost(const node_id& peer) {
+  peers_.erase(peer);
+  judge();
 }
 
-std::uint64_t memory_guard::backlog() const {
-  // A value that was overwritten before it was indexed never will be.
-  return std::min<std::uint64_t>(written_ - indexed_, memory_->data_bytes);
+void memory_guard::set_quota(std::uint64_t bytes) {
+  settings_.quota = bytes;
+  judge();
 }
 
 write_room memory_guard::room(std::size_t members) const {
   const auto limit = memory_->limit();
   if (limit == 0) return {};
-  const auto headroom = memory_headroom(limit, used_);
-  auto bytes = writable_bytes(headroom, backlog());
+  auto bytes = verdict_.write_room;
   // All members come to hold the same, so this node's room is also that of the others, unless they have less.
   for (const auto& [id, other] : peers_)
     if (const auto theirs = other.usage.memory.limit_bytes; theirs != 0 && theirs < limit)
       bytes = std::min(bytes, writable_bytes(memory_headroom(theirs, other.usage.resident_bytes),
                                              written_ - other.written));
   members = std::max<std::size_t>(members, 1); // a node that has just joined knows none
-  return {bytes / members, headroom / members, limit / 16};
+  return {bytes / members, memory_headroom(limit, used_) / members, limit / 16};
 }
 
 void memory_guard::describe(node_usage& usage) const {
@@ -125,14 +136,14 @@ void memory_guard::describe(node_usage& usage) const {
                   m.text_index_bytes,
                   m.vector_index_bytes,
                   m.request_bytes,
-                  full_,
+                  verdict_.full,
                   m.indexes == index_state::missing};
 }
 
 std::pair<node_id, node_usage> memory_guard::fullest() const {
   std::pair<node_id, node_usage> found{self_, {}};
   describe(found.second);
-  if (const auto other = std::ranges::find_if(peers_, is_full_peer); !full_ && other != peers_.end())
+  if (const auto other = std::ranges::find_if(peers_, is_full_peer); !verdict_.full && other != peers_.end())
     found = {other->first, other->second.usage};
   return found;
 }

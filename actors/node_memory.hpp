@@ -1,30 +1,15 @@
 #pragma once
 
 // The resident memory of this process against its limit, and what the parts of a node tell each other about
-// it. Decision 8 explains the marks.
+// it. Each of those figures has one writer.
+
+#include "actors/memory_policy.hpp"
 
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
 
 namespace troupe {
-
-/// In percent of the limit.
-enum class memory_mark : unsigned {
-  tight = 64,     ///< from here on caches shrink, and freed memory returns to the system at once
-  low = 72,       ///< from here on history is dropped; below it a full node takes writes again
-  full = 76,      ///< writes that grow the state are refused
-  in_flight = 82, ///< writes wait if they and the values that are not indexed yet could reach it
-  ceiling = 94,   ///< the search indexes are given up, and a single large write is refused
-};
-
-constexpr std::uint64_t bytes_at(memory_mark mark, std::uint64_t limit) {
-  return limit / 100 * static_cast<unsigned>(mark);
-}
-/// 0 if the mark is passed.
-constexpr std::uint64_t bytes_below(memory_mark mark, std::uint64_t limit, std::uint64_t taken) {
-  return bytes_at(mark, limit) - std::min(bytes_at(mark, limit), taken);
-}
 
 enum class index_state : std::uint8_t {
   ready,    ///< also if there is nothing to index

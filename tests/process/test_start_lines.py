@@ -25,11 +25,10 @@ def wait_ready(process, port):
 
 def port_with_peer_port():
     """An HTTP port whose default peer port, 1000 below, is free as well."""
-    for _ in range(1000):
-        port = free_port()
-        if port > 11_000 and is_free(port - 1000):
-            return port
-    raise AssertionError("no such pair of ports")
+    own = set()
+    while (port := free_port()) - 1000 not in own:
+        own.add(port)
+    return port
 
 
 @pytest.fixture

@@ -1,5 +1,6 @@
 """Tests of the client with a fake server that can be told to misbehave."""
 
+import atexit
 import json
 import socket
 import threading
@@ -57,9 +58,11 @@ def unavailable(retry_after="0"):
 
 
 def closed_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+    """It stays bound, so that no server of another test gets it."""
+    bound = socket.socket()
+    atexit.register(bound.close)
+    bound.bind(("127.0.0.1", 0))
+    return bound.getsockname()[1]
 
 
 def same(a, b):

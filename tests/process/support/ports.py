@@ -1,11 +1,13 @@
 """Free ports outside of the range that the kernel uses for outgoing connections."""
 
-import os
 import random
 import socket
+import threading
 
-_random = random.Random(os.urandom(8))
-_given_out = set()
+# A process owns the ports FIRST + n, FIRST + n + STRIDE and so on while it has the first of them bound for UDP.
+# client/js/tests/support/cluster.mjs does the same.
+FIRST = 11_000  # browsers refuse 10080
+STRIDE = 250
 
 
 def _below_ephemeral():
@@ -26,16 +28,31 @@ def is_free(port):
         return True
 
 
+def _own_ports():
+    top = _below_ephemeral()
+    low = FIRST if top > 15_000 else 2_000
+    claims = []
+    for first in random.SystemRandom().sample(range(low, low + STRIDE), STRIDE):
+        claims.append(socket.socket(type=socket.SOCK_DGRAM))
+        try:
+            claims[-1].bind(("127.0.0.1", first))
+        except OSError:
+            claims.pop().close()
+            continue
+        ports = list(range(first, top, STRIDE))
+        random.SystemRandom().shuffle(ports)  # their order decides which node dials
+        yield from filter(is_free, ports)
+    raise RuntimeError("no free port found")
+
+
+_ports = _own_ports()
+_lock = threading.Lock()
+
+
 def free_port():
-    """A free port on 127.0.0.1. This process returns each port only once.
+    """A free port on 127.0.0.1. No other call returns it while this process runs, also not in another process.
 
     A node that is restarted needs its port again, so it must not be one that any outgoing connection may take.
     """
-    top = _below_ephemeral()
-    low = 10_000 if top > 15_000 else 1_024
-    for _ in range(10_000):
-        port = _random.randrange(low, top)
-        if port not in _given_out and is_free(port):
-            _given_out.add(port)
-            return port
-    raise RuntimeError("no free port found")
+    with _lock:
+        return next(_ports)

@@ -1,6 +1,7 @@
 // Real nodes on free ports. TROUPE_BUILD_DIR selects the build.
 
 import { spawn } from "node:child_process";
+import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
@@ -39,21 +40,34 @@ export async function keysOf(iterable) {
   return (await all(iterable)).map((one) => one.key);
 }
 
-/** Below the ports of outgoing connections, one of which could take it while its node is down. */
-export async function freePort() {
-  for (;;) {
-    const port = 11_000 + Math.floor(Math.random() * 9000);
-    const server = createServer().listen(port, "127.0.0.1");
-    try {
-      await once(server, "listening");
-    } catch (error) {
-      if (error.code === "EADDRINUSE") continue;
-      throw error;
-    }
-    await new Promise((resolve) => server.close(resolve));
-    return port;
+async function listens(socket) {
+  try {
+    await once(socket, "listening");
+    return true;
+  } catch (error) {
+    if (error.code !== "EADDRINUSE") throw error;
+    socket.close();
+    return false;
   }
 }
+
+/** Claims ports as tests/process/support/ports.py does, so that no other test takes one while its node is down. */
+async function* ownPorts() {
+  const [FIRST, STRIDE, EPHEMERAL] = [11_000, 250, 32_768];
+  for (;;) {
+    const first = FIRST + Math.floor(Math.random() * STRIDE);
+    if (!(await listens(createSocket("udp4").bind(first, "127.0.0.1").unref()))) continue;
+    for (let port = first; port < EPHEMERAL; port += STRIDE) {
+      const server = createServer().listen(port, "127.0.0.1");
+      if (!(await listens(server))) continue;
+      await new Promise((resolve) => server.close(resolve));
+      yield port;
+    }
+  }
+}
+
+const ports = ownPorts();
+export const freePort = async () => (await ports.next()).value;
 
 class Node {
   constructor(directory, id, port, peerPort) {

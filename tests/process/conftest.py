@@ -1,3 +1,4 @@
+import contextlib
 import pathlib
 import shutil
 import sys
@@ -8,6 +9,7 @@ import pytest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "crash"))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "client" / "python"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 # At the end: some test files there have the names of test files here.
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "client" / "python" / "tests"))
 
@@ -45,6 +47,20 @@ def make_cluster(tmp_path):
     yield make
     for cluster in made:
         cluster.__exit__()
+
+
+@pytest.fixture
+def own_network():
+    """For tests that add interfaces: Chromium fails its requests when those of its network namespace change."""
+    from kubernetes_lib.loopback import only_loopback
+    from nemesis_lib.network import CannotIsolate
+
+    with contextlib.ExitStack() as stack:
+        try:
+            stack.enter_context(only_loopback())
+        except (CannotIsolate, FileNotFoundError) as error:
+            pytest.skip(f"cannot make network namespaces here: {error}")
+        yield
 
 
 @pytest.fixture(params=["blocking", "asyncio"])

@@ -87,7 +87,7 @@ class Containers(Network):
         return [*super().entering(name), *AS_PROCESS_1]
 
 
-def test_machines_with_one_mac_address_form_a_cluster(tmp_path):
+def test_machines_with_one_mac_address_form_a_cluster(tmp_path, own_network):
     try:
         network = Containers(f"{random.SystemRandom().randrange(1 << 20):05x}", ["n1", "n2", "n3"])
     except (CannotIsolate, FileNotFoundError) as error:

@@ -25,26 +25,26 @@ def nemesis(folder, *arguments, timeout):
     return done
 
 
-def test_real_faults_leave_no_anomaly(tmp_path):
+def test_real_faults_leave_no_anomaly(tmp_path, own_network):
     done = nemesis(tmp_path, "--minutes", "1", timeout=420)
     assert done.returncode == 0, done.stdout[-8000:] + done.stderr[-2000:]
     assert "anomalies: 0, lost: 0" in done.stdout
 
 
-def test_tokens_begin_and_end_at_once_under_faults(tmp_path):
+def test_tokens_begin_and_end_at_once_under_faults(tmp_path, own_network):
     done = nemesis(tmp_path, "--minutes", "0.3", "--access", "--faults", "kill-leader,partition,slow-disk,members,power-off", timeout=300)
     assert done.returncode == 0, done.stdout[-8000:] + done.stderr[-2000:]
     assert "made, used and revoked" in done.stdout
 
 
-def test_stale_reads_are_found(tmp_path):
+def test_stale_reads_are_found(tmp_path, own_network):
     """Negative control: stale reads while nodes are cut off have to be found."""
     done = nemesis(tmp_path, "--minutes", "0.2", "--faults", "partition", "--stale-reads", timeout=240)
     assert done.returncode == 1, done.stdout[-8000:] + done.stderr[-2000:]
     assert "verdict: violation" in done.stdout
 
 
-def test_a_holder_that_ignores_lost_is_found(tmp_path):
+def test_a_holder_that_ignores_lost_is_found(tmp_path, own_network):
     """Negative control: a holder that goes on after a pause, or without its key, overlaps with the next one."""
     done = nemesis(tmp_path, "--minutes", "0.15", "--faults", "", "--clients", "1", "--ignore-lost", timeout=240)
     assert done.returncode == 1, done.stdout[-8000:] + done.stderr[-2000:]

@@ -1,7 +1,6 @@
 """Large writes over links of 10 Mbit/s, with the default timeouts. Needs root for the network namespaces."""
 
 import contextlib
-import os
 import random
 import sys
 
@@ -18,9 +17,7 @@ BINARY = {"Content-Type": "application/octet-stream"}
 
 
 @pytest.fixture
-def cluster(tmp_path):
-    if os.geteuid() != 0:
-        pytest.skip("network namespaces need root")
+def cluster(tmp_path, own_network):
     tag = f"{random.SystemRandom().randrange(1 << 20):05x}"
     try:
         network = Network(tag, ["n1", "n2", "n3"])

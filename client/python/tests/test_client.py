@@ -199,7 +199,7 @@ def test_wrong_arguments_are_refused_before_they_are_sent(server, wrong):
     assert server.requests == []
 
 
-@pytest.mark.parametrize("value", [float("nan"), float("inf"), {1: 2}, object(), {"a": {1, 2}}, "\ud800", ["\ud800"]], ids=repr)
+@pytest.mark.parametrize("value", [float("nan"), float("inf"), {1: 2}, pytest.param(object(), id="object"), {"a": {1, 2}}, "\ud800", ["\ud800"]], ids=repr)
 def test_what_is_no_json_is_refused_before_it_is_sent(client, server, value):
     with pytest.raises(InvalidRequest):
         client.set("k", value)

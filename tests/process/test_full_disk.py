@@ -138,7 +138,7 @@ def test_a_follower_whose_log_takes_no_entries_votes(tmp_path, small_disks):
             match = {m["id"]: m["match_index"] for m in status["members"]}[full.id]
             return match is not None and match + 20 < status["commit_index"]
 
-        wait_until(takes_no_entries, 60, lambda: full.process.log())
+        wait_until(takes_no_entries, 60, lambda: full.process.log(), pause_max=0.01)
         assert full.status()["disk_full"]
         leader.kill()
 
@@ -188,7 +188,7 @@ def test_the_cluster_knows_of_a_full_follower_and_that_one_says_so(tmp_path, sma
             answers.append(full.request("GET", "/v1/watch?key=k&from_revision=1000000&wait=0s"))
             return all(is_not_ready(answer, "disk of n1 is full") for answer in answers)
 
-        wait_until(lambda: write_until(keeps_nobody_waiting), 60, full.process.log)
+        wait_until(lambda: write_until(keeps_nobody_waiting), 60, full.process.log, pause_max=0.01)
         assert full.request("GET", "/v1/kv/big1?consistency=stale").status == 200
         endpoints = f"127.0.0.1:{full.peer_port},{endpoint}"
         passed_on = subprocess.run([program("troupe"), "--endpoints", endpoints, "put", "k", "v"], capture_output=True, text=True, timeout=60, check=False)

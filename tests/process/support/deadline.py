@@ -3,16 +3,18 @@
 import time
 
 
-def wait_until(condition, timeout, what):
+def wait_until(condition, timeout, what, pause_max=0.1):
     """Calls condition until it returns a true value, and returns that; AssertionError after timeout seconds.
 
     `what` says what was waited for: a text, or a function that makes it when it is needed.
+    The pauses grow with the wait, which saves CPU time and makes it at most a twentieth longer.
     """
-    deadline = time.monotonic() + timeout
+    began = time.monotonic()
     while True:
         value = condition()
         if value:
             return value
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - began
+        if waited > timeout:
             raise AssertionError(f"not within {timeout} s: {what() if callable(what) else what}")
-        time.sleep(0.01)
+        time.sleep(min(max(0.01, waited / 20), pause_max))

@@ -2,7 +2,16 @@ import { chromium } from "playwright-core";
 
 // Without them Chromium asks for updates and more on the internet.
 const quiet = ["--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"];
+// Each new window would load its address bar as two web pages, which doubles the CPU time of a short visit.
+const costly = "WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess";
+// Our --disable-features replaces that of Playwright, which relies on these.
+const ofPlaywright = [
+  "AvoidUnnecessaryBeforeUnloadCheckSync,BoundaryEventDispatchTracksNodeRemoval,DestroyProfileOnBrowserClose",
+  "DialMediaRouteProvider,GlobalMediaControls,HttpsUpgrades,LensOverlay,MediaRouter,OptimizationHints,PaintHolding",
+  "RenderDocument,ThirdPartyStoragePartitioning,Translate",
+].join();
 
 export function launch(executablePath) {
-  return chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic", ...quiet] });
+  const args = ["--disable-gpu", "--disable-quic", ...quiet, `--disable-features=${costly},${ofPlaywright}`];
+  return chromium.launch({ executablePath, args });
 }

@@ -13,18 +13,10 @@ from support.cli import peers
 from support.cluster import CHECKOUT, Cluster, Process, program
 from support.deadline import wait_until
 
-# A program without actors, built with pkg-config.
-BLOCKING = """
-#include <troupe/client/client.hpp>
-
+NO_GENERIC_NAMES = """
 #if __has_include(<base/ids.hpp>) || __has_include(<client/client.hpp>)
 #error "the package puts generic names on the include path"
 #endif
-
-int main(int, char** arguments) {
-  troupe::client::client store{{arguments[1]}};
-  return store.put("pkg-config", "works") && store.get("pkg-config")->found ? 0 : 1;
-}
 """
 
 
@@ -55,15 +47,11 @@ def examples(installed):
 
 def built(text, installed, tmp_path):
     source = tmp_path / "blocking.cpp"
-    source.write_text(text)
+    source.write_text(text + NO_GENERIC_NAMES)
     found = next(installed.glob("lib/**/pkgconfig"))
     flags = run("pkg-config", "--cflags", "--libs", "troupe", PKG_CONFIG_PATH=str(found)).split()
     run("c++", "-Wall", "-Werror", str(source), "-o", str(tmp_path / "blocking"), *flags)
     return str(tmp_path / "blocking")
-
-
-def test_pkg_config_finds_the_blocking_client(installed, node, tmp_path):
-    run(built(BLOCKING, installed, tmp_path), *peers(node))
 
 
 @pytest.mark.parametrize("page", ["cpp.md", "clients.md"])

@@ -7,6 +7,7 @@ import pytest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process"))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "client" / "python"))
 pytest.register_assert_rewrite("support.cli", "support.cluster", "support.deadline")
+pytest_plugins = ["support.side_by_side"]
 
 
 @pytest.fixture(scope="module")

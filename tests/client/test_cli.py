@@ -153,6 +153,7 @@ def test_transfer(cli):
     assert cli.refused("transfer", code=NO), "there is no other voter"
 
 
+@pytest.mark.quiet
 def test_members(cli):
     assert b"yes" in cli.ok("member", "list")
     assert json.loads(cli.ok("member", "list", "--output", "json"))["members"][0]["voter"] is True
@@ -195,6 +196,7 @@ def waiting_node(cluster, node_id, folder):
         process.kill()
 
 
+@pytest.mark.quiet
 def test_a_node_that_waits_to_be_added_is_passed_over(node, tmp_path):
     with waiting_node(node, "n9", tmp_path / "n9") as (http, waiting):
         cli = Cli([waiting, *peers(node)], "--timeout", "20s")

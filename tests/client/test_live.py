@@ -34,6 +34,7 @@ def start(cluster, tests):
     return subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
 
+@pytest.mark.quiet
 def test_the_client(cluster):
     with start(cluster, f"-{WHILE_NODES_DIE}:{WITH_PYTHON}:{WITH_FAULTS}") as tests:
         output, _ = tests.communicate(timeout=120)

@@ -1,6 +1,5 @@
 import contextlib
 import pathlib
-import shutil
 import sys
 import tempfile
 
@@ -15,21 +14,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "client" / "py
 
 # Makes pytest show the values of assertions that fail in these modules, too.
 pytest.register_assert_rewrite("support.cluster", "support.deadline", "support.etcd_clients")
-
-
-@pytest.fixture(scope="module", autouse=True)
-def remove_files_of_passed_tests(request, tmp_path_factory):
-    """When all tests of a module have passed, their folders go: every node reserves 128 MiB, all tests together 23 GB.
-
-    pytest can do that itself from 7.3 on (tmp_path_retention_policy); Debian 12 has 7.2.
-    """
-    folder = tmp_path_factory.getbasetemp()
-    failed, present = request.session.testsfailed, set(folder.iterdir())
-    yield
-    if request.session.testsfailed == failed:
-        for made in set(folder.iterdir()) - present:
-            if not made.is_symlink():  # pytest's own: to the newest folder of each name
-                shutil.rmtree(made)
+pytest_plugins = ["support.side_by_side"]
 
 
 @pytest.fixture

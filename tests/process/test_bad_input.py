@@ -221,6 +221,7 @@ def test_504_for_a_revision_that_does_not_come(node):
     assert "outcome-unknown" not in problem["type"]
 
 
+@pytest.mark.quiet
 def test_slow_client_is_cut_off(tmp_path):
     with Cluster(tmp_path, size=1, settings={"limits": {"header_timeout": "200ms", "body_timeout": "200ms"}}) as cluster:
         node = cluster.start().nodes[0]

@@ -13,6 +13,8 @@ from support.programs import CHECKOUT
 PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + bytes([0, 0, 0, 4, 0, 0, 0, 0, 0])
 GOAWAY = 7
 
+pytestmark = pytest.mark.quiet  # the node closes a connection that is idle for 200 ms
+
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):

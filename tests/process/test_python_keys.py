@@ -18,6 +18,7 @@ def cluster(tmp_path_factory):
         yield made
 
 
+@pytest.mark.quiet
 def test_keys_end_by_themselves(client):
     began = client.revision() + 1
     client.set("short", 1, ttl=0.2)
@@ -33,6 +34,7 @@ def test_keys_end_by_themselves(client):
     assert client.get("short") is None
 
 
+@pytest.mark.quiet
 def test_a_lease_holds_its_keys_together(client):
     with client.lease(1) as lease:
         client.set("on/a", 1, lease=lease)
@@ -132,6 +134,7 @@ def test_an_election(client):
     assert client.leader("scheduler") is None
 
 
+@pytest.mark.quiet
 def test_a_rate_limit(client):
     assert [client.rate_limit("ada", 2, per=0.5) for _ in range(4)] == [True, True, False, False]
     wait_until(lambda: client.get("rate/ada") is None, 10, "the counter has ended")

@@ -4,8 +4,11 @@ import os
 import socket
 import time
 
+import pytest
 from support.deadline import wait_until
 from workload import Writers
+
+pytestmark = pytest.mark.quiet
 
 
 def terminate_in_time(node):

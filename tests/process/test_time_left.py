@@ -7,6 +7,8 @@ import pytest
 from support.access import ask
 from support.deadline import wait_until
 
+pytestmark = pytest.mark.quiet
+
 TTL_MS = 600_000
 # Log time goes on in ticks, and an answer may be some ticks old.
 TICKS_MS = 250

@@ -201,6 +201,8 @@ class Cluster:
     `etcd`: each node has a port for etcd's clients; the tables "etcd.tls" and "etcd" of `settings` are its settings.
     """
 
+    storage = {}  # defaults for that table of `settings`
+
     def __init__(self, folder, size=3, settings=None, environment=None, build=None, etcd=False):
         self.folder = pathlib.Path(folder)
         self.folder.mkdir(parents=True, exist_ok=True)
@@ -226,6 +228,9 @@ class Cluster:
                 f'data_dir = "{node.data_dir}"',
                 "",
             ]
+        if self.storage:
+            settings = {"storage": {}, **settings}
+            settings["storage"] = {**self.storage, **settings["storage"]}
         for table, values in settings.items():
             lines.append(f"[{table}]")
             # JSON and TOML write strings, numbers and booleans in the same way.

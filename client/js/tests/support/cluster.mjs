@@ -117,7 +117,9 @@ export class Cluster {
     process.on("exit", () => cluster.nodes.forEach((node) => node.process?.kill("SIGKILL")));
     for (let number = 1; number <= size; number++)
       cluster.nodes.push(new Node(cluster.directory, `n${number}`, await freePort(), await freePort()));
-    const tables = ['[cluster]\nname = "test"\n', ...cluster.nodes.map((node) => node.table), settings];
+    // A new node fills a segment with zeros, by default 64 MiB.
+    const storage = '[storage]\nsegment_bytes = "2MiB"\n';
+    const tables = ['[cluster]\nname = "test"\n', storage, ...cluster.nodes.map((node) => node.table), settings];
     writeFileSync(join(cluster.directory, "cluster.toml"), tables.join("\n"));
     if (waits) await cluster.#startAll();
     else cluster.nodes.forEach((node) => node.spawn());

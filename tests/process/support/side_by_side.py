@@ -1,0 +1,40 @@
+"""The pytest plugin of tests/process and tests/client. See docs/internals/testing.md, "Tests side by side"."""
+
+import shutil
+
+import pytest
+
+# The longest files start first, so that none of them runs alone at the end.
+LONGEST = ("console", "nemesis", "manual_examples", "examples", "slow_links", "failover", "memory_limit", "etcd_faults")
+
+
+def pytest_configure(config):
+    config.addinivalue_line("markers", "quiet: has a bound on time that busy tests beside it could break")
+
+
+def pytest_collection_modifyitems(items):
+    places = {f"test_{name}.py": place for place, name in enumerate(LONGEST)}
+    items.sort(key=lambda item: places.get(item.path.name, len(places)))
+
+
+@pytest.fixture(scope="session", autouse=True)
+def small_segments():
+    """A new node fills a segment with zeros. At the default of 64 MiB that holds up the syncs of all other nodes."""
+    from .cluster import Cluster
+
+    Cluster.storage = {"segment_bytes": "2MiB"}
+
+
+@pytest.fixture(scope="module", autouse=True)
+def remove_files_of_passed_tests(request, tmp_path_factory):
+    """When all tests of a module have passed, their folders go: every node reserves 64 MiB.
+
+    pytest can do that itself from 7.3 on (tmp_path_retention_policy); Debian 12 has 7.2.
+    """
+    folder = tmp_path_factory.getbasetemp()
+    failed, present = request.session.testsfailed, set(folder.iterdir())
+    yield
+    if request.session.testsfailed == failed:
+        for made in set(folder.iterdir()) - present:
+            if not made.is_symlink():  # pytest's own: to the newest folder of each name
+                shutil.rmtree(made)

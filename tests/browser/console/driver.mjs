@@ -1,5 +1,5 @@
 // usage: node driver.mjs CHROMIUM
-// One browser for tests/process/test_console.py. Each line of input names a scenario and the nodes; the answer is a
+// One browser for tests/process/support/console.py. A line of input names a scenario and the nodes; the answer is a
 // line with its error, or null. Before that a scenario may send lines that ask for a node to be stopped or started.
 
 import { createInterface } from "node:readline";

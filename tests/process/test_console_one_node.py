@@ -1,0 +1,46 @@
+"""The scenarios of tests/browser/console that need a new node each."""
+
+import pytest
+from support.console import console_browser
+from support.deadline import wait_until
+
+
+@pytest.fixture(scope="module")
+def play():
+    with console_browser() as run:
+        yield run
+
+
+def test_a_node_without_a_model_searches_by_words(play, make_cluster):
+    play("withoutModel", on=make_cluster(size=1).start())
+
+
+def test_an_edit_keeps_the_vector_of_a_client(play, make_cluster):
+    own = make_cluster(size=1, settings={"embedding": {"provider": "client", "name": "mine", "dimension": 2}}).start()
+    own.wait_feature_level(13)
+    wait_until(lambda: own.nodes[0].status()["search"].get("model"), 30, "the cluster has its model")
+    play("editKeepsVector", on=own)
+    play("anyWayThroughTheEditorKeepsAll", on=own)
+
+
+@pytest.mark.parametrize(
+    "scenario", ("places", "boostsAndPins", "largeFacets", "facetsCountTheHits", "settingsSurvive"))
+def test_tuning(play, make_cluster, scenario):
+    own = make_cluster(size=1).start()
+    own.wait_feature_level(16)
+    play(scenario, on=own)
+
+
+@pytest.mark.parametrize("scenario", ("editorKeepsBytes", "newJsonIsJson", "largeHits", "largeValueAsCode",
+                                      "backKeepsFacets", "secondLiveLink", "manyLiveTabs"))
+def test_edges(play, make_cluster, scenario):
+    play(scenario, on=make_cluster(size=1).start())
+
+
+@pytest.mark.parametrize("scenario", ("fileToFacets", "sampleOnAPhone", "exportsKeepValuesAndMakeNoFormulas",
+                                      "copyRenameAndDelete", "treeFollowsChanges", "leasesAndLocks",
+                                      "importNeedsItsCount", "fieldsWithSignsInTheirNames"))
+def test_files_and_many_keys(play, make_cluster, scenario):
+    own = make_cluster(size=1).start()
+    own.wait_feature_level(16)
+    play(scenario, on=own)

@@ -137,6 +137,7 @@ def test_a_member_is_replaced_although_the_snapshot_of_the_leader_is_damaged(mak
     shutil.rmtree(node.data_dir)
     node.extra = ["--join"]
     node.start()
+    wait_until(lambda: leader.status()["waiting"], 20, "the leader knows the new node")
     replaced = leader.request("POST", f"/v1/cluster/members/{node.id}/replace", timeout=30)
     assert replaced.status == 200, replaced
     assert len(content_of(node.wait_ready())) == 60

@@ -1,5 +1,6 @@
 """Every command's --help has an example, and the examples work."""
 
+import functools
 import os
 import re
 import shutil
@@ -23,6 +24,7 @@ BEFORE = {
 }
 
 
+@functools.cache
 def help_of(*command):
     return subprocess.check_output([program(command[0]), *command[1:], "--help"], text=True)
 

@@ -214,6 +214,7 @@ def test_the_pages_of_a_lease_do_not_show_where_a_secret_key_is(cluster):
         assert "secret" not in ask(cluster.leader(), ada, line, status=403)["detail"]
 
 
+@pytest.mark.quiet
 def test_guesses_are_bounded_by_name_and_by_address(make_cluster):
     made = start_with_access_control(make_cluster(size=1))
     for name in ("ada", "bob"):

@@ -80,6 +80,7 @@ def machine(tmp_path, archive):
     return EmptyRoot(tmp_path / "root", archive)
 
 
+@pytest.mark.quiet
 def test_a_new_directory_finds_a_product_by_meaning_also_after_a_restart(machine):
     with machine.node() as node:
         assert f"the console is at http://127.0.0.1:{machine.port}/console/" in node.log()

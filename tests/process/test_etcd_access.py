@@ -194,6 +194,7 @@ def test_the_size_of_the_data_is_exact_only_for_a_monitor(plain):
         assert administrator.Status().dbSize >= before[1] + 1234
 
 
+@pytest.mark.quiet
 def test_many_logins_at_once_are_no_guesses(plain):
     with GrpcClient(plain.nodes[0].etcd_address) as client, concurrent.futures.ThreadPoolExecutor(100) as threads:
         tokens = set(threads.map(lambda _: client.Authenticate(name="root", password=PASSWORD).token, range(100)))
@@ -201,6 +202,7 @@ def test_many_logins_at_once_are_no_guesses(plain):
     assert ask(plain.nodes[0], tokens.pop(), "GET /v1/whoami").status == 200
 
 
+@pytest.mark.quiet
 def test_many_guesses_at_once_are_limited(plain):
     with GrpcClient(plain.nodes[0].etcd_address) as client, concurrent.futures.ThreadPoolExecutor(20) as threads:
         refusals = threads.map(lambda n: client.refusal("Authenticate", name="leaving", password=str(n)), range(20))

@@ -1,5 +1,7 @@
 """The commands of the README, the tutorial and the guides work, and answer as shown."""
 
+import re
+
 import pytest
 from support import page_examples
 from support.archive import link_copy
@@ -20,7 +22,13 @@ def run(tmp_path, archive):
     return lambda text: page_examples.differences(page_examples.steps_of(text), tmp_path)
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(CHECKOUT)))
+def case_of(page):
+    """A page allows a minute for the vectors of its import, which take seconds of CPU time at low priority."""
+    embeds = re.search(r"(?m)^\$ .*--wait-vectors", page.read_text(encoding="utf-8"))
+    return pytest.param(page, id=str(page.relative_to(CHECKOUT)), marks=[pytest.mark.quiet] if embeds else [])
+
+
+@pytest.mark.parametrize("page", map(case_of, PAGES))
 def test_the_examples_answer_as_shown(run, page):
     found = run(page.read_text(encoding="utf-8"))
     assert not found, "\n\n".join(found)

@@ -1,15 +1,20 @@
 """The pytest plugin of tests/process and tests/client. See docs/internals/testing.md, "Tests side by side"."""
 
+import os
 import shutil
 
 import pytest
 
 # The longest files start first, so that none of them runs alone at the end.
-LONGEST = ("console", "nemesis", "manual_examples", "examples", "slow_links", "failover", "memory_limit", "etcd_faults")
+LONGEST = ("console", "console_one_node", "nemesis", "slow_links", "manual_examples", "failover", "docs_page",
+           "memory_limit", "examples", "etcd_faults", "watch_outages", "cli", "members", "backup", "site")
 
 
 def pytest_configure(config):
     config.addinivalue_line("markers", "quiet: has a bound on time that busy tests beside it could break")
+    # Nodes index at niceness 5 and embed at 9. Beside other tests at 0 those threads would hardly run.
+    if hasattr(config, "workerinput"):
+        os.nice(max(0, 5 - os.nice(0)))
 
 
 def pytest_collection_modifyitems(items):

@@ -33,7 +33,8 @@ def press_execute(node, *presses):
     assert browser, "chromium is missing: deploy/install-dependencies --tests installs it"
     script = CHECKOUT / "tests" / "browser" / "press_execute.mjs"
     command = ["node", script, browser, f"http://localhost:{node}", json.dumps(presses)]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=300, check=False)
+    # Swagger UI takes about two seconds of CPU time for a press.
+    done = subprocess.run(command, capture_output=True, text=True, timeout=300 + 10 * len(presses), check=False)
     assert done.returncode == 0, done.stderr
     return json.loads(done.stdout)
 

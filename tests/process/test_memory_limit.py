@@ -78,6 +78,7 @@ def wait_indexed(*nodes):
         assert "do not fit" not in node.log_path.read_text()
 
 
+@pytest.mark.quiet
 def test_mixed_data_at_full_speed_is_refused_in_time_also_after_deletes_and_restarts(tmp_path, bulks):
     with Cluster(tmp_path, settings=limited(256)) as cluster:
         cluster.start().wait_feature_level(12)

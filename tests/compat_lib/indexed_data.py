@@ -15,7 +15,7 @@ COLLECTIONS = {
 }
 PRODUCTS = [("Red running shoes", 45, "red"), ("Blue walking shoes", 80, "blue"), ("A jacket for running", 60, "blue")]
 SAVED_GRAPHS = ("vectors.index", "vectors.index.collections")
-POINTS = 20
+POINTS = 1000  # a node saves no smaller graph
 MERGE_PATCH = {"Content-Type": "application/merge-patch+json"}
 ETCD_IDS = ["cluster_id", "member_id"]
 
@@ -45,11 +45,8 @@ def write_half(call, half, number):
 
 
 def write_until_the_graphs_are_saved(call, node):
-    """A node saves them in a pause after 1,000 changed vectors. Few keys are overwritten, so the files stay small."""
-    for _ in range(1200 // POINTS):
-        items = [{"key": f"point/{n}", "value": n, "vector": [0, 0, n + 1]} for n in range(POINTS)]
-        revision = call("POST /v1/bulk", {"items": items})["revision"]
-        call("POST /v1/search", {"mode": "semantic", "vector": [0, 0, 1], "vectors": "wait", "min_revision": revision})
+    items = [{"key": f"point/{n}", "value": n, "vector": [0, 0, n + 1]} for n in range(POINTS)]
+    call("POST /v1/bulk", {"items": items})
     wait_until(lambda: all((node.data_dir / name).exists() for name in SAVED_GRAPHS), 120, "the graphs are saved")
     call("POST /v3/kv/compaction", {"revision": call("POST /v3/kv/range", {"key": b64("a")})["header"]["revision"]})
 
@@ -65,6 +62,7 @@ def write(call, node, tokens):
     call("DELETE /v1/collections/gone")
     call("PUT /v1/kv/late%2F1", {"title": "Late shoes"}, status=201)
     write_half(call, "log", 200)
+    call("GET /v1/search?q=shoes")  # waits for the text index, which the stop saves
 
 
 def read_collections(call, varies):

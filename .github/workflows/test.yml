@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: [tests/run, tests/compat, tests/arm64]
+        command: [tests/run --all, tests/compat, tests/arm64]
     container:
       image: debian:12
       # The tests make namespaces and mounts, and leave ended processes to process 1.
@@ -39,7 +39,7 @@ jobs:
       - run: deploy/install-dependencies --tests
       - run: ${{ matrix.command }}
       - uses: actions/upload-artifact@v4
-        if: failure() && matrix.command == 'tests/run'
+        if: failure() && matrix.command == 'tests/run --all'
         with:
           name: test-results
           path: build/test-results

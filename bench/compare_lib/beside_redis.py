@@ -51,5 +51,5 @@ def _memory_and_restart(server, keys):
         server.kill()
         started = time.monotonic()
         server.start()
-        wait_until(lambda: server.reads(keys - 1), 300, "the server answers reads again")
+        wait_until(lambda: server.reads(keys - 1), 300, "the server answers reads again", pause_max=0.01)
         return memory, time.monotonic() - started

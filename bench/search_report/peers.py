@@ -80,7 +80,8 @@ class Meilisearch:
     def _finish(self, method: str, path: str, body: object) -> None:
         answer = http_request(self.port, method, path, json.dumps(body).encode(), JSON_HEADERS, 60)
         task = f"/tasks/{answer.json()['taskUid']}"
-        wait_until(lambda: self._get(task).get("status") in ("succeeded", "failed"), 900, "Meilisearch is done")
+        wait_until(lambda: self._get(task).get("status") in ("succeeded", "failed"), 900, "Meilisearch is done",
+                   pause_max=0.01)
         if (done := self._get(task))["status"] != "succeeded":
             raise RuntimeError(f"Meilisearch: {done['error']}")
 

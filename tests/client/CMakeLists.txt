@@ -13,7 +13,3 @@ foreach(program reader writer)
   target_link_libraries(client_${program} PRIVATE troupe::client troupe_warnings)
   troupe_test_tool(client_${program})
 endforeach()
-
-# The command line and the library against real nodes. Debian's pytest belongs to Debian's Python, whatever python3 comes first.
-add_test(NAME client_processes COMMAND /usr/bin/python3 -B -m pytest -q -p no:cacheprovider ${CMAKE_CURRENT_SOURCE_DIR})
-set_tests_properties(client_processes PROPERTIES TIMEOUT 900 ENVIRONMENT "TROUPE_BUILD_DIR=${PROJECT_BINARY_DIR}")

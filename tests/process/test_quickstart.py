@@ -37,6 +37,7 @@ def check_catalogue(checkout, said):
         assert stored["added"].startswith(row["added"])
 
 
+@pytest.mark.quiet
 def test_the_demonstration_is_one_screen(tmp_path):
     checkout = Checkout(tmp_path / "checkout", with_model=True)
     try:

@@ -20,6 +20,7 @@ def without_node(*command):
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=1800)
 
 
+@pytest.mark.quiet  # it builds on all cores
 def test_the_server_builds_and_serves_without_its_web_pages(make_cluster, tmp_path):
     if without_node("true").returncode != 0:
         pytest.skip("this user may not make namespaces (bwrap)")

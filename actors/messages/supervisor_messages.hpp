@@ -12,7 +12,7 @@
 
 namespace troupe {
 
-/// The exit status of trouped. Service managers and operators act on it (docs/operate/troubleshooting.md).
+/// The exit status of trouped. Service managers and operators act on it (docs/reference/configuration.md).
 enum class exit_code : int {
   clean = 0,
   refused = 2,  ///< wrong configuration, folder, port, permission or identity, or no space at the start: a

@@ -50,6 +50,7 @@ add_custom_command(OUTPUT ${generated}/net/etcd/rpc.pb.cc ${generated}/net/etcd/
 add_custom_target(generated_headers DEPENDS ${generated}/net/etcd/rpc.pb.h)
 add_library(troupe_etcd_schema STATIC ${generated}/net/etcd/rpc.pb.cc)
 add_dependencies(troupe_etcd_schema generated_headers)
+set_target_properties(troupe_etcd_schema PROPERTIES UNITY_BUILD OFF) # or the compiler cache sees the build directory
 target_include_directories(troupe_etcd_schema SYSTEM PUBLIC ${generated})
 target_link_libraries(troupe_etcd_schema PUBLIC protobuf::libprotobuf)
 add_library(troupe::etcd_schema ALIAS troupe_etcd_schema)

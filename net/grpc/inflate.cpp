@@ -1,6 +1,5 @@
 #include "net/grpc/inflate.hpp"
 
-#define ZLIB_CONST
 #include <zlib.h>
 
 #include <algorithm>
@@ -15,7 +14,7 @@ result<std::string> inflate_message(std::string_view compressed, std::size_t byt
   if (inflateInit2(&stream, MAX_WBITS + either_header) != Z_OK)
     return error{errc::unavailable, "there is no memory to decompress the message"};
   const std::unique_ptr<z_stream, decltype(&::inflateEnd)> guard{&stream, &::inflateEnd};
-  stream.next_in = reinterpret_cast<const Bytef*>(compressed.data());
+  stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(compressed.data()));
   stream.avail_in = static_cast<uInt>(compressed.size());
   std::string out;
   int state = Z_OK;

@@ -32,7 +32,8 @@ def write_half(call, node, half):
         {"key": f"{half}/{n}", "vector": [n, 1, 0],
          "value": {"name": "Whiteboards", "city": city, "at": {"lat": lat, "lng": lng}, "sold": sold,
                    "about": '<p class="teaser">A repair desk</p>'}}
-        for n, (city, lat, lng, sold) in enumerate(STORES)] + [{"key": f"kept/{half}", "value": 1, "vector": [7, 7, 7]}]})
+        for n, (city, lat, lng, sold) in enumerate(STORES)] + [
+        {"key": f"kept/{half}", "value": 1, "vector": [7, 7, 7]}]})
     call(f"PATCH {kv(f'{half}/0')}", {"open": True}, headers=MERGE_PATCH)
     call(f"PUT {kv(f'kept/{half}')}?vector=keep", 2)
 

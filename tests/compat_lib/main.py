@@ -61,6 +61,7 @@ def build_this():
     if "TROUPE_BUILD_DIR" not in os.environ:
         print("building this checkout", flush=True)
         run([CHECKOUT / "deploy" / "install-dependencies", "--tests"], CHECKOUT)
+        run([CHECKOUT / "deploy" / "fetch-model"], CHECKOUT)
         run(["cmake", "--preset", "release"], CHECKOUT)
         run(["cmake", "--build", "--preset", "release", "--target", *TARGETS], CHECKOUT)
     if not (build_folder() / "bin" / "trouped").exists():

@@ -137,7 +137,8 @@ class Run:
         clients = new_build if self.suite.new_clients else earlier_build
         (self.folder / "build/bin").mkdir(parents=True)
         # The tests of the examples install the C++ library with cmake_install.cmake.
-        for build, file in ((new_build, "bin/trouped"), (clients, "bin/troupe"), (clients, "cmake_install.cmake")):
+        for build, file in ((new_build, "bin/trouped"), (clients, "bin/troupe"), (clients, "bin/troupe-recover"),
+                            (CHECKOUT / "build", "model"), (clients, "cmake_install.cmake")):
             (self.folder / "build" / file).symlink_to(pathlib.Path(build, file).resolve())
         if self.suite.new_restore:
             new, earlier = (shlex.quote(str(build.resolve() / "bin/troupe")) for build in (new_build, earlier_build))

@@ -148,7 +148,7 @@ function Page({ name, route }: { name: PageName; route: Route }) {
 export function App() {
   const route = useRoute();
   const name = Object.hasOwn(PAGES, route.page) ? (route.page as PageName) : "search";
-  const signIn = useSession((now) => now.signIn);
+  const signIn = useSession((now) => (now.submitting ? null : now.signIn));
   const node = useSession((now) => now.status?.node_id);
   // Once shown, a page stays while the token is renewed, so that no edit is lost.
   const known = useSession((now) => now.identity !== null || (now.reach !== null && now.reach !== "ok"));

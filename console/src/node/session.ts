@@ -12,6 +12,8 @@ export interface Session {
   identity: Identity | null;
   /** Why the dialog for signing in is open. */
   signIn: "needed" | "expired" | "asked" | null;
+  /** That dialog waits while another one is submitted, which may sign in by itself. */
+  submitting: boolean;
   /** Null until the first answer or failure. */
   reach: Reach | null;
   /** The last one; null without the permission `monitor`. */
@@ -27,6 +29,7 @@ export const session = new Store<Session>({
   token: JSON.parse(sessionStorage.getItem(TOKEN_ITEM) ?? "null") as Session["token"],
   identity: null,
   signIn: null,
+  submitting: false,
   reach: null,
   status: null,
   epoch: 0,

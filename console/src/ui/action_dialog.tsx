@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import type { Action } from "../node/actions";
 import { useTask } from "../node/hooks";
 import { ask } from "../node/send";
+import { session } from "../node/session";
 import { Button, submitting } from "./controls";
 import { CopyAsCode } from "./copy";
 import { Dialog } from "./dialog";
@@ -24,7 +25,13 @@ interface Props<Answer> {
 export function ActionDialog<Answer>(props: Props<Answer>) {
   const { title, verb, danger, disabled, action, onDone, onClose, children } = props;
   const task = useTask();
-  const submit = () => task.run(async () => onDone(await ask<Answer>(action)));
+  const submit = () =>
+    task.run(async () => {
+      session.update({ submitting: true });
+      await ask<Answer>(action)
+        .then(onDone)
+        .finally(() => session.update({ submitting: false }));
+    });
   return (
     <Dialog title={title} onClose={onClose}>
       <form class="stack" onSubmit={submitting(submit)}>

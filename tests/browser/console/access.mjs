@@ -65,6 +65,17 @@ async function worksWithinRanges(visit, admin) {
   await button(page, "New key").waitFor();
 }
 
+/** A look at the node that is refused between the two steps must not ask the user to sign in. */
+async function savesAndSignsIn(page) {
+  const login = new Promise((resolve) => page.route("**/v1/login", resolve, { times: 1 }));
+  const refusal = page.waitForResponse((response) => response.status() === 401);
+  await button(dialog(page), "Save").click();
+  await refusal;
+  await assert.rejects(page.getByRole("dialog", { name: "Sign in" }).waitFor({ timeout: 1000 }));
+  await (await login).continue();
+  await hasTexts(page.getByRole("dialog"), []);
+}
+
 export async function usersRolesAndTokens(visit) {
   const ranges = [
     { start: "a", end: "n" },
@@ -81,7 +92,7 @@ export async function usersRolesAndTokens(visit) {
   await admin.getByRole("dialog").getByRole("button", { name: "Copy as code" }).click();
   assert.ok(!(await dialog(admin).locator("pre").textContent()).includes(PASSWORD));
   await admin.keyboard.press("Escape");
-  await confirm(admin, "Save");
+  await savesAndSignsIn(admin);
   await sees(admin, "Signed in as ada");
   const token = await makeTill(admin);
   await isAccessible(admin);

@@ -93,17 +93,17 @@ struct connection_state {
   dialer_actor dialer;
   std::optional<address_book> book;
   call_tracker tracker;
-  std::map<call_tracker::link_id, link> links; ///< at most one per node, plus one per dial to the same
-                                               ///< node
+  std::map<link_id, link> links; ///< at most one per node, plus one per dial to the same
+                                 ///< node
   std::map<caf::actor_addr, received_answers> received; ///< by remote actor, until that is down
-  call_tracker::link_id last_link = 0;
+  link_id last_link = 0;
   std::vector<pending_dial> dials; ///< oldest first; at most dials_max
   bool switch_wanted = false;      ///< the current node cannot serve requests
   std::int64_t switch_wanted_since_ms = 0;
   bool flush_sent = false;
   bool tick_sent = false;
   std::int64_t status_asked_ms = 0;
-  std::map<call_tracker::call_id, caller> callers;
+  std::map<call_id, caller> callers;
   bool closing = false;
   std::int64_t close_until_ms = 0;
   std::vector<caf::typed_response_promise<caf::ok_atom>> closers; ///< answered when the actor ends

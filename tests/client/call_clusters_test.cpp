@@ -36,7 +36,7 @@ protected:
   }
 
 private:
-  call_tracker::link_id link_ = 1;
+  link_id link_ = 1;
 };
 
 TEST_F(call_clusters, a_write_keeps_its_session_in_the_same_cluster) {

@@ -25,11 +25,11 @@ inline call_body read_of(const std::string& key) {
 struct call_tracker_fixture {
   call_tracker x;
   std::int64_t now = 1'000;
-  std::map<call_tracker::call_id, call_result> results;
+  std::map<call_id, call_result> results;
 
   explicit call_tracker_fixture(call_tracker_options o = {}) : x(o) {}
 
-  call_tracker::call_id submit(call_body body, std::uint32_t timeout_ms = 1'000) {
+  call_id submit(call_body body, std::uint32_t timeout_ms = 1'000) {
     return x.submit({std::move(body), timeout_ms}, now);
   }
   std::vector<request> sent() { return x.next_batch(now); }
@@ -79,7 +79,7 @@ struct call_tracker_fixture {
     EXPECT_TRUE(decoded);
     return decoded ? std::move(*decoded) : command{};
   }
-  failure_kind failure_of(call_tracker::call_id id) const {
+  failure_kind failure_of(call_id id) const {
     const auto place = results.find(id);
     EXPECT_NE(place, results.end()) << "no result yet";
     if (place == results.end()) return failure_kind::invalid;
@@ -87,7 +87,7 @@ struct call_tracker_fixture {
     EXPECT_NE(f, nullptr) << "no failure";
     return f ? f->kind : failure_kind::invalid;
   }
-  bool applied(call_tracker::call_id id) const {
+  bool applied(call_id id) const {
     const auto place = results.find(id);
     return place != results.end() && std::holds_alternative<command_result>(place->second);
   }

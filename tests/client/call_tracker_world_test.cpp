@@ -47,7 +47,7 @@ private:
   struct attempt {
     blob command;
     std::uint64_t request;
-    call_tracker::link_id link;
+    link_id link;
     bool answered; ///< the node has answered already, or its link is lost
   };
 
@@ -115,8 +115,8 @@ private:
   std::mt19937_64 random_;
   call_tracker_fixture t_;
   storage::testing::driver cluster_;
-  call_tracker::link_id links_ = 0;
-  std::map<call_tracker::call_id, std::string> keys_;
+  link_id links_ = 0;
+  std::map<call_id, std::string> keys_;
   std::vector<attempt> attempts_;
 };
 

@@ -39,8 +39,22 @@ http_connection::http_connection(server_shared& shared, accepted_socket&& accept
       input_(shared.limits.header_bytes_max + read_body_bytes) {}
 
 void http_connection::start() {
-  if (port_has_tls()) return shake_hands();
-  serve();
+  if (!port_has_tls()) return serve();
+  phase_.emplace<in_handshake>();
+  read_deadline_ = clock::now() + shared_.limits.header_timeout;
+  handshake([this, self = shared_from_this()](error_code ec) { on_handshake(ec); });
+}
+
+void http_connection::on_handshake(error_code ec) {
+  if (closed()) return;
+  phase_.emplace<between_requests>();
+  if (!ec) return serve();
+  if (ec == asio::error::eof) return close(); // as a probe of the port does
+  // The client has to get OpenSSL's alert, which says what is wrong.
+  if (ec != boost::system::errc::wrong_protocol_type) return linger();
+  pipeline_.clear();
+  refuse(problem(problems::tls_required, "this port speaks TLS: write https:// in place of http://"));
+  flush();
 }
 
 void http_connection::serve() {
@@ -53,7 +67,7 @@ void http_connection::serve() {
 }
 
 void http_connection::read() {
-  if (closed() || reading_ || read_ended_) return;
+  if (closed() || reading_ || reads_no_more()) return;
   if (!has_room()) {
     paused_ = true;
     return;
@@ -61,7 +75,7 @@ void http_connection::read() {
   // The client is not late while the server does not read.
   if (std::exchange(paused_, false))
     read_deadline_ = std::max(read_deadline_, clock::now() + shared_.limits.header_timeout);
-  const bool in_body = parser_ && parser_->is_header_done();
+  const bool in_body = parser() && parser()->is_header_done();
   read_at_most(std::min(in_body ? read_body_bytes : read_bytes, input_.max_size() - input_.size()));
 }
 
@@ -74,15 +88,14 @@ void http_connection::read_at_most(std::size_t bytes_max) {
 void http_connection::on_read(error_code ec, std::size_t bytes) {
   reading_ = false;
   if (closed()) return;
-  if (lingering_) {
+  if (is<lingering>()) {
     if (ec) return close();
     input_.clear();
     return linger();
   }
   if (ec == asio::error::eof && !streaming()) {
     // A client may close its side and still read responses. An incomplete request gets none.
-    read_ended_ = true;
-    parser_.reset();
+    end_reading();
     if (pipeline_.empty() && !writing_) close();
     return;
   }
@@ -93,14 +106,14 @@ void http_connection::on_read(error_code ec, std::size_t bytes) {
   parse();
   // A client with Nagle's algorithm holds back the rest of its request until this part is acknowledged, which
   // Linux delays by 40 ms in the hope of an answer.
-  if (parser_ && !request_waits()) acknowledge_now();
+  if (parser() && !request_waits()) acknowledge_now();
 }
 
 void http_connection::parse() {
   parsing_ = true;
   if (input_.size() > 0 || request_waits()) parsing_since_ = clock::now();
   if (its_turn()) dispatch();
-  while (!closed() && !read_ended_ && input_.size() > 0 && has_room())
+  while (!closed() && !reads_no_more() && input_.size() > 0 && has_room())
     if (!parse_some()) break;
   parsing_ = false;
   // Whole requests may be left in the input. They are parsed after the write, before anything more is read.
@@ -114,29 +127,28 @@ void http_connection::parse() {
 
 bool http_connection::parse_some() {
   const auto& limits = shared_.limits;
-  if (!parser_) {
+  if (!parser()) {
     input_.consume(empty_lines_before(input_.data()));
     if (input_.size() == 0) return false;
-    parser_.emplace(shared_.budget->memory, host_);
-    parser_->header_limit(static_cast<std::uint32_t>(limits.header_bytes_max));
-    parser_->body_limit(limits.body_bytes_max);
-    if (!shared_.uploads.path.empty()) parser_->expect_uploads(shared_.uploads);
-    header_bytes_ = 0;
+    phase_.emplace<in_request>(shared_.budget->memory, host_);
+    parser()->header_limit(static_cast<std::uint32_t>(limits.header_bytes_max));
+    parser()->body_limit(limits.body_bytes_max);
+    if (!shared_.uploads.path.empty()) parser()->expect_uploads(shared_.uploads);
     if (!surplus()) read_deadline_ = parsing_since_ + limits.header_timeout;
   }
-  const bool header_was_done = parser_->is_header_done();
+  const bool header_was_done = parser()->is_header_done();
   error_code ec;
-  const auto used = parser_->put(input_.data(), ec);
+  const auto used = parser()->put(input_.data(), ec);
   input_.consume(used);
   const bool more = ec == http::error::need_more;
   if (ec && !more) {
     refuse_parse_error(ec);
     return false;
   }
-  if (!parser_->is_header_done()) {
+  if (!parser()->is_header_done()) {
     // The limit of the parser applies only to the bytes since the last complete line.
-    header_bytes_ += used;
-    if (header_bytes_ + input_.size() > limits.header_bytes_max)
+    parser()->header_bytes += used;
+    if (parser()->header_bytes + input_.size() > limits.header_bytes_max)
       refuse_parse_error(http::error::header_limit);
     return false;
   }
@@ -144,44 +156,64 @@ bool http_connection::parse_some() {
     refuse_surplus();
     return false;
   }
-  if (!header_was_done && parser_->is_upload() && !parser_->is_done()) {
-    ask_for_admission();
-    return !read_ended_;
+  if (!header_was_done && parser()->is_upload() && !parser()->is_done()) {
+    parser()->awaits_admission = true;
+    // The handler may answer at once, and so end the parser.
+    const auto header = parser()->request();
+    shared_.handler.on_upload(header, parser()->declared_length(), id());
+    return !reads_no_more();
   }
   if (!header_was_done) expect_body();
-  if (parser_->is_done()) {
+  if (parser()->is_done()) {
     if (!its_turn()) return false;
     dispatch();
     return true;
   }
   // Only the header of a chunk can remain unparsed, and no valid one is this long.
   if (more && input_.size() >= limits.header_bytes_max) refuse_parse_error(http::error::bad_chunk);
-  return !more && !read_ended_;
+  return !more && !reads_no_more();
 }
 
 void http_connection::expect_body() {
-  const auto length = parser_->content_length();
+  const auto length = parser()->content_length();
   read_deadline_ = parsing_since_ + allowance(shared_.limits.body_timeout, shared_.limits.slowest_pace,
                                               length ? *length : body_bytes_max());
-  if (!parser_->expects_continue() || parser_->is_done() || parser_->http10()) return;
+  if (!parser()->expects_continue() || parser()->is_done() || parser()->http10()) return;
   slot interim;
   interim.ready = true;
   interim.interim = true;
   pipeline_.push_back(std::move(interim));
 }
 
+void http_connection::admit(std::shared_ptr<const void> share) {
+  if (!awaits_admission()) return;
+  parser()->awaits_admission = false;
+  parser()->admit(std::move(share));
+  parsing_since_ = clock::now();
+  expect_body();
+  if (!parsing_) parse();
+}
+
+void http_connection::turn_away(http_response&& response) {
+  if (!awaits_admission()) return;
+  end_with(std::move(response));
+  flush_soon();
+}
+
 void http_connection::dispatch() {
   auto& counters = shared_.counters;
-  const request_token token{id(), front_sequence_ + pipeline_.size(), parser_->release_charge()};
+  const request_token token{id(), front_sequence_ + pipeline_.size(), parser()->release_charge()};
   auto& next = pipeline_.emplace_back();
-  next.head = parser_->request().method == http_method::head;
-  next.http10 = parser_->http10();
+  next.head = parser()->request().method == http_method::head;
+  next.http10 = parser()->http10();
   next.resumed_event = resumed_event();
-  if (const auto origin = parser_->cors_origin(); !origin.empty()) next.cors_origin = origin;
-  const bool preflight = parser_->is_preflight();
-  if (!parser_->keep_alive()) read_ended_ = true;
-  auto request = std::move(parser_->request());
-  parser_.reset();
+  if (const auto origin = parser()->cors_origin(); !origin.empty()) next.cors_origin = origin;
+  const bool preflight = parser()->is_preflight();
+  auto request = std::move(parser()->request());
+  if (parser()->keep_alive())
+    phase_.emplace<between_requests>();
+  else
+    end_reading();
   read_deadline_ = parsing_since_ + shared_.limits.idle_timeout;
   // Release the memory of a large body, because the connection may stay idle.
   if (input_.size() == 0 && input_.capacity() > 2 * read_bytes) input_.shrink_to_fit();
@@ -203,8 +235,8 @@ void http_connection::dispatch() {
 }
 
 std::optional<std::uint64_t> http_connection::resumed_event() const {
-  if (!parser_ || !parser_->request().last_event_id) return std::nullopt;
-  return shared_.handler.resumed_event(parser_->request());
+  if (!parser() || !parser()->request().last_event_id) return std::nullopt;
+  return shared_.handler.resumed_event(parser()->request());
 }
 
 void http_connection::respond(slot& to, http_response&& response) {
@@ -227,17 +259,16 @@ void http_connection::refuse(http_response&& response) {
 void http_connection::end_with(http_response&& response) {
   slot last;
   last.resumed_event = resumed_event();
-  if (parser_) last.cors_origin = parser_->cors_origin();
+  if (parser()) last.cors_origin = parser()->cors_origin();
   respond(last, std::move(response));
-  parser_.reset();
-  read_ended_ = true;
+  end_reading();
   pipeline_.push_back(std::move(last));
 }
 
 void http_connection::refuse_parse_error(error_code ec) {
-  if (const auto* kind = parser_->refusal()) {
-    if (kind->status == 503) return refuse(unavailable(*kind, parser_->refusal_detail(), 1'000));
-    return refuse(problem(*kind, parser_->refusal_detail()));
+  if (const auto* kind = parser()->refusal()) {
+    if (kind->status == 503) return refuse(unavailable(*kind, parser()->refusal_detail(), 1'000));
+    return refuse(problem(*kind, parser()->refusal_detail()));
   }
   if (ec == http::error::header_limit)
     return refuse(problem(problems::headers_too_large, "the request line and headers exceed the limit of " +
@@ -245,7 +276,7 @@ void http_connection::refuse_parse_error(error_code ec) {
                                                            " bytes"));
   if (ec == http::error::body_limit) {
     const auto limit = body_bytes_max();
-    const auto length = parser_->declared_length();
+    const auto length = parser()->declared_length();
     return refuse(problem(problems::too_large, length > 0 ? describe_excess("the body", length, limit)
                                                           : "the chunks of the body exceed the limit of " +
                                                                 std::to_string(limit) + " bytes"));
@@ -285,19 +316,18 @@ void http_connection::proceed() {
 }
 
 void http_connection::flush() {
-  if (closed() || writing_ || lingering_ || !writable()) return;
+  if (closed() || writing_ || is<lingering>() || !writable()) return;
   gather();
-  write_gathered();
+  writing_ = {allowance(shared_.limits.write_timeout, shared_.limits.slowest_pace, output_.bytes()),
+              std::nullopt};
+  write(output_.buffers(), [this, self = shared_from_this()](error_code ec, std::size_t) { on_written(ec); });
 }
 
 void http_connection::gather() {
-  text_.clear();
-  segments_.clear();
-  gathered_bytes_ = 0;
-  while (writable() && gathered_bytes_ + text_.size() < gather_bytes_max) {
+  while (writable() && output_.bytes() < gather_bytes_max) {
     auto& next = pipeline_.front();
     if (next.interim)
-      text_ += "HTTP/1.1 100 Continue\r\n\r\n";
+      output_.text() += "HTTP/1.1 100 Continue\r\n\r\n";
     else if (next.stream)
       gather_part(next);
     else
@@ -310,67 +340,38 @@ void http_connection::gather() {
 
 void http_connection::gather_response(slot& next) {
   auto& response = next.response;
-  if (response.close) read_ended_ = true;
+  if (response.close) end_reading();
   append_head_of(next, body_framing::length);
   if (next.counted) writing_bytes_ += response.body.size();
-  if (next.head) return;
-  if (response.body.size() <= copy_bytes_max)
-    text_ += response.body.view();
-  else
-    append_body(std::move(response.body));
+  if (!next.head) output_.append(std::move(response.body));
 }
 
 void http_connection::append_head_of(slot& next, body_framing framing) {
-  const bool last = read_ended_ && pipeline_.size() == 1;
+  const bool last = reads_no_more() && pipeline_.size() == 1;
   const auto header = last || framing == body_framing::connection ? connection_header::close
                       : next.http10                               ? connection_header::keep_alive
                                                                   : connection_header::none;
   shared_.hosts.cors.append_headers(next.response.headers, next.cors_origin);
-  append_head(text_, next.response, header, shared_.date_header, framing, shared_.handler.common_headers());
-}
-
-/// Appends the rest of text_ and then `body` to what is written next, without a copy.
-void http_connection::append_body(http_body&& body) {
-  const auto begin = segments_.empty() ? 0 : segments_.back().text_end;
-  gathered_bytes_ += body.size();
-  if (begin < text_.size() || body.size() > 0) segments_.push_back({begin, text_.size(), std::move(body)});
-}
-
-void http_connection::write_gathered() {
-  buffers_.clear();
-  std::size_t bytes = 0;
-  for (auto& part : segments_) {
-    if (part.text_begin < part.text_end)
-      buffers_.emplace_back(text_.data() + part.text_begin, part.text_end - part.text_begin);
-    if (part.body.size() > 0) buffers_.emplace_back(part.body.view().data(), part.body.size());
-  }
-  if (const auto rest = segments_.empty() ? 0 : segments_.back().text_end; rest < text_.size())
-    buffers_.emplace_back(text_.data() + rest, text_.size() - rest);
-  for (auto& buffer : buffers_)
-    bytes += buffer.size();
-  writing_ = true;
-  write_allowance_ = allowance(shared_.limits.write_timeout, shared_.limits.slowest_pace, bytes);
-  write_deadline_.reset();
-  write(buffers_, [this, self = shared_from_this()](error_code ec, std::size_t) { on_written(ec); });
+  append_head(output_.text(), next.response, header, shared_.date_header, framing,
+              shared_.handler.common_headers());
 }
 
 void http_connection::on_written(error_code ec) {
-  writing_ = false;
+  writing_.reset();
   if (closed()) return;
   discount_unwritten(std::exchange(writing_bytes_, 0));
   if (ec) return close();
-  segments_.clear();
-  if (text_.capacity() > 2 * copy_bytes_max) std::string{}.swap(text_); // assignment would keep the memory
+  output_.clear(!streaming()); // a stream may be silent for long
   if (streaming()) return on_part_written();
-  if (ends_after_stream_ || (pipeline_.empty() && read_ended_)) return linger();
-  if (pipeline_.empty() && !parser_) read_deadline_ = clock::now() + shared_.limits.idle_timeout;
+  if (ends_after_stream_ || (pipeline_.empty() && reads_no_more())) return linger();
+  if (pipeline_.empty() && !parser()) read_deadline_ = clock::now() + shared_.limits.idle_timeout;
   parse();
 }
 
 /// Closes the sending side and reads until the client closes the connection.
 void http_connection::linger() {
-  if (!lingering_) {
-    lingering_ = true;
+  if (!is<lingering>()) {
+    phase_.emplace<lingering>();
     finish_sending();
     read_deadline_ = clock::now() + shared_.limits.linger_timeout;
     input_.clear();
@@ -380,40 +381,40 @@ void http_connection::linger() {
 
 void http_connection::check_deadlines(clock::time_point now) {
   if (closed()) return;
-  if (writing_ && !write_deadline_) write_deadline_ = now + write_allowance_;
-  if ((writing_ && now >= *write_deadline_) || (handshaking_ && now >= read_deadline_)) {
+  if (writing_ && !writing_->deadline) writing_->deadline = now + writing_->allowance;
+  if ((writing_ && now >= *writing_->deadline) || (is<in_handshake>() && now >= read_deadline_)) {
     count_timeout();
     return close();
   }
   if (!reading_ || now < read_deadline_) return;
-  if (lingering_) return close();
-  if (surplus() && !read_ended_) {
+  if (is<lingering>()) return close();
+  if (surplus() && !reads_no_more()) {
     refuse_surplus();
     return flush();
   }
-  if (parser_) {
+  if (parser()) {
     count_timeout();
     refuse(problem(problems::request_timeout, "the rest of the request did not come in time"));
     return flush();
   }
-  if (!pipeline_.empty() || writing_ || read_ended_) return;
+  if (!pipeline_.empty() || writing_ || reads_no_more()) return;
   count_timeout();
   close();
 }
 
 void http_connection::drain() {
-  read_ended_ = true;
-  parser_.reset();
+  if (is<in_handshake>()) return close();
+  end_reading();
   abandon_streams();
-  if (handshaking_ || (pipeline_.empty() && !writing_)) return close();
+  if (pipeline_.empty() && !writing_) return close();
   flush();
 }
 
 void http_connection::close() {
   if (closed()) return;
-  parser_.reset();
+  end_reading();
   discount_unwritten(unwritten_bytes_);
-  close_socket(writing_);
+  close_socket(writing_.has_value());
   abandon_streams();
 }
 

@@ -7,6 +7,7 @@
 // Includes Asio, so only the sources in net/http may include this header.
 
 #include "net/frontend/request_order.hpp"
+#include "net/http/gathered_write.hpp"
 #include "net/http/parser.hpp"
 #include "net/http/server.hpp"
 #include "net/http/wire.hpp"
@@ -18,7 +19,7 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
+#include <variant>
 
 namespace troupe::net {
 
@@ -59,9 +60,22 @@ public:
   void close() override;
 
 private:
-  /// A response body up to this size is copied behind its headers; a larger one is written without a copy.
-  static constexpr std::size_t copy_bytes_max = 16 * 1024;
+  // The phases of the reading side. The last two lead to no further request.
+  struct between_requests {};
+  struct in_handshake {};
+  struct in_request : request_parser {
+    using request_parser::request_parser;
+    std::size_t header_bytes = 0;  ///< parsed so far
+    bool awaits_admission = false; ///< the header of an upload has been read
+  };
+  struct read_ended {}; ///< by the peer, by an error, by "Connection: close" or by drain()
+  struct lingering {};  ///< all is sent, and what arrives is dropped
 
+  struct pending_write {
+    std::chrono::milliseconds allowance;
+    /// Most writes end at once, so the first check_deadlines() sets it.
+    std::optional<clock::time_point> deadline;
+  };
   /// One element of the pipeline: the response to a request, or an interim "100 Continue".
   struct slot {
     bool ready = false;   ///< there is something to write
@@ -78,14 +92,19 @@ private:
     std::string cors_origin;                    ///< request_parser::cors_origin
     http_response response;                     ///< of a stream: the body is the next part
   };
-  /// Part of the current write: a range of text_, then a body that is too large to copy.
-  struct segment {
-    std::size_t text_begin = 0;
-    std::size_t text_end = 0;
-    http_body body;
-  };
 
-  void shake_hands();
+  template <class Phase>
+  bool is() const {
+    return std::holds_alternative<Phase>(phase_);
+  }
+  in_request* parser() { return std::get_if<in_request>(&phase_); }
+  const in_request* parser() const { return std::get_if<in_request>(&phase_); }
+  bool reads_no_more() const { return is<read_ended>() || is<lingering>(); }
+  void end_reading() {
+    if (!is<lingering>()) phase_.emplace<read_ended>();
+  }
+  bool awaits_admission() const { return parser() && parser()->awaits_admission; }
+
   void on_handshake(error_code ec);
   void serve();
   void read();
@@ -96,16 +115,13 @@ private:
   bool parse_some();
   /// Of the request that is being read.
   std::size_t body_bytes_max() const {
-    return parser_->is_upload() ? shared_.uploads.bytes_max : shared_.limits.body_bytes_max;
+    return parser()->is_upload() ? shared_.uploads.bytes_max : shared_.limits.body_bytes_max;
   }
   void expect_body();
-  void ask_for_admission();
   /// Whether a whole request has been read, and waits for the responses to earlier ones.
-  bool request_waits() const { return parser_ && parser_->is_done(); }
+  bool request_waits() const { return parser() && parser()->is_done(); }
   /// Whether such a request may start.
-  bool its_turn() const {
-    return request_waits() && !read_ended_ && order_.may_start(!is_safe(parser_->request().method));
-  }
+  bool its_turn() const { return request_waits() && order_.may_start(!is_safe(parser()->request().method)); }
   void dispatch();
   std::optional<std::uint64_t> resumed_event() const;
   void respond(slot& to, http_response&& response);
@@ -125,8 +141,6 @@ private:
   void gather_response(slot& next);
   void gather_part(slot& next);
   void append_head_of(slot& next, body_framing framing);
-  void append_body(http_body&& body);
-  void write_gathered();
   void on_written(error_code ec);
   void on_part_written();
   void stop_reading();
@@ -138,7 +152,7 @@ private:
   bool streaming() const { return !pipeline_.empty() && pipeline_.front().begun; }
   /// Whether another request may be read.
   bool has_room() const {
-    return !streaming() && !request_waits() && !awaits_admission_ &&
+    return !streaming() && !request_waits() && !awaits_admission() &&
            pipeline_.size() < shared_.limits.pipeline_max &&
            unwritten_bytes_ < shared_.limits.unwritten_bytes_max;
   }
@@ -150,35 +164,23 @@ private:
 
   boost::beast::flat_buffer input_;
   requested_host host_{shared_.hosts};
-  std::optional<request_parser> parser_; ///< engaged while a request is being read
-  std::size_t header_bytes_ = 0;         ///< of this request, parsed so far
+  std::variant<between_requests, in_handshake, in_request, read_ended, lingering> phase_;
   std::deque<slot> pipeline_;
   std::uint64_t front_sequence_ = 0; ///< of pipeline_.front()
   request_order order_;
 
   std::size_t unwritten_bytes_ = 0; ///< response bodies in the pipeline and in the current write
   std::size_t writing_bytes_ = 0;   ///< response bodies in the current write
-  std::size_t gathered_bytes_ = 0;  ///< bodies that gather() has not copied
-
-  std::string text_;
-  std::vector<segment> segments_;
-  std::vector<boost::asio::const_buffer> buffers_;
+  gathered_write output_;
+  std::optional<pending_write> writing_;
 
   clock::time_point read_deadline_;
   clock::time_point parsing_since_; ///< one reading of the clock serves all that parse() does
-  std::chrono::milliseconds write_allowance_{};
-  /// Most writes end at once, so the first check_deadlines() during a write sets it.
-  std::optional<clock::time_point> write_deadline_;
-  bool handshaking_ = false;
   bool reading_ = false;
   bool paused_ = false; ///< reading waits until has_room()
   bool parsing_ = false;
-  bool awaits_admission_ = false; ///< the header of an upload has been read
-  bool read_ended_ = false;       ///< by the peer, by an error, by "Connection: close" or by drain()
-  bool writing_ = false;
   bool ends_after_stream_ = false; ///< the end of the connection is the end of the stream
   bool watching_ = false;          ///< for the end of the client, without reading
-  bool lingering_ = false;
 };
 
 } // namespace troupe::net

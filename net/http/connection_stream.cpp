@@ -42,14 +42,11 @@ void http_connection::gather_part(slot& next) {
   if (next.head) return;
   auto part = std::exchange(next.response.body, {});
   const bool chunk = framing == body_framing::chunks && part.size() > 0;
-  if (chunk) append_chunk_size(text_, part.size());
+  if (chunk) append_chunk_size(output_.text(), part.size());
   // With TLS each piece of a write is a record and a system call of its own.
-  if (encrypted() && part.size() <= copy_bytes_max)
-    text_ += part.view();
-  else
-    append_body(std::move(part));
-  if (chunk) text_ += "\r\n";
-  if (!next.open && framing == body_framing::chunks) text_ += last_chunk;
+  output_.append(std::move(part), encrypted());
+  if (chunk) output_.text() += "\r\n";
+  if (!next.open && framing == body_framing::chunks) output_.text() += last_chunk;
   if (!first || !next.open) return;
   --shared_.counters.in_flight;
   ++shared_.counters.streams;
@@ -57,7 +54,6 @@ void http_connection::gather_part(slot& next) {
 }
 
 void http_connection::on_part_written() {
-  std::string{}.swap(text_);      // the stream may be silent for long
   if (writable()) return flush(); // the server drains
   pipeline_.front().writer->on_stream_taken(pipeline_.front().stream_id);
 }

@@ -47,6 +47,7 @@ def problems_in(root):
             found += checks.check_includes(path, text)
             found += checks.check_purity(path, text, header_text)
             found += checks.check_places(path, text)
+            found += checks.check_classes(path, text)
             found += checks.check_messages(path, text)
         for line, what in sorted(found):
             yield f"{path}:{line}: {what}"

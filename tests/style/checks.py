@@ -132,6 +132,18 @@ def check_style(path, text):
             yield 1, "a header begins with #pragma once"
 
 
+# These rely on clang-format's indentation.
+_CLASS = re.compile(r"^(?:class|struct) (?:\[\[\w+\]\] )?([\w:]+)[^;{]*\{ *\n(.*?)^\};", re.MULTILINE | re.DOTALL)
+_MEMBER = re.compile(r"^  \w[^{=;]*?[\s*&]\w+_(?: =|;|\{)", re.MULTILINE)
+
+
+def check_classes(path, text):
+    for match in () if path.startswith("tests/") else _CLASS.finditer(cpp_text.blank(text)):
+        count, most = len(_MEMBER.findall(match[2])), rules.LARGER_CLASSES.get(match[1], rules.CLASS_MEMBERS)
+        if count > most:
+            yield cpp_text.line_at(text, match.start()), f"{match[1]} has {count} data members; the most is {most}"
+
+
 def _prose(text):
     """Markdown without code, tables and addresses of links. Lines keep their numbers."""
     lines, fenced = [], False

@@ -37,6 +37,14 @@ class messages(unittest.TestCase):
             self.assertEqual(tree_problems({path: code + "\n"}), [], code)
 
 
+class classes(unittest.TestCase):
+    def test_data_members_are_limited(self):
+        full = "class a {\n  int f() { return m0_; }\n" + "".join(f"  int m{n}_ = 0;\n" for n in range(rules.CLASS_MEMBERS))
+        self.assertEqual(tree_problems({"net/a.cpp": full + "};\n"}), [])
+        for member in ("b& b_;", "std::function<void(int)> f_;", "c c_{1};", "std::map<a, b>\n      wrapped_;"):
+            self.assertEqual(len(tree_problems({"net/a.cpp": f"{full}  {member}\n}};\n"})), 1, member)
+
+
 class includes(unittest.TestCase):
     def assert_refused(self, path, line):
         text = ("#pragma once\n" if path.endswith(".hpp") else "") + line + "\n"

@@ -14,4 +14,18 @@ inline std::size_t hash_of_text(std::string_view text) {
   return absl::Hash<absl::string_view>{}(absl::string_view{text.data(), text.size()});
 }
 
+/// Enlarges a full hash set that holds the numbers below its size, and hashes them by their texts. The set
+/// would read the texts in random order, with two cache misses each, and keep both tables meanwhile.
+template <class Set>
+void grow_in_order(Set& numbers) {
+  const auto count = numbers.size();
+  if (count < numbers.capacity() - numbers.capacity() / 8) return;
+  numbers.clear();
+  numbers.reserve(count + 1);
+  for (typename Set::value_type n = 0; n < count; ++n) {
+    if (n + 8 < count) numbers.prefetch(n + 8);
+    numbers.insert(n);
+  }
+}
+
 } // namespace troupe::search

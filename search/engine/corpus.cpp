@@ -13,6 +13,7 @@ std::uint64_t content_of(const corpus_row& row) {
 } // namespace
 
 doc_id corpus::reserve(std::string_view key) {
+  if (free_.empty()) grow_in_order(by_hash_);
   return *by_hash_.lazy_emplace(key, [&](const auto& insert) {
     auto d = static_cast<doc_id>(rows_.size());
     if (free_.empty()) {

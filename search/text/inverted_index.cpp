@@ -78,6 +78,8 @@ void inverted_index::add_occurrence(term_id word, field_number f, std::uint32_t 
 void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts, const blob& value,
                             const blob& replaced) {
   erase(d);
+  for (const auto& group : groups_)
+    entries_[group.term].postings.prefetch();
   std::vector<const field_fact*> sorted;
   sorted.reserve(facts.size());
   for (auto& f : facts)
@@ -90,6 +92,7 @@ void inverted_index::commit(doc_id d, const std::vector<field_fact>& facts, cons
   std::size_t keyword_bytes = 0;
   for (std::size_t i = 0; i < sorted.size(); ++i) {
     keyword_bytes += sorted[i]->keyword.size();
+    if (!sorted[i]->keyword.empty()) columns_.prefetch(sorted[i]->keyword);
     if (i == 0 || sorted[i]->field != sorted[i - 1]->field)
       columns.push_back(fields_.acquire(sorted[i]->field));
     column_of.push_back(columns.back());

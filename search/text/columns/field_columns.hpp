@@ -50,6 +50,8 @@ public:
                slot_set& out) const;
   /// Null: the field has no facts. Valid until the next reclaim(); may lack facts that are added later.
   std::shared_ptr<const column> find(std::optional<field_number> f) const;
+  /// Some time before add(), so that its cache misses overlap with other work.
+  void prefetch(std::string_view keyword) const { keywords_.prefetch(keyword); }
   std::string_view keyword(term_id id) const { return keywords_.text(id); }
   /// Whether one of these slots, which are live, has a fact of this field.
   bool has_any(const slot_table& slots, field_number f, const slot_set& among) const;

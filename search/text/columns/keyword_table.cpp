@@ -41,6 +41,7 @@ keyword_table::hashed keyword_table::prefetch(std::string_view text) const {
 
 term_id keyword_table::acquire(const hashed& wanted, const blob& value, const blob& replaced) {
   const auto text = wanted.text;
+  if (free_.empty()) grow_in_order(by_text_);
   const auto id = *by_text_.lazy_emplace(wanted, [&](const auto& insert) {
     if (free_.empty()) {
       insert(static_cast<term_id>(keywords_.size()));

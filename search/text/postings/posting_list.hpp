@@ -41,6 +41,10 @@ public:
   /// occurrences in `places`. Returns by how much heap_bytes() has grown, modulo 2^64.
   std::size_t append(const slot_table& slots, slot_t s, std::uint32_t count,
                      std::span<const std::uint8_t> places);
+  /// Lets the cache misses of several append() overlap.
+  void prefetch() const {
+    if (on_heap()) __builtin_prefetch(&head());
+  }
   /// Call once for each slot of the list that is deleted, just before or after.
   void count_deleted() { set_live(live() - 1); }
 

@@ -106,6 +106,7 @@ void handler::end_without_leader() {
 void handler::charge_for_decoding(std::string_view bytes, const google::protobuf::Descriptor& type) {
   auto& memory = front().budget()->memory;
   memory.used -= std::exchange(decoded_bytes_, 0);
+  if (bytes.size() * message_part_bytes <= memory_budget::small_answer) return; // a part takes a byte
   const auto parts = count_parts(bytes, type);
   const auto needed = parts * message_part_bytes;
   if (needed <= memory_budget::small_answer) return;

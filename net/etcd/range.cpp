@@ -35,13 +35,19 @@ private:
   }
 
   void read_key(consistency mode) {
-    ask<query_result>(read_request{get_query{request_.key(), range_.at}, mode, false}, [this](auto& read) {
+    get_query get{std::move(range_.start), range_.at};
+    ask<query_result>(read_request{std::move(get), mode, false}, [this](auto& read) {
       check_compaction();
       get_result got;
       if (!read.items.empty()) got.found = std::move(read.items.front());
-      fill(response_, request_, std::move(got));
-      // A read of an older revision has to ask for the newest one.
-      return request_.revision() <= 0 ? respond(response_, read.revision) : finish(read.revision);
+      // A message that is used again saves seven allocations, but keeps the memory of its largest value.
+      thread_local pb::RangeResponse reused;
+      const bool at_once = request_.revision() <= 0; // or else the newest revision has to be asked for
+      auto& response =
+          at_once && got.found && got.found->value.size() <= memory_budget::small_answer ? reused : response_;
+      response.clear_kvs();
+      fill(response, request_, std::move(got));
+      return at_once ? respond(response, read.revision) : finish(read.revision);
     });
   }
 
@@ -141,7 +147,7 @@ private:
     call().finish({});
   }
 
-  range_operation range_; ///< what is left to read
+  range_operation range_;             ///< what is left to read
   std::shared_ptr<const void> pages_; ///< as in local_options
   pb::RangeResponse response_;
   range_pieces items_;      ///< of the pages so far

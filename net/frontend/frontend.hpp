@@ -118,15 +118,18 @@ public:
   bool is_slow(std::chrono::nanoseconds took) const { return slow_.is_slow(took); }
   void log_slow(const answered_request& request);
 
-private:
-  friend class event_loop;
+  // For the loop.
 
   frontend(loop_services& loop, boost::asio::io_context& context, frontend_options options,
            std::shared_ptr<prometheus::Registry> registry);
+  void answered(answer& one);
+
+private:
+  friend class event_loop;
+
   result<void> add(std::unique_ptr<protocol> served);
   result<void> listen_again();
   void start();
-  void answered(answer& one);
   /// Calls `stopped` within half a second. close() follows.
   void stop(std::function<void()> stopped);
   void close();

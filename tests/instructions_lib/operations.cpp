@@ -1,9 +1,12 @@
 // Repeats one kind of operation, so that callgrind can count its instructions (tests/instructions).
 
+#include "net/etcd/rpc.pb.h"
 #include "raft/random.hpp"
 #include "search/engine/engine.hpp"
 #include "search/engine/workspace.hpp"
+#include "tests/instructions_lib/grpc_port.hpp"
 #include "tests/instructions_lib/replicas.hpp"
+#include "tests/net/grpc_frames.hpp"
 
 #include <gnu/libc-version.h>
 
@@ -81,6 +84,43 @@ std::size_t get(std::size_t count) {
   return keys.size();
 }
 
+/// Rounds of 64 callers on one connection.
+std::size_t over_grpc(const std::string& method, auto asked, const net::answer_body& answer) {
+  namespace h2 = net::test::h2;
+  std::vector<std::string> rounds(30);
+  std::uint32_t calls = 0;
+  for (auto& key : random_keys(rounds.size() * 64)) {
+    asked.set_key(key);
+    rounds[calls / 64] +=
+        h2::unary_call(2 * calls + 1, "/etcdserverpb.KV/" + method, asked.SerializeAsString());
+    ++calls;
+  }
+  grpc_port port;
+  auto succeeded = port.serve(h2::preface() + h2::frame(h2::window, 0, 0, h2::u32(1U << 30)), answer);
+  counted([&] {
+    for (auto& bytes : rounds)
+      succeeded = port.serve(bytes, answer);
+  });
+  if (succeeded != calls) throw std::runtime_error("calls have failed");
+  return calls;
+}
+
+std::size_t grpc_put() {
+  etcdserverpb::PutRequest asked;
+  asked.set_value(std::string(128, 'b'));
+  command_result written;
+  written.succeeded = true;
+  written.results = {put_result{true}};
+  return over_grpc("Put", asked, written);
+}
+
+std::size_t grpc_get() {
+  query_result found;
+  found.items.emplace_back().key = random_keys(1)[0];
+  found.items[0].value = blob{std::string(128, 'b')};
+  return over_grpc("Range", etcdserverpb::RangeRequest{}, found);
+}
+
 /// Words of two to four syllables. A low number stands for a frequent word, as in natural language.
 std::string word(raft::random& dice) {
   constexpr std::string_view syllables[] = {"ba",  "der", "fin", "go",  "hul", "ka",  "lem", "mi",
@@ -126,9 +166,12 @@ std::size_t run(std::string_view name) {
   if (name == "put") return put(1'000, 1);
   if (name == "put-of-64") return put(50, 64);
   if (name == "get") return get(2'000);
+  if (name == "grpc-put") return grpc_put();
+  if (name == "grpc-get") return grpc_get();
   if (name == "search") return search(600, search_syntax::query);
   if (name == "search-typed") return search(600, search_syntax::plain);
-  throw std::runtime_error("usage: instructions_of put|put-of-64|get|search|search-typed|--built-with");
+  throw std::runtime_error(
+      "usage: instructions_of put|put-of-64|get|grpc-put|grpc-get|search|search-typed|--built-with");
 }
 
 } // namespace

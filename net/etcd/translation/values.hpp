@@ -37,7 +37,7 @@ constexpr lease_id lease_of(std::int64_t id) {
 
 /// The end of the range as troupe has it: exclusive, and empty for none.
 inline std::string end_of_range(const std::string& key, const std::string& range_end) {
-  if (range_end.empty()) return key + '\0';
+  if (range_end.empty()) return {key.c_str(), key.size() + 1}; // with the zero byte
   if (range_end == std::string_view{"\0", 1}) return {};
   return std::max(key, range_end);
 }

@@ -13,6 +13,7 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
 option(TROUPE_PURE_ONLY "Build only the folders that know no CAF (used by the tsan preset)" OFF)
 option(TROUPE_WEB_PAGES "Build the console and /docs into the server, which needs Node.js and packages from npm" ON)
+option(TROUPE_WERROR "Treat the warnings of Debian 12's compilers as errors" ON)
 option(TROUPE_TESTS "Build the tests" ON)
 option(TROUPE_TEST_PER_FILE "Make a program of each test file, instead of one for each directory" OFF)
 option(TROUPE_BENCH "Build what bench/search measures with" OFF)

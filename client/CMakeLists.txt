@@ -3,7 +3,6 @@
 troupe_library(client FOLDERS . PRECOMPILED caf LINKS troupe::messages troupe::middleman)
 
 file(GLOB cli_sources CONFIGURE_DEPENDS cli/*.cpp import/*.cpp)
-troupe_program(troupe SOURCES ${cli_sources}
+troupe_program(troupe SOURCES ${cli_sources} PRECOMPILED values
   LINKS troupe::client troupe::command_line troupe::etcd_schema troupe::formats troupe::secrets troupe::curl)
-troupe_precompile(troupe values)
 target_compile_definitions(troupe PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")

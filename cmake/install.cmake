@@ -11,6 +11,12 @@
 include(GNUInstallDirs)
 
 install(TARGETS trouped troupe troupe-recover COMPONENT server)
+# deploy/package --optimize builds the server apart, because the client's library must link with any compiler.
+install(CODE "
+  if(DEFINED ENV{TROUPE_OPTIMIZED_SERVER})
+    execute_process(COMMAND ${CMAKE_STRIP} \"\$ENV{TROUPE_OPTIMIZED_SERVER}\"
+      -o \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_BINDIR}/trouped\" COMMAND_ERROR_IS_FATAL ANY)
+  endif()" COMPONENT server)
 install(PROGRAMS deploy/make-certificates DESTINATION ${CMAKE_INSTALL_DATADIR}/troupe COMPONENT server)
 install(FILES deploy/completion/troupe.bash RENAME troupe
   DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT server)

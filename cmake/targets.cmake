@@ -6,7 +6,7 @@ target_compile_options(troupe_warnings INTERFACE -Wall -Wextra -Wpedantic -Wnon-
 # Warnings are errors with the compilers of Debian 12, which the tests use. A newer compiler's must not stop a user's build.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13
    OR CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
-  target_compile_options(troupe_warnings INTERFACE -Werror)
+  target_compile_options(troupe_warnings INTERFACE $<$<BOOL:${TROUPE_WERROR}>:-Werror>)
 endif()
 # g++ 12 emits false warnings when a variant or optional is moved in inlined code (GCC bugs 80635, 105562).
 # ccache supports gcc's precompiled headers only with -fpch-preprocess, which clang does not have.
@@ -35,13 +35,16 @@ function(troupe_library name)
   add_library(troupe::${name} ALIAS troupe_${name})
 endfunction()
 
-# troupe_program(<name> SOURCES ... LINKS ...): an executable under <build>/bin.
+# troupe_program(<name> SOURCES ... [PRECOMPILED <set>] LINKS ...): an executable under <build>/bin.
 function(troupe_program name)
-  cmake_parse_arguments(arg "" "" "SOURCES;LINKS" ${ARGN})
+  cmake_parse_arguments(arg "" "PRECOMPILED" "SOURCES;LINKS" ${ARGN})
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE ${arg_LINKS} troupe_warnings)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
   troupe_merge(${name})
+  if(arg_PRECOMPILED)
+    troupe_precompile(${name} ${arg_PRECOMPILED})
+  endif()
 endfunction()
 
 # troupe_empty_files(<directory> <names>): what is embedded in the place of the web pages if TROUPE_WEB_PAGES is off. So

@@ -12,15 +12,16 @@ endif()
 set(api_dir ${CMAKE_CURRENT_SOURCE_DIR}/rest)
 configure_file(${api_dir}/docs_ui_embedded.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp @ONLY)
 # The compiler does not report the files that .incbin reads as dependencies, and CMake forgets them in a unity build.
+# Link-time optimisation does not see the symbols that assembly defines.
 set_source_files_properties(
   ${CMAKE_CURRENT_BINARY_DIR}/docs_ui_embedded.cpp
   PROPERTIES OBJECT_DEPENDS
              "${api_dir}/docs_ui.html;${api_dir}/docs_ui.js;${api_dir}/openapi.json;${docs_ui_dist}/swagger-ui.css;${docs_ui_dist}/swagger-ui-bundle.js"
-  SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON
+  COMPILE_OPTIONS -fno-lto SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON
 )
 configure_file(${api_dir}/console_embedded.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp @ONLY)
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp
-  PROPERTIES OBJECT_DEPENDS "${console_files}" SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
+  PROPERTIES OBJECT_DEPENDS "${console_files}" COMPILE_OPTIONS -fno-lto SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 
 troupe_library(curl FOLDERS curl LINKS troupe::base CURL::libcurl)
 

@@ -13,8 +13,7 @@ troupe_library(node SOURCES ${server_sources} PRECOMPILED caf
   LINKS troupe::node_data troupe::backup_target troupe::actors troupe::search troupe::http_embedder troupe::config troupe::files troupe::serving troupe::middleman spdlog::spdlog prometheus-cpp::core)
 target_compile_definitions(troupe_node PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")
 
-troupe_program(trouped SOURCES main.cpp LINKS troupe::node troupe::command_line)
-troupe_precompile(trouped values)
+troupe_program(trouped SOURCES main.cpp PRECOMPILED values LINKS troupe::node troupe::command_line)
 # Most messages are allocated on one thread and freed on another, which jemalloc does with less processor time than
 # glibc. The sanitizers bring an allocator of their own.
 if(TROUPE_SANITIZE STREQUAL "")
@@ -23,6 +22,6 @@ endif()
 target_compile_definitions(trouped PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")
 
 # What `troupe recover` runs: it reads data folders, which the command line itself may not know.
-troupe_program(troupe-recover SOURCES ${recover_sources} LINKS troupe::config troupe::middleman troupe::node_data troupe::command_line)
-troupe_precompile(troupe-recover values)
+troupe_program(troupe-recover SOURCES ${recover_sources} PRECOMPILED values
+  LINKS troupe::config troupe::middleman troupe::node_data troupe::command_line)
 target_compile_definitions(troupe-recover PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")

@@ -39,6 +39,9 @@
 #include <utility>
 #include <vector>
 
+/// Writes the profile, which _exit() does not. Only deploy/package --optimize links it, for the training.
+extern "C" [[gnu::weak]] void __gcov_dump();
+
 namespace troupe {
 
 namespace {
@@ -329,6 +332,7 @@ void log_recovery(const opened_data& opened, const std::string& data_dir) {
   while (system.registry().running() > 0 && std::chrono::steady_clock::now() < deadline)
     std::this_thread::sleep_for(std::chrono::milliseconds(2));
   std::fflush(nullptr);
+  if (__gcov_dump) __gcov_dump();
   ::_exit(static_cast<int>(end.code));
 }
 

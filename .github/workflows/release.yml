@@ -18,14 +18,14 @@ jobs:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.runner }}
     container: debian:12
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: deploy/package --out dist
+      - run: deploy/package --optimize --out dist
       - name: The tag names the version of the programs
         run: test "v$(build/quickstart/bin/trouped --version)" = "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4

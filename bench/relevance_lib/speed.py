@@ -1,4 +1,4 @@
-"""The CPU time of all-MiniLM-L6-v2 on one core beside ONNX Runtime, and that of its matrix products beside oneDNN."""
+"""The CPU time of all-MiniLM-L6-v2 on one core beside ONNX Runtime."""
 
 # mypy: allow-untyped-calls
 
@@ -20,7 +20,6 @@ from .judged import Collection
 
 ROUNDS = 5
 DIMENSION = 384
-PRODUCT_ROWS = (16, 128, 1024)
 PACKAGES = ("python=3.12", "onnxruntime=1.24.*=*cpu*", "onnx", "tokenizers", "numpy")
 
 
@@ -87,18 +86,3 @@ def model_row(collection: Collection, programs: Path, python: Path, work: Path) 
     title = f"all-MiniLM-L6-v2 embeds {document:.0f} tokens, CPU ms"
     row = Row(title, median(times["int16", "stored"]), "ONNX int8", median(times["int8", "stored"]))
     return row, f"ONNX Runtime {about['version']}"
-
-
-def products_table(programs: Path) -> str:
-    rounds = [_answer(programs / "products_bench", *map(str, PRODUCT_ROWS)) for _ in range(ROUNDS)]
-    lines = [
-        "| Dense layers alone, CPU ms | " + " | ".join(f"{rows:,} tokens" for rows in PRODUCT_ROWS) + " |",
-        "|---|" + "--:|" * len(PRODUCT_ROWS),
-    ]
-    for name in rounds[0]:
-        lines.append(
-            f"| {name} | "
-            + " | ".join(sections.figure(median(times)) for times in zip(*(one[name] for one in rounds)))
-            + " |"
-        )
-    return "\n".join(lines)

@@ -1,4 +1,4 @@
-"""The text index beside SQLite's FTS5, and the built-in model beside the same one under Node.js."""
+"""The text index beside SQLite's FTS5."""
 
 # mypy: allow-untyped-calls
 
@@ -8,8 +8,8 @@ import shlex
 import subprocess
 from typing import Any
 
-from figures import CHECKOUT, Row
-from support.programs import MODEL, program  # type: ignore[import]
+from figures import Row
+from support.programs import program  # type: ignore[import]
 
 
 def read_json(*command: object) -> list[Any]:
@@ -38,11 +38,3 @@ def text_rows(options: argparse.Namespace) -> list[Row]:
         row("two-word query, p99 ms", "p99_us", 1e-3, what="query", kind="two words"),
         Row("index size / text size, short; long texts", ratios),
     ]
-
-
-def model_rows(_: argparse.Namespace) -> list[Row]:
-    sentences = CHECKOUT / "bench" / "search_lib" / "sentences.txt"
-    kernels = read_json(program("embedding_bench"), MODEL, sentences)[0]["kernels"]
-    theirs = read_json(CHECKOUT / "bench" / "model_under_node" / "run", sentences)[0]["mean_ms"]
-    ours = min(one["mean_ms"] for one in kernels.values())
-    return [Row("use-lite-en embeds ten words, ms", ours, "Node.js", theirs)]

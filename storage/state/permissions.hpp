@@ -1,6 +1,6 @@
 #pragma once
 
-// Which permission each request and command needs; docs/operate/security.md has it as a table. A new kind
+// Which permission each request and command needs; docs/reference/http.md has it as a table. A new kind
 // does not compile until permissions.cpp has its rule. That of an operation follows from its footprint.
 //
 // Each function returns nothing if the caller may, and otherwise a refusal of kind unauthenticated or

@@ -6,7 +6,6 @@
 
 #include <gtest/gtest.h>
 
-#include <chrono>
 #include <cstdio>
 #include <limits>
 
@@ -441,20 +440,6 @@ TEST(command_codec, refuses_unknown_versions) {
   EXPECT_FALSE(decode_command(""));
   EXPECT_FALSE(decode_requests(""));
   EXPECT_FALSE(decode_answers(""));
-}
-
-TEST(command_codec, says_how_long_a_put_takes) {
-  command put{
-      {}, {}, transaction{{}, {put_operation{std::string(16, 'k'), blob{std::string(128, 'v')}, {}}}, {}}};
-  constexpr int rounds = 100'000;
-  auto start = std::chrono::steady_clock::now();
-  std::size_t bytes = 0;
-  for (int i = 0; i < rounds; ++i) {
-    auto encoded = encode_command(put);
-    bytes += decode_command(encoded.view()).value().body.index() + encoded.size();
-  }
-  std::chrono::duration<double, std::nano> took = std::chrono::steady_clock::now() - start;
-  std::printf("encode and decode of a put: %.0f ns (%zu bytes)\n", took.count() / rounds, bytes / rounds);
 }
 
 } // namespace

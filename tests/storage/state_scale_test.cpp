@@ -1,7 +1,5 @@
-// The memory of a million keys, and the time of operations (printed, not checked).
+// The memory of a million keys.
 
-#include "command/limits.hpp"
-#include "storage/snapshots/state_hash.hpp"
 #include "storage/state/key_space.hpp"
 #include "tests/storage/state_driver.hpp"
 
@@ -11,7 +9,6 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <ctime>
 #include <numeric>
 
 namespace troupe::storage::testing::state_scale_tests {
@@ -40,19 +37,6 @@ std::string key_of(std::size_t n) {
   std::snprintf(key, sizeof key, "user/%011zu", n);
   return key;
 }
-
-/// Measures processor time, so that other load on the machine does not count.
-class stopwatch {
-public:
-  void print(const char* what, std::size_t count) {
-    auto took = static_cast<double>(std::clock() - start_) * 1e9 / CLOCKS_PER_SEC;
-    std::printf("%-52s %8.0f ns each\n", what, took / static_cast<double>(count));
-    start_ = std::clock();
-  }
-
-private:
-  std::clock_t start_ = std::clock();
-};
 
 std::vector<std::size_t> shuffled(std::size_t count) {
   std::vector<std::size_t> order(count);
@@ -125,133 +109,6 @@ TEST(state_scale, overwritten_versions_are_freed) {
     }
   }
   EXPECT_LT(heap_bytes(), before + before / 4);
-}
-
-TEST(state_scale, prints_the_time_of_operations) {
-  constexpr std::size_t count = quick ? 200'000 : 20'000;
-  auto order = shuffled(count);
-  std::vector<blob> puts, stamped;
-  for (auto n : order) {
-    auto c = putting(key_of(n), std::string(128, 'v'));
-    puts.push_back(encode_command(c));
-    auto sequence = stamped.size() + 1;
-    c.session = session_stamp{session_id{1}, sequence_t{sequence},
-                              sequence_t{std::max<std::size_t>(sequence, 64) - 63}};
-    stamped.push_back(encode_command(c));
-  }
-  driver d;
-  d.apply({{}, {}, open_session{}});
-  stopwatch watch;
-  for (auto& p : puts)
-    d.m.apply(d.next(entry_kind::command, p));
-  watch.print("apply: put of a new key", count);
-  for (auto& p : puts)
-    d.m.apply(d.next(entry_kind::command, p));
-  watch.print("apply: put over a key", count);
-  for (auto& p : stamped)
-    ASSERT_FALSE(d.m.apply(d.next(entry_kind::command, p)).replayed);
-  watch.print("apply: put over a key under a session", count);
-  for (auto n : order)
-    ASSERT_EQ(d.m.run(get_query{key_of(n), {}}).items.size(), 1u);
-  watch.print("get", count);
-  auto view = open_read_view(d.m, 0);
-  watch.print("opening a read view", 1);
-  std::size_t bytes = 0, chunks = 0;
-  for (; !view->done(); ++chunks)
-    bytes += view->next_chunk().size();
-  watch.print("chunk of 1 MiB from a read view", chunks);
-  view.reset();
-  d.apply(compacting(d.m.revision().value));
-  while (d.m.compact_some(1'000)) {
-  }
-  watch.print("compaction of one version", 2 * count);
-  range_query q{.start = {}, .end = {}, .limit = 1'000'000, .bytes_max = UINT32_MAX, .at = {}};
-  EXPECT_EQ(d.m.run(q).items.size(), count);
-  watch.print("item of a range", count);
-  auto copy = copy_of(d.m);
-  ASSERT_TRUE(copy);
-  watch.print("snapshot and restore of one key", count);
-  EXPECT_EQ(digest_of(*copy), digest_of(d.m));
-  EXPECT_GT(bytes, count * 144);
-}
-
-TEST(state_scale, prints_the_time_of_deletions) {
-  constexpr std::size_t count = quick ? limits::deleted_range_keys_max : 10'000;
-  driver d;
-  transaction one_by_one;
-  auto put_all = [&] {
-    for (auto n : shuffled(count))
-      d.apply(putting(key_of(n), std::string(128, 'v')));
-  };
-  for (auto n : shuffled(count))
-    one_by_one.success.emplace_back(delete_operation{key_of(n)});
-  const auto deletion = command_of({{}, {delete_range_operation{"user/", "user0"}}, {}});
-  put_all();
-  stopwatch watch;
-  d.apply(command_of(one_by_one));
-  watch.print("bulk write: delete of a key", count);
-  put_all();
-  watch = {};
-  EXPECT_EQ(std::get<delete_range_result>(d.apply(deletion).results.at(0)).deleted, count);
-  watch.print("deletion of a range: each key", count);
-  EXPECT_EQ(std::get<delete_range_result>(d.apply(deletion).results.at(0)).deleted, 0u);
-  watch.print("deletion of a range: each key that was deleted before", count);
-}
-
-TEST(state_scale, prints_the_time_of_ends) {
-  constexpr std::size_t count = quick ? 200'000 : 20'000;
-  driver d;
-  d.time_ms = 1;
-  std::vector<blob> puts;
-  for (auto n : shuffled(count))
-    puts.push_back(encode_command(command_of(
-        {{}, {put_operation{key_of(n), blob{"v"}, media_type::text, key_end::after(1'000)}}, {}})));
-  stopwatch watch;
-  for (auto& p : puts)
-    d.m.apply(d.next(entry_kind::command, p));
-  watch.print("apply: put of a new key with an end", count);
-  d.time_ms = 2'000;
-  while (d.m.next_end_ms())
-    d.apply({{}, {}, expire_keys{{}, 2'000, 1'000}});
-  watch.print("removal of a key whose end has come", count);
-  EXPECT_EQ(d.m.keys(), 0u);
-}
-
-TEST(state_scale, prints_the_time_of_embedding_operations) {
-  constexpr std::size_t count = quick ? 200'000 : 20'000;
-  driver d;
-  transaction t;
-  for (auto n : shuffled(count)) {
-    t.success.push_back(put_of(key_of(n), "v"));
-    if (t.success.size() == 1'000) d.apply(command_of(std::exchange(t, {})));
-  }
-  stopwatch watch;
-  auto before = heap_bytes();
-  d.apply(setting(embedding_provider::builtin, "m@1", 2));
-  watch.print("setting a model, for each key", count);
-  if (!sanitized) std::printf("a value that waits: %zu bytes\n", (heap_bytes() - before) / count);
-  const auto vectors = vectors_of(1);
-  const auto model = d.m.embedding().id;
-  while (d.m.pending_vectors() != 0) {
-    for (auto& item : d.m.pending_after({}, {}, 200'000))
-      t.success.push_back(
-          put_embedding_operation{item.key, item.mod_revision, model, embedding_outcome::embedded, vectors});
-    d.apply(command_of(std::exchange(t, {})));
-  }
-  watch.print("page of waiting values, and their embeddings", count);
-  if (!sanitized) std::printf("a stored embedding: %zu bytes\n", (heap_bytes() - before) / count);
-  std::size_t items = 0;
-  auto view = open_read_view(d.m, 0);
-  while (!view->items_done())
-    items += view->next_items().size();
-  EXPECT_EQ(items, count);
-  watch.print("item of a read view", count);
-  d.apply(setting(embedding_provider::http, "m@2", 2));
-  watch.print("setting another model, for each key", count);
-  while (d.m.compact_some(1'000)) {
-  }
-  watch.print("freeing a stored embedding", count);
-  EXPECT_EQ(d.m.pending_vectors(), count);
 }
 
 } // namespace

@@ -193,7 +193,7 @@ export async function phoneInTheDark(visit) {
   await page.getByRole("group", { name: "price" }).waitFor();
   await isAccessible(page);
   for (const [name, text] of [
-    ["Keys", "products/"],
+    ["Keys", /^products\/$/],
     ["Cluster", "Request time"],
     ["Access", "Built in"],
   ]) {

@@ -21,16 +21,16 @@ struct call_tracker_options {
   /// Most open calls; further calls fail as unavailable.
   std::size_t calls_max = 16'384;
   /// Most bytes of open writes; further writes fail as unavailable.
-  std::size_t bytes_max = 256 * 1024 * 1024;
+  std::size_t bytes_max = std::size_t{256} << 20;
   /// Limits for requests that are sent and not answered, and their bytes. One request is sent even if it is
   /// larger.
   std::size_t window_requests = limits::session_results_max;
-  std::size_t window_bytes = 32 * 1024 * 1024;
+  std::size_t window_bytes = std::size_t{32} << 20;
   /// Watches that wait at the node at once, in addition to the other requests; further ones fail as
   /// unavailable.
   std::size_t watches_max = 2'048;
   /// Limit for the bytes of writes in one batch. One write is sent even if it is larger.
-  std::size_t batch_bytes = 2 * 1024 * 1024;
+  std::size_t batch_bytes = std::size_t{2} << 20;
   /// How long after a request's deadline the client still waits for the node's answer.
   std::int64_t grace_ms = 200;
   /// Timeout of the tracker's own requests: opening or closing a session, and reading the status.

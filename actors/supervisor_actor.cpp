@@ -27,8 +27,11 @@ void stop_next(supervisor_pointer self) {
   auto handle = s.children[position].handle;
   const auto clean_end_ms = s.options.children[position].clean_end_ms;
   const auto further_ms = s.code == exit_code::clean ? clean_end_ms : 0;
-  self->send_exit(handle,
-                  further_ms < clean_end_ms ? caf::exit_reason::kill : caf::exit_reason::user_shutdown);
+  if (const auto& ask = s.options.children[position].ask_to_end; ask && s.code == exit_code::clean)
+    ask();
+  else
+    self->send_exit(handle,
+                    further_ms < clean_end_ms ? caf::exit_reason::kill : caf::exit_reason::user_shutdown);
   self->delayed_send(self, std::chrono::milliseconds(s.options.child_end_ms + further_ms),
                      kill_child{position});
 }

@@ -26,6 +26,8 @@ struct child_spec {
   /// How much longer than supervisor_options::child_end_ms it may take to end, if the node was asked to stop.
   /// After a failure such a child is killed, so that it writes nothing to a disk that is in doubt.
   std::int64_t clean_end_ms = 0;
+  /// Takes the place of the exit message, if the node was asked to stop.
+  std::function<void()> ask_to_end = {};
 };
 
 struct supervisor_options {

@@ -37,20 +37,22 @@ public:
   }
 
 private:
-  /// Keeps what is wrong with the archive, and passes on failures of the target. Retention may have removed
-  /// an object since it was listed.
+  /// Keeps what is wrong with the archive, and passes on failures of the target.
   result<void> note(const result<void>& outcome) {
     if (outcome) return {};
     const auto& [code, detail] = outcome.error();
-    if (code == errc::unavailable || code == errc::io_error) return outcome;
-    if (code == errc::inaccessible && !first_refused_) first_refused_ = outcome.error();
-    if (code != errc::not_found && code != errc::inaccessible && noted_.insert(detail).second)
+    if (!is_of_one_object(outcome.error()) && code != errc::foreign) return outcome;
+    if (code == errc::invalid_argument)
+      first_refused_ = first_refused_.value_or(outcome.error());
+    else if (noted_.insert(detail).second)
       found_.problems.push_back(detail);
     return {};
   }
 
   result<void> read_through(const archived& one) {
     auto reader = object_reader::open(archive_.access, one);
+    // The leader replaces an object without entries all the time, and a restore needs only its name.
+    if (!reader && reader.error().code == errc::not_found && one.is_empty()) return {};
     if (!reader) return reader.error();
     for (;;) {
       const auto record = reader->next();
@@ -119,6 +121,25 @@ std::string describe_cut(const span& one) {
 
 result<checked_archive> check_archive(const cluster_archive& archive) {
   return archive_check{archive}.run();
+}
+
+result<checked_archive> check_live_archive(cluster_archive& archive) {
+  for (int attempts = 0; attempts < 5; ++attempts) {
+    auto found = check_archive(archive);
+    if (!found || found->problems.empty()) return found;
+    auto objects = list_archives(*archive.access.store);
+    if (!objects) return objects.error();
+    const auto cluster = archive.objects.front().cluster;
+    std::erase_if(*objects, [&](const archived& one) { return one.cluster != cluster; });
+    // Retention removes only what lies before a full backup.
+    const auto base = std::ranges::find_if(*objects, &archived::is_full);
+    const auto is_expired = [&](const archived& one) { return ends_before(one, *base); };
+    if (base == objects->end() ||
+        std::ranges::count_if(*objects, is_expired) == std::ranges::count_if(archive.objects, is_expired))
+      return found;
+    archive.objects = *std::move(objects);
+  }
+  return error{errc::unavailable, "old backups are removed faster than they can be verified"};
 }
 
 } // namespace troupe::backup

@@ -19,5 +19,7 @@ std::string describe_cut(const span& one);
 /// Needs the memory of one state. An error means that the target has failed or that the key opens no full
 /// backup, not that the archive is damaged.
 result<checked_archive> check_archive(const cluster_archive& archive);
+/// If retention has removed objects meanwhile, it lists the archive again and starts over.
+result<checked_archive> check_live_archive(cluster_archive& archive);
 
 } // namespace troupe::backup

@@ -127,6 +127,7 @@ std::vector<archived> retention_bases(const std::vector<archived>& full_backups,
                                       std::int64_t keep_ms, std::size_t keep_count) {
   std::vector<archived> bases;
   for (std::size_t i = 0; i + keep_count < full_backups.size(); ++i) {
+    if (full_backups[i].unix_ms > unix_ms) continue; // dated by a wrong clock
     if (full_backups[i].unix_ms > unix_ms - keep_ms) break;
     bases.push_back(full_backups[i]);
   }

@@ -1,5 +1,6 @@
 #include "backup/directory_store.hpp"
 
+#include "backup/contents.hpp"
 #include "storage/log/segment.hpp"
 #include "storage/snapshots/snapshot_unfinished.hpp"
 
@@ -9,8 +10,6 @@
 namespace troupe::backup {
 
 namespace {
-
-constexpr std::ptrdiff_t name_parts_max = 3;
 
 /// Only a missing object is errc::not_found.
 error of_target(error e) {
@@ -116,28 +115,36 @@ private:
 
   result<std::vector<stored_object>> files_under(const std::string& directory, const std::string& after) {
     std::vector<stored_object> found;
-    const auto names = files_.list(without_slash(root_ + directory));
-    if (!names && names.error().code == errc::not_found) return found;
-    if (!names) return names.error();
-    if (auto added = add_all(directory, *names, after, found); !added) return added.error();
+    if (auto added = add_all(directory, after, found); !added) return added.error();
     std::ranges::sort(found, {}, &stored_object::name);
     return found;
   }
 
-  result<void> add_all(const std::string& directory, const std::vector<std::string>& names,
-                       const std::string& after, std::vector<stored_object>& to) {
-    const bool may_descend = std::ranges::count(directory, '/') + 1 < name_parts_max;
-    for (const auto& part : names) {
-      // The root of a file system has it, and only root may read it.
-      if (part == "lost+found") continue;
+  /// Opens nothing but CLUSTER/KIND/OBJECT, so that foreign files cannot fail it.
+  result<void> add_all(const std::string& directory, const std::string& after,
+                       std::vector<stored_object>& to) {
+    if (std::ranges::count(directory, '/') == 1) return add_cluster(directory, after, to);
+    const auto names = files_.list(without_slash(root_ + directory));
+    if (!names) return names.error().code == errc::not_found ? result<void>{} : names.error();
+    for (const auto& part : *names) {
       const auto name = directory + part;
-      const auto inside = may_descend ? files_.list(root_ + name) : error{};
       result<void> added;
-      if (inside)
-        added = add_all(name + "/", *inside, after, to);
-      else if (name > after)
+      if (cluster_id id; parse_hex128(name, id.high, id.low))
+        added = add_cluster(name + "/", after, to);
+      else if (name > after &&
+               parse_object_name(is_unfinished({name}) ? name.substr(0, name.rfind('Z') + 1) : name))
         added = add_file(name, to);
       if (!added) return added;
+    }
+    return {};
+  }
+
+  result<void> add_cluster(const std::string& directory, const std::string& after,
+                           std::vector<stored_object>& to) {
+    for (const auto& kind : {directory + "full", directory + "log"}) {
+      const auto exists = files_.exists(root_ + kind);
+      if (!exists) return exists.error();
+      if (auto added = *exists ? add_all(kind + "/", after, to) : result<void>{}; !added) return added;
     }
     return {};
   }

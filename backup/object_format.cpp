@@ -126,7 +126,7 @@ result<void> object_writer::finish() {
 }
 
 result<object_reader> object_reader::open(object_store& store, const archived& what) {
-  object_reader reader{store, what.name()};
+  object_reader reader{store, what};
   if (auto read = reader.read_header(); !read) return read.error();
   return reader;
 }
@@ -162,7 +162,7 @@ result<void> object_reader::read_header() {
 }
 
 result<void> object_reader::use_key(const archive_access& from) {
-  const auto refuse = [this](const char* why) { return error{errc::inaccessible, name_ + why}; };
+  const auto refuse = [this](const char* why) { return error{errc::invalid_argument, name_ + why}; };
   if (!from.key)
     return header_.key_id.empty() ? result<void>{} : refuse(" is encrypted; give its key with --key-file");
   if (header_.key_id.empty()) return refuse(" is not encrypted; leave out --key-file if you trust it");
@@ -183,6 +183,9 @@ result<void> object_reader::fill(std::size_t bytes) {
   if (!more) return more.error();
   at_end_ = more->size() < wanted;
   offset_ += more->size();
+  if (at_end_ && offset_ < listed_bytes_)
+    return error{errc::io_error, name_ + ": the target returns " + std::to_string(offset_) + " of the " +
+                                     std::to_string(listed_bytes_) + " bytes that it lists"};
   buffer_.erase(0, std::exchange(used_, 0)).append(*more);
   return {};
 }

@@ -4,7 +4,7 @@
 // which is compressed, perhaps encrypted, and has a checksum that needs no key.
 //
 // Errors: those of the store; errc::corrupt, with the object's name, for damaged bytes; errc::foreign for a
-// later version; errc::inaccessible for a missing or wrong key.
+// later version; errc::invalid_argument for a missing or wrong key.
 
 #include "backup/contents.hpp"
 #include "backup/encryption.hpp"
@@ -16,6 +16,11 @@ inline constexpr std::string_view archive_magic = "troupeAR";
 inline constexpr std::uint32_t archive_format_version = 1;
 /// A chunk of a snapshot, or entries.
 inline constexpr std::size_t record_bytes_max = std::size_t{64} << 20;
+
+/// Damage, retention or a change of the key may leave another way to the same moment.
+inline bool is_of_one_object(const error& e) {
+  return e.code == errc::corrupt || e.code == errc::not_found || e.code == errc::invalid_argument;
+}
 
 /// An archive and its key, if it has one.
 struct archive_access {
@@ -95,7 +100,8 @@ private:
     bool is_last = false;
   };
 
-  object_reader(object_store& store, std::string name) : store_(&store), name_(std::move(name)) {}
+  object_reader(object_store& store, const archived& what)
+      : store_(&store), name_(what.name()), listed_bytes_(what.bytes) {}
   result<void> read_header();
   result<void> use_key(const archive_access& from);
   result<block> next_block(std::size_t bytes_max);
@@ -105,6 +111,7 @@ private:
 
   object_store* store_;
   std::string name_;
+  std::uint64_t listed_bytes_;
   object_header header_;
   std::string header_bytes_;
   std::optional<secret_stream> cipher_;

@@ -48,7 +48,7 @@ public:
   /// Returns fewer than `bytes` only at the end of the object, and none from there on.
   virtual result<std::string> read(const std::string& name, std::uint64_t offset, std::size_t bytes) = 0;
   /// The objects under `directory` whose names sort after `after`, ascending. `directory` is empty or ends
-  /// with '/'. Names of more than three parts may be left out.
+  /// with '/'. Names that no archive has may be left out.
   virtual result<std::vector<stored_object>> list(const std::string& directory, const std::string& after) = 0;
   /// No error if the object does not exist.
   virtual result<void> remove(const std::string& name) = 0;

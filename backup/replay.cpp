@@ -1,5 +1,6 @@
 #include "backup/replay.hpp"
 
+#include "backup/find_moment.hpp"
 #include "base/entry_archive.hpp"
 #include "base/utc_text.hpp"
 #include "storage/snapshots/snapshot_loader.hpp"
@@ -41,14 +42,9 @@ error of_another_history(const archived& log) {
                                       "has written to the same target"};
 }
 
-/// Damage, retention or a change of the key may leave another way to the same moment.
-bool is_of_one_object(const error& e) {
-  return e.code == errc::corrupt || e.code == errc::not_found || e.code == errc::inaccessible;
-}
-
 bool is_not_after(const archived& full, const replay_goal& goal) {
   return full.revision <= goal.revision.value_or(full.revision) &&
-         full.unix_ms <= goal.unix_ms.value_or(full.unix_ms) && full.last <= goal.index.value_or(full.last);
+         (!goal.unix_ms || full.last <= goal.committed) && full.last <= goal.index.value_or(full.last);
 }
 
 error outside_of_spans(const cluster_archive& archive, const replay_goal& goal) {
@@ -108,7 +104,8 @@ result<bool> replay::advance(const replay_goal& goal) {
   while (!has_reached(goal)) {
     const auto candidates = next_objects();
     if (candidates.empty())
-      return goal.unix_ms && std::ranges::any_of(archive_->objects, [&](const archived& one) {
+      return goal.unix_ms && state_.applied() >= goal.committed &&
+             std::ranges::any_of(archive_->objects, [&](const archived& one) {
                return one.last == state_.applied() && one.unix_ms >= *goal.unix_ms;
              });
     result<bool> reached = false;
@@ -150,7 +147,8 @@ result<bool> replay::apply(const timed_entry& next, const archived& log, const r
   if (e.index == state_.applied() && entry_stamp::of(e) != stamp()) return of_another_history(log);
   if (e.index > state_.applied()) {
     const auto unix_ms = time_of(next);
-    if (has_reached(goal) || unix_ms > goal.unix_ms.value_or(unix_ms)) return true;
+    if (has_reached(goal) || (e.index > goal.committed && unix_ms > goal.unix_ms.value_or(unix_ms)))
+      return true;
     if (e.index != state_.applied() + 1 || e.term < state_.applied_term())
       return error{errc::corrupt, log.name() + ": its entries are out of order"};
     if (!state_.can_apply(e))
@@ -173,13 +171,20 @@ std::int64_t replay::time_of(const timed_entry& next) const {
                   last_seen_->unix_ms + next.what.leader_time_ms - last_seen_->what.leader_time_ms);
 }
 
-result<restored_moment> restore_moment(const cluster_archive& archive, const replay_goal& goal) {
+result<restored_moment> restore_moment(const cluster_archive& archive, replay_goal goal) {
   std::optional<error> first_unreadable;
   std::vector<std::string> warnings;
+  if (goal.unix_ms) {
+    auto found = find_moment(archive.access, archive.objects, *goal.unix_ms);
+    if (!found) return found.error();
+    goal.committed = found->committed;
+    warnings = std::move(found->warnings);
+  }
   for (auto full = archive.objects.rbegin(); full != archive.objects.rend(); ++full) {
     if (!full->is_full() || !is_not_after(*full, goal)) continue;
     auto run = replay::from(archive, *full);
-    if (!run && !is_of_one_object(run.error())) return run.error();
+    // A target may refuse a single object, such as one in cold storage.
+    if (!run && !is_of_one_object(run.error()) && run.error().code != errc::inaccessible) return run.error();
     if (!run) {
       if (!first_unreadable) first_unreadable = run.error();
       warnings.push_back(run.error().detail + "; an older full backup was used");
@@ -199,7 +204,8 @@ result<restored_moment> restore_moment(const cluster_archive& archive, const rep
       return error{reached.error().code, reached.error().detail + ". The archive can be read up to " +
                                              describe_moment(run->state().revision(), run->unix_ms())};
     if (!*reached) break;
-    return restored_moment{std::move(run->state()), run->unix_ms(), std::move(warnings)};
+    const auto unix_ms = std::min(run->unix_ms(), goal.unix_ms.value_or(INT64_MAX));
+    return restored_moment{std::move(run->state()), unix_ms, std::move(warnings)};
   }
   return first_unreadable ? *first_unreadable : outside_of_spans(archive, goal);
 }

@@ -24,6 +24,7 @@ struct replay_goal {
   std::optional<revision_t> revision = {};
   std::optional<std::int64_t> unix_ms = {}; ///< after the last entry that was committed by then
   std::optional<index_t> index = {};
+  index_t committed = {}; ///< by `unix_ms`, whatever the dates up to it say; restore_moment() finds it
 };
 
 /// It must not outlive its archive. Needs the memory of the state.
@@ -60,11 +61,11 @@ private:
 struct restored_moment {
   storage::state_machine state;
   std::int64_t unix_ms = 0;          ///< as replay::unix_ms()
-  std::vector<std::string> warnings; ///< of objects that could not be read, and were not needed
+  std::vector<std::string> warnings; ///< of objects that could not be read, and of wrong dates
 };
 
 /// errc::not_found, with the spans that there are, if none has the moment.
-result<restored_moment> restore_moment(const cluster_archive& archive, const replay_goal& goal);
+result<restored_moment> restore_moment(const cluster_archive& archive, replay_goal goal);
 
 /// "revision 12 (2026-02-28T13:00:00.250Z)"
 std::string describe_moment(revision_t revision, std::int64_t unix_ms);

@@ -11,7 +11,7 @@ void retention::plan(std::vector<archived> full_backups, std::int64_t unix_ms) {
     return std::ranges::count(full_backups_, name, &archived::name) == 0;
   });
   for (const auto& base : retention_bases(full_backups_, unix_ms, keep_ms_, keep_count_))
-    if (base != full_backups_.front() && !is_damaged(base)) bases_.push_back(base);
+    if ((has_leftovers_ || base != full_backups_.front()) && !is_damaged(base)) bases_.push_back(base);
 }
 
 void retention::stop() {
@@ -34,6 +34,7 @@ result<void> retention::step() {
   }
   auto removed = store_.remove(expired_.front().name());
   expired_.pop_front();
+  has_leftovers_ = !removed;
   if (!removed) stop();
   return removed;
 }
@@ -56,6 +57,7 @@ result<void> retention::check_base() {
 result<void> retention::expire_before(const archived& base) {
   const auto logs = list_logs(store_, base.cluster, index_t{});
   if (!logs) return logs.error();
+  has_leftovers_ = false;
   for (const auto* objects : {&std::as_const(full_backups_), &*logs})
     for (const auto& one : *objects)
       if (ends_before(one, base)) expired_.push_back(one);

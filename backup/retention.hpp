@@ -37,6 +37,7 @@ private:
   std::deque<archived> bases_; ///< candidates, of which the first is being read
   std::optional<object_reader> reader_;
   std::deque<archived> expired_;
+  bool has_leftovers_ = false; ///< the last removal has failed, so logs may lie before the oldest full backup
   std::set<std::string> damaged_; ///< of full_backups_
 };
 

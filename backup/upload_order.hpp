@@ -10,6 +10,7 @@ namespace troupe::backup {
 struct upload_options {
   std::int64_t every_ms = 0; ///< between full backups
   std::int64_t keep_ms = 0;
+  std::int64_t idle_ms = 0; ///< the least time between two objects without entries
 };
 
 /// A snapshot file that is to become a full backup.
@@ -33,6 +34,7 @@ struct upload_order {
   bool disk_full = false;      ///< a full backup is given up, because its open file holds space
   revision_t reported = {};    ///< as restorable, by this leader or an earlier one
   std::int64_t doubted_ms = 0; ///< a node whose data differs may have made the full backups until then
+  bool is_last = false; ///< the node stops, and may no longer lead. Without `last` there is nothing to do
 };
 
 struct upload_report {
@@ -41,6 +43,7 @@ struct upload_report {
   std::optional<index_t> needed_after = {}; ///< the log after this entry is still needed; none: unknown
   bool wants_snapshot = false;
   std::string problem = {};
+  std::string removal_problem = {}; ///< uploads go on, and the archive grows
 };
 
 } // namespace troupe::backup

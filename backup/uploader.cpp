@@ -45,8 +45,7 @@ void uploader::stop() {
   span_.reset();
   goes_on_.reset();
   needed_after_.reset();
-  log_problem_.clear();
-  full_problem_.clear();
+  problems_ = {};
 }
 
 upload_report uploader::report() const {
@@ -59,9 +58,10 @@ upload_report uploader::report() const {
   const bool is_due = !goes_on_ || std::abs(unix_ms_ - span_->from.unix_ms) >= options_.every_ms ||
                       retention_.is_damaged(span_->from) || lacks_full_for_key_ ||
                       (span_->from.unix_ms <= doubted_ms_ && doubted_ms_ < unix_ms_);
-  now.wants_snapshot = is_due && surveyed_in_ && !full_ && log_problem_.empty();
+  now.wants_snapshot = is_due && surveyed_in_ && !full_ && problems_.log.empty();
   // A full backup may have arrived although its upload has failed.
-  now.problem = log_problem_.empty() && is_due ? full_problem_ : log_problem_;
+  now.problem = problems_.log.empty() && is_due ? problems_.full : problems_.log;
+  now.removal_problem = problems_.retention.empty() ? problems_.outdated : problems_.retention;
   return now;
 }
 
@@ -70,15 +70,32 @@ void uploader::carry_out(const upload_order& order) {
   doubted_ms_ = order.doubted_ms;
   if (order.disk_full && full_) full_failed({errc::disk_full, "this node's disk is full"});
   const auto done = upload(order);
-  log_problem_ = done ? std::string{} : done.error().detail;
+  problems_.log = done ? std::string{} : done.error().detail;
   if (!done) {
     surveyed_in_ = {}; // the object may have arrived
     return;
   }
+  if (outdated_) note_removal(to_.store->remove(outdated_->name()), problems_.outdated);
+  if (problems_.outdated.empty()) outdated_.reset();
   // After the log, or the next leader would go on from this full backup and leave a gap before it.
   if (order.snapshot && !full_)
     if (auto begun = begin_full(order); !begun) full_failed(begun.error());
   needed_after_ = goes_on_ ? span_->to.last : full_ ? full_->end.object.last : order.last;
+}
+
+void uploader::note_removal(const result<void>& outcome, std::string& problem) {
+  const bool was_fine = problem.empty();
+  problem = outcome ? "" : "old objects are not removed: " + outcome.error().detail;
+  if (was_fine && !outcome) events_.warnings.push_back(problem);
+}
+
+result<void> uploader::finish(const upload_order& order) {
+  // Without it the log would restore nothing.
+  while (full_ && !goes_on_)
+    if (auto done = continue_full(); !done) return done;
+  if (auto done = upload(order); !done) return done;
+  if (goes_on_) return {};
+  return error{errc::not_yet, "the archive needs a full backup first"};
 }
 
 result<void> uploader::upload(const upload_order& order) {
@@ -114,9 +131,13 @@ result<void> uploader::survey(const upload_order& order) {
     span_.reset();
     goes_on_.reset();
   } else {
-    auto objects = list_logs(*to_.store, order.cluster, full_backups->back().last);
+    // Of several of one entry, one that a wrong clock has dated ahead would stay the newest, and stay due.
+    const auto newest = std::ranges::max(*full_backups, {}, [&](const archived& one) {
+      return std::pair{one.last, -std::abs(order.unix_ms - one.unix_ms)};
+    });
+    auto objects = list_logs(*to_.store, order.cluster, newest.last);
     if (!objects) return objects.error();
-    objects->push_back(full_backups->back());
+    objects->push_back(newest);
     span_ = spans_of(*std::move(objects)).front();
     goes_on_.reset();
     if (auto found = had_gap ? result<void>{} : continue_at(span_->to, order); !found) {
@@ -131,13 +152,14 @@ result<void> uploader::survey(const upload_order& order) {
   surveyed_in_ = order.term;
   surveyed_ms_ = order.unix_ms;
   retention_.plan(*std::move(full_backups), order.unix_ms);
+  if (!retention_.has_work()) problems_.retention.clear();
   return {};
 }
 
 /// Sets goes_on_, unless what follows could not be restored together with `newest`.
 result<void> uploader::continue_at(const archived& newest, const upload_order& order) {
   // Or this node has just lost its leadership; then it gets no further order.
-  if (newest.last > order.last) return another_history(newest);
+  if (newest.last > order.last && !order.is_last) return another_history(newest);
   const auto reader = object_reader::open(*to_.store, newest);
   if (!reader && reader.error().code != errc::corrupt && reader.error().code != errc::foreign)
     return reader.error();
@@ -145,7 +167,10 @@ result<void> uploader::continue_at(const archived& newest, const upload_order& o
     events_.warnings.push_back(reader.error().detail + "; a full backup follows");
     return {};
   }
-  const auto own = own_stamp(newest.last);
+  // The successor of a node that stops may have been quicker.
+  const bool is_ahead = newest.last > order.last;
+  if (is_ahead && reader->header().last.term <= order.term) return another_history(newest);
+  const auto own = is_ahead ? std::optional<entry_stamp>{} : own_stamp(newest.last);
   if (!own) return own.error();
   if (*own && **own != reader->header().last) return another_history(newest);
   if (to_.key.has_value() == reader->header().key_id.empty())
@@ -179,7 +204,12 @@ result<std::optional<entry_stamp>> uploader::own_stamp(index_t index) {
 result<void> uploader::upload_log(const upload_order& order) {
   const auto former = span_->to;
   archived next{order.cluster, former.last + 1, order.last, order.revision, order.unix_ms};
-  if (!ends_before(former, next)) return {};
+  // A leader also replaces a later date, which is that of a wrong clock.
+  const auto least_ms = former.is_empty() ? options_.idle_ms : 0;
+  if (order.is_last || next.last != former.last
+          ? !ends_before(former, next)
+          : next.unix_ms >= former.unix_ms && next.unix_ms <= former.unix_ms + least_ms)
+    return {};
   while (deliberately(bug::archive_from_own_term) && next.first < next.last && !order.times.of(next.first))
     next.first = next.first + 1;
   const auto last = next.is_empty() ? goes_on_ : own_stamp(next.last);
@@ -192,8 +222,7 @@ result<void> uploader::upload_log(const upload_order& order) {
   span_->to = next;
   goes_on_ = *last;
   // It only said that nothing had happened until its time, and its successor says so too.
-  if (auto removed = former.is_empty() ? to_.store->remove(former.name()) : result<void>{}; !removed)
-    events_.warnings.push_back("an outdated object was not removed: " + removed.error().detail);
+  if (former.is_empty()) outdated_ = former;
   return {};
 }
 
@@ -242,8 +271,11 @@ void uploader::step() {
   if (full_) {
     if (auto done = continue_full(); !done) full_failed(done.error());
   } else if (retention_.has_work()) {
-    if (auto done = retention_.step(); !done)
+    const auto done = retention_.step();
+    if (!done && is_of_one_object(done.error()))
       events_.warnings.push_back("old backups were not removed: " + done.error().detail);
+    else if (!retention_.has_work())
+      note_removal(done, problems_.retention);
   }
 }
 
@@ -255,7 +287,7 @@ result<void> uploader::continue_full() {
   auto end = full_->end;
   end.object.bytes = full_->to.bytes();
   full_.reset();
-  full_problem_.clear();
+  problems_.full.clear();
   lacks_full_for_key_ = false;
   events_.full_backups.push_back(end.object);
   if (!goes_on_ || ends_before(span_->to, end.object)) {
@@ -270,7 +302,7 @@ result<void> uploader::continue_full() {
 void uploader::full_failed(const error& why) {
   full_.reset();
   surveyed_ms_ = 0;
-  full_problem_ = "the full backup failed: " + why.detail;
+  problems_.full = "the full backup failed: " + why.detail;
 }
 
 } // namespace troupe::backup

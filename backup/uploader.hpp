@@ -31,6 +31,8 @@ public:
   /// Full backups and retention take many steps, between which orders are carried out.
   bool has_work() const { return full_ || retention_.has_work(); }
   void step();
+  /// Carries out the last order of a node that stops. Without an error the archive has its entries.
+  result<void> finish(const upload_order& order);
   /// This node no longer leads.
   void stop();
 
@@ -59,6 +61,7 @@ private:
   result<void> begin_full(const upload_order& order);
   result<void> continue_full();
   void full_failed(const error& why);
+  void note_removal(const result<void>& outcome, std::string& problem);
 
   archive_access to_;
   upload_options options_;
@@ -77,8 +80,14 @@ private:
   std::optional<index_t> needed_after_; ///< as in upload_report
   bool lacks_full_for_key_ = false;     ///< the log goes on under a new key at once, so that it gets no gap
   std::optional<full_upload> full_;
-  std::string log_problem_;
-  std::string full_problem_;
+  std::optional<archived> outdated_; ///< without entries, replaced, and not removed yet
+  /// Why the last attempt of each kind has failed.
+  struct {
+    std::string log;
+    std::string full;
+    std::string outdated;
+    std::string retention;
+  } problems_;
 };
 
 } // namespace troupe::backup

@@ -206,7 +206,7 @@ groups:
         annotations:
           summary: "Uploads of the backup of {{ $labels.job }} keep failing"
           description: >-
-            If only the full backups fail, every moment can still be restored, but restores take longer and the archive
+            If only full backups or removals fail, every moment can still be restored, but the archive
             keeps growing. troupe status shows the cause.
           runbook: docs/operate/backups.md#when-the-target-fails
 

@@ -42,6 +42,8 @@ constexpr unsigned uploader_restarts_max = 3;
 constexpr unsigned search_restarts_max = 3;
 /// For saving the text index at a stop. Kubernetes kills a pod after 30 seconds.
 constexpr std::int64_t indexer_end_ms = 20'000;
+/// For the last upload of the backup, within the same 30 seconds.
+constexpr std::int64_t uploader_end_ms = 5'000;
 
 /// For actors that sometimes take long. With fewer cores a thread of their own costs more than it gains.
 template <class... Ts>
@@ -337,15 +339,23 @@ void add_uploader(std::vector<child_spec>& out, const shared_parts& p) {
   const auto start = [p, log = p->data.log->map()](const supervisor_actor&) {
     const auto& settings = p->config->backup;
     auto& files = real_file_system();
+    // A bucket may keep every version. So an idle cluster uploads in one round of 30, or every five minutes.
+    const std::int64_t round_ms = settings.log_every.count();
+    const auto idle_ms =
+        settings.to.is_s3() ? std::clamp<std::int64_t>(300'000 - round_ms, 0, 29 * round_ms) : 0;
     auto core = std::make_shared<backup::uploader>(
-        *p->archive, backup::upload_options{settings.every.count(), settings.keep.count()},
+        *p->archive, backup::upload_options{settings.every.count(), settings.keep.count(), idle_ms},
         std::make_shared<storage::log_reader>(files, log, storage::wal_options{}.record_bytes_max), files,
         p->data.folder.snapshot_folder());
     const auto uploader = p->system->spawn<caf::detached>(uploader_behavior, std::move(core));
     caf::anon_send(p->raft, uploader_ready{uploader});
     return caf::actor_cast<caf::actor>(uploader);
   };
-  out.push_back({"uploader", start, uploader_restarts_max});
+  const auto end = [p] {
+    *p->uploads_end_ms = steady_now_ms() + uploader_end_ms;
+    caf::anon_send(p->raft, end_backup{});
+  };
+  out.push_back({"uploader", start, uploader_restarts_max, {}, uploader_end_ms, end});
 }
 
 void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {

@@ -59,8 +59,8 @@ struct node_parts {
   std::shared_ptr<node_memory> memory;
   std::shared_ptr<memory_metrics> memory_gauges;
   std::shared_ptr<backup_metrics> backup_gauges;
-  std::optional<backup::archive_access> archive; ///< none: there is no continuous backup
-  std::shared_ptr<std::atomic<bool>> stopping;   ///< ends the requests to the archive
+  std::optional<backup::archive_access> archive;             ///< none: there is no continuous backup
+  std::shared_ptr<std::atomic<std::int64_t>> uploads_end_ms; ///< steady time; cancels requests to the archive
 
   raft_workers workers = {};
   raft_actor raft = {};

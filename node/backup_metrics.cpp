@@ -9,7 +9,7 @@ namespace troupe {
 backup_metrics::backup_metrics(prometheus::Registry& registry)
     : enabled_(net::gauge(registry, "troupe_backup_enabled", "1 when the cluster has a continuous backup")),
       failing_(net::gauge(registry, "troupe_backup_failing",
-                          "1 when the last upload of the continuous backup failed")),
+                          "1 when an upload or a removal of the continuous backup has failed or hangs")),
       restorable_time_(net::gauge(registry, "troupe_backup_restorable_timestamp_seconds",
                                   "Unix time of the newest moment that can be restored; 0 if none is known")),
       restorable_revision_(

@@ -1,6 +1,7 @@
 #include "node/node.hpp"
 
 #include "actors/audit.hpp"
+#include "actors/steady_clock.hpp"
 #include "backup/target/open_target.hpp"
 #include "base/ascii.hpp"
 #include "config/units.hpp"
@@ -353,7 +354,6 @@ void log_recovery(const opened_data& opened, const std::string& data_dir) {
   supervisor_options options;
   options.children = actor_specs(parts);
   options.prepare_stop = [parts](const supervisor_actor& supervisor) {
-    *parts->stopping = true;
     caf::anon_send(parts->raft, prepare_stop{supervisor});
   };
   options.ended = [&end](exit_code code, const std::string& why) { end.announce(code, why, true); };
@@ -394,8 +394,9 @@ exit_code run_node(const config::node_config& config, const char* program) {
   const auto initial_token = read_initial_token(config.initial_admin_token_file);
   if (!initial_token) return report({exit_code::refused, initial_token.error().detail});
 
-  const auto stopping = std::make_shared<std::atomic<bool>>(false);
-  const auto archive = open_backup_target(config, [stopping] { return stopping->load(); });
+  const auto uploads_end_ms = std::make_shared<std::atomic<std::int64_t>>(INT64_MAX);
+  const auto archive =
+      open_backup_target(config, [uploads_end_ms] { return steady_now_ms() > *uploads_end_ms; });
   if (!archive) return report({exit_code::refused, archive.error().detail});
 
   auto registry = std::make_shared<prometheus::Registry>();
@@ -456,7 +457,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
                                               .memory_gauges = std::make_shared<memory_metrics>(*registry),
                                               .backup_gauges = std::make_shared<backup_metrics>(*registry),
                                               .archive = *archive,
-                                              .stopping = stopping});
+                                              .uploads_end_ms = uploads_end_ms});
   run_actors(std::move(parts), program, *log, tls.certificates);
 }
 

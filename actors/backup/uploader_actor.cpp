@@ -37,6 +37,14 @@ void end_turn(uploader_pointer self, bool answers_order) {
   if (s.core->has_work() && !std::exchange(s.step_sent, true)) self->send(self, upload_step{});
 }
 
+void upload_last(backup::uploader& core, const backup::upload_order& order) {
+  if (const auto done = core.finish(order))
+    spdlog::info("backup: the archive reaches revision {}", order.revision.value);
+  else
+    spdlog::error("backup: the last upload FAILED, so revision {} is left to the next leader: {}",
+                  order.revision.value, done.error().detail);
+}
+
 } // namespace
 
 uploader_actor::behavior_type uploader_behavior(uploader_pointer self,
@@ -44,6 +52,11 @@ uploader_actor::behavior_type uploader_behavior(uploader_pointer self,
   self->state.core = std::move(core);
   return {
       [self](const backup::upload_order& order) {
+        if (order.is_last) {
+          if (order.last) upload_last(*self->state.core, order);
+          self->state.core->stop();
+          return self->quit();
+        }
         self->state.raft = self->current_sender();
         self->state.term = order.term;
         self->state.core->carry_out(order);

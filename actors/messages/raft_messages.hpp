@@ -93,7 +93,7 @@ using raft_actor = caf::typed_actor<
     caf::reacts_to<request_batch, answer_sink_actor>,
     // from the supervisor
     caf::reacts_to<search_parts>, caf::reacts_to<watch_hub_ready>, caf::reacts_to<prepare_stop>,
-    caf::reacts_to<uploader_ready>,
+    caf::reacts_to<uploader_ready>, caf::reacts_to<end_backup>,
     // from the indexer
     caf::reacts_to<search_report>,
     // from the peer identity actor, once

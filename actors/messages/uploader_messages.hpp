@@ -12,6 +12,8 @@ namespace troupe {
 /// This node no longer leads.
 struct stop_uploading {};
 struct upload_step {};
+/// The node stops, and takes no more requests. The uploader gets its last order, after which it ends.
+struct end_backup {};
 
 /// Answers an order, and tells of a full backup that has ended.
 struct upload_progress {
@@ -38,5 +40,6 @@ struct uploader_ready {
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::backup::upload_order)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::stop_uploading)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::upload_step)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::end_backup)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::upload_progress)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::uploader_ready)

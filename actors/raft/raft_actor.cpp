@@ -124,6 +124,7 @@ raft_actor::behavior_type raft_behavior(raft_pointer self, raft_options options,
         out->uploader = ready.uploader;
         d->handle(ready);
       },
+      [=](end_backup end) { d->handle(end); },
       [=](const upload_progress& progress) { d->handle(progress); },
       turn_for<const state_hashed&>(d),
       [=](const prepare_stop& p) {

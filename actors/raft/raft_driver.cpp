@@ -182,6 +182,7 @@ void raft_driver::handle(applied_notice& notice) {
   ctx_.core->applied(notice.done);
   search_.report_leadership();
   memory_.applied();
+  backups_.applied();
   expiry_.leases_changed(notice.leases);
   expiry_.advance();
   // Here and not only in maintain(): a node that is killed again and again may run for less than a second.
@@ -235,6 +236,7 @@ void raft_driver::handle(const tick& t) {
 
 void raft_driver::handle(const prepare_stop&) {
   committed_.stopping();
+  backups_.stopping();
   stop_.begin();
 }
 

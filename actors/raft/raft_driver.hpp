@@ -47,6 +47,7 @@ public:
   void handle(const tick& t);
   void handle(const search_parts& parts) { search_.set_available(bool{parts.indexer}, bool{parts.embedder}); }
   void handle(const uploader_ready&) { backups_.uploader_started(); }
+  void handle(end_backup) { backups_.end(); }
   void handle(const upload_progress& progress) { backups_.uploader_reported(progress); }
   void handle(const state_hashed& own) { replicas_.hashed(own); }
   void handle(const prepare_stop&);

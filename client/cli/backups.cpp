@@ -119,12 +119,13 @@ std::string checked_json(const backup::cluster_archive& archive, const backup::c
   });
 }
 
-result<backup::checked_archive> check_with_progress(const cli_options& o, backup::cluster_archive archive) {
+result<backup::checked_archive> check_with_progress(const cli_options& o, backup::cluster_archive& archive) {
   progress line{o, "replaying", progress::unit::bytes};
   archive.progress = [&line, done = std::uint64_t{0}](std::uint64_t bytes) mutable {
     line.show(done += bytes, 0);
   };
-  auto found = backup::check_archive(archive);
+  auto found = backup::check_live_archive(archive);
+  archive.progress = {};
   if (!found) return archive_failure(found.error());
   return std::move(*found);
 }
@@ -135,11 +136,11 @@ exit_code verify_backups(const cli_options& o, const archive_arguments& given) {
   if (name == "-" ||
       (std::filesystem::exists(name, not_there) && !std::filesystem::is_directory(name, not_there)))
     return verify_backup_file(o, given);
-  const auto contents = read_contents(given);
+  auto contents = read_contents(given);
   if (!contents) return say(o, contents.error());
   std::string text;
   bool intact = true;
-  for (const auto& archive : contents->clusters) {
+  for (auto& archive : contents->clusters) {
     const auto found = check_with_progress(o, archive);
     if (!found) return say(o, found.error());
     intact = intact && found->problems.empty();

@@ -50,6 +50,31 @@ TEST_F(leader_state_test, a_snapshot_that_failed_in_an_earlier_term_is_no_proble
   EXPECT_EQ(upload(false), "");
 }
 
+TEST_F(leader_state_test, an_upload_that_hangs_and_a_failed_removal_are_problems_of_the_backup) {
+  n1.ctx.facts.applied = n1.ctx.core->commit();
+  backups.uploader_reported({n1.ctx.core->term(), {.removal_problem = "denied"}, false});
+  backups.advance();
+  group.settle();
+  for (const bool hangs : {false, false, true}) {
+    n1.ctx.now_ms += 20'000;
+    backups.advance();
+    EXPECT_EQ(backups.status().value().problem.starts_with("an upload has not ended"), hangs);
+  }
+  backups.uploader_reported({n1.ctx.core->term(), {.removal_problem = "denied"}, true});
+  EXPECT_EQ(backups.status().value().problem, "denied");
+}
+
+TEST_F(leader_state_test, the_last_upload_waits_until_all_that_is_committed_is_applied) {
+  n1.ctx.facts.applied = n1.ctx.core->commit() - 1;
+  backups.stopping();
+  group.settle();
+  backups.end();
+  EXPECT_TRUE(n1.out.drain<backup::upload_order>().empty());
+  n1.ctx.facts.applied = n1.ctx.core->commit();
+  backups.applied();
+  EXPECT_EQ(n1.out.drain<backup::upload_order>().at(0).last, n1.ctx.core->commit());
+}
+
 TEST_F(leader_state_test, a_comparison_ends_with_the_term_and_its_caller_gets_the_next) {
   replicas.accept({1, 5'000, verify_request{}}, {});
   state_hashed own;

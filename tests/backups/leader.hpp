@@ -58,10 +58,11 @@ public:
   }
 
   /// Another uploader, which knows only the log and the target, as after a change of leader.
-  void restart(std::optional<archive_key> key = {}) {
+  void restart(std::optional<archive_key> key = {}) { restart_with(to_.open(std::move(key))); }
+  void restart_with(archive_access to, upload_options options = usual_options) {
     term = term + 1;
     times_ = {};
-    core = std::make_unique<uploader>(to_.open(std::move(key)), usual_options,
+    core = std::make_unique<uploader>(std::move(to), options,
                                       std::make_shared<storage::log_reader>(disk_, log_->map(), 1 << 20),
                                       disk_, "/data/snapshots");
     commit(entry_kind::noop, {});

@@ -47,6 +47,50 @@ TEST(uploader, keeps_one_object_for_the_time_in_which_nothing_happened) {
               HasSubstr("It reaches from"));
 }
 
+TEST(uploader, dates_an_idle_archive_seldom_and_a_write_at_once) {
+  target to;
+  leader l{to};
+  l.restart_with(to.open(), {usual_options.every_ms, usual_options.keep_ms, 2'000});
+  l.upload();
+  for (const auto age_ms : {0, 1'000, 2'000, 0, 1'000}) {
+    l.pass(1'000);
+    EXPECT_EQ(l.unix_ms - l.upload().newest.value().unix_ms, age_ms);
+  }
+  l.put("a");
+  EXPECT_EQ(l.upload().newest.value().unix_ms, l.unix_ms);
+}
+
+upload_order last_order_of(const leader& l) {
+  auto order = l.order();
+  order.is_last = true;
+  return order;
+}
+
+TEST(uploader, ends_with_the_full_backup_that_its_last_entries_need) {
+  target to;
+  leader l{to};
+  EXPECT_THAT(l.core->finish(last_order_of(l)).error().detail, HasSubstr("needs a full backup"));
+  l.core->carry_out(l.order_with_snapshot());
+  l.put("a");
+  EXPECT_TRUE(l.core->finish(last_order_of(l)));
+  expect_restored(l, to.archive(), 1);
+}
+
+TEST(uploader, ends_without_an_upload_if_its_successor_was_quicker) {
+  target to;
+  leader l{to};
+  l.upload();
+  l.put("a");
+  const auto last = last_order_of(l);
+  const auto stopping = std::move(l.core);
+  l.restart();
+  l.upload();
+  const auto objects = to.archive().objects;
+  stopping->stop();
+  EXPECT_TRUE(stopping->finish(last));
+  EXPECT_EQ(to.archive().objects, objects);
+}
+
 TEST(uploader, does_no_harm_beside_a_deposed_one) {
   target to;
   leader l{to};

@@ -1,5 +1,7 @@
 #include "actors/raft/replicas/backup_schedule.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -16,14 +18,20 @@ void backup_schedule::uploader_started() {
 }
 
 void backup_schedule::leader_changed() {
-  if (std::exchange(leading_, std::nullopt)) ctx_.out.send(stop_uploading{});
+  // The last upload may need the full backup that is under way.
+  const bool goes_on = stop_ && ctx_.replica != replica_state::quarantined;
+  if (std::exchange(leading_, std::nullopt) && !goes_on) ctx_.out.send(stop_uploading{});
   if (has_uploader_ && ctx_.leads() && ctx_.replica != replica_state::quarantined) leading_ = leading{};
+  if (leading_) led_in_ = ctx_.core->term();
+  if (leading_ && stop_) stop_->has_led = true;
   ++rounds_;
   if (is_on()) peer_reported_ms_ = ctx_.now_ms;
 }
 
 /// Entries of earlier terms may have been committed long ago.
 void backup_schedule::note_commit(const std::vector<entry>& entries) {
+  if (stop_) stop_->seen.add(entries.front().index, entries.back().index, ctx_.options.unix_ms());
+  if (!leading_) return;
   const auto own = std::ranges::lower_bound(entries, ctx_.core->term(), {}, &entry::term);
   if (own != entries.end()) times_.add(own->index, entries.back().index, ctx_.options.unix_ms());
 }
@@ -34,6 +42,12 @@ std::int64_t backup_schedule::time_of(index_t index, std::int64_t confirmed_ms) 
 
 void backup_schedule::advance() {
   if (!leading_ || !ctx_.leads()) return;
+  if (leading_->step == phase::uploading && ctx_.now_ms - leading_->ordered_ms > upload_ms_max &&
+      !std::exchange(leading_->has_failed, true)) {
+    status_.problem = "an upload has not ended within " + std::to_string(upload_ms_max / 1'000) +
+                      " s: the target hangs, or is slow";
+    spdlog::error("backup: FAILING: {}", status_.problem);
+  }
   advance_snapshot();
   // A follower that installs the snapshot cannot archive the entries before it.
   const bool has_new_snapshot = snapshots_.newest().index != leading_->snapshot_seen;
@@ -46,6 +60,7 @@ void backup_schedule::advance() {
   }
   if (leading_->step == phase::syncing && ctx_.core->durable_index() >= order_.last) {
     leading_->step = phase::uploading;
+    leading_->ordered_ms = ctx_.now_ms;
     auto order = order_;
     order.times = times_;
     ctx_.out.send(std::move(order));
@@ -125,18 +140,62 @@ void backup_schedule::uploader_reported(const upload_progress& progress) {
   status_.problem = report.problem.empty() && lead.lacks_snapshot
                         ? "the leader could not write a snapshot for the full backup; its log says why"
                         : report.problem;
+  lead.has_failed = !status_.problem.empty();
+  if (!lead.has_failed) status_.problem = report.removal_problem;
   if (report.needed_after) {
     snapshots_.set_archived(*report.needed_after);
     if (!lead.wanted) times_.forget_until(*report.needed_after);
   }
   if (!progress.answers_order) return;
   lead.step = phase::idle;
-  if (!status_.problem.empty())
-    lead.next_round_ms = std::min(lead.next_round_ms, ctx_.now_ms + retry_after_ms);
+  if (lead.has_failed) lead.next_round_ms = std::min(lead.next_round_ms, ctx_.now_ms + retry_after_ms);
   if (!report.wants_snapshot || lead.wanted || ctx_.now_ms < lead.next_full_ms) return;
   lead.wanted = {order_.last, order_.unix_ms};
   lead.full_pause_ms = std::min(std::max(2 * lead.full_pause_ms, retry_after_ms), full_pause_ms_max);
   lead.next_full_ms = ctx_.now_ms + lead.full_pause_ms;
+}
+
+void backup_schedule::stopping() {
+  stop_ = last_upload{leading_.has_value()};
+  if (!leading_) return;
+  reads_.confirm_leadership([this, unix_ms = ctx_.options.unix_ms()](auto commit) {
+    if (commit && has_uploader_) stop_->confirmed_ms = unix_ms;
+  });
+}
+
+void backup_schedule::end() {
+  has_uploader_ = false;
+  leader_changed();
+  if (ctx_.facts.revision > status_.revision)
+    spdlog::info("backup: the revisions {} to {} are not known to be archived", status_.revision.value + 1,
+                 ctx_.facts.revision.value);
+  else
+    spdlog::info("backup: the archive reaches revision {}", status_.revision.value);
+  if (!stop_) stop_ = last_upload{};
+  // A follower may have acknowledged what this node has not applied yet.
+  stop_->awaited = stop_->has_led ? ctx_.core->commit() : index_t{};
+  applied();
+}
+
+void backup_schedule::send_last_order() {
+  stop_->awaited.reset();
+  const auto last = ctx_.facts.applied;
+  // Only a leader knows when its entries were committed.
+  const auto seen_ms = stop_->has_led ? stop_->seen.of(last).value_or(0) : 0;
+  const auto unix_ms = time_of(last, std::max(stop_->confirmed_ms, seen_ms));
+  backup::upload_order order{.cluster = {},
+                             .term = led_in_,
+                             .last = {},
+                             .revision = ctx_.facts.revision,
+                             .unix_ms = unix_ms,
+                             .times = times_,
+                             .is_last = true};
+  if (unix_ms != 0 && ctx_.replica != replica_state::quarantined) {
+    order.cluster = ctx_.core->members().cluster;
+    order.last = last;
+    order.log_time_offset_ms = ctx_.options.unix_ms() - ctx_.core->log_time_ms();
+  }
+  ctx_.out.send(std::move(order));
 }
 
 void backup_schedule::peer_reported(const node_id& from, const backup_progress& progress) {
@@ -177,7 +236,7 @@ std::optional<backup_status> backup_schedule::status() const {
   const bool is_fresh = !status_.target.empty() && ctx_.now_ms - peer_reported_ms_ <= report_valid_ms;
   if (!is_on() && !is_fresh) return std::nullopt;
   auto now = status_;
-  if (now.problem.empty() && ctx_.now_ms < mismatch_until_ms_) now.problem = mismatch_;
+  if (ctx_.now_ms < mismatch_until_ms_) now.problem += (now.problem.empty() ? "" : "; ") + mismatch_;
   if (ctx_.has_leader() && (ctx_.leads() ? !is_on() : !is_fresh))
     now.problem = "the leader " + ctx_.core->leader().name + " has no [backup], or an older version";
   return now;

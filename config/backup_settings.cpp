@@ -59,9 +59,19 @@ result<std::string> parse_s3_addressing(std::string_view text) {
   return bad_backup_setting(in_quotes(text) + " is neither \"path\" nor \"host\"");
 }
 
+result<std::string> parse_s3_role(std::string_view text) {
+  if (text == "web_identity" || text == "instance") return std::string{text};
+  return bad_backup_setting(in_quotes(text) + " is neither \"web_identity\" nor \"instance\"");
+}
+
+result<std::string> parse_s3_encryption(std::string_view text) {
+  if (text == "AES256" || text == "aws:kms" || text == "aws:kms:dsse") return std::string{text};
+  return bad_backup_setting(in_quotes(text) + " is not \"AES256\", \"aws:kms\" or \"aws:kms:dsse\"");
+}
+
 } // namespace
 
-const std::array<backup_target_key, 7> backup_target_keys{{
+const std::array<backup_target_key, 10> backup_target_keys{{
     {"target", &backup_target::target, parse_backup_target},
     {"key_file", &backup_target::key_file, parse_path},
     {"s3_endpoint", &backup_target::s3_endpoint, parse_s3_endpoint},
@@ -69,6 +79,9 @@ const std::array<backup_target_key, 7> backup_target_keys{{
     {"s3_addressing", &backup_target::s3_addressing, parse_s3_addressing},
     {"s3_credentials_file", &backup_target::s3_credentials_file, parse_path},
     {"s3_ca_file", &backup_target::s3_ca_file, parse_path},
+    {"s3_role", &backup_target::s3_role, parse_s3_role},
+    {"s3_encryption", &backup_target::s3_encryption, parse_s3_encryption},
+    {"s3_kms_key", &backup_target::s3_kms_key, parse_path},
 }};
 
 } // namespace troupe::config

@@ -22,6 +22,9 @@ struct backup_target {
   std::string s3_addressing;
   std::string s3_credentials_file;
   std::string s3_ca_file;
+  std::string s3_role;
+  std::string s3_encryption;
+  std::string s3_kms_key;
   std::vector<std::string> more_key_files; ///< no setting: commands take several keys
 
   bool is_s3() const { return target.starts_with("s3://"); }
@@ -44,6 +47,6 @@ struct backup_target_key {
   std::string backup_target::*member;
   result<std::string> (*parse)(std::string_view text);
 };
-extern const std::array<backup_target_key, 7> backup_target_keys;
+extern const std::array<backup_target_key, 10> backup_target_keys;
 
 } // namespace troupe::config

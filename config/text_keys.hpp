@@ -125,6 +125,10 @@ inline constexpr auto text_keys = std::to_array<text_key>({
      "A file in the format of `~/.aws/credentials`. It is read again when it changes."},
     {"backup", "s3_ca_file", "the variable `AWS_CA_BUNDLE`, or the system's CAs",
      "A PEM file with the only CAs to trust for the endpoint."},
+    {"backup", "s3_role", "none", "Ask AWS for temporary credentials: `\"web_identity\"` or `\"instance\"`."},
+    {"backup", "s3_encryption", "that of the bucket",
+     "Server-side encryption: `\"AES256\"`, `\"aws:kms\"` or `\"aws:kms:dsse\"`."},
+    {"backup", "s3_kms_key", "the service's own", "The id, alias or ARN of the key for `\"aws:kms\"`."},
 
     {"log", "level", "`\"info\"`",
      "The least severe lines that are logged: `\"trace\"`, `\"debug\"`, `\"info\"`, `\"warn\"` or "

@@ -18,12 +18,13 @@ struct target_option {
 };
 
 /// In the order of config::backup_target_keys, after the target and its key.
-constexpr std::array<target_option, 5> target_options{{
+constexpr std::array<target_option, 6> target_options{{
     {"--s3-endpoint", "URL", "address of the S3 service; default: AWS_ENDPOINT_URL, or that of AWS"},
     {"--s3-region", "REGION", "region of the bucket; default: AWS_REGION, or us-east-1"},
     {"--s3-addressing", "STYLE", "path or host: where requests name the bucket"},
     {"--s3-credentials-file", "FILE", "a file like ~/.aws/credentials; default: the AWS_* variables"},
     {"--s3-ca-file", "FILE", "the only CAs to trust for the endpoint"},
+    {"--s3-role", "KIND", "ask AWS for temporary credentials: web_identity or instance"},
 }};
 
 CLI::Option* add_target_key(CLI::App& command, archive_arguments& given, const config::backup_target_key& key,

@@ -22,7 +22,10 @@ bool has_status(const s3_answer& answer, std::initializer_list<long> statuses) {
 }
 
 bool has_succeeded(const s3_answer& answer, const s3_request& request) {
-  return answer.http.failure.empty() && answer.http.is_success() && answer.document.name == request.root;
+  // rclone leaves out the "Result".
+  const auto& root = answer.document.name;
+  return answer.http.failure.empty() && answer.http.is_success() &&
+         (root == request.root || root + "Result" == request.root);
 }
 
 /// Of an answer that has not succeeded.
@@ -59,9 +62,17 @@ s3_answer s3_client::call(const s3_request& request, int attempts) {
   const auto& subject = request.query.contains("prefix") ? request.query.at("prefix") : request.key;
   for (int made = 1; body_hash && !is_cancelled(); ++made) {
     const auto& keys = credentials_.refreshed();
+    const auto& unread = credentials_.problem();
+    if (unread && keys.key_id.empty()) {
+      if (made >= attempts || unread->code != errc::unavailable)
+        return {{}, {}, problem(unread->code, subject, "no credentials: " + unread->detail)};
+      pause_after(made);
+      continue;
+    }
     auto answer = attempt(request, *body_hash, keys);
     if (has_succeeded(answer, request)) return answer;
     if (is_cancelled()) break;
+    if (corrects(answer) && made < attempts) continue;
     if (made < attempts && is_worth_repeating(answer)) {
       pause_after(made);
       continue;
@@ -69,8 +80,8 @@ s3_answer s3_client::call(const s3_request& request, int attempts) {
     const auto code = errc_of_refusal(answer);
     auto why = request.method + ": " + cause_of(answer, request, keys);
     if (made > 1) why += " (" + std::to_string(made) + " attempts)";
-    if (code == errc::inaccessible && !credentials_.problem().empty())
-      why += "; the credentials are from an earlier reading of " + credentials_.problem();
+    if (code == errc::inaccessible && unread)
+      why += "; the credentials are from an earlier reading of " + unread->detail;
     answer.failure = problem(code, subject, why);
     return answer;
   }
@@ -78,6 +89,22 @@ s3_answer s3_client::call(const s3_request& request, int attempts) {
   none.failure = problem(errc::unavailable, subject,
                          body_hash || is_cancelled() ? "cancelled" : "OpenSSL has no SHA-256");
   return none;
+}
+
+/// Whether the next attempt will be signed differently.
+bool s3_client::corrects(const s3_answer& refusal) {
+  if (has_code(refusal, {"ExpiredToken", "InvalidToken", "InvalidAccessKeyId"})) return credentials_.renew();
+  if (refusal.code() != "RequestTimeTooSkewed") return false;
+  const auto server_time = refusal.http.unix_time();
+  if (server_time > 0) skew_seconds_ = server_time - std::time(nullptr);
+  return server_time > 0;
+}
+
+s3_fields s3_client::encryption_headers() const {
+  s3_fields headers{{"x-amz-server-side-encryption", options_.encryption},
+                    {"x-amz-server-side-encryption-aws-kms-key-id", options_.kms_key}};
+  std::erase_if(headers, [](const auto& header) { return header.second.empty(); });
+  return headers;
 }
 
 error s3_client::problem(errc code, std::string_view key, const std::string& why) const {
@@ -93,7 +120,10 @@ s3_answer s3_client::attempt(const s3_request& request, const std::string& body_
   // Otherwise libcurl calls the body a form.
   if (request.method == "PUT" || request.method == "POST")
     sent.headers.emplace("content-type", "application/octet-stream");
-  sign_request(sent, body_hash, keys, location_.region, std::time(nullptr));
+  // A bucket with Object Lock demands a checksum, and all services know this one.
+  if (const auto md5 = request.method == "PUT" ? content_md5(request.body) : ""; !md5.empty())
+    sent.headers["content-md5"] = md5;
+  sign_request(sent, body_hash, keys, location_.region, std::time(nullptr) + skew_seconds_);
   s3_answer answer;
   answer.http = http_->exchange(sent);
   // An object is never parsed: it may look like an error.

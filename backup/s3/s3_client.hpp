@@ -44,6 +44,9 @@ public:
   const s3_location& location() const { return location_; }
   const s3_limits& limits() const { return options_.limits; }
 
+  /// For the request that creates an object.
+  s3_fields encryption_headers() const;
+
   s3_answer call(const s3_request& request) { return call(request, limits().attempts); }
   s3_answer call(const s3_request& request, int attempts);
 
@@ -54,12 +57,14 @@ private:
   bool is_cancelled() const { return options_.cancelled && options_.cancelled(); }
   s3_answer attempt(const s3_request& request, const std::string& body_hash, const s3_credentials& keys);
   std::string cause_of(const s3_answer& answer, const s3_request& request, const s3_credentials& keys) const;
+  bool corrects(const s3_answer& refusal);
   void pause_after(int attempts);
 
   s3_options options_;
   s3_location location_;
   s3_credential_source credentials_;
   std::unique_ptr<s3_http> http_;
+  std::int64_t skew_seconds_ = 0; ///< the time of the server less that of this machine
   std::minstd_rand jitter_{std::random_device{}()};
 };
 

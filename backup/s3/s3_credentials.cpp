@@ -1,10 +1,9 @@
 #include "backup/s3/s3_credentials.hpp"
 
-#include "backup/s3/s3_location.hpp"
+#include "backup/s3/s3_roles.hpp"
 #include "backup/s3/s3_text.hpp"
 #include "base/ascii.hpp"
 #include "base/utf8.hpp"
-#include "formats/files/text_reader.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -17,11 +16,6 @@ constexpr std::size_t credentials_file_bytes_max = std::size_t{1} << 20;
 constexpr std::size_t server_text_bytes_max = 300;
 /// So many bytes in a row of a credential are hidden, since a server may shorten what it repeats.
 constexpr std::size_t telling_piece_bytes = 8;
-
-/// The key id and the token go into headers.
-bool fits_into_headers(const s3_credentials& keys) {
-  return std::ranges::all_of(keys.key_id + keys.session_token, [](char c) { return c > ' ' && c < 0x7f; });
-}
 
 /// A comment begins a line or follows a blank, since a secret may have '#' and ';'.
 std::string_view without_ini_comment(std::string_view line) {
@@ -65,20 +59,13 @@ result<s3_credentials> read_aws_profile(files::text_reader& text, const std::str
   if (keys.secret.empty()) return refused("[" + profile + "] has no aws_secret_access_key");
   if (keys.key_id.starts_with('"') || keys.key_id.starts_with('\''))
     return refused("write the values of [" + profile + "] without quotes");
-  if (!fits_into_headers(keys))
+  if (!keys.fit_into_headers())
     return refused("the key id and the session token of [" + profile + "] must be ASCII without blanks");
   return keys;
 }
 
 result<s3_credentials> read_credentials_file(const std::string& path, const std::string& profile) {
-  // A pipe would block, and could be read only once.
-  std::error_code unknown;
-  if (std::filesystem::is_other(path, unknown))
-    return error{errc::invalid_argument, path + ": is not a regular file"};
-  auto bytes = files::byte_source::open(path);
-  if (!bytes) return bytes.error();
-  if (bytes->size() > credentials_file_bytes_max) return bytes->too_large(credentials_file_bytes_max);
-  auto text = files::text_reader::open(std::move(*bytes), {.encoding_advice = "save it as UTF-8"});
+  auto text = open_secret_file(path);
   if (!text) return text.error();
   return read_aws_profile(*text, profile);
 }
@@ -89,7 +76,7 @@ result<s3_credentials> read_credential_variables(const s3_options& options) {
                       aws_variable(options, "AWS_SESSION_TOKEN")};
   if (keys.key_id.empty() != keys.secret.empty())
     return error{errc::invalid_argument, "set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or neither"};
-  if (!fits_into_headers(keys))
+  if (!keys.fit_into_headers())
     return error{errc::invalid_argument,
                  "AWS_ACCESS_KEY_ID and AWS_SESSION_TOKEN must be ASCII without blanks"};
   return keys;
@@ -103,6 +90,21 @@ void mark_pieces_of(std::string_view credential, std::string_view text, std::vec
 }
 
 } // namespace
+
+result<files::text_reader> open_secret_file(const std::string& path) {
+  // A pipe would block, and could be read only once.
+  std::error_code unknown;
+  if (std::filesystem::is_other(path, unknown))
+    return error{errc::invalid_argument, path + ": is not a regular file"};
+  auto bytes = files::byte_source::open(path);
+  if (!bytes) return bytes.error();
+  if (bytes->size() > credentials_file_bytes_max) return bytes->too_large(credentials_file_bytes_max);
+  return files::text_reader::open(std::move(*bytes), {.encoding_advice = "save it as UTF-8"});
+}
+
+bool s3_credentials::fit_into_headers() const {
+  return std::ranges::all_of(key_id + session_token, [](char c) { return c > ' ' && c < 0x7f; });
+}
 
 std::string s3_credentials::made_safe(std::string_view text) const {
   // Looks beyond the cut, so that the beginning of a credential is recognised there.
@@ -125,34 +127,44 @@ std::string s3_credentials::made_safe(std::string_view text) const {
   return out;
 }
 
-result<s3_credential_source> s3_credential_source::open(const s3_options& options) {
+result<s3_credential_source> s3_credential_source::open(const s3_options& options,
+                                                        const s3_location& bucket) {
   s3_credential_source made;
+  if (!options.role.empty()) {
+    auto role = open_s3_role(options, bucket);
+    if (!role) return role.error();
+    made.read_ = std::move(*role);
+    made.valid_ = options.limits.role_renewal;
+    return made;
+  }
   std::string setting = "s3_credentials_file";
-  made.file_ = options.credentials_file;
-  if (made.file_.empty()) {
+  auto file = options.credentials_file;
+  if (file.empty()) {
     auto keys = read_credential_variables(options);
     if (!keys) return keys.error();
     made.current_ = std::move(*keys);
     if (!made.current_.key_id.empty()) return made;
     setting = "AWS_SHARED_CREDENTIALS_FILE";
-    made.file_ = aws_variable(options, setting);
+    file = aws_variable(options, setting);
   }
-  if (made.file_.empty())
+  if (file.empty())
     return error{errc::invalid_argument,
                  "no credentials for S3: set s3_credentials_file, or AWS_ACCESS_KEY_ID and "
-                 "AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE"};
-  made.profile_ = aws_variable(options, "AWS_PROFILE");
-  if (made.profile_.empty()) made.profile_ = "default";
+                 "AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE, or s3_role"};
+  const auto profile = aws_variable(options, "AWS_PROFILE");
+  made.read_ = std::bind_front(read_credentials_file, file, profile.empty() ? "default" : profile);
   made.refreshed();
-  if (!made.problem_.empty()) return error{errc::invalid_argument, setting + ": " + made.problem_};
+  if (made.problem_) return error{errc::invalid_argument, setting + ": " + made.problem_->detail};
   return made;
 }
 
 const s3_credentials& s3_credential_source::refreshed() {
-  if (file_.empty()) return current_;
-  auto keys = read_credentials_file(file_, profile_);
-  problem_ = keys ? "" : keys.error().detail;
+  const auto now = std::chrono::steady_clock::now();
+  if (!read_ || now < due_) return current_;
+  auto keys = read_();
+  problem_ = keys ? std::nullopt : std::optional{keys.error()};
   if (keys) current_ = std::move(*keys);
+  if (!current_.key_id.empty()) due_ = now + valid_;
   return current_;
 }
 

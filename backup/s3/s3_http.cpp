@@ -78,6 +78,10 @@ private:
 
 } // namespace
 
+std::int64_t s3_http_answer::unix_time() const {
+  return curl_getdate(header("date").c_str(), nullptr);
+}
+
 std::unique_ptr<s3_http> s3_http::make(const s3_location& location, const s3_options& options) {
   auto made = std::make_unique<s3_curl_http>(location, options);
   if (!made->is_ready()) return nullptr;

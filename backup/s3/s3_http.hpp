@@ -29,6 +29,8 @@ struct s3_http_answer {
   bool lasting = false; ///< another attempt would fail in the same way
 
   bool is_success() const { return status / 100 == 2; }
+  /// By the header Date; -1 without one.
+  std::int64_t unix_time() const;
   /// Empty if there is none.
   std::string header(const std::string& name) const {
     const auto found = headers.find(name);

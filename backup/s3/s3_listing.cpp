@@ -56,8 +56,8 @@ result<void> walk_s3_listing(s3_client& client, const s3_listing_kind& kind, con
         return client.problem(errc::io_error, prefix,
                               "the listing has a malformed entry, or one from elsewhere");
     }
-    if (page["IsTruncated"] != "true") return {};
     auto next = kind.next(page);
+    if (const auto more = page["IsTruncated"]; more.empty() ? next.empty() : more == "false") return {};
     if (next.empty() || next == position)
       return client.problem(errc::io_error, prefix, "the listing is incomplete, and names no further page");
     position = std::move(next);

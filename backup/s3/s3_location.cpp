@@ -70,13 +70,8 @@ bool is_host_and_port(std::string_view authority) {
   return !host.empty() && is_made_of(host, ".-_");
 }
 
-result<void> take_endpoint(const s3_setting& endpoint, s3_location& into) {
-  if (endpoint.value.empty()) {
-    into.scheme = "https";
-    into.host =
-        "s3." + into.region + (into.region.starts_with("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com");
-    return {};
-  }
+result<void> take_endpoint(s3_setting endpoint, const std::string& usual, s3_location& into) {
+  if (endpoint.value.empty()) endpoint.value = usual;
   if (endpoint.value.find('@') != std::string::npos)
     return endpoint.refused("must not have a user or password; put the keys into a credentials file");
   const auto parts = config::split_url(endpoint.value);
@@ -109,6 +104,15 @@ result<void> take_addressing(const s3_setting& addressing, bool has_endpoint, s3
   return {};
 }
 
+result<s3_location> with_authorities(const s3_options& options, const std::string& ca_file, s3_location out) {
+  const auto authorities = first_given(options, {ca_file, "s3_ca_file"}, {"AWS_CA_BUNDLE"});
+  if (authorities.value.empty() || out.scheme != "https") return out;
+  if (const auto file = files::byte_source::open(authorities.value); !file)
+    return authorities.refused(file.error().detail);
+  out.ca_file = authorities.value;
+  return out;
+}
+
 } // namespace
 
 std::string s3_location::path_of(std::string_view key) const {
@@ -131,17 +135,25 @@ result<s3_location> locate_bucket(const s3_options& options) {
 
   const auto endpoint =
       first_given(options, {options.endpoint, "s3_endpoint"}, {"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"});
-  if (auto taken = take_endpoint(endpoint, out); !taken) return taken.error();
+  if (auto taken = take_endpoint(endpoint, aws_endpoint("s3", out.region), out); !taken) return taken.error();
   if (auto taken = take_addressing({options.addressing, "s3_addressing"}, !endpoint.value.empty(), out);
       !taken)
     return taken.error();
+  return with_authorities(options, options.ca_file, std::move(out));
+}
 
-  const auto authorities = first_given(options, {options.ca_file, "s3_ca_file"}, {"AWS_CA_BUNDLE"});
-  if (authorities.value.empty() || out.scheme != "https") return out;
-  if (const auto file = files::byte_source::open(authorities.value); !file)
-    return authorities.refused(file.error().detail);
-  out.ca_file = authorities.value;
-  return out;
+result<s3_location> locate_service(const s3_options& options, std::initializer_list<const char*> variables,
+                                   const std::string& usual) {
+  s3_location out;
+  const auto endpoint = first_given(options, {}, variables);
+  if (auto taken = take_endpoint(endpoint, usual, out); !taken) return taken.error();
+  // The CA of a private S3 server does not vouch for AWS.
+  return with_authorities(options, endpoint.value.empty() ? "" : options.ca_file, std::move(out));
+}
+
+std::string aws_endpoint(const std::string& service, const std::string& region) {
+  return "https://" + service + "." + region +
+         (region.starts_with("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com");
 }
 
 } // namespace troupe::backup

@@ -24,6 +24,11 @@ struct s3_location {
 /// Errors quote neither the URL nor the endpoint, since a password may be anywhere in a malformed one.
 result<s3_location> locate_bucket(const s3_options& options);
 
+/// Another service, at the first of `variables` that is set. Its path is in bucket_path.
+result<s3_location> locate_service(const s3_options& options, std::initializer_list<const char*> variables,
+                                   const std::string& usual);
+std::string aws_endpoint(const std::string& service, const std::string& region);
+
 /// Without white space around it. Empty if it is not set.
 std::string aws_variable(const s3_options& options, const std::string& name);
 

@@ -6,6 +6,8 @@
 #include <openssl/hmac.h>
 #include <openssl/sha.h>
 
+#include <array>
+
 namespace troupe::backup {
 
 namespace {
@@ -36,6 +38,13 @@ std::optional<std::string> payload_hash(std::string_view body, const std::functi
   if (EVP_DigestFinal_ex(state.get(), reinterpret_cast<unsigned char*>(digest.data()), nullptr) != 1)
     return std::nullopt;
   return hex_text(digest);
+}
+
+std::string content_md5(std::string_view body) {
+  std::array<unsigned char, 16> digest{};
+  if (EVP_Digest(body.data(), body.size(), digest.data(), nullptr, EVP_md5(), nullptr) != 1) return {};
+  std::array<unsigned char, 25> text{};
+  return {text.begin(), text.begin() + EVP_EncodeBlock(text.data(), digest.data(), 16)};
 }
 
 void sign_request(s3_http_request& request, const std::string& body_hash, const s3_credentials& keys,

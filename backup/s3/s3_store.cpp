@@ -71,8 +71,15 @@ public:
 
   result<void> remove_unfinished(const std::string& directory) override {
     // All pages first: a marker may be useless once its upload is gone.
-    const auto uploads = list_s3_uploads(client_, prefix() + directory);
+    const auto own = prefix() + directory;
+    auto uploads = list_s3_uploads(client_, own);
+    if (uploads && uploads->empty() && !own.empty()) {
+      // MinIO takes a prefix for a whole key. A policy may forbid to list the bucket.
+      uploads = list_s3_uploads(client_, {});
+      if (!uploads && uploads.error().code == errc::inaccessible) return {};
+    }
     if (!uploads) return uploads.error();
+    std::erase_if(*uploads, [&](const s3_open_upload& upload) { return !upload.key.starts_with(own); });
     for (const auto& upload : *uploads)
       if (auto aborted = abort_s3_upload(client_, upload.key, upload.id, client_.limits().attempts); !aborted)
         return aborted;
@@ -94,9 +101,13 @@ private:
 
 result<std::unique_ptr<object_store>> open_s3_store(const s3_options& options) {
   TROUPE_ASSERT(options.limits.part_bytes > 0, "empty parts would never hold an upload");
+  if (!options.kms_key.empty() && !options.encryption.starts_with("aws:kms"))
+    return error{errc::invalid_argument, "s3_kms_key needs s3_encryption = \"aws:kms\""};
+  if (!is_made_of(options.kms_key, ":/-_."))
+    return error{errc::invalid_argument, "s3_kms_key: write the id, the alias or the ARN of a key"};
   auto location = locate_bucket(options);
   if (!location) return location.error();
-  auto credentials = s3_credential_source::open(options);
+  auto credentials = s3_credential_source::open(options, *location);
   if (!credentials) return credentials.error();
   auto http = s3_http::make(*location, options);
   if (!http) return error{errc::unavailable, "libcurl cannot be set up"};

@@ -19,6 +19,8 @@ struct s3_limits {
   std::chrono::milliseconds first_pause{500};
   /// The least size of the parts of an upload. What fits into one is a single PUT. S3 wants at least 5 MiB.
   std::size_t part_bytes = std::size_t{8} << 20;
+  /// AWS offers the next credentials of a role at least five minutes before the last expire.
+  std::chrono::milliseconds role_renewal{240'000};
 };
 
 /// Empty members are taken from the usual AWS_* variables, or have their default.
@@ -31,6 +33,9 @@ struct s3_options {
   std::string addressing = {};
   std::string credentials_file = {}; ///< in the format of ~/.aws/credentials; read again when it changes
   std::string ca_file = {};
+  std::string role = {};       ///< "web_identity" or "instance". Empty: no service is asked for credentials
+  std::string encryption = {}; ///< by the server: "AES256", "aws:kms" or "aws:kms:dsse"
+  std::string kms_key = {};
   /// Looks up an environment variable.
   std::function<std::optional<std::string>(const std::string& name)> variable = {};
   /// Asked several times a second during a call, which fails at once if it returns true. May be empty.

@@ -44,7 +44,8 @@ public:
 
   result<void> finish() override {
     if (id_.empty()) {
-      const auto answer = client_.call({.method = "PUT", .key = key_, .body = part_});
+      const auto answer = client_.call(
+          {.method = "PUT", .key = key_, .headers = client_.encryption_headers(), .body = part_});
       if (answer.failure) return *answer.failure;
       return {};
     }
@@ -55,10 +56,12 @@ public:
 private:
   result<void> create() {
     mark_ = random_upload_mark();
+    auto headers = client_.encryption_headers();
+    headers[upload_mark_header] = mark_;
     const auto answer = client_.call({.method = "POST",
                                       .key = key_,
                                       .query = {{"uploads", ""}},
-                                      .headers = {{upload_mark_header, mark_}},
+                                      .headers = headers,
                                       .root = "InitiateMultipartUploadResult"});
     if (answer.failure) return *answer.failure;
     id_ = answer.document["UploadId"];

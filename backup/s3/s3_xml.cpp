@@ -34,9 +34,9 @@ struct s3_tree_builder {
 
 } // namespace
 
-std::string s3_element::operator[](std::string_view child) const {
+s3_element s3_element::child(std::string_view wanted) const {
   for (const auto& one : children)
-    if (one.name == child) return one.text;
+    if (one.name == wanted) return one;
   return {};
 }
 

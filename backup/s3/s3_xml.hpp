@@ -13,8 +13,9 @@ struct s3_element {
   std::string text;
   std::vector<s3_element> children;
 
-  /// The text of the first child with this name; empty if there is none.
-  std::string operator[](std::string_view child) const;
+  /// The first child with this name; empty if there is none.
+  s3_element child(std::string_view wanted) const;
+  std::string operator[](std::string_view wanted) const { return child(wanted).text; }
 };
 
 /// The root. It has no name if the text is not well-formed, has a document type declaration, or is deeper or

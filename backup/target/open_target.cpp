@@ -44,6 +44,9 @@ result<std::unique_ptr<object_store>> open_store(const config::backup_target& wh
                         .addressing = where.s3_addressing,
                         .credentials_file = where.s3_credentials_file,
                         .ca_file = where.s3_ca_file,
+                        .role = where.s3_role,
+                        .encryption = where.s3_encryption,
+                        .kms_key = where.s3_kms_key,
                         .variable = environment_variable,
                         .cancelled = std::move(cancelled)});
 }

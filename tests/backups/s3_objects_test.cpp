@@ -81,7 +81,8 @@ TEST(s3_listings, fail_rather_than_seem_shorter) {
   for (const auto& wrong :
        {gives_page(truncated), gives_page(truncated + element("NextContinuationToken", "same")),
         gives_page(entry("other/a")), gives_page(entry("p/a", "-1")), gives_page(encoded + entry("p/a%4")),
-        gives_page(deep), says(200), says(200, "<html/>"), says(200, "<ListBucketResult>"),
+        gives_page(element("NextContinuationToken", "same")), gives_page(deep), says(200),
+        says(200, "<html/>"), says(200, "<ListBucketResult>"),
         says(200, "<!DOCTYPE a><ListBucketResult/>")}) {
     scripted_bucket b{{wrong}};
     EXPECT_FALSE(b.store().list("", ""));
@@ -103,6 +104,15 @@ TEST(s3_listings, find_the_unfinished_uploads) {
               ElementsAre("GET /bucket?prefix=p%2Fd%2F&uploads=",
                           "GET /bucket?key-marker=p%2Fd%2Fa%2B&prefix=p%2Fd%2F&upload-id-marker=1&uploads=",
                           "DELETE /bucket/p/d/a%2B?uploadId=1", "DELETE /bucket/p/d/b?uploadId=2"));
+}
+
+TEST(s3_listings, find_the_own_uploads_of_a_server_that_knows_no_prefixes) {
+  const auto foreign = element("Upload", element("Key", "p/dd") + element("UploadId", "2"));
+  scripted_bucket b{
+      {says(200, "<ListMultipartUploadsResult/>"), gives_uploads("p/d/a", "1", foreign), says(204)}};
+  EXPECT_EQ(outcome(b.store().remove_unfinished("d/")), "ok");
+  EXPECT_THAT(b.server.lines(),
+              ElementsAre(testing::_, "GET /bucket?prefix=&uploads=", "DELETE /bucket/p/d/a?uploadId=1"));
 }
 
 TEST(s3_listings, abort_nothing_elsewhere_or_without_an_id) {
@@ -155,6 +165,27 @@ TEST(s3_uploads, send_parts_and_repeat_one_that_fails) {
   EXPECT_EQ(sent.at(3).body(), "4567");
   EXPECT_THAT(sent.at(4).body(), HasSubstr("<Part><PartNumber>1</PartNumber><ETag>\"a&amp;\"</ETag></Part>"
                                            "<Part><PartNumber>2</PartNumber><ETag>b</ETag></Part>"));
+}
+
+TEST(s3_uploads, accept_the_root_that_rclone_sends) {
+  scripted_bucket b{{says(200, element("InitiateMultipartUpload", element("UploadId", "1"))), takes_part(),
+                     takes_part(), completes()}};
+  EXPECT_EQ(outcome(put(b.store(), "01234")), "ok");
+}
+
+TEST(s3_uploads, have_checksums_and_ask_for_encryption_where_they_create_the_object) {
+  scripted_bucket b{{says(200), creates(), takes_part(), takes_part(), completes()}};
+  b.options.encryption = "aws:kms";
+  b.options.kms_key = "alias/backups";
+  EXPECT_EQ(outcome(put(b.store(), "abc")), "ok");
+  EXPECT_EQ(outcome(put(b.store(), "0123abc")), "ok");
+  const auto sent = b.server.requests();
+  for (const std::size_t i : {0, 3})
+    EXPECT_EQ(sent.at(i)["Content-MD5"], "kAFQmDzST7DWlj99KOF/cg==");
+  for (std::size_t i = 0; i < sent.size(); ++i) {
+    EXPECT_EQ(sent[i]["x-amz-server-side-encryption"], i < 2 ? "aws:kms" : "");
+    EXPECT_EQ(sent[i]["x-amz-server-side-encryption-aws-kms-key-id"], i < 2 ? "alias/backups" : "");
+  }
 }
 
 TEST(s3_uploads, have_parts_that_hold_the_expected_size) {

@@ -67,7 +67,7 @@ protected:
   /// "ID SECRET TOKEN", or the error.
   static std::string found(const std::string& file, const variables& set = {}) {
     auto source =
-        s3_credential_source::open({.url = "", .credentials_file = file, .variable = looks_up(set)});
+        s3_credential_source::open({.url = "", .credentials_file = file, .variable = looks_up(set)}, {});
     if (!source) return source.error().detail;
     const auto& keys = source->refreshed();
     return keys.key_id + " " + keys.secret + " " + keys.session_token;

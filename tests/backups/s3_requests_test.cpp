@@ -107,6 +107,15 @@ TEST(s3_requests, are_not_repeated_after_refusals) {
   }
 }
 
+TEST(s3_requests, take_the_time_of_a_server_that_refuses_theirs) {
+  scripted_bucket b{{says(403, element("Error", element("Code", "RequestTimeTooSkewed")),
+                          "Date: Sat, 03 Feb 2001 04:00:00 GMT\r\n"),
+                     says(204)}};
+  EXPECT_EQ(outcome(b.store().remove("x")), "ok");
+  EXPECT_EQ(outcome(b.store().remove("y")), "ok");
+  EXPECT_EQ(b.server.requests().at(2)["x-amz-date"].substr(0, 11), "20010203T04");
+}
+
 TEST(s3_requests, follow_no_redirect_and_name_the_region) {
   const service other{{says(204)}};
   const auto location = "Location: http://127.0.0.1:" + other.port() + "/\r\n";

@@ -2,8 +2,10 @@
 
 import datetime
 import json
+import os
 import re
 import secrets
+import signal
 import subprocess
 import tarfile
 
@@ -233,6 +235,36 @@ def test_an_outage_holds_up_no_write_and_keeps_a_bounded_log(start, target, back
     assert b"intact" in cli.ok("backups", "verify", str(target))
 
 
+def with_five_writes_unarchived(make_cluster, target, size):
+    cluster = make_cluster(size=size, settings={"backup": {"target": str(target), "log_every": "1h"}}).start()
+    wait_until(lambda: backup_of(cluster)["full_backup_time"], 30, "the first full backup")
+    for key in "abcde":
+        cluster.write(key, "v")
+    return cluster
+
+
+@pytest.mark.parametrize("size, leader_last", [(1, False), (3, False), (3, True)])
+def test_a_planned_stop_uploads_the_last_writes(make_cluster, target, size, leader_last):
+    cluster = with_five_writes_unarchived(make_cluster, target, size)
+    leader = cluster.leader()
+    for node in sorted(cluster.nodes, key=lambda node: node is leader):
+        if node is leader and leader_last:
+            wait_until(lambda: not leader.metrics()["troupe_raft_has_leader"], 20, "it has lost its quorum")
+        node.process.popen.send_signal(signal.SIGTERM)
+    assert [node.process.wait(30) for node in cluster.nodes] == [0] * size
+    assert b"intact: revision 5 " in Cli(peers(cluster)).ok("backups", "verify", str(target))
+
+
+def test_a_target_that_hangs_does_not_prevent_a_stop(make_cluster, target):
+    cluster = with_five_writes_unarchived(make_cluster, target, 1)
+    os.mkfifo(target / "pipe")
+    (target / "pipe").replace(next(target.glob("*/full/*Z")))
+    cluster.write("f", "v")
+    assert cluster.nodes[0].terminate(30) == 0
+    log = cluster.nodes[0].process.log()
+    assert "to 6 are not known to be archived" in log and "the archive reaches" not in log
+
+
 def test_old_backups_are_removed(start, target):
     cluster, cli = start(size=1, every="1s", keep="2s")
     first = spans(cli, target)[0]["from_time"]
@@ -296,6 +328,8 @@ def test_the_configuration_is_checked_and_shows_no_credential(tmp_path):
     assert code == 0 and s3 in said and 'keep = "7d"' in said and "KEYID" not in said and "SECRET" not in said
     for backup, message in [
         (s3, "no credentials"),
+        (s3 + 's3_role = "web_identity"', "needs the variable AWS_ROLE_ARN"),
+        (s3 + 's3_encryption = "AES256"\ns3_kms_key = "k"', 'needs s3_encryption = "aws:kms"'),
         ('keep = "1d"', "needs a target"),
         ('target = "t"\ns3_region = "eu"', "needs a target that begins with s3://"),
         ('target = "t"\nkey_file = "missing"', "the key file missing: No such file"),

@@ -1,4 +1,4 @@
-"""Runs three nodes with an encrypted continuous backup to a real S3 server, SeaweedFS, on the loopback interface.
+"""Runs three nodes with an encrypted continuous backup to SeaweedFS, MinIO and rclone, on the loopback interface.
 
 While clients write, leaders are killed, and the server is paused and killed. Afterwards random revisions and times are
 restored as new clusters. Each must equal the history that the clients have recorded, and the archive must have no gap.
@@ -11,6 +11,7 @@ import datetime
 import json
 import os
 import random
+import re
 import secrets
 import shutil
 import signal
@@ -21,13 +22,15 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from urllib.parse import quote
 
+from support import conda
 from support.cli import Cli, peers
 from support.cluster import Cluster
 from support.deadline import wait_until
 from support.programs import build_missing
 
-from . import seaweed
+from . import servers
 from .history import History, write_until
 
 WRITERS = 4
@@ -42,7 +45,9 @@ def parse(arguments):
     parser.add_argument("--rounds", type=int, default=3, metavar="N", help="of all faults (default 3)")
     parser.add_argument("--restores", type=int, default=20, metavar="N", help="random revisions (default 20)")
     parser.add_argument("--seed", type=int, default=int(os.environ.get("TROUPE_SEED", random.randrange(10**6))))
-    parser.add_argument("--programs", type=Path, metavar="DIRECTORY", help=seaweed.HELP)
+    parser.add_argument("--only", choices=servers.KINDS, action="append", help="only this server")
+    parser.add_argument("--programs", type=Path, metavar="DIRECTORY",
+                        help="has the servers (default: install them into build/ with micromamba)")
     parser.add_argument("--keep", action="store_true", help="keep logs and data also if nothing was wrong")
     return parser.parse_args(arguments)
 
@@ -107,6 +112,12 @@ class Trial:
                 writer.result()
         self.wait_archived()
 
+    def check_abandoned_upload(self):
+        key = quote(f"{self.archive[0].removeprefix('s3:/')}/{self.cluster.leader().status()['cluster_id']}/full/x")
+        upload = re.search("<UploadId>(.*)</UploadId>", self.server.request("POST", f"{key}?uploads=")[1].decode())[1]
+        part = f"{key}?partNumber=1&uploadId={quote(upload, safe='')}"
+        wait_until(lambda: self.server.request("PUT", part, b"x")[0] == 404, 120, "an abandoned upload is aborted")
+
     def restored(self, *moment):
         """The revision that was reached. Checks the keys of a new cluster that starts from it."""
         with tempfile.TemporaryDirectory(dir=self.folder) as folder, Cluster(folder, 1, SMALL_NODES) as new:
@@ -145,14 +156,14 @@ class Trial:
                 f"{checked['spans'][0]['full_backups']} full backups, no gap")
 
 
-def run(options, weed, folder):
-    server = seaweed.Seaweed(weed, folder / "s3")
+def run(options, server, folder):
     try:
         server.start()
         trial = Trial(folder, server, options.seed)
         with trial.cluster:
             trial.cluster.start()
             trial.write_under_faults(options.rounds)
+            trial.check_abandoned_upload()
         return trial.check_archive(options.restores)
     finally:
         server.stop()
@@ -162,15 +173,18 @@ def main(arguments):
     options = parse(arguments)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     try:
-        weed = seaweed.find(options.programs)
+        programs = {name: conda.find(options.programs, [name], servers.KINDS[name].package) / name
+                    for name in options.only or servers.KINDS}
         build_missing("bin/trouped", "bin/troupe", "bin/troupe-recover")
-    except (seaweed.NoWeed, subprocess.CalledProcessError) as error:
+    except (conda.NoPrograms, subprocess.CalledProcessError) as error:
         print(f"tests/backup cannot run here: {error}", file=sys.stderr)
         return 2
     folder = Path(tempfile.mkdtemp(prefix="troupe-backup-")).resolve()
     print(f"seed {options.seed}; logs in {folder}", flush=True)
     try:
-        print(run(options, weed, folder))
+        for name, program in programs.items():
+            server = servers.KINDS[name](program, folder / name / "s3")
+            print(f"{name}: {run(options, server, folder / name)}", flush=True)
     except AssertionError as error:
         print(f"FAILED: {error}")
         return 1

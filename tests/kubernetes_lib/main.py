@@ -22,6 +22,7 @@ from pathlib import Path
 from typing import Sequence
 
 from nemesis_lib.network import CannotIsolate
+from support import conda
 from support.cluster import Cluster
 from support.embedding_endpoint import Endpoint
 from support.programs import CHECKOUT, build_missing
@@ -77,7 +78,7 @@ def search(directory: Path, folder: Path) -> Tally:
 
 
 def kubeadm(directory: Path, folder: Path) -> Tally:
-    programs.require(directory, ["kubeadm"])
+    conda.require(directory, ["kubeadm"])
     settings = access_checks.settings(folder / "troupe")
     with only_loopback(), Cluster(folder / "troupe", settings=settings, etcd=True) as cluster:
         access_checks.start(cluster)
@@ -124,7 +125,7 @@ def main(arguments: list[str]) -> int:
             passed, count = tallies[name] = RUNS[name](directory, folder)
             if passed == count and not options.keep:
                 shutil.rmtree(folder)
-    except (programs.NoPrograms, CannotIsolate, subprocess.CalledProcessError) as error:
+    except (conda.NoPrograms, CannotIsolate, subprocess.CalledProcessError) as error:
         print(f"tests/kubernetes cannot run here: {error}", file=sys.stderr)
         return 2
     finally:

@@ -65,9 +65,9 @@ class Trial:
         self.cli = Cli(peers(self.cluster))
         self.cli.environment |= server.environment
 
-    def wait_archived(self):
+    def wait_archived(self, what="restorable"):
         since = time.time()
-        wait_until(lambda: self.cluster.leader().metrics()["troupe_backup_restorable_timestamp_seconds"] > since, 180,
+        wait_until(lambda: self.cluster.leader().metrics()[f"troupe_backup_{what}_timestamp_seconds"] > since, 180,
                    lambda: self.cluster.leader().status()["backup"])
 
     def wait_writes(self):
@@ -99,6 +99,7 @@ class Trial:
         # Enough for full backups of several parts.
         for number in range(30):
             self.history.put({f"large/{number}": self.draw.randbytes(700_000).hex()})
+        self.wait_archived("full")
         ended = threading.Event()
         with ThreadPoolExecutor(WRITERS) as pool:
             writers = [pool.submit(write_until, ended, self.history, self.draw.random()) for _ in range(WRITERS)]

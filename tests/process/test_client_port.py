@@ -76,6 +76,7 @@ def test_a_backup_needs_its_permission(cluster, tmp_path):
     assert cli(cluster, new_user(cluster, cluster=["snapshots"])["token"])("backup", tmp_path / "b")[0] == 0
 
 
+@pytest.mark.quiet
 def test_the_status_is_the_leaders_and_other_nodes_serve_when_one_stops(cluster):
     admin = cli(cluster, cluster.token)
     admin.ok("transfer", "n2")

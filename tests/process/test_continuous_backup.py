@@ -274,6 +274,7 @@ def test_old_backups_are_removed(start, target):
     assert "audit: by=(member) uploaded the full backup" in cluster.nodes[0].process.log()
 
 
+@pytest.mark.quiet
 def test_a_leader_without_a_backup_is_reported(make_cluster, target):
     cluster = make_cluster(size=2)
     plain = cluster.config_path.read_text()

@@ -109,6 +109,7 @@ def test_members_and_their_status(cluster):
     assert health.returncode == 0 and (health.stdout + health.stderr).count(b"is healthy") == 3, health
 
 
+@pytest.mark.quiet
 def test_move_leader(cluster, ctl):
     target = cluster.follower()
     member, = (one["ID"] for one in ctl.json("member", "list")["members"] if one["name"] == target.id)

@@ -54,6 +54,7 @@ def test_leader_killed_writes_again(make_cluster):
     assert cluster.nodes[0].request("GET", "/v1/kv/before").body == b"x"
 
 
+@pytest.mark.quiet
 def test_the_leadership_moves_under_write_load(make_cluster):
     cluster = make_cluster().start()
     writers = Writers(cluster.addresses, singles=3, groups=1)
@@ -83,6 +84,7 @@ def leader_with_slow_sync(cluster, told):
     return node
 
 
+@pytest.mark.quiet
 def test_a_leader_whose_disk_is_slow_is_degraded_and_hands_over(make_cluster, tmp_path):
     told = tmp_path / "slow"
     cluster = make_cluster().start()
@@ -112,6 +114,7 @@ def test_a_leader_is_elected_although_syncs_outlast_the_election_timeout(make_cl
     told.unlink()
 
 
+@pytest.mark.quiet
 def test_a_leader_whose_disk_hangs_hands_over(make_cluster, tmp_path):
     told = tmp_path / "slow"
     cluster = make_cluster().start()

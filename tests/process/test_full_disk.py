@@ -157,6 +157,7 @@ def is_not_ready(answer, because):
     return answer.status == 503 and answer.json()["type"].endswith(":not-ready") and because in answer.json()["detail"]
 
 
+@pytest.mark.quiet
 def test_the_cluster_knows_of_a_full_follower_and_that_one_says_so(tmp_path, small_disks):
     cluster = Cluster(tmp_path, settings=SETTINGS)
     full = cluster.nodes[0]

@@ -6,6 +6,7 @@ import struct
 import subprocess
 import threading
 
+import pytest
 from support.access import ask, new_user, start_with_access_control
 from support.cli import NO, OK, Cli, peers
 from support.deadline import wait_until
@@ -66,6 +67,7 @@ def test_equal_replicas_agree_while_writes_go_on(make_cluster):
     assert f"{gone.id}  not compared: it is unreachable".encode() in out
 
 
+@pytest.mark.quiet
 def test_a_leader_that_differs_is_quarantined_and_keeps_voting(make_cluster):
     cluster = make_cluster(etcd=True).start()
     cli = Cli(peers(cluster))
@@ -111,6 +113,7 @@ def test_a_leader_that_differs_is_quarantined_and_keeps_voting(make_cluster):
     wait_until(lambda: cli("status")[0] == OK, 20, "a healthy cluster")
 
 
+@pytest.mark.quiet
 def test_a_new_full_backup_follows_that_of_a_node_that_differs(make_cluster, tmp_path):
     target = tmp_path / "target"
     cluster = make_cluster(settings={"backup": {"target": str(target), "log_every": "100ms"}}).start()

@@ -109,6 +109,7 @@ def test_a_long_poll_ends_when_its_node_is_cut_off(cluster, role):
         assert refusal(poll) == "no-leader"
 
 
+@pytest.mark.quiet
 def test_a_long_poll_outlasts_a_change_of_leader(cluster):
     with long_poll(cluster.leader(), "&from_revision=1") as poll:
         assert cluster.leader().request("POST", "/v1/cluster/transfer").status == 200

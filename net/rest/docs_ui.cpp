@@ -45,13 +45,17 @@ parsed<http_call> get_document(route_request&) {
   return http_response{200, "application/json", {}, http_body::of_static(openapi_document())};
 }
 
-parsed<http_call> get_page(route_request&) {
+parsed<http_call> get_page(route_request& request) {
   if (!has_web_pages()) return problem(problems::no_such_route, std::string{no_web_pages});
+  // Its links are relative to /docs, so that they work below the path of a proxy.
+  auto page = *find_embedded_file("");
+  static const auto with_slash =
+      std::string{page.bytes}.insert(page.bytes.find("<link"), R"(<base href="../" />)");
+  if (request.target.segments.size() > 1) page.bytes = with_slash;
   // Scripts come from this node only; Swagger UI sets inline styles and draws with data: images. In a frame,
   // the page of another site could direct clicks at this page, which can write.
-  return serve(*find_embedded_file(""),
-               "Content-Security-Policy: default-src 'self'; style-src 'self' 'unsafe-inline'; "
-               "img-src 'self' data:; frame-ancestors 'none'\r\n");
+  return serve(page, "Content-Security-Policy: default-src 'self'; style-src 'self' 'unsafe-inline'; "
+                     "img-src 'self' data:; frame-ancestors 'none'\r\n");
 }
 
 parsed<http_call> get_file(route_request& request) {

@@ -10,8 +10,13 @@ const shortErrors = ({ React }) => ({
   },
 });
 
+// A proxy may serve the node below a path.
+const root = new URL(".", document.baseURI).href.slice(0, -1);
+
 SwaggerUIBundle({
-  url: "/openapi.json",
+  url: `${root}/openapi.json`,
+  requestInterceptor: (request) =>
+    request.loadSpec ? request : Object.assign(request, { url: root + request.url.slice(location.origin.length) }),
   dom_id: "#swagger-ui",
   presets: [SwaggerUIBundle.presets.apis],
   plugins: [shortErrors],

@@ -2,7 +2,7 @@
 //
 // usage: node press_execute.mjs CHROMIUM ADDRESS PRESSES
 //   CHROMIUM  path of the browser
-//   ADDRESS   of a node: http://localhost:8000
+//   ADDRESS   of the page: http://localhost:8000/docs
 //   PRESSES   JSON: [["getSearch", {"q": "chess"}], ...], the operations and what to type into their parameters; all else stays
 //             as the page has it
 // Prints the answers that the page shows, as JSON: [{"status": "200", "body": "..."}, ...].
@@ -31,7 +31,7 @@ const browser = await launch(executablePath);
 try {
   const page = await browser.newPage();
   page.setDefaultTimeout(120_000); // for one step, on a busy machine
-  await page.goto(`${address}/docs`);
+  await page.goto(address);
   const answers = [];
   for (const [operationId, texts] of JSON.parse(presses)) answers.push(await press(page, operationId, texts));
   console.log(JSON.stringify(answers));

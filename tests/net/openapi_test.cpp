@@ -138,8 +138,8 @@ TEST(openapi, lists_every_state_of_a_member) {
 
 TEST(openapi, the_page_loads_only_embedded_files) {
   const std::string page{find_embedded_file("")->bytes};
-  for (std::size_t at = page.find("\"/docs/"); at != std::string::npos; at = page.find("\"/docs/", at + 1)) {
-    const auto name = page.substr(at + 7, page.find('"', at + 1) - at - 7);
+  for (std::size_t at = page.find("\"docs/"); at != std::string::npos; at = page.find("\"docs/", at + 1)) {
+    const auto name = page.substr(at + 6, page.find('"', at + 1) - at - 6);
     EXPECT_NE(find_embedded_file(name), nullptr) << name;
   }
   EXPECT_EQ(page.find("https://"), std::string::npos) << "the page must work without the internet";

@@ -8,6 +8,7 @@ import pytest
 from support.cluster import http_request
 from support.programs import CHECKOUT
 from support.quickstart import Checkout
+from test_nginx import Proxy
 
 SUCCESS = ("200", "201")
 # Of the examples that cannot succeed: a replacement costs the cluster a member, so this one names a node that is not there.
@@ -27,12 +28,12 @@ def node(tmp_path_factory):
         checkout.kill()
 
 
-def press_execute(node, *presses):
+def press_execute(node, *presses, page="/docs"):
     """Presses Execute on each (operation, {parameter: text to type}), and returns the answers that the page shows."""
     browser = shutil.which("chromium")
     assert browser, "chromium is missing: deploy/install-dependencies --tests installs it"
     script = CHECKOUT / "tests" / "browser" / "press_execute.mjs"
-    command = ["node", script, browser, f"http://localhost:{node}", json.dumps(presses)]
+    command = ["node", script, browser, f"http://localhost:{node}{page}", json.dumps(presses)]
     # Swagger UI takes about two seconds of CPU time for a press.
     done = subprocess.run(command, capture_output=True, text=True, timeout=300 + 10 * len(presses), check=False)
     assert done.returncode == 0, done.stderr
@@ -50,6 +51,15 @@ def test_what_a_newcomer_types(node):
     assert {hit["key"] for hit in json.loads(search["body"])["hits"]} == {"games/1", "help/chess"}
     assert json.loads(by_path["body"]) == {"name": "Ada"}
     assert by_query["body"] == "hello"
+
+
+@pytest.mark.parametrize("page", ["/db/docs", "/db/docs/"])
+def test_it_works_below_the_path_of_a_proxy(node, tmp_path, page):
+    proxy = Proxy(tmp_path / "proxy", [f"127.0.0.1:{node}"] * 3)
+    try:
+        assert press_execute(proxy.plain_port, ("getKey", {}), page=page)[0]["body"] == "hello"
+    finally:
+        proxy.process.kill()
 
 
 def test_every_example_works_as_it_stands(node):

@@ -23,7 +23,7 @@ configure_file(${api_dir}/console_embedded.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/co
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/console_embedded.cpp
   PROPERTIES OBJECT_DEPENDS "${console_files}" COMPILE_OPTIONS -fno-lto SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 
-troupe_library(curl FOLDERS curl LINKS troupe::base CURL::libcurl)
+troupe_library(curl FOLDERS curl LINKS troupe::base CURL::libcurl OpenSSL::SSL)
 
 troupe_library(tls FOLDERS tls LINKS troupe::base OpenSSL::SSL)
 

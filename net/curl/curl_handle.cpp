@@ -2,6 +2,10 @@
 
 #include "base/bundle.hpp"
 
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
+#include <cstdlib>
 #include <utility>
 
 namespace troupe::net {
@@ -18,6 +22,13 @@ bool starts_curl() {
 template <class Function>
 std::size_t pass_bytes(const char* bytes, std::size_t one, std::size_t count, void* function) {
   return (*static_cast<Function*>(function))({bytes, one * count}) ? one * count : 0;
+}
+
+/// A file that cannot be read matters only if the system's authorities are not enough.
+CURLcode add_authorities(CURL*, void* context, void* file) {
+  if (SSL_CTX_load_verify_file(static_cast<SSL_CTX*>(context), static_cast<const char*>(file)) != 1)
+    ERR_clear_error();
+  return CURLE_OK;
 }
 
 } // namespace
@@ -39,6 +50,12 @@ curl_handle::curl_handle(const std::string& ca_file, std::chrono::milliseconds c
     set(CURLOPT_CAPATH, static_cast<char*>(nullptr));
     set(CURLOPT_PROXY_CAINFO, ca.c_str());
     set(CURLOPT_PROXY_CAPATH, static_cast<char*>(nullptr));
+  }
+  if (const char* added = std::getenv("SSL_CERT_FILE"); ca_file.empty() && added && *added != '\0') {
+    added_ca_file_ = added;
+    set(CURLOPT_CA_CACHE_TIMEOUT, 0L); // a cached store would replace the one that add_authorities() fills
+    set(CURLOPT_SSL_CTX_FUNCTION, &add_authorities);
+    set(CURLOPT_SSL_CTX_DATA, added_ca_file_.c_str());
   }
 }
 
@@ -93,6 +110,9 @@ void curl_handle::transfer(const curl_request& request, curl_answer& answer) {
   answer.code = answer.cut ? CURLE_OK : done != nullptr ? done->data.result : CURLE_RECV_ERROR;
   if (answer.code != CURLE_OK)
     answer.failure = message_.front() == '\0' ? curl_easy_strerror(answer.code) : message_.data();
+  if (answer.code == CURLE_PEER_FAILED_VERIFICATION && !added_ca_file_.empty())
+    answer.failure +=
+        "; check that SSL_CERT_FILE (" + added_ca_file_ + ") can be read, and has the CA as PEM";
 }
 
 } // namespace troupe::net

@@ -36,7 +36,7 @@ struct curl_answer {
 
 class curl_handle {
 public:
-  /// Without a `ca_file` it trusts the authorities of the system.
+  /// Without a `ca_file` it trusts the authorities of the system, and those in SSL_CERT_FILE.
   curl_handle(const std::string& ca_file, std::chrono::milliseconds connect_timeout,
               const std::string& proxy = {});
   curl_handle(curl_handle&&) = delete;
@@ -59,6 +59,7 @@ private:
   void transfer(const curl_request& request, curl_answer& answer);
 
   bool ready_;
+  std::string added_ca_file_;
   std::array<char, CURL_ERROR_SIZE> message_{};
   std::unique_ptr<CURLM, CURLMcode (*)(CURLM*)> multi_{curl_multi_init(), curl_multi_cleanup};
   std::unique_ptr<CURL, void (*)(CURL*)> easy_{curl_easy_init(), curl_easy_cleanup};

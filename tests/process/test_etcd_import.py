@@ -183,6 +183,10 @@ def test_certificates_and_passwords(tmp_path, target, cli):
         plain = ["import", "--replace", "--etcd", etcd.url]
         tls = [*plain, "--etcd-ca", ca, "--etcd-certificate", certificate, "--etcd-key", key]
         assert "not trusted" in cli.refused(*plain, code=INVALID)
+        trusting = Cli([cli.environment["TROUPE_ENDPOINTS"]])
+        trusting.environment["SSL_CERT_FILE"] = ca
+        assert "need a client certificate" in trusting.refused(*plain, code=INVALID)
+        assert "not trusted" in trusting.refused(*plain, "--etcd-ca", certificate, code=INVALID)
         assert "need a client certificate" in cli.refused(*plain, "--etcd-ca", ca, code=INVALID)
         assert "https://" in cli.refused("import", "--etcd", etcd.etcd_address, code=INVALID)
         assert "missing.pem" in cli.refused(*plain, "--etcd-ca", str(tmp_path / "missing.pem"), code=INVALID)

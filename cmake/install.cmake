@@ -36,6 +36,11 @@ install(FILES deploy/cluster.toml deploy/cluster-tls.toml deploy/single.toml dep
   DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples COMPONENT server)
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT server FILES_MATCHING PATTERN "*.md"
         PATTERN "*.svg" PATTERN "*.png" PATTERN "*.txt")
+install(CODE "
+  set(source \"${PROJECT_SOURCE_DIR}\")
+  cmake_path(APPEND CMAKE_INSTALL_PREFIX \"${CMAKE_INSTALL_DOCDIR}\" OUTPUT_VARIABLE installed)
+  string(PREPEND installed \"\$ENV{DESTDIR}\")
+  include(\"${PROJECT_SOURCE_DIR}/cmake/package/link_manual.cmake\")" COMPONENT server)
 # bash-completion looks for a file with the name of the program. The manual pages are made at the installation, from the programs.
 install(CODE "
   set(root \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_DATADIR}\")

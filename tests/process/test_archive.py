@@ -192,3 +192,9 @@ def test_each_bundled_package_has_its_licence_and_source(archive):
                  "share/man/man1/troupe.1.gz",
                  "share/doc/troupe/docs/start/tutorial.md"):
         assert (archive / path).is_file(), path
+
+
+def test_the_manual_has_no_dead_links(archive):
+    links = [page.parent / link for page in (archive / "share/doc/troupe").rglob("*.md")
+             for link in re.findall(r"\]\(([\w./-]+)[#)]", page.read_text())]
+    assert len(links) > 500 and [link for link in links if not link.exists()] == []

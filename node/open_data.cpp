@@ -1,5 +1,6 @@
 #include "node/open_data.hpp"
 
+#include "config/units.hpp"
 #include "node/recover.hpp"
 #include "raft/identity_errors.hpp"
 #include "storage/folder/divergence_file.hpp"
@@ -243,6 +244,10 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
     return cannot_start{exit_code::storage, log.error().detail +
                                                 ". Replace this node; if no majority is left without it, see "
                                                 "`troupe recover` in docs/operate/recovery.md"};
+  if (!log && log.error().code == errc::disk_full)
+    return refused(log.error().detail + "; the log needs " +
+                   config::format_size(options.reserve_bytes + 2 * options.segment_bytes) +
+                   " of free space ([storage] reserve_bytes and twice segment_bytes)");
   if (!log) return start_failure(log.error());
   out.log = std::move(*log);
   out.notes += found.notes;

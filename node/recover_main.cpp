@@ -313,6 +313,10 @@ int restore_main(int argc, char** argv) {
   try {
     client::parse_command_line(app, argc, argv);
   } catch (const CLI::ParseError& e) {
+    if (const auto rest = app.remaining();
+        e.get_exit_code() != 0 && rest.size() == 1 && (rest[0] == "-" || !rest[0].starts_with('-')))
+      return report(error{errc::invalid_argument, "with --new-dir, name the backup as --snapshot " + rest[0]},
+                    "restore");
     return app.exit(e) == 0 ? done : refused;
   }
   auto self = node_of(given.self);

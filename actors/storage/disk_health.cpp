@@ -63,8 +63,16 @@ void disk_health::check_recovery() {
 void disk_health::set_full(bool full, std::string_view why) {
   if (full_ == full) return;
   full_ = full;
+  const auto& disk = log_.reserve();
+  const auto needed_mib = [&](std::uint64_t segments) {
+    return (disk.bytes() + segments * disk.regular_segment_bytes() + (1U << 20) - 1) >> 20;
+  };
   if (full)
-    spdlog::error("log: no space for the next segment, refusing writes until there is: {}", why);
+    spdlog::error("log: no space for the next segment, refusing writes until there is: {}. It needs {} MiB "
+                  "free, and has {}; "
+                  "even an empty node needs a volume of more than {} MiB ([storage] reserve_bytes and twice "
+                  "segment_bytes)",
+                  why, needed_mib(1), disk.free_space() >> 20, needed_mib(2));
   else
     spdlog::info("log: there is space again");
   report();

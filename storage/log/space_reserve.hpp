@@ -40,6 +40,7 @@ public:
   result<bool> release();
   bool is_held() const { return held_ || options_.bytes == 0; }
   std::uint64_t bytes() const { return options_.bytes; }
+  std::uint64_t regular_segment_bytes() const { return options_.segment_bytes; }
   /// Free bytes on the disk; 0 if the file system cannot be asked.
   std::uint64_t free_space() const;
   /// Size of the disk in bytes; 0 if the file system cannot be asked or does not report it.

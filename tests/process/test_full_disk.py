@@ -198,3 +198,10 @@ def test_the_cluster_knows_of_a_full_follower_and_that_one_says_so(tmp_path, sma
         wait_until(lambda: not known() and not full.status()["disk_full"], 60, full.process.log)
         full.wait_ready(60)
         cluster.wait_settled()
+
+
+def test_a_volume_that_is_too_small_says_how_much_is_needed(small_disks, make_cluster):
+    node = make_cluster(size=1, settings={"storage": {"segment_bytes": "8MiB"}}).nodes[0]
+    small_disks(node.data_dir, "50m")
+    node.start()
+    wait_until(lambda: "a volume of more than 80 MiB" in node.process.log(), 20, node.process.log)

@@ -34,7 +34,8 @@ struct upload_order {
   bool disk_full = false;      ///< a full backup is given up, because its open file holds space
   revision_t reported = {};    ///< as restorable, by this leader or an earlier one
   std::int64_t doubted_ms = 0; ///< a node whose data differs may have made the full backups until then
-  bool is_last = false; ///< the node stops, and may no longer lead. Without `last` there is nothing to do
+  bool is_last = false;  ///< the node stops, and may no longer lead. Without `last` there is nothing to do
+  bool is_flush = false; ///< the target is listed again, and idle_ms does not count
 };
 
 struct upload_report {
@@ -44,6 +45,7 @@ struct upload_report {
   bool wants_snapshot = false;
   std::string problem = {};
   std::string removal_problem = {}; ///< uploads go on, and the archive grows
+  bool is_current = false;          ///< the last upload has worked, and `newest` can be restored
 };
 
 } // namespace troupe::backup

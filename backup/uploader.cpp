@@ -54,9 +54,10 @@ upload_report uploader::report() const {
     now.newest = span_->to;
     now.full_unix_ms = span_->from.unix_ms;
   }
+  const bool is_whole = goes_on_ && !retention_.is_damaged(span_->from) && !lacks_full_for_key_;
+  now.is_current = is_whole && problems_.log.empty();
   // The absolute value: a backup that a wrong clock has dated ahead must not put off the next.
-  const bool is_due = !goes_on_ || std::abs(unix_ms_ - span_->from.unix_ms) >= options_.every_ms ||
-                      retention_.is_damaged(span_->from) || lacks_full_for_key_ ||
+  const bool is_due = !is_whole || std::abs(unix_ms_ - span_->from.unix_ms) >= options_.every_ms ||
                       (span_->from.unix_ms <= doubted_ms_ && doubted_ms_ < unix_ms_);
   now.wants_snapshot = is_due && surveyed_in_ && !full_ && problems_.log.empty();
   // A full backup may have arrived although its upload has failed.
@@ -69,6 +70,7 @@ void uploader::carry_out(const upload_order& order) {
   unix_ms_ = order.unix_ms;
   doubted_ms_ = order.doubted_ms;
   if (order.disk_full && full_) full_failed({errc::disk_full, "this node's disk is full"});
+  if (order.is_flush) surveyed_in_ = {};
   const auto done = upload(order);
   problems_.log = done ? std::string{} : done.error().detail;
   if (!done) {
@@ -205,7 +207,7 @@ result<void> uploader::upload_log(const upload_order& order) {
   const auto former = span_->to;
   archived next{order.cluster, former.last + 1, order.last, order.revision, order.unix_ms};
   // A leader also replaces a later date, which is that of a wrong clock.
-  const auto least_ms = former.is_empty() ? options_.idle_ms : 0;
+  const auto least_ms = former.is_empty() && !order.is_flush ? options_.idle_ms : 0;
   if (order.is_last || next.last != former.last
           ? !ends_before(former, next)
           : next.unix_ms >= former.unix_ms && next.unix_ms <= former.unix_ms + least_ms)

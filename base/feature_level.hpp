@@ -18,7 +18,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 17;
+inline constexpr feature_level feature_level_newest = 18;
 
 /// The level that brought each feature. Features that came together share a number.
 namespace levels {
@@ -59,6 +59,11 @@ inline constexpr feature_level revision_skips = 15;
 inline constexpr feature_level places = 16; ///< and boosts, rules, parts of words, collation, HTML fields
 /// And reports of backups. It changes no apply rule, so two nodes that know it use it at any level in force.
 inline constexpr feature_level replica_checks = 17;
+inline constexpr feature_level shared_leases = 18;
+inline constexpr feature_level sealed_compactions = 18; ///< storage::key_space::seal()
+inline constexpr feature_level certificate_names = 18;  ///< colons, and administrators without a password
+inline constexpr feature_level address_reports = 18;
+inline constexpr feature_level backup_flushes = 18; ///< used at any level in force, as replica_checks is
 
 } // namespace levels
 

@@ -23,7 +23,8 @@ using call_body =
     std::variant<transaction, hold_feature_level, grant_lease, revoke_lease, read_request, status_request,
                  snapshot_now_request, search_request, transfer_request, member_request, backup_request,
                  renew_leases_request, watch_request, access_change, access_request, retry_embeddings,
-                 collection_change, collections_request, skip_to_revision, verify_request, restore_notice>;
+                 collection_change, collections_request, skip_to_revision, verify_request, restore_notice,
+                 flush_request>;
 
 struct call {
   call_body body;

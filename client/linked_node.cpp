@@ -30,6 +30,8 @@ const char* too_old(feature_level level, const call_body& body) {
       return "for this order or for *";
   } else if (std::holds_alternative<verify_request>(body) || std::holds_alternative<restore_notice>(body)) {
     if (level < levels::replica_checks) return "for this request";
+  } else if (std::holds_alternative<flush_request>(body)) {
+    if (level < levels::backup_flushes) return "for this request";
   }
   return nullptr;
 }

@@ -39,8 +39,9 @@ bool is_for_any_node(const call_body& body) {
   if (auto* search = std::get_if<search_request>(&body)) return search->cursor.empty();
   if (auto* backup = std::get_if<backup_request>(&body)) return !backup->covers;
   return !std::holds_alternative<snapshot_now_request>(body) &&
-         !std::holds_alternative<verify_request>(body) && !std::holds_alternative<transfer_request>(body) &&
-         !std::holds_alternative<member_request>(body) && !std::holds_alternative<hold_feature_level>(body);
+         !std::holds_alternative<flush_request>(body) && !std::holds_alternative<verify_request>(body) &&
+         !std::holds_alternative<transfer_request>(body) && !std::holds_alternative<member_request>(body) &&
+         !std::holds_alternative<hold_feature_level>(body);
 }
 
 } // namespace

@@ -22,9 +22,22 @@ error wrong_change(std::string why) {
   return {errc::invalid_argument, std::move(why)};
 }
 
+result<void> check_name(std::string_view name, std::string_view of, const std::string& signs) {
+  const auto may_begin = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+  };
+  const auto may_follow = [&](char c) { return may_begin(c) || signs.find(c) != std::string::npos; };
+  if (!name.empty() && name.size() <= limits::access_name_bytes_max && may_begin(name.front()) &&
+      std::ranges::all_of(name, may_follow))
+    return {};
+  return wrong_change("the name of " + std::string{of} + " has 1 to " +
+                      std::to_string(limits::access_name_bytes_max) + " letters, digits and " + signs +
+                      " and begins with a letter or digit");
+}
+
 result<void> check_change(const remove_role& role) {
   if (role.name == admin_name) return wrong_change("the role \"admin\" is built in, and cannot be changed");
-  return validate_name(role.name, "a role");
+  return validate_user_or_role(role.name, "a role");
 }
 result<void> check_range(const key_ranges::range& keys) {
   // The range of a single key ends at that key with a zero byte.
@@ -61,12 +74,12 @@ result<void> check_change(const put_user& user) {
     if (user.roles->size() > limits::user_roles_max)
       return wrong_change(describe_excess("the user", user.roles->size(), limits::user_roles_max, "roles"));
     for (auto& role : *user.roles)
-      if (auto ok = validate_name(role, "a role"); !ok) return ok;
+      if (auto ok = validate_user_or_role(role, "a role"); !ok) return ok;
   }
-  return validate_name(user.name, "a user");
+  return validate_user_or_role(user.name, "a user");
 }
 result<void> check_change(const remove_user& user) {
-  return validate_name(user.name, "a user");
+  return validate_user_or_role(user.name, "a user");
 }
 result<void> check_change(const remove_token& token) {
   if (token.id == anonymous_caller || token.id == member_caller) return wrong_change("no token has this id");
@@ -77,7 +90,7 @@ result<void> check_change(const add_token& token) {
       token.expires_s - token.created_s > limits::ttl_ms_max / 1000)
     return wrong_change("the TTL of a token must be between 1 second and 3650 days");
   if (token.evictable && !token.password) return wrong_change("only the token of a login is evictable");
-  if (auto ok = validate_name(token.user, "a user"); !ok) return ok;
+  if (auto ok = validate_user_or_role(token.user, "a user"); !ok) return ok;
   if (auto ok = validate_name(token.name, "a token"); !ok) return ok;
   return check_change(remove_token{token.hash.id()});
 }
@@ -97,7 +110,7 @@ result<void> check_change(const edit_user& edit) {
   if (!edit.role.empty()) return wrong_change("only a grant or a revocation names a role");
   if (edit.what == edit_user::action::set_password && !edit.password)
     return wrong_change("the password is missing");
-  return validate_name(edit.name, "a user");
+  return validate_user_or_role(edit.name, "a user");
 }
 result<void> check_change(const edit_role& edit) {
   if (edit.what < edit_role::action::revoke && edit.keys != key_ranges::range{})
@@ -105,8 +118,10 @@ result<void> check_change(const edit_role& edit) {
   if (auto ok = check_range(edit.keys); !ok) return ok;
   return check_change(remove_role{edit.name});
 }
-result<void> check_change(const switch_access&) {
-  return {};
+result<void> check_change(const switch_access& change) {
+  if (change.certified_user.empty()) return {};
+  if (!change.on) return wrong_change("turning access control off names no user");
+  return validate_user_or_role(change.certified_user, "a user");
 }
 
 template <class Items, class Text>
@@ -210,18 +225,11 @@ result<permission> parse_permission(std::string_view name) {
 }
 
 result<void> validate_name(std::string_view name, std::string_view of) {
-  const auto may_begin = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-  };
-  const auto may_follow = [&](char c) {
-    return may_begin(c) || c == '.' || c == '_' || c == '@' || c == '-';
-  };
-  if (!name.empty() && name.size() <= limits::access_name_bytes_max && may_begin(name.front()) &&
-      std::ranges::all_of(name, may_follow))
-    return {};
-  return wrong_change("the name of " + std::string{of} + " has 1 to " +
-                      std::to_string(limits::access_name_bytes_max) +
-                      " letters, digits and ._@- and begins with a letter or digit");
+  return check_name(name, of, "._@-");
+}
+
+result<void> validate_user_or_role(std::string_view name, std::string_view of) {
+  return check_name(name, of, "._@-:");
 }
 
 result<void> validate(const access_change& change) {

@@ -11,6 +11,7 @@
 
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -181,6 +182,9 @@ struct edit_role {
 /// Users, roles and tokens stay. A node proposes `off` only if its configuration allows that.
 struct switch_access {
   bool on = true;
+  /// With `on`: this user has a certificate, and so counts as an administrator without a password or a token.
+  /// Part of feature level 18.
+  std::string certified_user = {};
   friend bool operator==(const switch_access&, const switch_access&) = default;
 };
 
@@ -193,8 +197,10 @@ struct access_change {
 };
 
 /// errc::invalid_argument unless it has 1 to limits::access_name_bytes_max letters, digits and ._@- and
-/// begins with a letter or digit. `of`: "a user", for the message.
+/// begins with a letter or digit. `of`: "a token", for the message.
 result<void> validate_name(std::string_view name, std::string_view of);
+/// Those of users and roles may have colons too, from feature level 18 on.
+result<void> validate_user_or_role(std::string_view name, std::string_view of);
 /// Checks names, times and the limits of command/limits.hpp; errc::invalid_argument.
 result<void> validate(const access_change& change);
 /// For the audit log: one line, without secrets.
@@ -204,6 +210,8 @@ std::string describe(const access_change& change);
 struct access_request {
   bool own = false;      ///< only the caller's user, which needs no permission
   std::string user = {}; ///< otherwise only this one; empty: all users and all roles
+  /// From the node itself: a login that only this node is to accept, and only for its status. Never encoded.
+  std::shared_ptr<const add_token> local_login = {};
 
   friend bool operator==(const access_request&, const access_request&) = default;
 };

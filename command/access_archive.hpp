@@ -97,8 +97,9 @@ void serialize(Archive& ar, edit_role& v, unsigned) {
   ar& v.keys;
 }
 template <class Archive>
-void serialize(Archive& ar, switch_access& v, unsigned) {
+void serialize(Archive& ar, switch_access& v, unsigned level) {
   ar& v.on;
+  if (level >= levels::certificate_names) ar& v.certified_user;
 }
 template <class Archive>
 void serialize(Archive& ar, access_change& v, unsigned) {

@@ -33,4 +33,10 @@ struct restore_notice {
   friend bool operator==(const restore_notice&, const restore_notice&) = default;
 };
 
+/// Has the leader upload to the continuous backup now. Any node may be asked. Answered, when all earlier
+/// writes can be restored, with a query_result that has the archived revision. Part of feature level 18.
+struct flush_request {
+  friend bool operator==(const flush_request&, const flush_request&) = default;
+};
+
 } // namespace troupe

@@ -177,6 +177,7 @@ bool lists_directories_or_versions(const request& r) {
 }
 
 feature_level level_needed(const request& r) {
+  if (std::holds_alternative<flush_request>(r.body)) return levels::backup_flushes;
   if (std::holds_alternative<verify_request>(r.body) || std::holds_alternative<key_hash_request>(r.body) ||
       std::holds_alternative<restore_notice>(r.body))
     return levels::replica_checks;

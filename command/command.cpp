@@ -10,6 +10,28 @@ namespace troupe {
 
 namespace {
 
+bool has_colon(std::string_view name) {
+  return name.find(':') != std::string_view::npos;
+}
+bool needs_level_18(const one_of<access_role, remove_role, remove_user, edit_role> auto& named) {
+  return has_colon(named.name);
+}
+bool needs_level_18(const put_user& user) {
+  return has_colon(user.name) || (user.roles && std::ranges::any_of(*user.roles, has_colon));
+}
+bool needs_level_18(const edit_user& edit) {
+  return has_colon(edit.name) || has_colon(edit.role);
+}
+bool needs_level_18(const add_token& token) {
+  return has_colon(token.user);
+}
+bool needs_level_18(const switch_access& change) {
+  return !change.certified_user.empty();
+}
+bool needs_level_18(const one_of<remove_token, reset_administrator, initial_administrator> auto&) {
+  return false;
+}
+
 struct format_of_body {
   template <class... Ts>
   format_version operator()(const std::variant<Ts...>& any) const {
@@ -30,10 +52,16 @@ struct format_of_body {
   format_version operator()(const one_of<raise_feature_level, hold_feature_level> auto&) const {
     return command_format_version_level;
   }
-  format_version operator()(const one_of<grant_lease, revoke_lease, expire_keys> auto&) const {
+  format_version operator()(const grant_lease& grant) const {
+    return grant.shared ? command_format_version_level_18 : command_format_version_end;
+  }
+  format_version operator()(const one_of<revoke_lease, expire_keys> auto&) const {
     return command_format_version_end;
   }
-  format_version operator()(const access_change& change) const { return (*this)(change.what); }
+  format_version operator()(const access_change& change) const {
+    const bool is_new = std::visit([](const auto& what) { return needs_level_18(what); }, change.what);
+    return is_new ? command_format_version_level_18 : (*this)(change.what);
+  }
   format_version operator()(const collection_change& change) const {
     return change.settings && needs_level_16(*change.settings) ? command_format_version_places
                                                                : command_format_version_level_11;

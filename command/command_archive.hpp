@@ -129,9 +129,10 @@ void serialize(Archive& ar, hold_feature_level& v, unsigned) {
   ar& v.on;
 }
 template <class Archive>
-void serialize(Archive& ar, grant_lease& v, unsigned) {
+void serialize(Archive& ar, grant_lease& v, unsigned level) {
   ar& v.id;
   serialize_ttl(ar, v.ttl_ms);
+  if (level >= levels::shared_leases) ar& v.shared;
   if constexpr (Archive::is_loading::value)
     if (v.id.value > limits::lease_id_max) throw archive_error("id of a lease out of range");
 }
@@ -383,6 +384,7 @@ void serialize(Archive& ar, cluster_status& v, unsigned level) {
   if (level < levels::replica_checks) return;
   ar& v.backup;
   ar& v.compared_unix_ms;
+  if (level >= levels::address_reports) ar& v.address_problem;
 }
 template <class Archive>
 void serialize(Archive& ar, snapshot_result& v, unsigned) {

@@ -191,6 +191,7 @@ health assess(const cluster_status& status) {
   auto well = std::to_string(out.voters_ok) + " of " + std::to_string(out.voters) + " voters";
   if (!status.leader) {
     out.summary = "UNAVAILABLE: " + why_no_leader(status, out);
+    if (!status.address_problem.empty()) out.summary += "; " + status.address_problem;
     return out;
   }
   if (status.role != node_role::leader) {

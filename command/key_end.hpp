@@ -62,6 +62,8 @@ void serialize(Archive& ar, key_end& v, unsigned) {
 struct grant_lease {
   lease_id id; ///< 0: the cluster chooses one
   std::int64_t ttl_ms = 0;
+  /// While it has keys, whoever may write them all may use it as its owner does. Part of feature level 18.
+  bool shared = false;
 
   friend bool operator==(const grant_lease&, const grant_lease&) = default;
 };

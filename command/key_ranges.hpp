@@ -23,6 +23,8 @@ public:
   /// The ranges may have any order, overlap and be empty.
   static key_ranges union_of(std::vector<range> ranges);
 
+  /// Null if it does not contain the key.
+  const range* range_of(std::string_view key) const;
   bool contains(std::string_view key) const { return range_of(key) != nullptr; }
   /// Whether it contains every key of this range.
   bool covers(std::string_view start, std::string_view end) const;
@@ -37,8 +39,6 @@ public:
   friend bool operator==(const key_ranges&, const key_ranges&) = default;
 
 private:
-  const range* range_of(std::string_view key) const;
-
   std::vector<range> ranges_;
 };
 

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace troupe {
@@ -58,6 +59,7 @@ struct leader_view {
 struct node_report {
   node_usage usage;
   std::optional<leader_view> as_leader;
+  std::optional<std::string> etcd_url = {}; ///< empty: it has no such port. From feature level 18 on
 
   friend bool operator==(const node_report&, const node_report&) = default;
 };

@@ -84,7 +84,8 @@ constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
     return {{kind::invalid,
              "the patch is not JSON, or has more than 100,000 members or 1,024 levels; nothing was applied"}};
   case outcome::value_too_large:
-    return {{kind::too_large, "the patched value would exceed the size limit; nothing was applied"}};
+    return {{kind::too_large, "the patched value would exceed the size limit, which is [limits] value_bytes "
+                              "(8 MiB by default) unless the patch has a lower one; nothing was applied"}};
   case outcome::collection_unknown: return {{kind::conflict, "there is no such collection"}};
   case outcome::collections_overlap:
     return {{kind::conflict, "the prefix overlaps that of another collection; nothing was applied"}};
@@ -157,6 +158,8 @@ struct command_result {
   /// For people: which of the written values search will not find, and what to do. Added by the node that was
   /// asked, so neither replicated nor remembered.
   std::vector<std::string> warnings = {};
+  /// With outcome::lease_unknown: the lease exists, but not for this user. Never encoded.
+  bool foreign_lease = false;
 
   friend bool operator==(const command_result&, const command_result&) = default;
 };

@@ -170,9 +170,10 @@ struct query_result {
   std::string next_start = {};
   std::vector<key_deletion> deletions = {}; ///< answers a versions_query, newest first
   std::vector<item_vectors> vectors = {};   ///< if they were asked for: one for each item
-  // These two stay within the node, and are never encoded.
+  // These stay within the node, and are never encoded.
   revision_t compacted_by_client = {};               ///< as compact_history::keep_changes has recorded it
   std::optional<write_bounds> compacted_writes = {}; ///< for local_options::resumes_from; none: unknown
+  revision_t changes_kept_after = {};                ///< `compacted`, or one less after a client's compaction
 
   /// Null if the item at this place lasts.
   const item_end* end_of(std::size_t item) const {

@@ -15,6 +15,8 @@ constexpr bool is_valid(replica_state v) {
 template <class Archive>
 void serialize(Archive&, verify_request&, unsigned) {}
 template <class Archive>
+void serialize(Archive&, flush_request&, unsigned) {}
+template <class Archive>
 void serialize(Archive& ar, replica_result& v, unsigned) {
   ar& v.id;
   ar& v.state;

@@ -110,6 +110,9 @@ struct local_options {
   /// For the pages of one range_query: while this object exists, the revision of the first page stays
   /// readable for the others.
   std::shared_ptr<const void> pages_of = {};
+  /// Leases that the caller names but may not use do not count as absent: a read shows them, and a renewal is
+  /// forbidden.
+  bool sees_foreign_leases = false;
 
   friend bool operator==(const local_options&, const local_options&) = default;
 };
@@ -119,7 +122,8 @@ struct request {
   std::uint32_t timeout_ms = 10'000; ///< counted from its arrival; the node then answers with a refusal
   std::variant<write_request, read_request, status_request, snapshot_now_request, search_request,
                transfer_request, member_request, backup_request, renew_leases_request, watch_request,
-               access_request, collections_request, verify_request, key_hash_request, restore_notice>
+               access_request, collections_request, verify_request, key_hash_request, restore_notice,
+               flush_request>
       body;
   credentials from = {};
   local_options local = {};
@@ -178,6 +182,7 @@ struct member_status {
   std::optional<node_usage> usage = {}; ///< none: it has not reported in the last seconds
   /// As it last told the asked node. replica_state::agrees: no comparison has found a difference.
   replica_state replica = replica_state::agrees;
+  std::optional<std::string> etcd_url = {}; ///< as in its last node_report; none: unknown. Never encoded
 
   friend bool operator==(const member_status&, const member_status&) = default;
 };
@@ -214,6 +219,7 @@ struct cluster_status {
   std::optional<leader_view> by_leader = {};
   std::optional<backup_status> backup = {}; ///< none: there is no continuous backup
   std::int64_t compared_unix_ms = 0;        ///< the last comparison of the replicas; 0: none is known
+  std::string address_problem = {}; ///< why other machines cannot reach the asked node; empty: they may
 
   friend bool operator==(const cluster_status&, const cluster_status&) = default;
 };

@@ -55,6 +55,7 @@ struct key_event {
   /// Sorting the events of a revision by it, stably, puts them into the order of the last operations that
   /// wrote their keys, if the transaction had keep_order. From feature level 10 on.
   std::uint32_t position = 0;
+  bool before_is_gone = false; ///< the key was there, but that value is compacted. Never encoded
 
   friend bool operator==(const key_event&, const key_event&) = default;
 };

@@ -20,11 +20,18 @@ public:
   /// None while the cluster forms.
   cluster_id get() const { return known_.load(std::memory_order_acquire) ? id_ : cluster_id{}; }
 
-  /// Unlike the id, this changes.
+  /// Unlike the id, these change.
   void set_leader(leader_state now) { leader_.store(now, std::memory_order_relaxed); }
   leader_state leader() const { return leader_.load(std::memory_order_relaxed); }
+  /// Of the last applied entry. It is set before anything is answered from that entry.
+  void set_term(term_t now) { term_.store(now, std::memory_order_relaxed); }
+  term_t term() const { return term_.load(std::memory_order_relaxed); }
+  void set_level(feature_level now) { level_.store(now, std::memory_order_relaxed); }
+  feature_level level() const { return level_.load(std::memory_order_relaxed); }
 
 private:
+  std::atomic<term_t> term_;
+  std::atomic<feature_level> level_{feature_level_first};
   std::atomic<leader_state> leader_{leader_state::awaited};
   cluster_id id_;
   std::atomic<bool> known_{false};

@@ -38,9 +38,10 @@ void serialize(Archive& ar, forward_refusal& v, unsigned) {
   ar& v.of;
 }
 template <class Archive>
-void serialize(Archive& ar, node_report& v, unsigned) {
+void serialize(Archive& ar, node_report& v, unsigned level) {
   ar& v.usage;
   ar& v.as_leader;
+  if (level >= levels::address_reports) ar& v.etcd_url;
 }
 template <class Archive>
 void serialize(Archive& ar, peer_health& v, unsigned level) {
@@ -142,6 +143,17 @@ template <class Archive>
 void serialize(Archive& ar, replica_report& v, unsigned) {
   ar& v.state;
   ar& v.compared_unix_ms;
+}
+template <class Archive>
+void serialize(Archive& ar, forward_flush& v, unsigned) {
+  ar& v.process;
+  ar& v.number;
+}
+template <class Archive>
+void serialize(Archive& ar, flush_done& v, unsigned) {
+  ar& v.of;
+  ar& v.revision;
+  ar& v.problem;
 }
 
 namespace {

@@ -205,10 +205,27 @@ struct replica_report {
   std::int64_t compared_unix_ms = 0;
 };
 
-using peer_message = std::variant<raft::message, forward_proposals, forward_refusal, forward_transfer,
-                                  peer_health, forward_member, member_answer, forward_renewal,
-                                  renewal_counted, lease_times_request, lease_times_answer, backup_progress,
-                                  forward_verify, hash_order, hash_answer, comparison_done, replica_report>;
+// These two are sent between nodes that know feature level 18.
+
+/// A flush_request, for the leader. Repeated until flush_done comes.
+struct forward_flush {
+  incarnation_t process;
+  std::uint64_t number = 0;
+
+  friend bool operator==(const forward_flush&, const forward_flush&) = default;
+};
+
+struct flush_done {
+  forward_flush of;
+  revision_t revision;
+  std::string problem; ///< empty: the archive reaches `revision`
+};
+
+using peer_message =
+    std::variant<raft::message, forward_proposals, forward_refusal, forward_transfer, peer_health,
+                 forward_member, member_answer, forward_renewal, renewal_counted, lease_times_request,
+                 lease_times_answer, backup_progress, forward_verify, hash_order, hash_answer,
+                 comparison_done, replica_report, forward_flush, flush_done>;
 
 /// Encodes a batch at a feature level that the receiver must know. The first byte is the level.
 std::string encode_peer_messages(const std::vector<peer_message>& batch,

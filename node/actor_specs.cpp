@@ -9,6 +9,7 @@
 #include "actors/storage/wal_writer_actor.hpp"
 #include "actors/watch/watch_hub_actor.hpp"
 #include "config/memory.hpp"
+#include "net/etcd/service.hpp"
 #include "net/peers/actor_loop.hpp"
 #include "net/secrets/secrets.hpp"
 #include "node/client_port.hpp"
@@ -109,6 +110,7 @@ raft_options options_of_raft(node_parts& p) {
   o.verify_every_ms = c.storage.verify_every.count();
   o.memory_quota_bytes = c.limits.memory_quota_bytes;
   o.cluster = p.cluster;
+  if (c.etcd) o.etcd_url = net::url_for_clients(*c.etcd, c.peer, c.etcd_port.tls.has_value());
   o.initial_token = p.initial_token;
   o.allow_auth_disable = c.etcd_port.allow_auth_disable;
   o.memory = p.memory;
@@ -182,6 +184,7 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
                    storage_options o;
                    o.incarnation = p->incarnation;
                    o.supervisor = supervisor;
+                   o.cluster = p->cluster;
                    p->workers.storage = spawn_apart_if_cores(*p, storage_behavior, p->data.state, o);
                    return caf::actor_cast<caf::actor>(p->workers.storage);
                  }});

@@ -56,6 +56,7 @@ struct storage_facts {
   std::optional<std::int64_t> next_end_ms; ///< log time; none: no key ends by itself
   storage::access_table access = {};
   bool newest_may_delete = false;
+  revision_t changes_kept_after;
 };
 
 /// Answers an apply_batch with the results of the entries that this process proposed, by proposal_id::number.
@@ -89,6 +90,7 @@ struct routed_query {
   /// Run in place of `request`, and answered with a command_result. It only reads.
   std::shared_ptr<const transaction> read_only = {};
   local_options local = {};
+  bool is_renewal = false;
 };
 
 /// Reads that need a state in which `index` is applied. They wait in the storage actor until it is.

@@ -81,6 +81,8 @@ struct raft_options {
   bool join = false;                      ///< with an empty folder, this node waits to be added to a cluster
   bool form_or_join = false;              ///< it may come to wait so (cluster_forming::waits)
   std::string recovered;                  ///< cluster_status::recovered
+  std::string address_problem;            ///< as in cluster_status
+  std::string etcd_url;                   ///< empty: it has no such port
   std::shared_ptr<known_cluster> cluster; ///< is set when the cluster has formed; may be null
   /// Makes the token for the first administrator, valid from the call on. Empty: the node waits for none.
   std::function<add_token()> initial_token;

@@ -55,6 +55,7 @@ struct raft_driver::request_dispatch {
     to.members_.accept(r, change, caller);
   }
   void operator()(const access_request& asked) const {
+    if (asked.local_login) to.gate_.add_local_login(*asked.local_login);
     auto listing = to.ctx_.facts.access.list(asked, r.from.caller);
     listing.revision = to.ctx_.facts.revision;
     to.ctx_.answers.add(caller, answer{r.id, std::move(listing)});
@@ -68,6 +69,7 @@ struct raft_driver::request_dispatch {
       to.reads_.accept_backup(r, caller);
   }
   void operator()(const snapshot_now_request&) const { to.snapshots_.accept(r, caller); }
+  void operator()(const flush_request&) const { to.backups_.flushes().accept(r, caller); }
   void operator()(const verify_request&) const { to.replicas_.accept(r, caller); }
   void operator()(const key_hash_request& asked) const {
     to.ctx_.out.send(hash_keys{caller, r.id, asked.revision});
@@ -103,6 +105,10 @@ struct raft_driver::peer_dispatch {
   void operator()(const lease_times_request& asked) const { to.leases_.accept_forwarded(in.from, asked); }
   void operator()(lease_times_answer& times) const { to.leases_.leader_answered(times); }
   void operator()(const backup_progress& progress) const { to.backups_.peer_reported(in.from, progress); }
+  void operator()(const forward_flush& flush) const {
+    to.backups_.flushes().accept_forwarded(in.from, flush);
+  }
+  void operator()(const flush_done& done) const { to.backups_.flushes().leader_answered(done); }
   void operator()(const forward_verify&) const { to.replicas_.accept_forwarded(); }
   void operator()(const hash_order& order) const { to.replicas_.ordered(in.from, order); }
   void operator()(const hash_answer& hashed) const { to.replicas_.peer_hashed(in.from, hashed); }
@@ -291,6 +297,7 @@ void raft_driver::maintain() {
 }
 
 void raft_driver::finish_turn() {
+  if (ctx_.options.cluster) ctx_.options.cluster->set_level(ctx_.cluster_level());
   if (gate_.advance()) submit_accepted();
   ctx_.answers.flush(&ctx_.out);
   ctx_.schedule_ready();

@@ -45,6 +45,7 @@ member_status row_of(const raft_context& ctx, const raft::status& status, const 
     row.known_level = build->known_level;
   }
   if (const auto* report = report_of(ctx, m.id)) row.usage = report->usage;
+  row.etcd_url = ctx.peers.etcd_url_of(m.id);
   if (m.id == ctx.options.self) {
     row.role = own_role(status, m.id);
     row.last_contact_ms = 0;
@@ -81,6 +82,7 @@ cluster_status make_status(const raft_context& ctx, const disk_space& disk, cons
   out.snapshot = snapshots.newest().index;
   out.search = search.status();
   out.recovered = ctx.options.recovered;
+  out.address_problem = ctx.options.address_problem;
   for (auto& j : ctx.peers.joiners())
     out.waiting.push_back({j.id, j.peer_address, j.http_address, node_role::forming, {}, -1, false});
   if (!ctx.core) {
@@ -107,7 +109,7 @@ cluster_status make_status(const raft_context& ctx, const disk_space& disk, cons
 }
 
 node_report make_node_report(const raft_context& ctx, const disk_stall& stall, const cluster_status& status) {
-  node_report out{{ctx.log.space, ctx.log.capacity, ctx.log.bytes}, {}};
+  node_report out{{ctx.log.space, ctx.log.capacity, ctx.log.bytes}, {}, ctx.options.etcd_url};
   ctx.memory.describe(out.usage);
   out.usage.disk_slow = stall.is_slow();
   if (status.role != node_role::leader) return out;

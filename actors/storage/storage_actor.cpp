@@ -2,9 +2,9 @@
 
 #include "actors/audit.hpp"
 #include "actors/messages/raft_messages.hpp"
+#include "actors/storage/lease_queries.hpp"
 #include "base/assert.hpp"
 #include "base/deliberate_bug.hpp"
-#include "command/limits.hpp"
 #include "storage/state/permissions.hpp"
 
 #include <spdlog/spdlog.h>
@@ -30,11 +30,16 @@ void answer_transaction(storage_state& s, const routed_query& q) {
   s.answers.add(q.sink, answer{q.id, s.machine->read(*q.read_only, *access.rights_of(q.caller))});
 }
 
-/// All its keys, not those of one page: where the refusals begin would tell the name of a key.
-bool may_read_lease(const storage::state_machine& m, const storage::access_rights& rights, lease_id lease) {
-  if (rights.read.all()) return true;
-  const auto all = m.run(lease_keys_query{lease, {}, limits::lease_keys_max}, 0, rights.leases_of());
-  return std::ranges::all_of(all.items, [&](auto& item) { return rights.read.contains(item.key); });
+void answer_leases(storage_pointer self, const routed_query& q) {
+  auto& s = self->state;
+  auto found = run_lease_query(*s.machine, q, s.log_time_ms);
+  if (auto* why = std::get_if<refusal>(&found)) return deny(s, q, std::move(*why));
+  if (auto* result = std::get_if<query_result>(&found))
+    return s.answers.add(q.sink, answer{q.id, std::move(*result)});
+  const auto left_ms =
+      static_cast<std::uint32_t>(std::max<std::int64_t>(q.due.end_ms(s.now_ms) - s.now_ms, 1));
+  request again{q.id, left_ms, std::get<renew_leases_request>(std::move(found)), {member_caller}};
+  self->send(caf::actor_cast<raft_actor>(s.raft), request_batch{{std::move(again)}}, q.sink);
 }
 
 void go_on_counting(storage_pointer self) {
@@ -48,28 +53,23 @@ void answer_read(storage_pointer self, routed_query q, std::optional<std::uint64
   auto& s = self->state;
   const auto& access = s.machine->access();
   if (auto why = authorize(access, q.caller, q.request)) return deny(s, q, *std::move(why));
+  if (std::holds_alternative<lease_query>(q.request) || std::holds_alternative<lease_keys_query>(q.request))
+    return answer_leases(self, q);
   if (auto count = counted ? std::nullopt : s.machine->begin_count(q.request)) {
     s.counts.add(std::move(q), *std::move(count));
     return go_on_counting(self);
   }
-  const auto& rights = *access.rights_of(q.caller);
   const auto* held = q.local.pages_of ? s.pages.find(q.local.pages_of) : nullptr;
-  auto result = held ? held->run(q.request)
-                     : s.machine->run(q.request, s.log_time_ms,
-                                      q.leases_of ? q.leases_of : rights.leases_of(), counted);
+  auto result = held ? held->run(q.request) : s.machine->run(q.request, s.log_time_ms, {}, counted);
   if (q.local.pages_of) s.pages.page_read(q.local.pages_of, *s.machine, result);
   if (const auto* range = std::get_if<range_query>(&q.request);
-      range && q.local.resumes_from && q.local.resumes_from <= result.compacted)
+      range && q.local.resumes_from && q.local.resumes_from <= result.changes_kept_after)
     result.compacted_writes = s.machine->compacted_writes(range->start, range->end);
-  if (auto* of = std::get_if<lease_keys_query>(&q.request);
-      of && !may_read_lease(*s.machine, rights, of->lease))
-    return deny(s, q, {refusal_kind::forbidden, 0, "the user may not read all keys of the lease"});
   if (result.code == query_outcome::future && q.wait_for_revision) {
     auto revision = *revision_asked(q.request);
     s.waiting.until_revision(revision, std::move(q));
     return;
   }
-  if (q.times) q.times->fill(result.leases);
   s.answers.add(q.sink, answer{q.id, std::move(result)});
 }
 
@@ -190,6 +190,7 @@ void apply(storage_pointer self, const apply_batch& batch) {
     if (mine && result.code != outcome::repeated)
       notice.results.emplace_back(e.from.number, std::move(result));
   }
+  s.options.cluster->set_term(s.machine->applied_term());
   notice.done = batch.entries.back().index;
   notice.facts = facts_of(*s.machine);
   notice.leases = s.machine->drain_lease_changes();
@@ -208,6 +209,7 @@ void read(storage_pointer self, query_batch& batch) {
   if (batch.log_time_ms != 0) s.log_time_ms = batch.log_time_ms;
   bool now = batch.index <= s.machine->applied() || deliberately(bug::read_before_applied);
   for (auto& q : batch.queries) {
+    if (q.is_renewal) s.raft = self->current_sender();
     if (now)
       answer_read(self, std::move(q));
     else
@@ -262,6 +264,7 @@ storage_facts install_state(storage_pointer self, const state_install& install) 
   go_on_hashing(self);
   // The sender frees the former state: that takes a second for ten million keys.
   std::swap(*s.machine, *install.state);
+  s.options.cluster->set_term(s.machine->applied_term());
   for (auto& q : s.counts.abandon())
     answer_read(self, std::move(q));
   answer_ready_reads(self);
@@ -345,6 +348,7 @@ storage_facts facts_of(const storage::state_machine& m) {
   facts.next_end_ms = m.next_end_ms();
   facts.access = m.access();
   facts.newest_may_delete = m.newest_may_delete();
+  facts.changes_kept_after = m.changes_kept_after();
   return facts;
 }
 
@@ -353,6 +357,8 @@ storage_actor::behavior_type storage_behavior(storage_pointer self,
                                               storage_options options) {
   self->state.machine = std::move(machine);
   self->state.options = options;
+  options.cluster->set_term(self->state.machine->applied_term());
+  options.started();
   self->state.events = event_reader{options.events_work};
   return {
       [=](const apply_batch& batch) { apply(self, batch); },

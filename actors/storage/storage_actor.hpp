@@ -12,6 +12,7 @@
 #include "actors/storage/pending_counts.hpp"
 #include "actors/storage/pending_hashes.hpp"
 #include "actors/storage/waiting_reads.hpp"
+#include "messages/known_cluster.hpp"
 #include "storage/snapshots/read_view.hpp"
 #include "storage/state/state_machine.hpp"
 
@@ -32,6 +33,8 @@ struct storage_options {
   std::size_t count_work = storage::range_count::usual_work; ///< of one step of a count
   /// Informed when the log contains an entry that only a later version can apply.
   supervisor_actor supervisor = {};
+  std::shared_ptr<known_cluster> cluster = std::make_shared<known_cluster>(); ///< is told the applied term
+  std::function<void()> started = [] {}; ///< called on the actor's thread
 };
 
 struct storage_state {
@@ -59,7 +62,7 @@ struct storage_state {
   bool count_step_sent = false;
   pending_hashes hashes;
   bool hash_step_sent = false;
-  caf::strong_actor_ptr raft; ///< that has ordered a hash
+  caf::strong_actor_ptr raft; ///< that has ordered a hash, or sent a renewal
   answer_collector answers;
   refusal_audit denials;
   std::map<std::uint64_t, held_read_view> read_views; ///< at most storage::read_views_max

@@ -60,7 +60,7 @@ void reschedule(watch_group::agenda& agenda, watch_group& group, std::int64_t at
 /// Collects an event as the watches of a group see it, if it concerns them.
 void watch_table::match(watch_group& group, revision_t revision, const key_event& e) {
   auto matching = key_event::match::none;
-  if (group.filter) {
+  if (group.filter && !e.before_is_gone) {
     const bool now = e.what == key_event::kind::put && filters_.matches(*group.filter, e.now);
     const bool before = e.before && filters_.matches(*group.filter, *e.before);
     if (!now && !before) return;
@@ -70,6 +70,7 @@ void watch_table::match(watch_group& group, revision_t revision, const key_event
     group.matched.push_back({revision, {}});
   auto& seen = group.matched.back().changes.emplace_back(
       key_event{e.what, matching, e.now, group.what->previous ? e.before : std::nullopt, e.position});
+  seen.before_is_gone = e.before_is_gone && (group.filter || group.what->previous);
   const auto copied = sizeof e + 2 * e.now.key.size(); // values are shared
   step_copies_ += copied;
   page_copies_ += copied;
@@ -92,18 +93,19 @@ watch_result watch_table::keep_page(watch_group& group, revision_t from, revisio
       other.pages.clear();
   }
   auto events = std::exchange(group.matched, {});
-  const auto too_large = std::ranges::find_if(
-      events, [this](auto& one) { return value_bytes_of(one) > limits_.revision_bytes_max; });
+  const auto is_too_large = [this](auto& one) { return value_bytes_of(one) > limits_.revision_bytes_max; };
+  const auto unsent = std::ranges::find_if(events, [&](auto& one) {
+    return is_too_large(one) || std::ranges::any_of(one.changes, &key_event::before_is_gone);
+  });
   watch_result page;
-  if (too_large == events.begin()) {
-    page = {watch_outcome::compacted,
-            too_large->revision,
-            {},
-            "the values of the next revision are too large for one response: " +
-                describe_excess("it", value_bytes_of(*too_large), limits_.revision_bytes_max)};
+  if (unsent == events.begin()) {
+    page = {watch_outcome::compacted, unsent->revision, {}, {}};
+    if (is_too_large(*unsent))
+      page.detail = "the values of the next revision are too large for one response: " +
+                    describe_excess("it", value_bytes_of(*unsent), limits_.revision_bytes_max);
   } else {
-    page.revision = too_large == events.end() ? upto : too_large->revision - 1;
-    events.erase(too_large, events.end());
+    page.revision = unsent == events.end() ? upto : unsent->revision - 1;
+    events.erase(unsent, events.end());
     page.events = std::make_shared<const std::vector<revision_events>>(std::move(events));
   }
   group.pages.push_back({from, page});

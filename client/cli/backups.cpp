@@ -1,7 +1,8 @@
-// troupe backups list and troupe backups verify: they read a target or a file, and need no cluster.
+// troupe backups. Its commands list and verify read a target or a file, and need no cluster.
 
 #include "backup/check.hpp"
 #include "base/utc_text.hpp"
+#include "client/bounded_calls.hpp"
 #include "client/cli/backup.hpp"
 #include "client/cli/backup_stream.hpp"
 #include "client/cli/options.hpp"
@@ -151,6 +152,18 @@ exit_code verify_backups(const cli_options& o, const archive_arguments& given) {
               intact ? exit_code::ok : exit_code::no);
 }
 
+exit_code flush_backups(const cli_options& o, std::uint64_t wait_ms) {
+  const auto options = options_for_long_request(o, wait_ms, "an upload");
+  if (!options) return say(o, options.error());
+  client store{o.endpoints, *options};
+  const auto done = bounded_calls{store}.ask<query_result>(flush_request{});
+  if (!done) return say(o, done.error());
+  const auto revision = done->revision.value;
+  return show(o, (o.json_output ? net::json_object([&](auto& out) { out.add("revision", revision); })
+                                : "the archive reaches revision " + std::to_string(revision)) +
+                     '\n');
+}
+
 } // namespace
 
 failure archive_failure(const error& e) {
@@ -159,7 +172,7 @@ failure archive_failure(const error& e) {
 }
 
 void add_backups_commands(CLI::App& app, cli_actions& actions) {
-  auto* backups = add_command(app, "backups", "list and verify backups, without a cluster");
+  auto* backups = add_command(app, "backups", "list and verify backups, or upload to the continuous one now");
   backups->require_subcommand(1);
   const auto given = std::make_shared<archive_arguments>();
 
@@ -172,6 +185,11 @@ void add_backups_commands(CLI::App& app, cli_actions& actions) {
   add_archive_options(*verify, *given, "SOURCE", "a file of troupe backup, a directory or s3://BUCKET/PREFIX")
       ->required();
   actions[verify] = [given](const cli_options& o) { return verify_backups(o, *given); };
+
+  const auto wait_ms = std::make_shared<std::uint64_t>();
+  auto* flush = add_command(*backups, "flush", "upload to the continuous backup now, and wait for it");
+  add_wait(*flush, *wait_ms, "how long the upload may take");
+  actions[flush] = [wait_ms](const cli_options& o) { return flush_backups(o, *wait_ms); };
 }
 
 } // namespace troupe::client

@@ -37,6 +37,9 @@ result<node_id> node_of(const std::string& name);
 /// The cluster status as the leader reports it, or that of the connected node when the leader cannot be
 /// reached.
 result<cluster_status> status_of_leader(const cli_options& o);
+/// With `wait_ms` as the timeout. Fails within --timeout if there is no leader, which `what` needs.
+result<client_options> options_for_long_request(const cli_options& o, std::uint64_t wait_ms,
+                                                const std::string& what);
 /// What the first 16 endpoints say within two seconds, in their order.
 std::vector<result<cluster_status>> status_of_each(const cli_options& o);
 

@@ -168,6 +168,9 @@ constexpr command_help command_helps[]{
   $ troupe backups verify monday.snap
   # Replay an encrypted continuous backup
   $ troupe backups verify /mnt/backups --key-file backup.key)sh"},
+    {"backups flush", nullptr, R"sh(
+  # Make sure that all writes so far can be restored, before a risky change
+  $ troupe backups flush)sh"},
     {"restore", backups_group, R"sh(
   # Undo the deletion of a prefix
   $ troupe restore --from /mnt/backups --to-time "10m ago" --prefix users/ --missing-only

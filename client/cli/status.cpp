@@ -83,4 +83,16 @@ result<cluster_status> status_of_leader(const cli_options& o) {
   return status;
 }
 
+result<client_options> options_for_long_request(const cli_options& o, std::uint64_t wait_ms,
+                                                const std::string& what) {
+  const auto status = status_of_leader(o);
+  if (!status) return status.error();
+  if (!status->leader)
+    return failure{failure_kind::unavailable,
+                   what + " needs a leader, and " + status->self.name + " knows none"};
+  auto options = o.client;
+  options.timeout = std::chrono::milliseconds{wait_ms};
+  return options;
+}
+
 } // namespace troupe::client

@@ -35,15 +35,9 @@ std::string comparison_text(const comparison& done) {
 }
 
 exit_code run_verify(const verify_arguments& o) {
-  // Nodes that cannot be reached are passed over within --timeout; only the comparison may take longer.
-  const auto status = status_of_leader(o);
-  if (!status) return say(o, status.error());
-  if (!status->leader)
-    return say(o, {failure_kind::unavailable,
-                   "a comparison needs a leader, and " + status->self.name + " knows none"});
-  auto options = o.client;
-  options.timeout = std::chrono::milliseconds{o.wait_ms};
-  const auto done = client{o.endpoints, options}.verify();
+  const auto options = options_for_long_request(o, o.wait_ms, "a comparison");
+  if (!options) return say(o, options.error());
+  const auto done = client{o.endpoints, *options}.verify();
   if (!done) return say(o, done.error());
   return show(o, o.json_output ? net::comparison_document(*done) + '\n' : comparison_text(*done),
               count_in_state(*done, replica_state::agrees) == done->nodes.size() ? exit_code::ok

@@ -46,7 +46,8 @@ const QUORUM_LOST_MS = 1500;
 function HealthLink() {
   const reach = useSession((now) => now.reach);
   const status = useSession((now) => now.status);
-  if (!reach) return null;
+  const signedOut = useSession((now) => now.signIn === "needed" || now.signIn === "expired");
+  if (!reach || signedOut) return null; // without a user, nothing is known of the cluster
   const { tone, word } =
     reach === "ok"
       ? status
@@ -147,7 +148,8 @@ function Page({ name, route }: { name: PageName; route: Route }) {
 
 export function App() {
   const route = useRoute();
-  const name = Object.hasOwn(PAGES, route.page) ? (route.page as PageName) : "search";
+  const local = useSession((now) => now.token?.local);
+  const name = Object.hasOwn(PAGES, route.page) ? (route.page as PageName) : local ? "cluster" : "search";
   const signIn = useSession((now) => (now.submitting ? null : now.signIn));
   const node = useSession((now) => now.status?.node_id);
   // Once shown, a page stays while the token is renewed, so that no edit is lost.
@@ -162,7 +164,15 @@ export function App() {
       <Header page={name} />
       <main class={`page-${name}`}>
         <h1 class="unseen">{PAGES[name][0]}</h1>
-        <Outage page={name} />
+        {local ? (
+          <Notice tone="warn" title="Until the cluster has a quorum, you are signed in at this node only.">
+            <p>
+              You can see only <a href={link("cluster")}>its status</a>.
+            </p>
+          </Notice>
+        ) : (
+          <Outage page={name} />
+        )}
         <Slow waiting={!begun.current && !signIn} />
         {begun.current ? <Page key={name} name={name} route={route} /> : !signIn && <Skeleton />}
         <Toast />

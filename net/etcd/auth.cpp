@@ -28,7 +28,7 @@ private:
   }
 
   void log_in() {
-    if (!validate_name(request_.name(), "a user")) throw bad_request{errors::auth_failed};
+    if (!validate_user_or_role(request_.name(), "a user")) throw bad_request{errors::auth_failed};
     auto token = draw_token(request_.name(), "etcd-login", login_ttl_default);
     // etcdctl logs in for each command, and Go's client for each stream.
     token.command.evictable = true;

@@ -37,6 +37,7 @@ std::optional<std::string> client_url(const handler& h, const member_status& mem
     const auto peer = config::parse_address(member.peer_address);
     return port && peer ? std::optional{url_for_clients(*port, *peer, options.https)} : std::nullopt;
   }
+  if (member.etcd_url) return member.etcd_url->empty() ? std::nullopt : member.etcd_url;
   const auto known = options.grpc_urls.find(member.id);
   return known == options.grpc_urls.end() ? std::nullopt : std::optional{known->second};
 }
@@ -62,7 +63,6 @@ void list_members(handler& h, const pb::EmptyRequest&) {
 void show_status(handler& h, const pb::EmptyRequest&) {
   with_status(h, [&h](const cluster_status& status) {
     pb::StatusResponse response;
-    response.mutable_header()->set_raft_term(status.term.value);
     response.set_version(std::string{server_version});
     response.set_dbsize(static_cast<std::int64_t>(status.memory_bytes));
     response.set_dbsizeinuse(response.dbsize());
@@ -83,9 +83,9 @@ void show_status(handler& h, const pb::EmptyRequest&) {
 }
 
 void list_alarms(handler& h, const pb::AlarmRequest& asked) {
-  if (asked.action() != pb::AlarmRequest::GET)
-    throw bad_request{{rpc_code::unimplemented,
-                       "troupe raises and clears its alarms by itself; `troupe status` shows the cause"}};
+  if (asked.action() != pb::AlarmRequest::GET && asked.action() != pb::AlarmRequest::DEACTIVATE)
+    throw bad_request{
+        {rpc_code::unimplemented, "troupe raises its alarms by itself; `troupe status` shows the cause"}};
   with_status(h, [&h, &asked](const cluster_status& status) {
     pb::AlarmResponse response;
     const auto add = [&](const member_status& member, pb::AlarmMember::AlarmType type) {
@@ -95,6 +95,8 @@ void list_alarms(handler& h, const pb::AlarmRequest& asked) {
       alarm.set_alarm(type);
     };
     for (const auto& member : status.members) {
+      // An alarm ends with its cause, so there is never one to clear.
+      if (asked.action() == pb::AlarmRequest::DEACTIVATE) break;
       if (status.memory_alarm || member.disk_full) add(member, pb::AlarmMember::NOSPACE);
       if (member.replica != replica_state::agrees) add(member, pb::AlarmMember::CORRUPT);
     }

@@ -38,6 +38,7 @@ request handler::request_of(request_body body) const {
   const auto* read = std::get_if<read_request>(&asked.body);
   asked.local.without_leader =
       read ? read->mode == consistency::stale : std::holds_alternative<status_request>(asked.body);
+  asked.local.sees_foreign_leases = true;
   return asked;
 }
 
@@ -83,15 +84,16 @@ std::optional<rpc_status> handler::failure_of(const answer_body& body) const {
   if (const auto* read = std::get_if<query_result>(&body); read && read->code != query_outcome::ok)
     return status_of(read->code);
   if (const auto* applied = std::get_if<command_result>(&body); applied && applied->code != outcome::applied)
-    return status_of(applied->code);
+    return status_of(applied->foreign_lease ? outcome::denied : applied->code);
   return std::nullopt;
 }
 
-// No term: a node could only give a stale one here, and Patroni distrusts a node whose term is behind.
 void handler::fill_header(pb::ResponseHeader& header, revision_t revision) const {
   header.set_cluster_id(front().cluster().high);
   header.set_member_id(context_.member_id);
   header.set_revision(to_etcd(revision));
+  // Patroni distrusts a node whose term is behind, but takes 0 for "not sent".
+  header.set_raft_term(std::max<std::uint64_t>(front().term().value, 1));
 }
 
 void handler::send(const google::protobuf::Message& response, shared_bytes rest) {

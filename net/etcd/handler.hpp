@@ -31,6 +31,10 @@ public:
   /// Throws bad_request if the command is invalid or too large.
   write_request write_of(const command& proposed) const;
 
+  command granting(lease_id id, std::int64_t ttl_ms) const {
+    return {{}, {}, grant_lease{id, ttl_ms, front().level() >= levels::shared_leases}};
+  }
+
   /// A request for a transaction that only reads.
   request reading(transaction txn, consistency mode = consistency::linearizable) const;
 
@@ -90,7 +94,7 @@ public:
   }
 
 protected:
-  /// For streams, after parse(): if the client has asked for it, the call ends when the leader is missing.
+  /// For streams: if the client has asked for it, the call ends when the leader is missing.
   void end_without_leader();
   /// Throws bad_request, also if the client requires a leader that is missing.
   void parse(std::string_view bytes, google::protobuf::Message& into);

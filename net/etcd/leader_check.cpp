@@ -12,7 +12,7 @@ constexpr std::chrono::milliseconds leader_poll{250};
 
 void leader_check::add(rpc_call& stream) {
   streams_.insert(&stream);
-  if (!next_) look();
+  if (!next_) next_ = front_.after(leader_poll, [this] { look(); });
 }
 
 void leader_check::look() {

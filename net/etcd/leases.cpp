@@ -18,8 +18,7 @@ std::int64_t ttl_seconds(const lease_status& lease) {
 void grant(handler& h, const pb::LeaseGrantRequest& asked) {
   if (asked.ttl() > ttl_s_max) throw bad_request{errors::ttl_too_large};
   const auto ttl_s = std::clamp(asked.ttl(), ttl_s_min, limits::ttl_ms_max / 1000);
-  const command granting{{}, {}, grant_lease{lease_of(asked.id()), ttl_s * 1000}};
-  h.apply(granting, [&h, ttl_s](const command_result& applied) {
+  h.apply(h.granting(lease_of(asked.id()), ttl_s * 1000), [&h, ttl_s](const command_result& applied) {
     pb::LeaseResponse response;
     response.set_id(to_etcd(std::get<lease_result>(applied.results.front()).id));
     response.set_ttl(ttl_s);
@@ -37,13 +36,12 @@ void revoke(handler& h, const pb::LeaseID& asked) {
 class keep_alive_handler final : public handler {
 public:
   using request_type = pb::LeaseID;
-  using handler::handler;
+  keep_alive_handler(etcd_context& context, rpc_call& call) : handler(context, call) { end_without_leader(); }
 
   void on_message(std::string_view bytes) override {
     guarded([&] {
       pb::LeaseID asked;
       parse(bytes, asked);
-      end_without_leader();
       renewing_ = true;
       call().pause_reading(true);
       const auto id = asked.id();

@@ -96,7 +96,7 @@ private:
   void run() override {
     check_client();
     if (this->request_.lease() != 0) return join();
-    this->apply(command{{}, {}, grant_lease{{}, session_ttl_ms}}, [this](const command_result& granted) {
+    this->apply(this->granting({}, session_ttl_ms), [this](const command_result& granted) {
       this->request_.set_lease(to_etcd(std::get<lease_result>(granted.results.front()).id));
       join();
     });

@@ -3,6 +3,8 @@
 #include "net/etcd/methods.hpp"
 
 #include <google/protobuf/stubs/logging.h>
+#include <prometheus/gauge.h>
+#include <prometheus/registry.h>
 
 namespace troupe::net {
 
@@ -12,7 +14,12 @@ std::string url_for_clients(config::address port, const config::address& peer, b
 }
 
 etcd_service::etcd_service(frontend& front, etcd_service_options options)
-    : context_{front, std::move(options)} {
+    : context_{front, std::move(options),
+               prometheus::BuildGauge()
+                   .Name("troupe_etcd_watches")
+                   .Help("Open watches of etcd's clients")
+                   .Register(front.registry())
+                   .Add({})} {
   context_.member_id = etcd::member_id_of(context_.options.self.name);
   // The library would write a line for each bad message, of which the client is told.
   google::protobuf::SetLogHandler(nullptr);

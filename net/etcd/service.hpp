@@ -14,6 +14,10 @@
 #include <map>
 #include <string>
 
+namespace prometheus {
+class Gauge;
+}
+
 namespace troupe::net {
 
 /// A port on all addresses of a machine is reached where its peer port is.
@@ -21,18 +25,20 @@ std::string url_for_clients(config::address port, const config::address& peer, b
 
 struct etcd_service_options {
   node_id self;
-  /// Of the members that have a gRPC port: "http://HOST:PORT" or "https://HOST:PORT".
+  /// Of the configured members that have a gRPC port: "http://HOST:PORT" or "https://HOST:PORT".
   std::map<node_id, std::string> grpc_urls = {};
   bool https = false; ///< the HTTP ports have TLS
   std::size_t request_bytes_max = std::size_t{1536} * 1024;
   std::size_t txn_operations_max = 128; ///< in each list of a transaction
   write_reviewer review = {};
+  bool certificate_users = false;
 };
 
 /// What the calls of one node share.
 struct etcd_context {
   frontend& front;
   etcd_service_options options;
+  prometheus::Gauge& watchers;
   std::uint64_t member_id = 0;
   /// The newest revision, in etcd's numbers, to which a client is known to have compacted. Every read
   /// brings it up to date, from feature level 14 on.

@@ -68,20 +68,22 @@ void show_auth_status(handler& h, const pb::EmptyRequest&) {
 }
 
 /// etcdctl answers the second error by granting the role, and tries again.
-void check_root(const access_listing& listing) {
+switch_access turning_on(const etcd_context& context, const access_listing& listing) {
   const auto* root = find_user(listing, root_name);
   if (!root) throw bad_request{errors::no_root_user};
   if (std::ranges::count(root->roles, admin_name) == 0) throw bad_request{errors::no_root_role};
-  if (!root->has_password && std::ranges::count(listing.tokens, root_name, &token_status::user) == 0)
-    throw bad_request{{rpc_code::failed_precondition, "the user root needs a password or a token first"}};
+  if (root->has_password || std::ranges::count(listing.tokens, root_name, &token_status::user) != 0)
+    return {true};
+  if (context.options.certificate_users && context.front.level() >= levels::certificate_names)
+    return {true, root->name};
+  throw bad_request{{rpc_code::failed_precondition, "the user root needs a password or a token first"}};
 }
 
 template <bool on>
 void switch_auth(handler& h, const pb::EmptyRequest&) {
   list_access(h, [&h](const access_listing& listing) {
     if (listing.on == on) return h.respond(pb::HeaderResponse{}, listing.revision);
-    if (on) check_root(listing);
-    change_access(h, {switch_access{on}});
+    change_access(h, {on ? turning_on(h.context(), listing) : switch_access{false}});
   });
 }
 

@@ -2,6 +2,8 @@
 
 #include "net/etcd/methods.hpp"
 
+#include <prometheus/gauge.h>
+
 namespace troupe::net::etcd {
 
 namespace {
@@ -49,6 +51,7 @@ watch_stream::~watch_stream() {
 }
 
 void watch_stream::stop_feeding(const watch& one) {
+  context().watchers.Decrement();
   front().cancel_watch(one.feed);
   if (one.reading != 0) front().cancel(one.reading);
 }
@@ -74,7 +77,6 @@ void watch_stream::on_message(std::string_view bytes) {
   guarded([&] {
     pb::WatchRequest asked;
     parse(bytes, asked);
-    end_without_leader();
     busy_ = true;
     call().pause_reading(true);
     if (asked.has_create_request()) return create(asked.create_request());
@@ -121,6 +123,7 @@ void watch_stream::create(const pb::WatchCreateRequest& asked) {
     if (filter == pb::WatchCreateRequest::NOPUT) next.kinds.puts = false;
     if (filter == pb::WatchCreateRequest::NODELETE) next.kinds.deletes = false;
   }
+  next.from_empty_store = asked.start_revision() == 1;
   next.notify = asked.progress_notify();
   next.fragment = asked.fragment();
   // Checks the permission, and finds the newest revision and the compacted one.
@@ -164,7 +167,11 @@ void watch_stream::begin(watch&& next, const query_result& history) {
   response.set_created(true);
   send(response);
   auto& one = watches_.emplace(next.id, std::move(next)).first->second;
-  follow_if_possible(one, history);
+  context().watchers.Increment();
+  if (one.from_empty_store && history.compacted_by_client && front().level() >= levels::sealed_compactions)
+    end_compacted(one.id, std::min(history.changes_kept_after + 1, now), {});
+  else
+    follow_if_possible(one, history);
   request_done();
 }
 

@@ -18,7 +18,7 @@ public:
   /// five minutes of history.
   static constexpr std::chrono::seconds notify_interval{5};
 
-  using handler::handler;
+  watch_stream(etcd_context& context, rpc_call& call) : handler(context, call) { end_without_leader(); }
   ~watch_stream() override;
 
   void on_message(std::string_view bytes) override;
@@ -36,6 +36,7 @@ private:
     event_kinds kinds;
     bool notify = false;
     bool fragment = false;
+    bool from_empty_store = false;         ///< it begins at etcd's first revision
     watch_id feed = 0;                     ///< the front end's
     revision_t created;                    ///< the newest revision at that time
     revision_t complete;                   ///< the client has all events up to this revision
@@ -71,10 +72,11 @@ private:
   pb::WatchResponse response_for(std::int64_t id, revision_t revision);
 
   request history_request(const watch_request& wanted, revision_t from, consistency mode) const;
-  template <class Then>
+  template <class Result, class Then>
   void read_for(watch& one, request&& asked, Then then);
   void check_history(watch& one);
   void follow_if_possible(watch& one, const query_result& history);
+  void send_without_previous(watch& one, revision_t at);
   void end_compacted(std::int64_t id, revision_t first_kept, const std::string& reason);
 
   request peek_of(const watch& one) const;

@@ -30,6 +30,7 @@ void authenticator::login(login_request asked, std::string address, std::uint32_
     return reply({invalid_access_change(valid.error())});
   const auto user = asked.token.user;
   const bool of_program = asked.token.evictable;
+  const bool local = asked.local;
   auto verify = [asked = std::move(asked)](const access_listing& known) -> hashed {
     auto token = asked.token;
     token.password = known.users.empty() ? std::nullopt : known.users.front().password;
@@ -39,10 +40,11 @@ void authenticator::login(login_request asked, std::string address, std::uint32_
     return access_change{std::move(token)};
   };
   const credentials as_member{member_caller};
-  const auto number = admit(
-      {user, std::move(address), as_member, timeout_ms, std::move(reply), std::move(verify), of_program});
+  const auto number = admit({user, std::move(address), as_member, timeout_ms, std::move(reply),
+                             std::move(verify), of_program, local});
   if (!number) return;
-  requests_.submit({0, timeout_ms, access_request{false, user}, as_member}, {.whole_answer = true},
+  requests_.submit({0, timeout_ms, access_request{false, user}, as_member, {.without_leader = local}},
+                   {.whole_answer = true},
                    [this, number = *number](answer_body& body) { on_listed(number, body); });
 }
 
@@ -89,7 +91,8 @@ std::optional<std::uint64_t> authenticator::admit(check&& next) {
 
 std::optional<password_result> authenticator::over_guess_limit(const check& login) const {
   const auto now = loop_.now();
-  const auto wait = std::max(by_name_.wait(login.login, now), by_address_.wait(login.address, now));
+  const auto wait = std::max({by_client_.wait(login.client(), now), by_name_.wait(login.login, now),
+                              by_address_.wait(login.address, now)});
   if (wait <= clock::duration{}) return std::nullopt;
   const auto wait_ms = std::chrono::ceil<std::chrono::milliseconds>(wait).count();
   return password_result{refusal{refusal_kind::overloaded, static_cast<std::uint32_t>(wait_ms),
@@ -98,6 +101,7 @@ std::optional<password_result> authenticator::over_guess_limit(const check& logi
 }
 
 void authenticator::charge(check& login) {
+  by_client_.charge(login.client(), loop_.now());
   by_name_.charge(login.login, loop_.now());
   by_address_.charge(login.address, loop_.now());
   login.charged = true;
@@ -143,6 +147,8 @@ void authenticator::on_hashed(std::uint64_t number, hashed&& made) {
   hash_next();
   if (wrong_guess) spdlog::warn("login: failed for user={} from={}", done.login, done.address);
   if (refused) return done.reply({std::move(*refused)});
+  if (done.local)
+    return add_locally(std::get<add_token>(std::get<access_change>(made).what), std::move(done));
   write_request write{encode_command({{}, {}, std::get<access_change>(std::move(made))})};
   requests_.submit({0, done.timeout_ms, std::move(write), done.from}, {},
                    [reply = std::move(done.reply), is_login = !done.login.empty()](answer_body& body) {
@@ -153,10 +159,20 @@ void authenticator::on_hashed(std::uint64_t number, hashed&& made) {
                    });
 }
 
+void authenticator::add_locally(const add_token& token, check&& done) {
+  access_request adding{false, token.user, std::make_shared<const add_token>(token)};
+  requests_.submit({0, done.timeout_ms, std::move(adding), done.from, {.without_leader = true}},
+                   {.whole_answer = true}, [reply = std::move(done.reply)](answer_body& body) {
+                     if (std::holds_alternative<access_listing>(body)) body = command_result{};
+                     reply({std::move(body)});
+                   });
+}
+
 authenticator::check authenticator::take(check_list::iterator done, bool wrong_guess) {
   auto taken = std::move(*done);
   open_.erase(done);
   if (taken.charged && !wrong_guess) {
+    by_client_.refund(taken.client());
     by_name_.refund(taken.login);
     by_address_.refund(taken.address);
   }
@@ -173,6 +189,7 @@ void authenticator::give_up(clock::time_point due, bool stopping) {
 
 void authenticator::time_passed(clock::time_point now) {
   give_up(now, false);
+  by_client_.time_passed(now);
   by_name_.time_passed(now);
   by_address_.time_passed(now);
 }

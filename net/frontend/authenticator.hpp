@@ -39,10 +39,13 @@ private:
     std::function<hashed(const access_listing&)> hash; ///< slow
     /// Programs log in many times at once, so their guesses are charged only when they are checked.
     bool charged_late = false;
+    bool local = false; ///< as in login_request
     bool charged = false;
     clock::time_point deadline = {};
     std::uint64_t number = 0;
     std::optional<access_listing> listing = {}; ///< while it waits for a thread
+
+    std::string client() const { return login + ' ' + address; }
   };
   using check_list = std::list<check>;
 
@@ -54,13 +57,16 @@ private:
   void on_listed(std::uint64_t number, answer_body& body);
   void hash_next();
   void on_hashed(std::uint64_t number, hashed&& made);
+  void add_locally(const add_token& token, check&& done);
   /// Only a wrong guess stays charged.
   check take(check_list::iterator done, bool wrong_guess = false);
   void give_up(clock::time_point due, bool stopping);
 
   loop_services& loop_;
   request_table& requests_;
-  guess_limit by_name_{10, std::chrono::seconds{10}};
+  guess_limit by_client_{10, std::chrono::seconds{10}};
+  /// Wider, so that a few clients with an old password do not shut out the others.
+  guess_limit by_name_{50, std::chrono::seconds{2}};
   guess_limit by_address_{30, std::chrono::seconds{2}};
   check_list open_; ///< oldest first
   std::uint64_t last_number_ = 0;

@@ -39,6 +39,9 @@ struct frontend_options {
   std::function<void(std::size_t)> report_memory = [](std::size_t) {};
   /// As of the node's last tick.
   std::function<leader_state()> leader = [] { return leader_state::known; };
+  /// As in known_cluster.
+  std::function<term_t()> term = [] { return term_t{}; };
+  std::function<feature_level()> level = [] { return feature_level_newest; };
 };
 
 class frontend {
@@ -109,6 +112,8 @@ public:
   const config::limit_settings& limits() const { return options_.limits; }
   cluster_id cluster() const { return options_.cluster(); }
   leader_state leader() const { return options_.leader(); }
+  term_t term() const { return options_.term(); }
+  feature_level level() const { return options_.level(); }
 
   // Metrics (net/frontend/request_metrics.hpp) and the log.
 

@@ -29,6 +29,7 @@ inline bool may_take_effect(const decltype(request::body)& body) {
     bool operator()(const verify_request&) const { return false; }
     bool operator()(const key_hash_request&) const { return false; }
     bool operator()(const restore_notice&) const { return false; }
+    bool operator()(const flush_request&) const { return false; }
   };
   return std::visit(of_kind{}, body);
 }

@@ -12,6 +12,7 @@ namespace troupe::net {
 struct login_request {
   add_token token; ///< of draw_token(); it names the user
   std::string password;
+  bool local = false; ///< as access_request::local_login; it needs no quorum
 };
 
 struct password_change {

@@ -127,7 +127,7 @@ public:
   virtual ~rpc_service() = default;
 
   virtual std::span<const rpc_method> methods() const = 0;
-  /// `method` is an index into methods(). Never null, and does not use the call yet.
+  /// `method` is an index into methods(). Never null, and uses only the metadata of the call yet.
   virtual std::unique_ptr<rpc_handler> open(std::size_t method, rpc_call& call) = 0;
   /// The status for a path that is not in methods().
   virtual rpc_status unknown_method(std::string_view path) const = 0;

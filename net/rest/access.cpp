@@ -182,17 +182,22 @@ parsed<http_call> post_login(route_request& request) {
   auto body = read_body(request, {});
   if (!body) return std::move(body).response();
   const auto found =
-      members(*body, std::array<std::string_view, 4>{"user", "password", "name", "ttl"}, "the body");
+      members(*body, std::array<std::string_view, 5>{"user", "password", "name", "ttl", "local"}, "the body");
   if (!found) return problem(problems::bad_body, found.error().detail);
-  const auto [user, password, name, ttl] = *found;
+  const auto [user, password, name, ttl, flag] = *found;
+  if (flag && flag->tag != json_node::kind::boolean)
+    return problem(problems::bad_body, "local: must be true or false");
+  const bool local = flag && flag->truth;
   const auto text = string_in_body(password, "password");
   if (!text) return problem(problems::bad_body, text.error().detail);
   if (text->size() > password_bytes_max) return render_refusal(wrong_login());
-  const auto drawn = token_in_body(user, name, ttl, {"login", login_ttl_default});
+  const auto drawn = token_in_body(user, name, ttl, {"login", local ? local_login_ttl : login_ttl_default});
   if (!drawn) return problem(problems::bad_body, drawn.error().detail);
-  if (std::chrono::seconds{drawn->command.expires_s - drawn->command.created_s} > login_ttl_max)
-    return problem(problems::bad_body, "ttl: must be at most 30d for a login");
-  return password_call(login_request{drawn->command, *text}, request.options.timeout_ms,
+  if (std::chrono::seconds{drawn->command.expires_s - drawn->command.created_s} >
+      (local ? local_login_ttl : login_ttl_max))
+    return problem(problems::bad_body, local ? "ttl: must be at most 15m for a local login"
+                                             : "ttl: must be at most 30d for a login");
+  return password_call(login_request{drawn->command, *text, local}, request.options.timeout_ms,
                        token_answer(*drawn));
 }
 

@@ -12,6 +12,7 @@ namespace troupe::net {
 inline constexpr std::chrono::days token_ttl_default{30};
 inline constexpr std::chrono::hours login_ttl_default{12};
 inline constexpr std::chrono::days login_ttl_max{30};
+inline constexpr std::chrono::minutes local_login_ttl{15}; ///< also the most
 
 token_hash hash_of_token(std::string_view token);
 /// Valid from now on, by the wall clock; `ttl` is rounded up to seconds.

@@ -18,7 +18,7 @@ struct read_view::impl {
         collections(embedding->collections()), compacted_by_client(m.compacted_by_client),
         deletions(keys->deletions().unknown_until()), opened_at_ms(now_ms) {
     for (auto& [id, lease] : keys->ends().leases())
-      leases.push_back({id, lease.ttl_ms, lease.granted, lease.owner});
+      leases.push_back({id, lease.ttl_ms, lease.granted, lease.owner, lease.shared});
     state = {.meta = {m.index, m.term, m.members},
              .leader_time_ms = m.time_ms,
              .revision = keys->revision(),
@@ -29,6 +29,7 @@ struct read_view::impl {
              .proposals_forgotten = m.proposers.forgotten()};
     state.version = state.version_of_content();
     oldest = state.compacted;
+    readable = keys->oldest_readable();
     newest = certain = state.revision;
   }
   impl(const impl&) = delete;
@@ -42,6 +43,7 @@ struct read_view::impl {
   state_record state;
   // Revisions as the key space numbers them. `state` has other numbers after renumber().
   revision_t oldest;
+  revision_t readable;
   revision_t newest;
   revision_t certain; ///< newer versions are written with the revision of `state`
   std::vector<captured_session> sessions;
@@ -77,6 +79,7 @@ struct read_view::impl {
   std::size_t next_lease = 0;
   std::size_t next_access_item = 0;
   history_position history;
+  const version* sealed = nullptr; ///< replaced at `readable`, so it is written without its value
   revision_t last_order;
   revision_t summarized; ///< `deletions` and those of the key space together have all up to here
   std::string last_key;  ///< only its newest version is written with its embedding
@@ -141,7 +144,7 @@ void read_view::renumber(const renumbering& how) {
   auto& i = *impl_;
   TROUPE_ASSERT(i.at == impl::part::state, "a snapshot has one numbering");
   TROUPE_ASSERT(how.revision > i.newest && how.index >= i.state.meta.index, "numbers never go back");
-  i.oldest = i.newest;
+  i.oldest = i.readable = i.newest;
   i.certain = how.certain;
   i.state.meta.index = how.index;
   i.state.revision = i.state.compacted = how.revision;
@@ -154,7 +157,7 @@ void read_view::leave_out_embeddings() {
 }
 
 query_result read_view::run(const query& q) const {
-  return run_query(*impl_->keys, q, impl_->oldest, impl_->newest);
+  return run_query(*impl_->keys, q, impl_->readable, impl_->newest);
 }
 
 std::string read_view::next_chunk(std::size_t bytes_max) {
@@ -282,6 +285,7 @@ snapshot_record kind_of(const version& v) {
 } // namespace
 
 void read_view::impl::write_versions(std::string& out, std::size_t bytes_max) {
+  const blob no_value;
   keys->walk(history, oldest, newest, [&](std::string_view key, const version& v) {
     output_archive archive{out};
     archive << kind_of(v);
@@ -291,10 +295,12 @@ void read_view::impl::write_versions(std::string& out, std::size_t bytes_max) {
     if (!v.tombstone()) {
       const bool created_anew = v.create_revision > certain;
       archive << (created_anew ? state.revision : v.create_revision);
-      archive << (created_anew ? std::uint64_t{1} : v.number()) << v.type() << v.value;
+      archive << (created_anew ? std::uint64_t{1} : v.number()) << v.type()
+              << (&v == sealed ? no_value : v.value);
       if (v.end()) archive << v.end().bits();
     }
     ++records;
+    sealed = v.mod_revision == readable ? history.next : nullptr;
     if (model.id && with_embeddings && key != last_key) {
       last_key = key;
       if (auto* e = embedding_of(key, v))
@@ -325,7 +331,8 @@ void read_view::impl::write_compaction(std::string& out) {
   for (const auto& cell : keys->deletions().cells())
     deletions.add(cell);
   write(out, snapshot_record::compaction,
-        compaction_record{compacted_by_client, deletions.unknown_until(), deletions.cells()});
+        compaction_record{compacted_by_client, deletions.unknown_until(), deletions.cells(),
+                          readable > oldest});
   at = part::end;
 }
 

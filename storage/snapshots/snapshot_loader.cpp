@@ -220,7 +220,7 @@ void snapshot_loader::impl::read_lease(input_archive& in) {
   require(ends.leases().empty() || ends.leases().rbegin()->first < lease.id, "leases out of order");
   require(ends.leases().size() < limits::leases_max, "too many leases");
   require(lease.granted <= parts->index, "a lease of the future");
-  ends.grant(lease.id, lease.ttl_ms, lease.granted, lease.owner);
+  ends.grant(lease.id, lease.ttl_ms, lease.granted, lease.owner, lease.shared);
 }
 
 void snapshot_loader::impl::read_access(input_archive& in) {
@@ -241,6 +241,9 @@ void snapshot_loader::impl::read_access_item(input_archive& in) {
   if (auto* role = std::get_if<access_role>(&access_items.back());
       role && parts->level >= levels::access_edits)
     in >> role->read_ranges >> role->write_ranges;
+  if (auto* user = std::get_if<access_user>(&access_items.back());
+      user && parts->level >= levels::certificate_names)
+    in >> user->certified;
 }
 
 void snapshot_loader::impl::read_collections(input_archive& in) {
@@ -323,12 +326,14 @@ void snapshot_loader::impl::read_compaction(input_archive& in) {
   require(parts->level >= levels::compaction_records && last_kind != snapshot_record::compaction,
           "an invalid record of compactions");
   compaction_record record;
-  in >> record;
+  serialize(in, record, parts->level);
   auto& keys = *parts->keys;
   require(record.by_client <= keys.compacted() + 1 && record.by_client <= keys.revision() &&
               record.unknown_until <= keys.revision(),
           "a compaction of the future");
   parts->compacted_by_client = record.by_client;
+  require(!record.sealed || record.by_client > keys.compacted(), "a sealed revision before the history");
+  if (record.sealed) keys.seal(record.by_client);
   keys.deletions() = deletion_summary{record.unknown_until};
   std::size_t next_place = 0;
   for (const auto& cell : record.cells) {

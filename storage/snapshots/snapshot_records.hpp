@@ -55,6 +55,7 @@ struct lease_record {
   std::int64_t ttl_ms = 0;
   index_t granted;
   user_id owner = {};
+  bool shared = false;
 };
 template <class Archive>
 void serialize(Archive& ar, lease_record& v, unsigned level) {
@@ -62,6 +63,7 @@ void serialize(Archive& ar, lease_record& v, unsigned level) {
   serialize_ttl(ar, v.ttl_ms);
   ar& v.granted;
   if (level >= levels::access_control) ar& v.owner;
+  if (level >= levels::shared_leases) ar& v.shared;
 }
 
 struct access_record {
@@ -74,11 +76,12 @@ void serialize(Archive& ar, access_record& v, unsigned) {
   ar& v.on_since;
 }
 template <class Archive>
-void serialize(Archive& ar, access_user& v, unsigned) {
+void serialize(Archive& ar, access_user& v, unsigned level) {
   ar& v.id;
   ar& v.name;
   ar& v.roles;
   ar& v.password;
+  if (level >= levels::certificate_names) ar& v.certified;
 }
 
 /// The collections follow, ascending by prefix, as the elements of a vector.
@@ -202,12 +205,14 @@ struct compaction_record {
   // The summary of all deletions up to the compacted revision.
   revision_t unknown_until;
   std::vector<deletion_summary::cell> cells;
+  bool sealed = false; ///< by_client, which is one above the compacted revision
 };
 template <class Archive>
-void serialize(Archive& ar, compaction_record& v, unsigned) {
+void serialize(Archive& ar, compaction_record& v, unsigned level) {
   ar& v.by_client;
   ar& v.unknown_until;
   ar& v.cells;
+  if (level >= levels::sealed_compactions) ar& v.sealed;
 }
 
 struct end_record {

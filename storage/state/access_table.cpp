@@ -127,9 +127,10 @@ struct access_rows {
   }
 
   static bool administers(const known_user& user) { return user.rights.has(permission::users); }
-  /// Whether an administrator has a password or a token.
+  /// Whether an administrator has a password, a certificate or a token.
   bool can_be_administered() const {
-    return users.count_if([](auto& user) { return administers(user) && user.password; }) > 0 ||
+    return users.count_if([](auto& user) { return administers(user) && (user.password || user.certified); }) >
+               0 ||
            std::ranges::any_of(tokens.rows,
                                [&](auto& token) { return administers(*users.find(token->user)); });
   }
@@ -245,7 +246,14 @@ struct access_rows {
     if (edit.what == revoke && !had) return outcome::keys_not_granted;
     return validate({changed}) ? apply(changed, entry) : outcome::grants_full;
   }
-  outcome apply(const switch_access&, index_t) { return outcome::applied; }
+  outcome apply(const switch_access& change, index_t entry) {
+    if (change.certified_user.empty()) return outcome::applied;
+    if (!users.find(change.certified_user)) return outcome::user_unknown;
+    auto user = user_or_new(change.certified_user, entry);
+    user.certified = true;
+    store(std::move(user));
+    return outcome::applied;
+  }
 
   // Whether access control is on after a change that was applied. While it is off, only edits can have made
   // administrators, and those wait for a change that is about them.

@@ -30,6 +30,7 @@ struct access_user {
   std::string name;
   std::vector<std::string> roles;
   std::optional<password_hash> password;
+  bool certified = false; ///< as switch_access::certified_user
 };
 
 /// A value that is cheap to copy: copies share their content, which never changes, so they may go to other

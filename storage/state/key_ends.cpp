@@ -86,6 +86,18 @@ std::vector<std::string> key_ends::keys_of(lease_id id, std::string_view after, 
   return keys;
 }
 
+bool key_ends::keys_are_within(lease_id id, const key_ranges& ranges) const {
+  end_probe from{end_mark::with(id), {}};
+  do {
+    const auto place = index_->keys.lower_bound(from);
+    if (place == index_->keys.end() || place->end != from.end) return true;
+    const auto* around = ranges.range_of(place->key.view());
+    if (!around) return false;
+    from.key = around->end;
+  } while (!from.key.empty());
+  return true;
+}
+
 std::optional<std::int64_t> key_ends::earliest() const {
   if (index_->keys.empty() || !index_->keys.begin()->end.is_time()) return std::nullopt;
   return index_->keys.begin()->end.time_ms();
@@ -96,17 +108,17 @@ const key_ends::lease* key_ends::find(lease_id id) const {
   return place == leases_.end() ? nullptr : &place->second;
 }
 
-void key_ends::grant(lease_id id, std::int64_t ttl_ms, index_t entry, user_id owner) {
-  const bool granted = leases_.emplace(id, lease{ttl_ms, entry, owner}).second;
+void key_ends::grant(lease_id id, std::int64_t ttl_ms, index_t entry, user_id owner, bool shared) {
+  const bool granted = leases_.emplace(id, lease{ttl_ms, entry, owner, shared}).second;
   TROUPE_ASSERT(granted, "the ids of leases are unique");
   bytes_ += lease_charge;
   changes_.push_back({id, ttl_ms, owner});
 }
 
-void key_ends::disown(lease_id id) {
+void key_ends::set_owner(lease_id id, user_id owner) {
   auto& found = leases_.at(id);
-  found.owner = {};
-  changes_.push_back({id, found.ttl_ms});
+  found.owner = owner;
+  changes_.push_back({id, found.ttl_ms, owner});
 }
 
 void key_ends::end(lease_id id) {

@@ -6,6 +6,7 @@
 // One ordered set serves both: an end is a number, and those of leases follow all times.
 
 #include "command/key_end.hpp"
+#include "command/key_ranges.hpp"
 #include "storage/state/end_mark.hpp"
 
 #include <cstdint>
@@ -32,6 +33,7 @@ public:
     std::int64_t ttl_ms = 0;
     index_t granted; ///< by this entry of the log
     user_id owner;
+    bool shared = false; ///< as in grant_lease
     std::size_t keys = 0;
     std::size_t key_bytes = 0;
 
@@ -54,6 +56,8 @@ public:
   std::optional<std::string> first(end_mark from, end_mark to) const;
   /// The keys that hang on a lease, in byte order, behind `after`.
   std::vector<std::string> keys_of(lease_id id, std::string_view after, std::size_t limit) const;
+  /// Whether all keys of a lease are among these. Looks at one key for each range.
+  bool keys_are_within(lease_id id, const key_ranges& ranges) const;
   /// The earliest end that is a time, in milliseconds of log time; nothing if no key has one.
   std::optional<std::int64_t> earliest() const;
 
@@ -65,11 +69,11 @@ public:
     return found && found->belongs_to(of) ? found : nullptr;
   }
   /// Precondition: the id is not in use.
-  void grant(lease_id id, std::int64_t ttl_ms, index_t entry, user_id owner = {});
+  void grant(lease_id id, std::int64_t ttl_ms, index_t entry, user_id owner = {}, bool shared = false);
   /// Precondition: the lease exists, and no key hangs on it.
   void end(lease_id id);
-  /// From now on the lease belongs to no user. Precondition: it exists.
-  void disown(lease_id id);
+  /// Precondition: the lease exists.
+  void set_owner(lease_id id, user_id owner);
   /// The changes since the last call.
   std::vector<lease_change> drain_changes() { return std::exchange(changes_, {}); }
 

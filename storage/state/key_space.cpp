@@ -358,9 +358,9 @@ result<void> key_space::check_loaded(bool same_key, const version& v, end_mark e
 }
 
 result<void> key_space::load(std::string_view key, const version& v, end_mark end) {
-  const bool same_key = last_loaded_ && key == last_loaded_key_;
-  if (key.empty() || (!same_key && key < std::string_view{last_loaded_key_}))
-    return error{errc::corrupt, "keys out of order"};
+  const auto last_key = last_loaded_ ? index_->keys.rbegin()->key.view() : std::string_view{};
+  const bool same_key = last_loaded_ && key == last_key;
+  if (key.empty() || (!same_key && key < last_key)) return error{errc::corrupt, "keys out of order"};
   if (auto ok = check_loaded(same_key, v, end); !ok) return ok;
   version* loaded = end ? pool_.make_ending() : pool_.make();
   loaded->mod_revision = v.mod_revision;
@@ -385,7 +385,6 @@ result<void> key_space::load(std::string_view key, const version& v, end_mark en
       newest_bytes_ += cost_of(key, *loaded);
     }
     if (end) ends_.add(end, key);
-    last_loaded_key_ = key;
   }
   last_loaded_ = loaded;
   return {};
@@ -396,7 +395,6 @@ result<void> key_space::finish_load() {
   std::sort(replacing_.begin(), replacing_.end(),
             [](auto* a, auto* b) { return a->mod_revision < b->mod_revision; });
   last_loaded_ = nullptr;
-  last_loaded_key_ = {};
   return {};
 }
 

@@ -111,6 +111,14 @@ public:
 
   /// Allows freeing the versions that only reads below `at` need. Clamped to [compacted(), revision()].
   void compact(revision_t at);
+  /// After compact(at - 1): the changes of `at` stay for watchers, but the values that they replaced are
+  /// neither read nor saved any more. Only a watch hub that is behind still gets them.
+  void seal(revision_t at) {
+    sealed_ = at;
+    hide_sealed();
+  }
+  revision_t oldest_readable() const { return std::max(compacted_, sealed_); }
+  bool hides_values_replaced_at(revision_t at) const { return at == hidden_; }
   /// Frees about `work` versions; returns whether more can be freed now.
   bool free_some(std::size_t work);
   /// Of the deletions whose tombstones have been freed.
@@ -131,6 +139,7 @@ public:
   /// everything up to there. None: nobody watches.
   void keep_for_watchers(std::optional<revision_t> floor) {
     watch_floor_ = floor ? std::optional{std::max(*floor, kept_from())} : std::nullopt;
+    hide_sealed();
   }
   /// False: revision() has deleted no key. A deletion that was rolled back counts too.
   bool newest_may_delete() const { return last_deletion_ && last_deletion_ >= revision_; }
@@ -163,6 +172,9 @@ public:
 private:
   struct index;
 
+  void hide_sealed() {
+    if (!watch_floor_ || *watch_floor_ >= sealed_) hidden_ = sealed_;
+  }
   version* add(version*& newest, end_mark end);
   version* widen(version*& newest);
   void set(version* v, blob value);
@@ -186,12 +198,13 @@ private:
   revision_t last_read_view_;
   revision_t revision_;
   revision_t compacted_;
+  revision_t sealed_;
+  revision_t hidden_; ///< sealed_, once the watchers have passed it
   revision_t last_deletion_;
   std::uint64_t keys_ = 0;
   std::uint64_t bytes_ = 0;
   std::uint64_t newest_bytes_ = 0; ///< of the newest values, with their keys
   std::uint64_t freed_bytes_ = 0;  ///< by compaction
-  std::string last_loaded_key_;
   version* last_loaded_ = nullptr;
 };
 

@@ -37,7 +37,7 @@ std::string_view directory_of(std::string_view key, const directory_query& q) {
 } // namespace
 
 query_result list_directories(const key_space& keys, const directory_query& q, std::size_t work) {
-  query_result page{.revision = keys.revision(), .compacted = keys.compacted(), .items = {}};
+  query_result page{.revision = keys.revision(), .compacted = keys.oldest_readable(), .items = {}};
   if (!q.end.empty() && q.start >= q.end) return page;
   const auto& counts = keys.counts();
   const auto& map = counts.keys();
@@ -73,10 +73,10 @@ query_result list_directories(const key_space& keys, const directory_query& q, s
 }
 
 query_result list_versions(const key_space& keys, const versions_query& q) {
-  query_result page{.revision = keys.revision(), .compacted = keys.compacted(), .items = {}};
+  query_result page{.revision = keys.revision(), .compacted = keys.oldest_readable(), .items = {}};
   page_room room{q.limit, q.bytes_max};
   for (const auto* v = keys.versions_of(q.key); v; v = v->older) {
-    const bool oldest = v->mod_revision <= keys.compacted();
+    const bool oldest = v->mod_revision <= keys.oldest_readable();
     const bool is_change = !v->tombstone() || (!oldest && !ends_nothing(*v));
     if (is_change && (!q.before || v->mod_revision < *q.before)) {
       page.more = !room.take(q.key.size() + (q.keys_only || v->tombstone() ? 0 : v->value.size()));

@@ -75,7 +75,8 @@ query_result answer_by_scan(const key_space& keys, const range_query& q, revisio
                                q.sort,  q.filter};
   scan_budget budget;
   const auto selected = select_range(keys, wanted, at, budget);
-  query_result answer{.code = query_outcome::ok, .revision = at, .compacted = keys.compacted(), .items = {}};
+  query_result answer{
+      .code = query_outcome::ok, .revision = at, .compacted = keys.oldest_readable(), .items = {}};
   if (budget.exceeded()) answer.code = query_outcome::too_large;
   std::size_t bytes = 0;
   for (const auto& item : selected.items) {

@@ -32,6 +32,9 @@ revision_t state_machine::revision() const {
   return parts_->keys->revision();
 }
 revision_t state_machine::compacted() const {
+  return parts_->keys->oldest_readable();
+}
+revision_t state_machine::changes_kept_after() const {
   return parts_->keys->compacted();
 }
 std::uint64_t state_machine::keys() const {
@@ -90,6 +93,9 @@ const key_ends::lease_map& state_machine::leases() const {
 }
 std::vector<lease_change> state_machine::drain_lease_changes() {
   return parts_->keys->ends().drain_changes();
+}
+bool state_machine::may_use(lease_id id, const access_rights& rights) const {
+  return parts_->may_use(id, rights);
 }
 std::size_t state_machine::read_views() const {
   return parts_->keys->read_views();
@@ -242,9 +248,10 @@ bool state_machine::advance(range_count& count, std::size_t work) const {
 query_result state_machine::run(const query& q, std::int64_t now_ms, user_id leases_of,
                                 std::optional<std::uint64_t> counted) const {
   auto& keys = *parts_->keys;
-  auto answer = run_query(keys, q, keys.compacted(), keys.revision(), leases_of);
+  auto answer = run_query(keys, q, keys.oldest_readable(), keys.revision(), leases_of);
   if (const auto* range = counted_range(q); range && answer.code == query_outcome::ok)
     answer.count = counted ? *counted : count_of(keys, *range, answer.revision);
+  answer.changes_kept_after = keys.compacted();
   answer.compacted_by_client = parts_->compacted_by_client;
   if (asks_for_vectors(q)) add_vectors(*parts_, q, answer);
   // Each lookup would pass all newer versions of the key.

@@ -66,6 +66,8 @@ public:
   revision_t revision() const;
   /// The oldest revision that can be read.
   revision_t compacted() const;
+  /// As key_space::compacted(), which may be one less than compacted().
+  revision_t changes_kept_after() const;
   /// Keys that exist at revision().
   std::uint64_t keys() const;
   /// Bytes of keys and values of all versions in memory and of the vectors, and 64 for each version and
@@ -98,6 +100,8 @@ public:
   const std::map<lease_id, key_ends::lease>& leases() const;
   /// The leases that were granted and ended since the last call.
   std::vector<lease_change> drain_lease_changes();
+  /// Whether the lease exists, and a caller may renew it and attach keys to it.
+  bool may_use(lease_id id, const access_rights& rights) const;
 
   /// The largest leader time of any applied entry, in milliseconds; 0 before the first entry.
   std::int64_t leader_time_ms() const;

@@ -170,6 +170,7 @@ struct state_parts::executor {
       return s.answer(outcome::revision_compacted);
     s.compacted_by_client = first_kept;
     if (first_kept) s.keys->compact(first_kept - 1);
+    if (s.level >= levels::sealed_compactions) s.keys->seal(first_kept);
     return applied();
   }
   command_result applied() const { return s.answer(outcome::applied); }

@@ -35,7 +35,7 @@ command_result state_parts::apply(const grant_lease& grant, user_id owner) {
   } else if (ends.find(id)) {
     return answer(outcome::lease_exists);
   }
-  ends.grant(id, grant.ttl_ms, index, owner);
+  ends.grant(id, grant.ttl_ms, index, owner, grant.shared);
   auto r = answer(outcome::applied);
   r.results.emplace_back(lease_result{id, 0});
   return r;
@@ -59,11 +59,21 @@ std::size_t state_parts::end_lease(lease_id id) {
   return removed;
 }
 
+bool state_parts::may_use(lease_id id, const access_rights& rights) const {
+  const auto* lease = keys->ends().find(id);
+  if (!lease) return false;
+  if (lease->belongs_to(rights.leases_of())) return true;
+  const bool goes_by_keys = !lease->owner || (lease->shared && lease->keys != 0);
+  return level >= levels::shared_leases && goes_by_keys && keys->ends().keys_are_within(id, rights.write);
+}
+
 command_result state_parts::apply(const revoke_lease& revoke, const access_rights& rights) {
-  if (!keys->ends().find(revoke.id, rights.leases_of())) return answer(outcome::lease_unknown);
-  if (!rights.write.all())
-    for (auto& key : keys->ends().keys_of(revoke.id, {}, limits::lease_keys_max))
-      if (!rights.write.contains(key)) return answer(outcome::denied);
+  if (!may_use(revoke.id, rights)) {
+    auto refused = answer(outcome::lease_unknown);
+    refused.foreign_lease = shows_as_foreign(revoke.id);
+    return refused;
+  }
+  if (!keys->ends().keys_are_within(revoke.id, rights.write)) return answer(outcome::denied);
   const auto removed = deliberately(bug::revoke_without_effect) ? 0 : end_lease(revoke.id);
   if (removed != 0) keys->commit();
   auto r = answer(outcome::applied);
@@ -82,6 +92,8 @@ void state_parts::disown_leases(const access_table& before) {
   });
   if (changed.empty()) return;
   auto& ends = keys->ends();
+  // An id that no user has, since may_use() shares a lease without an owner.
+  const user_id nobody{level >= levels::shared_leases ? UINT64_MAX : 0};
   for (auto& lease : ends.leases()) {
     const auto owner = changed.find(lease.second.owner);
     if (owner == changed.end()) continue;
@@ -92,7 +104,7 @@ void state_parts::disown_leases(const access_table& before) {
       return !has(owner->second) && has(former.at(owner->first));
     };
     if (std::ranges::any_of(ends.keys_of(lease.first, {}, limits::lease_keys_max), is_lost))
-      ends.disown(lease.first);
+      ends.set_owner(lease.first, nobody);
   }
 }
 

@@ -46,6 +46,8 @@ void state_parts::add_events(revision_t at, std::vector<std::string_view>& chang
     bytes += event_cost + steps * step_cost;
     if (!v) continue;
     auto& event = events.changes.emplace_back(event_of(key, *v));
+    if (keys->hides_values_replaced_at(at))
+      event.before_is_gone = std::exchange(event.before, std::nullopt).has_value();
     bytes += 2 * key.size() + event.now.value.size() + (event.before ? event.before->value.size() : 0);
   }
   const auto* order = keys->orders().first_after(at - 1);

@@ -42,6 +42,10 @@ struct state_parts {
   /// The current state of the key.
   key_change current(std::string_view key) const;
 
+  bool may_use(lease_id id, const access_rights& rights) const;
+  /// For command_result::foreign_lease.
+  bool shows_as_foreign(lease_id id) const { return level >= levels::shared_leases && keys->ends().find(id); }
+
   /// A result without more than its outcome and the current revision.
   command_result answer(outcome code) const;
 

@@ -112,7 +112,9 @@ std::optional<key_value> write_transaction::value_for_result(std::string_view ke
 /// The first call for a lease must come before this transaction changes its keys.
 write_transaction::lease_use& write_transaction::use_of(lease_id id) {
   const auto& lease = *keys_.ends().find(id);
-  return leases_.try_emplace(id, lease_use{lease.keys, lease.key_bytes}).first->second;
+  const auto [use, is_first] = leases_.try_emplace(id, lease_use{lease.keys, lease.key_bytes});
+  if (is_first) use->second.allowed = state_.may_use(id, rights_);
+  return use->second;
 }
 
 bool write_transaction::require(std::string_view key) {
@@ -123,7 +125,8 @@ bool write_transaction::require(std::string_view key) {
 
 bool write_transaction::admit(std::string_view key, const key_end& expiry) {
   if (expiry.when != key_end::kind::lease) return true;
-  if (!keys_.ends().find(expiry.lease, rights_.leases_of())) {
+  if (!keys_.ends().find(expiry.lease) || !use_of(expiry.lease).allowed) {
+    foreign_lease_ = state_.shows_as_foreign(expiry.lease);
     refuse(outcome::lease_unknown);
     return false;
   }

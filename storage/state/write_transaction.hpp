@@ -77,6 +77,8 @@ public:
   outcome finish();
   /// For the audit log: the first ranges in which keys were deleted; empty if there were none.
   std::string describe_erased_ranges() const;
+  /// As command_result::foreign_lease.
+  bool foreign_lease() const { return foreign_lease_; }
 
 private:
   static constexpr std::size_t described_ranges_max = 8;
@@ -95,6 +97,7 @@ private:
   struct lease_use {
     std::size_t keys = 0;
     std::size_t bytes = 0;
+    bool allowed = false;
   };
 
   static void publish(state_parts& state, const side_effect& effect);
@@ -115,6 +118,7 @@ private:
   std::size_t erased_ranges_ = 0;              ///< that had keys
   std::string erased_text_;
   bool wrote_ = false;
+  bool foreign_lease_ = false;
   outcome refusal_ = outcome::applied;
 
   // Limits count the keys as they were before the transaction: its own deletes make no room.

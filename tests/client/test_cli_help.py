@@ -80,7 +80,8 @@ def test_every_command_has_an_example_of_itself():
 
 
 def test_the_examples_run_against_a_node(shell, tmp_path):
-    settings = {"embedding": {"provider": "builtin", "model_file": str(MODEL)}}
+    settings = {"embedding": {"provider": "builtin", "model_file": str(MODEL)},
+                "backup": {"target": str(tmp_path / "archive")}}
     with Cluster(tmp_path / "cluster", size=1, settings=settings) as cluster:
         (node,) = cluster.start().nodes
         wait_until(lambda: node.status()["search"]["model"], 30, "the model is the cluster's")

@@ -74,6 +74,8 @@ SUITES = (
 # Earlier tests that expect a wrong result: (suite, test) -> words of the correction's entry in CHANGELOG.md.
 # Commits that have the entry run the test.
 CORRECTED = {
+    ("etcd", "test_etcd_access.py::test_a_lease_belongs_to_the_user_of_the_certificate"):
+        "never calls a live lease expired",
     ("backup", "test_backup.py::test_keys_that_end_do_so_after_a_restore_or_an_import"):
         "attach keys to leases only in the cluster that they come from",
     **{(suite, f"test_python_new_cluster.py::{test}[{client}]"):

@@ -67,6 +67,9 @@ void make_peer_seeds(const seed_sink& keep) {
                             {index_t{7}, revision_t{3}, 8, {{node_id{"n1"}, replica_state::differs, "ab"}}}},
             replica_report{replica_state::quarantined, 8}},
            levels::replica_checks));
+  const forward_flush flush{incarnation_t{1}, 2};
+  keep("peer_messages", "flushes",
+       encode_peer_messages({flush, flush_done{flush, revision_t{3}, "full"}}, levels::backup_flushes));
   const auto put = encode_command({{}, {}, transaction{{}, {put_operation{"a", blob{"b"}}}, {}}});
   keep("archive", "entries",
        "e" + backup::encode_entries(

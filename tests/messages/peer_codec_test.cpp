@@ -75,6 +75,9 @@ bool operator==(const lease_times_answer& a, const lease_times_answer& b) {
 bool operator==(const backup_progress& a, const backup_progress& b) {
   return a.status == b.status && a.needed_after == b.needed_after && a.key_id == b.key_id;
 }
+bool operator==(const flush_done& a, const flush_done& b) {
+  return a.of == b.of && a.revision == b.revision && a.problem == b.problem;
+}
 bool operator==(const forward_verify&, const forward_verify&) {
   return true;
 }
@@ -139,6 +142,8 @@ std::vector<peer_message> one_of_each() {
       lease_times_answer{incarnation_t{57}, 58, index_t{59}, {{{lease_id{60}, 61}}, true}},
       backup_progress{{"/backups", revision_t{62}, 63, 64, "it is full"}, index_t{65}, "key"},
       forward_verify{},
+      forward_flush{incarnation_t{1}, 2},
+      flush_done{{incarnation_t{1}, 2}, revision_t{3}, "full"},
       hash_order{{term_t{66}, 67}, index_t{68}},
       hash_answer{{term_t{69}, 70}, index_t{71}, 72, "hash", "why not"},
       comparison_done{

@@ -21,8 +21,8 @@ protected:
     troupe::answer one{id, std::move(body)};
     table.answered(one);
   }
-  void log_in() {
-    passwords.login({draw_token("ada", "login", 1h).command, "a password"}, "here", 100,
+  void log_in(const std::string& address = "here") {
+    passwords.login({draw_token("ada", "login", 1h).command, "a password"}, address, 100,
                     [this](const password_result& result) { replies.push_back(result.body); });
   }
   refusal_kind last_refusal() const { return std::get<refusal>(replies.at(replies.size() - 1)).kind; }
@@ -117,6 +117,14 @@ TEST_F(request_table_test, logins_that_the_node_refuses_are_no_guesses) {
     log_in();
     answer(loop.take().id, refusal{refusal_kind::no_leader, 100, "none"});
     ASSERT_EQ(last_refusal(), refusal_kind::no_leader);
+  }
+}
+
+TEST_F(request_table_test, guesses_at_a_name_are_limited_for_each_address_and_for_all) {
+  for (std::size_t address = 1; address <= 7; ++address) {
+    for (int i = 0; i < 12; ++i)
+      log_in(std::to_string(address));
+    EXPECT_EQ(loop.requests.size(), std::min<std::size_t>(10 * address, 50));
   }
 }
 

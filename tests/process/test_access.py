@@ -298,3 +298,26 @@ def test_a_recovered_cluster_and_a_member_that_begins_with_its_snapshot_have_the
             ask(node, ada["token"], "GET /v1/kv/secret", status=403)
             wait_until(lambda: ask(node, ada["token"], "GET /v1/search?q=tea").status != 503, 20, "the index")
             assert [hit["key"] for hit in ask(node, ada["token"], "GET /v1/search?q=tea", status=200)["hits"]] == ["a"]
+
+
+def test_without_a_quorum_a_local_login_shows_the_status_and_nothing_else(make_cluster):
+    cluster = start_with_access_control(make_cluster())
+    node, *others = cluster.nodes
+    login = {"user": "ada", "password": "a long password"}
+    manage(cluster, "PUT /v1/users/ada", {"roles": ["admin"], "password": login["password"]})
+    manage(cluster, "PUT /v1/users/bob", {"password": login["password"]})
+    for other in others:
+        other.kill()
+    ask(node, None, "POST /v1/login", login, 503)
+    login["local"] = True
+    for wrong, status in ({"password": "another"}, 401), ({"ttl": "16m"}, 400), ({"local": 1}, 400):
+        ask(node, None, "POST /v1/login", login | wrong, status)
+    token, of_bob = (ask(node, None, "POST /v1/login", login | {"user": user}, 201)["token"] for user in ("ada", "bob"))
+    for line in "GET /v1/cluster", "GET /metrics", "GET /v1/metrics/recent":
+        assert (ask(node, token, line).status, ask(node, of_bob, line).status) == (200, 403)
+    others[0].start().wait_ready()
+    for line in "GET /v1/kv/a?consistency=stale", "DELETE /v1/kv/a", "GET /v1/users", "POST /v1/snapshot":
+        ask(node, token, line, status=403)
+    ask(others[0], token, "GET /v1/cluster", status=401)
+    manage(cluster, "PUT /v1/users/ada", {"password": "a new password"})
+    ask(node, token, "GET /v1/cluster", status=401)

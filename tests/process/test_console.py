@@ -81,3 +81,4 @@ def test_access(play, data):
     play("expiredTokenKeepsAnEdit")
     play("unreadableRulesStay")
     play("prefixesFollowAnOutage")
+    play("signInWithoutQuorum")

@@ -343,3 +343,22 @@ def test_the_configuration_is_checked_and_shows_no_credential(tmp_path):
     ]:
         code, said = check_config(tmp_path, backup)
         assert code == 2 and message in said and "SEC" not in said.replace("AWS_SECRET", ""), backup
+
+
+def test_a_flush_at_any_node_uploads_now_or_says_why_not(make_cluster, target):
+    cluster = make_cluster(settings={"backup": {"target": str(target), "log_every": "1h"}}).start()
+    for revision, cli in enumerate((Cli([peer]) for peer in peers(cluster)), 1):
+        cli.ok("put", "k", "v")
+        assert cli.ok("backups", "flush") == b"the archive reaches revision %d\n" % revision
+        assert spans(cli, target)[-1]["to_revision"] == revision
+    target.rename(target.with_name("lost"))
+    cli.ok("backups", "flush")
+    assert spans(cli, target)[-1]["to_revision"] == revision
+    target.rename(target.with_name("moved"))
+    target.touch()
+    assert str(target) in cli.refused("backups", "flush", code=NO)
+    assert "has no [backup]" in Cli(peers(make_cluster(size=1).start())).refused("backups", "flush", code=NO)
+
+
+def test_a_file_beside_new_dir_is_told_its_option(tmp_path):
+    assert "--snapshot a.snap" in Cli([]).refused("restore", "a.snap", "--new-dir", str(tmp_path), code=INVALID)

@@ -80,9 +80,48 @@ def test_a_lease_belongs_to_the_user_of_the_certificate(cluster, files):
     shop, other = (ctl(cluster.follower(), files, name) for name in ("shop", "root"))
     own, foreign = (who("lease", "grant", "100")[0].split()[1] for who in (shop, other))
     assert "keepalived" in shop("lease", "keep-alive", "--once", own)[0]
-    assert "lease not found" in shop.refusal("lease", "revoke", foreign)
+    assert DENIED in shop.refusal("lease", "revoke", foreign)
     by_password = ctl(cluster.follower(), files, "nobody", "--user", f"shop:{PASSWORD}")
     assert "revoked" in by_password("lease", "revoke", own)[0]
+
+
+def test_a_lease_goes_by_its_keys_and_is_never_called_expired(cluster, files):
+    shop, other = (ctl(cluster.follower(), files, name) for name in ("shop", "root"))
+    lease = other("lease", "grant", "100")[0].split()[1]
+
+    def left():
+        return shop.json("lease", "timetolive", lease)["ttl"]
+
+    assert left() > 0
+    assert DENIED in shop.refusal("put", "--lease", lease, "shop/leased", "v")
+    for key in "shop/leased", "leased":
+        other("put", "--lease", lease, key, "v")
+    assert DENIED in shop.refusal("lease", "timetolive", "--keys", lease)
+    before = wait_until(lambda: (now := left()) < 96 and now, 30, "some of its time has passed")
+    assert DENIED in shop.refusal("lease", "keep-alive", "--once", lease)
+    assert left() <= before
+    other("del", "leased")
+    assert "keepalived" in shop("lease", "keep-alive", "--once", lease)[0]
+    assert left() > before
+    assert "revoked" in shop("lease", "revoke", lease)[0]
+
+
+def test_root_needs_only_a_certificate_and_names_may_have_colons(tmp_path, files):
+    with Cluster(tmp_path, size=1, settings=settings_of(files), etcd=True) as cluster:
+        node = cluster.start().nodes[0]
+        root = ctl(node, files, "root")
+        lease = root("lease", "grant", "100")[0].split()[1]
+        for line in ("user add root --no-password", "auth enable", "role add system:masters",
+                     "role grant-permission system:masters readwrite k",
+                     "user add system:master --new-user-password=12345678",
+                     "user grant-role system:master system:masters", f"snapshot save {tmp_path}/saved"):
+            root(*line.split())
+        node.kill()
+        node.start().wait_ready()
+        assert "invalid auth management" in root.refusal("user", "delete", "root")
+        master = ctl(node, files, "nobody", "--user=system:master", "--password=12345678")
+        assert master("put", "--lease", lease, "k", "v") == ["OK"]
+        assert "keepalived" in master("lease", "keep-alive", "--once", lease)[0]
 
 
 def test_a_watch_ends_with_its_user(cluster, files):

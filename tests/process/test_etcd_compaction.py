@@ -58,6 +58,32 @@ def test_a_transaction_that_reads_a_compacted_revision_writes_nothing_at_any_nod
             assert client.Range(key=b"unwritten").count == 0
 
 
+def test_what_the_compacted_revision_replaced_is_gone_and_its_events_stay(make_cluster):
+    node = make_cluster(size=1, etcd=True).start().nodes[0]
+    with GrpcClient(node.etcd_address) as client, client.watch(**prefix(b"k"), prev_kv=True) as early:
+        client.put_all([(b"k1", b"secret"), (b"k2", b"secret")])
+        revision = client.Txn(success=[put(b"k2", b"new"), {"request_delete_range": {"key": b"k1"}}]).header.revision
+        client.Compact(revision=revision)
+        client.Put(key=b"k2")
+        assert [event.prev_kv.value for event in early.events(5)[2:]] == [b"secret", b"secret", b"new"]
+    for _ in range(2):
+        with (GrpcClient(node.etcd_address) as client,
+              client.watch(**prefix(b"k"), start_revision=revision, prev_kv=True) as late):
+            assert [(event.kv.key, event.HasField("prev_kv")) for event in late.events(3)] == [
+                (b"k2", False), (b"k1", False), (b"k2", True)]
+        restart_from_snapshot(node)
+    assert not any(b"secret" in file.read_bytes() for file in (node.data_dir / "snapshots").iterdir())
+    for options, status in ("", 200), ("&previous=true", 410), ("&filter=a:1", 410):
+        assert node.request("GET", f"/v1/watch?prefix=k&from_revision={revision - 1}&wait=9s{options}").status == status
+
+
+def test_a_watch_from_the_empty_store_is_compacted_too(make_cluster):
+    with GrpcClient(make_cluster(size=1, etcd=True).start().nodes[0].etcd_address) as client:
+        client.Compact(revision=client.Put(key=b"k").header.revision)
+        with client.watch(key=b"k", start_revision=1) as stream:
+            assert stream.next().compact_revision == 2
+
+
 def test_a_range_without_a_revision_is_never_compacted(cluster):
     done = threading.Event()
 

@@ -148,6 +148,7 @@ def test_a_full_cluster_is_unhealthy_but_ready(tmp_path):
             return get(node, "/health")[0] == 503
 
         wait_until(filled, 30, "the alarm")
+        Etcdctl(node.etcd_address)("alarm", "disarm")
         assert json.loads(get(node, "/health?serializable=true")[1]) == {"health": "false", "reason": "ALARM NOSPACE"}
         assert get(node, "/health?exclude=NOSPACE")[0] == get(node, "/readyz")[0] == 200
         assert node.request("GET", "/health").status == 200

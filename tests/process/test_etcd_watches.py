@@ -254,9 +254,11 @@ def test_without_a_leader_those_who_need_one_are_told_so(cluster, client):
     revision = client.Put(key=b"alone", value=b"stale").header.revision
     others = [node for node in cluster.nodes if node.etcd_address != client.address]
     with (GrpcClient(client.address, HAS_LEADER) as strict, strict.watch(key=b"alone") as ended,
-          client.watch(key=b"alone") as patient):
+          client.watch(key=b"alone") as patient, strict.stream("Watch") as silent,
+          strict.stream("LeaseKeepAlive") as silent_renewals):
         for node in others:
             node.kill()
+        assert {one.wait_ended().details() for one in (silent, silent_renewals)} == {"etcdserver: no leader"}
         error = ended.wait_ended()
         assert (error.code().name, error.details()) == ("UNAVAILABLE", "etcdserver: no leader")
         assert strict.refusal("Put", key=b"alone", timeout=2) == ("UNAVAILABLE", "etcdserver: no leader")

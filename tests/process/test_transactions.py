@@ -193,7 +193,7 @@ def test_patches_that_are_refused(cluster):
     manage(cluster, "PATCH /v1/kv/grows", {"b": half}, 413)
     nested = {"txn": {"success": [{"patch": {"key": "grows", "value": {"b": half}}}]}}
     manage(cluster, "POST /v1/txn", {"success": [nested]}, 413)
-    assert "size limit" in cli.refused("patch", "grows", stdin=json.dumps({"b": half}).encode(), code=INVALID)
+    assert "value_bytes" in cli.refused("patch", "grows", stdin=json.dumps({"b": half}).encode(), code=INVALID)
     assert b"patched" in cli.ok("patch", "grows", '{"a":null,"c":1}')
     assert cli.ok("get", "grows") == b'{"c":1}'
 

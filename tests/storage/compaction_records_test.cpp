@@ -37,6 +37,33 @@ TEST(compaction_records, a_clients_compaction_is_recorded_and_keeps_the_changes_
   EXPECT_EQ(copy_of(d.m)->run(get_query{"k", {}}).compacted_by_client.value, 4u);
 }
 
+TEST(compaction_records, what_the_revision_of_a_clients_compaction_replaced_is_gone) {
+  for (const auto level : {levels::sealed_compactions - 1, levels::sealed_compactions}) {
+    const bool kept = level < levels::sealed_compactions;
+    auto d = at_level(level);
+    d.apply(putting("k", "secret"));
+    d.apply(deleting("k"));
+    d.m.keep_for_watchers(revision_t{1});
+    d.apply(compacting_before(2));
+    d.apply({{}, {}, raise_feature_level{levels::sealed_compactions}});
+    const auto event = [](state_machine& m) {
+      while (!m.prepare_events(revision_t{1}, 100)) {
+      }
+      return m.events_after(revision_t{1}, 1'000).events.at(0).changes.at(0);
+    };
+    EXPECT_TRUE(event(d.m).before) << "for those who watch already";
+    d.m.keep_for_watchers(revision_t{2});
+    auto copy = copy_of(d.m, 1).value();
+    EXPECT_EQ(digest_of(copy), digest_of(d.m));
+    for (auto* m : {&d.m, &copy}) {
+      EXPECT_EQ(open_read_view(*m, 0)->next_chunk().find("secret") != std::string::npos, kept);
+      EXPECT_EQ(m->run(get_query{"k", revision_t{1}}).code == query_outcome::ok, kept);
+      EXPECT_EQ(m->run(versions_query{"k", {}}).items.empty(), !kept);
+      EXPECT_EQ(event(*m).before.has_value(), kept);
+    }
+  }
+}
+
 TEST(compaction_records, a_skip_raises_the_revision_and_leaves_the_keys) {
   auto d = at_level(levels::revision_skips);
   d.apply(putting("k", "old"));

@@ -385,5 +385,51 @@ TEST(key_ranges, agree_with_their_prefixes) {
   }
 }
 
+TEST_F(state_access, a_lease_that_is_shared_or_has_no_owner_goes_by_its_keys) {
+  const lease_id early{1}, shared{2}, own{3};
+  const auto attach = [&](caller_id who, const char* key, lease_id lease) {
+    return send({{}, {}, doing(put_operation{key, {}, {}, key_end::with(lease)}), who});
+  };
+  as(anonymous_caller, grant_lease{early, 1'000});
+  turn_on();
+  const auto ada = user_with({"ada", {""}, {"a", "b", "c"}});
+  const auto bob = user_with({"bob", {""}, {"a", "c"}});
+  EXPECT_EQ(attach(bob, "a1", early).code, outcome::lease_unknown);
+  d.apply({{}, {}, raise_feature_level{levels::shared_leases}});
+  EXPECT_EQ(attach(bob, "a1", early).code, outcome::applied);
+  as(ada, grant_lease{shared, 1'000, true});
+  as(ada, grant_lease{own, 1'000});
+  attach(ada, "a3", own);
+  restart();
+  EXPECT_TRUE(attach(bob, "a", own).foreign_lease);
+  EXPECT_TRUE(attach(bob, "a", shared).foreign_lease) << "it has no keys yet";
+  EXPECT_FALSE(attach(bob, "a", lease_id{4}).foreign_lease);
+  for (const auto* key : {"a", "b", "c"})
+    attach(ada, key, shared);
+  EXPECT_EQ(as(bob, revoke_lease{shared}), outcome::lease_unknown);
+  as(ada, doing(delete_operation{"b"}));
+  const put_operation moved{"a2", {}, {}, key_end::with(shared)};
+  EXPECT_EQ(as(bob, transaction{{}, {delete_operation{"a"}, delete_operation{"c"}, moved}, {}}),
+            outcome::applied);
+  EXPECT_EQ(as(bob, revoke_lease{shared}), outcome::applied);
+  change(access_role{"ada", {}, {"a"}});
+  for (const auto who : {ada, bob})
+    EXPECT_EQ(as(who, revoke_lease{own}), outcome::lease_unknown) << "a lost lease is not shared";
+}
+
+TEST_F(state_access, names_with_colons_need_their_feature_level) {
+  const std::vector<access_change> changes{
+      {access_role{"a:b"}},   {remove_role{"a:b"}},
+      {put_user{"a:b"}},      {put_user{"a", names{"a:b"}}},
+      {remove_user{"a:b"}},   {token_of("a:b", 9)},
+      {edit_user{{}, "a:b"}}, {edit_user{edit_user::action::grant, "a", "a:b"}},
+      {edit_role{{}, "a:b"}}};
+  for (const auto& one : changes) {
+    const auto bytes = encode_command({{}, {}, one});
+    EXPECT_EQ(level_needed(bytes.view()), levels::certificate_names) << describe(one);
+    EXPECT_TRUE(decode_command(bytes.view()));
+  }
+}
+
 } // namespace
 } // namespace troupe::storage::testing::state_access_tests

@@ -69,6 +69,7 @@ public:
   /// As range(), with the ends of the items.
   query_result range_with_ends(const range_query& q, std::uint64_t revision) const {
     auto r = range(q, revision);
+    r.changes_kept_after = r.compacted;
     for (std::uint32_t i = 0; i < r.items.size(); ++i) {
       auto& then = past_fates_.at(revision);
       if (auto fate = then.find(r.items[i].key); fate != then.end())

@@ -19,7 +19,8 @@ void key_expiry::accept(const request& r, const renew_leases_request& what, cons
     return ctx_.answers.refuse(caller, r.id,
                                {refusal_kind::invalid, 0, "a renewal must name at least one lease"});
   const auto of = ctx_.facts.access.rights_of(r.from.caller)->leases_of();
-  if (auto* w = renewals_.add(caller, r.id, r.timeout_ms, {what.ids, r.from.caller, of}, what.ids.size()))
+  if (auto* w = renewals_.add(caller, r.id, r.timeout_ms,
+                              {what.ids, r.from.caller, r.local.sees_foreign_leases, of}, what.ids.size()))
     submit(*w);
 }
 
@@ -96,6 +97,8 @@ void key_expiry::counted(std::uint64_t number, std::optional<index_t> index) {
   which.ids = std::move(r.leases);
   routed_query read{r.caller, r.id, std::move(which), r.due, r.author, r.leases_of};
   read.times = std::make_shared<const lease_times>(); // all have their whole TTL
+  read.local.sees_foreign_leases = r.sees_foreign_leases;
+  read.is_renewal = true;
   ctx_.out.send(query_batch{*index, {std::move(read)}, 0});
 }
 

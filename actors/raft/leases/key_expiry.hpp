@@ -62,6 +62,7 @@ private:
   struct renewal {
     std::vector<lease_id> leases;
     caller_id author;
+    bool sees_foreign_leases = false;
     user_id leases_of = {};  ///< as in storage::access_rights, when it was last submitted
     index_t not_before = {}; ///< this node has to apply so much to know the rights that the leader knows
     bool waiting = true;     ///< to be counted by a leader

@@ -33,10 +33,12 @@ bool lease_reads::accept(const request& r, const read_request& read, const answe
   const auto leases = question->leases.empty() ? limits::leases_at_once_max : question->leases.size();
   if (!waiting_.has_room(leases)) return false;
   auto& w =
-      *waiting_.add(caller, r.id, r.timeout_ms, {read.body, r.from.caller, *std::move(question)}, leases);
+      *waiting_.add(caller, r.id, r.timeout_ms,
+                    {read.body, r.from.caller, r.local.sees_foreign_leases, *std::move(question)}, leases);
   w.question.process = ctx_.options.incarnation;
   w.question.number = w.number;
-  w.question.leases_of = ctx_.facts.access.rights_of(r.from.caller)->leases_of();
+  if (w.question.leases.empty())
+    w.question.leases_of = ctx_.facts.access.rights_of(r.from.caller)->leases_of();
   ask(w);
   return true;
 }
@@ -73,6 +75,7 @@ void lease_reads::leader_answered(lease_times_answer& a) {
   if (a.process != ctx_.options.incarnation || !found) return;
   auto w = waiting_.take(*found);
   routed_query read{w.caller, w.id, std::move(w.what), w.due, w.author, w.question.leases_of};
+  read.local.sees_foreign_leases = w.sees_foreign_leases;
   read.times = std::make_shared<const lease_times>(std::move(a.times));
   ctx_.out.send(query_batch{a.index, {std::move(read)}, ctx_.core->log_time_ms()});
 }

@@ -37,6 +37,7 @@ private:
   struct waiting_read {
     query what;
     caller_id author;
+    bool sees_foreign_leases = false;
     lease_times_request question;
     std::optional<deadline> again = {}; ///< none: no leader has the question
     term_t term = {};                   ///< of the leader that has it

@@ -11,7 +11,9 @@ bool connected_peers::connect(const peer_state& p) {
 
 void connected_peers::disconnect(const node_id& id, bool is_member) {
   connected_.erase(id);
-  if (!is_member) processes_.erase(id);
+  if (is_member) return;
+  processes_.erase(id);
+  etcd_urls_.erase(id);
 }
 
 void connected_peers::reported(const node_id& id, const node_report& report, std::int64_t now_ms) {
@@ -19,6 +21,12 @@ void connected_peers::reported(const node_id& id, const node_report& report, std
   if (found == connected_.end()) return;
   found->second.report = report;
   found->second.reported_ms = now_ms;
+  etcd_urls_[id] = report.etcd_url;
+}
+
+std::optional<std::string> connected_peers::etcd_url_of(const node_id& id) const {
+  const auto found = etcd_urls_.find(id);
+  return found == etcd_urls_.end() ? std::nullopt : found->second;
 }
 
 const member* connected_peers::identity_of(const node_id& id) const {

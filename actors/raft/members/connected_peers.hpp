@@ -33,6 +33,9 @@ public:
   /// Ignored while the link is down.
   void reported(const node_id& id, const node_report& report, std::int64_t now_ms);
 
+  /// As the member last reported it, also if it is down now.
+  std::optional<std::string> etcd_url_of(const node_id& id) const;
+
   /// Null while the link is down.
   const connected_peer* find(const node_id& id) const {
     auto found = connected_.find(id);
@@ -57,6 +60,7 @@ private:
   member self_;
   std::map<node_id, connected_peer> connected_;
   std::map<node_id, incarnation_t> processes_;
+  std::map<node_id, std::optional<std::string>> etcd_urls_;
   std::vector<member> joiners_;
 };
 

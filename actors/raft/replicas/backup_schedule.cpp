@@ -25,6 +25,7 @@ void backup_schedule::leader_changed() {
   if (leading_) led_in_ = ctx_.core->term();
   if (leading_ && stop_) stop_->has_led = true;
   ++rounds_;
+  flushes_.leader_changed();
   if (is_on()) peer_reported_ms_ = ctx_.now_ms;
 }
 
@@ -41,6 +42,7 @@ std::int64_t backup_schedule::time_of(index_t index, std::int64_t confirmed_ms) 
 }
 
 void backup_schedule::advance() {
+  flushes_.ask_and_refuse_overdue();
   if (!leading_ || !ctx_.leads()) return;
   if (leading_->step == phase::uploading && ctx_.now_ms - leading_->ordered_ms > upload_ms_max &&
       !std::exchange(leading_->has_failed, true)) {
@@ -51,7 +53,8 @@ void backup_schedule::advance() {
   advance_snapshot();
   // A follower that installs the snapshot cannot archive the entries before it.
   const bool has_new_snapshot = snapshots_.newest().index != leading_->snapshot_seen;
-  if (leading_->step == phase::idle && (ctx_.now_ms >= leading_->next_round_ms || has_new_snapshot))
+  if (leading_->step == phase::idle &&
+      (ctx_.now_ms >= leading_->next_round_ms || has_new_snapshot || flushes_.wants_round()))
     confirm();
   if (leading_->step == phase::applying && ctx_.facts.applied >= order_.last) {
     const auto confirmed_ms = order_.unix_ms;
@@ -63,6 +66,7 @@ void backup_schedule::advance() {
     leading_->ordered_ms = ctx_.now_ms;
     auto order = order_;
     order.times = times_;
+    order.is_flush = leading_->is_flush;
     ctx_.out.send(std::move(order));
   }
 }
@@ -84,6 +88,7 @@ void backup_schedule::advance_snapshot() {
 
 void backup_schedule::confirm() {
   leading_->step = phase::confirming;
+  leading_->is_flush = flushes_.round_begins();
   leading_->snapshot_seen = snapshots_.newest().index;
   leading_->next_round_ms = ctx_.now_ms + ctx_.options.backup.log_every_ms;
   reads_.confirm_leadership([this, round = ++rounds_, unix_ms = ctx_.options.unix_ms()](auto commit) {
@@ -132,7 +137,7 @@ void backup_schedule::uploader_reported(const upload_progress& progress) {
   if (report.newest || report.needed_after) {
     if (report.full_unix_ms != status_.full_unix_ms) {
       lead.next_full_ms = lead.full_pause_ms = 0;
-      lead.next_round_ms = std::min(lead.next_round_ms, ctx_.now_ms + retry_after_ms);
+      lead.next_round_ms = lead.is_flush ? 0 : std::min(lead.next_round_ms, ctx_.now_ms + retry_after_ms);
     }
     const auto newest = report.newest.value_or(backup::archived{});
     status_ = {status_.target, newest.revision, newest.unix_ms, report.full_unix_ms};
@@ -148,6 +153,10 @@ void backup_schedule::uploader_reported(const upload_progress& progress) {
   }
   if (!progress.answers_order) return;
   lead.step = phase::idle;
+  if (report.is_current && report.newest->last >= order_.last)
+    flushes_.round_ended(report.newest->revision, {});
+  else if (lead.has_failed)
+    flushes_.round_ended({}, status_.problem);
   if (lead.has_failed) lead.next_round_ms = std::min(lead.next_round_ms, ctx_.now_ms + retry_after_ms);
   if (!report.wants_snapshot || lead.wanted || ctx_.now_ms < lead.next_full_ms) return;
   lead.wanted = {order_.last, order_.unix_ms};
@@ -169,7 +178,7 @@ void backup_schedule::end() {
   if (ctx_.facts.revision > status_.revision)
     spdlog::info("backup: the revisions {} to {} are not known to be archived", status_.revision.value + 1,
                  ctx_.facts.revision.value);
-  else
+  else if (status_.restorable_unix_ms != 0)
     spdlog::info("backup: the archive reaches revision {}", status_.revision.value);
   if (!stop_) stop_ = last_upload{};
   // A follower may have acknowledged what this node has not applied yet.

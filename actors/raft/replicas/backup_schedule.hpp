@@ -3,6 +3,7 @@
 // When the leader has its uploader write the continuous backup, and what every node knows of that backup.
 // Each upload follows a read index, so a leader that was deposed cannot claim that nothing has happened.
 
+#include "actors/raft/replicas/backup_flushes.hpp"
 #include "actors/raft/replicas/replica_check.hpp"
 #include "actors/raft/requests/client_reads.hpp"
 #include "actors/raft/resources/snapshot_schedule.hpp"
@@ -39,6 +40,7 @@ public:
     if (stop_ && stop_->awaited && *stop_->awaited <= ctx_.facts.applied) send_last_order();
   }
 
+  backup_flushes& flushes() { return flushes_; }
   /// None if neither this node nor a peer has a target.
   std::optional<backup_status> status() const;
 
@@ -66,6 +68,7 @@ private:
     std::optional<wanted_snapshot> wanted;
     std::int64_t full_pause_ms = 0;
     std::int64_t next_full_ms = 0;
+    bool is_flush = false;       ///< of this round
     bool has_failed = false;     ///< status_ has a problem other than that of a removal
     bool lacks_snapshot = false; ///< the last one that was wanted could not be written
   };
@@ -90,6 +93,7 @@ private:
   client_reads& reads_;
   snapshot_schedule& snapshots_;
   const replica_check& replicas_;
+  backup_flushes flushes_{ctx_};
   backup_status status_;
   std::int64_t peer_reported_ms_ = 0; ///< when the leader last did, or, without a target here, any peer
   std::string mismatch_;              ///< between the settings of the leader and of a follower

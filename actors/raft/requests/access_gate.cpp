@@ -17,7 +17,8 @@ bool asks_to_embed(const request& r) {
 
 /// Nothing checks these requests later.
 bool needs_newest_table(const request& r) {
-  if (std::holds_alternative<access_request>(r.body) || asks_to_embed(r)) return true;
+  if (std::holds_alternative<access_request>(r.body)) return !r.local.without_leader;
+  if (asks_to_embed(r)) return true;
   if (r.from.caller == member_caller) return false;
   if (auto* backup = std::get_if<backup_request>(&r.body)) return !backup->covers || backup->offset == 0;
   return std::holds_alternative<member_request>(r.body) || std::holds_alternative<transfer_request>(r.body);
@@ -102,8 +103,8 @@ std::optional<refusal> access_gate::find_certified(credentials& from) const {
 }
 
 bool access_gate::admit(request& r, const answer_sink_actor& caller) {
-  if (!joins_ && is_stale_backup(ctx_, r)) {
-    auto why = check(r);
+  if (const auto* login = local_.find(r.from); login || (!joins_ && is_stale_backup(ctx_, r))) {
+    auto why = login ? local_logins::check(*login, ctx_.facts.access, r) : check(r);
     if (!why) return true;
     deny(ctx_, r, caller, *std::move(why));
     return false;

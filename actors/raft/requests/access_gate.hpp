@@ -10,6 +10,7 @@
 // A write with embed=sync waits likewise: the embedder must know every collection that forbids it.
 
 #include "actors/raft/requests/client_reads.hpp"
+#include "actors/raft/requests/local_logins.hpp"
 
 #include <functional>
 #include <vector>
@@ -41,6 +42,7 @@ public:
   /// A new member begins with an empty table, which allows everything. It shows no keys until it has caught
   /// up once.
   void joins() { joins_ = true; }
+  void add_local_login(const add_token& login) { local_.add(login); }
 
 private:
   struct waiting_request {
@@ -63,6 +65,7 @@ private:
   raft_context& ctx_;
   client_reads& reads_;
   pass_function pass_;
+  local_logins local_;
   std::vector<waiting_request> waiting_;
   std::uint64_t rounds_ = 0;
   bool caught_up_ = false; ///< the table has been the newest at some time since the start

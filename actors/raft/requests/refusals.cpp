@@ -28,6 +28,7 @@ refusal no_leader_known(const raft_context& ctx) {
     if (!f.missing.empty()) why += "; missing: " + f.missing;
     if (!f.problem.empty()) why += "; " + f.problem;
   }
+  if (!ctx.options.address_problem.empty()) why += "; " + ctx.options.address_problem;
   return {refusal_kind::no_leader, 500, why + "; the request was not applied"};
 }
 

@@ -7,7 +7,7 @@ namespace troupe {
 void history_compactor::compact_by_bytes() {
   auto& facts = ctx_.facts;
   auto due = policy_.due_by_bytes(facts.history_bytes_ever, facts.history_bytes, facts.revision,
-                                  facts.compacted, ctx_.memory.verdict().history_room);
+                                  facts.changes_kept_after, ctx_.memory.verdict().history_room);
   if (due && proposer_.is_ready())
     compact(*due, ctx_.options.history.uses_free_quota ? "memory_quota_bytes has no more room for it"
                                                        : "it has reached history_keep_bytes");
@@ -21,12 +21,12 @@ void history_compactor::compact_by_age() {
   const bool keeps = ctx_.options.history.keep_newest_deletions && facts.newest_may_delete;
   const auto newest = keeps && facts.revision ? facts.revision - 1 : facts.revision;
   // The memory alarm must not wait until this entry is applied.
-  if (auto due = policy_.due(ctx_.now_ms, newest, facts.compacted))
+  if (auto due = policy_.due(ctx_.now_ms, newest, facts.changes_kept_after))
     compact(*due, "it has reached history_keep_revisions", /*awaited=*/false);
 }
 
 void history_compactor::compact(revision_t below, std::string_view cause, bool awaited) {
-  if (ctx_.facts.compacted >= below) return;
+  if (ctx_.facts.changes_kept_after >= below) return;
   command c;
   c.body = compact_history{below};
   if (!(awaited ? proposer_.propose(c) : ctx_.propose(c))) return;

@@ -53,7 +53,7 @@ function withoutQuorum(status: Status): Verdict {
     word: "no leader",
     sentence: status.cluster_id
       ? `The cluster has no quorum and refuses writes: ${names}.`
-      : "The cluster has not formed yet.",
+      : status.health.summary.replace(/^UNAVAILABLE: the/, "The") + ".",
     ...(absent.length > 0
       ? {
           advice: "Start the missing nodes, or repair the network. If their disks are lost, see troupe recover.",

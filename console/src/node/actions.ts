@@ -265,9 +265,9 @@ export const list = (what: "users" | "roles" | "tokens"): Action => ({
 
 const PASSWORD_SHOWN = "PASSWORD";
 
-export function login(user: string, password: string): Action {
+export function login(user: string, password: string, local?: true): Action {
   const withPassword = (text: string) => ({
-    ...withJson("POST", "/v1/login", { user, password: text }),
+    ...withJson("POST", "/v1/login", { user, password: text, local }),
     ...calls("login", "login", argumentsOf([user, text])),
     write: false, // a repetition only makes another token
   });

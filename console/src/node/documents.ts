@@ -178,6 +178,7 @@ export interface Member {
 
 export interface Health {
   status: "healthy" | "degraded" | "unavailable" | "unknown";
+  summary: string;
   voters: number;
   voters_ok: number;
   tolerates: number;

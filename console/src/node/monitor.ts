@@ -15,10 +15,17 @@ async function identify(): Promise<void> {
   if (changed && token === session.state.token) session.update({ identity });
 }
 
+function endLocalLogin(): void {
+  if (!session.state.token?.local) return;
+  setToken(null);
+  session.update({ signIn: "needed" });
+}
+
 /** Null without the permission. */
 async function readStatus(): Promise<Status | null> {
   if (!may(session.state.identity, "monitor")) return null;
   return ask<Status>(actions.status(), { timeout: TIMEOUT_MS }).catch((error: unknown) => {
+    if (reachAfter(error) === "no-quorum") endLocalLogin(); // the node has restarted, and does not know it
     if (!(error instanceof Failure && error.kind === "forbidden")) throw error;
     return identify().then(() => null);
   });
@@ -29,6 +36,7 @@ async function probe(): Promise<Reach> {
   const status = await readStatus();
   session.update({ status });
   if (status?.health.status === "unavailable") return "no-quorum";
+  endLocalLogin(); // a full one works again
   if (!status || !session.state.identity) await identify();
   return "ok";
 }
@@ -77,9 +85,22 @@ export async function signInWithToken(secret: string, login?: string): Promise<v
   session.update({ identity, signIn: null, epoch: session.state.epoch + 1 });
 }
 
+/** Without a quorum, this node alone lets the user see the status. */
+async function signInLocally(user: string, password: string): Promise<void> {
+  const { token } = await ask<{ token: string }>(actions.login(user, password, true), { token: null });
+  const status = await ask<Status>(actions.status(), { token });
+  setToken({ secret: token, local: true });
+  session.update({ status, identity: null, reach: "no-quorum", signIn: null, epoch: session.state.epoch + 1 });
+}
+
 export async function signIn(user: string, password: string): Promise<void> {
-  const { token, id } = await ask<{ token: string; id: string }>(actions.login(user, password), { token: null });
-  await signInWithToken(token, id);
+  await ask<{ token: string; id: string }>(actions.login(user, password), { token: null }).then(
+    ({ token, id }) => signInWithToken(token, id),
+    (error: unknown) => {
+      if (reachAfter(error) !== "no-quorum") throw error;
+      return signInLocally(user, password);
+    },
+  );
 }
 
 /** Forgets the token even if it cannot be revoked, and then throws. */

@@ -8,7 +8,7 @@ export type Reach = "ok" | "down" | "silent" | "no-quorum";
 
 export interface Session {
   /** `login`: the id of a token that the console got for a password, and revokes when signing out. */
-  token: { secret: string; login?: string } | null;
+  token: { secret: string; login?: string; local?: boolean } | null;
   identity: Identity | null;
   /** Why the dialog for signing in is open. */
   signIn: "needed" | "expired" | "asked" | null;

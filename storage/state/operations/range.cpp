@@ -5,7 +5,7 @@ namespace troupe::storage {
 
 range_result apply_operation(write_transaction& txn, range_operation& op) {
   const auto& keys = txn.keys();
-  if (op.at && (*op.at > keys.revision() || *op.at < keys.compacted())) {
+  if (op.at && (*op.at > keys.revision() || *op.at < keys.oldest_readable())) {
     txn.refuse(*op.at > keys.revision() ? outcome::revision_in_future : outcome::revision_compacted);
     return {};
   }

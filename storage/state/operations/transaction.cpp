@@ -56,7 +56,11 @@ command_result run_transaction(state_parts& state, transaction& t, const access_
   } else {
     write_transaction txn{state, t, rights, budget};
     r.results = run_branch(txn, branch);
-    if (const auto code = txn.finish(); code != outcome::applied) return state.answer(code);
+    if (const auto code = txn.finish(); code != outcome::applied) {
+      r = state.answer(code);
+      r.foreign_lease = code == outcome::lease_unknown && txn.foreign_lease();
+      return r;
+    }
     r.truncated = r.truncated || txn.results_too_large();
     if (auto erased = txn.describe_erased_ranges(); !erased.empty()) state.audit = std::move(erased);
   }

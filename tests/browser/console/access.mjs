@@ -182,3 +182,17 @@ export async function expiredTokenKeepsAnEdit(visit) {
   await sees(page, "Saved at revision");
   assert.equal(await visit.text("help/refund"), "typed before the token ended");
 }
+
+export async function signInWithoutQuorum(visit) {
+  await visit.control("kill", "n2");
+  await visit.control("kill", "n3");
+  const page = await visit.open("n1");
+  await dialog(page).waitFor();
+  assert.equal(await page.locator(".health.ok").count(), 0);
+  await signIn(page, "ada");
+  await sees(page, "The cluster has no quorum and refuses writes");
+  await isAccessible(page);
+  await visit.control("start", "n2");
+  await signIn(page, "ada");
+  await link(page, "ada").waitFor();
+}

@@ -1,12 +1,15 @@
 #include "base/assert.hpp"
 
-#include <cstdio>
+#include "base/process.hpp"
+
+#include <csignal>
 #include <cstdlib>
 
 namespace troupe {
 
 void assertion_failed(const char* condition, const char* why, const char* file, int line) {
-  std::fprintf(stderr, "%s:%d: invariant broken: %s (%s)\n", file, line, why, condition);
+  print_last_line(file + (":" + std::to_string(line)) + ": invariant broken: " + why + " (" + condition + ")",
+                  128 + SIGABRT);
   std::abort();
 }
 

@@ -44,12 +44,26 @@ std::string reason_of(const std::exception& e) {
          "memory is used up";
 }
 
+void print_last_line(const std::string& text, int exit_code) {
+  struct sigaction ending {};
+  ending.sa_flags = SA_SIGINFO;
+  ending.sa_sigaction = [](int, siginfo_t* timer, void*) { ::_exit(timer->si_value.sival_int); };
+  ::sigaction(SIGALRM, &ending, nullptr);
+  sigevent event{{exit_code}, SIGALRM, SIGEV_SIGNAL, {}};
+  const itimerspec in_a_second{{}, {1, 0}};
+  timer_t timer{};
+  const bool is_timed = ::timer_create(CLOCK_MONOTONIC, &event, &timer) == 0;
+  if (is_timed) ::timer_settime(timer, 0, &in_a_second, nullptr);
+  std::fprintf(stderr, "%s\n", text.c_str());
+  if (is_timed) ::timer_delete(timer);
+}
+
 void end_by_exception(const char* program, int exit_code) {
   if (const auto thrown = std::current_exception()) {
     try {
       std::rethrow_exception(thrown);
     } catch (const std::exception& e) {
-      std::fprintf(stderr, "%s: %s\n", program, reason_of(e).c_str());
+      print_last_line(program + (": " + reason_of(e)), exit_code);
       ::_exit(exit_code);
     } catch (...) {
     }

@@ -28,6 +28,10 @@ result<std::filesystem::path> program_folder();
 /// temporarily unavailable", it names the limits that are the usual reason.
 std::string reason_of(const std::exception& e);
 
+/// Prints why the process ends on standard error. If that blocks, the process ends after a second, with this
+/// exit code.
+void print_last_line(const std::string& text, int exit_code);
+
 /// For std::set_terminate: prints what an exception that nothing has caught says, and ends the process with
 /// this exit code. A catch in main() cannot do that: on the way there the destructor of a running thread
 /// would end the process without a reason. Without an exception it aborts.

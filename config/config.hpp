@@ -249,6 +249,7 @@ struct node_config : settings {
   std::string initial_admin_token_file;   ///< empty: not given; never together with admin_token_file
   std::optional<address> etcd = {};       ///< listening address for etcd's clients (gRPC); absent: none
   std::optional<address> monitoring = {}; ///< listening address for probes and /metrics; absent: none
+  bool has_default_host = false;          ///< nothing names the host of `http`, and it is 127.0.0.1
 
   /// The peer addresses of `members`, in the same order; nodes compare them when the cluster forms.
   std::vector<address> peer_addresses() const;

@@ -130,38 +130,20 @@ result<cluster_config> parse_cluster(std::string_view text, std::string_view fil
   return out;
 }
 
-result<node_config> load_node(const start_arguments& flags, const environment& env, const file_reader& read,
+result<node_config> load_node(const start_arguments& given, const environment& env, const file_reader& read,
                               const available_memory& memory) {
   draft all;
-  if (flags.config) {
-    const auto text = read(*flags.config);
+  if (given.config) {
+    const auto text = read(*given.config);
     if (!text) return error{text.error().code, "--config: " + text.error().detail};
-    if (!read_toml(*text, *flags.config, all)) return all.problems.to_error();
+    if (!read_toml(*text, *given.config, all)) return all.problems.to_error();
   }
+  const auto flags = with_variables(given, env, all);
   std::optional<std::size_t> self = 0;
   if (all.lists_nodes)
     self = select_file_node(flags, env, all);
   else
     add_start_line_nodes(flags, env, all);
-  if (flags.log_level) {
-    if (const auto level = parse_log_level(*flags.log_level))
-      all.shared.log.level = *level;
-    else
-      all.problems.add({"--log-level"}, level.error().detail);
-  }
-  if (flags.admin_token_file)
-    if (const auto path = parse_path(*flags.admin_token_file); !path)
-      all.problems.add({"--admin-token-file"}, path.error().detail);
-  if (flags.initial_admin_token_file)
-    if (const auto path = parse_path(*flags.initial_admin_token_file); !path)
-      all.problems.add({"--initial-admin-token-file"}, path.error().detail);
-  if (flags.admin_token_file && flags.initial_admin_token_file)
-    all.problems.add({"--initial-admin-token-file"},
-                     "cannot be given together with --admin-token-file: this flag reads the first "
-                     "administrator's token from a file, and that one writes a new token to a file");
-  if (flags.join && flags.form_or_join)
-    all.problems.add({"--form-or-join"},
-                     "cannot be given together with --join, with which a node never forms a cluster");
   cross_check(all);
   if (!all.problems.empty()) return all.problems.to_error();
   if (flags.form_or_join && all.nodes.size() == 1) {
@@ -174,6 +156,10 @@ result<node_config> load_node(const start_arguments& flags, const environment& e
     return all.problems.to_error();
   }
   auto out = build(all, self.value(), memory);
+  out.has_default_host = !all.lists_nodes && !flags.host && is_loopback(out.http.host);
+  if (out.has_default_host && flags.in_image)
+    out.notices.emplace_back(
+        "HTTP listens only inside this container; --host 0.0.0.0 lets a published port reach it");
   out.join = flags.join;
   out.form_or_join = flags.form_or_join;
   out.admin_token_file = flags.admin_token_file.value_or("");

@@ -1,9 +1,9 @@
 #pragma once
 
 // Builds the configuration of a node from start line, environment and cluster file. A flag overrides a
-// variable, a variable the file, and the file the default. The variables are TROUPE_PORT, TROUPE_DATA_DIR,
-// TROUPE_NODE_ID and TROUPE_PEERS. Their former names begin with DB_ and count only if the file lists no
-// nodes and the value can be parsed: other programs use such names too.
+// variable, a variable the file, and the file the default. The variable of --data-dir is TROUPE_DATA_DIR, and
+// so on. Four have former names, which begin with DB_ and count only if the file lists no nodes and the value
+// can be parsed: other programs use such names too.
 //
 // All errors are reported, not only the first one. error::detail has one line for each:
 //   cluster.toml:12: raft.heartbeat: "50" has no unit; write a time such as "150ms", "2s" or "5m"
@@ -37,6 +37,10 @@ struct start_arguments {
   std::optional<std::string> admin_token_file = {};         ///< --admin-token-file FILE
   std::optional<std::string> initial_admin_token_file = {}; ///< --initial-admin-token-file FILE
   bool form_or_join = false;                                ///< --form-or-join
+  std::vector<std::string> variable_names = {};             ///< of the whole environment
+  bool in_image = false;                                    ///< node/container.hpp
+  std::optional<std::string> image_data_dir =
+      {}; ///< the default of a single node with the default id and port
 };
 
 /// Returns the value of an environment variable, or nothing if it is not set.

@@ -1,9 +1,11 @@
 #include "config/start_line.hpp"
 
+#include "base/ascii.hpp"
 #include "config/error_text.hpp"
 #include "config/url.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace troupe::config {
 namespace {
@@ -18,8 +20,8 @@ struct given {
   source_location where;
 };
 
-/// What a flag or a variable can give. The variable is TROUPE_ and `name`, or DB_ and `name`, as it was
-/// called before.
+/// What a flag or a variable can give. The variable is TROUPE_ and `name`. The first four were called DB_ and
+/// `name` before.
 struct option {
   std::string_view flag;
   std::string_view name;
@@ -29,20 +31,49 @@ constexpr option http_port_option{"--port", "PORT", "HTTP port"};
 constexpr option data_dir_option{"--data-dir", "DATA_DIR", "data folder"};
 constexpr option node_id_option{"--node-id", "NODE_ID", "node"};
 constexpr option peers_option{"--peers", "PEERS", "peers"};
+constexpr option peer_host_option{"--peer-host", "PEER_HOST", "peer host"};
+constexpr option peer_port_option{"--peer-port", "PEER_PORT", "peer port"};
+constexpr option log_level_option{"--log-level", "LOG_LEVEL", "log level"};
+constexpr option join_option{"--join", "JOIN", "--join"};
+constexpr option form_or_join_option{"--form-or-join", "FORM_OR_JOIN", "--form-or-join"};
+constexpr option token_option{"--admin-token-file", "ADMIN_TOKEN_FILE", "token file"};
+constexpr option initial_token_option{"--initial-admin-token-file", "INITIAL_ADMIN_TOKEN_FILE",
+                                      "initial token"};
 
-/// In all containers of a namespace with a Service called "troupe", Kubernetes sets TROUPE_PORT to a URL such
-/// as "tcp://10.96.0.12:8000".
-bool is_of_kubernetes(const option& o, std::string_view value) {
-  return o.name == http_port_option.name && value.find("://") != std::string_view::npos;
+/// For each Service, such as "troupe" or "troupe-peer", Kubernetes sets TROUPE_PORT or TROUPE_PEER_PORT to a
+/// URL such as "tcp://10.96.0.12:8000", and further variables with its parts.
+bool is_of_kubernetes(std::string_view name, std::string_view value) {
+  const auto has = [name](std::string_view part) { return name.find(part) != std::string_view::npos; };
+  return (name.ends_with("_PORT") && value.find("://") != std::string_view::npos) ||
+         name.ends_with("_SERVICE_HOST") || has("_SERVICE_PORT") ||
+         (has("_PORT_") && (has("_TCP") || has("_UDP") || has("_SCTP")));
+}
+
+void notice_if_unknown(const std::string& variable, const environment& env, draft& into) {
+  // The last ones are those of the image and of the command line.
+  constexpr auto known = std::to_array<std::string_view>(
+      {http_port_option.name, data_dir_option.name, node_id_option.name, peers_option.name,
+       peer_host_option.name, peer_port_option.name, log_level_option.name, join_option.name,
+       form_or_join_option.name, token_option.name, initial_token_option.name, "IMAGE_DATA_DIR", "ENDPOINTS",
+       "CERTIFICATE", "KEY", "CA", "TOKEN", "REVISION"});
+  constexpr std::string_view prefix = "TROUPE_";
+  if (!variable.starts_with(prefix) || is_of_kubernetes(variable, env(variable).value_or(""))) return;
+  const auto name = variable.substr(prefix.size());
+  if (std::ranges::count(known, name) == 0)
+    into.notices.push_back("ignored: " + printable(variable) + ": trouped has no such variable" +
+                           (name == "HOST"     ? "; give --host"
+                            : name == "CONFIG" ? "; give --config"
+                                               : ""));
 }
 
 std::optional<given> from_variable(const option& o, const environment& env, draft& into) {
   const auto variable = "TROUPE_" + std::string(o.name);
   auto value = env(variable);
   if (!value) return std::nullopt;
-  if (!is_of_kubernetes(o, *value)) return given{*std::move(value), {variable}};
+  if (!is_of_kubernetes(variable, *value)) return given{*std::move(value), {variable}};
   into.notices.push_back("ignored: " + variable + ": " + in_quotes(*value) +
-                         " comes from Kubernetes and a Service called \"troupe\"");
+                         " comes from Kubernetes and a Service called " +
+                         (o.name == http_port_option.name ? "\"troupe\"" : "\"troupe-peer\""));
   return std::nullopt;
 }
 
@@ -64,16 +95,28 @@ std::optional<given> from_former_variable(const option& o, const environment& en
   return std::nullopt;
 }
 
-/// The flag, or else the variable, or else the variable's former name if `check` accepts its value.
-template <class Check>
+/// The flag, or else the variable, or else the variable's former name if there is a `check` that accepts its
+/// value.
 std::optional<given> pick(const std::optional<std::string>& flag, const option& o, const environment& env,
-                          draft& into, Check check) {
+                          draft& into, const std::function<result<void>(const std::string&)>& check = {}) {
   if (flag) return given{*flag, {std::string(o.flag)}};
   if (!env) return std::nullopt;
   auto found = from_variable(o, env, into);
-  if (!found) found = from_former_variable(o, env, into, check);
+  if (!found && check) found = from_former_variable(o, env, into, check);
   if (found) into.variables.push_back(std::string(o.what) + " from " + found->where.label);
   return found;
+}
+
+/// None unless it is on.
+std::optional<given> pick_switch(bool flag, const option& o, const environment& env, draft& into) {
+  auto found = pick(flag ? std::optional<std::string>{"true"} : std::nullopt, o, env, into);
+  if (!found) return found;
+  auto text = found->text;
+  std::ranges::transform(text, text.begin(), ascii::to_lower);
+  if (text == "true" || text == "1") return found;
+  if (text != "false" && text != "0")
+    into.problems.add(found->where, in_quotes(found->text) + " is neither true nor false");
+  return std::nullopt;
 }
 
 /// For pick(): whether a value can be parsed.
@@ -196,9 +239,9 @@ std::optional<given> pick_peers(const start_arguments& flags, const environment&
 
 /// The host under which the other nodes reach this one. Loopback if all peers are on this machine; otherwise
 /// an address of this machine, which --peer-host or --host has to give.
-std::optional<std::string> own_peer_host(const start_arguments& flags, const std::string& http_host,
+std::optional<std::string> own_peer_host(const std::optional<given>& named, const std::string& http_host,
                                          const std::vector<draft_node>& peers, draft& into) {
-  if (flags.peer_host) return parsed(given{*flags.peer_host, {"--peer-host"}}, normalise_host, into);
+  if (named) return parsed(named, normalise_host, into);
   const auto remote = std::ranges::find_if(peers, [](const auto& p) { return !is_loopback(p.peer->host); });
   if (remote == peers.end()) return "127.0.0.1";
   if (!is_wildcard(http_host) && !is_loopback(http_host)) return http_host;
@@ -208,10 +251,10 @@ std::optional<std::string> own_peer_host(const start_arguments& flags, const std
   return std::nullopt;
 }
 
-std::optional<std::uint16_t> own_peer_port(const start_arguments& flags,
+std::optional<std::uint16_t> own_peer_port(const std::optional<given>& named,
                                            const std::optional<std::uint16_t>& http_port,
                                            const source_location& port_source, draft& into) {
-  if (flags.peer_port) return parsed(given{*flags.peer_port, {"--peer-port"}}, parse_port, into);
+  if (named) return parsed(named, parse_port, into);
   if (!http_port) return std::nullopt;
   const auto port = peer_port_of(*http_port);
   if (port) return *port;
@@ -278,6 +321,35 @@ std::optional<std::size_t> find_own(const start_arguments& flags, const environm
 
 } // namespace
 
+start_arguments with_variables(start_arguments flags, const environment& env, draft& into) {
+  for (const auto& name : flags.variable_names)
+    notice_if_unknown(name, env, into);
+  // The image's own arguments have that flag.
+  if (const auto named = flags.in_image ? env("TROUPE_DATA_DIR") : std::nullopt;
+      named && flags.data_dir && named != flags.data_dir)
+    into.notices.push_back("ignored: TROUPE_DATA_DIR: --data-dir " + printable(*flags.data_dir) +
+                           " overrides it");
+  if (const auto level = parsed(pick(flags.log_level, log_level_option, env, into), parse_log_level, into))
+    into.shared.log.level = *level;
+  const auto token = pick(flags.admin_token_file, token_option, env, into);
+  const auto initial = pick(flags.initial_admin_token_file, initial_token_option, env, into);
+  if (parsed(token, parse_path, into)) flags.admin_token_file = token->text;
+  if (parsed(initial, parse_path, into)) flags.initial_admin_token_file = initial->text;
+  if (token && initial)
+    into.problems.add(initial->where,
+                      "cannot be given together with " + token->where.label +
+                          ": this flag reads the first "
+                          "administrator's token from a file, and that one writes a new token to a file");
+  const auto join = pick_switch(flags.join, join_option, env, into);
+  const auto form_or_join = pick_switch(flags.form_or_join, form_or_join_option, env, into);
+  flags.join = join.has_value();
+  flags.form_or_join = form_or_join.has_value();
+  if (join && form_or_join)
+    into.problems.add(form_or_join->where, "cannot be given together with " + join->where.label +
+                                               ", with which a node never forms a cluster");
+  return flags;
+}
+
 void add_start_line_nodes(const start_arguments& flags, const environment& env, draft& into) {
   if (flags.node)
     into.problems.add({"--node"}, flags.config ? "the file lists no [[node]] to choose from; use --node-id"
@@ -286,7 +358,9 @@ void add_start_line_nodes(const start_arguments& flags, const environment& env, 
   const auto port_source = port ? port->where : source_location{"--port"};
   const auto port_number = port ? parsed(port, parse_port, into) : http_port_default;
   const auto host = flags.host ? std::optional<given>{{*flags.host, {"--host"}}} : std::nullopt;
-  const auto host_name = host ? parsed(host, normalise_host, into) : std::string{"127.0.0.1"};
+  // With that token the node serves nobody until access control is on.
+  const std::string default_host = flags.in_image && flags.initial_admin_token_file ? "0.0.0.0" : "127.0.0.1";
+  const auto host_name = host ? parsed(host, normalise_host, into) : default_host;
   const auto id = pick(flags.node_id, node_id_option, env, into, parses(parse_name));
   const auto peer_list = pick_peers(flags, env, id.has_value(), into);
   auto peers = peer_list ? parse_peers(*peer_list, into) : std::vector<draft_node>{};
@@ -302,15 +376,18 @@ void add_start_line_nodes(const start_arguments& flags, const environment& env, 
   if (id_name) self.id = node_id{*id_name};
   self.id_source = id ? id->where : source_location{"--node-id"};
   if (host_name && port_number) self.http = address{*host_name, *port_number};
-  const auto peer_host = own_peer_host(flags, host_name.value_or("127.0.0.1"), peers, into);
-  const auto peer_port = own_peer_port(flags, port_number, port_source, into);
+  const auto named_host = pick(flags.peer_host, peer_host_option, env, into);
+  const auto named_port = pick(flags.peer_port, peer_port_option, env, into);
+  const auto peer_host = own_peer_host(named_host, host_name.value_or("127.0.0.1"), peers, into);
+  const auto peer_port = own_peer_port(named_port, port_number, port_source, into);
   if (peer_host && peer_port) self.peer = address{*peer_host, *peer_port};
-  self.peer_source = flags.peer_host   ? source_location{"--peer-host"}
-                     : flags.peer_port ? source_location{"--peer-port"}
-                                       : port_source;
+  self.peer_source = named_host ? named_host->where : named_port ? named_port->where : port_source;
   self.data_dir_source = folder ? folder->where : source_location{"--data-dir"};
   if (folder_path)
     self.data_dir = folder_path;
+  else if (flags.image_data_dir && !folder && !peer_list && id_name == "0" &&
+           port_number == http_port_default)
+    self.data_dir = flags.image_data_dir;
   else if (!folder && port_number)
     self.data_dir = "./troupe-data/node-" + std::to_string(*port_number);
 
@@ -322,8 +399,10 @@ void add_start_line_nodes(const start_arguments& flags, const environment& env, 
 std::optional<std::size_t> select_file_node(const start_arguments& flags, const environment& env, draft& in) {
   constexpr std::string_view listed =
       "cannot be combined with a file that lists its nodes; set it in the [[node]] tables";
-  if (flags.peer_host) in.problems.add({"--peer-host"}, listed);
-  if (flags.peer_port) in.problems.add({"--peer-port"}, listed);
+  if (const auto host = pick(flags.peer_host, peer_host_option, env, in))
+    in.problems.add(host->where, listed);
+  if (const auto port = pick(flags.peer_port, peer_port_option, env, in))
+    in.problems.add(port->where, listed);
   if (const auto peers = pick_peers(flags, env, false, in)) in.problems.add(peers->where, listed);
   const auto own = find_own(flags, env, in);
   // Report invalid overrides even if there is no node to override.

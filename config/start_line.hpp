@@ -7,6 +7,10 @@
 
 namespace troupe::config {
 
+/// Reads the options that describe no node: the log level into the draft, and the rest into the result.
+/// Notices unknown variables.
+start_arguments with_variables(start_arguments flags, const environment& env, draft& into);
+
 /// Adds the nodes of the start line to a draft without nodes: this node first, then its peers, known by
 /// address only.
 void add_start_line_nodes(const start_arguments& flags, const environment& env, draft& into);

@@ -19,11 +19,16 @@ RUN groupadd --system --gid 10700 troupe && \
 ARG TARGETARCH
 COPY --from=packages /troupe_*${TARGETARCH}.deb /troupe-model-minilm_*.deb /troupe-model-en_*.deb /packages/
 # ca-certificates: to verify an embedding endpoint with HTTPS.
+# Mode 1777: a new volume inherits it, so any user id can make its data directory there.
 RUN apt-get update && \
     apt-get install --yes --no-install-recommends /packages/*.deb ca-certificates openssl && \
-    install --directory --owner=troupe --group=troupe /certificates && \
+    install --directory --owner=troupe --group=troupe --mode=1777 /certificates /var/lib/troupe && \
     rm -r /packages /var/lib/apt/lists/*
 USER 10700
 WORKDIR /var/lib/troupe
+# For command lines that replace CMD (docs/operate/install.md, "In containers").
+ENV TROUPE_IMAGE_DATA_DIR=/var/lib/troupe/node
+# Up to ten minutes to load the data.
+HEALTHCHECK --interval=10s --start-period=10m CMD ["troupe", "health", "--container"]
 ENTRYPOINT ["trouped"]
 CMD ["--host", "0.0.0.0", "--data-dir", "/var/lib/troupe/node"]

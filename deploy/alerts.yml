@@ -175,6 +175,14 @@ groups:
           description: The node replaces the file from its memory, and its log names it. Check the disk.
           runbook: docs/operate/recovery.md#damaged-files
 
+      - alert: TroupeAuditLinesLost
+        expr: increase(troupe_lost_audit_lines_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} ({{ $labels.job }}) could not write audit lines"
+          description: Clients notice nothing. Check the reader of its standard error, or the disk of its log file.
+          runbook: docs/operate/monitoring.md#the-log
+
       - alert: TroupeReplicaDiffers
         expr: troupe_replica_differs == 1
         labels: { severity: critical }
@@ -389,7 +397,7 @@ groups:
 
       # The number is the newest feature level of this version.
       - alert: TroupeFeatureLevelHeld
-        expr: max by (job) (troupe_feature_level) < 17
+        expr: max by (job) (troupe_feature_level) < 18
         for: 3d
         labels: { severity: info }
         annotations:

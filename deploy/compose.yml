@@ -19,7 +19,7 @@ x-node: &node
       condition: service_completed_successfully
   restart: on-failure:5 # an engine cannot tell exit code 2, after which another start is no use
   stop_grace_period: 30s # to save the text index
-  read_only: true
+  read_only: true # /tmp is a volume, because in memory a backup there would count towards mem_limit
   cap_drop: [ALL]
   mem_limit: 1g
   pids_limit: 100
@@ -50,19 +50,19 @@ services:
     <<: *node
     command: ["--config", "/etc/troupe/compose.toml", "--node", "n1"]
     ports: ["127.0.0.1:8000:8000"]
-    volumes: ["./compose.toml:/etc/troupe/compose.toml:ro", "certificates:/certificates:ro", "n1:/var/lib/troupe"]
+    volumes: ["./compose.toml:/etc/troupe/compose.toml:ro", "certificates:/certificates:ro", "n1:/var/lib/troupe", "/tmp"]
 
   n2:
     <<: *node
     command: ["--config", "/etc/troupe/compose.toml", "--node", "n2"]
     ports: ["127.0.0.1:8001:8000"]
-    volumes: ["./compose.toml:/etc/troupe/compose.toml:ro", "certificates:/certificates:ro", "n2:/var/lib/troupe"]
+    volumes: ["./compose.toml:/etc/troupe/compose.toml:ro", "certificates:/certificates:ro", "n2:/var/lib/troupe", "/tmp"]
 
   n3:
     <<: *node
     command: ["--config", "/etc/troupe/compose.toml", "--node", "n3"]
     ports: ["127.0.0.1:8002:8000"]
-    volumes: ["./compose.toml:/etc/troupe/compose.toml:ro", "certificates:/certificates:ro", "n3:/var/lib/troupe"]
+    volumes: ["./compose.toml:/etc/troupe/compose.toml:ro", "certificates:/certificates:ro", "n3:/var/lib/troupe", "/tmp"]
 
 volumes:
   certificates:

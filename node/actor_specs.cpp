@@ -2,6 +2,7 @@
 
 #include "actors/backup/uploader_actor.hpp"
 #include "actors/cluster/ticker_actor.hpp"
+#include "actors/raft/resources/disk_stall.hpp"
 #include "actors/steady_clock.hpp"
 #include "actors/storage/log_reader_actor.hpp"
 #include "actors/storage/snapshotter_actor.hpp"
@@ -110,12 +111,15 @@ raft_options options_of_raft(node_parts& p) {
   o.verify_every_ms = c.storage.verify_every.count();
   o.memory_quota_bytes = c.limits.memory_quota_bytes;
   o.cluster = p.cluster;
+  o.address_problem = p.address_problem;
   if (c.etcd) o.etcd_url = net::url_for_clients(*c.etcd, c.peer, c.etcd_port.tls.has_value());
   o.initial_token = p.initial_token;
   o.allow_auth_disable = c.etcd_port.allow_auth_disable;
   o.memory = p.memory;
-  o.report = [metrics = p.metrics, memory = p.memory_gauges, backups = p.backup_gauges,
-              gateway = p.gateway](const raft_report& now) {
+  o.report = [metrics = p.metrics, memory = p.memory_gauges, backups = p.backup_gauges, gateway = p.gateway,
+              alive = p.alive](const raft_report& now) {
+    alive->watch_this_thread("the actor loop");
+    alive->disk_hangs(now.log_stalled_ms >= disk_stall::patience_ms && !now.log.disk_full);
     metrics->show(now);
     memory->show(now.usage);
     backups->show(now.status);
@@ -184,6 +188,7 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
                    storage_options o;
                    o.incarnation = p->incarnation;
                    o.supervisor = supervisor;
+                   o.started = [alive = p->alive] { alive->watch_this_thread("the storage actor"); };
                    o.cluster = p->cluster;
                    p->workers.storage = spawn_apart_if_cores(*p, storage_behavior, p->data.state, o);
                    return caf::actor_cast<caf::actor>(p->workers.storage);

@@ -16,6 +16,7 @@
 #include "net/peers/middleman.hpp"
 #include "node/admin_token.hpp"
 #include "node/backup_metrics.hpp"
+#include "node/liveness.hpp"
 #include "node/memory_metrics.hpp"
 #include "node/node_metrics.hpp"
 #include "node/open_data.hpp"
@@ -61,6 +62,8 @@ struct node_parts {
   std::shared_ptr<backup_metrics> backup_gauges;
   std::optional<backup::archive_access> archive;             ///< none: there is no continuous backup
   std::shared_ptr<std::atomic<std::int64_t>> uploads_end_ms; ///< steady time; cancels requests to the archive
+  std::shared_ptr<liveness> alive;
+  std::string address_problem; ///< as in cluster_status
 
   raft_workers workers = {};
   raft_actor raft = {};

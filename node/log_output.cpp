@@ -2,10 +2,9 @@
 
 #include "actors/audit.hpp"
 
-#include <spdlog/pattern_formatter.h>
-#include <spdlog/sinks/basic_file_sink.h>
-#include <spdlog/sinks/dist_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
+#include <prometheus/counter.h>
+#include <prometheus/registry.h>
+#include <spdlog/sinks/base_sink.h>
 #include <spdlog/spdlog.h>
 
 #include <utility>
@@ -14,52 +13,52 @@ namespace troupe {
 
 namespace {
 
-/// Throws spdlog_ex if the file cannot be opened.
-spdlog::sink_ptr make_sink(const std::string& file) {
-  spdlog::sink_ptr sink;
-  if (file.empty())
-    sink = std::make_shared<spdlog::sinks::stderr_sink_st>();
-  else
-    sink = std::make_shared<spdlog::sinks::basic_file_sink_st>(file);
-  sink->set_formatter(std::make_unique<spdlog::pattern_formatter>("%Y-%m-%dT%H:%M:%S.%eZ %l %v",
-                                                                  spdlog::pattern_time_type::utc));
-  return sink;
-}
+/// Holds no lock while it waits for the writer, whose thread logs too.
+class writer_sink final : public spdlog::sinks::base_sink<spdlog::details::null_mutex> {
+public:
+  explicit writer_sink(std::shared_ptr<log_writer> writer) : writer_(std::move(writer)) {}
+
+private:
+  void sink_it_(const spdlog::details::log_msg& message) override {
+    spdlog::memory_buf_t text;
+    std::unique_lock lock{formatting_};
+    formatter_->format(message, text);
+    lock.unlock();
+    writer_->add({text.data(), text.size()}, message.logger_name == audit_logger_name);
+  }
+  void flush_() override { writer_->drain(); }
+
+  std::shared_ptr<log_writer> writer_;
+  std::mutex formatting_;
+};
 
 } // namespace
 
-/// Holds the one sink in use, and a lock for it.
-class log_output::switchable final : public spdlog::sinks::dist_sink_mt {};
-
-log_output::log_output(std::string file, std::shared_ptr<switchable> sinks)
-    : file_(std::move(file)), sinks_(std::move(sinks)) {}
-
-result<log_output> log_output::open(const config::log_settings& settings) {
-  auto sinks = std::make_shared<switchable>();
-  try {
-    sinks->set_sinks({make_sink(settings.file)});
-  } catch (const spdlog::spdlog_ex& e) {
-    return error{errc::invalid_argument, std::string("[log] file: ") + e.what()};
-  }
-  auto logger = std::make_shared<spdlog::logger>("trouped", sinks);
+result<std::shared_ptr<log_writer>> open_log(const config::log_settings& settings) {
+  auto writer = log_writer::start(settings.file);
+  if (!writer) return error{errc::invalid_argument, "[log] file: " + writer.error().detail};
+  auto logger = std::make_shared<spdlog::logger>("trouped", std::make_shared<writer_sink>(*writer));
+  logger->set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %l %v", spdlog::pattern_time_type::utc);
   logger->set_level(spdlog::level::from_str(std::string(config::to_string(settings.level))));
-  logger->flush_on(spdlog::level::info);
   auto audit_logger = logger->clone(audit_logger_name);
   audit_logger->set_level(spdlog::level::info);
   spdlog::drop(audit_logger_name);
   spdlog::register_logger(std::move(audit_logger));
   spdlog::set_default_logger(std::move(logger));
-  return log_output{settings.file, std::move(sinks)};
+  return writer;
 }
 
-void log_output::reopen() {
-  if (file_.empty()) return spdlog::info("log: there is no file to reopen");
-  try {
-    sinks_->set_sinks({make_sink(file_)});
-    spdlog::info("log: the file was reopened");
-  } catch (const spdlog::spdlog_ex& e) {
-    spdlog::error("log: the previous file stays in use: {}", e.what());
-  }
+std::function<void()> log_metrics(const std::shared_ptr<log_writer>& log, prometheus::Registry& registry) {
+  const auto counter = [&](const char* name, const char* help) {
+    return &prometheus::BuildCounter().Name(name).Help(help).Register(registry).Add({});
+  };
+  auto* lines =
+      counter("troupe_lost_log_lines_total", "Lines that could not be logged, other than audit lines");
+  auto* audit_lines = counter("troupe_lost_audit_lines_total", "Audit lines that could not be logged");
+  return [=] {
+    lines->Increment(static_cast<double>(log->lost_lines()) - lines->Value());
+    audit_lines->Increment(static_cast<double>(log->lost_audit_lines()) - audit_lines->Value());
+  };
 }
 
 } // namespace troupe

@@ -6,14 +6,18 @@
 #include "config/load.hpp"
 #include "node/builtin_model.hpp"
 #include "node/certificate_watch.hpp"
+#include "node/container.hpp"
 #include "node/initial_token.hpp"
 #include "node/machine_memory.hpp"
 #include "node/node.hpp"
 #include "node/text_file.hpp"
 #include "program/command_line.hpp"
 
+#include <unistd.h>
+
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <exception>
 #include <iostream>
 
@@ -121,6 +125,9 @@ int main(int argc, char** argv) {
   } catch (const CLI::ParseError& e) {
     return app.exit(e) == 0 ? 0 : static_cast<int>(exit_code::refused);
   }
+  for (char** variable = environ; *variable; ++variable)
+    flags.variable_names.emplace_back(*variable, std::strcspn(*variable, "="));
+  troupe::note_image(flags);
   auto config =
       troupe::config::load_node(flags, from_environment, troupe::read_text_file, troupe::memory_of_process());
   if (!config) {
@@ -131,6 +138,7 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "trouped: %s\n", chosen.error().detail.c_str());
     return static_cast<int>(exit_code::refused);
   }
+  troupe::notice_other_stores(*config);
   if (check_only) return static_cast<int>(check(*config));
   return static_cast<int>(troupe::run_node(*config, argv[0]));
 }

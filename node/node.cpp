@@ -4,54 +4,41 @@
 #include "actors/steady_clock.hpp"
 #include "backup/target/open_target.hpp"
 #include "base/ascii.hpp"
+#include "base/process.hpp"
 #include "config/units.hpp"
-#include "messages/type_ids.hpp"
 #include "net/peers/tcp.hpp"
 #include "net/rest/docs_ui.hpp"
 #include "net/rest/monitoring_port.hpp"
 #include "net/rest/mount.hpp"
-#include "node/actor_specs.hpp"
 #include "node/allocator.hpp"
 #include "node/certificate_watch.hpp"
 #include "node/etcd_metrics.hpp"
 #include "node/etcd_port.hpp"
 #include "node/initial_token.hpp"
 #include "node/log_output.hpp"
+#include "node/loopback_names.hpp"
+#include "node/main_thread.hpp"
 #include "node/process_memory.hpp"
 #include "node/process_metrics.hpp"
 
-#include <caf/all.hpp>
 #include <prometheus/registry.h>
 #include <spdlog/spdlog.h>
 
-#include <poll.h>
-#include <signal.h>
-#include <sys/eventfd.h>
 #include <sys/resource.h>
-#include <sys/signalfd.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
-#include <cstdio>
-#include <ctime>
 #include <random>
-#include <thread>
 #include <utility>
 #include <vector>
-
-/// Writes the profile, which _exit() does not. Only deploy/package --optimize links it, for the training.
-extern "C" [[gnu::weak]] void __gcov_dump();
 
 namespace troupe {
 
 namespace {
 
-/// How long to wait for the rest of the actor system after the actors have ended, before exiting anyway.
-constexpr auto exit_timeout = std::chrono::milliseconds(700);
-
 exit_code report(const cannot_start& c) {
-  std::fprintf(stderr, "trouped: %s\n", c.why.c_str());
+  spdlog::default_logger()->flush();
+  print_last_line("trouped: " + c.why, static_cast<int>(c.code));
   return c.code;
 }
 
@@ -95,6 +82,7 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
   net::http_gateway_options o;
   o.host = config.http.host;
   o.port = config.http.port;
+  o.also_ipv6_loopback = config.has_default_host;
   o.limits.header_bytes_max = l.http_header_bytes;
   o.limits.body_bytes_max = l.http_body_bytes;
   o.limits.pipeline_max = l.pipelined_requests;
@@ -110,7 +98,8 @@ net::http_gateway_options options_of_gateway(const config::node_config& config) 
   return o;
 }
 
-net::api_options options_of_routes(const config::node_config& config) {
+net::api_options options_of_routes(const config::node_config& config,
+                                   const std::shared_ptr<liveness>& alive) {
   auto& l = config.limits;
   net::api_options o;
   o.bounds = bounds_of(config);
@@ -123,6 +112,7 @@ net::api_options options_of_routes(const config::node_config& config) {
   o.vectors_by_direction = config.embedding.metric == vector_metric::cosine;
   o.import_bytes_max = l.requests_in_flight_bytes / 2;
   o.search_on = true;
+  o.why_frozen = [alive] { return alive->problem(); };
   o.review = reviewer_of(config.search);
   o.default_syntax = config.search.default_syntax;
   return o;
@@ -130,42 +120,16 @@ net::api_options options_of_routes(const config::node_config& config) {
 
 /// `options`: those of the HTTP port.
 result<void> serve_monitoring(net::event_loop& loop, const config::node_config& config,
-                              net::http_gateway_options options) {
+                              net::http_gateway_options options, const std::shared_ptr<liveness>& alive) {
   if (!config.monitoring) return {};
   options.host = config.monitoring->host;
   options.port = config.monitoring->port;
   options.hosts.add_member(config.monitoring->to_string(), config.peer.to_string());
-  if (const auto served = loop.serve<net::monitoring_port>(std::move(options), options_of_routes(config));
+  if (const auto served =
+          loop.serve<net::monitoring_port>(std::move(options), options_of_routes(config, alive));
       !served)
     return served.error();
   return {};
-}
-
-void configure(caf::actor_system_config& system, net::middleman_options middleman, const char* program) {
-  // /dev/null: CAF would otherwise read an INI file from the working directory.
-  std::string name{program};
-  char* argv[] = {name.data(), nullptr};
-  if (auto e = system.parse(1, argv, "/dev/null"))
-    spdlog::warn("caf: {}", caf::actor_system_config::render(e));
-  announce_network_messages(system);
-  middleman.actor_loop = true;
-  net::configure_middleman(system, middleman);
-}
-
-/// Blocks these signals in this thread and all that it starts.
-sigset_t block(std::initializer_list<int> numbers) {
-  sigset_t set;
-  sigemptyset(&set);
-  for (const int number : numbers)
-    sigaddset(&set, number);
-  ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
-  return set;
-}
-
-/// Returns a descriptor from which the signals are read from now on.
-int signals_as_descriptor() {
-  const auto set = block({SIGTERM, SIGINT, SIGHUP});
-  return ::signalfd(-1, &set, SFD_CLOEXEC);
 }
 
 /// File descriptors reserved for C++ clients, peers, files and the actor system.
@@ -200,6 +164,7 @@ std::uint64_t connections_allowed(std::uint64_t wanted, std::uint64_t reserved_d
 net::frontend_options options_of_frontend(const config::node_config& config,
                                           std::shared_ptr<const known_cluster> cluster,
                                           const std::shared_ptr<node_memory>& memory,
+                                          const std::shared_ptr<log_writer>& log,
                                           prometheus::Registry& registry) {
   net::frontend_options o{config.limits, config.log.slow_request};
   o.limits.connections = connections_allowed(config.limits.connections, descriptors_to_reserve(config));
@@ -210,62 +175,13 @@ net::frontend_options options_of_frontend(const config::node_config& config,
   o.memory_room = [memory] { return memory->request_room(); };
   o.can_process = [memory](std::size_t bytes) { return memory->fits_requests(bytes); };
   o.report_memory = [memory](std::size_t used) { memory->request_bytes = used; };
-  o.update_metrics = [process = std::make_shared<process_metrics>(registry)] { process->update(); };
+  o.update_metrics = [process = std::make_shared<process_metrics>(registry),
+                      lost = log_metrics(log, registry)] {
+    process->update();
+    lost();
+  };
   if (config.etcd) o.add_metrics = add_etcd_metrics;
   return o;
-}
-
-/// The exit code and reason, written once, and an event that wakes the main thread.
-struct node_end {
-  int event = ::eventfd(0, EFD_CLOEXEC);
-  std::atomic<bool> announced = false;
-  exit_code code = exit_code::clean;
-  std::string why;
-  bool actors_ended = true; ///< false: the supervisor has left the other actors running
-
-  /// Only the first call counts.
-  void announce(exit_code c, const std::string& reason, bool all_ended) {
-    if (announced.exchange(true)) return;
-    actors_ended = all_ended;
-    code = c;
-    why = reason;
-    std::uint64_t one = 1;
-    [[maybe_unused]] auto n = ::write(event, &one, sizeof one);
-  }
-};
-
-/// The supervisor watches all other actors. If it ends without having announced the end of the node, as after
-/// an exception, the node ends too.
-void watch(const supervisor_actor& supervisor, node_end& end) {
-  supervisor->attach_functor([&end](const caf::error& reason) {
-    end.announce(exit_code::internal, "the supervisor exited: " + caf::to_string(reason), false);
-  });
-}
-
-/// A node whose ports no longer answer must not go on as if it were ready.
-void watch(caf::actor_system& system, node_end& end) {
-  net::on_middleman_end(system, [&end](const std::string& why) {
-    end.announce(exit_code::internal, "CAF's network actor exited: " + why, false);
-  });
-}
-
-/// Waits until the supervisor has ended, and looks at the certificates meanwhile. SIGHUP
-/// opens the log anew; the other signals make the supervisor stop the node.
-void wait_for_end(int signals, const node_end& end, const supervisor_actor& supervisor, log_output& log,
-                  certificate_watches& certificates) {
-  pollfd fds[] = {{signals, POLLIN, 0}, {end.event, POLLIN, 0}};
-  while (true) {
-    certificates.look(std::time(nullptr));
-    if (::poll(fds, 2, certificates.empty() ? -1 : certificate_watch::period * 1'000) <= 0) continue;
-    if (fds[1].revents & POLLIN) return;
-    if (!(fds[0].revents & POLLIN)) continue;
-    signalfd_siginfo info;
-    if (::read(signals, &info, sizeof info) != sizeof info) continue;
-    if (info.ssi_signo == SIGHUP)
-      log.reopen();
-    else
-      caf::anon_send(supervisor, stop_node{});
-  }
 }
 
 /// The certificates, by the port that shows them.
@@ -320,55 +236,6 @@ void log_recovery(const opened_data& opened, const std::string& data_dir) {
     spdlog::error("verify: this node's data differed from that of other nodes, and will be compared again");
 }
 
-[[noreturn]] void end_process(const node_end& end, caf::actor_system& system,
-                              std::shared_ptr<node_parts> parts) {
-  if (end.actors_ended) parts->loop->join();
-  if (end.code != exit_code::clean) std::fprintf(stderr, "trouped: %s\n", end.why.c_str());
-  spdlog::info("ended: code={}", static_cast<int>(end.code));
-  spdlog::default_logger()->flush();
-  if (!end.actors_ended) ::_exit(static_cast<int>(end.code));
-  // All acknowledged writes are on disk and every actor has been told to end. The actor system may still
-  // wait for a socket of a silent peer or a thread inside a sync, longer than an operator should have to
-  // wait; so exit after a deadline.
-  auto deadline = std::chrono::steady_clock::now() + exit_timeout;
-  parts.reset();
-  while (system.registry().running() > 0 && std::chrono::steady_clock::now() < deadline)
-    std::this_thread::sleep_for(std::chrono::milliseconds(2));
-  std::fflush(nullptr);
-  if (__gcov_dump) __gcov_dump();
-  ::_exit(static_cast<int>(end.code));
-}
-
-/// Runs the actors until the node ends, and then ends the process.
-[[noreturn]] void run_actors(std::shared_ptr<node_parts> parts, const char* program, log_output& log,
-                             certificate_watches& certificates) {
-  const auto& config = *parts->config;
-  caf::actor_system_config client_config;
-  if (config.client) configure(client_config, parts->client_middleman, program);
-  caf::actor_system_config system_config;
-  configure(system_config, parts->middleman, program);
-  const int signals = signals_as_descriptor();
-  node_end end;
-  caf::actor_system system{system_config};
-  const auto client_system = config.client ? std::make_unique<caf::actor_system>(client_config) : nullptr;
-  parts->system = &system;
-  parts->client_system = client_system.get();
-  supervisor_options options;
-  options.children = actor_specs(parts);
-  options.prepare_stop = [parts](const supervisor_actor& supervisor) {
-    caf::anon_send(parts->raft, prepare_stop{supervisor});
-  };
-  options.ended = [&end](exit_code code, const std::string& why) { end.announce(code, why, true); };
-  {
-    auto handle = system.spawn(supervisor_behavior, std::move(options));
-    watch(handle, end);
-    watch(system, end);
-    if (client_system) watch(*client_system, end);
-    wait_for_end(signals, end, handle, log, certificates);
-  }
-  end_process(end, system, std::move(parts));
-}
-
 } // namespace
 
 result<std::optional<backup::archive_access>> open_backup_target(const config::node_config& config,
@@ -379,15 +246,8 @@ result<std::optional<backup::archive_access>> open_backup_target(const config::n
   return std::optional{*std::move(opened)};
 }
 
-void prepare_signals() {
-  ::signal(SIGPIPE, SIG_IGN);
-  block({SIGHUP});
-  for (const int number : {SIGTERM, SIGINT})
-    ::signal(number, [](int) { ::_exit(static_cast<int>(exit_code::clean)); });
-}
-
 exit_code run_node(const config::node_config& config, const char* program) {
-  auto log = log_output::open(config.log);
+  auto log = open_log(config.log);
   if (!log) return report({exit_code::refused, log.error().detail});
   log_start(config);
   if (!return_freed_memory_in_background())
@@ -403,6 +263,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
 
   auto registry = std::make_shared<prometheus::Registry>();
   const auto cluster = std::make_shared<known_cluster>();
+  const auto alive = std::make_shared<liveness>();
   const auto memory = make_process_memory(config.limits.memory_limit_bytes);
   const auto credentials = read_certificates(config);
   if (!credentials) return report({exit_code::refused, credentials.error().detail});
@@ -411,16 +272,16 @@ exit_code run_node(const config::node_config& config, const char* program) {
     tls.certificates.embedding.emplace(file, *registry);
   auto gateway_options = options_of_gateway(config);
   gateway_options.tls = tls.http;
-  auto routes = options_of_routes(config);
+  auto routes = options_of_routes(config, alive);
   routes.memory_room = [memory] { return memory->transient_room(); };
   routes.memory_fits = [memory](std::size_t bytes) { return memory->fits(bytes); };
-  auto loop =
-      std::make_shared<net::event_loop>(options_of_frontend(config, cluster, memory, *registry), registry);
+  auto loop = std::make_shared<net::event_loop>(options_of_frontend(config, cluster, memory, *log, *registry),
+                                                registry);
   const auto gateway = loop->serve<net::http_gateway>(gateway_options);
   if (!gateway) return cannot_listen(gateway.error());
   (*gateway)->mount(std::make_shared<net::rest_mount>((*gateway)->front(), **gateway, std::move(routes)));
   if (auto etcd = serve_etcd(*loop, **gateway, config, tls.etcd); !etcd) return cannot_listen(etcd.error());
-  if (auto served = serve_monitoring(*loop, config, std::move(gateway_options)); !served)
+  if (auto served = serve_monitoring(*loop, config, std::move(gateway_options), alive); !served)
     return cannot_listen(served.error());
   for (auto& port : {config.peer, config.client.value_or(config.peer)})
     if (auto free = net::check_port_free(port.host, port.port); !free) return cannot_listen(free.error());
@@ -459,8 +320,10 @@ exit_code run_node(const config::node_config& config, const char* program) {
                                               .memory_gauges = std::make_shared<memory_metrics>(*registry),
                                               .backup_gauges = std::make_shared<backup_metrics>(*registry),
                                               .archive = *archive,
-                                              .uploads_end_ms = uploads_end_ms});
-  run_actors(std::move(parts), program, *log, tls.certificates);
+                                              .uploads_end_ms = uploads_end_ms,
+                                              .alive = alive,
+                                              .address_problem = warn_of_loopback_names(config)});
+  run_actors(std::move(parts), program, **log, tls.certificates);
 }
 
 } // namespace troupe

@@ -182,6 +182,9 @@ constexpr command_help command_helps[]{
     {"status", cluster_group, R"sh(
   # Show the leader, the members and their health
   $ troupe status)sh"},
+    {"health", cluster_group, R"sh(
+  # Probe the node on this machine
+  $ troupe health)sh"},
     {"verify", cluster_group, R"sh(
   # Check that all nodes hold the same data
   $ troupe verify)sh"},

@@ -96,6 +96,7 @@ cli_actions add_commands(CLI::App& app, raw_options& raw, std::vector<std::strin
   add_restore_command(app, actions);
   add_recover_command(app, actions);
   add_status_commands(app, raw, actions);
+  add_health_command(app, actions);
   add_verify_command(app, actions);
   add_maintenance_commands(app, actions);
   add_member_commands(app, actions);

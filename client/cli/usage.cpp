@@ -20,7 +20,7 @@ constexpr std::array<std::string_view, 13> same_meaning{
     " txn transaction multi ",
     " touch expire persist ",
     " watch subscribe follow tail observe ",
-    " status info health ",
+    " status info ",
     " member members node nodes ",
 };
 

@@ -22,9 +22,7 @@ spec:
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
-        runAsUser: 10700
-        runAsGroup: 10700
-        fsGroup: 10700
+        fsGroup: 10700 # any will do; remove it where the platform assigns one, as OpenShift does
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       # One node on each machine. Remove this to try troupe on fewer than three.
@@ -88,13 +86,19 @@ spec:
             - {name: config, mountPath: /etc/troupe/config, readOnly: true}
             - {name: tls, mountPath: /etc/troupe/tls, readOnly: true}
             - {name: admin, mountPath: /etc/troupe/admin, readOnly: true}
+            - {name: backup, mountPath: /etc/troupe/backup, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
       volumes:
+        - name: tmp # for `troupe backup -` and `troupe import -`
+          emptyDir: {}
         - name: config
           configMap: {name: troupe}
         - name: tls
           secret: {secretName: troupe-tls, defaultMode: 0440}
         - name: admin
           secret: {secretName: troupe-admin, defaultMode: 0440}
+        - name: backup
+          secret: {secretName: troupe-backup, defaultMode: 0440, optional: true}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -9,8 +9,10 @@ http_gateway::http_gateway(frontend& front, http_gateway_options options)
     : front_(front), options_(std::move(options)), metrics_(front.registry()) {}
 
 result<void> http_gateway::listen() {
-  auto bound = http_server::listen(front_.context(), *this, options_.host, options_.port, options_.limits,
-                                   front_.budget(), options_.tls);
+  listener_options port{"HTTP", options_.host, options_.port, options_.tls};
+  port.also_ipv6_loopback = options_.also_ipv6_loopback;
+  auto bound =
+      http_server::listen(front_.context(), *this, std::move(port), options_.limits, front_.budget());
   if (!bound) return bound.error();
   server_ = std::move(*bound);
   server_->set_hosts(hosts_);

@@ -20,6 +20,7 @@ struct http_gateway_options {
   server_limits limits;
   std::shared_ptr<const tls_credentials> tls; ///< null: plain HTTP
   http_hosts hosts;                           ///< names of this node from the configuration
+  bool also_ipv6_loopback = false;            ///< as in listener_options
 };
 
 /// A request that waits for its response.

@@ -49,6 +49,8 @@ struct api_options : json_options {
   std::size_t import_bytes_max = config::default_limits.requests_in_flight_bytes / 2;
   /// Whether so many more bytes fit into the memory. Any thread may call it.
   std::function<bool(std::size_t)> memory_fits = [](std::size_t) { return true; };
+  /// Why GET /healthz fails; empty: it does not.
+  std::function<std::string()> why_frozen = [] { return std::string{}; };
 };
 
 struct import_call; // net/rest/import_call.hpp

@@ -59,9 +59,11 @@ http_call probe_call(decltype(request::body) probe, const api_options& options) 
   return call;
 }
 
-/// The process runs and its event loop answers.
+/// The process runs and makes progress, with or without a quorum.
 parsed<http_call> get_health(route_request& request) {
   if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
+  if (const auto why = request.options.why_frozen(); !why.empty())
+    return unavailable(problems::not_ready, why, 1'000);
   return json_response(200, "{\"status\":\"ok\"}");
 }
 

@@ -6,6 +6,7 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <spdlog/spdlog.h>
 
 #include <netinet/tcp.h>
 #include <sys/epoll.h>
@@ -73,15 +74,20 @@ void probe_when_idle(tcp::socket& socket) {
 
 } // namespace
 
+struct listener::entrance {
+  explicit entrance(asio::io_context& loop) : acceptor(loop), pause(loop) {}
+
+  tcp::acceptor acceptor;
+  asio::steady_timer pause;
+};
+
 struct listener::sockets {
-  explicit sockets(asio::io_context& loop)
-      : context(loop), acceptor(loop), epoll(loop), accept_timer(loop), sweep_timer(loop) {}
+  explicit sockets(asio::io_context& loop) : context(loop), epoll(loop), sweep_timer(loop) {}
 
   asio::io_context& context;
-  tcp::acceptor acceptor;
+  std::vector<entrance> entrances;
   asio::posix::stream_descriptor epoll; ///< of the connections; readable while it has events
   std::array<epoll_event, polled_events_max> events{};
-  asio::steady_timer accept_timer;
   asio::steady_timer sweep_timer;
 };
 
@@ -95,8 +101,17 @@ result<std::shared_ptr<listener>> listener::bind(asio::io_context& context, list
     bound->epoll.assign(epoll, ec);
   else
     ec.assign(errno, boost::system::system_category());
-  if (!ec && options.binds) options.port = listen_at(bound->acceptor, *endpoint, ec);
+  if (!ec && options.binds)
+    options.port = listen_at(bound->entrances.emplace_back(context).acceptor, *endpoint, ec);
   if (ec) return cannot_listen(options, ec);
+  if (options.also_ipv6_loopback) {
+    listen_at(bound->entrances.emplace_back(context).acceptor,
+              {asio::ip::address_v6::loopback(), options.port}, ec);
+    if (ec) bound->entrances.pop_back();
+    if (ec == asio::error::address_in_use)
+      spdlog::warn("[::1]:{} is in use by another process, which clients of \"localhost\" may reach",
+                   options.port);
+  }
   return std::shared_ptr<listener>{new listener{std::move(bound), std::move(options), std::move(budget)}};
 }
 
@@ -111,7 +126,8 @@ asio::io_context& listener::context() const {
 }
 
 void listener::start() {
-  if (options_.binds) accept();
+  for (auto& at : sockets_->entrances)
+    accept(at);
   poll();
 }
 
@@ -135,27 +151,29 @@ void listener::for_each(const std::function<void(connection&)>& action) {
     if (const auto open = entry.open) action(*open);
 }
 
-void listener::accept() {
-  sockets_->acceptor.async_accept([this, self = shared_from_this()](error_code ec, tcp::socket socket) {
+void listener::accept(entrance& at) {
+  at.acceptor.async_accept([this, &at, self = shared_from_this()](error_code ec, tcp::socket socket) {
     if (ec == asio::error::operation_aborted || !accepting_) return;
-    if (ec) return accept_later();
+    if (ec) return accept_later(at);
     add({std::move(socket), *this});
-    accept();
+    accept(at);
   });
 }
 
-void listener::accept_later() {
-  sockets_->accept_timer.expires_after(accept_pause);
-  sockets_->accept_timer.async_wait([this, self = shared_from_this()](error_code ec) {
-    if (!ec && accepting_) accept();
+void listener::accept_later(entrance& at) {
+  at.pause.expires_after(accept_pause);
+  at.pause.async_wait([this, &at, self = shared_from_this()](error_code ec) {
+    if (!ec && accepting_) accept(at);
   });
 }
 
 void listener::stop_accepting() {
   accepting_ = false;
   error_code ignored;
-  sockets_->acceptor.close(ignored);
-  sockets_->accept_timer.cancel();
+  for (auto& at : sockets_->entrances) {
+    at.acceptor.close(ignored);
+    at.pause.cancel();
+  }
 }
 
 void listener::add(accepted_socket&& accepted) {

@@ -51,6 +51,8 @@ struct listener_options {
   bool asks_for_certificate = true;
   /// False: it has no address, and gets its connections from connection::hand_over().
   bool binds = true;
+  /// It listens on ::1 too, if it can: some clients take only that for "localhost".
+  bool also_ipv6_loopback = false;
 };
 
 struct listener_counters {
@@ -92,6 +94,7 @@ public:
 
 private:
   friend class connection;
+  struct entrance;
   struct sockets;
   struct table_entry {
     std::shared_ptr<connection> open;
@@ -100,8 +103,8 @@ private:
 
   listener(std::unique_ptr<sockets> bound, listener_options options, std::shared_ptr<node_budget> budget);
   boost::asio::io_context& context() const;
-  void accept();
-  void accept_later();
+  void accept(entrance& at);
+  void accept_later(entrance& at);
   void stop_accepting();
   void add(accepted_socket&& accepted);
   void pass_on(connection& leaving, listener& to, std::string received);

@@ -129,6 +129,8 @@ def the_pods_form_a_cluster_once_their_names_resolve(run: Run) -> None:
     status = run.pods[1].command("troupe", "status")
     until(20, "`troupe status` in a Pod says healthy",
           lambda: subprocess.run(status, capture_output=True, timeout=30, check=False).returncode == 0)
+    backup = subprocess.run(run.pods[1].command("troupe", "backup", "-"), capture_output=True, timeout=60, check=False)
+    expect(backup.returncode == 0, backup.stderr)
 
 
 @CHECKS.add

@@ -38,7 +38,7 @@ class Pod:
         self.root = folder / f"{self.name}-{self.metadata['uid']}"
         self.log_path = self.root.with_suffix(".log")
         self.volume: Path | None = None  # of its claim; a later Pod with that claim gets the same one
-        self.user, self.group = (self.spec["securityContext"][name] for name in ("runAsUser", "fsGroup"))
+        self.user, self.group = 1_000_650_000, self.spec["securityContext"]["fsGroup"]  # any user id will do
         self.mount_point: Path | None = None
         self.process: Process | None = None
         self._make_root()
@@ -71,11 +71,16 @@ class Pod:
                 os.chown(self.volume, 0, self.group)
                 self.volume.chmod(0o2770)
             return
+        if "emptyDir" in volume:
+            directory.chmod(0o777)
+            return
         if source := volume.get("configMap"):
             data = self.server.ok("GET", f"{objects}/configmaps/{source['name']}")["data"]
             files = {name: text.encode() for name, text in data.items()}
         else:
             source = volume["secret"]
+            if source.get("optional"):  # the checks create none
+                return
             data = self.server.ok("GET", f"{objects}/secrets/{source['secretName']}")["data"]
             files = {name: base64.b64decode(text) for name, text in data.items()}
         for name, content in files.items():

@@ -152,6 +152,12 @@ TEST_F(http_api_test, caches_ask_before_they_use_a_value_and_keep_nothing_else) 
   EXPECT_EQ(refused(get("/docs/start.js")).caching, cache_control::one_hour);
 }
 
+TEST_F(http_api_test, a_frozen_node_is_not_alive) {
+  api_options frozen;
+  frozen.why_frozen = [] { return "the disk has made no progress"; };
+  EXPECT_EQ(http_api{frozen}.translate(get("/healthz")).call.response().status, 503u);
+}
+
 TEST_F(http_api_test, pages_through_a_range_at_one_revision) {
   const auto call = accepted(get("/v1/kv?prefix=user/&limit=2"));
   const auto first = std::get<range_query>(std::get<read_request>(call.body).body);

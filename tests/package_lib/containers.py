@@ -17,7 +17,7 @@ from .machine import ENVIRONMENT, call, debian, process_1_of
 CGROUPS = pathlib.Path("/sys/fs/cgroup")
 # What does not matter for a single run, or is done here for all services.
 IGNORED = {"build", "image", "depends_on", "restart", "ports", "read_only", "cap_drop", "healthcheck", "environment", "volumes", "command", "entrypoint",
-           "mem_limit", "pids_limit", "pull_policy", "stop_grace_period"}
+           "mem_limit", "pids_limit", "pull_policy", "stop_grace_period", "user"}
 
 
 class Image:
@@ -25,7 +25,7 @@ class Image:
 
     def __init__(self, folder, packages):
         self.root = debian(folder)
-        self.settings = {}
+        self.settings, self.variables = {}, {}
         architecture = call(["dpkg", "--print-architecture"], "dpkg").strip()
         text = re.sub(r"(?m)^#.*\n", "", (CHECKOUT / "deploy/Dockerfile").read_text()).replace("\\\n", " ")
         for line in text[text.rindex("\nFROM ") + 1:].splitlines():
@@ -38,6 +38,10 @@ class Image:
                 self.settings[instruction] = rest
             elif instruction in ("ENTRYPOINT", "CMD"):
                 self.settings[instruction] = json.loads(rest)
+            elif instruction == "ENV":
+                self.variables.update([rest.split("=")])
+            elif instruction == "HEALTHCHECK":
+                self.settings[instruction] = ["CMD", *json.loads(rest.partition(" CMD ")[2])]
             elif instruction not in ("FROM", "") and line != "ARG TARGETARCH":
                 raise ValueError(f"deploy/Dockerfile: tests/package does not know {instruction}")
 
@@ -84,8 +88,8 @@ class Services:
     def __init__(self, folder, image):
         self.folder, self.image = folder, image
         self.services = yaml.safe_load((CHECKOUT / "deploy/compose.yml").read_text())["services"]
-        # What `docker run` starts without arguments.
-        self.services["alone"] = {"volumes": ["alone:/var/lib/troupe"]}
+        # What `docker run` starts without arguments, under another user id.
+        self.services["alone"] = {"user": "65534", "volumes": ["alone:/var/lib/troupe"]}
         for name, service in self.services.items():
             if unknown := set(service) - IGNORED:
                 raise ValueError(f"deploy/compose.yml: tests/package does not know {sorted(unknown)} of {name}")
@@ -110,13 +114,14 @@ class Services:
             self.limits.append(Limits(f"troupe-{self.tag}-{name}", service["mem_limit"], service["pids_limit"]))
             before = self.limits[-1].entering()
         options = ["--quiet", "--register=no", "--keep-unit", "--read-only", "--console=pipe", "--no-new-privileges=yes", "--drop-capability=all", f"--machine={name}",
-                   f"--directory={self.image.root}", f"--user={settings['USER']}", f"--chdir={settings['WORKDIR']}", f"--bind-ro={self.hosts}:/etc/hosts",
+                   f"--directory={self.image.root}", f"--user={service.get('user', settings['USER'])}", f"--chdir={settings['WORKDIR']}", f"--bind-ro={self.hosts}:/etc/hosts",
                    f"--network-namespace-path=/run/netns/{self.network.namespace(name)}",
-                   *(f"--setenv={key}={value}" for key, value in service.get("environment", {}).items()),
-                   *(self._volume(text) for text in service["volumes"])]
+                   *(f"--setenv={key}={value}" for key, value in (self.image.variables | service.get("environment", {})).items()),
+                   *(self._volume(text if ":" in text else f"{name}-anonymous:{text}") for text in service["volumes"])]
         with open(self.folder / f"{name}.log", "ab") as log:
             self.running[name] = subprocess.Popen([*before, "systemd-nspawn", *options, "--", *(word.replace("$$", "$") for word in command)],
-                                                  stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                                                  stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+                                                  env={**os.environ, "SYSTEMD_NSPAWN_TMPFS_TMP": "0"})
         return self.running[name]
 
     def _volume(self, text):
@@ -137,13 +142,13 @@ class Services:
     def execute(self, name, *command):
         """As `docker compose exec`: the finished process."""
         service, inner = self.services[name], process_1_of(self.running[name])
-        user = self.image.settings["USER"]
-        variables = [f"{key}={value}" for key, value in service.get("environment", {}).items()]
+        user = service.get("user", self.image.settings["USER"])
+        variables = [f"{key}={value}" for key, value in (self.image.variables | service.get("environment", {})).items()]
         return subprocess.run(["nsenter", "--target", str(inner), "--all", *ENVIRONMENT, *variables, "setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups",
                                *command], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=60, check=False)
 
     def healthy(self, name):
-        kind, *command = self.services[name]["healthcheck"]["test"]
+        kind, *command = self.services[name].get("healthcheck", {}).get("test", self.image.settings["HEALTHCHECK"])
         assert kind == "CMD", kind
         return process_1_of(self.running[name]) is not None and self.execute(name, *command).returncode == 0
 

@@ -195,6 +195,9 @@ def containers(packages):
         services.start("alone")
         call(["curl", "--silent", "--fail", "--retry", "20", "--retry-delay", "1", "--retry-all-errors", f"http://{services.address('alone')}:8000/readyz"],
              "the image without arguments")
+        assert services.healthy("alone")
+        piped = services.execute("n1", "sh", "-c", "troupe backup - | troupe backups verify -")
+        assert piped.returncode == 0, piped
         status = services.execute("n1", "troupe", "status")
         assert status.returncode == 0 and "3 of 3 voters" in status.stdout, status
         for name in [*nodes, "alone"]:

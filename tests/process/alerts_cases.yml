@@ -337,3 +337,18 @@ tests:
                 The continuous backup has stored nothing for a quarter of an hour, or has no full backup yet. troupe status
                 shows the cause.
               runbook: docs/operate/backups.md#when-the-target-fails
+
+  - name: audit lines are lost
+    interval: 1m
+    input_series:
+      - { series: 'troupe_lost_audit_lines_total{job="troupe",instance="n1"}', values: "0x10 7x10" }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: TroupeAuditLinesLost }
+      - eval_time: 15m
+        alertname: TroupeAuditLinesLost
+        exp_alerts:
+          - exp_labels: { severity: warning, job: troupe, instance: n1 }
+            exp_annotations:
+              summary: n1 (troupe) could not write audit lines
+              description: Clients notice nothing. Check the reader of its standard error, or the disk of its log file.
+              runbook: docs/operate/monitoring.md#the-log

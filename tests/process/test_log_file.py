@@ -1,8 +1,10 @@
 """The log file: was reopened on SIGHUP, as log rotation wants it, and refused in one line when it cannot be opened."""
 
+import os
 import signal
 
 import pytest
+from support.access import manage
 from support.deadline import wait_until
 
 
@@ -62,3 +64,23 @@ def test_a_file_that_cannot_be_opened_is_refused(logging_node):
     assert node.process.wait(20) == 2, node.process.log()
     said = node.process.log()
     assert str(path) in said and len(said.splitlines()) == 1, said
+
+
+@pytest.mark.parametrize("read_again", [False, True])
+def test_a_pipe_that_nobody_reads_loses_lines_and_stops_nothing(make_cluster, tmp_path, read_again):
+    node = make_cluster(size=1).nodes[0]
+    os.mkfifo(tmp_path / "pipe")
+    node.before = ["sh", "-c", f'exec "$@" 2>{tmp_path}/pipe', "sh"]
+    node.start()
+    with open(tmp_path / "pipe", "rb") as pipe:
+        node.wait_ready()
+        role = {"read": [f"{number:0250}" for number in range(64)]}  # an audit line of 16 KB
+        for _ in range(300):
+            manage(node.cluster, "PUT /v1/roles/wide", role)
+        assert node.request("POST", "/v1/snapshot").status == 200
+        lost = node.metrics()
+        assert 0 < lost["troupe_lost_audit_lines_total"] < 60 and lost["troupe_lost_log_lines_total"] > 0
+        if read_again:
+            os.set_blocking(pipe.fileno(), False)
+            wait_until(lambda: b"could not be written" in (pipe.read() or b""), 60, "the report of the loss")
+        assert node.terminate() == 0

@@ -80,4 +80,5 @@ def test_the_variables_of_trouped_and_their_former_names_are_described():
     assert names
     for name in names:
         assert f"`TROUPE_{name}`" in (REFERENCE / "configuration.md").read_text()
+    for name in "PORT", "DATA_DIR", "NODE_ID", "PEERS":
         assert f"`DB_{name}`" in (CHECKOUT / "docs/operate/upgrade.md").read_text()

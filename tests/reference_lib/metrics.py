@@ -12,7 +12,7 @@ from .regions import Table, escaped
 GROUPS = {
     "etcd": "^etcd_|^grpc_server_",
     "expiry": "_expiry_",
-    "process": "^process_|_build_info",
+    "process": "^process_|_build_info|_lines_",
     "http": "_http_",
     "grpc": "_grpc_",
     "search": "_search_|_embedding_",

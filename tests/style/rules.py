@@ -125,7 +125,7 @@ RESTRICTED_SYSTEM = (
     ("random", ACTOR_SIDE),
     ("iostream", ("program", "node", "client")),
     ("boost/thread", ()),
-    ("sys/socket.h", ("net", "node", "client")),
+    ("sys/socket.h", ("net", "program", "node", "client")),
     ("netinet/", ("net", "node", "client")),
 )
 

@@ -1,0 +1,45 @@
+#include "node/liveness.hpp"
+
+#include <gtest/gtest.h>
+
+#include <future>
+
+namespace troupe::liveness_tests {
+namespace {
+
+void look_for(liveness& alive, std::chrono::seconds time) {
+  for (auto left = time / liveness::period; left > 0; --left) {
+    alive.look();
+    for (const auto before = std::clock(); std::clock() == before;) {
+    }
+  }
+}
+
+TEST(liveness, a_busy_thread_makes_progress_and_a_blocked_one_does_not) {
+  liveness alive;
+  alive.watch_this_thread("busy");
+  std::promise<void> release;
+  const auto blocked = std::async(std::launch::async, [&] {
+    alive.watch_this_thread("stuck");
+    release.get_future().wait();
+  });
+  const auto end = std::chrono::steady_clock::now() + std::chrono::minutes{1};
+  while (alive.problem().empty() && std::chrono::steady_clock::now() < end)
+    look_for(alive, 2 * liveness::patience);
+  EXPECT_TRUE(alive.problem().starts_with("stuck has made no progress")) << alive.problem();
+  release.set_value();
+}
+
+TEST(liveness, a_disk_counts_from_its_last_progress) {
+  liveness alive;
+  alive.disk_hangs(true);
+  look_for(alive, liveness::patience - liveness::period);
+  EXPECT_EQ(alive.problem(), "");
+  alive.look();
+  EXPECT_EQ(alive.problem(), "the disk has made no progress for 120 s");
+  alive.disk_hangs(false);
+  EXPECT_EQ(alive.problem(), "");
+}
+
+} // namespace
+} // namespace troupe::liveness_tests

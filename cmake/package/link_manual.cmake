@@ -12,7 +12,7 @@ function(mend_links page may_copy)
     if(target MATCHES "^examples(/|$)" OR NOT (may_copy OR EXISTS ${installed}/${target})) # the archive moves examples/
       string(REGEX REPLACE "!?\\[([^][]*)\\]\\(${link}(#[^)]*)?\\)" "\\1" text "${text}")
     elseif(may_copy AND NOT target MATCHES "^docs/")
-      file(COPY ${source}/${target} DESTINATION ${installed}/${directory})
+      file(COPY ${source}/${target} DESTINATION ${installed}/${directory} NO_SOURCE_PERMISSIONS)
       if(target MATCHES "\\.md$")
         mend_links(${target} FALSE)
       endif()
@@ -25,3 +25,6 @@ file(GLOB_RECURSE pages RELATIVE ${source} ${source}/docs/*.md)
 foreach(page IN LISTS pages)
   mend_links(${page} TRUE)
 endforeach()
+# Debian's policy wants a package's changelog under this name.
+execute_process(COMMAND gzip --best --no-name --stdout ${source}/CHANGELOG.md OUTPUT_FILE ${installed}/changelog.gz
+  COMMAND_ERROR_IS_FATAL ANY)

@@ -89,7 +89,7 @@ class Services:
         self.folder, self.image = folder, image
         self.services = yaml.safe_load((CHECKOUT / "deploy/compose.yml").read_text())["services"]
         # What `docker run` starts without arguments, under another user id.
-        self.services["alone"] = {"user": "65534", "volumes": ["alone:/var/lib/troupe"]}
+        self.services["alone"] = {"user": "1", "volumes": ["alone:/var/lib/troupe"]}
         for name, service in self.services.items():
             if unknown := set(service) - IGNORED:
                 raise ValueError(f"deploy/compose.yml: tests/package does not know {sorted(unknown)} of {name}")

@@ -111,10 +111,9 @@ std::optional<given> pick(const std::optional<std::string>& flag, const option& 
 std::optional<given> pick_switch(bool flag, const option& o, const environment& env, draft& into) {
   auto found = pick(flag ? std::optional<std::string>{"true"} : std::nullopt, o, env, into);
   if (!found) return found;
-  auto text = found->text;
-  std::ranges::transform(text, text.begin(), ascii::to_lower);
-  if (text == "true" || text == "1") return found;
-  if (text != "false" && text != "0")
+  const auto& text = found->text;
+  if (ascii::equal_ignoring_case(text, "true") || text == "1") return found;
+  if (!ascii::equal_ignoring_case(text, "false") && text != "0")
     into.problems.add(found->where, in_quotes(found->text) + " is neither true nor false");
   return std::nullopt;
 }

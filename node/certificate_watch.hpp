@@ -64,7 +64,6 @@ struct certificate_watches {
   std::vector<certificate_watch> ports;
   std::optional<embedding_ca_watch> embedding;
 
-  bool empty() const { return ports.empty() && !embedding; }
   void look(std::int64_t now) {
     for (auto& port : ports)
       port.look(now);

@@ -21,8 +21,8 @@ public:
   // On the leader.
   void accept_forwarded(const node_id& from, const forward_flush& flush);
   bool wants_round() const { return asked_.size() > in_round_; }
-  /// Returns whether anybody waits for this round.
-  bool round_begins() { return (in_round_ = asked_.size()) != 0; }
+  void round_begins() { in_round_ = asked_.size(); }
+  bool round_is_awaited() const { return in_round_ != 0; }
   /// Answers those who asked before the last round began.
   void round_ended(revision_t archived, const std::string& problem);
   void leader_changed();

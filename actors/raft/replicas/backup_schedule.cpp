@@ -66,7 +66,7 @@ void backup_schedule::advance() {
     leading_->ordered_ms = ctx_.now_ms;
     auto order = order_;
     order.times = times_;
-    order.is_flush = leading_->is_flush;
+    order.is_flush = flushes_.round_is_awaited();
     ctx_.out.send(std::move(order));
   }
 }
@@ -88,7 +88,7 @@ void backup_schedule::advance_snapshot() {
 
 void backup_schedule::confirm() {
   leading_->step = phase::confirming;
-  leading_->is_flush = flushes_.round_begins();
+  flushes_.round_begins();
   leading_->snapshot_seen = snapshots_.newest().index;
   leading_->next_round_ms = ctx_.now_ms + ctx_.options.backup.log_every_ms;
   reads_.confirm_leadership([this, round = ++rounds_, unix_ms = ctx_.options.unix_ms()](auto commit) {
@@ -137,7 +137,8 @@ void backup_schedule::uploader_reported(const upload_progress& progress) {
   if (report.newest || report.needed_after) {
     if (report.full_unix_ms != status_.full_unix_ms) {
       lead.next_full_ms = lead.full_pause_ms = 0;
-      lead.next_round_ms = lead.is_flush ? 0 : std::min(lead.next_round_ms, ctx_.now_ms + retry_after_ms);
+      lead.next_round_ms =
+          flushes_.round_is_awaited() ? 0 : std::min(lead.next_round_ms, ctx_.now_ms + retry_after_ms);
     }
     const auto newest = report.newest.value_or(backup::archived{});
     status_ = {status_.target, newest.revision, newest.unix_ms, report.full_unix_ms};

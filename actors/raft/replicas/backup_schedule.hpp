@@ -68,7 +68,6 @@ private:
     std::optional<wanted_snapshot> wanted;
     std::int64_t full_pause_ms = 0;
     std::int64_t next_full_ms = 0;
-    bool is_flush = false;       ///< of this round
     bool has_failed = false;     ///< status_ has a problem other than that of a removal
     bool lacks_snapshot = false; ///< the last one that was wanted could not be written
   };

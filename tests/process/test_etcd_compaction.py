@@ -62,6 +62,7 @@ def test_what_the_compacted_revision_replaced_is_gone_and_its_events_stay(make_c
     node = make_cluster(size=1, etcd=True).start().nodes[0]
     with GrpcClient(node.etcd_address) as client, client.watch(**prefix(b"k"), prev_kv=True) as early:
         client.put_all([(b"k1", b"secret"), (b"k2", b"secret")])
+        early.events(2)
         revision = client.Txn(success=[put(b"k2", b"new"), {"request_delete_range": {"key": b"k1"}}]).header.revision
         client.Compact(revision=revision)
         client.Put(key=b"k2")

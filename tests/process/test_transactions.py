@@ -193,7 +193,8 @@ def test_patches_that_are_refused(cluster):
     manage(cluster, "PATCH /v1/kv/grows", {"b": half}, 413)
     nested = {"txn": {"success": [{"patch": {"key": "grows", "value": {"b": half}}}]}}
     manage(cluster, "POST /v1/txn", {"success": [nested]}, 413)
-    assert "value_bytes" in cli.refused("patch", "grows", stdin=json.dumps({"b": half}).encode(), code=INVALID)
+    said = cli.refused("patch", "grows", stdin=json.dumps({"b": half}).encode(), code=INVALID)
+    assert "size limit" in said and "value_bytes" in said
     assert b"patched" in cli.ok("patch", "grows", '{"a":null,"c":1}')
     assert cli.ok("get", "grows") == b'{"c":1}'
 

@@ -37,6 +37,7 @@ def test_a_key_ends(cli):
         cli.refused("put", "a", "v", *wrong, code=INVALID)
 
 
+@pytest.mark.quiet
 def test_a_lease(cli):
     lease = cli.ok("lease", "grant", "1s").decode().strip()
     cli.ok("put", "b", "v", "--lease", lease)

@@ -59,6 +59,7 @@ nav:
       - operate/checklist.md
       - operate/install.md
       - operate/sizing.md
+      - operate/values-on-disk.md
       - operate/security.md
       - operate/monitoring.md
       - operate/members.md

@@ -60,6 +60,8 @@ struct memory_settings {
   std::uint64_t limit = 0; ///< 0: there is none
   std::uint64_t quota = 0;
   bool history_uses_free_quota = false;
+  /// History fills no more of the quota than this. Near the limit it would be dropped as a whole.
+  std::uint64_t history_quota = UINT64_MAX;
 };
 
 struct memory_verdict {
@@ -77,13 +79,14 @@ struct memory_verdict {
 /// History goes before writes are refused. What is full stays so until it is below the low mark, so that the
 /// alarm does not change with every write.
 constexpr memory_verdict judge_memory(const memory_measurements& now, const memory_settings& settings) {
-  const auto [limit, quota, history_is_free] = settings;
+  const auto [limit, quota, history_is_free, history_quota] = settings;
   memory_verdict v;
   // History that fills the free quota must not stop a burst of writes that outruns its compaction.
   v.charged = now.logical - (history_is_free ? now.history : 0);
   v.warn = v.charged >= bytes_at(quota_mark::warning, quota);
   v.quota_reached = v.charged >= bytes_at(now.alarm ? quota_mark::low : quota_mark::full, quota);
-  v.history_room = bytes_below(quota_mark::history, quota, now.logical - now.history);
+  v.history_room =
+      bytes_below(quota_mark::history, std::min(quota, history_quota), now.logical - now.history);
   v.drop_history = now.alarm || now.logical >= bytes_at(quota_mark::low, quota);
   if (limit != 0) {
     v.full = now.used >= bytes_at(now.was_full ? memory_mark::low : memory_mark::full, limit);

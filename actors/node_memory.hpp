@@ -8,8 +8,11 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
+#include <memory>
 
 namespace troupe {
+
+class value_cache;
 
 enum class index_state : std::uint8_t {
   ready,    ///< also if there is nothing to index
@@ -64,6 +67,7 @@ public:
            request_copies;
   }
 
+  std::shared_ptr<value_cache> values; ///< set before the actors start; null: all values are in memory
   // From the Raft actor.
   std::atomic<std::uint64_t> data_bytes = 0; ///< the logical bytes
   // From the front end.

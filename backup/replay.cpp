@@ -26,7 +26,7 @@ result<storage::state_machine> load_full_backup(const cluster_archive& archive, 
   if (!record) return record.error();
   const auto meta = decode<snapshot_meta>(record->value_or(""), full.name());
   if (!meta) return meta.error();
-  storage::snapshot_loader loader{*meta};
+  storage::snapshot_loader loader{*meta, feature_level_newest, archive.values};
   while ((record = next_record(*reader, archive)) && *record)
     if (auto added = loader.add(**record); !added) return in_object(added.error());
   if (!record) return record.error();
@@ -134,6 +134,7 @@ result<bool> replay::apply_object(const archived& log, const replay_goal& goal) 
     state_.drain_lease_changes();
     while (state_.compact_some(10'000)) {
     }
+    if (auto relieved = state_.relieve_values(); !relieved) return relieved.error();
   }
   if (state_.applied() < log.last || (state_.applied() == log.last && state_.revision() != log.revision))
     return error{errc::corrupt, log.name() + " does not lead to the entry and the revision in its name"};

@@ -16,6 +16,7 @@ struct cluster_archive {
   std::vector<archived> objects;
   /// Called with the bytes that were just read. May be empty.
   std::function<void(std::uint64_t)> progress = {};
+  std::shared_ptr<value_pool> values = {}; ///< of the replayed states; null: all stay in memory
 };
 
 /// Where a replay stops. With no member: at the end of the archive.

@@ -33,9 +33,9 @@ error another_history(const archived& newest) {
 } // namespace
 
 uploader::uploader(archive_access to, upload_options options, std::shared_ptr<storage::log_reader> log,
-                   file_system& files, std::string snapshot_directory)
+                   file_system& files, std::string snapshot_directory, std::shared_ptr<value_pool> values)
     : to_(std::move(to)), options_(options), log_(std::move(log)), files_(files),
-      snapshot_directory_(std::move(snapshot_directory)),
+      snapshot_directory_(std::move(snapshot_directory)), values_(std::move(values)),
       retention_(*to_.store, options.keep_ms, options.every_ms) {}
 
 void uploader::stop() {
@@ -248,12 +248,16 @@ result<void> uploader::append_entries(object_writer& to, index_t first, const up
 
 result<void> uploader::begin_full(const upload_order& order) {
   const auto& snapshot = *order.snapshot;
-  const auto path = snapshot_directory_ + "/" + storage::snapshot_name(snapshot.index, snapshot.term);
-  auto from = storage::snapshot_reader::open(files_, path);
+  const auto open = [&](bool is_sparse) {
+    const auto name = storage::snapshot_name(snapshot.index, snapshot.term, is_sparse);
+    return storage::snapshot_reader::open_complete(files_, snapshot_directory_ + "/" + name, values_);
+  };
+  auto from = open(false);
+  if (!from && from.error().code == errc::not_found && values_) from = open(true);
   if (!from) return from.error();
   const auto chunk = from->next();
   if (!chunk) return chunk.error();
-  const auto state = state_record_in(chunk->value_or(""), path);
+  const auto state = state_record_in(chunk->value_or(""), from->info().path);
   if (!state) return state.error();
   // Killed leaders leave them, and a bucket charges for them.
   if (auto removed = to_.store->remove_unfinished(order.cluster.to_string() + "/"); !removed)

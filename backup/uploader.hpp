@@ -24,7 +24,7 @@ public:
 
   /// `files` must outlive it.
   uploader(archive_access to, upload_options options, std::shared_ptr<storage::log_reader> log,
-           file_system& files, std::string snapshot_directory);
+           file_system& files, std::string snapshot_directory, std::shared_ptr<value_pool> values = {});
 
   /// Uploads the log, and begins the full backup of the order.
   void carry_out(const upload_order& order);
@@ -68,6 +68,7 @@ private:
   std::shared_ptr<storage::log_reader> log_;
   file_system& files_;
   std::string snapshot_directory_;
+  std::shared_ptr<value_pool> values_;
   retention retention_;
   upload_events events_;
 

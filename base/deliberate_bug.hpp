@@ -58,6 +58,7 @@ enum class bug {
   forget_expiry_in_snapshot,    ///< a snapshot says that keys which ended by themselves were deleted
   archive_from_own_term,        ///< a new leader archives the log from its own first entry on
   apply_differently,            ///< one node applies an entry without its proposal id
+  snapshot_before_values,       ///< a snapshot is published before its values are flushed
 };
 
 inline constexpr std::array bug_names{
@@ -100,6 +101,7 @@ inline constexpr std::array bug_names{
     std::pair{bug::forget_expiry_in_snapshot, std::string_view{"forget_expiry_in_snapshot"}},
     std::pair{bug::archive_from_own_term, std::string_view{"archive_from_own_term"}},
     std::pair{bug::apply_differently, std::string_view{"apply_differently"}},
+    std::pair{bug::snapshot_before_values, std::string_view{"snapshot_before_values"}},
 };
 
 #ifdef TROUPE_DELIBERATE_BUGS

@@ -315,6 +315,16 @@ void serialize(Archive& ar, memory_usage& v, unsigned) {
   ar& v.index_missing;
 }
 template <class Archive>
+void serialize(Archive& ar, value_usage& v, unsigned) {
+  ar& v.logical_bytes;
+  ar& v.disk_bytes;
+  ar& v.cache_bytes;
+  ar& v.cache_limit_bytes;
+  ar& v.hits;
+  ar& v.misses;
+  ar& v.failed_reads;
+}
+template <class Archive>
 void serialize(Archive& ar, node_usage& v, unsigned level) {
   ar& v.disk_free_bytes;
   ar& v.disk_size_bytes;
@@ -322,6 +332,7 @@ void serialize(Archive& ar, node_usage& v, unsigned level) {
   ar& v.resident_bytes;
   if (level >= levels::memory_reports) ar& v.memory;
   if (level >= levels::slow_disk_reports) ar& v.disk_slow;
+  if (level >= levels::values_on_disk) ar& v.values;
 }
 template <class Archive>
 void serialize(Archive& ar, member_progress& v, unsigned) {

@@ -80,6 +80,8 @@ void describe_memory_of_members(const cluster_status& status, std::vector<std::s
     if (m.usage->memory.full)
       problems.push_back(m.id.name + " is at its memory limit with " + describe_memory(*m.usage) +
                          ", only deletes are taken");
+    if (m.usage->values && m.usage->values->failed_reads != 0)
+      problems.push_back("values on the disk of " + m.id.name + " cannot be read, replace " + m.id.name);
     if (m.usage->memory.index_missing)
       problems.push_back(m.id.name + " does not search, its indexes do not fit its memory limit");
   }

@@ -16,7 +16,7 @@ namespace troupe {
 /// level 12.
 struct memory_usage {
   std::uint64_t limit_bytes = 0; ///< 0: none, or not known
-  std::uint64_t data_bytes = 0;  ///< the logical bytes
+  std::uint64_t data_bytes = 0;  ///< the logical bytes that are in memory
   std::uint64_t text_index_bytes = 0;
   std::uint64_t vector_index_bytes = 0;
   std::uint64_t request_bytes = 0; ///< bodies and unread answers
@@ -24,6 +24,20 @@ struct memory_usage {
   bool index_missing = false;      ///< the search indexes do not fit
 
   friend bool operator==(const memory_usage&, const memory_usage&) = default;
+};
+
+/// Of a node with values on disk. Part of feature level 19.
+struct value_usage {
+  std::uint64_t logical_bytes = 0; ///< of the values and vectors that may leave the memory
+  std::uint64_t disk_bytes = 0;
+  std::uint64_t cache_bytes = 0; ///< with the values that are not written yet
+  std::uint64_t cache_limit_bytes = 0;
+  // Since the start.
+  std::uint64_t hits = 0;
+  std::uint64_t misses = 0;
+  std::uint64_t failed_reads = 0;
+
+  friend bool operator==(const value_usage&, const value_usage&) = default;
 };
 
 /// 0: not known.
@@ -34,6 +48,7 @@ struct node_usage {
   std::uint64_t resident_bytes = 0; ///< of the process
   memory_usage memory = {};
   bool disk_slow = false; ///< entries keep waiting a second or more for it. Part of feature level 12
+  std::optional<value_usage> values = {};
 
   friend bool operator==(const node_usage&, const node_usage&) = default;
 };

@@ -56,9 +56,11 @@ struct storage_settings {
   std::uint64_t snapshot_keep_entries = 10'000;     ///< entries kept behind a snapshot, for slow followers
   milliseconds history_keep_time{5 * 60 * 1000};    ///< old revisions stay readable this long ...
   std::uint64_t history_keep_revisions = 1'000'000; ///< ... and no more of them than this ...
-  std::uint64_t history_keep_bytes = 0;             ///< ... or of their bytes; 0: a tenth of the quota
+  std::uint64_t history_keep_bytes = 0;             ///< ... or of their bytes; 0: see config/memory.hpp
   std::uint64_t reserve_bytes = 64u << 20;          ///< disk space kept for when the disk is full
   milliseconds verify_every = std::chrono::days{1}; ///< the leader compares the replicas; 0: never
+  bool values_on_disk = false;
+  std::uint64_t value_cache_bytes = 0; ///< 0: a share of the memory limit
 
   friend bool operator==(const storage_settings&, const storage_settings&) = default;
 };
@@ -220,7 +222,7 @@ struct member {
   friend bool operator==(const member&, const member&) = default;
 };
 
-/// The memory available to this process, as node/machine_memory.hpp finds it.
+/// The memory available to this process, as program/machine_memory.hpp finds it.
 struct available_memory {
   std::uint64_t bytes = 0;       ///< 0: not known
   bool by_control_group = false; ///< the limit of a container or service; else the machine's memory
@@ -250,6 +252,8 @@ struct node_config : settings {
   std::optional<address> etcd = {};       ///< listening address for etcd's clients (gRPC); absent: none
   std::optional<address> monitoring = {}; ///< listening address for probes and /metrics; absent: none
   bool has_default_host = false;          ///< nothing names the host of `http`, and it is 127.0.0.1
+  /// The default quota below levels::larger_quota; none: the file sets a quota.
+  std::optional<std::uint64_t> base_quota_bytes = {};
 
   /// The peer addresses of `members`, in the same order; nodes compare them when the cluster forms.
   std::vector<address> peer_addresses() const;

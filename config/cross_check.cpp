@@ -75,6 +75,13 @@ void check_command_holds_value(draft& all) {
                        shown(all, keys[2]) + ", with " + std::to_string(frame_bytes) + " bytes to spare");
 }
 
+void check_value_cache(draft& all) {
+  const auto& storage = all.shared.storage;
+  if (storage.value_cache_bytes != 0 && !storage.values_on_disk &&
+      !all.problems.blames(all.where("storage.values")))
+    all.problems.add(all.where("storage.value_cache_bytes"), "needs values = \"disk\"");
+}
+
 void check_whole_ticks(draft& all) {
   const auto tick = all.shared.raft.tick.count();
   if (all.problems.blames(all.where("raft.tick"))) return;
@@ -303,6 +310,7 @@ void check_reach(draft& all) {
 void cross_check(draft& all) {
   check_orders(all);
   check_command_holds_value(all);
+  check_value_cache(all);
   check_whole_ticks(all);
   check_lease(all);
   check_search(all);

@@ -67,9 +67,12 @@ std::string scalars_of(const settings& all) {
   std::string_view section;
   for (const auto& row : scalar_settings()) {
     if (row.section == "embedding" || (row.section == "backup" && all.backup.to.target.empty())) continue;
+    if (row.key == "value_cache_bytes" && !all.storage.values_on_disk) continue;
     if (row.section != section) {
       out.append("\n[").append(section = row.section).append("]\n");
       if (section == "search") out += words_of(all.search);
+      if (section == "storage")
+        out += "values = " + toml_text(all.storage.values_on_disk ? "disk" : "memory") + "\n";
       if (section == "log") out += words_of(all.log);
       if (section == "backup") out += words_of(all.backup.to);
     }

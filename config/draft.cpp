@@ -197,6 +197,10 @@ result<search_syntax> parse_syntax(std::string_view text) {
   return parse_choice<search_syntax>(text, syntax_names, "a syntax of queries");
 }
 
+result<bool> parse_values_on_disk(std::string_view text) {
+  return parse_choice<bool>(text, std::array<std::string_view, 2>{"memory", "disk"}, "a place for values");
+}
+
 result<std::string> parse_http_host(std::string_view text) {
   const bool has_port = text.rfind(':') + 1 > text.rfind(']') + 1; // npos + 1 is 0
   const auto parsed = parse_address(std::string(text) + (has_port ? "" : ":80"));

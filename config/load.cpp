@@ -31,12 +31,18 @@ std::size_t nodes_on_this_machine(const node_config& node) {
 }
 
 void fit_to_memory(node_config& node) {
-  auto& quota = node.limits.memory_quota_bytes;
-  if (quota == 0) quota = default_quota_bytes(node.memory, nodes_on_this_machine(node));
+  const auto nodes = nodes_on_this_machine(node);
   auto& limit = node.limits.memory_limit_bytes;
-  if (limit == 0) limit = default_limit_bytes(node.memory, nodes_on_this_machine(node));
+  if (limit == 0) limit = default_limit_bytes(node.memory, nodes);
+  auto& quota = node.limits.memory_quota_bytes;
+  if (quota == 0) {
+    node.base_quota_bytes = base_quota_bytes(node.memory, nodes);
+    quota = default_quota_bytes(node.memory, nodes, limit);
+  }
   auto& history = node.storage.history_keep_bytes;
-  if (history == 0) history = default_history_bytes(quota);
+  if (history == 0) history = default_history_bytes(node.base_quota_bytes.value_or(quota));
+  auto& cache = node.storage.value_cache_bytes;
+  if (cache == 0 && node.storage.values_on_disk) cache = default_value_cache_bytes(limit);
 }
 
 /// A port that other machines reach, and that lets in anybody.
@@ -51,7 +57,7 @@ void notice_if_open(std::vector<std::string>& notices, const std::string& name, 
 std::vector<std::string> notices_about(const node_config& node) {
   std::vector<std::string> notices;
   const auto quota = node.limits.memory_quota_bytes;
-  if (node.memory.bytes != 0 && quota > node.memory.bytes / 2)
+  if (node.memory.bytes != 0 && !node.storage.values_on_disk && quota > node.memory.bytes / 4 * 3)
     notices.push_back("limits.memory_quota_bytes (" + format_size(quota) + ") leaves little of the " +
                       format_size(node.memory.bytes) +
                       " of memory for indexes and requests: writes may be refused before it is reached");
@@ -60,6 +66,10 @@ std::vector<std::string> notices_about(const node_config& node) {
     notices.push_back("limits.memory_limit_bytes (" + format_size(limit) + ") is above the " +
                       format_size(node.memory.bytes) +
                       " of memory: the system may end the node before it refuses writes");
+  if (const auto cache = node.storage.value_cache_bytes; cache > limit / 2)
+    notices.push_back("storage.value_cache_bytes (" + format_size(cache) +
+                      ") leaves little of the memory limit of " + format_size(limit) +
+                      ": the cache will shrink before it is full");
   const auto count = node.members.size();
   if (count % 2 == 0)
     notices.push_back(std::to_string(count) + " nodes survive the loss of no more nodes than " +

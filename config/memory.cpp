@@ -16,10 +16,19 @@ constexpr std::uint64_t limit_min = 64 * MiB;
 
 } // namespace
 
-std::uint64_t default_quota_bytes(const available_memory& memory, std::size_t nodes) {
+std::uint64_t base_quota_bytes(const available_memory& memory, std::size_t nodes) {
   if (memory.bytes == 0) return quota_of_unknown;
   auto quarter = memory.bytes / 4 / std::max<std::size_t>(nodes, 1);
   return std::max(quarter / MiB * MiB, quota_min);
+}
+
+std::uint64_t default_quota_bytes(const available_memory& memory, std::size_t nodes, std::uint64_t limit) {
+  const bool protects = memory.bytes != 0 && limit <= default_limit_bytes(memory, nodes);
+  return std::max(base_quota_bytes(memory, nodes), protects ? limit / 4 * 3 / MiB * MiB : 0);
+}
+
+std::uint64_t default_value_cache_bytes(std::uint64_t limit) {
+  return std::clamp(limit / 32 / MiB * MiB, 16 * MiB, 4 * GiB);
 }
 
 std::uint64_t default_limit_bytes(const available_memory& memory, std::size_t nodes) {

@@ -6,11 +6,13 @@
 
 namespace troupe::config {
 
-/// The default of limits.memory_quota_bytes where `nodes` nodes share the memory: a quarter of it. The quota
-/// counts logical bytes. With search indexes a node uses 2.0 bytes (texts of 1 KiB) to 2.7 bytes (texts of
-/// 100 bytes) for each. The rest is for requests in progress, and for a follower that loads a new state while
-/// it still has the old one.
-std::uint64_t default_quota_bytes(const available_memory& memory, std::size_t nodes);
+/// A quarter of one node's share of the memory, which is safe without a memory limit. It is the default of
+/// limits.memory_quota_bytes below levels::larger_quota, and history is sized by it.
+std::uint64_t base_quota_bytes(const available_memory& memory, std::size_t nodes);
+/// The default from that level on. It is so large that `limit` stops writes first, if that protects the node.
+std::uint64_t default_quota_bytes(const available_memory& memory, std::size_t nodes, std::uint64_t limit);
+/// The default of storage.value_cache_bytes. It is small, because the page cache has the values too.
+std::uint64_t default_value_cache_bytes(std::uint64_t limit);
 /// The default of limits.memory_limit_bytes: the share of one node.
 std::uint64_t default_limit_bytes(const available_memory& memory, std::size_t nodes);
 /// The default of storage.history_keep_bytes.

@@ -140,6 +140,8 @@ private:
         parse_into(text_of(value, where), parse_name, where, draft_.cluster_name);
       } else if (name == "log.level") {
         parse_into(text_of(value, where), parse_log_level, where, draft_.shared.log.level);
+      } else if (name == "storage.values") {
+        parse_into(text_of(value, where), parse_values_on_disk, where, draft_.shared.storage.values_on_disk);
       } else if (name == "log.file") {
         parse_into(text_of(value, where), parse_path, where, draft_.shared.log.file);
       } else if (name == "http.tls") {

@@ -160,9 +160,12 @@ constexpr std::array table{
     by(or_auto(storage<&s::history_keep_bytes>(
            "history_keep_bytes", 4 * KiB, 16 * 1024 * GiB,
            "The bytes of old values that are kept. History takes room in memory and in snapshots. With "
-           "`\"auto\"` it may fill `memory_quota_bytes` up to three quarters. Beyond that it has the "
-           "default, until memory is short.")),
-       "a tenth of `memory_quota_bytes`"),
+           "`\"auto\"` it may fill three quarters of `memory_quota_bytes` if that is set, or else 3/16 of "
+           "the memory. Beyond that it has the default, until memory is short.")),
+       "a tenth of `memory_quota_bytes` if that is set, or a 40th of the memory"),
+    by(storage<&s::value_cache_bytes>("value_cache_bytes", 4 * KiB, 16 * 1024 * GiB,
+                                      "With `values = \"disk\"`, the memory for recently used values."),
+       "a 32nd of the memory limit, from 16 MiB to 4 GiB"),
     storage<&s::reserve_bytes>("reserve_bytes", 128 * KiB, 1024 * GiB,
                                "Disk space that is set aside, so that a node with a full disk can still "
                                "vote, delete keys and write a snapshot."),
@@ -223,7 +226,7 @@ constexpr std::array table{
     by(limits<&l::memory_quota_bytes>("memory_quota_bytes", 64 * KiB, 16 * 1024 * GiB,
                                       "The logical bytes of keys, values and vectors in all versions. Beyond "
                                       "it, writes that may grow the data get 507."),
-       "a quarter of the memory"),
+       "three quarters of the limit, or a quarter of the disk with values on disk"),
     by(limits<&l::memory_limit_bytes>("memory_limit_bytes", 64 * MiB, 64 * 1024 * GiB,
                                       "The resident memory that the node stays below. Close to it, writes "
                                       "that may grow the data get 507."),

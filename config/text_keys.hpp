@@ -60,6 +60,11 @@ inline constexpr auto text_keys = std::to_array<text_key>({
     {"etcd.tls", "client_ca", "none",
      "With this file, every client needs a certificate from this CA, which must not be that of `[tls]`."},
 
+    {"storage", "values", "`\"memory\"`",
+     "With `\"disk\"`, large values and vectors leave the memory. **A file in `snapshots/` is then no "
+     "backup**, "
+     "because it lacks them."},
+
     {"search", "prefixes", "all keys",
      "Index only the keys with one of these prefixes: `[\"articles/\", \"notes/\"]`."},
     {"search", "language", "`\"english\"`",

@@ -167,6 +167,14 @@ groups:
             space or delete keys; the node recovers by itself. Do not delete files in its data directory.
           runbook: docs/operate/troubleshooting.md#the-disk-fills-up
 
+      - alert: TroupeDamagedValues
+        expr: troupe_values_reads_total{result="failed"} > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} ({{ $labels.job }}) cannot read values on its disk"
+          description: The node cannot repair them. Check the disk, and replace the node.
+          runbook: docs/operate/values-on-disk.md#damaged-values
+
       - alert: TroupeDamagedFiles
         expr: increase(troupe_damaged_files_total[1h]) > 0
         labels: { severity: warning }
@@ -265,7 +273,7 @@ groups:
           runbook: docs/operate/troubleshooting.md#memory-fills-up
 
       - alert: TroupeMemoryNearLimit
-        expr: sum by (job, instance) (troupe_memory_resident_bytes) / max by (job, instance) (troupe_memory_limit_bytes > 0) > 0.65
+        expr: sum by (job, instance) (troupe_memory_resident_bytes) / max by (job, instance) (troupe_memory_limit_bytes > 0) >= 0.7
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -397,7 +405,7 @@ groups:
 
       # The number is the newest feature level of this version.
       - alert: TroupeFeatureLevelHeld
-        expr: max by (job) (troupe_feature_level) < 18
+        expr: max by (job) (troupe_feature_level) < 19
         for: 3d
         labels: { severity: info }
         annotations:

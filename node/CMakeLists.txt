@@ -1,6 +1,5 @@
 # Apart from the rest, because tests start nodes from a folder without gateway and middleman.
-set(data_sources control_groups.cpp liveness.cpp machine_cores.cpp machine_memory.cpp open_data.cpp process_stats.cpp
-                 recover.cpp scratch_files.cpp)
+set(data_sources liveness.cpp open_data.cpp open_values.cpp process_stats.cpp recover.cpp scratch_files.cpp)
 troupe_library(node_data SOURCES ${data_sources} PRECOMPILED caf LINKS troupe::actors troupe::config)
 if(TROUPE_DELIBERATE_BUGS)
   return() # no server with bugs in it, whatever is asked for
@@ -10,7 +9,7 @@ set(recover_sources reachable_members.cpp recover_main.cpp)
 file(GLOB server_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
 list(REMOVE_ITEM server_sources ${data_sources} ${recover_sources} main.cpp)
 troupe_library(node SOURCES ${server_sources} PRECOMPILED caf
-  LINKS troupe::node_data troupe::backup_target troupe::actors troupe::search troupe::http_embedder troupe::config troupe::files troupe::serving troupe::middleman spdlog::spdlog prometheus-cpp::core)
+  LINKS troupe::node_data troupe::command_line troupe::actors troupe::search troupe::http_embedder troupe::config troupe::files troupe::serving troupe::middleman spdlog::spdlog prometheus-cpp::core)
 target_compile_definitions(troupe_node PRIVATE TROUPE_VERSION="${TROUPE_VERSION}")
 
 troupe_program(trouped SOURCES main.cpp PRECOMPILED values LINKS troupe::node troupe::command_line)

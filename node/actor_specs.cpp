@@ -14,11 +14,12 @@
 #include "net/peers/actor_loop.hpp"
 #include "net/secrets/secrets.hpp"
 #include "node/client_port.hpp"
-#include "node/machine_cores.hpp"
+#include "program/machine_cores.hpp"
 #include "raft/lease.hpp"
 #include "raft/membership.hpp"
 
 #include <caf/all.hpp>
+#include <spdlog/spdlog.h>
 
 #include <cmath>
 
@@ -46,6 +47,9 @@ constexpr unsigned search_restarts_max = 3;
 constexpr std::int64_t indexer_end_ms = 20'000;
 /// For the last upload of the backup, within the same 30 seconds.
 constexpr std::int64_t uploader_end_ms = 5'000;
+
+/// They mostly wait for the disk, so their number does not follow the cores.
+constexpr unsigned value_readers = 8;
 
 /// For actors that sometimes take long. With fewer cores a thread of their own costs more than it gains.
 template <class... Ts>
@@ -82,6 +86,15 @@ raft::settings core_settings(const config::raft_settings& c) {
   return s;
 }
 
+std::uint64_t larger_quota_of(const node_parts& p) {
+  const auto& c = *p.config;
+  if (!c.base_quota_bytes || p.memory->limit() == 0) return 0;
+  const auto disk = c.storage.values_on_disk ? real_file_system().capacity(c.data_dir) : std::uint64_t{0};
+  if (!disk) spdlog::warn("memory: the quota does not follow the disk: {}", disk.error().detail);
+  // A node that catches up has its old values, the leader's snapshot and the new values.
+  return std::max(c.limits.memory_quota_bytes, disk ? *disk / 4 : 0);
+}
+
 raft_options options_of_raft(node_parts& p) {
   auto& c = *p.config;
   raft_options o;
@@ -99,17 +112,17 @@ raft_options options_of_raft(node_parts& p) {
   o.snapshots.log_entries = c.storage.snapshot_log_entries;
   o.snapshots.keep_entries = c.storage.snapshot_keep_entries;
   o.snapshots.heard_ticks_max = static_cast<std::uint64_t>(follower_silence_ms / o.tick_ms);
+  o.memory_quota_bytes = c.base_quota_bytes.value_or(c.limits.memory_quota_bytes);
+  o.larger_quota_bytes = larger_quota_of(p);
   o.history.keep_ms = c.storage.history_keep_time.count();
   o.history.keep_revisions = c.storage.history_keep_revisions;
   o.history.uses_free_quota = c.storage.history_keep_bytes == config::automatic_size;
-  o.history.keep_bytes = o.history.uses_free_quota
-                             ? config::default_history_bytes(c.limits.memory_quota_bytes)
-                             : c.storage.history_keep_bytes;
+  o.history.keep_bytes = o.history.uses_free_quota ? config::default_history_bytes(o.memory_quota_bytes)
+                                                   : c.storage.history_keep_bytes;
   o.history.keep_newest_deletions = c.etcd.has_value();
   o.backup = {c.backup.to.target, c.backup.log_every.count(), c.backup.backlog_bytes};
   if (p.archive && p.archive->key) o.backup.key_id = p.archive->key->id();
   o.verify_every_ms = c.storage.verify_every.count();
-  o.memory_quota_bytes = c.limits.memory_quota_bytes;
   o.cluster = p.cluster;
   o.address_problem = p.address_problem;
   if (c.etcd) o.etcd_url = net::url_for_clients(*c.etcd, c.peer, c.etcd_port.tls.has_value());
@@ -184,13 +197,22 @@ std::vector<ticked> tick_receivers(const node_parts& p) {
 
 /// The actors that hold the node's data. They are never restarted: when one ends, the node stops.
 void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
+  for (unsigned n = 0; p->data.values && n < value_readers; ++n)
+    out.push_back({"value_reader", [p](const supervisor_actor&) {
+                     p->readers.push_back({p->system->spawn<caf::detached>(value_reader_behavior)});
+                     return caf::actor_cast<caf::actor>(p->readers.back().actor);
+                   }});
   out.push_back({"storage", [p](const supervisor_actor& supervisor) {
                    storage_options o;
                    o.incarnation = p->incarnation;
                    o.supervisor = supervisor;
                    o.started = [alive = p->alive] { alive->watch_this_thread("the storage actor"); };
                    o.cluster = p->cluster;
-                   p->workers.storage = spawn_apart_if_cores(*p, storage_behavior, p->data.state, o);
+                   o.values = p->data.values;
+                   o.readers = std::move(p->readers);
+                   p->workers.storage =
+                       o.values ? p->system->spawn<caf::detached>(storage_behavior, p->data.state, o)
+                                : spawn_apart_if_cores(*p, storage_behavior, p->data.state, o);
                    return caf::actor_cast<caf::actor>(p->workers.storage);
                  }});
   out.push_back({"log_reader", [p](const supervisor_actor& supervisor) {
@@ -216,6 +238,7 @@ void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
       {"raft", [p](const supervisor_actor&) {
          raft_start start{std::move(p->data.recovered), facts_of(*p->data.state), p->data.identity.level};
          if (p->data.newest_snapshot) start.snapshot_bytes = p->data.newest_snapshot->bytes;
+         start.snapshot_is_sparse = p->data.newest_snapshot && p->data.newest_snapshot->is_sparse;
          start.replica = p->data.replica;
          p->data.state.reset(); // the storage actor owns the state now
          p->raft = p->system->spawn(raft_behavior, options_of_raft(*p), p->workers, std::move(start));
@@ -309,10 +332,11 @@ void add_search(std::vector<child_spec>& out, const shared_parts& p) {
   indexes.restarts_max = search_restarts_max;
   indexes.clean_end_ms = indexer_end_ms;
   const auto log_end = p->data.recovered ? p->data.recovered->last_index : index_t{};
-  indexes.start = [p, raft, log_end](const supervisor_actor&) {
+  indexes.start = [p, raft, log_end](const supervisor_actor& supervisor) {
     auto o = p->search.indexer;
     o.cluster = [known = p->cluster] { return known->get(); };
     o.log_end = log_end;
+    o.supervisor = supervisor;
     o.memory = p->memory;
     // Only 32 bits: the seed is visible in cursors, and shorter ones are easier to handle.
     o.seed = p->random() & 0xffff'ffff;
@@ -330,8 +354,9 @@ void add_watch_hub(std::vector<child_spec>& out, const shared_parts& p) {
   child_spec hub;
   hub.name = "watch_hub";
   hub.restarts_max = watch_restarts_max;
-  hub.start = [p](const supervisor_actor&) {
+  hub.start = [p](const supervisor_actor& supervisor) {
     watch_hub_options o;
+    o.supervisor = supervisor;
     o.memory = p->memory;
     if (p->search.indexer.text) o.filters = *p->search.indexer.text;
     p->watches = p->system->spawn<caf::detached>(watch_hub_behavior, o, p->workers.storage);
@@ -354,7 +379,7 @@ void add_uploader(std::vector<child_spec>& out, const shared_parts& p) {
     auto core = std::make_shared<backup::uploader>(
         *p->archive, backup::upload_options{settings.every.count(), settings.keep.count(), idle_ms},
         std::make_shared<storage::log_reader>(files, log, storage::wal_options{}.record_bytes_max), files,
-        p->data.folder.snapshot_folder());
+        p->data.folder.snapshot_folder(), p->data.values);
     const auto uploader = p->system->spawn<caf::detached>(uploader_behavior, std::move(core));
     caf::anon_send(p->raft, uploader_ready{uploader});
     return caf::actor_cast<caf::actor>(uploader);

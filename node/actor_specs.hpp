@@ -8,6 +8,7 @@
 #include "actors/cluster/peer_identity_actor.hpp"
 #include "actors/cluster/peer_link_actor.hpp"
 #include "actors/raft/raft_actor.hpp"
+#include "actors/storage/value_reader_actor.hpp"
 #include "actors/supervisor_actor.hpp"
 #include "backup/object_format.hpp"
 #include "config/config.hpp"
@@ -65,6 +66,7 @@ struct node_parts {
   std::shared_ptr<liveness> alive;
   std::string address_problem; ///< as in cluster_status
 
+  std::vector<value_reader> readers = {};
   raft_workers workers = {};
   raft_actor raft = {};
   dialer_actor dialer = {};

@@ -8,10 +8,10 @@
 #include "node/certificate_watch.hpp"
 #include "node/container.hpp"
 #include "node/initial_token.hpp"
-#include "node/machine_memory.hpp"
 #include "node/node.hpp"
 #include "node/text_file.hpp"
 #include "program/command_line.hpp"
+#include "program/machine_memory.hpp"
 
 #include <unistd.h>
 

@@ -1,9 +1,10 @@
 #pragma once
 
-// Resident memory by part, and its limit, at /metrics.
+// Resident memory by part, its limit, and the values on disk, at /metrics.
 
 #include "command/node_report.hpp"
 
+#include <prometheus/counter.h>
 #include <prometheus/family.h>
 #include <prometheus/gauge.h>
 #include <prometheus/registry.h>
@@ -22,6 +23,9 @@ private:
   prometheus::Gauge& limit_;
   prometheus::Gauge& full_;
   prometheus::Gauge& index_missing_;
+  prometheus::Gauge& value_disk_;
+  prometheus::Gauge& value_cache_;
+  prometheus::Family<prometheus::Counter>& value_reads_;
 };
 
 } // namespace troupe

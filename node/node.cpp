@@ -140,7 +140,8 @@ std::uint64_t descriptors_to_reserve(const config::node_config& config) {
       embedding.provider == embedding_provider::http ? 2 * embedding.concurrent_requests + 1 : 0;
   const auto monitoring =
       config.monitoring ? net::monitoring_port::connections_max + net::listener::surplus_max : 0;
-  return 1'024 + 256 + 3 * requests + monitoring;
+  return 1'024 + 256 + 3 * requests + monitoring +
+         (config.storage.values_on_disk ? value_store_descriptors : 0);
 }
 
 /// Raises the soft limit of file descriptors, which is usually far below what the cluster file allows.
@@ -217,6 +218,12 @@ open_data_options options_of_data(const config::node_config& config, std::mt1993
   o.segment_bytes = config.storage.segment_bytes;
   o.tail_bytes = config.raft.tail_bytes;
   o.reserve_bytes = config.storage.reserve_bytes;
+  o.memory_bytes = bytes_at(memory_mark::full, config.limits.memory_limit_bytes);
+  if (config.storage.values_on_disk) {
+    o.values_on_disk = {config.storage.value_cache_bytes};
+    // The log takes up to half of the reserve, and a snapshot needs the values written.
+    o.reserve_bytes += 2 * o.values_on_disk->unwritten_bytes_max;
+  }
   return o;
 }
 
@@ -292,6 +299,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
 
   auto& opened = std::get<opened_data>(data);
   if (const auto& known = opened.record.bootstrap; known.formed) cluster->set(known.accepted->cluster);
+  memory->values = opened.values;
   log_recovery(opened, config.data_dir);
   std::get<search_setup>(search).embedder.cluster_is_new =
       !opened.recovered && !config.join && !config.form_or_join;

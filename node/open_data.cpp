@@ -1,6 +1,7 @@
 #include "node/open_data.hpp"
 
 #include "config/units.hpp"
+#include "node/open_values.hpp"
 #include "node/recover.hpp"
 #include "raft/identity_errors.hpp"
 #include "storage/folder/divergence_file.hpp"
@@ -153,20 +154,24 @@ raft::recovered core_start(storage::recovered_log& found, const snapshot_meta& s
 }
 
 /// Loads the newest undamaged snapshot, or creates an empty state.
-result<std::shared_ptr<storage::state_machine>> load_state(file_system& files, const std::string& folder,
-                                                           std::optional<storage::snapshot_info>& newest,
-                                                           std::string& notes, feature_level known) {
+result<void> load_state(file_system& files, const open_data_options& options, opened_data& data) {
+  const auto folder = data.folder.snapshot_folder();
   if (auto made = files.make_folder(folder); !made) return made.error();
   if (auto removed = storage::remove_unfinished_snapshots(files, folder); !removed) return removed.error();
   auto search = storage::newest_good_snapshot(files, folder);
   if (!search) return search.error();
   for (auto& d : search->damaged)
-    notes += "damaged snapshot " + d.path + " skipped: " + d.why.detail + "; ";
-  newest = search->newest_good;
-  if (!newest) return std::make_shared<storage::state_machine>(known);
-  auto loaded = storage::load_snapshot(files, newest->path, known);
+    data.notes += "damaged snapshot " + d.path + " skipped: " + d.why.detail + "; ";
+  data.newest_snapshot = search->newest_good;
+  if (auto opened = open_values(files, options, data); !opened) return opened;
+  const auto values = data.values ? data.values : options.spilled;
+  auto loaded = data.newest_snapshot
+                    ? storage::load_snapshot(files, data.newest_snapshot->path, options.known_level, values)
+                    : storage::state_machine{options.known_level, values};
+  if (data.values) data.values->end_restore();
   if (!loaded) return loaded.error();
-  return std::make_shared<storage::state_machine>(std::move(*loaded));
+  data.state = std::make_shared<storage::state_machine>(std::move(*loaded));
+  return {};
 }
 
 storage::wal_options options_of_log(const opened_data& data, const open_data_options& options,
@@ -184,9 +189,25 @@ storage::wal_options options_of_log(const opened_data& data, const open_data_opt
   return out;
 }
 
+/// Only for a copy of the files. A sparse snapshot cannot be restored, so it is recovered with an empty log.
+result<std::unique_ptr<storage::wal>> replace_log(file_system& files, storage::wal_options options,
+                                                  storage::recovered_log& found, const error& why) {
+  if (auto made = files.make_folder(options.folder); !made) return made.error();
+  const auto names = files.list(options.folder);
+  if (!names) return names.error();
+  for (const auto& name : *names)
+    if (auto gone = files.remove(options.folder + "/" + name); !gone) return gone.error();
+  if (auto gone = files.remove(options.watermark_path); !gone && gone.error().code != errc::not_found)
+    return gone.error();
+  options.create = true;
+  auto log = storage::wal::open(files, options, found = {});
+  found.missing = why.detail + "; all entries after the snapshot are lost";
+  return log;
+}
+
 /// Advice for a directory whose log cannot be read at all.
 std::string last_resort(const opened_data& data) {
-  if (!data.newest_snapshot) return {};
+  if (!data.newest_snapshot || data.newest_snapshot->is_sparse) return {};
   return ". If no other node and no backup has more, the writes up to log index " +
          std::to_string(data.newest_snapshot->meta.index.value) +
          " are left for `troupe restore --snapshot " + data.newest_snapshot->path + " --new-dir`";
@@ -214,10 +235,7 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
 
   opened_data out{std::move(*folder), *identity,    *record, nullptr, nullptr,
                   std::nullopt,       std::nullopt, {},      {},      {}};
-  auto state =
-      load_state(files, out.folder.snapshot_folder(), out.newest_snapshot, out.notes, options.known_level);
-  if (!state) return start_failure(state.error());
-  out.state = *state;
+  if (auto loaded = load_state(files, options, out); !loaded) return start_failure(loaded.error());
 
   auto recoveries = read_recoveries(files, options.folder);
   if (!recoveries) return start_failure(recoveries.error());
@@ -230,6 +248,8 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
   const auto wal_options = options_of_log(out, options, snapshot);
   storage::recovered_log found;
   auto log = storage::wal::open(files, wal_options, found);
+  if (!log && options.also_lost_log && out.values && log.error().code == errc::corrupt)
+    log = replace_log(files, wal_options, found, log.error());
   if (!log && out.record.log_started) {
     auto empty = is_empty(files, wal_options.folder);
     if (empty && *empty)
@@ -261,6 +281,8 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
     return refused(options.folder + " holds a log, but its node.id names no cluster");
   auto noted = with_reserve(*out.log, [&] { return complete_identity(files, out, begun); });
   if (!noted) return start_failure(noted.error());
+  if (auto removed = remove_unused_values(files, options, out); !removed)
+    return start_failure(removed.error());
   if (begun) {
     out.recovered = core_start(found, snapshot, out.state->leader_time_ms());
     out.recovered->storage = out.identity.storage;

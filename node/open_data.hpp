@@ -13,6 +13,7 @@
 #include "storage/log/wal.hpp"
 #include "storage/snapshots/snapshot_file.hpp"
 #include "storage/state/state_machine.hpp"
+#include "values/value_cache.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -35,6 +36,10 @@ struct open_data_options {
   /// Also open a folder that lost the end of its log, because no other node may have more. A damaged end is
   /// cut off, so this is only for a copy of the files.
   bool also_lost_log = false;
+  std::shared_ptr<value_pool> spilled = {}; ///< with also_lost_log: for the values of a complete snapshot
+  std::optional<value_cache_options> values_on_disk = {};
+  std::function<decltype(open_rocksdb)> open_store = open_rocksdb;
+  std::uint64_t memory_bytes = UINT64_MAX; ///< for values that come back from the disk
 };
 
 struct opened_data {
@@ -52,6 +57,7 @@ struct opened_data {
                                        ///< folder was not rebuilt
   std::string missing = {};            ///< with also_lost_log: where the log is damaged and what it has lost
   replica_state replica = replica_state::agrees; ///< by the last comparison
+  std::shared_ptr<value_cache> values = {};      ///< null: all are in memory
 };
 
 /// Name of the marker file in a folder that `troupe recover` has not finished (node/recover.hpp).

@@ -5,17 +5,32 @@
 
 #include <spdlog/spdlog.h>
 
+#include <link.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <array>
 #include <charconv>
 #include <condition_variable>
 #include <mutex>
+#include <span>
 #include <thread>
 
 namespace troupe {
 
 namespace {
+
+/// For dl_iterate_phdr(). The loader has read megabytes of symbol tables, which would count against the
+/// limit.
+int unmap_tables(dl_phdr_info* object, std::size_t, void*) {
+  const auto page = static_cast<std::uintptr_t>(::sysconf(_SC_PAGESIZE));
+  for (const auto& segment : std::span{object->dlpi_phdr, object->dlpi_phnum})
+    if (const auto begin = object->dlpi_addr + segment.p_vaddr;
+        segment.p_type == PT_LOAD && segment.p_flags == PF_R && begin % page == 0)
+      // NOLINTNEXTLINE(performance-no-int-to-ptr)
+      ::madvise(reinterpret_cast<void*>(begin), segment.p_filesz / page * page, MADV_DONTNEED); // only advice
+  return 0;
+}
 
 class process_memory final : public node_memory {
 public:
@@ -83,6 +98,7 @@ private:
 } // namespace
 
 std::shared_ptr<node_memory> make_process_memory(std::uint64_t limit) {
+  ::dl_iterate_phdr(unmap_tables, nullptr);
   auto pages = real_file_system().open("/proc/self/statm", open_mode::read);
   if (pages) return std::make_shared<process_memory>(limit, std::move(*pages));
   spdlog::warn("memory: cannot be measured, so only the quota limits it: {}", pages.error().detail);

@@ -65,6 +65,7 @@ result<opened_data> open_for_reading(const surveyed_folder& f) {
   options.self = f.node;
   options.segment_bytes = segment_bytes;
   options.also_lost_log = true;
+  options.spilled = f.spilled;
   auto opened = open_data(*f.files, options);
   if (auto* why = std::get_if<cannot_start>(&opened))
     return error{why->code == exit_code::storage ? errc::corrupt : errc::foreign, why->why};
@@ -87,6 +88,7 @@ result<void> apply_all(const surveyed_folder& f, opened_data& data) {
     }
     while (state.compact_some(1'000)) {
     }
+    if (auto relieved = state.relieve_values(); !relieved) return relieved;
   }
   return {};
 }
@@ -250,8 +252,10 @@ result<recovered_folder> build(file_system& files, const initial_state& from, co
 
 } // namespace
 
-result<surveyed_folder> survey(file_system& files, const std::string& folder) {
+result<surveyed_folder> survey(file_system& files, const std::string& folder,
+                               std::shared_ptr<value_pool> spilled) {
   surveyed_folder out;
+  out.spilled = std::move(spilled);
   out.path = folder;
   out.files = std::make_unique<scratch_files>(files);
   // Check this first, so that no lock file is created in a folder of something else.
@@ -362,8 +366,8 @@ result<membership> members_in(file_system& files, const std::string& snapshot) {
 }
 
 result<recovered_folder> restore(file_system& files, const std::string& snapshot, const member& self,
-                                 const recovery_order& order) {
-  auto state = storage::load_snapshot(files, snapshot);
+                                 const recovery_order& order, std::shared_ptr<value_pool> spilled) {
+  auto state = storage::load_snapshot(files, snapshot, feature_level_newest, std::move(spilled));
   if (!state) return state.error();
   return restore(files, *state, snapshot, self, order);
 }

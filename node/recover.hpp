@@ -29,6 +29,7 @@ inline constexpr std::uint64_t exact_number_max = std::uint64_t{1} << 53;
 struct surveyed_folder {
   std::string path;
   std::unique_ptr<scratch_files> files; ///< holds the lock
+  std::shared_ptr<value_pool> spilled;  ///< as in open_data_options
   node_id node;
   storage_id storage;
   hard_state state;
@@ -51,7 +52,8 @@ struct surveyed_folder {
 /// Locks and reads one folder. errc::locked: a process is using it. errc::corrupt: damaged before the newest
 /// segment of the log, so that no consistent state is left. errc::foreign, errc::not_found: not the folder of
 /// a node that has been in a cluster.
-result<surveyed_folder> survey(file_system& files, const std::string& folder);
+result<surveyed_folder> survey(file_system& files, const std::string& folder,
+                               std::shared_ptr<value_pool> spilled = {});
 
 /// Which folder to recover from, and what is missing.
 struct recovery_plan {
@@ -98,7 +100,7 @@ result<membership> members_in(file_system& files, const std::string& snapshot);
 /// Builds such a folder from one snapshot file, a backup, for the node `self`, whose storage id is
 /// order.storage. errc::corrupt, with the name of the file, when it is damaged.
 result<recovered_folder> restore(file_system& files, const std::string& snapshot, const member& self,
-                                 const recovery_order& order);
+                                 const recovery_order& order, std::shared_ptr<value_pool> spilled = {});
 
 /// Likewise from a state that `source` has held.
 result<recovered_folder> restore(file_system& files, storage::state_machine& state, const std::string& source,

@@ -8,6 +8,7 @@
 #include "node/reachable_members.hpp"
 #include "node/recover.hpp"
 #include "program/backup_options.hpp"
+#include "program/spilled_values.hpp"
 
 #include <pwd.h>
 #include <sys/utsname.h>
@@ -140,7 +141,7 @@ int run(const arguments& given) {
   auto& files = real_file_system();
   std::vector<surveyed_folder> folders;
   for (auto& path : given.folders) {
-    auto found = survey(files, absolute(path));
+    auto found = survey(files, absolute(path), spilled_values());
     if (!found) return report(found.error());
     show(*found);
     folders.push_back(std::move(*found));
@@ -193,7 +194,7 @@ result<recovered_folder> restore_file(const restore_arguments& given, const reco
   auto old = members_in(real_file_system(), snapshot);
   if (!old) return old.error();
   if (auto stopped = check_stopped(old->members, given); !stopped) return stopped.error();
-  return restore(real_file_system(), snapshot, given.self, order);
+  return restore(real_file_system(), snapshot, given.self, order, spilled_values());
 }
 
 result<recovered_folder> restore_archive(const restore_arguments& given, recovery_order order) {
@@ -358,11 +359,13 @@ int recover_main(int argc, char** argv) {
 } // namespace
 
 /// `troupe restore` and `troupe recover` run this program with their name as argv[0].
-int main(int argc, char** argv) {
+int main(int argc, char** argv) try {
   std::set_terminate([] { end_by_exception("troupe", refused); });
   occupy_standard_descriptors();
   keep_to_bundled_libraries();
   let_signals_end_process_1();
   return argc > 0 && std::string_view{argv[0]} == "restore" ? restore_main(argc, argv)
                                                             : recover_main(argc, argv);
+} catch (const unreadable_value& why) {
+  return report({errc::io_error, why.what()}, argv[0] == std::string_view{"restore"} ? "restore" : "recover");
 }

@@ -5,7 +5,7 @@
 #include "formats/files/secret_file.hpp"
 #include "net/embedding/http_embedder.hpp"
 #include "node/builtin_model.hpp"
-#include "node/machine_cores.hpp"
+#include "program/machine_cores.hpp"
 #include "search/documents/value_review.hpp"
 
 #include <spdlog/spdlog.h>

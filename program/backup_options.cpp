@@ -2,6 +2,7 @@
 
 #include "base/rfc3339.hpp"
 #include "config/units.hpp"
+#include "program/spilled_values.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -128,6 +129,7 @@ troupe::result<restored_archive> restore_from_archive(const archive_arguments& g
   if (!contents) return contents.error();
   auto& archive = contents->clusters.front();
   archive.progress = std::move(progress);
+  archive.values = spilled_values();
   backup::replay_goal goal{.unix_ms = given.to_unix_ms};
   if (given.to_revision) goal.revision = revision_t{*given.to_revision};
   auto moment = backup::restore_moment(archive, goal);

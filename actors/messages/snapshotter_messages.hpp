@@ -18,6 +18,7 @@ namespace troupe {
 struct snapshot_trigger {
   bool keep_only_newest =
       false; ///< the disk is full: keep only the newest snapshot, before and after writing
+  bool is_sparse = false;
 };
 
 /// A snapshot is durable, or could not be written.
@@ -27,6 +28,8 @@ struct snapshot_report {
   std::uint64_t bytes = 0;
   std::string why_not;
   bool disk_full = false; ///< there was no space for the snapshot
+  bool is_sparse = false;
+  bool is_about_values = false; ///< tend_values found the disk full, and no snapshot has ended
 };
 
 /// Answers a raft::snapshot_request with a part of the newest snapshot file.
@@ -70,7 +73,7 @@ struct close_silent {
   std::int64_t now_ms = 0; ///< of the last tick
 };
 
-/// Verifies the next part of the newest snapshot, in an endless round.
+/// Verifies the next part of the newest snapshot and of the values on disk, in an endless round.
 struct verify_snapshot_part {
   std::size_t bytes = 0;
 };
@@ -78,6 +81,12 @@ struct verify_snapshot_part {
 /// A read of the newest snapshot found it damaged. Nothing is sent from it any more, and the next trigger
 /// writes a snapshot even if nothing was applied since.
 struct snapshot_damaged {};
+
+/// Writes and erases some of the values on disk.
+struct tend_values {
+  bool disk_full = false;
+  std::shared_ptr<const void> ticket; ///< shows the sender that the message is still waiting
+};
 
 /// Writes the file `diverged`, or removes it (storage/folder/divergence_file.hpp).
 struct record_divergence {
@@ -94,7 +103,8 @@ using snapshotter_actor = caf::typed_actor<
     // from raft; answered to the caller
     caf::reacts_to<backup_read>,
     // from raft
-    caf::reacts_to<close_silent>, caf::reacts_to<verify_snapshot_part>, caf::reacts_to<record_divergence>>;
+    caf::reacts_to<close_silent>, caf::reacts_to<verify_snapshot_part>, caf::reacts_to<record_divergence>,
+    caf::reacts_to<tend_values>>;
 
 } // namespace troupe
 
@@ -106,6 +116,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::raft::incoming_chunk)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::chunk_stored)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::backup_read)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::close_silent)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::tend_values)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::verify_snapshot_part)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::snapshot_damaged)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::record_divergence)

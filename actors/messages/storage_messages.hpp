@@ -7,6 +7,7 @@
 #include "messages/lease_times.hpp"
 #include "messages/requests.hpp"
 #include "messages/tick.hpp"
+#include "storage/snapshots/sparse_chunk.hpp"
 #include "storage/state/change.hpp"
 #include "storage/state/key_ends.hpp"
 
@@ -115,7 +116,7 @@ struct read_view_pull {
 struct read_view_chunk {
   bool ok = false;   ///< false: the read view's lease has ended
   bool done = false; ///< nothing follows
-  std::string bytes;
+  storage::sparse_chunk part;
 };
 struct close_read_view {
   std::uint64_t number = 0;
@@ -211,6 +212,16 @@ struct state_release {
 };
 struct state_released {};
 
+/// An answer that still has handles.
+struct cold_read {
+  answer_sink_actor sink;
+  std::uint64_t id = 0;
+  query_result found;
+  std::shared_ptr<const void> ticket; ///< its copies count the reads that wait for one reader
+};
+// From storage.
+using value_reader_actor = caf::typed_actor<caf::reacts_to<cold_read>>;
+
 using storage_actor = caf::typed_actor<
     // from raft; answered by applied_notice to the Raft actor
     caf::reacts_to<apply_batch>,
@@ -250,6 +261,7 @@ using storage_actor = caf::typed_actor<
 } // namespace troupe
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::apply_batch)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::cold_read)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::storage_facts)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::facts_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::applied_notice)

@@ -56,7 +56,7 @@ private:
     self_->send(peers_.storage, std::move(m));
   }
   template <one_of<snapshot_trigger, raft::snapshot_request, raft::incoming_chunk, backup_read, close_silent,
-                   verify_snapshot_part, record_divergence>
+                   verify_snapshot_part, record_divergence, tend_values>
                 T>
   void deliver(T&& m) {
     self_->send(peers_.snapshotter, std::move(m));

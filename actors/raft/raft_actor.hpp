@@ -76,6 +76,7 @@ struct raft_options {
   std::int64_t verify_every_ms = 0; ///< the leader compares the replicas; 0: only on request
   /// Logical bytes of the state. Above it writes that could grow the state are refused.
   std::uint64_t memory_quota_bytes = std::uint64_t{8} << 30;
+  std::uint64_t larger_quota_bytes = 0; ///< replaces it from levels::larger_quota on, except for history
 
   build_info build;                       ///< of this node
   bool join = false;                      ///< with an empty folder, this node waits to be added to a cluster
@@ -107,6 +108,7 @@ struct raft_start {
   feature_level level = feature_level_first; ///< in node.id; facts.level may be behind it
   std::uint64_t snapshot_bytes = 0;          ///< of the newest snapshot's file
   replica_state replica = replica_state::agrees;
+  bool snapshot_is_sparse = false;
 };
 
 class raft_driver;

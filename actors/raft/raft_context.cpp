@@ -9,7 +9,9 @@ namespace troupe {
 
 raft_context::raft_context(raft_options o, raft_outbox& to, const raft_start& found)
     : options(std::move(o)), out(to), facts(found.facts), replica(found.replica),
-      level(std::max(found.facts.level, found.level)) {}
+      level(std::max(found.facts.level, found.level)) {
+  memory.set_quota(own_quota());
+}
 
 void raft_context::send(const connected_peer& to, peer_message message) {
   link_send one;

@@ -34,7 +34,7 @@ using node_message =
                  raft::snapshot_request, raft::incoming_chunk, backup_read, close_silent, search_batch,
                  embedded_write, leadership, log_started, level_in_force, members_known, log_lost,
                  ready_to_stop, process_ready, hash_state, hash_keys, record_divergence, backup::upload_order,
-                 stop_uploading>;
+                 stop_uploading, tend_values>;
 
 /// Sends messages in the order of the calls. Called a few times in each turn of the actor, not for each
 /// request.
@@ -63,6 +63,11 @@ struct raft_context {
 
   /// The newest feature level that this node knows the cluster to have.
   feature_level cluster_level() const { return std::max(level, facts.level); }
+  /// While the cluster can go back to an earlier version, the data must fit that one's quota.
+  std::uint64_t own_quota() const {
+    return std::max(options.memory_quota_bytes,
+                    cluster_level() >= levels::larger_quota ? options.larger_quota_bytes : 0);
+  }
 
   void send(const connected_peer& to, peer_message message);
   /// Encoded by the feature level in force.

@@ -217,6 +217,7 @@ void raft_driver::handle(const tick& t) {
     first_admin_.advance();
     expiry_.submit_waiting_and_refuse_overdue();
     snapshots_.refuse_overdue();
+    snapshots_.advance();
     transfers_.refuse_overdue();
     members_.advance_and_refuse_overdue();
     replicas_.advance_and_refuse_overdue();

@@ -23,8 +23,9 @@ void log_synonym_problems(const search::catalog& index) {
 }
 
 void put_vectors(search::catalog& index, const storage::key_change& change, std::uint32_t dimension) {
+  if (index.adopt_embedding(change.key, change.mod_revision, change.embedding->vectors)) return;
   // The state machine has checked the bytes, so an error is a bug; the value then has no vector in the index.
-  auto decoded = decode_vectors(change.embedding->vectors.view(), dimension);
+  auto decoded = decode_vectors(change.embedding->vectors.loaded().view(), dimension);
   if (!decoded) return spdlog::error("indexer: vectors that cannot be read: {}", decoded.error().detail);
   if (auto done = index.put_embedding(change.key, change.mod_revision, std::move(decoded->passages),
                                       decoded->vectors, change.embedding->vectors);

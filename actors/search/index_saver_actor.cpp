@@ -1,5 +1,7 @@
 #include "actors/search/index_saver_actor.hpp"
 
+#include "actors/unreadable_value.hpp"
+
 #include <spdlog/spdlog.h>
 
 namespace troupe {
@@ -33,6 +35,7 @@ index_saver_actor::behavior_type index_saver_behavior(index_saver_pointer self,
                                                       const std::shared_ptr<const indexer_options>& options,
                                                       const indexer_actor& indexer) {
   options->on_thread();
+  stop_at_unreadable_value(*self, options->supervisor);
   auto& meter = self->state.meter.emplace(indexer, options->turns.saver);
   return {
       [options, &meter](const save_index& job) {

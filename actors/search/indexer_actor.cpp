@@ -2,6 +2,7 @@
 
 #include "actors/messages/raft_messages.hpp"
 #include "actors/search/search_dispatcher.hpp"
+#include "actors/unreadable_value.hpp"
 
 namespace troupe {
 
@@ -28,7 +29,7 @@ public:
     follower.tend();
     dispatcher.trim_caches();
     report();
-    if (context.progress.ready) saved.tend(follower.embedding().model, dispatcher.searches_wait());
+    if (context.progress.ready) saved.tend(dispatcher.searches_wait());
   }
 
   indexer_context context;
@@ -67,6 +68,7 @@ indexer_actor::behavior_type indexer_behavior(indexer_pointer self, indexer_opti
                                               storage_actor storage, embed_worker_actor worker,
                                               caf::strong_actor_ptr raft) {
   options.on_thread();
+  stop_at_unreadable_value(*self, options.supervisor);
   self->state.parts = std::make_shared<indexer_parts>(self, std::move(options), std::move(storage),
                                                       std::move(worker), std::move(raft));
   auto* p = self->state.parts.get();

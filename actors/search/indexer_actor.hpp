@@ -8,6 +8,7 @@
 #include "actors/messages/embedder_messages.hpp"
 #include "actors/messages/indexer_messages.hpp"
 #include "actors/messages/storage_messages.hpp"
+#include "actors/messages/supervisor_messages.hpp"
 #include "actors/node_memory.hpp"
 #include "base/file.hpp"
 #include "search/engine/catalog.hpp"
@@ -35,13 +36,13 @@ struct indexer_options {
   search::vector_settings graph = {};
   /// The model of the worker that embeds queries. Queries are embedded only while it is the cluster's model.
   embedding_model model;
-  std::uint64_t seed = 1;                   ///< of the graph; also the incarnation in cursors
-  std::size_t pull_bytes = 256 * 1024;      ///< of changes in one portion
-  file_system* files = nullptr;             ///< null: no index is saved
-  std::string vector_file;                  ///< path of the saved vector graph
-  std::uint64_t save_after_changes = 1'000; ///< changed vectors before it is saved again
+  std::uint64_t seed = 1;                      ///< of the graph; also the incarnation in cursors
+  std::size_t pull_bytes = 256 * 1024;         ///< of changes in one portion
+  file_system* files = nullptr;                ///< null: no index is saved
+  std::string vector_file;                     ///< path of the saved vector graph
+  std::uint64_t save_after_changes = 1'000;    ///< changed vectors before it is saved again
   std::int64_t save_period_ms = 5 * 60 * 1000; ///< at least, between two saves of the graph
-  std::string text_file; ///< path of the saved text index; empty: it is not saved
+  std::string text_file;                       ///< path of the saved text index; empty: it is not saved
   /// The saved indexes give way if less space is free: the log's reserve and two segments.
   std::uint64_t log_room_bytes = 0;
   std::function<std::uint64_t()> snapshot_bytes = [] { return std::uint64_t{0}; }; ///< of the largest one
@@ -65,6 +66,7 @@ struct indexer_options {
   bool own_threads = false;
   reader_turns turns = {};
   std::shared_ptr<node_memory> memory = std::make_shared<node_memory>();
+  supervisor_actor supervisor = {}; ///< is told of a value that cannot be read
 
   const std::string& file_of(search::index_kind index) const {
     return index == search::index_kind::text ? text_file : vector_file;

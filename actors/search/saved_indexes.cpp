@@ -122,7 +122,7 @@ void saved_indexes::yield_disk_space() {
   }
 }
 
-void saved_indexes::tend(const embedding_model& model, bool searches_wait) {
+void saved_indexes::tend(bool searches_wait) {
   yield_disk_space();
   if (saving_ || after_save_) return;
   const auto& index = context_.index();
@@ -137,7 +137,7 @@ void saved_indexes::tend(const embedding_model& model, bool searches_wait) {
   if (can_save(index_kind::vectors) &&
       graph_.schedule.is_due(context_.now_ms(), unsaved * weight, size.vectors * weight) && !searches_wait &&
       index.unlinked() == 0)
-    save(index_kind::vectors, size.vector_bytes + size.vectors * model.dimension * sizeof(float));
+    save(index_kind::vectors, size.vector_bytes);
 }
 
 void saved_indexes::save(index_kind of, std::uint64_t bytes) {

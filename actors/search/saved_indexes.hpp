@@ -27,7 +27,7 @@ public:
   bool fits_into_memory(search::index_kind of) const;
 
   /// Call about once a second while the index is complete. `model`: that of its vectors.
-  void tend(const embedding_model& model, bool searches_wait);
+  void tend(bool searches_wait);
   /// Ends the running save, and saves the text index if that is worth the time.
   void stop(std::function<void()> then);
 

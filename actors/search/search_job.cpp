@@ -40,6 +40,8 @@ search_result find_at_once(const search_job& job, search::workspace& space, cons
     bytes += cost(out.hits[at]);
     if (bytes > limits::search_answer_bytes_max && at > 0) out.hits.resize(at);
   }
+  for (auto& hit : out.hits)
+    if (hit.value.is_handle()) hit.value = hit.value.loaded();
   return out;
 }
 
@@ -51,7 +53,7 @@ std::vector<search_hit> shown(const search_job& job, search::workspace& space, c
   std::size_t highlight_bytes = search::highlight_bytes_max;
   for (auto hit : kept) {
     if (request.highlights) job.index->add_highlights(request, hit, highlight_bytes, &job.readable, &space);
-    if (!request.values) hit.value = {};
+    hit.value = request.values ? hit.value.loaded() : blob{};
     search::select_members(hit, request.select);
     bytes += cost(hit);
     if (bytes > limits::search_answer_bytes_max && !page.empty()) break;

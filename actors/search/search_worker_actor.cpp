@@ -1,12 +1,14 @@
 #include "actors/search/search_worker_actor.hpp"
 
+#include "actors/unreadable_value.hpp"
 #include "command/several_searches.hpp"
 
 namespace troupe {
 
 namespace {
 
-search_job_end run_job(search_worker_pointer self, const indexer_options& options, const search_job& job) {
+search_job_end run_job(search_worker_pointer self, const indexer_options& options,
+                       const search_job& job) try {
   auto& s = self->state;
   const auto& asked = job.search->asked;
   search_job_end end;
@@ -28,6 +30,9 @@ search_job_end run_job(search_worker_pointer self, const indexer_options& option
     self->send(asked.sink, std::move(one));
   }
   return end;
+} catch (const unreadable_value& why) {
+  self->send(job.search->asked.sink, answer_batch{{answer{job.search->asked.id, refusal_for(why)}}});
+  return {};
 }
 
 } // namespace

@@ -7,7 +7,7 @@ namespace troupe {
 
 result<std::variant<backup_part, refusal>>
 backup_files::read(file_system& files, const std::optional<storage::snapshot_info>& newest,
-                   const backup_request& what, deadline silent) {
+                   const backup_request& what, deadline silent, std::shared_ptr<value_pool> values) {
   using answered = std::variant<backup_part, refusal>;
   if (what.offset == 0) {
     open_.erase(what.transfer);
@@ -16,7 +16,7 @@ backup_files::read(file_system& files, const std::optional<storage::snapshot_inf
           refusal{refusal_kind::overloaded, 1'000,
                   std::to_string(open_max) + " backups are being read from this node; ask another"}};
     if (!newest) return answered{refusal{refusal_kind::not_possible, 0, "this node has no snapshot"}};
-    auto source = storage::snapshot_source::open(files, newest->path);
+    auto source = storage::snapshot_source::open(files, newest->path, std::move(values));
     if (!source) return source.error();
     open_.emplace(what.transfer, open_file{std::move(*source), silent});
   }

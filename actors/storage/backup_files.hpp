@@ -25,7 +25,8 @@ public:
   /// error means that the file is damaged or cannot be read.
   result<std::variant<backup_part, refusal>> read(file_system& files,
                                                   const std::optional<storage::snapshot_info>& newest,
-                                                  const backup_request& what, deadline silent);
+                                                  const backup_request& what, deadline silent,
+                                                  std::shared_ptr<value_pool> values = {});
   /// The index of the snapshot that this transfer reads; 0 if it has no open file.
   index_t snapshot_of(std::uint64_t transfer) const;
   /// Its readers have to begin again.

@@ -2,8 +2,10 @@
 
 #include "actors/messages/raft_messages.hpp"
 #include "actors/storage/snapshot_room.hpp"
+#include "base/deliberate_bug.hpp"
 #include "storage/folder/divergence_file.hpp"
 #include "storage/log/segment.hpp"
+#include "values/value_cache.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -48,6 +50,11 @@ void remove_old(snapshotter_pointer self, const storage::snapshot_info& newest,
     std::erase_if(s.sources, [&](auto& source) { return source.first != newest.meta.index; });
     s.backups.close_all_but(newest.meta.index);
   }
+  // An older snapshot would keep deleted values on disk, and shares the others, damaged or not.
+  if (const auto& values = s.memory->values) {
+    keep_only_newest = true;
+    values->forget_snapshots_before(newest.meta.index);
+  }
   auto removed = storage::remove_old_snapshots(*s.files, s.folder, newest,
                                                keep_only_newest ? 1 : storage::snapshots_kept);
   if (!removed) spdlog::warn("snapshot: old files were not removed: {}", removed.error().detail);
@@ -90,16 +97,27 @@ void set_newest(snapshotter_pointer self, const storage::snapshot_info& info) {
 
 void finish(snapshotter_pointer self) {
   auto& s = self->state;
+  if (s.current->asked.is_sparse && !deliberately(bug::snapshot_before_values))
+    if (auto flushed = s.memory->values->flush(); !flushed) return write_failed(self, flushed.error());
   auto info = s.current->writer->finish();
   if (!info) return write_failed(self, info.error());
   self->send(s.storage, close_read_view{s.current->read_view});
-  auto keep_only_newest = s.current->keep_only_newest;
+  auto keep_only_newest = s.current->asked.keep_only_newest;
   s.current.reset();
   set_newest(self, *info);
   remove_old(self, *info, keep_only_newest);
   spdlog::info("snapshot: written index={} term={} bytes={}", info->meta.index.value, info->meta.term.value,
                info->bytes);
-  self->send(raft_of(self), snapshot_report{true, info->meta, info->bytes, {}});
+  self->send(raft_of(self), snapshot_report{true, info->meta, info->bytes, {}, false, info->is_sparse});
+}
+
+result<void> append_chunk(snapshotter_state& s, storage::sparse_chunk chunk) {
+  if (s.current->asked.is_sparse) {
+    s.memory->values->name_in_snapshot(chunk.handles);
+    return s.current->writer->append(chunk.encode());
+  }
+  const auto bytes = std::move(chunk).fill(s.memory->values.get());
+  return bytes ? s.current->writer->append(*bytes) : bytes.error();
 }
 
 void pull_next(snapshotter_pointer self) {
@@ -110,7 +128,7 @@ void pull_next(snapshotter_pointer self) {
             auto& s = self->state;
             if (!s.current) return;
             if (!chunk.ok) return give_up(self, "the read view expired");
-            if (auto done = s.current->writer->append(chunk.bytes); !done)
+            if (auto done = append_chunk(s, std::move(chunk.part)); !done)
               return write_failed(self, done.error());
             chunk.done ? finish(self) : pull_next(self);
           },
@@ -119,27 +137,30 @@ void pull_next(snapshotter_pointer self) {
           });
 }
 
-void begin(snapshotter_pointer self, bool keep_only_newest) {
+void begin(snapshotter_pointer self, snapshot_trigger asked) {
   auto& s = self->state;
   if (s.current) return; // the report of the snapshot being written answers this trigger too
   s.current.emplace();
-  s.current->keep_only_newest = keep_only_newest;
-  if (keep_only_newest && s.newest) remove_old(self, *s.newest, true);
-  if (keep_only_newest && s.damaged) remove_damaged(self);
+  s.current->asked = asked;
+  if (asked.keep_only_newest && s.newest) remove_old(self, *s.newest, true);
+  if (asked.keep_only_newest && s.damaged) remove_damaged(self);
   self->request(s.storage, storage_timeout, open_read_view_request{})
       .then(
           [=](const read_view_opened& opened) {
             auto& s = self->state;
             if (opened.number == 0) return give_up(self, "too many read views are open");
             s.current->read_view = opened.number;
-            if (s.newest && s.newest->meta.index >= opened.meta.index) {
+            if (s.newest && s.newest->meta.index >= opened.meta.index &&
+                s.newest->is_sparse == asked.is_sparse) {
               // Nothing was applied since the newest snapshot.
               self->send(s.storage, close_read_view{opened.number});
               s.current.reset();
-              self->send(raft_of(self), snapshot_report{true, s.newest->meta, s.newest->bytes, {}});
+              self->send(raft_of(self),
+                         snapshot_report{true, s.newest->meta, s.newest->bytes, {}, false, asked.is_sparse});
               return;
             }
-            auto writer = storage::snapshot_writer::begin(*s.files, s.folder, opened.meta);
+            if (asked.is_sparse) s.memory->values->begin_snapshot(opened.meta.index);
+            auto writer = storage::snapshot_writer::begin(*s.files, s.folder, opened.meta, asked.is_sparse);
             if (!writer) return write_failed(self, writer.error());
             s.current->writer.emplace(std::move(*writer));
             pull_next(self);
@@ -153,7 +174,7 @@ storage::snapshot_source* source_for(snapshotter_pointer self, index_t wanted) {
   if (auto open = s.sources.find(wanted); open != s.sources.end()) return &open->second;
   if (!s.newest) return nullptr;
   if (auto open = s.sources.find(s.newest->meta.index); open != s.sources.end()) return &open->second;
-  auto source = storage::snapshot_source::open(*s.files, s.newest->path);
+  auto source = storage::snapshot_source::open(*s.files, s.newest->path, s.memory->values);
   if (!source) {
     read_failed(self, s.newest->meta.index, source.error());
     return nullptr;
@@ -163,6 +184,7 @@ storage::snapshot_source* source_for(snapshotter_pointer self, index_t wanted) {
 }
 
 void send_piece(snapshotter_pointer self, const raft::snapshot_request& r) {
+  self->state.checks_since_piece = 0;
   auto* source = source_for(self, r.index);
   snapshot_piece piece{r, false, {}, 0, {}, false};
   if (source) {
@@ -183,7 +205,7 @@ void read_backup(snapshotter_pointer self, const backup_read& r) {
   auto& s = self->state;
   const bool begins = r.request.offset == 0;
   const auto snapshot = begins && s.newest ? s.newest->meta.index : s.backups.snapshot_of(r.request.transfer);
-  auto part = s.backups.read(*s.files, s.newest, r.request, r.silent);
+  auto part = s.backups.read(*s.files, s.newest, r.request, r.silent, s.memory->values);
   if (!part) {
     read_failed(self, snapshot, part.error());
     if (!is_damage(part.error())) return;
@@ -210,8 +232,29 @@ result<void> read_on(snapshotter_state& s, std::size_t bytes) {
   return {};
 }
 
+void tend(snapshotter_pointer self, bool disk_full) {
+  const auto done = self->state.memory->values->tend(disk_full);
+  if (done) return;
+  const auto& why = done.error();
+  if (why.code != errc::disk_full)
+    return self->send(self->state.supervisor, fatal_failure{code_of_failure(why), why.detail});
+  if (!disk_full) spdlog::error("values: not written: {}", why.detail);
+  self->send(raft_of(self),
+             snapshot_report{.meta = {}, .why_not = {}, .disk_full = true, .is_about_values = true});
+}
+
+void verify_values(snapshotter_state& s, std::size_t bytes) {
+  // An open source keeps its values from being erased.
+  constexpr unsigned checks_in_a_minute = 12;
+  if (++s.checks_since_piece > checks_in_a_minute && s.newest)
+    s.sources.erase(s.sources.begin(), s.sources.lower_bound(s.newest->meta.index));
+  if (const auto intact = s.memory->values->verify(bytes); !intact)
+    spdlog::error("values: DAMAGED; check the disk, and replace this node: {}", intact.error().detail);
+}
+
 void verify(snapshotter_pointer self, std::size_t bytes) {
   auto& s = self->state;
+  if (s.memory->values) verify_values(s, bytes);
   if (!s.newest) return;
   const auto done = read_on(s, bytes);
   if (done) return;
@@ -262,7 +305,7 @@ void install_in_place(snapshotter_pointer self, const storage::snapshot_info& in
             auto& s = self->state;
             *former = storage::state_machine{};
             wait_for_room(*s.memory, info.bytes);
-            auto loaded = storage::load_snapshot(*s.files, info.path);
+            auto loaded = storage::load_snapshot(*s.files, info.path, feature_level_newest, s.memory->values);
             if (!loaded) return fail_stop(self, loaded.error()); // there is no state to go on with
             s.memory->snapshot_needs_room = false;
             hand_to_storage(self, info, std::move(*loaded));
@@ -274,11 +317,18 @@ void install_in_place(snapshotter_pointer self, const storage::snapshot_info& in
 
 void install(snapshotter_pointer self, const raft::incoming_chunk& chunk) {
   auto& s = self->state;
+  // Once the file is published, every start has to load it. So its values must fit first.
+  if (const auto free = s.memory->values ? s.files->space(s.folder) : file_system::unlimited_space;
+      !free || *free < s.sink->offset())
+    return reject(self, chunk,
+                  free ? error{errc::disk_full, "there is no space for its values"} : free.error());
   auto info = s.sink->finish();
   s.sink.reset();
   if (!info) return reject(self, chunk, info.error());
   if (!has_room_for_snapshot(*s.memory, info->bytes)) return install_in_place(self, *info);
-  auto loaded = storage::load_snapshot(*s.files, info->path);
+  auto loaded = storage::load_snapshot(*s.files, info->path, feature_level_newest, s.memory->values);
+  if (!loaded && loaded.error().code == errc::disk_full)
+    if (auto gone = s.files->remove(info->path); !gone) return fail_stop(self, gone.error());
   if (!loaded) return reject(self, chunk, loaded.error());
   hand_to_storage(self, *info, std::move(*loaded));
 }
@@ -324,7 +374,7 @@ snapshotter_actor::behavior_type snapshotter_behavior(snapshotter_pointer self, 
   return {
       [=](const snapshot_trigger& t) {
         self->state.raft = self->current_sender();
-        begin(self, t.keep_only_newest);
+        begin(self, t);
       },
       [=](const raft::snapshot_request& r) {
         self->state.raft = self->current_sender();
@@ -341,6 +391,10 @@ snapshotter_actor::behavior_type snapshotter_behavior(snapshotter_pointer self, 
       [=](const verify_snapshot_part& part) {
         self->state.raft = self->current_sender();
         verify(self, part.bytes);
+      },
+      [=](const tend_values& now) {
+        self->state.raft = self->current_sender();
+        tend(self, now.disk_full);
       },
       [=](const close_silent& now) { self->state.backups.close_silent(now.now_ms); },
       [=](const record_divergence& now) { record(self, now.state); },

@@ -1,7 +1,7 @@
 #pragma once
 
-// The actor that writes, sends and receives snapshot files. Spawned detached: it blocks in reads, writes and
-// syncs.
+// The actor that writes, sends and receives snapshot files, and writes the values on disk. Spawned detached:
+// it blocks in reads, writes and syncs.
 
 #include "actors/messages/snapshotter_messages.hpp"
 #include "actors/messages/storage_messages.hpp"
@@ -28,7 +28,7 @@ struct snapshotter_state {
   struct writing {
     std::uint64_t read_view = 0;
     std::optional<storage::snapshot_writer> writer;
-    bool keep_only_newest = false; ///< snapshot_trigger::keep_only_newest
+    snapshot_trigger asked;
   };
 
   file_system* files = nullptr;
@@ -46,6 +46,7 @@ struct snapshotter_state {
   std::optional<storage::snapshot_verifier> verified;
   /// Open files that are being sent, by snapshot index; at most storage::snapshots_kept.
   std::map<index_t, storage::snapshot_source> sources;
+  unsigned checks_since_piece = 0; ///< verify_snapshot_part since a source was read
   backup_files backups;
   std::optional<storage::snapshot_sink> sink;
   snapshot_meta sink_meta;

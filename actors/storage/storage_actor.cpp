@@ -3,9 +3,11 @@
 #include "actors/audit.hpp"
 #include "actors/messages/raft_messages.hpp"
 #include "actors/storage/lease_queries.hpp"
+#include "actors/unreadable_value.hpp"
 #include "base/assert.hpp"
 #include "base/deliberate_bug.hpp"
 #include "storage/state/permissions.hpp"
+#include "values/value_cache.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -30,6 +32,16 @@ void answer_transaction(storage_state& s, const routed_query& q) {
   s.answers.add(q.sink, answer{q.id, s.machine->read(*q.read_only, *access.rights_of(q.caller))});
 }
 
+void answer_with_values(storage_pointer self, const routed_query& q, query_result&& found) {
+  auto& s = self->state;
+  auto* values = s.options.values.get();
+  if (!values || all_values(found, [values](blob& value) { return values->load_if_cached(value); }))
+    return s.answers.add(q.sink, answer{q.id, std::move(found)});
+  const auto& reader = *std::ranges::min_element(s.options.readers, {}, &value_reader::waiting);
+  if (reader.waiting() > value_reader::waiting_max) return s.answers.refuse(q.sink, q.id, overloaded());
+  self->send(reader.actor, cold_read{q.sink, q.id, std::move(found), reader.ticket});
+}
+
 void answer_leases(storage_pointer self, const routed_query& q) {
   auto& s = self->state;
   auto found = run_lease_query(*s.machine, q, s.log_time_ms);
@@ -48,7 +60,7 @@ void go_on_counting(storage_pointer self) {
 }
 
 /// A read that is counted in steps comes here again with its total, so its permission is checked again.
-void answer_read(storage_pointer self, routed_query q, std::optional<std::uint64_t> counted = {}) {
+void answer_read(storage_pointer self, routed_query q, std::optional<std::uint64_t> counted = {}) try {
   if (q.read_only) return answer_transaction(self->state, q);
   auto& s = self->state;
   const auto& access = s.machine->access();
@@ -70,7 +82,9 @@ void answer_read(storage_pointer self, routed_query q, std::optional<std::uint64
     s.waiting.until_revision(revision, std::move(q));
     return;
   }
-  s.answers.add(q.sink, answer{q.id, std::move(result)});
+  answer_with_values(self, q, std::move(result));
+} catch (const unreadable_value& why) {
+  self->state.answers.refuse(q.sink, q.id, refusal_for(why));
 }
 
 void answer_ready_reads(storage_pointer self) {
@@ -102,7 +116,7 @@ pending_values pending_now(const storage_state& s, const pending_request& what) 
                      s.machine->pending_after(what.after, what.key, what.bytes_max), s.machine->level(),
                      s.machine->collections()};
   for (const auto& key : what.overwritten)
-    now.former.push_back(s.machine->current(key));
+    now.former.emplace_back(s.machine->current(key)).load();
   return now;
 }
 bool has_pending(const storage_state& s, const pending_request& what) {
@@ -201,6 +215,7 @@ void apply(storage_pointer self, const apply_batch& batch) {
   s.events.applied(*s.machine);
   go_on_preparing(self);
   go_on_hashing(self);
+  static_cast<void>(s.machine->relieve_values()); // the snapshotter gets the same error, and acts on it
 }
 
 void read(storage_pointer self, query_batch& batch) {
@@ -244,7 +259,7 @@ storage::read_view* renewed(storage_pointer self, std::uint64_t number) {
 read_view_chunk pull(storage_pointer self, const read_view_pull& p) {
   auto* view = renewed(self, p.number);
   if (!view) return {};
-  read_view_chunk chunk{true, false, view->next_chunk()};
+  read_view_chunk chunk{true, false, view->next_sparse_chunk()};
   chunk.done = view->done();
   return chunk;
 }
@@ -359,6 +374,7 @@ storage_actor::behavior_type storage_behavior(storage_pointer self,
   self->state.options = options;
   options.cluster->set_term(self->state.machine->applied_term());
   options.started();
+  stop_at_unreadable_value(*self, options.supervisor);
   self->state.events = event_reader{options.events_work};
   return {
       [=](const apply_batch& batch) { apply(self, batch); },

@@ -11,6 +11,7 @@
 #include "actors/storage/paged_reads.hpp"
 #include "actors/storage/pending_counts.hpp"
 #include "actors/storage/pending_hashes.hpp"
+#include "actors/storage/value_reader_actor.hpp"
 #include "actors/storage/waiting_reads.hpp"
 #include "messages/known_cluster.hpp"
 #include "storage/snapshots/read_view.hpp"
@@ -24,6 +25,8 @@
 
 namespace troupe {
 
+class value_cache;
+
 struct storage_options {
   incarnation_t incarnation; ///< this process, whose proposals are answered here
   /// A read view is closed after this long without a request for it.
@@ -34,7 +37,9 @@ struct storage_options {
   /// Informed when the log contains an entry that only a later version can apply.
   supervisor_actor supervisor = {};
   std::shared_ptr<known_cluster> cluster = std::make_shared<known_cluster>(); ///< is told the applied term
-  std::function<void()> started = [] {}; ///< called on the actor's thread
+  std::function<void()> started = [] {};    ///< called on the actor's thread
+  std::shared_ptr<value_cache> values = {}; ///< of the state; null: all are in memory
+  std::vector<value_reader> readers = {};   ///< at least one if there are `values`
 };
 
 struct storage_state {

@@ -1,6 +1,7 @@
 #include "actors/watch/watch_hub_actor.hpp"
 
 #include "actors/messages/ticker_messages.hpp"
+#include "actors/unreadable_value.hpp"
 #include "base/deliberate_bug.hpp"
 #include "storage/state/permissions.hpp"
 
@@ -166,6 +167,7 @@ watch_hub_actor::behavior_type watch_hub_behavior(watch_hub_pointer self, watch_
   auto& s = self->state;
   s.storage = std::move(storage);
   s.options = std::move(options);
+  stop_at_unreadable_value(*self, s.options.supervisor);
   s.table.emplace(s.options.limits, s.options.filters, [self](const waiting_watch& w, watch_result result) {
     self->state.answers.add(w.sink, answer{w.id, std::move(result)});
   });

@@ -6,6 +6,7 @@
 
 #include "actors/answer_collector.hpp"
 #include "actors/messages/storage_messages.hpp"
+#include "actors/messages/supervisor_messages.hpp"
 #include "actors/node_memory.hpp"
 #include "actors/watch/watch_table.hpp"
 
@@ -21,6 +22,7 @@ struct watch_hub_options {
   search::text_settings filters;        ///< how filters read texts; as those of the search
   std::size_t pull_bytes = 1024 * 1024; ///< of events in one portion
   std::shared_ptr<node_memory> memory = std::make_shared<node_memory>();
+  supervisor_actor supervisor = {}; ///< is told of a value that cannot be read
 };
 
 struct watch_hub_state {

@@ -41,6 +41,20 @@ std::size_t value_bytes_of(const revision_events& events) {
   return bytes;
 }
 
+/// Returns the bytes that were on disk.
+std::size_t load_values(std::vector<revision_events>& events) {
+  std::size_t bytes = 0;
+  const auto load = [&bytes](blob& value) {
+    if (value.is_handle()) bytes += (value = value.loaded()).size();
+  };
+  for (auto& one : events)
+    for (auto& e : one.changes) {
+      load(e.now.value);
+      if (e.before) load(e.before->value);
+    }
+  return bytes;
+}
+
 bool has(const watch_selection& what, std::string_view key) {
   return key >= what.start && (what.end.empty() || key < what.end);
 }
@@ -106,6 +120,9 @@ watch_result watch_table::keep_page(watch_group& group, revision_t from, revisio
   } else {
     page.revision = unsent == events.end() ? upto : unsent->revision - 1;
     events.erase(unsent, events.end());
+    const auto loaded = load_values(events);
+    step_copies_ += loaded;
+    page_copies_ += loaded;
     page.events = std::make_shared<const std::vector<revision_events>>(std::move(events));
   }
   group.pages.push_back({from, page});

@@ -169,8 +169,7 @@ void restart(const vector_index& index, const stored_vectors& stored, memory& by
   if (!loaded) fail(loaded.error().detail);
   bytes.loading = (allocated_bytes() - before) / count;
   for (doc_id d = 0; d < stored.encoded.size(); ++d) {
-    if (!loaded->holds(d, stored.at(d))) fail("a vector was not restored");
-    loaded->share(d, stored.at(d), stored.encoded[d]);
+    if (!loaded->share(d, stored.encoded[d])) fail("a vector was not restored");
   }
   bytes.restarted = (allocated_bytes() - before) / count;
 }

@@ -10,6 +10,7 @@
 #include "client/cli/table.hpp"
 #include "formats/json/writer.hpp"
 #include "program/backup_options.hpp"
+#include "program/spilled_values.hpp"
 
 #include <filesystem>
 
@@ -87,7 +88,8 @@ exit_code verify_backup_file(const cli_options& o, const archive_arguments& give
   if (given.where != file_alone || !given.cluster.empty())
     return say(
         o, {failure_kind::invalid, name + " is a file of troupe backup, and the options are for targets"});
-  const auto state = storage::load_snapshot(real_file_system(), *path);
+  const auto state =
+      storage::load_snapshot(real_file_system(), *path, feature_level_newest, spilled_values());
   if (!state) {
     const auto why = without_path(state.error().detail, *path, name == "-" ? "standard input" : name);
     if (state.error().code != errc::corrupt) return say(o, {failure_kind::invalid, why});
@@ -125,7 +127,9 @@ result<backup::checked_archive> check_with_progress(const cli_options& o, backup
   archive.progress = [&line, done = std::uint64_t{0}](std::uint64_t bytes) mutable {
     line.show(done += bytes, 0);
   };
+  archive.values = spilled_values();
   auto found = backup::check_live_archive(archive);
+  archive.values = {};
   archive.progress = {};
   if (!found) return archive_failure(found.error());
   return std::move(*found);

@@ -2,6 +2,7 @@
 
 #include "base/bundle.hpp"
 #include "base/process.hpp"
+#include "base/value_pool.hpp"
 #include "client/cli/access.hpp"
 #include "client/cli/help.hpp"
 #include "client/cli/offline.hpp"
@@ -143,5 +144,9 @@ int main(int argc, char** argv) {
   o.client.token = *token;
   auto* chosen = app.get_subcommands().front();
   if (auto nested = chosen->get_subcommands(); !nested.empty()) chosen = nested.front();
-  return static_cast<int>(actions.at(chosen)(o));
+  try {
+    return static_cast<int>(actions.at(chosen)(o));
+  } catch (const troupe::unreadable_value&) {
+    throw; // only a handler unwinds the stack, which removes the temporary files
+  }
 }

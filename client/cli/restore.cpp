@@ -9,6 +9,7 @@
 #include "client/cli/options.hpp"
 #include "client/cli/progress.hpp"
 #include "program/backup_options.hpp"
+#include "program/spilled_values.hpp"
 #include "storage/snapshots/read_view.hpp"
 
 #include <unistd.h>
@@ -163,6 +164,7 @@ result<void> load_keys(const load_arguments& o, storage::read_view& from, restor
   while (!from.items_done()) {
     for (auto& item : from.next_items()) {
       if (!item.key.starts_with(o.prefix)) continue;
+      item.load();
       auto put = operations_for(item, ends.of(item.key), with_vectors);
       auto added = o.missing_only ? loader.add_if_missing(std::move(put)) : loader.add(std::move(put));
       if (!added) return added;
@@ -175,7 +177,7 @@ result<void> load_keys(const load_arguments& o, storage::read_view& from, restor
 auto load_backup(const cli_options& o, const std::string& path) {
   progress line{o, "reading and checking the backup", progress::unit::bytes};
   line.show(0, 0);
-  return storage::load_snapshot(real_file_system(), path);
+  return storage::load_snapshot(real_file_system(), path, feature_level_newest, spilled_values());
 }
 
 /// For the audit log. An older node cannot be told.

@@ -129,6 +129,11 @@ std::string status_table(const cluster_status& s) {
   for (const auto& m : s.members)
     if (m.usage && m.usage->memory.limit_bytes != 0)
       out += "          " + m.id.name + ": resident " + describe_memory(*m.usage) + "\n";
+  for (const auto& m : s.members)
+    if (const auto v = m.usage ? m.usage->values : std::nullopt)
+      out += "values    " + m.id.name + ": " + size_of(v->disk_bytes) + " on disk, cache " +
+             size_of(v->cache_bytes) + " of " + size_of(v->cache_limit_bytes) + ", " +
+             std::to_string(v->hits) + " hits, " + std::to_string(v->misses) + " misses\n";
   if (s.disk_full) out += "disk      FULL: only deletes are taken\n";
   if (well.index_lag > 0) out += "search    " + std::to_string(well.index_lag) + " revisions behind here\n";
   if (!s.search.model.empty()) out += "model     " + s.search.model + embedding_progress(s) + "\n";

@@ -73,7 +73,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 6
             failureThreshold: 2
-          # The data may take a quarter of the memory limit, and needs five times its size on disk.
+          # Plan four times the size of the data in memory, and five times on disk.
           resources:
             requests: {cpu: 500m, memory: 2Gi}
             limits: {memory: 2Gi}

@@ -13,6 +13,12 @@ void add_usage(json_writer& out, const node_usage& usage) {
   out.add("disk_free_bytes", usage.disk_free_bytes).add("disk_size_bytes", usage.disk_size_bytes);
   out.add("log_bytes", usage.log_bytes).add("resident_bytes", usage.resident_bytes);
   out.add("disk_slow", usage.disk_slow);
+  if (const auto& v = usage.values)
+    out.member("values").object([&] {
+      out.add("logical_bytes", v->logical_bytes).add("disk_bytes", v->disk_bytes);
+      out.add("cache_bytes", v->cache_bytes).add("cache_limit_bytes", v->cache_limit_bytes);
+      out.add("cache_hits", v->hits).add("cache_misses", v->misses).add("failed_reads", v->failed_reads);
+    });
   const auto& m = usage.memory;
   if (m.limit_bytes == 0) return; // nodes below feature level 12 report none
   out.member("memory").object([&] {

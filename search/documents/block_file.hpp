@@ -2,7 +2,7 @@
 
 // A file of blocks with checksums, for indexes that are saved beside the snapshots. docs/internals/formats.md
 // gives the bytes. The content is derived data: a reader that cannot use the file builds the index again, so
-// there is one version at a time and no repair.
+// there is no repair.
 
 #include "base/file.hpp"
 #include "base/result.hpp"
@@ -27,6 +27,7 @@ inline constexpr std::size_t block_bytes_max = 256 * 1024;
 struct block_file_kind {
   std::string_view magic; ///< 8 bytes
   std::uint32_t version = 1;
+  std::uint32_t oldest_read = version;
 };
 
 /// The directory of a file.
@@ -88,6 +89,8 @@ public:
     return v;
   }
   bool failed() const { return !state_.has_value(); }
+  /// Whether the file has an earlier version of its kind.
+  bool is_outdated() const { return is_outdated_; }
   /// Upper bound of the bytes of payload that follow, to check counts in the file against.
   std::uint64_t remaining_max() const { return block_.size() - taken_ + (size_ - offset_); }
   /// Fails with errc::corrupt because of the content that was read.
@@ -108,6 +111,7 @@ private:
   std::string block_;
   std::size_t taken_ = 0;
   bool ended_ = false;
+  bool is_outdated_ = false;
   result<void> state_;
 };
 

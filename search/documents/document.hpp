@@ -22,6 +22,7 @@ struct document {
   std::string_view value;
   media_type type = media_type::bytes;
   revision_t mod_revision;
+  blob owner = {}; ///< of `value`, if that was loaded for this document
 };
 
 /// One searchable text. A text value has one, with an empty field name. A JSON value has one for each string

@@ -71,7 +71,7 @@ private:
 
 void select_members(search_hit& hit, std::span<const std::string> paths) {
   if (paths.empty() || hit.type != media_type::json) return;
-  if (auto some = member_copier{hit.value.view(), paths}.run()) hit.value = blob{*some};
+  if (auto some = member_copier{hit.value.loaded().view(), paths}.run()) hit.value = blob{*some};
 }
 
 } // namespace troupe::search

@@ -257,6 +257,12 @@ result<void> catalog::put_embedding(std::string_view key, revision_t mod_revisio
                : result<void>{};
 }
 
+bool catalog::adopt_embedding(std::string_view key, revision_t mod_revision, const blob& stored) {
+  if (!table_.embeds(key) || filled_with(key)) return false;
+  auto& owner = engine_to_change(key);
+  return owner && owner->adopt_embedding(key, mod_revision, stored);
+}
+
 result<void> catalog::reset_vectors(std::optional<vector_settings> settings) {
   result<void> done;
   each_engine(*this, [&](engine& one) {

@@ -52,6 +52,7 @@ public:
   std::optional<revision_t> revision_of(std::string_view key) const;
   result<void> put_embedding(std::string_view key, revision_t mod_revision, std::vector<passage> passages,
                              std::span<const float> vectors, const blob& stored = {});
+  bool adopt_embedding(std::string_view key, revision_t mod_revision, const blob& stored);
   result<void> reset_vectors(std::optional<vector_settings> settings);
   bool merge_some();
   std::size_t unlinked() const;

@@ -9,7 +9,7 @@ namespace troupe::search {
 
 namespace {
 
-constexpr block_file_kind collection_vectors_file{"troupeVC", 1};
+constexpr block_file_kind collection_vectors_file{"troupeVC", 2, 1};
 
 } // namespace
 

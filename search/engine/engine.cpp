@@ -18,7 +18,7 @@ constexpr std::size_t link_work = 8;
 /// equal copy of a JSON value is indexed again, or its keywords would keep the former one in memory.
 bool has_same_text(const corpus::entry& former, const blob& value, media_type type) {
   if (former.type != type) return false;
-  if (type == media_type::json) return former.value.view().data() == value.view().data();
+  if (type == media_type::json) return former.value.shares_bytes_with(value);
   return type == media_type::bytes || former.value == value;
 }
 
@@ -69,7 +69,7 @@ void engine::impl::set_synonyms(std::optional<synonyms> rules, revision_t revisi
 void engine::put(std::string_view key, blob value, media_type type, revision_t mod_revision) {
   auto& i = *impl_;
   if (i.text && i.is_synonyms(key))
-    return i.set_synonyms(synonyms{value.view(), i.text->words()}, mod_revision);
+    return i.set_synonyms(synonyms{value.loaded().view(), i.text->words()}, mod_revision);
   if (!i.settings.scope.covers(key, type, value.size())) return erase(key);
   const auto d = i.number_for(key);
   const bool is_indexed = i.docs.contains(d) && has_same_text(i.docs.at(d), value, type);
@@ -153,7 +153,7 @@ result<void> engine::put_embedding(std::string_view key, revision_t mod_revision
                                              " numbers do not belong together"};
   const bool is_held = *d < i.value_embeddings.size() && i.value_embeddings[*d].revision == mod_revision;
   if (is_held && i.vectors->holds(*d, vectors)) {
-    i.vectors->share(*d, vectors, stored);
+    i.vectors->share(*d, stored);
     i.vectors->show(*d);
   } else if (auto done = i.vectors->put(*d, vectors, stored); !done) {
     return done;
@@ -161,8 +161,21 @@ result<void> engine::put_embedding(std::string_view key, revision_t mod_revision
     ++i.vector_changes;
   }
   i.reserve.erase(*d);
-  i.set_embedding(*d, {mod_revision, std::move(passages)});
+  i.set_embedding(*d, {mod_revision, std::move(passages), stored.checksum()});
   return {};
+}
+
+bool engine::adopt_embedding(std::string_view key, revision_t mod_revision, const blob& stored) {
+  auto& i = *impl_;
+  const auto d = i.reserve.empty() ? std::nullopt : i.docs.find(key);
+  if (!d || !i.reserve.contains(*d) || i.docs.at(*d).mod_revision != mod_revision) return false;
+  const auto& saved = i.value_embeddings[*d];
+  if (saved.revision != mod_revision || saved.passages.empty() || saved.checksum != stored.checksum() ||
+      !i.vectors->share(*d, stored))
+    return false;
+  i.vectors->show(*d);
+  i.reserve.erase(*d);
+  return true;
 }
 
 result<void> engine::reset_vectors(std::optional<vector_settings> settings) {
@@ -236,7 +249,7 @@ std::string engine::digest() const {
     print.bytes(e.key);
     print.number(e.mod_revision.value);
     print.number(static_cast<std::uint64_t>(e.type));
-    print.bytes(e.value.view());
+    print.bytes(e.value.loaded().view());
     if (!i.vectors || !i.vectors->contains(d)) return print.number(0);
     auto v = i.vectors->vectors_of(d);
     print.bytes({reinterpret_cast<const char*>(v.data()), v.size() * sizeof(float)});

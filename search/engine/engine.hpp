@@ -82,6 +82,8 @@ public:
   /// nothing.
   result<void> put_embedding(std::string_view key, revision_t mod_revision, std::vector<passage> passages,
                              std::span<const float> vectors, const blob& stored = {});
+  /// Takes the vectors from the reserve, without reading a handle. False: put_embedding() is needed.
+  bool adopt_embedding(std::string_view key, revision_t mod_revision, const blob& stored);
   /// Drops all vectors and begins an empty vector index with other settings, or removes the vector index.
   /// errc::invalid_argument as check(); nothing is changed then.
   result<void> reset_vectors(std::optional<vector_settings> settings);
@@ -90,8 +92,8 @@ public:
   /// build it again. The file is written under a temporary name, synced and renamed. errc::not_found: there
   /// is no vector index.
   result<void> save_vectors(file_system& disk, const std::string& path) const;
-  /// Reads saved vectors as a reserve that searches do not see: put_embedding() with equal vectors for the
-  /// same key and mod_revision then adopts them at almost no cost. Call it before the first put_embedding().
+  /// Reads saved vectors as a reserve that searches do not see: adopt_embedding() shows them, and so does
+  /// put_embedding() with equal vectors if the file has their floats. Call it before the first of these.
   /// Errors as vector_index::load; errc::invalid_argument without a vector index or when it holds vectors.
   /// Nothing is changed then.
   result<void> load_vectors(file_system& disk, const std::string& path);

@@ -37,8 +37,9 @@ struct engine::impl : engine_indexes {
     return [this](doc_id d) -> const blob& { return docs.at(d).value; };
   }
 
-  extracted content_of(doc_id d) const {
-    return extract(document_of(d), settings.searched, settings.html, settings.geo);
+  /// Valid as long as `d`.
+  extracted content_of(const document& d) const {
+    return extract(d, settings.searched, settings.html, settings.geo);
   }
   void forget_caches() { cache_owner = std::make_shared<char>(); }
   /// Precondition: there is a text index.

@@ -10,13 +10,16 @@ namespace troupe::search {
 struct engine_indexes {
   /// The stored embedding of a document; its vectors are in the vector index.
   struct value_embedding {
-    revision_t revision;           ///< of the embedded value; 0: the document has no vectors
-    std::vector<passage> passages; ///< empty while in reserve
+    revision_t revision; ///< of the embedded value; 0: the document has no vectors
+    std::vector<passage> passages;
+    std::uint32_t checksum = 0; ///< of the stored bytes
   };
 
   document document_of(doc_id d) const {
     const auto e = docs.at(d);
-    return {e.key, e.value.view(), e.type, e.mod_revision};
+    if (!e.value.is_handle()) return {e.key, e.value.view(), e.type, e.mod_revision};
+    const auto bytes = e.type == media_type::bytes ? blob{} : e.value.loaded(); // bytes have no text
+    return {e.key, bytes.view(), e.type, e.mod_revision, bytes};
   }
 
   engine_settings settings;

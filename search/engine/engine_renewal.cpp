@@ -19,7 +19,8 @@ constexpr std::size_t renewal_document_work = 64;
 } // namespace
 
 void engine::impl::index_text(doc_id d, const blob& replaced) {
-  const auto content = content_of(d);
+  const auto one = document_of(d);
+  const auto content = content_of(one);
   text->put(d, content, docs.at(d).value, replaced);
   if (renewal && d < renewal->next) renewal->index.put(d, content, docs.at(d).value, replaced);
 }
@@ -31,7 +32,7 @@ bool engine::impl::fill_renewal() {
   for (std::size_t work = 0; next < docs.limit(); ++next, ++work) {
     if (work > renewal_work) return false;
     if (!docs.contains(next)) continue;
-    index.put(next, content_of(next), docs.at(next).value);
+    index.put(next, content_of(document_of(next)), docs.at(next).value);
     work += renewal_document_work + docs.at(next).value.size();
   }
   return true;

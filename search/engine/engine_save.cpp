@@ -7,12 +7,14 @@ namespace troupe::search {
 
 namespace {
 
-constexpr block_file_kind saved_vectors_file{"troupeVK", 2};
+constexpr block_file_kind saved_vectors_file{"troupeVK", 3, 2};
 
 /// One document in the file. The vector index follows, with its documents in the same order.
 struct saved_document {
   std::string key;
   revision_t mod_revision;
+  std::uint32_t checksum = 0;
+  std::vector<passage> passages;
 };
 
 std::vector<saved_document> read_documents(block_reader& in) {
@@ -30,6 +32,14 @@ std::vector<saved_document> read_documents(block_reader& in) {
     }
     d.key.resize(length);
     in.bytes(d.key.data(), length);
+    if (!in.is_outdated()) {
+      d.checksum = in.value<std::uint32_t>();
+      d.passages.resize(in.value<std::uint8_t>());
+    }
+    for (auto& p : d.passages) {
+      p = {in.value<std::uint32_t>(), in.value<std::uint32_t>()};
+      if (p.begin > p.end) in.refuse("a passage is impossible");
+    }
     documents.push_back(std::move(d));
   }
   return documents;
@@ -51,9 +61,16 @@ void engine::write_vectors(block_writer& out) const {
   out.value(static_cast<std::uint32_t>(all.size()));
   all.each([&](doc_id d) {
     const auto key = i.docs.at(d).key;
-    out.value(i.value_embeddings[d].revision.value);
+    const auto& embedding = i.value_embeddings[d];
+    out.value(embedding.revision.value);
     out.value(static_cast<std::uint32_t>(key.size()));
     out.bytes(key.data(), key.size());
+    out.value(embedding.checksum);
+    out.value(static_cast<std::uint8_t>(embedding.passages.size()));
+    for (const auto& p : embedding.passages) {
+      out.value(p.begin);
+      out.value(p.end);
+    }
   });
   i.vectors->write(out);
 }
@@ -94,12 +111,13 @@ result<void> engine::read_vectors(block_reader& in, bool last) {
   }
 
   i.vectors = std::move(*index);
+  if (in.is_outdated()) i.vector_changes += documents.size(); // so that a smaller file replaces it
   for (std::size_t n = 0; n < documents.size(); ++n) {
     auto d = ids[n];
     i.vectors->hide(d);
     i.reserve.insert(d);
     i.loaded = std::max(i.loaded, documents[n].mod_revision);
-    i.set_embedding(d, {documents[n].mod_revision, {}});
+    i.set_embedding(d, {documents[n].mod_revision, std::move(documents[n].passages), documents[n].checksum});
     if (i.docs.contains(d) && documents[n].mod_revision < i.docs.at(d).mod_revision) i.drop_vectors(d);
   }
   return {};

@@ -16,8 +16,11 @@ namespace {
 constexpr std::size_t dropped_at_once = 1'000;
 constexpr std::size_t keywords_at_once = 32'768;
 
-std::uint32_t checksum_of(const document& d) {
-  return d.type == media_type::bytes ? 0 : crc32c(d.value, static_cast<std::uint32_t>(d.type));
+/// A handle's is another one, so a node that moves its values indexes them again.
+std::uint32_t checksum_of(const corpus::entry& d) {
+  const auto type = static_cast<std::uint32_t>(d.type);
+  if (d.type == media_type::bytes) return 0;
+  return d.value.is_handle() ? ~d.value.checksum() + type : crc32c(d.value.view(), type);
 }
 
 /// Changes with most rules of extraction and analysis. For the others the file gets a new version.
@@ -82,7 +85,7 @@ void engine::write_text(index_writer& out) const {
       // A document that was written since, or a new one with this number, has a later slot.
       const auto slot = i.slots().slot_of(d);
       if (!slot || *slot >= end) continue;
-      const auto one = i.document_of(d);
+      const auto one = i.docs.at(d);
       const auto shared =
           static_cast<std::size_t>(std::ranges::mismatch(before, one.key).in1 - before.begin());
       out.number(*slot + 1);
@@ -137,7 +140,7 @@ bool engine::impl::confirm(doc_id d) {
   if (d >= unconfirmed.size()) return false;
   next_unconfirmed = d + 1;
   const auto saved = std::exchange(unconfirmed[d], {});
-  const auto now = document_of(d);
+  const auto now = docs.at(d);
   const bool same =
       saved.is_loaded && saved.mod_revision == now.mod_revision && saved.checksum == checksum_of(now);
   confirmed += same ? 1 : 0;

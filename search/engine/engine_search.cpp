@@ -32,8 +32,8 @@ void engine::add_highlights(const search_request& request, search_hit& hit, std:
     if (readable) last->readable = *readable;
   }
   if (last->query)
-    hit.highlights =
-        marked_words(c, {hit.key, hit.value.view(), hit.type, hit.mod_revision}, *last->query, bytes_left);
+    hit.highlights = marked_words(c, {hit.key, hit.value.loaded().view(), hit.type, hit.mod_revision},
+                                  *last->query, bytes_left);
 }
 
 } // namespace troupe::search

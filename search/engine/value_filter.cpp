@@ -37,7 +37,7 @@ doc_id value_filter::document_of(const key_value& value) {
   }
   bytes_ += document_cost + value.value.size();
   documents_[newest_] = {value.mod_revision, value.key};
-  index_->put(newest_, extract({value.key, value.value.view(), value.type, value.mod_revision}));
+  index_->put(newest_, extract({value.key, value.value.loaded().view(), value.type, value.mod_revision}));
   return newest_;
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/blob.hpp"
 
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -25,6 +26,13 @@ struct scaled_floats {
   }
 };
 
+inline double squared_length(std::span<const float> v) {
+  double sum = 0;
+  for (double x : v)
+    sum += x * x;
+  return sum;
+}
+
 /// Immutable; copies share the numbers.
 class stored_vector {
 public:
@@ -32,14 +40,24 @@ public:
   /// A copy of the numbers.
   explicit stored_vector(std::span<const float> v)
       : bytes_(std::string_view{reinterpret_cast<const char*>(v.data()), v.size_bytes()}) {}
-  /// The numbers from this byte on, a multiple of 4, in bytes that the state machine holds too.
-  stored_vector(blob bytes, std::uint32_t offset, double factor)
-      : bytes_(std::move(bytes)), factor_(factor), offset_(offset), is_shared_(true) {}
+  /// The numbers from this byte on, a multiple of 4, in bytes that the state machine holds too. So many of
+  /// them are scaled to length 1; 0: none. A handle is not read.
+  stored_vector(blob bytes, std::uint32_t offset, std::uint16_t normalised)
+      : bytes_(std::move(bytes)), offset_(offset), normalised_(normalised), is_shared_(true),
+        is_on_disk_(bytes_.is_handle()) {
+    if (normalised != 0 && !is_on_disk())
+      factor_ = 1 / std::sqrt(squared_length({floats().numbers, normalised}));
+  }
 
-  /// Valid as long as this object or a copy of it.
+  /// Valid as long as this object or a copy of it. Precondition: it is neither empty nor on disk.
   scaled_floats floats() const {
     return {reinterpret_cast<const float*>(bytes_.view().data() + offset_), factor_};
   }
+  stored_vector loaded() const {
+    return is_on_disk() ? stored_vector{bytes_.loaded(), offset_, normalised_} : *this;
+  }
+  bool empty() const { return bytes_.empty(); }
+  bool is_on_disk() const { return is_on_disk_; }
   bool is_shared() const { return is_shared_; }
   /// Bytes that would be free without the index.
   std::size_t own_bytes() const { return is_shared_ ? 0 : bytes_.size(); }
@@ -48,7 +66,9 @@ private:
   blob bytes_;
   double factor_ = 1;
   std::uint32_t offset_ = 0;
+  std::uint16_t normalised_ = 0;
   bool is_shared_ = false;
+  bool is_on_disk_ = false;
 };
 
 } // namespace troupe::search

@@ -60,7 +60,7 @@ std::uint32_t vector_graph::impl::levels_of(std::uint32_t id) const {
   return at == none ? 0 : upper[at];
 }
 
-/// Valid until the next append().
+/// Valid until the next append_links().
 vector_graph::impl::link_list vector_graph::impl::links(std::uint32_t id, std::uint32_t level) {
   auto record = ground[id];
   if (level == 0) return {record + 1, record + 2, 2 * std::size_t{settings.m}};
@@ -73,10 +73,9 @@ vector_graph::impl::const_link_list vector_graph::impl::links(std::uint32_t id, 
   return {list.parent, list.first, list.links_max};
 }
 
-/// Appends a vector without links.
-std::uint32_t vector_graph::impl::append(stored_vector v, std::uint32_t levels) {
-  TROUPE_ASSERT(vectors.size() < size_max, "ids have 32 bits");
-  vectors.append(std::move(v));
+/// Appends empty lists for the newest of `vectors`, and returns its id.
+std::uint32_t vector_graph::impl::append_links(std::uint32_t levels) {
+  TROUPE_ASSERT(vectors.size() <= size_max, "ids have 32 bits");
   auto record = ground.append();
   record[0] = none;
   if (levels != 0) {
@@ -169,21 +168,35 @@ bool vector_graph::impl::explore(const target& to, neighbour start, std::uint32_
 
 /// Replaces estimates by distances. Returns false if the estimates were too rough to choose by, as when all
 /// that was found is about equally far: if their errors are large beside the range of the farther half.
-bool vector_graph::impl::rescore(const target& to, std::vector<neighbour>& found) const {
+bool vector_graph::impl::rescore(const target& to, const sufficiency& suffices,
+                                 std::vector<neighbour>& found) const {
   if (found.empty()) return true;
   const auto range = found.back().distance - found[(found.size() - 1) / 2].distance;
   for (auto& each : found)
     vectors.prefetch_floats(each.id);
+  const bool saves_reads = suffices && vectors[found.back().id].is_on_disk();
+  bool has_enough = false;
+  auto farthest = -std::numeric_limits<float>::infinity(); // of those that suffice
   for (auto& each : found) {
+    if (has_enough && vectors[each.id].is_on_disk() &&
+        vectors.least_distance(to.metric, to.probe, each.id) > farthest) {
+      each.id = none;
+      continue;
+    }
     const auto exact = vectors.distance(to.metric, to.probe.floats(), each.id);
     if (2 * std::abs(exact - std::exchange(each.distance, exact)) > range) return false;
+    if (!saves_reads || has_enough) continue;
+    farthest = std::max(farthest, exact);
+    has_enough = suffices(each.id);
   }
+  std::erase_if(found, [](const neighbour& each) { return each.id == none; });
   std::sort(found.begin(), found.end());
   return true;
 }
 
 bool vector_graph::search(const vector_probe& query, std::size_t ef, const id_filter& filter,
-                          std::size_t work_max, graph_walk& walk, std::vector<neighbour>& found) const {
+                          std::size_t work_max, graph_walk& walk, std::vector<neighbour>& found,
+                          const sufficiency& suffices) const {
   found.clear();
   if (size() == 0 || ef == 0) return true;
   impl::target to{query, impl_->settings.distance};
@@ -191,7 +204,7 @@ bool vector_graph::search(const vector_probe& query, std::size_t ef, const id_fi
     return impl_->explore(to, impl_->descend(to, 0), 0, ef, filter, work_max, walk, found);
   };
   if (!explore()) return false;
-  if (impl_->rescore(to, found)) return true;
+  if (impl_->rescore(to, suffices, found)) return true;
   to.is_exact = true;
   return explore();
 }

@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <experimental/propagate_const>
+#include <functional>
 #include <limits>
 #include <memory>
 #include <vector>
@@ -37,6 +38,8 @@ public:
     bool (*accepts)(const void* context, std::uint32_t id) = nullptr;
     const void* context = nullptr;
   };
+  /// Is called with one vector after another, and says whether those so far give enough hits.
+  using sufficiency = std::function<bool(std::uint32_t id)>;
   static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
   static constexpr std::uint32_t size_max = none / 2;
 
@@ -59,9 +62,10 @@ public:
   /// Algorithms 5 and 2 of the paper: finds up to `ef` vectors near `query` that the filter accepts (all, if
   /// its function is null), and writes them to `found`, nearest first, replacing its contents. Returns false,
   /// with an incomplete `found`, when it has compared more than about `work_max` vectors. The walk goes by
-  /// int8, but the distances in `found` are those of the floats.
+  /// int8, but the distances in `found` are those of the floats. A vector on disk is left out unread if int8
+  /// proves it farther than those that suffice.
   bool search(const vector_probe& query, std::size_t ef, const id_filter& filter, std::size_t work_max,
-              graph_walk& walk, std::vector<neighbour>& found) const;
+              graph_walk& walk, std::vector<neighbour>& found, const sufficiency& suffices = {}) const;
 
   /// Without the floats.
   std::uint64_t memory_bytes() const;

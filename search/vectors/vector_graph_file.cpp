@@ -3,13 +3,24 @@
 
 namespace troupe::search {
 
+namespace {
+
+/// Added to the levels of a vector that is saved as int8. Only floats that no value has are saved.
+constexpr std::uint8_t saved_as_code = 0x80;
+
+} // namespace
+
 void vector_graph::write(block_writer& out) const {
   auto& i = *impl_;
   out.value(size());
   for (std::uint32_t id = 0; id < size(); ++id) {
     auto levels = i.levels_of(id);
-    out.value(static_cast<std::uint8_t>(levels));
-    out.bytes(i.vectors.numbers_of(id).data(), i.settings.dimension * sizeof(float));
+    const bool as_code = i.vectors[id].own_bytes() == 0;
+    out.value(static_cast<std::uint8_t>(levels + (as_code ? saved_as_code : 0)));
+    if (as_code)
+      i.vectors.write_code(out, id);
+    else
+      out.bytes(i.vectors.numbers_of(id).data(), i.settings.dimension * sizeof(float));
     for (std::uint32_t level = 0; level <= levels; ++level) {
       auto list = i.links(id, level);
       auto count = list.end() - list.begin();
@@ -59,19 +70,25 @@ bool vector_graph::impl::check_links() {
 
 result<vector_graph> vector_graph::read(block_reader& in, const vector_settings& settings) {
   auto count = in.value<std::uint32_t>();
-  auto least_bytes = 1 + settings.dimension * sizeof(float) + sizeof(std::uint32_t) + sizeof(std::uint16_t);
+  auto least_bytes = 1 + settings.dimension + sizeof(std::uint32_t) + sizeof(std::uint16_t);
   if (count >= size_max || count > in.remaining_max() / least_bytes)
     in.refuse("the graph's size is impossible");
   vector_graph graph{settings};
   auto& i = *graph.impl_;
   std::vector<float> v(settings.dimension);
   for (std::uint32_t id = 0; id < count && !in.failed(); ++id) {
-    auto levels = in.value<std::uint8_t>();
+    const auto form = in.value<std::uint8_t>();
+    const std::uint32_t levels = form % saved_as_code;
     if (levels > levels_max) in.refuse("the level of a vector is impossible");
-    in.bytes(v.data(), v.size() * sizeof(float));
-    if (!admissible(v, settings)) in.refuse("a vector of the graph is impossible");
+    if (form >= saved_as_code) {
+      i.vectors.read_code(in);
+    } else {
+      in.bytes(v.data(), v.size() * sizeof(float));
+      admissible(v, settings) ? i.vectors.append(stored_vector{v})
+                              : in.refuse("a vector of the graph is impossible");
+    }
     if (in.failed()) break;
-    i.append(stored_vector{v}, levels);
+    i.append_links(levels);
     for (std::uint32_t level = 0; level <= levels && !in.failed(); ++level)
       if (!i.read_links(in, id, level, count)) in.refuse("a link of the graph is impossible");
   }

@@ -39,13 +39,13 @@ struct vector_graph::impl {
   std::uint32_t levels_of(std::uint32_t id) const;
   link_list links(std::uint32_t id, std::uint32_t level);
   const_link_list links(std::uint32_t id, std::uint32_t level) const;
-  std::uint32_t append(stored_vector v, std::uint32_t levels);
+  std::uint32_t append_links(std::uint32_t levels);
   float distance(const target& to, std::uint32_t id) const;
   neighbour descend(const target& to, std::uint32_t level) const;
   bool explore(const target& to, neighbour start, std::uint32_t level, std::size_t ef,
                const id_filter& filter, std::size_t work_max, graph_walk& walk,
                std::vector<neighbour>& found) const;
-  bool rescore(const target& to, std::vector<neighbour>& found) const;
+  bool rescore(const target& to, const sufficiency& suffices, std::vector<neighbour>& found) const;
 
   // vector_graph_links.cpp
   std::uint32_t draw_levels(std::uint32_t id) const;

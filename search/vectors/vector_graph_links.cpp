@@ -33,10 +33,7 @@ constexpr auto no_limit = std::numeric_limits<std::size_t>::max();
 /// Squared distance below which two vectors differ by less than 20 bits of precision. A float has 24, so from
 /// elsewhere their distances are hardly different.
 float alike_below(std::span<const float> v) {
-  double squares = 0;
-  for (double x : v)
-    squares += x * x;
-  return static_cast<float>(std::ldexp(squares, -40));
+  return static_cast<float>(std::ldexp(squared_length(v), -40));
 }
 
 } // namespace
@@ -54,7 +51,7 @@ std::uint32_t vector_graph::impl::draw_levels(std::uint32_t id) const {
 std::uint32_t vector_graph::add(const stored_vector& added, const id_filter& stands_for) {
   auto& i = *impl_;
   std::vector<float> numbers(i.settings.dimension);
-  added.floats().copy_to(numbers);
+  added.loaded().floats().copy_to(numbers);
   const vector_probe v{std::move(numbers)};
   auto levels = i.draw_levels(size());
   std::vector<std::vector<neighbour>> near; // by level, nearest first
@@ -68,7 +65,8 @@ std::uint32_t vector_graph::add(const stored_vector& added, const id_filter& sta
     for (auto each = near[0].begin(); each != near[0].end() && each->distance <= alike; ++each)
       if (stands_for.accepts != nullptr && stands_for.accepts(stands_for.context, each->id)) return each->id;
   }
-  auto id = i.append(added, levels);
+  i.vectors.append(added);
+  auto id = i.append_links(levels);
   for (std::uint32_t level = 0; level < near.size(); ++level)
     i.connect(id, v, level, near[level]);
   if (id != 0 && i.settings.distance == vector_metric::inner_product) i.link_answers(id, v);

@@ -16,13 +16,6 @@ namespace {
 /// new insertions and the rebuild finishes.
 constexpr std::uint32_t rebuild_steps = 3;
 
-double squared_length(std::span<const float> v) {
-  double sum = 0;
-  for (double x : v)
-    sum += x * x;
-  return sum;
-}
-
 /// What a vector is multiplied with before it is compared. Infinite: it has no direction.
 double factor_for(std::span<const float> v, vector_metric m) {
   if (m != vector_metric::cosine) return 1;
@@ -75,24 +68,13 @@ result<std::vector<float>> vector_index::impl::prepared(std::span<const float> v
   return copies;
 }
 
-/// Precondition: prepared() accepts the vectors.
-std::vector<stored_vector> vector_index::impl::to_store(std::span<const float> vectors,
-                                                        const blob& stored) const {
-  const std::string_view bytes{reinterpret_cast<const char*>(vectors.data()), vectors.size_bytes()};
-  TROUPE_ASSERT(stored.empty() || (stored.view().ends_with(bytes) && stored.size() % sizeof(float) == 0),
-                "the stored bytes end with the vectors");
+std::vector<stored_vector> vector_index::impl::to_share(std::uint32_t passages, const blob& stored) const {
+  const auto normalised = static_cast<std::uint16_t>(settings.distance == vector_metric::cosine ? floats : 0);
   std::vector<stored_vector> all;
-  all.reserve(vectors.size() / floats);
-  for (auto rest = vectors; !rest.empty(); rest = rest.subspan(floats)) {
-    auto factor = factor_for(rest.first(floats), settings.distance);
-    if (stored.empty()) {
-      std::vector<float> copy(floats);
-      scaled_floats{rest.data(), factor}.copy_to(copy);
-      all.emplace_back(copy);
-    } else {
-      all.emplace_back(stored, static_cast<std::uint32_t>(stored.size() - rest.size_bytes()), factor);
-    }
-  }
+  all.reserve(passages);
+  for (; passages > 0; --passages)
+    all.emplace_back(stored, static_cast<std::uint32_t>(stored.size() - passages * floats * sizeof(float)),
+                     normalised);
   return all;
 }
 
@@ -113,7 +95,12 @@ vector_index& vector_index::operator=(vector_index&&) noexcept = default;
 vector_index::~vector_index() = default;
 
 result<void> vector_index::put(doc_id d, std::span<const float> vectors, const blob& stored) {
-  if (auto checked = impl_->prepared(vectors, limits::passages_max); !checked) return checked.error();
+  const auto copies = impl_->prepared(vectors, limits::passages_max);
+  if (!copies) return copies.error();
+  const std::string_view bytes{reinterpret_cast<const char*>(vectors.data()), vectors.size_bytes()};
+  TROUPE_ASSERT(stored.empty() || stored.is_handle() ||
+                    (stored.view().ends_with(bytes) && stored.size() % sizeof(float) == 0),
+                "the stored bytes end with the vectors");
   erase(d);
   auto& i = *impl_;
   if (i.docs.size() <= d) i.docs.resize(std::max<std::size_t>(d + std::size_t{1}, i.docs.size() * 2));
@@ -121,25 +108,28 @@ result<void> vector_index::put(doc_id d, std::span<const float> vectors, const b
   ++i.known_docs;
   i.docs[d] = {passages, 0, vector_places::none, i.queue_begin + i.queue.size()};
   i.waiting += passages;
-  i.queue.push_back({d, i.to_store(vectors, stored)});
+  i.queue.push_back({d, i.to_share(stored.empty() ? 0 : passages, stored)});
+  for (auto rest = std::span{*copies}; stored.empty() && !rest.empty(); rest = rest.subspan(i.floats))
+    i.queue.back().vectors.emplace_back(rest.first(i.floats));
   i.waiting_bytes += i.queue.back().memory_bytes();
   i.shown.insert(d);
   i.shown_vectors += passages;
   return {};
 }
 
-void vector_index::share(doc_id d, std::span<const float> vectors, const blob& stored) {
-  if (stored.empty()) return;
+bool vector_index::share(doc_id d, const blob& stored) {
   auto& i = *impl_;
-  auto shared = i.to_store(vectors, stored);
   auto& state = i.docs[d];
+  if (stored.size() < state.passages * i.floats * sizeof(float)) return false;
+  auto shared = i.to_share(state.passages, stored);
   for (auto at = state.last; at != vector_places::none; at = i.places.at(at).next)
     i.places.share(at, shared[i.places.at(at).passage]);
-  if (state.linked == state.passages) return;
+  if (state.linked == state.passages) return true;
   auto& entry = i.queue[state.queue_number - i.queue_begin];
   i.waiting_bytes -= entry.memory_bytes();
   entry.vectors = std::move(shared);
   i.waiting_bytes += entry.memory_bytes();
+  return true;
 }
 
 void vector_index::erase(doc_id d) {
@@ -183,14 +173,14 @@ void vector_index::impl::link_one() {
 bool vector_index::link_some(std::size_t count) {
   auto& i = *impl_;
   for (; count != 0; --count) {
-    if (i.places.rebuild_due() && (i.waiting == 0 || ++i.step % rebuild_steps != 0))
+    if (i.rebuilds() && (i.waiting == 0 || ++i.step % rebuild_steps != 0))
       i.places.rebuild_some();
     else if (i.waiting != 0)
       i.link_one();
     else
       break;
   }
-  return i.waiting != 0 || i.places.rebuild_due();
+  return i.waiting != 0 || i.rebuilds();
 }
 
 std::size_t vector_index::waiting() const {
@@ -211,6 +201,9 @@ void vector_index::show(doc_id d) {
 
 bool vector_index::holds(doc_id d, std::span<const float> vectors) const {
   if (!impl_->known(d) || vectors.size() != impl_->docs[d].passages * impl_->floats) return false;
+  const auto& places = impl_->places;
+  for (auto m = impl_->docs[d].last; m != vector_places::none; m = places.at(m).next)
+    if (!places.own_vector_of(m) && places.graph().vectors()[places.id_of(m)].empty()) return false;
   auto copies = impl_->prepared(vectors, limits::passages_max);
   return copies && std::memcmp(copies->data(), vectors_of(d).data(), vectors.size_bytes()) == 0;
 }

@@ -73,9 +73,9 @@ public:
   /// `stored`, unless it is empty, ends with the same floats, as encode_vectors() makes it. The index then
   /// shares these bytes until the document is replaced or erased, and keeps no copy.
   result<void> put(doc_id d, std::span<const float> vectors, const blob& stored = {});
-  /// Frees the index's copy of a document's vectors, such as a loaded one, for bytes that it can share.
-  /// Preconditions: holds(d, vectors), and `stored` is as for put().
-  void share(doc_id d, std::span<const float> vectors, const blob& stored);
+  /// Gives a document, such as a loaded one, bytes to share in place of a copy. Precondition: `stored` is as
+  /// for put(), with the vectors that the document has. False: it is too short for that.
+  bool share(doc_id d, const blob& stored);
   void erase(doc_id d);
   /// Background work: inserts up to `count` waiting vectors into the graph, or copies that many during a
   /// rebuild. Returns whether more work is left.
@@ -97,7 +97,8 @@ public:
   /// A hidden document keeps its id and its vectors but is excluded from results and counts.
   void hide(doc_id d);
   void show(doc_id d);
-  /// Whether the document, hidden or not, has exactly these vectors (cosine: after normalisation).
+  /// Whether the document, hidden or not, has exactly these vectors (cosine: after normalisation). False
+  /// while it lacks its floats.
   bool holds(doc_id d, std::span<const float> vectors) const;
   /// The stored vectors of a document (cosine: of length 1), hidden or not; empty when it has none.
   std::vector<float> vectors_of(doc_id d) const;
@@ -112,7 +113,7 @@ public:
   const vector_settings& settings() const;
 
   /// Writes graph, vectors and documents, including hidden ones, to a file: under a temporary name, synced,
-  /// then renamed.
+  /// then renamed. Shared floats are left out: after loading, int8 stands for them until share().
   result<void> save(file_system& disk, const std::string& path) const;
   /// errc::not_found; errc::corrupt: not a valid index file; errc::foreign: saved with another dimension,
   /// metric, m or ef_construction. Documents that were hidden are shown again.

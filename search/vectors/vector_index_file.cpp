@@ -7,7 +7,7 @@ namespace troupe::search {
 
 namespace {
 
-constexpr block_file_kind vector_index_file{"troupeVI", 2};
+constexpr block_file_kind vector_index_file{"troupeVI", 3};
 
 void write_settings(block_writer& out, const vector_settings& s) {
   out.value(s.dimension);
@@ -45,7 +45,7 @@ void vector_index::write(block_writer& out) const {
   i.places.write(out);
   std::vector<float> numbers(i.floats);
   auto write_vector = [&](const stored_vector& v) {
-    v.floats().copy_to(numbers);
+    v.loaded().floats().copy_to(numbers);
     out.bytes(numbers.data(), numbers.size() * sizeof(float));
   };
   std::vector<std::uint32_t> members;

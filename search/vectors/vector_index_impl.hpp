@@ -33,7 +33,9 @@ struct vector_index::impl {
 
   // vector_index.cpp
   result<std::vector<float>> prepared(std::span<const float> vectors, std::size_t vectors_max) const;
-  std::vector<stored_vector> to_store(std::span<const float> vectors, const blob& stored) const;
+  std::vector<stored_vector> to_share(std::uint32_t passages, const blob& stored) const;
+  /// Hidden documents may lack their floats, which a new graph needs.
+  bool rebuilds() const { return shown.size() == known_docs && places.rebuild_due(); }
   bool known(doc_id d) const { return d < docs.size() && docs[d].passages != 0; }
   const waiting_doc& waiting_of(const doc_state& state) const {
     return queue[state.queue_number - queue_begin];
@@ -82,9 +84,9 @@ template <class Use>
 void vector_index::impl::each_vector(doc_id d, Use use) const {
   auto& state = docs[d];
   for (auto at = state.last; at != vector_places::none; at = places.at(at).next)
-    use(places.at(at).passage, places.vector_of(at));
+    use(places.at(at).passage, places.vector_of(at).floats());
   for (auto passage = state.linked; passage < state.passages; ++passage)
-    use(passage, waiting_of(state).vectors[passage].floats());
+    use(passage, waiting_of(state).vectors[passage].loaded().floats());
 }
 
 } // namespace troupe::search

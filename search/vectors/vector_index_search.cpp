@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <set>
 
 namespace troupe::search {
 
@@ -60,9 +61,9 @@ vector_hit vector_index::impl::nearest_passage(const vector_probe& query, doc_id
   auto& state = docs[d];
   for (auto m = waiting_only ? vector_places::none : state.last; m != vector_places::none;
        m = places.at(m).next)
-    if (!is_too_far(m)) compare(places.at(m).passage, places.vector_of(m));
+    if (!is_too_far(m)) compare(places.at(m).passage, places.vector_of(m).floats());
   for (auto passage = state.linked; passage < state.passages; ++passage)
-    compare(passage, waiting_of(state).vectors[passage].floats());
+    compare(passage, waiting_of(state).vectors[passage].loaded().floats());
   return best;
 }
 
@@ -92,8 +93,9 @@ void vector_index::impl::add_hits(const vector_probe& query, const vector_graph:
   auto before = no_doc;
   places.each_member(found.id, [&](const vector_places::member& m, const stored_vector* own) {
     if (!among.contains(m.doc)) return true;
-    hits.push_back(
-        {m.doc, own == nullptr ? equal : score(distance(query.floats(), own->floats(), floats)), m.passage});
+    hits.push_back({m.doc,
+                    own == nullptr ? equal : score(distance(query.floats(), own->loaded().floats(), floats)),
+                    m.passage});
     if (own == nullptr && m.doc != std::exchange(before, m.doc)) --k;
     return k != 0;
   });
@@ -136,7 +138,16 @@ bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, 
     if (static_cast<double>(ef) * settings.m / share > candidates) return false;
     vector_graph::id_filter filter;
     if (!everyone) filter = {accepts, &context};
-    if (!places.graph().search(query, ef, filter, static_cast<std::size_t>(candidates), walk, found))
+    std::set<doc_id> seen;
+    const auto suffices = [&](std::uint32_t id) {
+      places.each_member(id, [&](const vector_places::member& m, const stored_vector* own) {
+        if (own == nullptr && among.contains(m.doc)) seen.insert(m.doc);
+        return seen.size() < k;
+      });
+      return seen.size() >= k;
+    };
+    if (!places.graph().search(query, ef, filter, static_cast<std::size_t>(candidates), walk, found,
+                               std::ref(suffices)))
       return false;
     hits = certain;
     for (auto& each : found)

@@ -1,6 +1,7 @@
 #include "search/vectors/vector_places.hpp"
 
 #include "base/fingerprint.hpp"
+#include "search/documents/block_file.hpp"
 
 namespace troupe::search {
 
@@ -39,13 +40,14 @@ std::uint32_t vector_places::find(std::span<const float> v) const {
   auto found = by_hash_.find(hash_of_floats(v));
   if (found == by_hash_.end()) return none;
   auto id = places_[found->second].id;
+  if (graph_.vectors()[id].empty()) return none;
   return bytes_of_floats(graph_.vectors().numbers_of(id)) == bytes_of_floats(v) ? id : none;
 }
 
 std::uint32_t vector_places::add(doc_id d, std::uint32_t passage, const stored_vector& v,
                                  std::uint32_t next) {
   std::vector<float> numbers(settings_.dimension);
-  v.floats().copy_to(numbers);
+  v.loaded().floats().copy_to(numbers);
   auto has_room = [](const void* self, std::uint32_t id) {
     auto& of = *static_cast<const vector_places*>(self);
     if (of.place_of_[id] == none) return false;
@@ -56,7 +58,7 @@ std::uint32_t vector_places::add(doc_id d, std::uint32_t passage, const stored_v
   if (id == none) {
     id = graph_.add(v, {has_room, this});
     if (id < place_of_.size()) return join(place_of_[id], d, passage, &v, next);
-    new_place(id, numbers);
+    new_place(id, hash_of_floats(numbers));
   }
   auto m = join(place_of_[id], d, passage, nullptr, next);
   share(m, v);
@@ -81,7 +83,7 @@ void vector_places::set_floats(const place& p, const stored_vector& v) {
 }
 
 /// Makes the place of the newest vector of the graph.
-void vector_places::new_place(std::uint32_t id, std::span<const float> v) {
+void vector_places::new_place(std::uint32_t id, std::uint64_t hash) {
   auto at = static_cast<std::uint32_t>(places_.size());
   if (free_places_.empty()) {
     places_.emplace_back();
@@ -91,7 +93,8 @@ void vector_places::new_place(std::uint32_t id, std::span<const float> v) {
   }
   places_[at].id = id;
   place_of_.push_back(at);
-  by_hash_[hash_of_floats(v)] = at;
+  places_[at].hash = hash;
+  by_hash_[hash] = at;
 }
 
 std::uint32_t vector_places::join(std::uint32_t place, doc_id d, std::uint32_t passage,
@@ -128,7 +131,7 @@ void vector_places::remove(std::uint32_t m) {
   auto& p = places_[members_[m].place];
   if (p.lender == m) {
     p.lender = none;
-    set_floats(p, stored_vector{graph_.vectors().numbers_of(p.id)});
+    if (!graph_.vectors()[p.id].is_on_disk()) set_floats(p, stored_vector{graph_.vectors().numbers_of(p.id)});
   }
   if (p.only == m) {
     p.only = none;
@@ -154,9 +157,9 @@ const stored_vector* vector_places::own_vector_of(std::uint32_t m) const {
   return own == p.all->near.end() ? nullptr : &own->second;
 }
 
-scaled_floats vector_places::vector_of(std::uint32_t m) const {
+stored_vector vector_places::vector_of(std::uint32_t m) const {
   auto* own = own_vector_of(m);
-  return (own != nullptr ? *own : graph_.vectors()[id_of(m)]).floats();
+  return own != nullptr ? own->loaded() : graph_.vectors().loaded(id_of(m));
 }
 
 bool vector_places::rebuild_due() const {
@@ -175,7 +178,8 @@ void vector_places::rebuild_some() {
       drop(place);
       continue;
     }
-    places_[place].new_id = rebuilding_->graph.add(graph_.vectors()[id]);
+    places_[place].new_id = rebuilding_->graph.add(graph_.vectors().loaded(id));
+    rebuilding_->graph.replace(places_[place].new_id, graph_.vectors()[id]);
     rebuilding_->place_of.push_back(place);
     return;
   }
@@ -184,7 +188,7 @@ void vector_places::rebuild_some() {
 /// Frees a place without members. Its vector stays in the old graph until the rebuild ends.
 void vector_places::drop(std::uint32_t place) {
   auto id = std::exchange(places_[place].id, none);
-  auto taking = by_hash_.find(hash_of_floats(graph_.vectors().numbers_of(id)));
+  auto taking = by_hash_.find(places_[place].hash);
   if (taking != by_hash_.end() && taking->second == place) by_hash_.erase(taking);
   place_of_[id] = none;
   free_places_.push_back(place);
@@ -210,12 +214,20 @@ std::uint64_t vector_places::memory_bytes() const {
   return bytes;
 }
 
+void vector_places::write(block_writer& out) const {
+  graph_.write(out);
+  for (std::uint32_t id = 0; id < graph_.size(); ++id)
+    if (graph_.vectors()[id].own_bytes() == 0)
+      out.value(place_of_[id] == none ? 0 : places_[place_of_[id]].hash);
+}
+
 result<void> vector_places::read(block_reader& in) {
   auto graph = vector_graph::read(in, settings_);
   if (!graph) return graph.error();
   graph_ = std::move(*graph);
   for (std::uint32_t id = 0; id < graph_.size(); ++id)
-    new_place(id, graph_.vectors().numbers_of(id));
+    new_place(id, graph_.vectors()[id].empty() ? in.value<std::uint64_t>()
+                                               : hash_of_floats(graph_.vectors().numbers_of(id)));
   return {};
 }
 

@@ -21,7 +21,8 @@ inline constexpr std::uint32_t no_doc = std::numeric_limits<std::uint32_t>::max(
 /// distances are equal as well. Each member is still compared by its own vector.
 ///
 /// The floats of a place are the shared ones of a member. When that member goes they are copied, so that the
-/// index keeps no bytes that the state machine has dropped. Not thread-safe.
+/// index keeps no bytes that the state machine has dropped. Those on disk stay there until the next rebuild.
+/// Not thread-safe.
 class vector_places {
 public:
   static constexpr std::uint32_t none = vector_graph::none;
@@ -45,10 +46,11 @@ public:
   void share(std::uint32_t m, const stored_vector& v);
   void remove(std::uint32_t m);
   const member& at(std::uint32_t m) const { return members_[m]; }
-  /// The vector of a member if it differs from that of the graph, otherwise null. This and the next are valid
-  /// until the next change.
+  /// The vector of a member if it differs from that of the graph, otherwise null. Valid until the next
+  /// change.
   const stored_vector* own_vector_of(std::uint32_t m) const;
-  scaled_floats vector_of(std::uint32_t m) const;
+  /// It always has floats().
+  stored_vector vector_of(std::uint32_t m) const;
 
   const vector_graph& graph() const { return graph_; }
   /// The vector of the graph whose place a member shares.
@@ -71,7 +73,7 @@ public:
   std::uint64_t memory_bytes() const;
 
   /// Writes the graph, but not the members.
-  void write(block_writer& out) const { graph_.write(out); }
+  void write(block_writer& out) const;
   /// Replaces an empty graph by a saved one, without members. errc::corrupt as vector_graph::read().
   result<void> read(block_reader& in);
   /// Adds a member to a vector of the saved graph. `own`: its own vector, if it differs. Returns none, and
@@ -95,6 +97,7 @@ private:
     std::uint32_t lender = none; ///< the member whose shared floats the graph has; none: it has a copy
     std::uint32_t new_id = none; ///< in the graph that is being rebuilt
     std::unique_ptr<shared> all; ///< the members otherwise; null: none or one
+    std::uint64_t hash = 0;      ///< of the floats
   };
   struct rebuild {
     vector_graph graph;
@@ -102,7 +105,7 @@ private:
     std::uint32_t next = 0; ///< vector of the old graph to copy
   };
 
-  void new_place(std::uint32_t id, std::span<const float> v);
+  void new_place(std::uint32_t id, std::uint64_t hash);
   void set_floats(const place& p, const stored_vector& v);
   std::uint32_t join(std::uint32_t place, doc_id d, std::uint32_t passage, const stored_vector* own,
                      std::uint32_t next);

@@ -1,6 +1,7 @@
 #include "search/vectors/vector_store.hpp"
 
 #include "command/limits.hpp"
+#include "search/documents/block_file.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -99,7 +100,7 @@ vector_store::vector_store(std::uint32_t dimension)
 
 void vector_store::append(stored_vector v) {
   auto* record = codes_.append();
-  const auto form = quantise(v.floats(), dimension_, stored_code_max, record + sizeof(quantisation));
+  const auto form = quantise(v.loaded().floats(), dimension_, stored_code_max, record + sizeof(quantisation));
   std::memcpy(record, &form, sizeof form);
   own_bytes_ += v.own_bytes();
   exact_.push_back(std::move(v));
@@ -110,9 +111,33 @@ void vector_store::replace(std::uint32_t id, stored_vector v) {
   exact_[id] = std::move(v);
 }
 
+void vector_store::write_code(block_writer& out, std::uint32_t id) const {
+  out.bytes(codes_[id], sizeof(quantisation) + dimension_);
+}
+
+void vector_store::read_code(block_reader& in) {
+  auto* record = codes_.append();
+  std::fill_n(record, sizeof(quantisation) + code_size_, 0);
+  in.bytes(record, sizeof(quantisation) + dimension_);
+  exact_.emplace_back();
+  // No distance may overflow. NaN compares false.
+  constexpr double length_max = 100.0 * limits::vector_float_max;
+  const auto [step, error, length] = form_of(size() - 1);
+  if (!(step > 0 && step <= limits::vector_float_max / 100 && error >= 0 && error <= length_max &&
+        length >= 0 && length <= length_max))
+    in.refuse("a vector of the graph is impossible");
+}
+
+stored_vector vector_store::loaded(std::uint32_t id) const {
+  if (!exact_[id].empty()) return exact_[id].loaded();
+  std::vector<float> numbers(code_of(id), code_of(id) + dimension_);
+  scaled_floats{numbers.data(), form_of(id).step}.copy_to(numbers);
+  return stored_vector{numbers};
+}
+
 std::vector<float> vector_store::numbers_of(std::uint32_t id) const {
   std::vector<float> numbers(dimension_);
-  exact_[id].floats().copy_to(numbers);
+  loaded(id).floats().copy_to(numbers);
   return numbers;
 }
 
@@ -136,7 +161,7 @@ float vector_store::estimate(vector_metric m, const vector_probe& from, std::uin
 float vector_store::estimate(vector_metric m, std::uint32_t from, std::uint32_t id) const {
   const auto product = code_product_.narrow(code_of(from), code_of(id), code_size_);
   const rough_distance rough{m, form_of(from), form_of(id), product};
-  return rough.is_close() ? static_cast<float>(rough.value) : distance(m, exact_[from].floats(), id);
+  return rough.is_close() ? static_cast<float>(rough.value) : distance(m, loaded(from).floats(), id);
 }
 
 // The processor's own prefetcher continues from the first lines.
@@ -145,7 +170,8 @@ void vector_store::prefetch_code(std::uint32_t id) const {
 }
 
 void vector_store::prefetch_floats(std::uint32_t id) const {
-  prefetch_bytes(exact_[id].floats().numbers, std::min<std::size_t>(dimension_ * sizeof(float), 256));
+  if (has_floats(id))
+    prefetch_bytes(exact_[id].floats().numbers, std::min<std::size_t>(dimension_ * sizeof(float), 256));
 }
 
 std::uint64_t vector_store::memory_bytes() const {

@@ -3,6 +3,9 @@
 // The vectors of a graph, each twice: quantised to int8, and as a reference to its floats. The int8 form is a
 // quarter of the bytes to read. It knows how far it is from the floats, so it gives bounds of a distance.
 // Where they are wide the floats are read: vectors that int8 cannot tell apart only take longer.
+//
+// A file has only the int8 form of shared floats. Until replace() brings them back, that form stands for
+// them.
 
 #include "search/vectors/record_array.hpp"
 #include "search/vectors/stored_vector.hpp"
@@ -13,6 +16,9 @@
 #include <vector>
 
 namespace troupe::search {
+
+class block_reader;
+class block_writer;
 
 /// How the integers of a quantised vector relate to its floats.
 struct quantisation {
@@ -48,10 +54,17 @@ public:
   void replace(std::uint32_t id, stored_vector v);
   const stored_vector& operator[](std::uint32_t id) const { return exact_[id]; }
   std::uint32_t size() const { return codes_.size(); }
+  /// It always has floats().
+  stored_vector loaded(std::uint32_t id) const;
   std::vector<float> numbers_of(std::uint32_t id) const;
 
+  void write_code(block_writer& out, std::uint32_t id) const;
+  /// Appends a vector without floats.
+  void read_code(block_reader& in);
+
   float distance(vector_metric m, scaled_floats from, std::uint32_t id) const {
-    return (m == vector_metric::inner_product ? product_ : square_)(from, exact_[id].floats(), dimension_);
+    const auto compare = m == vector_metric::inner_product ? product_ : square_;
+    return compare(from, has_floats(id) ? exact_[id].floats() : loaded(id).floats(), dimension_);
   }
   /// At most distance(). Reads no floats.
   float least_distance(vector_metric m, const vector_probe& from, std::uint32_t id) const;
@@ -70,6 +83,7 @@ public:
   std::uint64_t own_bytes() const { return own_bytes_; }
 
 private:
+  bool has_floats(std::uint32_t id) const { return !exact_[id].is_on_disk() && !exact_[id].empty(); }
   quantisation form_of(std::uint32_t id) const;
   const std::int8_t* code_of(std::uint32_t id) const { return codes_[id] + sizeof(quantisation); }
 

@@ -20,6 +20,7 @@ public:
   std::string wal_folder() const { return path_ + "/wal"; }
   std::string watermark_path() const { return path_ + "/watermark"; }
   std::string snapshot_folder() const { return path_ + "/snapshots"; }
+  std::string value_folder() const { return path_ + "/values"; }
 
 private:
   data_folder(std::string path, std::unique_ptr<file_lock> lock)

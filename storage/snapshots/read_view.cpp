@@ -16,7 +16,7 @@ struct read_view::impl {
         sessions(m.sessions.capture()), idempotency(m.idempotency.capture()),
         proposers(m.proposers.windows().begin(), m.proposers.windows().end()), access(m.access),
         collections(embedding->collections()), compacted_by_client(m.compacted_by_client),
-        deletions(keys->deletions().unknown_until()), opened_at_ms(now_ms) {
+        deletions(keys->deletions().unknown_until()), opened_at_ms(now_ms), values(m.values) {
     for (auto& [id, lease] : keys->ends().leases())
       leases.push_back({id, lease.ttl_ms, lease.granted, lease.owner, lease.shared});
     state = {.meta = {m.index, m.term, m.members},
@@ -55,7 +55,10 @@ struct read_view::impl {
   revision_t compacted_by_client;
   deletion_summary deletions;
   std::int64_t opened_at_ms = 0;
-  bool with_embeddings = true;
+  std::shared_ptr<value_pool> values;
+  bool is_hashed = false;
+  sparse_chunk chunk;       ///< that is being written
+  std::size_t left_out = 0; ///< bytes of values that count for its size
 
   // Progress of next_chunk.
   enum class part {
@@ -105,6 +108,7 @@ struct read_view::impl {
   void write_access(std::string& out, std::size_t bytes_max);
   void write_collections(std::string& out);
   void write_versions(std::string& out, std::size_t bytes_max);
+  void write_value(output_archive& archive, const blob& value);
   void write_key_orders(std::string& out, std::size_t bytes_max);
   void write_compaction(std::string& out);
   void write_end(std::string& out);
@@ -151,9 +155,9 @@ void read_view::renumber(const renumbering& how) {
   i.deletions = deletion_summary{how.revision};
 }
 
-void read_view::leave_out_embeddings() {
+void read_view::reduce_for_hash() {
   TROUPE_ASSERT(impl_->at == impl::part::state, "no chunk was read");
-  impl_->with_embeddings = false;
+  impl_->is_hashed = true;
 }
 
 query_result read_view::run(const query& q) const {
@@ -161,9 +165,16 @@ query_result read_view::run(const query& q) const {
 }
 
 std::string read_view::next_chunk(std::size_t bytes_max) {
+  auto bytes = next_sparse_chunk(bytes_max).fill(impl_->values.get());
+  if (!bytes) throw unreadable_value{bytes.error().detail};
+  return *std::move(bytes);
+}
+
+sparse_chunk read_view::next_sparse_chunk(std::size_t bytes_max) {
   TROUPE_ASSERT(!done(), "nothing is left to read");
   bytes_max = std::max<std::size_t>(bytes_max, 1);
-  std::string out;
+  auto& out = impl_->chunk.bytes;
+  impl_->left_out = 0;
   // write_part() makes no progress when the key space has skipped many versions newer than the view: return
   // early then, so that one call takes a bounded time.
   auto before = impl::part::done;
@@ -171,7 +182,7 @@ std::string read_view::next_chunk(std::size_t bytes_max) {
     before = impl_->at;
     impl_->write_part(out, bytes_max);
   }
-  return out;
+  return std::exchange(impl_->chunk, {});
 }
 
 void read_view::impl::write_part(std::string& out, std::size_t bytes_max) {
@@ -284,6 +295,21 @@ snapshot_record kind_of(const version& v) {
 
 } // namespace
 
+void read_view::impl::write_value(output_archive& archive, const blob& value) {
+  if (is_hashed && state.level >= levels::values_on_disk && value.size() >= large_value_bytes) {
+    archive << static_cast<std::uint32_t>(value.size()) << value.checksum();
+    if (!value.is_handle()) left_out += value.size(); // the checksum took time
+  } else if (value.is_handle()) {
+    archive << blob{};
+    chunk.holes.push_back(
+        {static_cast<std::uint32_t>(chunk.bytes.size()), value_handle::of(value).reference()});
+    chunk.handles.push_back(value);
+    left_out += value.size();
+  } else {
+    archive << value;
+  }
+}
+
 void read_view::impl::write_versions(std::string& out, std::size_t bytes_max) {
   const blob no_value;
   keys->walk(history, oldest, newest, [&](std::string_view key, const version& v) {
@@ -295,18 +321,20 @@ void read_view::impl::write_versions(std::string& out, std::size_t bytes_max) {
     if (!v.tombstone()) {
       const bool created_anew = v.create_revision > certain;
       archive << (created_anew ? state.revision : v.create_revision);
-      archive << (created_anew ? std::uint64_t{1} : v.number()) << v.type()
-              << (&v == sealed ? no_value : v.value);
+      archive << (created_anew ? std::uint64_t{1} : v.number()) << v.type();
+      write_value(archive, &v == sealed ? no_value : v.value);
       if (v.end()) archive << v.end().bits();
     }
     ++records;
     sealed = v.mod_revision == readable ? history.next : nullptr;
-    if (model.id && with_embeddings && key != last_key) {
+    if (model.id && !is_hashed && key != last_key) {
       last_key = key;
-      if (auto* e = embedding_of(key, v))
-        write(out, snapshot_record::stored_embedding, e->outcome, e->vectors);
+      if (auto* e = embedding_of(key, v)) {
+        write(out, snapshot_record::stored_embedding, e->outcome);
+        write_value(archive, e->vectors);
+      }
     }
-    return out.size() < bytes_max;
+    return out.size() + left_out < bytes_max;
   });
   if (history.done) at = part::orders;
 }

@@ -14,6 +14,7 @@
 
 #include "base/entry.hpp"
 #include "command/query.hpp"
+#include "storage/snapshots/sparse_chunk.hpp"
 #include "storage/state/change.hpp"
 
 #include <cstdint>
@@ -64,8 +65,9 @@ public:
   /// Changes meta() and the chunks to those of the first state of a new cluster, without history.
   /// Precondition: no chunk was read.
   void renumber(const renumbering& how);
-  /// The chunks then depend on the log up to meta() alone. Precondition: no chunk was read.
-  void leave_out_embeddings();
+  /// The chunks then have no embeddings, and so depend on the log up to meta() alone. From
+  /// levels::values_on_disk on, size and checksum stand for a large value. Precondition: no chunk was read.
+  void reduce_for_hash();
 
   /// All chunks were read.
   bool done() const;
@@ -74,6 +76,8 @@ public:
   /// key, one session, or the collections. May be empty: the work per call is bounded, even if many keys are
   /// newer than the view. Precondition: not done().
   std::string next_chunk(std::size_t bytes_max = chunk_bytes);
+  /// The same chunk without reading the values on disk.
+  sparse_chunk next_sparse_chunk(std::size_t bytes_max = chunk_bytes);
 
   /// The same state for a search index: the keys in ascending order, with values and stored embeddings, about
   /// `bytes_max` bytes. May be empty: the work per call is bounded. A value may have no stored embedding here

@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::string_view name_prefix = "snapshot-";
 constexpr std::string_view name_suffix = ".snap";
+constexpr std::string_view sparse_suffix = ".keys";
 constexpr std::size_t name_digits = 20;
 constexpr std::size_t name_bytes = name_prefix.size() + name_digits + 1 + name_digits + name_suffix.size();
 
@@ -33,12 +34,12 @@ std::optional<std::uint64_t> parse_digits(std::string_view digits) {
 
 std::optional<named_snapshot> parse_name(const std::string& name) {
   std::string_view text{name};
-  if (text.size() != name_bytes || !text.starts_with(name_prefix) || !text.ends_with(name_suffix))
-    return std::nullopt;
+  if (text.size() != name_bytes || !text.starts_with(name_prefix)) return std::nullopt;
   text.remove_prefix(name_prefix.size());
   auto index = parse_digits(text.substr(0, name_digits));
   auto term = parse_digits(text.substr(name_digits + 1, name_digits));
-  if (!index || !term || name != snapshot_name(index_t{*index}, term_t{*term})) return std::nullopt;
+  if (!index || !term || name != snapshot_name(index_t{*index}, term_t{*term}, text.ends_with(sparse_suffix)))
+    return std::nullopt;
   return named_snapshot{name, index_t{*index}, term_t{*term}};
 }
 
@@ -55,11 +56,11 @@ result<std::vector<named_snapshot>> list_snapshots(file_system& fs, const std::s
 
 } // namespace
 
-std::string snapshot_name(index_t index, term_t term) {
+std::string snapshot_name(index_t index, term_t term, bool is_sparse) {
   char name[name_bytes + 1];
-  std::snprintf(name, sizeof name, "snapshot-%020llu-%020llu.snap",
-                static_cast<unsigned long long>(index.value), static_cast<unsigned long long>(term.value));
-  return name;
+  std::snprintf(name, sizeof name, "snapshot-%020llu-%020llu", static_cast<unsigned long long>(index.value),
+                static_cast<unsigned long long>(term.value));
+  return std::string{name}.append(is_sparse ? sparse_suffix : name_suffix);
 }
 
 result<snapshot_search> newest_good_snapshot(file_system& fs, const std::string& folder) {
@@ -69,7 +70,7 @@ result<snapshot_search> newest_good_snapshot(file_system& fs, const std::string&
   for (auto& one : *found) {
     auto path = folder + "/" + one.name;
     auto info = verify_snapshot(fs, path);
-    if (info && (info->meta.index != one.index || info->meta.term != one.term))
+    if (info && one.name != snapshot_name(info->meta.index, info->meta.term, info->is_sparse))
       info = error{errc::corrupt, path + ": holds another snapshot than its name says"};
     if (info) {
       search.newest_good = std::move(*info);
@@ -85,11 +86,12 @@ result<std::vector<std::string>> remove_old_snapshots(file_system& fs, const std
                                                       const snapshot_info& newest_good, std::size_t keep) {
   auto found = list_snapshots(fs, folder);
   if (!found) return found.error();
-  auto good_name = snapshot_name(newest_good.meta.index, newest_good.meta.term);
+  auto good_name = snapshot_name(newest_good.meta.index, newest_good.meta.term, newest_good.is_sparse);
+  auto twin_name = snapshot_name(newest_good.meta.index, newest_good.meta.term, !newest_good.is_sparse);
   std::vector<std::string> removed;
-  for (std::size_t i = keep; i < found->size(); ++i) {
+  for (std::size_t i = 0; i < found->size(); ++i) {
     auto& name = (*found)[i].name;
-    if (name >= good_name) continue;
+    if (name != twin_name && (i < keep || name >= good_name)) continue;
     if (auto ok = fs.remove(folder + "/" + name); !ok) return ok.error();
     removed.push_back(name);
   }

@@ -70,7 +70,7 @@ struct frame_in_file {
                        std::to_string(offset) + ")"};
     if (head.number != number) return corrupt("a frame out of order");
     if (head.type < static_cast<std::uint8_t>(snapshot_frame::head) ||
-        head.type > static_cast<std::uint8_t>(snapshot_frame::foot))
+        head.type > static_cast<std::uint8_t>(snapshot_frame::sparse_head))
       return corrupt("a frame of an unknown type");
     return static_cast<snapshot_frame>(head.type);
   }

@@ -22,7 +22,8 @@ namespace troupe::storage {
 enum class snapshot_frame : std::uint8_t {
   head = 16, ///< snapshot_meta
   chunk = 17,
-  foot = 18, ///< snapshot_foot
+  foot = 18,        ///< snapshot_foot
+  sparse_head = 19, ///< in place of `head`, if each chunk is a sparse_chunk
 };
 
 inline constexpr std::size_t snapshot_frame_head_bytes = 16;

@@ -2,6 +2,7 @@
 
 #include "base/assert.hpp"
 #include "base/deliberate_bug.hpp"
+#include "command/vectors.hpp"
 #include "storage/snapshots/snapshot_records.hpp"
 #include "storage/state/state_machine_parts.hpp"
 
@@ -33,7 +34,10 @@ struct snapshot_loader::impl {
   revision_t fresh_value;
   access_record access;
   std::vector<access_table::item> access_items;
+  std::size_t chunk_size = 0;
+  std::span<const chunk_hole> holes; ///< in the rest of the chunk
 
+  blob read_value(input_archive& in);
   void read_record(input_archive& in);
   void read_state(input_archive& in);
   void read_proposer(input_archive& in);
@@ -52,21 +56,26 @@ struct snapshot_loader::impl {
   void read_end(input_archive& in);
 };
 
-snapshot_loader::snapshot_loader(const snapshot_meta& meta, feature_level known)
+snapshot_loader::snapshot_loader(const snapshot_meta& meta, feature_level known,
+                                 std::shared_ptr<value_pool> values)
     : impl_(std::make_unique<impl>()) {
   impl_->meta = meta;
   impl_->parts->known_level = known;
+  impl_->parts->values = std::move(values);
 }
 snapshot_loader::snapshot_loader(snapshot_loader&&) noexcept = default;
 snapshot_loader& snapshot_loader::operator=(snapshot_loader&&) noexcept = default;
 snapshot_loader::~snapshot_loader() = default;
 
-result<void> snapshot_loader::add(std::string_view chunk) {
+result<void> snapshot_loader::add(std::string_view chunk, std::span<const chunk_hole> holes) {
+  impl_->chunk_size = chunk.size();
+  impl_->holes = holes;
   try {
     input_archive in{chunk};
     while (in.remaining() != 0)
       impl_->read_record(in);
-    return {};
+    require(impl_->holes.empty(), "a value on disk without its record");
+    return impl_->parts->values ? impl_->parts->values->relieve() : result<void>{};
   } catch (const newer_format_error& e) {
     return error{errc::foreign, "the state in the snapshot is " + std::string(e.what())};
   } catch (const archive_error& e) {
@@ -265,6 +274,16 @@ void snapshot_loader::impl::read_collections(input_archive& in) {
   parts->embedding->load(*std::move(table));
 }
 
+blob snapshot_loader::impl::read_value(input_archive& in) {
+  blob value;
+  in >> value;
+  if (holes.empty() || holes.front().offset != chunk_size - in.remaining()) return value;
+  auto handle = parts->values->restore(holes.front().value);
+  if (!handle) throw archive_error(handle.error().detail);
+  holes = holes.subspan(1);
+  return *std::move(handle);
+}
+
 void snapshot_loader::impl::read_version(input_archive& in, snapshot_record kind) {
   const bool expired = kind == snapshot_record::expired_tombstone;
   const bool tombstone = expired || kind == snapshot_record::tombstone;
@@ -281,7 +300,8 @@ void snapshot_loader::impl::read_version(input_archive& in, snapshot_record kind
   } else {
     std::uint64_t number{};
     media_type type{};
-    in >> v.create_revision >> number >> type >> v.value;
+    in >> v.create_revision >> number >> type;
+    v.value = parts->kept(read_value(in));
     require(number < std::uint64_t{1} << 56, "version number out of range");
     v.set_value(type, number);
     if (kind == snapshot_record::ending_value) {
@@ -307,7 +327,12 @@ void snapshot_loader::impl::settle_value() {
 void snapshot_loader::impl::read_stored_embedding(input_archive& in) {
   require(bool(fresh_value), "a stored embedding without its value");
   stored_embedding e{std::exchange(fresh_value, {}), {}, {}};
-  in >> e.outcome >> e.vectors;
+  in >> e.outcome;
+  e.vectors = read_value(in);
+  // The table checks only what is in memory.
+  if (parts->values && !e.vectors.is_handle() &&
+      valid_vectors(e.vectors.view(), parts->embedding->state().model.dimension))
+    e.vectors = parts->kept(std::move(e.vectors));
   require(parts->embedding->load(last_key, std::move(e)));
 }
 

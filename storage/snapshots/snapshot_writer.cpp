@@ -9,6 +9,7 @@ namespace troupe::storage {
 struct snapshot_writer::impl {
   unfinished_file out;
   snapshot_meta meta;
+  bool is_sparse;
   std::uint32_t frames = 0;
   std::uint32_t checksum = 0;
 
@@ -27,11 +28,13 @@ snapshot_writer& snapshot_writer::operator=(snapshot_writer&&) noexcept = defaul
 snapshot_writer::~snapshot_writer() = default;
 
 result<snapshot_writer> snapshot_writer::begin(file_system& fs, const std::string& folder,
-                                               const snapshot_meta& meta) {
-  auto out = unfinished_file::begin(fs, folder, snapshot_name(meta.index, meta.term));
+                                               const snapshot_meta& meta, bool is_sparse) {
+  auto out = unfinished_file::begin(fs, folder, snapshot_name(meta.index, meta.term, is_sparse));
   if (!out) return out.error();
-  auto parts = std::make_unique<impl>(impl{std::move(*out), meta});
-  if (auto ok = parts->append(snapshot_frame::head, encode(meta)); !ok) return ok.error();
+  auto parts = std::make_unique<impl>(impl{std::move(*out), meta, is_sparse});
+  if (auto ok = parts->append(is_sparse ? snapshot_frame::sparse_head : snapshot_frame::head, encode(meta));
+      !ok)
+    return ok.error();
   return snapshot_writer{std::move(parts)};
 }
 
@@ -46,7 +49,7 @@ result<snapshot_info> snapshot_writer::finish() {
   snapshot_foot foot{impl_->frames - 1u, impl_->out.size(), impl_->checksum};
   if (auto ok = impl_->append(snapshot_frame::foot, encode(foot)); !ok) return ok.error();
   if (auto ok = impl_->out.publish(); !ok) return ok.error();
-  return snapshot_info{std::move(impl_->meta), impl_->out.final_path(), impl_->out.size()};
+  return snapshot_info{std::move(impl_->meta), impl_->out.final_path(), impl_->out.size(), impl_->is_sparse};
 }
 
 } // namespace troupe::storage

@@ -48,7 +48,7 @@ struct state_hasher::impl {
     std::string encoded;
     output_archive archive{encoded};
     for (const auto& item : page.items)
-      archive << item.key << item.value << item.create_revision << item.mod_revision << item.version;
+      archive << item.key << item.value.loaded() << item.create_revision << item.mod_revision << item.version;
     hash.add(encoded);
     if (page.more) next_keys->start = page.items.back().key + '\0';
     return !page.more;
@@ -61,7 +61,7 @@ state_hasher& state_hasher::operator=(state_hasher&&) noexcept = default;
 state_hasher::~state_hasher() = default;
 
 state_hasher state_hasher::of_state(read_view view) {
-  view.leave_out_embeddings();
+  view.reduce_for_hash();
   return state_hasher{std::make_unique<impl>(impl{std::move(view), std::nullopt})};
 }
 

@@ -38,6 +38,11 @@ struct key_change {
 
   friend bool operator==(const key_change&, const key_change&) = default;
 
+  /// Replaces handles by their bytes.
+  void load() {
+    value = value.loaded();
+    if (embedding) embedding->vectors = embedding->vectors.loaded();
+  }
   std::size_t cost() const {
     return key.size() + value.size() + (embedding ? embedding->vectors.size() : 0) + 128;
   }

@@ -198,7 +198,7 @@ void embedding_table::add_pending(std::string_view key, revision_t mod_revision)
 
 bool embedding_table::put_embedding(std::string_view key, revision_t mod_revision, embedding_outcome outcome,
                                     blob vectors) {
-  bool valid = !embedded(outcome) || valid_vectors(vectors.view(), state_.model.dimension);
+  bool valid = !embedded(outcome) || valid_vectors(vectors.loaded().view(), state_.model.dimension);
   stored_embedding made{mod_revision, valid ? outcome : embedding_outcome::failed,
                         valid && embedded(outcome) ? std::move(vectors) : blob{}};
   const key_probe probe{key};
@@ -269,8 +269,10 @@ result<void> embedding_table::load(embedding_state state, index_t applied) {
 
 result<void> embedding_table::load(std::string_view key, stored_embedding embedding) {
   if (!keeps_vectors()) return error{errc::corrupt, "a stored embedding without a model"};
-  bool whole = embedded(embedding.outcome) ? valid_vectors(embedding.vectors.view(), state_.model.dimension)
-                                           : embedding.vectors.empty();
+  bool whole =
+      embedded(embedding.outcome)
+          ? embedding.vectors.is_handle() || valid_vectors(embedding.vectors.view(), state_.model.dimension)
+          : embedding.vectors.empty();
   if (!whole) return error{errc::corrupt, "vectors that do not fit the model"};
   auto& stored = content_->stored;
   bytes_ += charge(embedding);

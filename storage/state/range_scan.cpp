@@ -15,7 +15,7 @@ std::strong_ordering order_by(sort_target target, const range_selection::item& a
   case sort_target::create_revision: return a.value->create_revision.value <=> b.value->create_revision.value;
   case sort_target::mod_revision: return a.value->mod_revision.value <=> b.value->mod_revision.value;
   case sort_target::version: return a.value->number() <=> b.value->number();
-  case sort_target::value: return a.value->value.view() <=> b.value->value.view();
+  case sort_target::value: return a.bytes.view() <=> b.bytes.view();
   case sort_target::key: break;
   }
   return a.key <=> b.key;
@@ -58,6 +58,9 @@ range_selection select_range(const key_space& keys, const range_operation& wante
                return wanted.sort != sort_target::value || budget.spend_bytes(v.value.size());
              });
   if (budget.exceeded()) return {};
+  if (sorts && wanted.sort == sort_target::value)
+    for (auto& item : items)
+      item.bytes = item.value->value.loaded();
   const auto kept = std::min(limit, items.size());
   if (sorts)
     std::partial_sort(items.begin(), items.begin() + static_cast<std::ptrdiff_t>(kept), items.end(),

@@ -43,6 +43,7 @@ struct range_selection {
   struct item {
     std::string_view key;
     const version* value;
+    blob bytes = {}; ///< only for sorting by value
   };
   std::vector<item> items;
   bool more = false;

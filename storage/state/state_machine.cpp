@@ -14,8 +14,10 @@
 
 namespace troupe::storage {
 
-state_machine::state_machine(feature_level known) : parts_(std::make_unique<state_parts>()) {
+state_machine::state_machine(feature_level known, std::shared_ptr<value_pool> values)
+    : parts_(std::make_unique<state_parts>()) {
   parts_->known_level = known;
+  parts_->values = std::move(values);
 }
 state_machine::state_machine(std::unique_ptr<state_parts> parts) : parts_(std::move(parts)) {}
 state_machine::state_machine(state_machine&&) noexcept = default;
@@ -109,6 +111,10 @@ bool state_machine::compact_some(std::size_t work) {
   bool ended = parts_->sessions.free_some(work / limits::session_results_max + 1);
   bool vectors = parts_->embedding->free_some(work, *parts_->keys);
   return keys || expired || ended || vectors;
+}
+
+result<void> state_machine::relieve_values() {
+  return parts_->values ? parts_->values->relieve() : result<void>{};
 }
 
 bool state_machine::can_apply(const entry& e) const {

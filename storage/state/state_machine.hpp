@@ -8,10 +8,14 @@
 // absent keys, gets, stored embeddings, the model, sessions, compaction, no-ops, membership);
 // command_result::revision is then the current one. docs/reference/guarantees.md describes the whole model.
 //
+// With a value_pool, the results of run(), changes and events may contain handles. Whatever needs the bytes
+// of a value may throw unreadable_value; after apply() has thrown, the state may only be destroyed.
+//
 // Not thread-safe. Memory: docs/operate/sizing.md, "Memory of a node".
 
 #include "base/entry.hpp"
 #include "base/feature_level.hpp"
+#include "base/value_pool.hpp"
 #include "command/outcome.hpp"
 #include "command/query.hpp"
 #include "storage/state/change.hpp"
@@ -34,7 +38,7 @@ public:
   /// The empty state before the first entry: index 0, revision 0, no members. `known`: the newest feature
   /// level that this build supports.
   state_machine() : state_machine(feature_level_newest) {}
-  explicit state_machine(feature_level known);
+  explicit state_machine(feature_level known, std::shared_ptr<value_pool> values = {});
   state_machine(state_machine&&) noexcept;
   state_machine& operator=(state_machine&&) noexcept;
   ~state_machine();
@@ -148,6 +152,8 @@ public:
   /// now. Has no visible effect, because reads below compacted() are refused as soon as the compaction is
   /// applied. Nodes may therefore call it at different times.
   bool compact_some(std::size_t work);
+  /// value_pool::relieve(), if there is a pool.
+  result<void> relieve_values();
 
   /// For storage/snapshots, which captures and restores the parts of a state (state_machine_parts.hpp).
   const state_parts& parts() const { return *parts_; }

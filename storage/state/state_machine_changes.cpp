@@ -109,8 +109,8 @@ std::vector<key_value> state_machine::pending_after(revision_t after, std::strin
   parts_->embedding->walk_pending(after, key, [&](std::string_view waiting) {
     auto* v = parts_->keys->find(waiting);
     TROUPE_ASSERT(v, "what waits for a vector is there");
-    found.push_back(
-        {std::string(waiting), v->value, v->type(), v->create_revision, v->mod_revision, v->number()});
+    found.push_back({std::string(waiting), v->value.loaded(), v->type(), v->create_revision, v->mod_revision,
+                     v->number()});
     bytes += waiting.size() + v->value.size() + item_cost;
     return bytes < bytes_max;
   });

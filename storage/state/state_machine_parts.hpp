@@ -3,6 +3,7 @@
 // The parts of a state machine, shared by the files that apply, capture and restore it. Beside
 // them only tests include this.
 
+#include "base/value_pool.hpp"
 #include "storage/state/change_feed.hpp"
 #include "storage/state/embedding_table.hpp"
 #include "storage/state/idempotency_table.hpp"
@@ -36,6 +37,10 @@ struct state_parts {
   feature_level level = feature_level_first; ///< the level in force
   bool level_held = false;
   feature_level known_level = feature_level_newest; ///< the newest level that this build supports
+  std::shared_ptr<value_pool> values;               ///< null: all values stay in memory
+
+  /// The form in which the state holds a value or vectors.
+  blob kept(blob value) const { return values ? values->keep(std::move(value)) : std::move(value); }
 
   command_result apply_command(const entry& e);
   command_result apply_membership(std::string_view payload);

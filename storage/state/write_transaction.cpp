@@ -63,9 +63,10 @@ bool inherits_vectors(const state_parts& state, std::string_view key, const blob
   const auto bytes = before->value.size() + value.size();
   if (bytes > bytes_left) return false;
   bytes_left -= bytes;
+  if (type != media_type::json) return before->value == value;
   std::span<const std::string> fields;
   if (const auto* in = table.collections().of_key(key)) fields = in->settings.embedded_fields;
-  return same_embedded_text(before->value.view(), value.view(), type, fields);
+  return same_embedded_text(before->value.loaded().view(), value.view(), type, fields);
 }
 
 /// A value whose embedding has failed gets another try when it is put again.
@@ -88,7 +89,8 @@ bool write_transaction::put_alone(state_parts& state, put_operation& op) {
   auto comparable_bytes = limits::compared_text_bytes_max;
   const bool inherits =
       before && inherits_vectors(state, op.key, op.value, op.type, op.keep_vector, comparable_bytes);
-  const bool created = keys.put(op.key, std::move(op.value), op.type, expiry_mark(state, op.key, op.end));
+  const bool created =
+      keys.put(op.key, state.kept(std::move(op.value)), op.type, expiry_mark(state, op.key, op.end));
   keys.commit();
   publish(state, {inherits ? side_effect::kind::inheriting_put : side_effect::kind::put, op.key, replaced,
                   keys.revision()});
@@ -103,7 +105,8 @@ std::optional<key_value> write_transaction::value_for_result(std::string_view ke
     if (rich_) refuse(outcome::result_too_large);
     return std::nullopt;
   }
-  auto value = as_key_value(key, *v, with_value);
+  auto value = as_key_value(key, *v, false);
+  if (with_value) value.value = v->value.loaded();
   // Results are remembered, so they are part of the replicated state.
   if (state_.level < levels::rich_transactions) value.lease = {};
   return value;
@@ -161,7 +164,7 @@ bool write_transaction::put(std::string_view key, blob value, media_type type, c
                             bool keep_vector) {
   const bool inherits = inherits_vectors(state_, key, value, type, keep_vector, comparable_bytes_);
   record(inherits ? side_effect::kind::inheriting_put : side_effect::kind::put, key, before_write(key));
-  return keys_.put(key, std::move(value), type, expiry_mark(state_, key, expiry));
+  return keys_.put(key, state_.kept(std::move(value)), type, expiry_mark(state_, key, expiry));
 }
 
 void write_transaction::rewrite(std::string_view key, const version& v, const key_end& expiry) {
@@ -234,7 +237,7 @@ void write_transaction::publish(state_parts& state, const side_effect& effect) {
       (effect.what == kind::inheriting_put && is_worth_inheriting(table, effect.key, effect.replaced));
   if (auto* op = effect.embedding) {
     if (replaces_vectors(state, *op)) table.forget(effect.key, op->mod_revision, *state.keys);
-    table.put_embedding(effect.key, op->mod_revision, op->outcome, std::move(op->vectors));
+    table.put_embedding(effect.key, op->mod_revision, op->outcome, state.kept(std::move(op->vectors)));
   } else if (!carries || !table.carry_over(effect.key, effect.revision)) {
     if (effect.replaced) table.forget(effect.key, effect.replaced, *state.keys);
     const bool has_value = effect.what != kind::erase && effect.what != kind::erase_own_write;

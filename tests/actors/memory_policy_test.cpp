@@ -64,6 +64,7 @@ TEST(memory_policy, warns_drops_history_holds_writes_and_raises_the_alarm) {
 TEST(memory_policy, history_may_fill_three_quarters_of_the_quota) {
   EXPECT_EQ(judge_memory({.logical = 500, .history = 300}, free_history).history_room, 550U);
   EXPECT_EQ(judge_memory({.logical = 800}, free_history).history_room, 0U);
+  EXPECT_EQ(judge_memory({.logical = 200}, {.quota = 3'000, .history_quota = 1'000}).history_room, 550U);
 }
 
 } // namespace

@@ -251,7 +251,7 @@ TEST_F(storage_actor_test, a_pin_is_one_state_while_writes_go_on) {
     apply({put_entry(next, "k1", "later")});
     auto chunk = pull(ticket.number);
     ASSERT_TRUE(chunk.ok);
-    ASSERT_TRUE(loader.add(chunk.bytes));
+    ASSERT_TRUE(loader.add(chunk.part.bytes));
     if (chunk.done) break;
   }
   auto copy = loader.finish();
@@ -267,7 +267,7 @@ TEST_F(storage_actor_test, a_large_state_comes_in_chunks) {
   for (read_view_chunk c; !c.done; ++chunks) {
     c = pull(ticket.number);
     ASSERT_TRUE(c.ok);
-    EXPECT_LE(c.bytes.size(), storage::chunk_bytes + 101'000);
+    EXPECT_LE(c.part.bytes.size(), storage::chunk_bytes + 101'000);
   }
   EXPECT_GE(chunks, 4u);
 }

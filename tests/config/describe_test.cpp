@@ -96,7 +96,8 @@ TEST(describe, prints_every_number_once) {
             .load()
             .value());
   };
-  const auto http = with("\"http\"\nurl = \"http://h/v1/embeddings\"\nname = \"m\"\ndimension = 3");
+  const auto http = with("\"http\"\nurl = \"http://h/v1/embeddings\"\nname = \"m\"\ndimension = "
+                         "3\n[storage]\nvalues = \"disk\"");
   const auto builtin = with("\"builtin\"\nmodel_file = \"model\"");
   for (const auto& row : scalar_settings()) {
     const auto& text = row.key == "threads" ? builtin : http;

@@ -22,15 +22,31 @@ node_config with_memory(std::uint64_t bytes, const std::string& text = "", bool 
   return s.load().value();
 }
 
-TEST(memory, the_quota_is_a_quarter_of_it_and_history_a_tenth_of_that) {
+TEST(memory, the_quota_is_three_quarters_of_it_and_history_a_40th) {
   const auto node = with_memory(8 * GiB);
-  EXPECT_EQ(node.limits.memory_quota_bytes, 2 * GiB);
+  EXPECT_EQ(node.limits.memory_quota_bytes, 6 * GiB);
+  EXPECT_EQ(node.base_quota_bytes, 2 * GiB);
   EXPECT_EQ(node.storage.history_keep_bytes, 2 * GiB / 10 / 1024 * 1024);
   EXPECT_TRUE(node.notices.empty());
 }
 
+TEST(memory, the_quota_follows_only_a_limit_that_protects_the_node_and_never_falls) {
+  for (const auto& [limit, quota] : {std::pair{"1GiB", 2U}, {"4GiB", 3U}, {"9GiB", 2U}})
+    EXPECT_EQ(with_memory(8 * GiB, "[limits]\nmemory_limit_bytes = \"" + std::string{limit} + "\"\n")
+                  .limits.memory_quota_bytes,
+              quota * GiB);
+}
+
+TEST(memory, has_a_cache_only_for_values_on_disk) {
+  const auto node = with_memory(8 * GiB, "[storage]\nvalues = \"disk\"\n");
+  EXPECT_EQ(node.storage.value_cache_bytes, 256 * MiB);
+  EXPECT_EQ(with_memory(8 * GiB, describe(node)).storage, node.storage);
+  EXPECT_THAT(parse_cluster("[storage]\nvalue_cache_bytes = \"1GiB\"\n", "c.toml").error().detail,
+              HasSubstr("needs values = \"disk\""));
+}
+
 TEST(memory, is_shared_by_the_nodes_of_one_machine) {
-  EXPECT_EQ(with_memory(12 * GiB, three_nodes).limits.memory_quota_bytes, GiB);
+  EXPECT_EQ(with_memory(12 * GiB, three_nodes).limits.memory_quota_bytes, 3 * GiB);
 }
 
 TEST(memory, the_limit_is_the_share_of_a_node_unless_the_file_names_one) {
@@ -51,7 +67,7 @@ TEST(memory, what_the_file_says_counts) {
   EXPECT_EQ(node.limits.memory_quota_bytes, GiB);
   EXPECT_EQ(node.storage.history_keep_bytes, GiB / 10 / 1024 * 1024);
   const auto other = with_memory(4 * GiB, "[storage]\nhistory_keep_bytes = \"7MiB\"\n");
-  EXPECT_EQ(other.limits.memory_quota_bytes, GiB);
+  EXPECT_EQ(other.limits.memory_quota_bytes, 3 * GiB);
   EXPECT_EQ(other.storage.history_keep_bytes, 7 * MiB);
 }
 
@@ -72,7 +88,7 @@ TEST(memory, a_quota_that_leaves_nothing_is_worth_a_notice) {
 TEST(memory, is_described) {
   const auto text = describe(with_memory(4 * GiB, "", true));
   EXPECT_THAT(text, HasSubstr("\n# memory: 4GiB, as much as its control group allows\n"));
-  EXPECT_THAT(text, HasSubstr("\nmemory_quota_bytes = \"1GiB\"  # default: a quarter of the memory\n"));
+  EXPECT_THAT(text, HasSubstr("\nmemory_quota_bytes = \"3GiB\"  # default: three quarters"));
   EXPECT_THAT(describe(with_memory(4 * GiB)), HasSubstr("\n# memory: 4GiB of this machine\n"));
 }
 

@@ -10,7 +10,7 @@ import signal
 import struct
 import subprocess
 
-from support.cluster import CHECKOUT, Process, program
+from support.cluster import CHECKOUT, Process, program, value_settings
 from support.deadline import wait_until
 from support.preload import library
 
@@ -184,7 +184,7 @@ class Cluster:
                       *[f'etcd = "{node.host}:{ETCD_PORT}"'] * self.etcd, ""]
         files = {"certificate": "{node}.pem", "key": "{node}-key.pem", "ca": "ca.pem"}
         tables = {"tls": {name: f"{self.certificates}/{file}" for name, file in files.items()}}
-        tables.update({"storage": STORAGE, "limits": LIMITS} if self.settings is None else self.settings)
+        tables.update({"storage": STORAGE | value_settings(), "limits": LIMITS} if self.settings is None else self.settings)
         for table, values in tables.items():
             lines += [f"[{table}]", *(f"{name} = {json.dumps(value)}" for name, value in values.items()), ""]
         return "\n".join(lines)

@@ -1,4 +1,4 @@
-#include "node/machine_cores.hpp"
+#include "program/machine_cores.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Tests of the memory limit of a process, with fake control group files.
 
-#include "node/machine_memory.hpp"
+#include "program/machine_memory.hpp"
 
 #include <gtest/gtest.h>
 

@@ -69,3 +69,9 @@ def archive(tmp_path_factory):
     # Not below pytest's base directory, where the end of a module would remove it.
     with tempfile.TemporaryDirectory(dir=tmp_path_factory.getbasetemp().parent) as directory:
         yield assemble(pathlib.Path(directory) / "troupe")
+
+
+@pytest.fixture
+def values_in_memory(monkeypatch):
+    """For a test that needs complete snapshot files, or sizes of that mode."""
+    monkeypatch.delenv("TEST_VALUE_CACHE", raising=False)

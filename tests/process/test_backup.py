@@ -231,7 +231,7 @@ def test_a_backup_tries_the_next_endpoint_when_a_snapshot_is_damaged(make_cluste
     cluster.wait_feature_level(11)
     cluster.wait_settled()
     cli.ok("snapshot")
-    with open(max((cluster.nodes[0].data_dir / "snapshots").glob("*.snap")), "r+b") as snapshot:
+    with open(max((cluster.nodes[0].data_dir / "snapshots").glob("*[0-9].????")), "r+b") as snapshot:
         snapshot.seek(50_000)
         snapshot.write(b"x")
     code, copy, said = cli("backup", "-")

@@ -44,7 +44,7 @@ def damaged(node, kind):
 def damage_snapshot(node):
     """Returns the path and the intact bytes of a new snapshot, which is then damaged."""
     assert node.request("POST", "/v1/snapshot").status == 200
-    path = newest(node, "snapshots/*.snap")
+    path = newest(node, "snapshots/*[0-9].????")
     intact = path.read_bytes()
     flip(path, intact.index(value_of(30)))
     return path, intact
@@ -79,6 +79,7 @@ def test_a_log_that_loses_its_end_after_a_clean_stop(make_cluster, tmp_path, how
 
 
 @pytest.mark.parametrize("how", ["removed", "zeroed"])
+@pytest.mark.usefixtures("values_in_memory")
 def test_without_its_only_segment_a_node_is_restored_from_its_snapshot(make_cluster, tmp_path, how):
     cluster = make_cluster(size=1, settings=SMALL).start()
     node = cluster.nodes[0]

@@ -1,6 +1,7 @@
 """Real file systems that fill up: small tmpfs mounts, which only root can make."""
 
 import os
+import random
 import subprocess
 
 import pytest
@@ -60,6 +61,7 @@ def put_works(node, number):
     return put(node, number).status in (200, 201)
 
 
+@pytest.mark.usefixtures("values_in_memory")
 def test_a_full_disk_serves_reads_and_deletes_and_recovers_by_itself(tmp_path, small_disks):
     cluster = Cluster(tmp_path, size=1, settings=SETTINGS)
     node = cluster.nodes[0]
@@ -81,6 +83,31 @@ def test_a_full_disk_serves_reads_and_deletes_and_recovers_by_itself(tmp_path, s
         node.start().wait_ready()
         assert node.request("GET", "/v1/kv/big0").status == 200
         assert node.request("GET", "/v1/kv/big1").status == 404
+
+
+def test_values_that_fill_the_disk_are_read_and_deleted_and_free_it(tmp_path, small_disks):
+    on_disk = {"values": "disk", "value_cache_bytes": "1MiB", "snapshot_log_bytes": "1MiB"}
+    cluster = Cluster(tmp_path, size=1, settings={"storage": SETTINGS["storage"] | on_disk})
+    node = cluster.nodes[0]
+    small_disks(node.data_dir, "32m")
+    value = random.Random(1).randbytes(200_000)  # cannot be compressed
+
+    def is_taken(number):
+        answer = node.request("PUT", f"/v1/kv/big{number}", value, BYTES, timeout=15)
+        assert answer.status == 201 or answer.json()["type"] == "urn:troupe:problem:disk-full", answer
+        return answer.status == 201
+
+    with cluster:
+        cluster.start()
+        for _ in range(2):  # 15 MB fit only once
+            for number in range(75):
+                wait_until(lambda: is_taken(number), 60, lambda: f"there is space\n{node.process.log()}")
+            taken = next(number for number in range(75, 200) if not is_taken(number))
+            node.kill()
+            node.start().wait_ready()
+            assert all(node.request("GET", f"/v1/kv/big{number}").body == value for number in range(taken))
+            for number in range(taken):
+                assert node.request("DELETE", f"/v1/kv/big{number}", timeout=15).status == 200, number
 
 
 def fill_disk_of(node):
@@ -200,6 +227,7 @@ def test_the_cluster_knows_of_a_full_follower_and_that_one_says_so(tmp_path, sma
         cluster.wait_settled()
 
 
+@pytest.mark.usefixtures("values_in_memory")
 def test_a_volume_that_is_too_small_says_how_much_is_needed(small_disks, make_cluster):
     node = make_cluster(size=1, settings={"storage": {"segment_bytes": "8MiB"}}).nodes[0]
     small_disks(node.data_dir, "50m")

@@ -20,7 +20,7 @@ BYTES = {"Content-Type": "application/octet-stream"}
 
 def limited(mebibytes, **more):
     """As in a container of this size, with default settings."""
-    return {"limits": {"memory_limit_bytes": f"{mebibytes}MiB", "memory_quota_bytes": f"{mebibytes // 4}MiB", **more}}
+    return {"limits": {"memory_limit_bytes": f"{mebibytes}MiB", "memory_quota_bytes": f"{mebibytes * 3 // 4}MiB", **more}}
 
 
 @pytest.fixture(scope="module")
@@ -120,6 +120,7 @@ def test_mixed_data_at_full_speed_is_refused_in_time_also_after_deletes_and_rest
         assert_within(LIMIT, *cluster.nodes)
 
 
+@pytest.mark.usefixtures("values_in_memory")
 def test_a_follower_with_less_memory_stops_the_writes_of_all(tmp_path):
     settings = limited(4096)
     settings["search"] = {"text": False}
@@ -143,6 +144,7 @@ def test_a_follower_with_less_memory_stops_the_writes_of_all(tmp_path):
         assert_within(96 * MIB, small)
 
 
+@pytest.mark.usefixtures("values_in_memory")
 def test_large_requests_to_a_full_node_stay_within_its_limit(tmp_path):
     with Cluster(tmp_path, size=1, settings=limited(128, memory_quota_bytes="1GiB")) as cluster:
         node = cluster.start().nodes[0]

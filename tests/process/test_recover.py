@@ -5,6 +5,7 @@ import shutil
 import subprocess
 from urllib.parse import quote
 
+import pytest
 from support.cluster import program
 from support.deadline import wait_until
 
@@ -114,6 +115,7 @@ def test_status_says_how_the_cluster_is_and_so_does_its_exit_code(make_cluster):
     assert set(states.values()) == {"ok"}
 
 
+@pytest.mark.usefixtures("values_in_memory")
 def test_a_backup_is_restored_into_a_new_cluster(make_cluster, tmp_path):
     cluster = make_cluster().start()
     for number in range(50):

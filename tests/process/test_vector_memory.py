@@ -33,11 +33,12 @@ def test_a_vector_takes_less_than_half_of_its_floats_also_after_a_restart(make_c
 
     wait_until(is_small, 20, "the index has all vectors, without their floats")
     wait_until(lambda: (node.data_dir / "vectors.index").exists(), 20, "the graph is saved")
+    assert (node.data_dir / "vectors.index").stat().st_size < COUNT * DIMENSION * 2, "a start would load the floats"
     before = nearest()
     assert len(before) == 10
     assert node.request("POST", "/v1/snapshot").status == 200  # a node loads the graph for the model of its snapshot
     node.terminate()
     node.start().wait_ready(30)
-    wait_until(is_small, 20, "the loaded graph has given up its floats")
+    wait_until(is_small, 20, "the loaded graph has no floats")
     assert "graph of revision" in node.log_path.read_text()
     assert nearest() == before

@@ -25,7 +25,7 @@ def change_value(node, old, new):
     """Restarts the node with another value in an intact snapshot, as a bug in applying an entry would leave it."""
     assert node.request("POST", "/v1/snapshot").status == 200
     node.terminate()
-    file = max((node.data_dir / "snapshots").glob("*.snap"))
+    file = max((node.data_dir / "snapshots").glob("*[0-9].????"))
     rest, changed = file.read_bytes(), b""
     assert old in rest
     while rest:

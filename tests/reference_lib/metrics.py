@@ -18,7 +18,7 @@ GROUPS = {
     "search": "_search_|_embedding_",
     "backup": "_backup_|_replica_",
     "cluster": "_raft_|_members_|_feature_level",
-    "memory and disk": "_memory_|_history_|_disk_|_log_|_damaged_",
+    "memory and disk": "_memory_|_history_|_disk_|_log_|_damaged_|^troupe_values_",
     "data": "",
 }
 # Their values depend on the cluster or its requests, or are too many to list.

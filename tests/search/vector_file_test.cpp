@@ -157,7 +157,7 @@ TEST_F(vector_file, a_crafted_file_is_refused_or_safe_to_search) {
       forged[at] = static_cast<char>(value);
     }
     if (random.below(8) == 0) forged.resize(random.below(forged.size()));
-    block_writer out{disk, path, {"troupeVI", 2}};
+    block_writer out{disk, path, {"troupeVI", 3}};
     out.bytes(forged.data(), forged.size());
     ASSERT_TRUE(out.finish().has_value());
     auto loaded = vector_index::load(disk, path, small());

@@ -146,6 +146,7 @@ TEST(vector_memory, is_under_half_of_the_floats_also_after_a_restart_and_counts_
     for (std::uint64_t n = 1; n <= count; ++n) {
       const auto v = source.draw();
       put_text(e, std::to_string(n), "text", n);
+      if (e.adopt_embedding(std::to_string(n), revision_t{n}, encoded(v, dimension))) continue;
       ASSERT_TRUE(e.put_embedding(std::to_string(n), revision_t{n}, {{0, 4}}, v, encoded(v, dimension)));
     }
   };
@@ -157,7 +158,7 @@ TEST(vector_memory, is_under_half_of_the_floats_also_after_a_restart_and_counts_
   ASSERT_TRUE(disk.make_folder("data") && built.save_vectors(disk, "data/v"));
   auto restarted = make_engine(settings);
   ASSERT_TRUE(restarted.load_vectors(disk, "data/v"));
-  EXPECT_GT(restarted.size().vector_bytes, float_bytes);
+  EXPECT_LT(restarted.size().vector_bytes, float_bytes);
   feed(restarted);
   EXPECT_EQ(restarted.unlinked(), built.unlinked());
   EXPECT_EQ(restarted.digest(), built.digest());

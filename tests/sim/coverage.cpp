@@ -37,6 +37,7 @@ const std::vector<std::string>& coverage::required() {
       "linearizable read at the leader",
       "linearizable read at a follower",
       "suffix truncated",
+      "started with values on disk",
       "log compacted behind a snapshot",
       "snapshot installed",
       "snapshot installed across a change of leader",

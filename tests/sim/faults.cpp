@@ -209,7 +209,8 @@ void cluster::rot() {
   auto* n = victim();
   if (rotten_ && rotten_ != n) return;
   auto files = n->disk.files();
-  std::erase_if(files, [](auto& f) { return !f.ends_with(".wal") && !f.ends_with(".snap"); });
+  std::erase_if(
+      files, [](auto& f) { return !f.ends_with(".wal") && !f.ends_with(".snap") && !f.ends_with(".keys"); });
   std::erase_if(files, [&](auto& f) { return !f.starts_with(n->folder() + "/"); });
   if (files.empty()) return;
   auto& path = around_.random.pick(files);
@@ -340,11 +341,13 @@ void cluster::back_up() {
   if (!n) return;
   std::string newest;
   for (auto& path : n->disk.files())
-    if (path.starts_with(n->folder() + "/snapshots/") && path.ends_with(".snap"))
+    if (path.starts_with(n->folder() + "/snapshots/") && !path.ends_with(".tmp"))
       newest = std::max(newest, path);
   if (newest.empty()) return;
+  const auto bytes = n->backup_of(newest);
+  if (!bytes) return around_.say("backup: " + bytes.error().detail);
   around_.say("backup: " + newest + " of " + n->name());
-  backup_ = {newest.substr(newest.rfind('/') + 1), n->disk.content(newest)};
+  backup_ = {newest.substr(newest.rfind('/') + 1), *bytes};
 }
 
 } // namespace troupe::simulation

@@ -70,6 +70,8 @@ void node::add_cores(std::vector<child_spec>& out, const std::shared_ptr<opened_
                    auto o = plan_.storage;
                    o.incarnation = incarnation;
                    o.supervisor = boss;
+                   o.values = data->values;
+                   if (o.values) o.readers.push_back({spawn(part::log_reader, value_reader_behavior)});
                    p->storage = p->workers.storage =
                        spawn(part::storage, storage_behavior, std::exchange(data->state, nullptr), o);
                    return caf::actor_cast<caf::actor>(p->storage);
@@ -89,18 +91,19 @@ void node::add_cores(std::vector<child_spec>& out, const std::shared_ptr<opened_
   out.push_back({"snapshotter", [=, this](const supervisor_actor& boss) {
                    p->workers.snapshotter =
                        spawn(part::snapshotter, snapshotter_behavior, static_cast<file_system*>(&disk),
-                             folder_->snapshot_folder(), data->newest_snapshot, p->storage, boss,
-                             std::make_shared<node_memory>());
+                             folder_->snapshot_folder(), data->newest_snapshot, p->storage, boss, p->memory);
                    return caf::actor_cast<caf::actor>(p->workers.snapshotter);
                  }});
   out.push_back({"raft", [=, this](const supervisor_actor&) {
                    auto o = plan_.raft;
                    o.self = id_;
+                   o.memory = p->memory;
                    o.incarnation = incarnation;
                    o.seed = around_.random.next();
                    o.lease_clock_us = [this] { return local_ms() * 1'000; };
                    auto snapshot_bytes = data->newest_snapshot ? data->newest_snapshot->bytes : 0;
                    raft_start start{std::move(data->recovered), facts, data->identity.level, snapshot_bytes};
+                   start.snapshot_is_sparse = data->newest_snapshot && data->newest_snapshot->is_sparse;
                    start.replica = data->replica;
                    p->raft = spawn(part::raft, raft_behavior, o, watched(p->workers), std::move(start));
                    return caf::actor_cast<caf::actor>(p->raft);
@@ -273,7 +276,7 @@ void node::add_uploader(std::vector<child_spec>& out, const opened_data& data) {
              around_.archive.open((number_ + 1) * 1'000 + generation_),
              backup::upload_options{archive_observer::every_ms, archive_observer::keep_ms},
              std::make_shared<storage::log_reader>(disk, log, storage::wal_options{}.record_bytes_max), disk,
-             folder_->snapshot_folder());
+             folder_->snapshot_folder(), parts_->memory->values);
          const auto uploader = spawn(part::uploader, uploader_behavior, std::move(core));
          caf::anon_send(parts_->raft, uploader_ready{uploader});
          return caf::actor_cast<caf::actor>(uploader);

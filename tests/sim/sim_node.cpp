@@ -3,6 +3,7 @@
 #include "actors/raft/raft_driver.hpp"
 #include "actors/storage/wal_writer_actor.hpp"
 #include "storage/snapshots/state_hash.hpp"
+#include "tests/support/fake_value_store.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -22,8 +23,8 @@ const State* state_of(const Handle& handle) {
 
 } // namespace
 
-node::node(surroundings& around, node_plan plan)
-    : disk(around.random.next()), around_(around), plan_(std::move(plan)), id_{plan_.name},
+node::node(surroundings& around, node_plan plan, std::uint64_t disk_seed)
+    : disk(disk_seed), value_dice(disk_seed), around_(around), plan_(std::move(plan)), id_{plan_.name},
       number_(around.wires.add({
           [this] { return runs(); },
           [this] { return paused(); },
@@ -60,6 +61,11 @@ bool node::start() {
   o.segment_bytes = plan_.segment_bytes;
   o.tail_bytes = plan_.raft.core.tail_bytes_max;
   o.known_level = knows();
+  o.open_store = fake_value_store::opener(disk);
+  if (value_dice.one_in(2))
+    o.values_on_disk = {.cache_bytes = value_dice.below(4'000),
+                        .unwritten_bytes_max = 4'000,
+                        .least_bytes = 1 + value_dice.below(8)};
   auto opened = open_data(disk, o);
   if (auto* cannot = std::get_if<cannot_start>(&opened)) {
     refused_ = *cannot;
@@ -85,6 +91,9 @@ bool node::start() {
   syncs_seen_ = disk.operations(file_op::sync);
   pause(false);
   parts_ = std::make_shared<parts>();
+  parts_->memory->values = data->values;
+  if (data->newest_snapshot && data->newest_snapshot->is_sparse)
+    around_.reached("started with values on disk");
   folder_.emplace(std::move(data->folder));
   supervisor_options so;
   so.children = children(data);
@@ -157,6 +166,12 @@ result<recovered_folder> node::restore(const std::string& file, const std::strin
                              "restored", 0};
   return troupe::restore(disk, "/backup/" + file, {id_, {}, address_of(name()), name() + ":8000", true},
                          order);
+}
+
+result<std::string> node::backup_of(const std::string& snapshot) {
+  if (snapshot.ends_with(".snap")) return disk.content(snapshot);
+  auto source = storage::snapshot_source::open(disk, snapshot, parts_->memory->values);
+  return source ? source->read(0, SIZE_MAX) : source.error();
 }
 
 void node::kill(crash_mode mode) {
@@ -288,6 +303,7 @@ void node::schedule_tick() {
 void node::tick() {
   auto local = local_ms();
   troupe::tick t{local};
+  if (const auto& values = parts_->memory->values) values->limit_cache(value_dice.below(4'000));
   caf::anon_send(parts_->raft, t);
   caf::anon_send(parts_->storage, t);
   caf::anon_send(parts_->watches, t);

@@ -56,7 +56,7 @@ struct node_plan {
 
 class node {
 public:
-  node(surroundings& around, node_plan plan);
+  node(surroundings& around, node_plan plan) : node(around, std::move(plan), around.random.next()) {}
   ~node();
   node(const node&) = delete;
 
@@ -124,14 +124,21 @@ public:
   /// Other nodes take small batches, which may bring values of a later revision.
   bool indexes_all_changes_at_once() const { return number_ == 0; }
 
+  /// The bytes of a complete snapshot, from a file of either kind.
+  result<std::string> backup_of(const std::string& snapshot);
+
   fault_file_system disk;
+  dice value_dice; ///< decides where the values are, and when they are evicted
   /// Its disk has a fault that may make the node stop or refuse to start.
   bool disk_damaged = false;
   /// Its removal was requested: the node may end because of that.
   bool removal_asked = false;
 
 private:
+  node(surroundings& around, node_plan plan, std::uint64_t disk_seed);
+
   struct parts {
+    std::shared_ptr<node_memory> memory = std::make_shared<node_memory>();
     raft_workers workers;  ///< as raft sees them: behind taps
     storage_actor storage; ///< the actor itself
     wal_writer_actor wal;

@@ -212,9 +212,11 @@ void world::read_everything() {
       all.bytes_max = 1u << 30;
       std::vector<checkers::cell> cells;
       auto found = n->machine()->run(all);
-      for (auto& kv : found.items)
+      for (auto& kv : found.items) {
+        kv.value = kv.value.loaded();
         for (auto& c : workload::cells_of(kv))
           cells.push_back(std::move(c));
+      }
       auto op = checkers::make_final_read(n->name(), prefix, std::move(cells));
       op.client = 1'000 + n->number();
       op.called = around_.moment();
@@ -238,7 +240,7 @@ search::catalog world::built_afresh(const storage::state_machine& m) {
     made->put(item.key, item.value, item.type, item.mod_revision);
     const auto* in = m.collections().of_key(item.key);
     if (in && !in->settings.embeds()) continue;
-    auto text = search::embeddable_text({item.key, item.value.view(), item.type, item.mod_revision},
+    auto text = search::embeddable_text({item.key, item.value.loaded().view(), item.type, item.mod_revision},
                                         in ? in->settings.embedded_fields : std::vector<std::string>{});
     auto vectors = model.embed(text);
     if (text.empty() || !vectors) continue;

@@ -6,7 +6,7 @@ The first table is that of docs/internals/architecture.md, "Folders". An excepti
 import re
 
 PURE = ("base", "command", "raft", "storage", "search", "config")
-ACTOR_SIDE = ("formats", "backup", "messages", "actors", "net", "program", "node", "client")
+ACTOR_SIDE = ("formats", "values", "backup", "messages", "actors", "net", "program", "node", "client")
 CHECKED_FOLDERS = PURE + ACTOR_SIDE
 OTHER_FOLDERS = ("tests", "bench", "deploy", "cmake", "docs", "console", ".ci", ".github", "examples")
 
@@ -21,13 +21,14 @@ MAY_INCLUDE = {
     "search": ("base", "command"),
     "config": ("base", "command"),
     "messages": ("base", "command", "storage/state/change.hpp") + RAFT_VALUES,
-    "actors": ("backup", "messages") + PURE,
+    "values": ("base", "command"),
+    "actors": ("backup", "messages", "values") + PURE,
     # The external embedding service is an embedder like the built-in one, and cuts texts by the same rules.
     "net": ("formats", "messages", "command", "base", "config", "search/model/embedder.hpp", "search/model/passages.hpp"),
     "formats": ("base", "command", "config/units.hpp"),
     "backup": ("base", "command", "config", "formats/files/", "net/curl/", "storage"),
-    "program": ("backup", "base", "config"),
-    "node": PURE + ("formats", "backup", "messages", "actors", "net", "program"),
+    "program": ("backup", "base", "config", "values"),
+    "node": PURE + ("formats", "values", "backup", "messages", "actors", "net", "program"),
     # A client actor announces the same message types as a node and dials as carefully (net/peers/middleman.hpp). Names,
     # addresses and times that a cluster file may not have are refused by the same checks.
     "client": ("messages/client_protocol.hpp", "messages/tick.hpp", "messages/type_ids.hpp", "messages/dialer.hpp",
@@ -86,7 +87,7 @@ SUBFOLDER_MAY_INCLUDE = {
     "actors": ("actors/messages",),
     **{f"actors/{name}": ("actors/messages", "actors/answer_collector.hpp", "actors/audit.hpp",
                           "actors/memory_policy.hpp", "actors/node_memory.hpp",
-                          "actors/refusal_audit.hpp", "actors/steady_clock.hpp")
+                          "actors/refusal_audit.hpp", "actors/steady_clock.hpp", "actors/unreadable_value.hpp")
        for name in ("backup", "cluster", "raft", "search", "storage", "watch")},
     # The archive knows no kind of target but directories.
     "backup": (),
@@ -108,7 +109,7 @@ SUBFOLDER_MAY_INCLUDE = {
 THREADS = ("thread", "mutex", "shared_mutex", "condition_variable", "future", "atomic", "semaphore", "latch",
            "barrier", "stop_token", "pthread.h")
 RESTRICTED_SYSTEM = (
-    ("caf/", ACTOR_SIDE[2:]),
+    ("caf/", ACTOR_SIDE[3:]),
     ("spdlog/", ("actors", "net", "node", "client")),
     ("prometheus/", ("actors", "net", "node")),
     ("CLI/", ("program", "node", "client")),
@@ -119,6 +120,7 @@ RESTRICTED_SYSTEM = (
     ("curl/", ("net",)),
     ("nghttp2/", ("net",)),
     ("openssl/", ("backup", "net", "node", "client", "base")),
+    ("rocksdb/", ("values",)),
     ("gtest/", ()),
     ("gmock/", ()),
 ) + tuple((name, ACTOR_SIDE) for name in THREADS) + (

@@ -46,9 +46,10 @@ refusal refused_for(const raft_context& ctx, resource_limit reached) {
   case resource_limit::disk:
     return {refusal_kind::disk_full, 5'000, "the disk of the leader is full; the request was not applied"};
   case resource_limit::memory:
-    return {refusal_kind::memory_full, 10'000,
-            why_memory_lacks(ctx) +
-                "; the request was not applied. Deletes are still accepted, and free memory"};
+    return {
+        refusal_kind::memory_full, 10'000,
+        why_memory_lacks(ctx) + "; the request was not applied. Deletes are still accepted, and free memory" +
+            (ctx.options.memory->values ? "" : ". With [storage] values = \"disk\", large values need none")};
   case resource_limit::none: break;
   }
   return overloaded();

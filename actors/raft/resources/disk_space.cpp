@@ -25,7 +25,7 @@ void disk_space::log_changed(const log_health& now) {
 }
 
 void disk_space::state_health(const connected_peer& to) {
-  ctx_.send(to, peer_health{ctx_.log.disk_full, ctx_.options.memory_quota_bytes, ctx_.own_report});
+  ctx_.send(to, peer_health{ctx_.log.disk_full, ctx_.own_quota(), ctx_.own_report});
 }
 
 void disk_space::peer_connected(const connected_peer& peer) {

@@ -1,6 +1,7 @@
 #include "actors/raft/resources/memory_guard.hpp"
 
 #include "command/memory_text.hpp"
+#include "values/value_cache.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -29,8 +30,8 @@ std::uint64_t logical_bytes_ever(const storage_facts& facts) {
 
 memory_guard::memory_guard(const raft_options& options, const storage_facts& facts)
     : self_(options.self), memory_(options.memory),
-      facts_(&facts), settings_{memory_->limit(), options.memory_quota_bytes,
-                                options.history.uses_free_quota},
+      facts_(&facts), settings_{memory_->limit(), options.memory_quota_bytes, options.history.uses_free_quota,
+                                options.memory_quota_bytes},
       ever_(logical_bytes_ever(facts)) {
   judge();
 }
@@ -86,6 +87,7 @@ void memory_guard::measure() {
   const auto limit = memory_->limit();
   if (limit == 0) return;
   if (memory_->is_tight()) memory_->release_soon();
+  if (memory_->values) memory_->values->limit_cache(memory_->cache_room(UINT64_MAX));
   const auto reusable = memory_->is_tight() ? memory_->reusable() : 0;
   used_ = resident - std::min(reusable, limit / 100 * reusable_percent_max);
   command_bytes_max_ =
@@ -138,6 +140,10 @@ void memory_guard::describe(node_usage& usage) const {
                   m.request_bytes,
                   verdict_.full,
                   m.indexes == index_state::missing};
+  if (!m.values) return;
+  usage.values = m.values->usage();
+  auto& data = usage.memory.data_bytes;
+  data = data - std::min(data, usage.values->logical_bytes) + usage.values->cache_bytes;
 }
 
 std::pair<node_id, node_usage> memory_guard::fullest() const {

@@ -20,7 +20,7 @@ void memory_space::peer_reported(const node_id& peer, const peer_health& health)
 /// counts, because it comes back.
 void memory_space::agree_on_quota() {
   auto& members = ctx_.core->members();
-  auto least = ctx_.options.memory_quota_bytes;
+  auto least = ctx_.own_quota();
   const node_id* whose = &ctx_.options.self;
   for (auto& m : members.members) {
     auto stated = quotas_.find(m.id);

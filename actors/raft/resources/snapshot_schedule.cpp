@@ -3,6 +3,7 @@
 #include "actors/audit.hpp"
 #include "actors/raft/requests/refusals.hpp"
 #include "base/assert.hpp"
+#include "values/value_cache.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -12,7 +13,7 @@
 namespace troupe {
 
 snapshot_schedule::snapshot_schedule(raft_context& ctx, const raft_start& found)
-    : ctx_(ctx), policy_(ctx.options.snapshots) {
+    : ctx_(ctx), policy_(ctx.options.snapshots), newest_is_sparse_(found.snapshot_is_sparse) {
   if (found.recovered) policy_.reset(found.recovered->snapshot, found.snapshot_bytes);
 }
 
@@ -41,7 +42,14 @@ void snapshot_schedule::accept(const request& r, const backup_request& backup,
 
 void snapshot_schedule::write() {
   if (!std::exchange(running_, true)) policy_.begun();
-  ctx_.out.send(snapshot_trigger{ctx_.log.disk_full});
+  ctx_.out.send(snapshot_trigger{ctx_.log.disk_full, writes_sparse()});
+}
+
+void snapshot_schedule::advance() {
+  const auto& values = ctx_.options.memory->values;
+  if (values && tending_.use_count() == 1 && ctx_.now_ms >= next_tending_ms_ &&
+      values->has_work(ctx_.log.disk_full))
+    ctx_.out.send(tend_values{ctx_.log.disk_full, tending_});
 }
 
 void snapshot_schedule::maintain() {
@@ -49,6 +57,8 @@ void snapshot_schedule::maintain() {
   // everybody.
   const bool is_open = newest().index < ctx_.facts.access.on_since() && !failed_;
   if (!ctx_.log.disk_full && !running_ && (is_open || policy_.is_due(ctx_.facts.applied))) write();
+  // A complete snapshot is a second copy of the values on disk.
+  if (writes_sparse() && newest().index && !newest_is_sparse_ && !running_ && !failed_ && !received_) write();
   verify_and_repair();
   compact_log();
   close_silent_backups();
@@ -57,7 +67,8 @@ void snapshot_schedule::maintain() {
 
 void snapshot_schedule::verify_and_repair() {
   if (++seconds_ % verify_period_s != 0) return;
-  if (newest().index) ctx_.out.send(verify_snapshot_part{verify_snapshot_bytes});
+  if (newest().index || ctx_.options.memory->values)
+    ctx_.out.send(verify_snapshot_part{verify_snapshot_bytes});
   if (!damaged_log_end_) ctx_.out.send(verify_log_part{verify_log_bytes});
   repair();
 }
@@ -102,10 +113,13 @@ void snapshot_schedule::log_grew(const std::vector<entry>& entries) {
 }
 
 void snapshot_schedule::reported(const snapshot_report& r) {
-  running_ = false;
   if (!r.ok && r.disk_full && !ctx_.log.disk_full) ctx_.out.send(release_log_reserve{});
+  if (r.disk_full) next_tending_ms_ = ctx_.now_ms + 1'000;
+  if (r.is_about_values) return;
+  running_ = false;
   if (r.ok && r.meta.index >= newest().index) newest_is_damaged_ = false;
-  if (r.ok && r.meta.index > newest().index) {
+  if (r.ok && std::pair{r.meta.index, r.is_sparse} > std::pair{newest().index, newest_is_sparse_}) {
+    newest_is_sparse_ = r.is_sparse;
     policy_.written(r.meta, r.bytes);
     compact_log(true);
   }
@@ -157,7 +171,7 @@ void snapshot_schedule::compact_log(bool is_new_snapshot) {
 
 void snapshot_schedule::received(const snapshot_received& r) {
   policy_.reset(r.meta, r.bytes);
-  newest_is_damaged_ = false;
+  newest_is_damaged_ = newest_is_sparse_ = false;
   received_ = r;
   ctx_.out.send(log_reset{r.meta});
 }

@@ -52,6 +52,8 @@ public:
   void replace_log(const log_damaged& found);
   /// Refuses the requests whose deadline has passed.
   void refuse_overdue();
+  /// With each tick: has the values on disk written and erased.
+  void advance();
 
   const snapshot_meta& newest() const { return policy_.newest(); }
   const damage_counts& damaged() const { return damaged_; }
@@ -68,6 +70,7 @@ private:
   void compact_log(bool is_new_snapshot);
   index_t first_for_archive(bool has_space) const;
   void close_silent_backups();
+  bool writes_sparse() const { return ctx_.options.memory->values && ctx_.level >= levels::values_on_disk; }
   void verify_and_repair();
   void repair();
   std::optional<index_t> damaged_log_end() const;
@@ -88,6 +91,9 @@ private:
   bool newest_is_damaged_ = false;
   std::optional<index_t> damaged_log_end_; ///< no later entry is in a damaged segment
   damage_counts damaged_;
+  bool newest_is_sparse_;
+  std::shared_ptr<const void> tending_ = std::make_shared<char>(); ///< tend_values::ticket
+  std::int64_t next_tending_ms_ = 0;
 };
 
 } // namespace troupe

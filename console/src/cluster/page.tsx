@@ -33,7 +33,7 @@ function Meter({ used, of, text }: { used: number; of: number; text: string }) {
 
 const MIB = 2 ** 20;
 
-function Resident({ usage: { resident_bytes: used, memory } }: { usage: Usage }) {
+function Resident({ usage: { resident_bytes: used, memory, values } }: { usage: Usage }) {
   if (!memory) return <>{size(used)}</>;
   const parts = Object.entries({
     data: memory.data_bytes,
@@ -48,6 +48,8 @@ function Resident({ usage: { resident_bytes: used, memory } }: { usage: Usage })
       {parts.map(([name, bytes]) => (
         <small key={name}>{`${name} ${size(bytes)}`}</small>
       ))}
+      {values && <small>{`values on disk ${size(values.disk_bytes)}, cached ${size(values.cache_bytes)}`}</small>}
+      {values && <small>{`${number(values.cache_hits)} cache hits, ${number(values.cache_misses)} misses`}</small>}
     </div>
   );
 }

@@ -83,6 +83,12 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
     status.members.filter(({ usage }) => usage?.memory?.[flag]).map(({ id }) => id);
   const [atLimit, unindexed] = [flagged("full"), flagged("index_missing")];
   const makeRoom = { ...shrink, advice: "Give the node more memory ([limits] memory_limit_bytes), or delete keys:" };
+  const damaged = status.members.filter(({ usage }) => usage?.values?.failed_reads).map(({ id }) => id);
+  if (damaged.length > 0) {
+    return {
+      sentence: `Values on the disk of ${listed(damaged)} cannot be read. Replace such a node, or restore a backup.`,
+    };
+  }
   const odd = status.members.find(({ replica }) => replica === "quarantined")?.id;
   if (odd !== undefined) {
     return {

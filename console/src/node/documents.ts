@@ -165,6 +165,7 @@ export interface Usage {
   log_bytes: number;
   resident_bytes: number;
   memory?: ResidentMemory;
+  values?: { disk_bytes: number; cache_bytes: number; cache_hits: number; cache_misses: number; failed_reads: number };
 }
 
 export interface Member {

@@ -25,7 +25,7 @@ void keyword_table::place(keyword& k, blob bytes, std::size_t begin, std::size_t
 }
 
 bool keyword_table::refer_to(keyword& k, std::string_view text, const blob& value) {
-  if (text.empty() || value.size() > shared_value_bytes_max) return false;
+  if (text.empty() || value.is_handle() || value.size() > shared_value_bytes_max) return false;
   const auto known = offset_within(value.view(), text);
   const auto begin = known ? *known : value.view().find(text); // not found if JSON has escaped some of it
   if (begin == std::string_view::npos) return false;

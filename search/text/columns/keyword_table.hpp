@@ -79,7 +79,7 @@ private:
 
     std::string_view text() const { return {bytes.view().data() + begin, size}; }
     bool is_shared() const { return bytes.size() != size; }
-    bool refers_to(const blob& value) const { return bytes.view().data() == value.view().data(); }
+    bool refers_to(const blob& value) const { return bytes.shares_bytes_with(value); }
   };
   struct text_hash {
     using is_transparent = void;

@@ -54,7 +54,8 @@ void field_columns::write(index_writer& out, const slot_table& slots, slot_t end
     if (!slots.live(s)) return out.number(keyword_code::deleted);
     if (codes[id] != 0) return out.number(codes[id]);
     const auto text = keywords_.text(id);
-    if (const auto offset = offset_within(value_of(slots.doc(s)).view(), text)) {
+    const auto& value = value_of(slots.doc(s));
+    if (const auto offset = value.is_handle() ? std::nullopt : offset_within(value.view(), text)) {
       for (const auto number : {std::size_t{keyword_code::in_value}, *offset, text.size()})
         out.number(number);
       return;
@@ -136,6 +137,7 @@ void field_columns::read_keywords_in_values(const slot_table& slots, const value
   // In groups and steps, so that the cache misses overlap.
   constexpr std::size_t group = 32;
   std::array<const blob*, group> values;
+  std::array<blob, group> loaded;
   std::array<keyword_table::hashed, group> texts;
   const auto left = in_values_.size() - std::min(most, in_values_.size());
   for (std::size_t first = left; first < in_values_.size(); first += group) {
@@ -147,6 +149,7 @@ void field_columns::read_keywords_in_values(const slot_table& slots, const value
     }
     for (std::size_t i = 0; i < some.size(); ++i) {
       if (values[i] == nullptr) continue;
+      if (values[i]->is_handle()) values[i] = &(loaded[i] = values[i]->loaded());
       const auto value = values[i]->view();
       texts[i].text = value.substr(std::min<std::size_t>(some[i].offset, value.size()), some[i].size);
       __builtin_prefetch(texts[i].text.data());

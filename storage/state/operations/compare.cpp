@@ -35,7 +35,7 @@ bool holds_for(const version* v, const compare& c) {
   if (!v && c.must_exist) return false;
   if (c.target != compare_target::value) return satisfies(number_of(v, c.target) <=> c.number, c.op);
   if (!v) return c.op == compare_op::not_equal;
-  return satisfies(v->value.view() <=> c.value.view(), c.op);
+  return satisfies(v->value.loaded().view() <=> c.value.view(), c.op);
 }
 
 } // namespace

@@ -9,9 +9,9 @@ namespace {
 std::optional<std::int64_t> number_in(const key_space& keys, std::string_view key, const version* v) {
   if (deliberately(bug::lose_increments) && keys.revision() > keys.compacted()) {
     const auto old = keys.get(key, keys.revision() - 1);
-    return old ? counter_number(old->value.view()) : 0;
+    return old ? counter_number(old->value.loaded().view()) : 0;
   }
-  return v ? counter_number(v->value.view()) : 0;
+  return v ? counter_number(v->value.loaded().view()) : 0;
 }
 
 } // namespace

@@ -132,7 +132,8 @@ outcome merge(const version* before, const merge_patch_operation& op, std::strin
   auto members_left = merge_patch_operation::members_max;
   const auto patch = read_patch(patch_text, merge_patch_operation::depth_max, members_left);
   if (!patch_text.finish()) return outcome::bad_patch;
-  json_cursor target_text{before ? before->value.view() : "null"};
+  const auto former = before ? before->value.loaded() : blob{};
+  json_cursor target_text{before ? former.view() : "null"};
   target_text.blanks();
   const auto target = read_target(target_text, patch);
   if (!target_text.finish()) return outcome::not_json;

@@ -12,7 +12,7 @@ export async function followerShowsAllNodes(visit) {
     assert.equal(rows.length, 3);
     assert.equal(rows.filter((row) => row.includes("leader")).length, 1);
     for (const row of rows)
-      assert.match(row, /ok\s+\d+ entries\s+[\d.,]+ \wiB free\s+[\d.,]+ \w+\s+[\d.,]+ \wiB of [\d.,]+ \wiB\s[^]*other [\d.,]+ \wiB\s+\d+\.\d+/);
+      assert.match(row, /ok\s+\d+ entries\s+[\d.,]+ \wiB free\s+[\d.,]+ \w+\s+[\d.,]+ \wiB of [\d.,]+ \wiB\s[^]*other [\d.,]+ \wiB(\svalues on disk[^]*misses)?\s+\d+\.\d+/);
   });
   await page.getByRole("img", { name: /Sync time, ms in the last hour: last p99/ }).waitFor();
   assert.equal(await page.locator("canvas").count(), 4);

@@ -14,6 +14,12 @@ from .ports import free_port
 from .programs import CHECKOUT, program
 
 
+def value_settings():
+    """For [storage]. With TEST_VALUE_CACHE=4KiB, the nodes of all tests keep their values on disk."""
+    cache = os.environ.get("TEST_VALUE_CACHE")
+    return {"values": "disk", "value_cache_bytes": cache} if cache else {}
+
+
 class Answer:
     def __init__(self, status, headers, body):
         self.status = status
@@ -228,9 +234,10 @@ class Cluster:
                 f'data_dir = "{node.data_dir}"',
                 "",
             ]
-        if self.storage:
+        chooses = self.build or "values" in settings.get("storage", {})
+        if defaults := {**self.storage, **({} if chooses else value_settings())}:
             settings = {"storage": {}, **settings}
-            settings["storage"] = {**self.storage, **settings["storage"]}
+            settings["storage"] = {**defaults, **settings["storage"]}
         for table, values in settings.items():
             lines.append(f"[{table}]")
             # JSON and TOML write strings, numbers and booleans in the same way.

@@ -1,7 +1,7 @@
-#include "node/machine_cores.hpp"
+#include "program/machine_cores.hpp"
 
 #include "config/read_file.hpp"
-#include "node/control_groups.hpp"
+#include "program/control_groups.hpp"
 
 #include <sched.h>
 

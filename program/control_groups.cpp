@@ -1,4 +1,4 @@
-#include "node/control_groups.hpp"
+#include "program/control_groups.hpp"
 
 #include <sstream>
 

@@ -1,0 +1,35 @@
+#pragma once
+
+// What an actor does about a value on disk that cannot be read.
+
+#include "actors/messages/supervisor_messages.hpp"
+#include "base/value_pool.hpp"
+#include "command/request.hpp"
+
+#include <caf/all.hpp>
+#include <spdlog/spdlog.h>
+
+namespace troupe {
+
+/// For a request that only reads. The caller is not told the node's paths.
+inline refusal refusal_for(const unreadable_value& why) {
+  spdlog::error("values: DAMAGED; check the disk, and replace this node: {}", why.what());
+  return {refusal_kind::not_ready, 1'000, "a value on this node's disk cannot be read; ask another node"};
+}
+
+/// Anything else stops the node.
+inline void stop_at_unreadable_value(caf::scheduled_actor& self, const supervisor_actor& supervisor) {
+  self.set_exception_handler(
+      [supervisor](caf::scheduled_actor* actor, std::exception_ptr& thrown) -> caf::error {
+        try {
+          std::rethrow_exception(thrown);
+        } catch (const unreadable_value& why) {
+          caf::anon_send(supervisor, fatal_failure{exit_code::storage, why.what()});
+          return caf::sec::runtime_error;
+        } catch (...) {
+          return caf::scheduled_actor::default_exception_handler(actor, thrown);
+        }
+      });
+}
+
+} // namespace troupe

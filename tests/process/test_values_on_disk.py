@@ -1,0 +1,174 @@
+"""Nodes with their values in RocksDB."""
+
+import json
+import random
+import subprocess
+
+import pytest
+from support.cluster import program
+from support.deadline import wait_until
+
+ON_DISK = 'values = "disk"\nvalue_cache_bytes = "4KiB"\n'
+SETTINGS = {"storage": {"values": "disk", "value_cache_bytes": "4KiB", "snapshot_keep_entries": 0}}
+VALUES = {f"k{n}": json.dumps({"name": f"word{n}", "noise": random.Random(n).randbytes(4_000).hex()}).encode()
+          for n in range(20)}
+BYTES = {"Content-Type": "application/octet-stream"}
+JSON = {"Content-Type": "application/json"}
+
+
+def troupe(*arguments, code=0, before=()):
+    done = subprocess.run([*before, program("troupe"), *map(str, arguments)], capture_output=True, text=True,
+                          timeout=60, check=False)
+    assert done.returncode == code, done
+    return done.stdout + done.stderr
+
+
+def load(node):
+    for key, value in VALUES.items():
+        assert node.request("PUT", f"/v1/kv/{key}", value, JSON).status == 201
+    wait_until(lambda: node.request("POST", "/v1/snapshot") and kinds(node) == [".keys"], 30, "a sparse snapshot")
+
+
+def put_large(node, count):
+    for number in range(count):
+        assert node.request("PUT", f"/v1/kv/big{number}", bytes(8 << 20), BYTES).status == 201
+
+
+def kinds(node):
+    return [file.suffix for file in (node.data_dir / "snapshots").iterdir()]
+
+
+def check(node):
+    assert {key: node.request("GET", f"/v1/kv/{key}").body for key in VALUES} == VALUES
+    hits = node.request("GET", "/v1/search?q=word7&typos=false").json()["hits"]
+    assert [hit["value"] for hit in hits] == [json.loads(VALUES["k7"])]
+
+
+def use_memory(node, more=""):
+    node.config_path = node.cluster.folder / "memory.toml"
+    node.config_path.write_text(node.cluster.config_path.read_text().replace(ON_DISK, "") + more)
+
+
+@pytest.fixture
+def node(make_cluster):
+    one = make_cluster(size=1, settings=SETTINGS).start().nodes[0]
+    load(one)
+    return one
+
+
+def test_a_restart_moves_the_values_in_either_direction(node):
+    check(node)
+    wait_until(lambda: node.metrics()['troupe_values_reads_total{result="miss"}'] >= len(VALUES), 30, "misses")
+    assert "on disk, cache" in troupe("--endpoints", f"127.0.0.1:{node.peer_port}", "status")
+    node.kill()
+    use_memory(node)
+    check(node.start().wait_ready())
+    assert kinds(node) == [".snap"] and not list((node.data_dir / "values").iterdir())
+    node.kill()
+    (node.data_dir / "values/foreign").touch()
+    node.start().wait_ready().kill()
+    (node.data_dir / "values/foreign").unlink()
+    node.config_path = node.cluster.config_path
+    check(node.start().wait_ready())
+    wait_until(lambda: kinds(node) == [".keys"], 30, "the complete snapshot is replaced")
+    assert node.terminate() == 0
+
+
+def test_values_that_do_not_fit_stay_on_disk(node):
+    put_large(node, 7)
+    assert node.request("POST", "/v1/snapshot").status == 200
+    node.kill()
+    use_memory(node, '[limits]\nmemory_limit_bytes = "64MiB"\n')
+    assert node.start().process.wait(30) == 2 and "does not fit in memory" in node.process.log()
+    node.config_path = node.cluster.config_path
+    check(node.start().wait_ready())
+
+
+def test_a_backup_has_the_values_and_a_snapshot_file_is_refused(node, tmp_path):
+    troupe("--endpoints", f"127.0.0.1:{node.peer_port}", "backup", tmp_path / "backup")
+    assert f"{len(VALUES)} keys" in troupe("backups", "verify", tmp_path / "backup")
+    assert "is no backup" in troupe("backups", "verify", *(node.data_dir / "snapshots").iterdir(), code=2)
+
+
+@pytest.mark.parametrize("has_room", [True, False])
+def test_a_restore_with_little_memory_uses_temporary_files(node, tmp_path, has_room):
+    if subprocess.run(["unshare", "--mount", "true"], capture_output=True, check=False).returncode != 0:
+        pytest.skip("needs a mount namespace")
+    put_large(node, 3)
+    troupe("--endpoints", f"127.0.0.1:{node.peer_port}", "backup", tmp_path / "backup")
+    node.kill()
+    node.data_dir.rename(tmp_path / "old")
+    small = ("mount -t tmpfs limits /sys/fs/cgroup && cd /sys/fs/cgroup && mkdir memory && "
+             'echo 9000000 | tee memory.max > memory/memory.limit_in_bytes && exec "$@"')
+    temporary = tmp_path if has_room else tmp_path / "none"
+    said = troupe("restore", "--snapshot", tmp_path / "backup", "--new-dir", node.data_dir, "--node", node.id,
+                  "--peer", f"127.0.0.1:{node.peer_port}", "--http", node.address,
+                  before=["unshare", "--mount", "sh", "-c", small, "sh", "env", f"TMPDIR={temporary}"])
+    assert ("set TMPDIR" in said) != has_room and not list(tmp_path.glob("troupe-values-*"))
+    check(node.start().wait_ready())
+    assert node.request("GET", "/v1/kv/big0").body == bytes(8 << 20)
+
+
+def test_a_follower_that_has_caught_up_gives_a_backup_and_can_be_recovered(make_cluster, tmp_path):
+    cluster = make_cluster(settings=SETTINGS).start()
+    cluster.wait_feature_level(19)
+    away = cluster.follower()
+    away.kill()
+    lacks = cluster.leader().status()["commit_index"] + 1
+    load(cluster.leader())
+
+    def has_cut_its_log():
+        cluster.write("more", b"x")
+        return all([one.request("POST", "/v1/snapshot") and one.status()["first_index"] > lacks
+                    for one in cluster.running()])
+
+    wait_until(has_cut_its_log, 60, "the follower needs a snapshot")
+    check(away.start().wait_ready())
+    wait_until(lambda: kinds(away) == [".keys"], 30, "the leader's snapshot is replaced")
+    troupe("--endpoints", f"127.0.0.1:{away.peer_port}", "backup", tmp_path / "backup")
+    assert "DAMAGED" not in away.log_path.read_text()
+    cluster_id = away.status()["cluster_id"]
+    for one in cluster.nodes:
+        one.kill()
+    troupe("recover", "--data-dir", away.data_dir.rename(tmp_path / "old"), "--new-dir", away.data_dir,
+           "--confirm", cluster_id)
+    check(away.start().wait_ready())
+
+
+@pytest.mark.parametrize("lose", [lambda file: file.unlink(), lambda file: file.write_bytes(bytes(4_096))])
+def test_a_node_without_its_log_is_recovered_from_its_snapshot(node, tmp_path, lose):
+    cluster_id = node.status()["cluster_id"]
+    node.kill()
+    old = node.data_dir.rename(tmp_path / "old")
+    for segment in (old / "wal").iterdir():
+        lose(segment)
+    assert "are lost" in troupe("recover", "--data-dir", old, "--new-dir", node.data_dir, "--confirm", cluster_id)
+    check(node.start().wait_ready())
+
+
+def test_a_store_without_its_first_file_is_left_as_it_is(node, tmp_path):
+    node.kill()
+    current = node.data_dir / "values/CURRENT"
+    current.rename(tmp_path / "kept")
+    assert [node.start().process.wait(30) for _ in range(2)] == [3, 3]
+    (tmp_path / "kept").rename(current)
+    check(node.start().wait_ready())
+
+
+def test_damage_is_found_and_refused_and_stops_an_entry(node):
+    node.request("GET", "/v1/search?q=word7")  # the indexer has read all
+    for table in (node.data_dir / "values").glob("*.sst"):
+        if table.stat().st_size > 4_000:
+            with open(table, "r+b") as file:
+                file.seek(1_000)
+                file.write(b"damage")
+    wait_until(lambda: node.metrics().get('troupe_values_reads_total{result="failed"}'), 30, "the background check")
+    for target in ("/v1/kv/k0", "/v1/kv?prefix=k", "/v1/search?q=word0"):
+        answer = node.request("GET", target)
+        assert answer.status == 503 and b"cannot be read" in answer.body, target
+    patch = {"Content-Type": "application/merge-patch+json"}
+    try:
+        assert node.request("PATCH", "/v1/kv/k0", b'{"a":1}', patch).status >= 503
+    except ConnectionError:
+        pass  # it has ended before it answered
+    assert node.process.wait(30) == 3 and "cannot be read" in node.process.log()

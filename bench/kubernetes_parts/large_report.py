@@ -8,6 +8,7 @@ import sections
 
 from .kubeload import PAGE
 from .large_cluster import SIZES, Result, Results
+from .stores import TroupeOnDisk
 
 FIGURES = {
     "create seconds": "create, s",
@@ -47,10 +48,10 @@ def _answered(runs: list[Result], phase: str) -> str:
     return "yes" if count == len(runs) else f"in {count} of {len(runs)} runs" if count else "no"
 
 
-def _share(by_store: dict[str, list[Result]], name: str) -> str:
+def _share(by_store: dict[str, list[Result]], name: str, store: str = "troupe") -> str:
     """The lowest and the highest of the rounds."""
     shares = [ours.figures[name] / theirs.figures[name]
-              for ours, theirs in zip(by_store["troupe"], by_store["etcd"], strict=True) if theirs.figures[name]]
+              for ours, theirs in zip(by_store[store], by_store["etcd"], strict=True) if theirs.figures[name]]
     return " to ".join(dict.fromkeys(f"{pick(shares):.2f}" for pick in (min, max))) if shares else "unknown"
 
 
@@ -68,6 +69,9 @@ def shares_table(results: Results, etcd: str, rounds: int) -> str:
     for title, names, goal in SHARES:
         cells = ("; ".join(_share(by_store, name) for name in names) for by_store in results.values())
         rows.append([title, *cells, goal])
+    on_disk = ("; ".join(_share(by_store, f"{phase} disk", TroupeOnDisk.name) for phase in ("create", "update"))
+               for by_store in results.values())
+    rows.append(["bytes written with values on disk", *on_disk, "0.7"])
     rows.append([ANSWERS["list"], *(_answered(by_store["troupe"], "list") for by_store in results.values()), "yes"])
     goals_apply = list(results) == SIZES and etcd.startswith("etcd 3.5.")
     return _markdown(rows if goals_apply else [row[:-1] for row in rows])

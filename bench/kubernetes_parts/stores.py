@@ -17,9 +17,19 @@ NAMES = ("etcd", "troupe")
 Store = Etcd | Troupe
 
 
+class TroupeOnDisk(Troupe):
+    name = "troupe-disk"
+
+    def __init__(self, folder: Path) -> None:
+        super().__init__(folder, {"storage": {**TROUPE_SETTINGS["storage"], "values": "disk"}}, etcd=True)
+
+
 def in_turns(options: argparse.Namespace, folder: Path) -> Iterator[tuple[int, Store]]:
     """The number of the round, and a new cluster that is not started. Every second round has the reverse order."""
     for number in range(1, options.rounds + 1):
         for name in options.stores if number % 2 else options.stores[::-1]:
             data = folder / name
-            yield number, Etcd(data, options.etcd) if name == "etcd" else Troupe(data, TROUPE_SETTINGS, etcd=True)
+            if name == TroupeOnDisk.name:
+                yield number, TroupeOnDisk(data)
+            else:
+                yield number, Etcd(data, options.etcd) if name == "etcd" else Troupe(data, TROUPE_SETTINGS, etcd=True)

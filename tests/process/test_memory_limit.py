@@ -20,7 +20,8 @@ BYTES = {"Content-Type": "application/octet-stream"}
 
 def limited(mebibytes, **more):
     """As in a container of this size, with default settings."""
-    return {"limits": {"memory_limit_bytes": f"{mebibytes}MiB", "memory_quota_bytes": f"{mebibytes * 3 // 4}MiB", **more}}
+    return {"limits": {"memory_limit_bytes": f"{mebibytes}MiB",
+                       "memory_quota_bytes": f"{mebibytes * 3 // 4}MiB", **more}}
 
 
 @pytest.fixture(scope="module")

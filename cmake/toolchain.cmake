@@ -6,7 +6,7 @@ if(TROUPE_CCACHE)
   # compiled. Huge pages make the compiler faster.
   set(launcher ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
                CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_MAXSIZE=5G
-               GLIBC_TUNABLES=glibc.malloc.hugetlb=1 ${TROUPE_CCACHE})
+               GLIBC_TUNABLES=glibc.malloc.hugetlb=1 sh ${CMAKE_CURRENT_LIST_DIR}/compile.sh ${TROUPE_CCACHE})
   set(CMAKE_C_COMPILER_LAUNCHER ${launcher})
   set(CMAKE_CXX_COMPILER_LAUNCHER ${launcher})
 endif()

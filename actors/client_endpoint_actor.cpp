@@ -211,6 +211,9 @@ void pass_answers(client_endpoint_pointer self, answer_batch& batch) {
     a.id = open->second.id;
     if (auto client = s.clients.find(open->second.client); client != s.clients.end()) {
       if (!std::holds_alternative<refusal>(a.body)) client->second.unproven = 0;
+      if (s.options.values_on_disk && client->second.held_bytes >= s.options.held_bytes_max &&
+          std::holds_alternative<query_result>(a.body))
+        a.body = refusal{refusal_kind::overloaded, 1'000, "this client has too many unread answers"};
       hold(client->second, std::move(a), true);
       answered.insert(open->second.client);
     }

@@ -38,7 +38,8 @@ struct client_endpoint_options {
   std::function<credentials(std::string_view token)> identify = {};
   /// Answers to clients of feature level 9 name it. May be null.
   std::shared_ptr<const known_cluster> cluster = {};
-  write_reviewer review = {}; ///< none: writes get no warnings
+  write_reviewer review = {};  ///< none: writes get no warnings
+  bool values_on_disk = false; ///< held answers then have copies of their values
 };
 
 struct client_endpoint_state {

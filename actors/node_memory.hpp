@@ -1,7 +1,7 @@
 #pragma once
 
 // The resident memory of this process against its limit, and what the parts of a node tell each other about
-// it. Each of those figures has one writer.
+// it. Each of those figures has one kind of writer.
 
 #include "actors/memory_policy.hpp"
 
@@ -72,6 +72,8 @@ public:
   std::atomic<std::uint64_t> data_bytes = 0; ///< the logical bytes
   // From the front end.
   std::atomic<std::uint64_t> request_bytes = 0;
+  // From the value readers.
+  std::atomic<std::uint64_t> loading_bytes = 0;
   // From the indexer.
   std::atomic<std::uint64_t> text_index_bytes = 0;
   std::atomic<std::uint64_t> vector_index_bytes = 0;

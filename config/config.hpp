@@ -21,7 +21,7 @@
 namespace troupe::config {
 
 /// The longest time for which followers promise a leader to elect no other: a constant of the protocol
-/// (raft/lease.hpp, which node/actor_specs.cpp compares with this).
+/// (raft/lease.hpp, which node/actor_options.cpp compares with this).
 inline constexpr milliseconds lease_promise_max{1'000};
 
 /// [raft]: the times of the consensus core and its memory limits. The other three times are whole multiples

@@ -131,7 +131,8 @@ constexpr std::array table{
                                 "The bytes of entries that are proposed and not yet committed. Further "
                                 "writes get 503. It must be at least `limits.command_bytes`."),
     raft<&r::unapplied_bytes>("unapplied_bytes", 64 * KiB, 4 * GiB,
-                              "The bytes of entries that are committed and wait in memory to be applied."),
+                              "The bytes of entries that are committed and wait in memory to be applied. "
+                              "With values on disk, at most a 32nd of the memory limit."),
     raft<&r::tail_bytes>("tail_bytes", 64 * KiB, 4 * GiB,
                          "The bytes of the newest entries that stay in memory for followers; older ones are "
                          "read from disk. A leader frees those that every member has."),

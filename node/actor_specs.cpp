@@ -2,26 +2,19 @@
 
 #include "actors/backup/uploader_actor.hpp"
 #include "actors/cluster/ticker_actor.hpp"
-#include "actors/raft/resources/disk_stall.hpp"
 #include "actors/steady_clock.hpp"
 #include "actors/storage/log_reader_actor.hpp"
 #include "actors/storage/snapshotter_actor.hpp"
 #include "actors/storage/storage_actor.hpp"
 #include "actors/storage/wal_writer_actor.hpp"
 #include "actors/watch/watch_hub_actor.hpp"
-#include "config/memory.hpp"
-#include "net/etcd/service.hpp"
 #include "net/peers/actor_loop.hpp"
 #include "net/secrets/secrets.hpp"
+#include "node/actor_options.hpp"
 #include "node/client_port.hpp"
 #include "program/machine_cores.hpp"
-#include "raft/lease.hpp"
-#include "raft/membership.hpp"
 
 #include <caf/all.hpp>
-#include <spdlog/spdlog.h>
-
-#include <cmath>
 
 namespace troupe {
 
@@ -31,10 +24,6 @@ using shared_parts = std::shared_ptr<node_parts>;
 
 /// Links and the dialer have no state that cannot be rebuilt, so they may be restarted.
 constexpr unsigned link_restarts_max = 3;
-/// A follower that has been silent for longer counts as away. Generous, because installing a large snapshot
-/// takes a while.
-constexpr std::int64_t follower_silence_ms = 10'000;
-constexpr std::int64_t joining_patience_ms = 1'000;
 constexpr unsigned request_handler_restarts_max = 3;
 /// Watches are requests that their callers repeat.
 constexpr unsigned watch_restarts_max = 3;
@@ -60,125 +49,6 @@ auto spawn_apart_if_cores(node_parts& p, Ts&&... behavior_and_arguments) {
              : p.system->spawn(std::forward<Ts>(behavior_and_arguments)...);
 }
 
-unsigned ticks(std::chrono::milliseconds time, std::chrono::milliseconds tick) {
-  return static_cast<unsigned>(
-      std::max<std::int64_t>(1, (time + tick - std::chrono::milliseconds(1)) / tick));
-}
-
-raft::settings core_settings(const config::raft_settings& c) {
-  raft::settings s;
-  s.election_ticks_min = ticks(c.election_timeout_min, c.tick);
-  s.election_ticks_max = ticks(c.election_timeout_max, c.tick);
-  s.heartbeat_ticks = ticks(c.heartbeat, c.tick);
-  s.append_bytes_max = c.append_bytes;
-  s.inflight_messages_max = c.inflight_messages;
-  s.inflight_bytes_max = c.inflight_bytes;
-  s.tail_bytes_max = c.tail_bytes;
-  s.uncommitted_bytes_max = c.uncommitted_bytes;
-  s.unapplied_bytes_max = c.unapplied_bytes;
-  s.snapshot_chunk_bytes = c.snapshot_chunk_bytes;
-  s.tick_us = c.tick.count() * 1000;
-  s.log_time_step_ms = c.tick.count() * 3 / 2 + 1;
-  s.lease_drift_permille = static_cast<unsigned>(std::lround(c.read_lease_drift * 1000));
-  static_assert(config::lease_promise_max.count() * 1000 == raft::lease_promise_max_us);
-  static_assert(config::cluster_config::nodes_max == raft::members_max);
-  if (c.read_lease) s.lease_promise_us = raft::lease_promise_us(s.election_ticks_min, s.tick_us);
-  return s;
-}
-
-std::uint64_t larger_quota_of(const node_parts& p) {
-  const auto& c = *p.config;
-  if (!c.base_quota_bytes || p.memory->limit() == 0) return 0;
-  const auto disk = c.storage.values_on_disk ? real_file_system().capacity(c.data_dir) : std::uint64_t{0};
-  if (!disk) spdlog::warn("memory: the quota does not follow the disk: {}", disk.error().detail);
-  // A node that catches up has its old values, the leader's snapshot and the new values.
-  return std::max(c.limits.memory_quota_bytes, disk ? *disk / 4 : 0);
-}
-
-raft_options options_of_raft(node_parts& p) {
-  auto& c = *p.config;
-  raft_options o;
-  o.core = core_settings(c.raft);
-  o.self = c.id;
-  o.incarnation = p.incarnation;
-  o.seed = p.random();
-  o.tick_ms = c.raft.tick.count();
-  o.expiry_delay_ms = o.core.log_time_step_ms;
-  o.join = c.join;
-  o.form_or_join = c.form_or_join;
-  o.build.version = TROUPE_VERSION;
-  if (!p.data.recoveries.empty()) o.recovered = p.data.recoveries.back();
-  o.snapshots.log_bytes = c.storage.snapshot_log_bytes;
-  o.snapshots.log_entries = c.storage.snapshot_log_entries;
-  o.snapshots.keep_entries = c.storage.snapshot_keep_entries;
-  o.snapshots.heard_ticks_max = static_cast<std::uint64_t>(follower_silence_ms / o.tick_ms);
-  o.memory_quota_bytes = c.base_quota_bytes.value_or(c.limits.memory_quota_bytes);
-  o.larger_quota_bytes = larger_quota_of(p);
-  o.history.keep_ms = c.storage.history_keep_time.count();
-  o.history.keep_revisions = c.storage.history_keep_revisions;
-  o.history.uses_free_quota = c.storage.history_keep_bytes == config::automatic_size;
-  o.history.keep_bytes = o.history.uses_free_quota ? config::default_history_bytes(o.memory_quota_bytes)
-                                                   : c.storage.history_keep_bytes;
-  o.history.keep_newest_deletions = c.etcd.has_value();
-  o.backup = {c.backup.to.target, c.backup.log_every.count(), c.backup.backlog_bytes};
-  if (p.archive && p.archive->key) o.backup.key_id = p.archive->key->id();
-  o.verify_every_ms = c.storage.verify_every.count();
-  o.cluster = p.cluster;
-  o.address_problem = p.address_problem;
-  if (c.etcd) o.etcd_url = net::url_for_clients(*c.etcd, c.peer, c.etcd_port.tls.has_value());
-  o.initial_token = p.initial_token;
-  o.allow_auth_disable = c.etcd_port.allow_auth_disable;
-  o.memory = p.memory;
-  o.report = [metrics = p.metrics, memory = p.memory_gauges, backups = p.backup_gauges, gateway = p.gateway,
-              alive = p.alive](const raft_report& now) {
-    alive->watch_this_thread("the actor loop");
-    alive->disk_hangs(now.log_stalled_ms >= disk_stall::patience_ms && !now.log.disk_full);
-    metrics->show(now);
-    memory->show(now.usage);
-    backups->show(now.status);
-    gateway->set_members(now.status.members, now.facts.access.on_since() != index_t{});
-  };
-  return o;
-}
-
-peer_identity_options options_of_peer_identity(node_parts& p) {
-  auto& c = *p.config;
-  peer_identity_options o;
-  o.files = &real_file_system();
-  o.data_folder = c.data_dir;
-  o.identity = p.data.identity;
-  o.record = p.data.record;
-  o.self = {c.id, p.data.identity.storage, c.peer.to_string(), c.http.to_string(), true};
-  for (auto& a : c.peer_addresses())
-    o.addresses.push_back(a.to_string());
-  std::sort(o.addresses.begin(), o.addresses.end());
-  for (auto& m : c.members)
-    if (m.id) o.ids.emplace(m.peer.to_string(), *m.id);
-  o.fresh_cluster = p.fresh_cluster;
-  o.rebuilt = !p.data.recoveries.empty();
-  o.join = c.join;
-  o.form_or_join = c.form_or_join;
-  o.build.version = TROUPE_VERSION;
-  return o;
-}
-
-peer_link_options options_of_link(const node_parts& p, const config::address& peer, std::uint64_t seed) {
-  auto& self = p.config->peer;
-  peer_link_options o;
-  o.self_address = self.to_string();
-  o.peer_address = peer.to_string();
-  o.peer_host = peer.host;
-  o.peer_port = peer.port;
-  for (auto& m : p.config->members)
-    if (m.peer == peer && m.id) o.peer_name = m.id->name;
-  o.dials = config::dials(self, peer);
-  // The members do not know the address of a joining node, so the joining node has to dial early.
-  if (p.config->join) o.patience_ms = joining_patience_ms;
-  o.incarnation = p.incarnation;
-  o.seed = seed;
-  return o;
-}
-
 std::vector<ticked> tick_receivers(const node_parts& p) {
   auto as_actor = [](auto& handle) { return caf::actor_cast<caf::actor>(handle); };
   auto per_second = static_cast<std::uint64_t>(1000 / p.config->raft.tick.count());
@@ -199,7 +69,8 @@ std::vector<ticked> tick_receivers(const node_parts& p) {
 void add_cores(std::vector<child_spec>& out, const shared_parts& p) {
   for (unsigned n = 0; p->data.values && n < value_readers; ++n)
     out.push_back({"value_reader", [p](const supervisor_actor&) {
-                     p->readers.push_back({p->system->spawn<caf::detached>(value_reader_behavior)});
+                     p->readers.push_back(
+                         {p->system->spawn<caf::detached>(value_reader_behavior, p->memory)});
                      return caf::actor_cast<caf::actor>(p->readers.back().actor);
                    }});
   out.push_back({"storage", [p](const supervisor_actor& supervisor) {
@@ -407,6 +278,7 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
                    o.range_items_max = static_cast<std::uint32_t>(p->config->limits.range_items);
                    o.range_bytes_max = static_cast<std::uint32_t>(p->config->limits.range_bytes);
                    o.review = reviewer_of(p->config->search);
+                   o.values_on_disk = p->config->storage.values_on_disk;
                    o.identify = net::credentials_of;
                    o.cluster = p->cluster;
                    p->endpoint = p->system->spawn(client_endpoint_behavior, o, p->raft);

@@ -20,6 +20,7 @@ net::etcd_service_options options_of_etcd(const config::node_config& config) {
   o.txn_operations_max = config.etcd_port.txn_operations;
   o.review = reviewer_of(config.search);
   o.certificate_users = config.etcd_port.certificate_users;
+  o.values_on_disk = config.storage.values_on_disk;
   return o;
 }
 

@@ -1,9 +1,11 @@
 // trouped: one node of a troupe.
 
 #include "base/bundle.hpp"
+#include "base/file.hpp"
 #include "base/process.hpp"
 #include "base/utc_text.hpp"
 #include "config/load.hpp"
+#include "config/units.hpp"
 #include "node/builtin_model.hpp"
 #include "node/certificate_watch.hpp"
 #include "node/container.hpp"
@@ -26,6 +28,20 @@ namespace {
 std::optional<std::string> from_environment(const std::string& name) {
   auto* value = std::getenv(name.c_str());
   return value ? std::optional<std::string>{value} : std::nullopt;
+}
+
+/// A node that catches up has its old values, the leader's snapshot and the new values.
+void fit_quota_to_disk(troupe::config::node_config& config) {
+  if (!config.storage.values_on_disk || !config.base_quota_bytes) return;
+  std::error_code failed;
+  auto existing = std::filesystem::absolute(config.data_dir, failed);
+  while (existing.has_relative_path() && !std::filesystem::exists(existing, failed))
+    existing = existing.parent_path();
+  auto& quota = config.limits.memory_quota_bytes;
+  if (const auto disk = troupe::real_file_system().capacity(existing))
+    quota = std::max(quota, *disk / 4 / troupe::config::MiB * troupe::config::MiB);
+  else
+    config.notices.push_back("the quota does not follow the disk: " + disk.error().detail);
 }
 
 /// Prints what was understood, after a look at the files that the configuration names.
@@ -138,6 +154,7 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "trouped: %s\n", chosen.error().detail.c_str());
     return static_cast<int>(exit_code::refused);
   }
+  fit_quota_to_disk(*config);
   troupe::notice_other_stores(*config);
   if (check_only) return static_cast<int>(check(*config));
   return static_cast<int>(troupe::run_node(*config, argv[0]));

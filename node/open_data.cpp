@@ -193,10 +193,7 @@ storage::wal_options options_of_log(const opened_data& data, const open_data_opt
 result<std::unique_ptr<storage::wal>> replace_log(file_system& files, storage::wal_options options,
                                                   storage::recovered_log& found, const error& why) {
   if (auto made = files.make_folder(options.folder); !made) return made.error();
-  const auto names = files.list(options.folder);
-  if (!names) return names.error();
-  for (const auto& name : *names)
-    if (auto gone = files.remove(options.folder + "/" + name); !gone) return gone.error();
+  if (auto gone = storage::remove_files(files, options.folder); !gone) return gone.error();
   if (auto gone = files.remove(options.watermark_path); !gone && gone.error().code != errc::not_found)
     return gone.error();
   options.create = true;
@@ -235,7 +232,13 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
 
   opened_data out{std::move(*folder), *identity,    *record, nullptr, nullptr,
                   std::nullopt,       std::nullopt, {},      {},      {}};
-  if (auto loaded = load_state(files, options, out); !loaded) return start_failure(loaded.error());
+  if (auto loaded = load_state(files, options, out); !loaded) {
+    auto why = loaded.error();
+    if (why.code == errc::disk_full && out.values)
+      why.detail +=
+          "; the values need space for a second copy: add space, or undo a change of [storage] values";
+    return start_failure(why);
+  }
 
   auto recoveries = read_recoveries(files, options.folder);
   if (!recoveries) return start_failure(recoveries.error());

@@ -4,11 +4,13 @@ namespace troupe {
 
 namespace {
 
-/// Leaves a directory alone that is not RocksDB's. The file that shows this sorts last, and so goes last.
+/// Leaves a directory alone that is not RocksDB's. The file that shows this is its last, and so goes last.
 result<void> remove_store(file_system& files, const std::string& directory) {
-  const auto names = files.list(directory);
+  auto names = files.list(directory);
   if (!names) return names.error().code == errc::not_found ? result<void>{} : names.error();
-  if (names->empty() || !names->back().starts_with("OPTIONS-")) return {};
+  while (!names->empty() && !names->back().starts_with("OPTIONS-"))
+    names->pop_back();
+  if (names->empty()) return {};
   for (const auto& name : *names)
     if (auto gone = files.remove((directory + "/").append(name)); !gone) return gone;
   return files.sync_folder(directory);

@@ -111,13 +111,8 @@ result<void> make_empty(file_system& files, const storage::data_folder& folder) 
   if (!fresh && !left_behind) return error{errc::invalid_argument, folder.path() + " is not empty"};
   auto mark = folder.path() + "/" + std::string(recovery_unfinished);
   if (auto marked = write_whole(files, folder.path(), mark, ""); !marked) return marked;
-  for (auto& sub : {folder.wal_folder(), folder.snapshot_folder()}) {
-    auto inside = files.list(sub);
-    if (!inside && inside.error().code == errc::not_found) continue;
-    if (!inside) return inside.error();
-    for (auto& name : *inside)
-      if (auto gone = files.remove(sub + "/" + name); !gone) return gone;
-  }
+  for (auto& sub : {folder.wal_folder(), folder.snapshot_folder()})
+    if (auto gone = storage::remove_files(files, sub); !gone) return gone;
   return {};
 }
 

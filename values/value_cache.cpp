@@ -19,7 +19,7 @@ result<blob> value_cache::restore(const value_reference& value) {
   const auto found = std::ranges::lower_bound(restorable_, value.number, {}, &stored_value::number);
   if (found == restorable_.end() || found->number != value.number || found->size != value.size)
     return error{errc::corrupt, "value " + std::to_string(value.number) + " is missing in values/"};
-  if (!found->handle.is_handle()) found->handle = new_handle(value, generation_);
+  if (!found->handle.is_handle()) found->handle = new_handle(value, garbage_.generation());
   return found->handle;
 }
 
@@ -107,13 +107,13 @@ result<blob> value_cache::read(const value_reference& value, value_use use) {
 
 void value_cache::begin_snapshot(index_t index) {
   const std::lock_guard lock{mutex_};
-  generation_ = garbage_.begin_snapshot(index);
+  garbage_.begin_snapshot(index);
 }
 
 void value_cache::name_in_snapshot(std::span<const blob> handles) {
   const std::lock_guard lock{mutex_};
   for (const auto& handle : handles)
-    value_handle::of(handle).generation = generation_;
+    value_handle::of(handle).generation = garbage_.generation();
 }
 
 std::shared_ptr<const void> value_cache::hold(index_t snapshot) {
@@ -124,6 +124,19 @@ std::shared_ptr<const void> value_cache::hold(index_t snapshot) {
 void value_cache::forget_snapshots_before(index_t index) {
   const std::lock_guard lock{mutex_};
   garbage_.forget_snapshots_before(index);
+}
+
+bool value_cache::is_snapshot_due(std::uint64_t snapshot_bytes) const {
+  const std::lock_guard lock{mutex_};
+  return garbage_.bytes_in_newest() >
+         std::max({usage_.logical_bytes / 2, value_extent_bytes, snapshot_bytes});
+}
+
+/// Only a full disk is worth another attempt.
+result<void> value_cache::resume_writing() {
+  const std::lock_guard lock{mutex_};
+  if (!last_write_ && last_write_.error().code == errc::disk_full) last_write_ = {};
+  return last_write_;
 }
 
 /// Returns false, and writes nothing, if at most `bytes_left` wait, or no number below `below`.
@@ -154,6 +167,7 @@ result<void> value_cache::flush() {
   const auto end = next_number_;
   lock.unlock();
   const std::lock_guard writing{writing_};
+  if (auto resumed = resume_writing(); !resumed) return resumed;
   for (;;) {
     const auto wrote = write_extent(0, end);
     if (!wrote) return wrote.error();
@@ -202,12 +216,7 @@ bool value_cache::has_work(bool disk_full) {
 
 result<void> value_cache::tend(bool disk_full) {
   const std::lock_guard writing{writing_};
-  {
-    const std::lock_guard lock{mutex_};
-    // Only a full disk is worth another attempt.
-    if (!last_write_ && last_write_.error().code != errc::disk_full) return last_write_;
-    last_write_ = {};
-  }
+  if (auto resumed = resume_writing(); !resumed) return resumed;
   if (auto erased = erase_extent(disk_full); !erased) return erased;
   const auto wrote = write_extent(options_.batch_bytes, UINT64_MAX);
   return wrote ? result<void>{} : wrote.error();

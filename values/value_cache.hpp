@@ -47,6 +47,8 @@ public:
   void name_in_snapshot(std::span<const blob> handles);
   result<void> flush();
   void forget_snapshots_before(index_t index);
+  /// Whether the newest snapshot, of this size, keeps so much garbage that another one pays.
+  bool is_snapshot_due(std::uint64_t snapshot_bytes) const;
 
   /// Whether tend() has something to do. Garbage usually waits until it is worth a rewrite.
   bool has_work(bool disk_full);
@@ -72,6 +74,7 @@ private:
   void evict();
   bool is_erasure_due(bool disk_full);
   // With `writing_`.
+  result<void> resume_writing();
   result<bool> write_extent(std::uint64_t bytes_left, std::uint64_t below);
   result<void> erase_extent(bool disk_full);
 
@@ -89,7 +92,6 @@ private:
   value_garbage garbage_;
   std::uint64_t next_number_ = 0;
   std::uint64_t offered_below_ = 0; ///< the store may have the numbers below
-  std::uint32_t generation_ = 0;    ///< of the snapshot that is being written or restored
   result<void> last_write_;
   value_usage usage_;
 };

@@ -23,11 +23,13 @@ public:
     std::uint64_t bytes = 0;
   };
 
-  /// Returns its generation.
-  std::uint32_t begin_snapshot(index_t index) {
+  void begin_snapshot(index_t index) {
     snapshots_.try_emplace(index, std::make_shared<std::uint32_t>(++generation_));
-    return generation_;
+    bytes_in_newest_ = 0;
   }
+  /// Of the snapshot that was begun last.
+  std::uint32_t generation() const { return generation_; }
+  std::uint64_t bytes_in_newest() const { return bytes_in_newest_; }
   std::shared_ptr<const void> hold(index_t snapshot) const {
     const auto found = snapshots_.find(snapshot);
     return found == snapshots_.end() ? nullptr : found->second;
@@ -35,7 +37,10 @@ public:
   void forget_snapshots_before(index_t index) { first_kept_ = std::max(first_kept_, index); }
 
   /// `generation`: as in value_handle.
-  void add(const value_reference& value, std::uint32_t generation) { waiting_[generation].push_back(value); }
+  void add(const value_reference& value, std::uint32_t generation) {
+    waiting_[generation].push_back(value);
+    if (generation != 0 && generation == generation_) bytes_in_newest_ += value.size;
+  }
 
   /// The bytes that may be erased now. One call releases a bounded number of further values.
   std::uint64_t erasable_bytes() {
@@ -70,6 +75,7 @@ public:
 
 private:
   std::uint32_t generation_ = 0;
+  std::uint64_t bytes_in_newest_ = 0;
   std::map<index_t, std::shared_ptr<std::uint32_t>> snapshots_; ///< their generations, which ascend too
   index_t first_kept_;
   std::map<std::uint32_t, std::deque<value_reference>> waiting_; ///< by generation

@@ -26,7 +26,7 @@ public:
   std::optional<revision_t> load_vectors(search::catalog& into);
   bool fits_into_memory(search::index_kind of) const;
 
-  /// Call about once a second while the index is complete. `model`: that of its vectors.
+  /// Call about once a second while the index is complete.
   void tend(bool searches_wait);
   /// Ends the running save, and saves the text index if that is worth the time.
   void stop(std::function<void()> then);

@@ -199,6 +199,8 @@ void apply(storage_pointer self, const apply_batch& batch) {
                                                        : s.machine->apply(e);
     if (auto& line = s.machine->audit(); !line.empty()) audit("entry={} {}", e.index.value, line);
     s.hashes.applied(e.index, *s.machine);
+    // The snapshotter gets the same error, and acts on it.
+    if (s.options.values) static_cast<void>(s.options.values->relieve());
     // A repeated proposal was answered when it was first applied.
     bool mine = e.from.number != 0 && e.from.incarnation == s.options.incarnation;
     if (mine && result.code != outcome::repeated)
@@ -215,7 +217,6 @@ void apply(storage_pointer self, const apply_batch& batch) {
   s.events.applied(*s.machine);
   go_on_preparing(self);
   go_on_hashing(self);
-  static_cast<void>(s.machine->relieve_values()); // the snapshotter gets the same error, and acts on it
 }
 
 void read(storage_pointer self, query_batch& batch) {

@@ -3,6 +3,7 @@
 // Reads the values of an answer from disk, so that `storage` goes on meanwhile. Spawned detached.
 
 #include "actors/messages/storage_messages.hpp"
+#include "actors/node_memory.hpp"
 
 namespace troupe {
 
@@ -23,6 +24,7 @@ bool all_values(query_result& found, Test test) {
          std::ranges::all_of(found.vectors, test, &item_vectors::vectors);
 }
 
-value_reader_actor::behavior_type value_reader_behavior(value_reader_actor::pointer self);
+value_reader_actor::behavior_type value_reader_behavior(value_reader_actor::pointer self,
+                                                        std::shared_ptr<node_memory> memory);
 
 } // namespace troupe

@@ -122,6 +122,11 @@ private:
       throw bad_request{
           {rpc_code::resource_exhausted,
            "the range has more than " + std::to_string(response_bytes_max) + " bytes; read it with a limit"}};
+    // Values from disk are no references into the state.
+    if (context().options.values_on_disk && items_.bytes() / 2 > memory.room())
+      throw bad_request{
+          {rpc_code::resource_exhausted,
+           "the range does not fit in memory; read it with a limit, or raise [limits] memory_limit_bytes"}};
     // Leaves room for the next page.
     if (const auto most = memory.limit() / 4 * 3; charge > most)
       throw bad_request{{rpc_code::resource_exhausted,

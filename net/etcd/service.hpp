@@ -32,6 +32,7 @@ struct etcd_service_options {
   std::size_t txn_operations_max = 128; ///< in each list of a transaction
   write_reviewer review = {};
   bool certificate_users = false;
+  bool values_on_disk = false;
 };
 
 /// What the calls of one node share.

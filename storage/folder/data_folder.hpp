@@ -30,4 +30,7 @@ private:
   std::unique_ptr<file_lock> lock_;
 };
 
+/// Removes the files of a directory durably. It need not exist.
+result<void> remove_files(file_system& fs, const std::string& directory);
+
 } // namespace troupe::storage

@@ -64,10 +64,8 @@ private:
 
 } // namespace
 
-bool same_embedded_text(std::string_view a, std::string_view b, media_type type,
-                        std::span<const std::string> fields) {
+bool same_embedded_text(std::string_view a, std::string_view b, std::span<const std::string> fields) {
   if (a == b) return true;
-  if (type != media_type::json) return false;
   const auto strings = embedded_strings::of(a, fields);
   return strings && strings == embedded_strings::of(b, fields);
 }

@@ -1,17 +1,14 @@
 #pragma once
 
-#include "command/key_value.hpp"
-
 #include <span>
 #include <string>
 #include <string_view>
 
 namespace troupe::storage {
 
-/// Whether two values of one media type have the same strings in the fields that are embedded, so that a
+/// Whether two JSON values have the same strings in the fields that are embedded, so that a
 /// vector of one fits the other. No fields stand for all. An apply rule, which follows
 /// search::embeddable_text.
-bool same_embedded_text(std::string_view a, std::string_view b, media_type type,
-                        std::span<const std::string> fields);
+bool same_embedded_text(std::string_view a, std::string_view b, std::span<const std::string> fields);
 
 } // namespace troupe::storage

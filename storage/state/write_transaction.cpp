@@ -66,7 +66,7 @@ bool inherits_vectors(const state_parts& state, std::string_view key, const blob
   if (type != media_type::json) return before->value == value;
   std::span<const std::string> fields;
   if (const auto* in = table.collections().of_key(key)) fields = in->settings.embedded_fields;
-  return same_embedded_text(before->value.loaded().view(), value.view(), type, fields);
+  return same_embedded_text(before->value.loaded().view(), value.view(), fields);
 }
 
 /// A value whose embedding has failed gets another try when it is put again.

@@ -39,7 +39,7 @@ TEST(embedded_text, values_are_alike_exactly_if_the_model_gets_the_same_text) {
     const auto b = random_json(random, 3);
     for (const auto& fields : choices) {
       const bool same = text_of(a, fields) == text_of(b, fields);
-      ASSERT_EQ(storage::same_embedded_text(a, b, media_type::json, fields), same) << a << " and " << b;
+      ASSERT_EQ(storage::same_embedded_text(a, b, fields), same) << a << " and " << b;
       alike += same && a != b && !text_of(a, fields).empty() ? 1 : 0;
     }
   }
@@ -50,8 +50,7 @@ TEST(embedded_text, both_end_at_the_same_depth) {
   for (const auto depth : {search::json_depth_max, search::json_depth_max + 1}) {
     const auto a = std::string(depth, '[') + R"("x")" + std::string(depth, ']');
     const auto b = std::string(depth, '[') + R"("y")" + std::string(depth, ']');
-    EXPECT_EQ(storage::same_embedded_text(a, b, media_type::json, {}), text_of(a, {}) == text_of(b, {}))
-        << depth;
+    EXPECT_EQ(storage::same_embedded_text(a, b, {}), text_of(a, {}) == text_of(b, {})) << depth;
   }
 }
 

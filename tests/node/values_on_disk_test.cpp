@@ -126,6 +126,15 @@ TEST_F(values_on_disk, stay_in_memory_until_they_are_written) {
   EXPECT_EQ(values->usage().cache_bytes, 0U);
 }
 
+TEST_F(values_on_disk, are_not_written_again_after_an_error_of_the_disk) {
+  put("a");
+  disk.fail(file_op::sync, 1, errc::io_error);
+  ASSERT_FALSE(values->tend(false));
+  disk.heal();
+  EXPECT_FALSE(values->flush());
+  EXPECT_FALSE(values->tend(false));
+}
+
 TEST_F(values_on_disk, give_the_same_hits_from_few_vectors_and_a_saved_graph_from_none) {
   constexpr std::uint32_t dimension = 64, count = 2'500;
   search::clusters source{search::given_seed(), 10, dimension};

@@ -2,7 +2,10 @@
 
 import json
 import random
+import re
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import pytest
 from support.cluster import program
@@ -62,12 +65,10 @@ def test_a_restart_moves_the_values_in_either_direction(node):
     assert "on disk, cache" in troupe("--endpoints", f"127.0.0.1:{node.peer_port}", "status")
     node.kill()
     use_memory(node)
-    check(node.start().wait_ready())
-    assert kinds(node) == [".snap"] and not list((node.data_dir / "values").iterdir())
-    node.kill()
     (node.data_dir / "values/foreign").touch()
-    node.start().wait_ready().kill()
-    (node.data_dir / "values/foreign").unlink()
+    check(node.start().wait_ready())
+    assert kinds(node) == [".snap"] and [file.name for file in (node.data_dir / "values").iterdir()] == ["foreign"]
+    node.kill()
     node.config_path = node.cluster.config_path
     check(node.start().wait_ready())
     wait_until(lambda: kinds(node) == [".keys"], 30, "the complete snapshot is replaced")
@@ -82,6 +83,43 @@ def test_values_that_do_not_fit_stay_on_disk(node):
     assert node.start().process.wait(30) == 2 and "does not fit in memory" in node.process.log()
     node.config_path = node.cluster.config_path
     check(node.start().wait_ready())
+
+
+def test_deleted_values_leave_the_disk(make_cluster):
+    node = make_cluster(size=1, settings={"storage": {"values": "disk", "history_keep_time": "1s"}}).start().nodes[0]
+    put_large(node, 5)
+    load(node)
+    stored = set(node.data_dir.glob("values/*.sst"))
+    assert node.request("DELETE", "/v1/kv?prefix=big").status == 200
+    wait_until(lambda: stored - set(node.data_dir.glob("values/*.sst")), 30, "tables are removed")
+    check(node)
+
+
+def test_the_first_line_of_the_log_has_the_quota_of_the_disk(node):
+    number, unit = re.search(r"memory_quota=(\d+)([MGT])iB", node.log_path.read_text()).groups()
+    quota = int(number) << {"M": 20, "G": 30, "T": 40}[unit]
+    wait_until(lambda: node.status()["memory"]["quota_bytes"] == quota, 30, "it counts")
+
+
+@pytest.mark.parametrize("work", ["replay", "ranges", "etcd"])
+def test_more_data_than_memory_is_read_within_the_limit(make_cluster, work):
+    settings = {"storage": {"values": "disk"}, "limits": {"memory_limit_bytes": "160MiB"}}
+    node = make_cluster(size=1, settings=settings, etcd=True).start().nodes[0]
+    for number in range(200):
+        wait_until(lambda: node.request("PUT", f"/v1/kv/big{number}", bytes(1 << 20), BYTES).status < 300, 30, "a put")
+    if work == "replay":
+        node.kill()
+        node.start().wait_ready(60)
+    elif work == "ranges":
+        with ThreadPoolExecutor(64) as pool:
+            answers = set(pool.map(lambda n: node.request("GET", f"/v1/kv?start=big{n}", timeout=60).status, range(64)))
+        assert 200 in answers and answers <= {200, 429, 503}
+    else:
+        done = subprocess.run(["etcdctl", "--endpoints", node.etcd_address, "--command-timeout=60s", "get", "--prefix",
+                               "big"], capture_output=True, timeout=90, check=False)
+        assert b"read it with a limit" in done.stderr
+    peak = re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{node.process.pid}/status").read_text())[1]
+    assert int(peak) >> 10 < 160
 
 
 def test_a_backup_has_the_values_and_a_snapshot_file_is_refused(node, tmp_path):

@@ -63,7 +63,7 @@ def _option(left, description):
              "Required." if found["required"] and is_option else "",
              f"Default: `{found['default']}`." if found["default"] else "",
              f"Variable: `{found['variable']}`." if found["variable"] else "",
-             _sentence("needs " + " and ".join(found["needs"].split())) if found["needs"] else ""]
+             _sentence("needs " + " and ".join(sorted(found["needs"].split()))) if found["needs"] else ""]
     return [escaped(f"`{shown}`"), " ".join(filter(None, notes))]
 
 

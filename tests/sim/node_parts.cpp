@@ -71,7 +71,9 @@ void node::add_cores(std::vector<child_spec>& out, const std::shared_ptr<opened_
                    o.incarnation = incarnation;
                    o.supervisor = boss;
                    o.values = data->values;
-                   if (o.values) o.readers.push_back({spawn(part::log_reader, value_reader_behavior)});
+                   if (o.values)
+                     o.readers.push_back(
+                         {spawn(part::log_reader, value_reader_behavior, std::make_shared<node_memory>())});
                    p->storage = p->workers.storage =
                        spawn(part::storage, storage_behavior, std::exchange(data->state, nullptr), o);
                    return caf::actor_cast<caf::actor>(p->storage);

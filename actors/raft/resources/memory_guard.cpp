@@ -149,8 +149,14 @@ void memory_guard::describe(node_usage& usage) const {
 std::pair<node_id, node_usage> memory_guard::fullest() const {
   std::pair<node_id, node_usage> found{self_, {}};
   describe(found.second);
-  if (const auto other = std::ranges::find_if(peers_, is_full_peer); !verdict_.full && other != peers_.end())
-    found = {other->first, other->second.usage};
+  // The alarm outlasts its cause, and may arrive before the report.
+  if (verdict_.full || !(verdict_.any_full || facts_->memory_alarm)) return found;
+  const auto fill = [](const node_usage& u) {
+    return std::pair{u.memory.full,
+                     u.memory.limit_bytes == 0 ? 0 : 100 * u.resident_bytes / u.memory.limit_bytes};
+  };
+  for (const auto& [id, other] : peers_)
+    if (fill(other.usage) > fill(found.second)) found = {id, other.usage};
   return found;
 }
 

@@ -43,7 +43,7 @@ public:
 
   /// Sets the members about memory.
   void describe(node_usage& usage) const;
-  /// The member that is closest to its limit, or this node if none is full.
+  /// The member that is closest to its limit, or this node while writes are accepted.
   std::pair<node_id, node_usage> fullest() const;
 
 private:

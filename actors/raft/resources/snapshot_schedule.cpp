@@ -59,6 +59,8 @@ void snapshot_schedule::maintain() {
   if (!ctx_.log.disk_full && !running_ && (is_open || policy_.is_due(ctx_.facts.applied))) write();
   // A complete snapshot is a second copy of the values on disk.
   if (writes_sparse() && newest().index && !newest_is_sparse_ && !running_ && !failed_ && !received_) write();
+  if (writes_sparse() && would_free_log() && ctx_.options.memory->values->is_snapshot_due(policy_.bytes()))
+    write();
   verify_and_repair();
   compact_log();
   close_silent_backups();

@@ -94,7 +94,7 @@ def _compact_json(value: object) -> str:
     return json.dumps(value, separators=(",", ":"))
 
 
-def _ask(node: Node, method: str, target: str, body: object = None) -> None:
+def ask(node: Node, method: str, target: str, body: object = None) -> None:
     content = None if body is None else _compact_json(body).encode()
     answer = node.request(method, target, content, {"Content-Type": "application/json"}, timeout=120)
     if answer.status not in (200, 201):
@@ -106,7 +106,7 @@ def _load(node: Node, items: Items, size: int) -> list[str]:
     keys: list[str] = []
     loaded = 0
     while loaded < size and (batch := list(itertools.islice(items, 500))):
-        _ask(node, "POST", "/v1/bulk", {"items": [{"key": key, "value": value} for key, value in batch]})
+        ask(node, "POST", "/v1/bulk", {"items": [{"key": key, "value": value} for key, value in batch]})
         nodes.wait_served(node, f"/v1/search?q=anything&prefix={batch[0][0]}&timeout=60s")
         keys += (key for key, _ in batch)
         loaded += sum(len(key) + len(_compact_json(value)) + nodes.VERSION_CHARGE for key, value in batch)
@@ -115,9 +115,9 @@ def _load(node: Node, items: Items, size: int) -> list[str]:
 
 def _delete(node: Node, keys: list[str], collections: list[str]) -> None:
     for first in range(0, len(keys), DELETED_AT_ONCE):
-        _ask(node, "POST", "/v1/bulk", {"delete": keys[first:first + DELETED_AT_ONCE]})
+        ask(node, "POST", "/v1/bulk", {"delete": keys[first:first + DELETED_AT_ONCE]})
     for name in collections:
-        _ask(node, "DELETE", f"/v1/collections/{name}")
+        ask(node, "DELETE", f"/v1/collections/{name}")
 
 
 def measure(folder: Path, shape: Shape, size: int) -> nodes.Figures:
@@ -129,7 +129,7 @@ def measure(folder: Path, shape: Shape, size: int) -> nodes.Figures:
         empty = resident_bytes(node.process.pid)
         collections = dict(shape.collections(dice))
         for name, settings in collections.items():
-            _ask(node, "PUT", f"/v1/collections/{name}", settings)
+            ask(node, "PUT", f"/v1/collections/{name}", settings)
         keys = _load(node, shape.values(dice), size)
         nodes.wait_searches(node)
         system.compact()

@@ -5,7 +5,6 @@
 import base64
 import dataclasses
 import itertools
-import json
 import os
 import random
 import time
@@ -18,6 +17,7 @@ from search_report import pages
 from support.cluster import Node, http_connection  # type: ignore[import]
 
 from . import nodes
+from .shapes import ask
 
 GETS, SEARCHES, DIMENSION = 200, 50, 768
 
@@ -66,13 +66,6 @@ def _counter(node: Node, file: str, name: str) -> int:
     return int(Path(f"/proc/{node.process.pid}/{file}").read_text(encoding="ascii").split(name + ":")[1].split()[0])
 
 
-def _post(node: Node, target: str, body: object) -> None:
-    answer = node.request("POST", target, json.dumps(body, separators=(",", ":")).encode(),
-                          {"Content-Type": "application/json"}, timeout=120)
-    if answer.status != 200:
-        raise RuntimeError(f"{target}: {answer}")
-
-
 def _rest(node: Node) -> None:
     """Until the indexes are built and saved, and freed memory is returned."""
     nodes.wait_searches(node)
@@ -105,7 +98,9 @@ def _gets(node: Node, numbers: list[int]) -> tuple[float, int]:
 
 def _cold_gets(node: Node, count: int) -> nodes.Figures:
     """Each batch is read twice, the second time from the cache."""
-    numbers = random.Random(7).sample(range(count), min(count, 20 * GETS))
+    step = max(2, count // 2_000)
+    _gets(node, list(range(0, count, step)))  # the first read of a table opens it
+    numbers = [number for number in random.Random(7).sample(range(count), min(count, 20 * GETS)) if number % step]
     pairs = [(_gets(node, some := numbers[first:first + GETS]), _gets(node, some))
              for first in range(0, len(numbers), GETS)]
     cpu, reads = (sum(cold[part] - warm[part] for cold, warm in pairs) / len(numbers) for part in (0, 1))
@@ -119,7 +114,8 @@ def _vector_reads(node: Node, source: Source) -> nodes.Figures:
 
     before = reads()
     for _ in range(SEARCHES):
-        _post(node, "/v1/search", {"mode": "semantic", "vector": source.vector(), "values": False, "highlights": False})
+        ask(node, "POST", "/v1/search",
+            {"mode": "semantic", "vector": source.vector(), "values": False, "highlights": False})
     return {"vectors that a semantic search reads": ((reads() - before) / SEARCHES,)}
 
 
@@ -138,7 +134,7 @@ def measure(folder: Path, name: str, share: float) -> nodes.Figures:
         nodes.wait_searches(node)
         items = (dict(shape.item(source), key=f"k/{number:09d}") for number in range(count))
         while batch := list(itertools.islice(items, 500_000 // shape.size)):
-            _post(node, "/v1/bulk", {"items": batch})
+            ask(node, "POST", "/v1/bulk", {"items": batch})
         system.compact()
         _rest(node)
         logical, memory = node.metrics()["troupe_memory_logical_bytes"], _counter(node, "status", "RssAnon") << 10

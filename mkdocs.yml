@@ -60,6 +60,7 @@ nav:
       - operate/install.md
       - operate/sizing.md
       - operate/values-on-disk.md
+      - operate/read-replicas.md
       - operate/security.md
       - operate/monitoring.md
       - operate/members.md

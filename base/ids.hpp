@@ -80,6 +80,12 @@ using cluster_id = strong_u128<struct cluster_tag>;
 /// votes.
 using storage_id = strong_u128<struct storage_tag>;
 
+/// The high half of a read replica's storage id (decision 36).
+inline constexpr std::uint64_t read_replica_mark = 0x7265'706c'6963'6100;
+constexpr bool is_read_replica(storage_id storage) {
+  return storage.high == read_replica_mark;
+}
+
 /// Writes 128 bits as 32 lower-case hexadecimal digits.
 std::string hex128(std::uint64_t high, std::uint64_t low);
 /// Reads the format of hex128. Returns false, and leaves the outputs unchanged, on any other text.

@@ -199,7 +199,7 @@ void learn(self_pointer self, const cluster_status& status) {
   for (auto& m : status.members) {
     auto where = parse_address(m.peer_address);
     // The status names peer ports, which are not for clients with a token.
-    if (!where || !s.options.token.empty()) continue;
+    if (!where || !s.options.token.empty() || m.read_replica) continue;
     s.book->learn(*where);
     if (status.leader && m.id == status.leader) leader = *where;
   }

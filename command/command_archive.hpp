@@ -363,6 +363,7 @@ void serialize(Archive& ar, member_status& v, unsigned level) {
   if (level >= levels::lost_log_detection) ar& v.lost_log;
   if (level >= levels::node_reports) ar& v.usage;
   if (level >= levels::replica_checks) ar& v.replica;
+  if (level >= levels::read_replicas) ar& v.read_replica;
 }
 template <class Archive>
 void serialize(Archive& ar, cluster_status& v, unsigned level) {

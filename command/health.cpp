@@ -76,12 +76,13 @@ void describe_memory_of_members(const cluster_status& status, std::vector<std::s
   bool any_full = false;
   for (const auto& m : status.members) {
     if (!m.usage) continue;
+    if (m.usage->values && m.usage->values->failed_reads != 0)
+      problems.push_back("values on the disk of " + m.id.name + " cannot be read, replace " + m.id.name);
+    if (m.read_replica) continue;
     any_full = any_full || m.usage->memory.full;
     if (m.usage->memory.full)
       problems.push_back(m.id.name + " is at its memory limit with " + describe_memory(*m.usage) +
                          ", only deletes are taken");
-    if (m.usage->values && m.usage->values->failed_reads != 0)
-      problems.push_back("values on the disk of " + m.id.name + " cannot be read, replace " + m.id.name);
     if (m.usage->memory.index_missing)
       problems.push_back(m.id.name + " does not search, its indexes do not fit its memory limit");
   }
@@ -103,7 +104,8 @@ void describe_node(const cluster_status& status, health& out) {
   }
   describe_memory_of_members(status, out.problems);
   for (const auto& m : status.members)
-    if (m.usage && m.usage->disk_slow) out.problems.push_back("the disk of " + m.id.name + " is slow");
+    if (m.usage && m.usage->disk_slow && !m.read_replica)
+      out.problems.push_back("the disk of " + m.id.name + " is slow");
   // The disk of a leader is reported with the members.
   if (status.disk_full && status.role != node_role::leader)
     out.problems.push_back("the disk of " + status.self.name + " is full");
@@ -186,7 +188,7 @@ health assess(const cluster_status& status) {
       able += h.state != member_state::unreachable && h.state != member_state::lost_log &&
               !(h.state == member_state::disk_full && h.lag > 0);
     }
-    describe_member(status, m, h, out.problems);
+    if (!m.read_replica) describe_member(status, m, h, out.problems);
     out.members.push_back(std::move(h));
   }
   describe_node(status, out);

@@ -183,6 +183,7 @@ struct member_status {
   /// As it last told the asked node. replica_state::agrees: no comparison has found a difference.
   replica_state replica = replica_state::agrees;
   std::optional<std::string> etcd_url = {}; ///< as in its last node_report; none: unknown. Never encoded
+  bool read_replica = false;                ///< a learner on which the cluster does not depend
 
   friend bool operator==(const member_status&, const member_status&) = default;
 };

@@ -177,6 +177,14 @@ struct log_settings {
   friend bool operator==(const log_settings&, const log_settings&) = default;
 };
 
+/// [read_replicas]: those of the leader apply.
+struct read_replica_settings {
+  bool allow = false;
+  milliseconds remove_after = std::chrono::minutes{10};
+
+  friend bool operator==(const read_replica_settings&, const read_replica_settings&) = default;
+};
+
 /// The settings that a cluster file can have for all nodes.
 struct settings {
   raft_settings raft;
@@ -190,6 +198,7 @@ struct settings {
   std::optional<tls_settings> client_tls; ///< likewise, of the client ports
   etcd_settings etcd_port = {};           ///< [etcd]; node_config::etcd is an address
   backup_settings backup = {};
+  read_replica_settings read_replicas = {};
 
   friend bool operator==(const settings&, const settings&) = default;
 };
@@ -254,6 +263,7 @@ struct node_config : settings {
   bool has_default_host = false;          ///< nothing names the host of `http`, and it is 127.0.0.1
   /// The default quota below levels::larger_quota; none: the file sets a quota.
   std::optional<std::uint64_t> base_quota_bytes = {};
+  bool is_read_replica = false; ///< implies `join`
 
   /// The peer addresses of `members`, in the same order; nodes compare them when the cluster forms.
   std::vector<address> peer_addresses() const;

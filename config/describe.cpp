@@ -125,7 +125,8 @@ std::string tls_table(const std::string& name, const tls_settings& tls, const st
 } // namespace
 
 std::string describe(const node_config& config) {
-  std::string out = "# node " + config.id.name + " of cluster " + config.cluster_name + ", " +
+  std::string out = (config.is_read_replica ? "# read replica " : "# node ") + config.id.name +
+                    " of cluster " + config.cluster_name + ", " +
                     (config.source.empty() ? std::string("without a file") : "from " + config.source) + "\n";
   out += "# HTTP " + config.http.to_string() + ", peers " + config.peer.to_string() + ", data " +
          toml_text(config.data_dir) + "\n";

@@ -71,7 +71,7 @@ std::vector<std::string> notices_about(const node_config& node) {
                       ") leaves little of the memory limit of " + format_size(limit) +
                       ": the cache will shrink before it is full");
   const auto count = node.members.size();
-  if (count % 2 == 0)
+  if (count % 2 == 0 && !node.is_read_replica)
     notices.push_back(std::to_string(count) + " nodes survive the loss of no more nodes than " +
                       std::to_string(count - 1) + " do; an odd number is the better choice");
   const auto& https = node.gateway.tls;
@@ -84,11 +84,13 @@ std::vector<std::string> notices_about(const node_config& node) {
 }
 
 /// Precondition: the draft has no problems, so no field of this node or of a node of the file is absent.
-node_config build(const draft& all, std::size_t self, const available_memory& memory) {
+node_config build(const draft& all, std::size_t self, bool is_read_replica, const available_memory& memory) {
   node_config out;
   static_cast<settings&>(out) = all.shared;
   out.cluster_name = all.cluster_name;
   out.source = all.file;
+  out.is_read_replica = is_read_replica;
+  if (is_read_replica) out.backup = {}; // it never leads, so it needs no credentials
   const auto& own = all.nodes.at(self);
   TROUPE_ASSERT(own.id && own.peer && own.http && own.data_dir, "a node without problems is complete");
   out.id = *own.id;
@@ -149,8 +151,8 @@ result<node_config> load_node(const start_arguments& given, const environment& e
     if (!read_toml(*text, *given.config, all)) return all.problems.to_error();
   }
   const auto flags = with_variables(given, env, all);
-  std::optional<std::size_t> self = 0;
-  if (all.lists_nodes)
+  std::optional<std::size_t> self = all.nodes.size();
+  if (all.lists_nodes && (flags.node || !flags.read_replica))
     self = select_file_node(flags, env, all);
   else
     add_start_line_nodes(flags, env, all);
@@ -162,10 +164,11 @@ result<node_config> load_node(const start_arguments& given, const environment& e
     return all.problems.to_error();
   }
   if (flags.join && all.nodes.size() == 1) {
-    all.problems.add({"--join"}, "needs the address of a member of the cluster: in the file, or by --peers");
+    all.problems.add({flags.read_replica ? "--read-replica" : "--join"},
+                     "needs the address of a member of the cluster: in the file, or by --peers");
     return all.problems.to_error();
   }
-  auto out = build(all, self.value(), memory);
+  auto out = build(all, self.value(), flags.read_replica, memory);
   out.has_default_host = !all.lists_nodes && !flags.host && is_loopback(out.http.host);
   if (out.has_default_host && flags.in_image)
     out.notices.emplace_back(

@@ -40,7 +40,8 @@ struct start_arguments {
   std::vector<std::string> variable_names = {};             ///< of the whole environment
   bool in_image = false;                                    ///< node/container.hpp
   std::optional<std::string> image_data_dir =
-      {}; ///< the default of a single node with the default id and port
+      {};                    ///< the default of a single node with the default id and port
+  bool read_replica = false; ///< --read-replica
 };
 
 /// Returns the value of an environment variable, or nothing if it is not set.

@@ -306,15 +306,23 @@ constexpr std::array table{
         "txn_operations", 1, troupe::limits::operations_max,
         "The most comparisons or operations in one list of a transaction, like etcd's `--max-txn-ops`."),
 
+    entry<&settings::read_replicas, &read_replica_settings::allow>(
+        "read_replicas", "allow", 0, 1,
+        "The leader adds nodes that start with `--read-replica`. Turning this off removes none."),
+    entry<&settings::read_replicas, &read_replica_settings::remove_after>(
+        "read_replicas", "remove_after", 2 * second, 30 * day,
+        "The leader removes a read replica that is unreachable for this long. Choose more than a restart "
+        "takes."),
+
     entry<&settings::log, &log_settings::slow_request>(
         "log", "slow_request", 0, hour,
         "HTTP requests and gRPC calls that take this long are logged as warnings, HTTP requests with their "
         "key. `\"0\"` turns this off."),
 };
 
-constexpr std::array<std::string_view, 13> sections{"cluster",    "node",   "raft",      "storage", "limits",
-                                                    "http",       "search", "embedding", "log",     "tls",
-                                                    "client_tls", "etcd",   "backup"};
+constexpr std::array<std::string_view, 14> sections{
+    "cluster",   "node", "raft", "storage",    "limits", "http",   "search",
+    "embedding", "log",  "tls",  "client_tls", "etcd",   "backup", "read_replicas"};
 
 constexpr std::array<renamed_key, 4> renamed{{{"embedding", "maker", "provider"},
                                               {"search", "hnsw_links", "hnsw_m"},

@@ -36,6 +36,7 @@ constexpr option peer_port_option{"--peer-port", "PEER_PORT", "peer port"};
 constexpr option log_level_option{"--log-level", "LOG_LEVEL", "log level"};
 constexpr option join_option{"--join", "JOIN", "--join"};
 constexpr option form_or_join_option{"--form-or-join", "FORM_OR_JOIN", "--form-or-join"};
+constexpr option replica_option{"--read-replica", "READ_REPLICA", "--read-replica"};
 constexpr option token_option{"--admin-token-file", "ADMIN_TOKEN_FILE", "token file"};
 constexpr option initial_token_option{"--initial-admin-token-file", "INITIAL_ADMIN_TOKEN_FILE",
                                       "initial token"};
@@ -54,8 +55,8 @@ void notice_if_unknown(const std::string& variable, const environment& env, draf
   constexpr auto known = std::to_array<std::string_view>(
       {http_port_option.name, data_dir_option.name, node_id_option.name, peers_option.name,
        peer_host_option.name, peer_port_option.name, log_level_option.name, join_option.name,
-       form_or_join_option.name, token_option.name, initial_token_option.name, "IMAGE_DATA_DIR", "ENDPOINTS",
-       "CERTIFICATE", "KEY", "CA", "TOKEN", "REVISION"});
+       form_or_join_option.name, replica_option.name, token_option.name, initial_token_option.name,
+       "IMAGE_DATA_DIR", "ENDPOINTS", "CERTIFICATE", "KEY", "CA", "TOKEN", "REVISION"});
   constexpr std::string_view prefix = "TROUPE_";
   if (!variable.starts_with(prefix) || is_of_kubernetes(variable, env(variable).value_or(""))) return;
   const auto name = variable.substr(prefix.size());
@@ -241,7 +242,8 @@ std::optional<given> pick_peers(const start_arguments& flags, const environment&
 std::optional<std::string> own_peer_host(const std::optional<given>& named, const std::string& http_host,
                                          const std::vector<draft_node>& peers, draft& into) {
   if (named) return parsed(named, normalise_host, into);
-  const auto remote = std::ranges::find_if(peers, [](const auto& p) { return !is_loopback(p.peer->host); });
+  const auto remote =
+      std::ranges::find_if(peers, [](const auto& p) { return p.peer && !is_loopback(p.peer->host); });
   if (remote == peers.end()) return "127.0.0.1";
   if (!is_wildcard(http_host) && !is_loopback(http_host)) return http_host;
   into.problems.add({"--peer-host"},
@@ -339,7 +341,11 @@ start_arguments with_variables(start_arguments flags, const environment& env, dr
                       "cannot be given together with " + token->where.label +
                           ": this flag reads the first "
                           "administrator's token from a file, and that one writes a new token to a file");
-  const auto join = pick_switch(flags.join, join_option, env, into);
+  const auto replica = pick_switch(flags.read_replica, replica_option, env, into);
+  flags.read_replica = replica.has_value();
+  if (replica && into.lists_nodes && !into.shared.read_replicas.allow)
+    into.problems.add(replica->where, "needs [read_replicas] allow = true, in the files of all nodes");
+  const auto join = replica ? replica : pick_switch(flags.join, join_option, env, into);
   const auto form_or_join = pick_switch(flags.form_or_join, form_or_join_option, env, into);
   flags.join = join.has_value();
   flags.form_or_join = form_or_join.has_value();
@@ -363,8 +369,9 @@ void add_start_line_nodes(const start_arguments& flags, const environment& env, 
   const auto id = pick(flags.node_id, node_id_option, env, into, parses(parse_name));
   const auto peer_list = pick_peers(flags, env, id.has_value(), into);
   auto peers = peer_list ? parse_peers(*peer_list, into) : std::vector<draft_node>{};
-  if (peer_list && !id)
-    into.problems.add({"--node-id"}, "is needed (or TROUPE_NODE_ID) beside " + peer_list->where.label +
+  if ((peer_list || flags.read_replica) && !id)
+    into.problems.add({"--node-id"}, "is needed (or TROUPE_NODE_ID) beside " +
+                                         (peer_list ? peer_list->where.label : "--read-replica") +
                                          ": the nodes are told apart by it");
   const auto id_name = id ? parsed(id, parse_name, into) : std::string{"0"};
   const auto folder = pick(flags.data_dir, data_dir_option, env, into, parses(parse_path));
@@ -377,7 +384,8 @@ void add_start_line_nodes(const start_arguments& flags, const environment& env, 
   if (host_name && port_number) self.http = address{*host_name, *port_number};
   const auto named_host = pick(flags.peer_host, peer_host_option, env, into);
   const auto named_port = pick(flags.peer_port, peer_port_option, env, into);
-  const auto peer_host = own_peer_host(named_host, host_name.value_or("127.0.0.1"), peers, into);
+  const auto peer_host =
+      own_peer_host(named_host, host_name.value_or("127.0.0.1"), peer_list ? peers : into.nodes, into);
   const auto peer_port = own_peer_port(named_port, port_number, port_source, into);
   if (peer_host && peer_port) self.peer = address{*peer_host, *peer_port};
   self.peer_source = named_host ? named_host->where : named_port ? named_port->where : port_source;

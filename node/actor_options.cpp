@@ -81,6 +81,8 @@ raft_options options_of_raft(node_parts& p) {
   if (c.etcd) o.etcd_url = net::url_for_clients(*c.etcd, c.peer, c.etcd_port.tls.has_value());
   o.initial_token = p.initial_token;
   o.allow_auth_disable = c.etcd_port.allow_auth_disable;
+  o.allows_read_replicas = c.read_replicas.allow;
+  o.read_replica_absence_ms = c.read_replicas.remove_after.count();
   o.memory = p.memory;
   o.report = [metrics = p.metrics, memory = p.memory_gauges, backups = p.backup_gauges, gateway = p.gateway,
               alive = p.alive](const raft_report& now) {

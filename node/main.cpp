@@ -125,6 +125,7 @@ int main(int argc, char** argv) {
       "--form-or-join", flags.form_or_join,
       "with an empty data directory: form a cluster with the other nodes, or, if they have one, wait for "
       "troupe member replace or add instead of exiting");
+  app.add_flag("--read-replica", flags.read_replica, "join the cluster of the other nodes as a read replica");
   app.add_option(
          "--admin-token-file", flags.admin_token_file,
          "unless this file exists: turn access control on, and write a token of the user admin into it")

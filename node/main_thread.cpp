@@ -1,6 +1,7 @@
 #include "node/main_thread.hpp"
 
 #include "base/process.hpp"
+#include "config/read_file.hpp"
 #include "messages/type_ids.hpp"
 #include "node/container.hpp"
 #include "node/node.hpp"
@@ -14,7 +15,9 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <cstring>
 #include <ctime>
+#include <filesystem>
 #include <thread>
 
 /// Writes the profile, which _exit() does not. Only deploy/package --optimize links it, for the training.
@@ -89,8 +92,8 @@ void watch(caf::actor_system& system, node_end& end) {
 }
 
 /// Waits until the supervisor has ended, and looks at the certificates and the threads meanwhile. SIGHUP
-/// opens the log anew; the other signals make the supervisor stop the node.
-void wait_for_end(int signals, node_end& end, const supervisor_actor& supervisor, const node_parts& parts,
+/// opens the log anew; the other signals make the supervisor stop the node. Returns whether one came.
+bool wait_for_end(int signals, node_end& end, const supervisor_actor& supervisor, const node_parts& parts,
                   log_writer& log, certificate_watches& certificates) {
   using std::chrono::steady_clock;
   std::array<pollfd, 3> fds{
@@ -108,6 +111,13 @@ void wait_for_end(int signals, node_end& end, const supervisor_actor& supervisor
       parts.alive->look();
       if (const auto why = parts.alive->problem(); was_alive && !why.empty())
         spdlog::error("frozen: {}", why);
+      // No write waits for a read replica, so nothing else keeps it within its limit.
+      if (auto& memory = *parts.memory;
+          parts.config->is_read_replica && !memory.fits(0) && memory.resident() > memory.limit())
+        caf::anon_send(supervisor,
+                       fatal_failure{exit_code::refused,
+                                     "the data does not fit the memory limit of this read replica: "
+                                     "give it more memory, or set [storage] values = \"disk\""});
       parts.loop->front().post([alive = parts.alive] { alive->watch_this_thread("the front end"); });
     }
     // The supervisor may be what is frozen.
@@ -115,7 +125,7 @@ void wait_for_end(int signals, node_end& end, const supervisor_actor& supervisor
       end.announce(exit_code::internal, why, false);
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(std::min(next_look, next_reading) - now);
     if (::poll(fds.data(), fds.size(), static_cast<int>(left.count())) <= 0) continue;
-    if (fds[1].revents & POLLIN) return;
+    if (fds[1].revents & POLLIN) return stops;
     if (fds[2].revents & POLLIN) answer_health_check(fds[2].fd, parts.alive->problem());
     if (!(fds[0].revents & POLLIN)) continue;
     signalfd_siginfo info;
@@ -128,6 +138,21 @@ void wait_for_end(int signals, node_end& end, const supervisor_actor& supervisor
       caf::anon_send(supervisor, stop_node{});
     }
   }
+}
+
+/// Replaces this process, as the kernel started it: in the archive that is the loader. Returns if it cannot.
+void start_again() {
+  std::error_code failed;
+  const auto program = std::filesystem::read_symlink("/proc/self/exe", failed);
+  auto line = config::read_file("/proc/self/cmdline");
+  if (failed || !line) return;
+  std::vector<char*> arguments;
+  for (std::size_t at = 0; at < line->size(); at += std::strlen(arguments.back()) + 1)
+    arguments.push_back(line->data() + at);
+  arguments.push_back(nullptr);
+  spdlog::default_logger()->flush();
+  if (::close_range(STDERR_FILENO + 1, UINT_MAX, CLOSE_RANGE_CLOEXEC) == 0)
+    ::execv(program.c_str(), arguments.data());
 }
 
 [[noreturn]] void end_process(const node_end& end, caf::actor_system& system,
@@ -174,7 +199,8 @@ void run_actors(std::shared_ptr<node_parts> parts, const char* program, log_writ
     watch(handle, end);
     watch(system, end);
     if (client_system) watch(*client_system, end);
-    wait_for_end(signals, end, handle, *parts, log, certificates);
+    const bool was_stopped = wait_for_end(signals, end, handle, *parts, log, certificates);
+    if (!was_stopped && end.code == exit_code::not_yet) start_again();
   }
   end_process(end, system, std::move(parts));
 }

@@ -214,7 +214,7 @@ open_data_options options_of_data(const config::node_config& config, std::mt1993
   open_data_options o;
   o.folder = config.data_dir;
   o.self = config.id;
-  o.fresh_storage = {random(), random()};
+  o.fresh_storage = {config.is_read_replica ? read_replica_mark : random(), random()};
   o.segment_bytes = config.storage.segment_bytes;
   o.tail_bytes = config.raft.tail_bytes;
   o.reserve_bytes = config.storage.reserve_bytes;

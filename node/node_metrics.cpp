@@ -199,7 +199,7 @@ struct node_metrics::metrics {
     const auto members = s.role == node_role::leader ? assess(s).members : std::vector<member_health>{};
     for (std::size_t i = 0; i < members.size(); ++i) {
       const auto& member = s.members[i];
-      if (member.id == s.self) continue;
+      if (member.id == s.self || member.read_replica) continue;
       // A new leader does not know the log of a member that has not answered it. 0 would look healthy.
       if (member.match) lag[member.id.name] = static_cast<double>(members[i].lag);
       silence[member.id.name] =

@@ -27,6 +27,29 @@ result<bool> is_empty(file_system& files, const std::string& folder) {
   return names->empty();
 }
 
+result<folder_record> read_record(const storage::node_identity& identity) {
+  if (identity.cluster_record.empty()) return folder_record{};
+  return decode<folder_record>(identity.cluster_record, "node.id, cluster record");
+}
+
+bool is_removed(const storage::node_identity& identity, const folder_record& record) {
+  const auto& known = record.bootstrap.accepted;
+  if (!known || !record.bootstrap.formed) return false;
+  const auto* m = known->find(identity.node);
+  return !m || (m->storage && m->storage != identity.storage);
+}
+
+/// Leaves node.id, so that the next start repeats this after a crash.
+result<void> erase_data(file_system& files, const storage::data_folder& folder) {
+  for (const auto& sub : {folder.wal_folder(), folder.snapshot_folder(), folder.value_folder()})
+    if (auto gone = storage::remove_files(files, sub); !gone) return gone;
+  for (const auto* name :
+       {"/watermark", "/diverged", "/text.index", "/vectors.index", "/vectors.index.collections"})
+    if (auto gone = files.remove(folder.path() + name); !gone && gone.error().code != errc::not_found)
+      return gone;
+  return files.sync_folder(folder.path());
+}
+
 result<storage::node_identity> identify(file_system& files, const storage::data_folder& folder,
                                         const open_data_options& options) {
   auto found = storage::read_node_identity(files, folder.path());
@@ -40,7 +63,14 @@ result<storage::node_identity> identify(file_system& files, const storage::data_
                                       std::to_string((*found)->level) +
                                       " by a later version of trouped; this one supports levels up to " +
                                       std::to_string(options.known_level)};
-    return **found;
+    const bool of_replica = is_read_replica((*found)->storage);
+    if (of_replica != is_read_replica(options.fresh_storage) && !options.also_lost_log)
+      return error{errc::foreign, folder.path() + " was created " + (of_replica ? "with" : "without") +
+                                      " --read-replica; to change that, start with an empty directory"};
+    const auto record = read_record(**found);
+    if (!record) return record.error();
+    if (!is_read_replica(options.fresh_storage) || !is_removed(**found, *record)) return **found;
+    if (auto erased = erase_data(files, folder); !erased) return erased.error();
   }
   auto unfinished = files.exists(folder.path() + "/" + std::string(recovery_unfinished));
   if (!unfinished) return unfinished.error();
@@ -56,11 +86,6 @@ result<storage::node_identity> identify(file_system& files, const storage::data_
   storage::node_identity fresh{options.fresh_storage, options.self, {}};
   if (auto done = storage::write_node_identity(files, folder.path(), fresh); !done) return done.error();
   return fresh;
-}
-
-result<folder_record> read_record(const storage::node_identity& identity) {
-  if (identity.cluster_record.empty()) return folder_record{};
-  return decode<folder_record>(identity.cluster_record, "node.id, cluster record");
 }
 
 /// Completes node.id after a crash between writing the first log entry and recording its existence
@@ -221,13 +246,11 @@ std::variant<opened_data, cannot_start> open_data(file_system& files, const open
   if (!record) return start_failure(record.error());
 
   if (auto& known = record->bootstrap.accepted; known && record->bootstrap.formed) {
-    auto* m = known->find(identity->node);
-    bool lost_log = m && !m->storage;
-    if (lost_log && !options.also_lost_log)
-      return cannot_start{exit_code::storage, raft::identity_error::lost_log(*m, *known)};
-    if (!lost_log && (!m || m->storage != identity->storage))
-      return refused(
-          raft::identity_error::removed({identity->node, identity->storage, {}, {}, true}, *known));
+    const member self{identity->node, identity->storage, {}, {}, true};
+    auto* m = known->find(self.id);
+    if (m && !m->storage && !options.also_lost_log)
+      return cannot_start{exit_code::storage, raft::identity_error::lost_log(self, *known)};
+    if (is_removed(*identity, *record)) return refused(raft::identity_error::removed(self, *known));
   }
 
   opened_data out{std::move(*folder), *identity,    *record, nullptr, nullptr,

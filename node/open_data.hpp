@@ -28,7 +28,7 @@ namespace troupe {
 struct open_data_options {
   std::string folder;
   node_id self;
-  storage_id fresh_storage; ///< random; used when the folder is new
+  storage_id fresh_storage; ///< random; used when the folder is new, or that of a removed read replica
   std::uint64_t segment_bytes = 64u << 20;
   std::size_t tail_bytes = 64u << 20;
   std::uint64_t reserve_bytes = 0; ///< disk space that the log reserves (storage/log/wal.hpp)

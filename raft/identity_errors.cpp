@@ -1,5 +1,6 @@
 #include "raft/identity_errors.hpp"
 
+#include "raft/membership.hpp"
 #include "raft/peer_identity.hpp"
 
 namespace troupe::raft::identity_error {
@@ -95,6 +96,14 @@ std::string not_formed(const std::string& address, const membership& theirs) {
 
 std::string waiting(const member& node, const membership& known) {
   auto text = name(node) + " waits to be added to cluster " + known.cluster.to_string() + ": ";
+  if (is_read_replica(node.storage)) {
+    auto with_it = known;
+    const auto why =
+        find_storage(known, node) ? change_refusal::none : apply_change(with_it, add_learner{node});
+    if (why != change_refusal::none) return text.append(to_string(why));
+    return text + "the leader does that if its file has [read_replicas] allow = true, from feature level " +
+           std::to_string(levels::read_replicas) + " on";
+  }
   auto* before = known.find(node.id);
   return text +
          (before && before->storage != node.storage ? "a member of this id had another data directory; if "
@@ -114,15 +123,17 @@ std::string id_taken(const member& node, const member& holder, const membership&
 std::string removed(const member& node, const membership& known) {
   return node.id.name + " with storage " + node.storage.to_string() + " was removed from cluster " +
          known.cluster.to_string() +
-         ": its data directory can no longer be used; to rejoin, start it with an empty directory and --join";
+         (is_read_replica(node.storage) ? ": it starts again without its data"
+                                        : ": its data directory can no longer be used; to rejoin, start it "
+                                          "with an empty directory and --join");
 }
 
 std::string lost_log(const member& node, const membership& known) {
   return "the disk of " + node.id.name + " has lost entries of the log that " + node.id.name +
          " had acknowledged as durable to the leader of cluster " + known.cluster.to_string() +
          ", so neither its acknowledgements nor its votes can be trusted: check the disk, start the node "
-         "with an empty directory and --join, then troupe member replace " +
-         node.id.name;
+         "with an empty directory" +
+         (is_read_replica(node.storage) ? "" : " and --join, then troupe member replace " + node.id.name);
 }
 
 std::string old_version(const hello& theirs, feature_level level, const membership& known) {

@@ -18,6 +18,7 @@ std::string_view to_string(change_refusal why) {
   case change_refusal::last_voter: return "it is the last voter";
   case change_refusal::unheard: return "too few of the remaining voters are reachable";
   case change_refusal::too_many: return "the cluster has the maximum number of members";
+  case change_refusal::read_replica: return "a read replica joins by itself, and never votes";
   }
   return "unknown reason";
 }
@@ -48,6 +49,7 @@ struct applier {
     auto found = find(change.id);
     if (found == members.end()) return change_refusal::unknown;
     if (found->voter) return change_refusal::voter;
+    if (is_read_replica(found->storage)) return change_refusal::read_replica;
     found->voter = true;
     return change_refusal::none;
   }

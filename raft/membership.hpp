@@ -60,6 +60,7 @@ enum class change_refusal {
   last_voter,   ///< no voter would be left
   unheard,      ///< the leader hears too few of the new voters to commit the change
   too_many,     ///< there are members_max members
+  read_replica, ///< it never votes
 };
 
 std::string_view to_string(change_refusal why);

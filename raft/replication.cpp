@@ -146,6 +146,9 @@ void fsm::push_snapshot(const node_id& to, progress& pr) {
   if (transfer.state != snapshot_transfer::phase::idle ||
       pr.ticks_since_contact >= limits_.election_ticks_min)
     return;
+  // The log no longer continues that snapshot, and sending it would keep its files on this disk.
+  if (transfer.index + 1 < log_.first_index() && is_read_replica(log_.members().find(to)->storage))
+    transfer = {};
   transfer.state = snapshot_transfer::phase::awaiting_chunk;
   transfer.ticks_in_phase = 0;
   next_.snapshot_chunks.push_back({to, transfer.index, transfer.offset, limits_.snapshot_chunk_bytes});

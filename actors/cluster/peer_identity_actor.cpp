@@ -145,7 +145,8 @@ void stop(peer_identity_pointer self, const raft::stop_reason& reason) {
     // it.
     accepted = reason.members;
     if (write_record(self))
-      stop_node(self, exit_code::refused, raft::identity_error::removed(s.options.self, reason.members));
+      stop_node(self, is_read_replica(s.options.self.storage) ? exit_code::not_yet : exit_code::refused,
+                raft::identity_error::removed(s.options.self, reason.members));
     return;
   case kind::lost_log:
     // Recorded in the folder, because a later leader cannot know that the log is incomplete.
@@ -430,7 +431,7 @@ peer_identity_actor::behavior_type peer_identity_behavior(peer_identity_pointer 
     become_formed(self);
   else if (s.record.bootstrap.accepted || !s.options.join)
     s.bootstrap.emplace(s.options.self, s.options.addresses, s.record.bootstrap, s.options.fresh_cluster);
-  else
+  else if (!is_read_replica(s.options.self.storage))
     spdlog::info("cluster: waits to be added: troupe member add {}", s.options.self.id.name);
   carry_out_bootstrap(self);
   return {

@@ -20,7 +20,8 @@ enum class exit_code : int {
   storage = 3,  ///< a write or sync failed, or stored bytes are damaged: the disk is in doubt, do not restart
                 ///< blindly
   internal = 4, ///< an actor that holds state ended in a way that should not happen, or could not start
-  not_yet = 5   ///< an address of this machine does not exist yet: a later start can succeed
+  not_yet = 5 ///< an address of this machine does not exist yet, or a read replica was removed: a later start
+              ///< can succeed
 };
 
 /// The exit code of a running node that has to stop after this error of a file. It depends on what the error

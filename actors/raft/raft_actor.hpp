@@ -88,6 +88,8 @@ struct raft_options {
   /// Makes the token for the first administrator, valid from the call on. Empty: the node waits for none.
   std::function<add_token()> initial_token;
   bool allow_auth_disable = false; ///< it proposes to turn access control off when an administrator asks
+  bool allows_read_replicas = false;
+  std::int64_t read_replica_absence_ms = 600'000; ///< after which the leader removes one
 
   /// Called about once a second, on the Raft actor's thread; must not block.
   std::function<void(const raft_report&)> report = [](const raft_report&) {};

@@ -1,6 +1,7 @@
 #include "actors/raft/raft_driver.hpp"
 
 #include "actors/audit.hpp"
+#include "actors/raft/members/read_replicas.hpp"
 #include "actors/raft/requests/admission.hpp"
 #include "actors/raft/status_report.hpp"
 
@@ -295,6 +296,8 @@ void raft_driver::maintain() {
   stall_.maintain();
   backups_.maintain();
   replicas_.maintain();
+  // A replacement frees a place for a moment.
+  if (members_.is_idle()) maintain_read_replicas(ctx_);
 }
 
 void raft_driver::finish_turn() {

@@ -45,6 +45,7 @@ member_status row_of(const raft_context& ctx, const raft::status& status, const 
     row.known_level = build->known_level;
   }
   if (const auto* report = report_of(ctx, m.id)) row.usage = report->usage;
+  row.read_replica = is_read_replica(m.storage);
   row.etcd_url = ctx.peers.etcd_url_of(m.id);
   if (m.id == ctx.options.self) {
     row.role = own_role(status, m.id);

@@ -41,7 +41,7 @@ row row_of(const cluster_status& s, const member_status& m) {
   return {(m.id == s.leader ? "* " : "  ") + m.id.name,
           m.peer_address,
           m.http_address,
-          m.id == s.self ? std::string{to_string(s.role)} : std::string{to_string(m.role)},
+          m.read_replica ? "read replica" : std::string{to_string(m.id == s.self ? s.role : m.role)},
           known && m.match.value != 0 ? std::to_string(m.match.value) : "-",
           contact_of(s, m),
           {},
@@ -77,6 +77,7 @@ void append_table(std::string& out, const std::vector<row>& rows) {
 /// Describes whether a member votes and, if not, whether it could.
 std::string vote_of(const cluster_status& s, const member_status& m) {
   if (m.voter) return "yes";
+  if (m.read_replica) return "no, read replica";
   if (s.role != node_role::leader) return "no";
   return m.keeps_up ? "no, has caught up" : "no, catching up";
 }
@@ -159,10 +160,10 @@ std::string status_table(const cluster_status& s) {
 }
 
 std::string upgrade_table(const cluster_status& s) {
-  auto known_by_all = s.members.empty() ? feature_level{0} : s.members.front().known_level;
+  auto known_by_all = s.members.empty() ? feature_level{0} : std::numeric_limits<feature_level>::max();
   std::vector<row> rows{{"  NODE", "VERSION", "KNOWS LEVEL"}};
   for (auto& m : s.members) {
-    known_by_all = std::min(known_by_all, m.known_level);
+    if (!m.read_replica) known_by_all = std::min(known_by_all, m.known_level);
     rows.push_back({(m.id == s.leader ? "* " : "  ") + m.id.name, m.version.empty() ? "not heard" : m.version,
                     m.known_level == 0 ? "-" : std::to_string(m.known_level)});
   }

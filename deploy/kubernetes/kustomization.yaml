@@ -8,6 +8,7 @@ resources:
   - services.yaml
   - statefulset.yaml
   - disruption-budget.yaml
+  # - read-replicas.yaml
 # The ConfigMap's name has a hash of the file, so a Pod keeps its settings until it is made anew (restart-pods).
 configMapGenerator:
   - name: troupe

@@ -50,6 +50,7 @@ void add_member_status(json_writer& out, const member_status& m) {
   out.add("voter", m.voter).add("keeps_up", m.keeps_up);
   out.add("disk_full", m.disk_full).add("lost_log", m.lost_log);
   out.add("version", or_null(m.version)).add("known_feature_level", m.known_level);
+  if (m.read_replica) out.add("read_replica", true);
   if (m.replica != replica_state::agrees) out.add("replica", to_string(m.replica));
   if (m.usage) out.member("usage").object([&] { add_usage(out, *m.usage); });
 }

@@ -97,7 +97,8 @@ void list_alarms(handler& h, const pb::AlarmRequest& asked) {
     for (const auto& member : status.members) {
       // An alarm ends with its cause, so there is never one to clear.
       if (asked.action() == pb::AlarmRequest::DEACTIVATE) break;
-      if (status.memory_alarm || member.disk_full) add(member, pb::AlarmMember::NOSPACE);
+      if (status.memory_alarm || (member.disk_full && !member.read_replica))
+        add(member, pb::AlarmMember::NOSPACE);
       if (member.replica != replica_state::agrees) add(member, pb::AlarmMember::CORRUPT);
     }
     h.send(response);

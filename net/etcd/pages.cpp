@@ -55,7 +55,9 @@ void show_health(frontend& front, const http_target& target, bool at_http_port, 
   // A read outlasts an election.
   const bool needs_leader = !serializable && front.leader() == leader_state::missing;
   const auto judge = [=](const cluster_status& status) -> verdict {
-    const bool full = status.memory_alarm || std::ranges::any_of(status.members, &member_status::disk_full);
+    const bool full =
+        status.memory_alarm || status.disk_full ||
+        std::ranges::any_of(status.members, [](auto& m) { return m.disk_full && !m.read_replica; });
     if (needs_space && full) return "ALARM NOSPACE";
     return needs_leader ? verdict{"RAFT NO LEADER"} : std::nullopt;
   };

@@ -78,6 +78,7 @@ struct group_node {
     o.incarnation = incarnation_t{1'000 + number};
     o.seed = number;
     o.backup = backup;
+    o.allows_read_replicas = true;
     o.core.log_time_step_ms = 38;
     return o;
   }

@@ -67,6 +67,16 @@ TEST_F(health_test, behind_for_long_is_behind_however_little) {
   EXPECT_EQ(assess(s).state, cluster_state::healthy) << "they lack nothing";
 }
 
+TEST_F(health_test, a_read_replica_that_is_gone_or_full_does_not_degrade_the_cluster) {
+  auto& m =
+      s.members.emplace_back(member_status{node_id{"r1"}, "p", "h", node_role::learner, {}, 5'000, false});
+  m.usage.emplace().memory.full = true;
+  EXPECT_EQ(assess(s).problems.size(), 2U) << "the control: a learner does";
+  m.read_replica = true;
+  EXPECT_EQ(assess(s).state, cluster_state::healthy);
+  EXPECT_EQ(assess(s).members.back().state, member_state::unreachable);
+}
+
 TEST_F(health_test, a_member_whose_disk_lost_its_log_counts_for_nothing) {
   s.members[2].lost_log = true;
   auto h = assess(s);

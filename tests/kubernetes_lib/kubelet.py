@@ -78,7 +78,7 @@ class Kubelet:
 
     def _start(self, manifest: Json) -> None:
         pod = Pod(manifest, self.server, self.network, self.folder)
-        pod.place = self.places[pod.name]
+        pod.place = self.places.get(pod.name, pod.name)
         self.pods.append(pod)
         self.pods.sort(key=lambda other: other.name)
         self._bind(pod)

@@ -4,8 +4,8 @@
   secure     the same with TLS and access control by certificate
   search     objects can be searched, and Secrets stay out of indexes and embedding endpoints
   kubeadm    its preflight check accepts troupe as an external etcd, with TLS and a client certificate (needs root)
-  manifests  the API server validates deploy/kubernetes; its Pods form a cluster in namespaces, and are repaired and
-             updated (needs root)
+  manifests  the API server validates deploy/kubernetes; its Pods form a cluster in namespaces, and are repaired,
+             updated and given read replicas (needs root)
 
 Exit codes: 0 all checks passed, 1 one failed, 2 cannot run here. TROUPE_BUILD_DIR selects another build.
 """
@@ -27,7 +27,8 @@ from support.cluster import Cluster
 from support.embedding_endpoint import Endpoint
 from support.programs import CHECKOUT, build_missing
 
-from . import access_checks, kubeadm_checks, manifest_checks, programs, repair_checks, search_checks, storage_checks
+from . import (access_checks, kubeadm_checks, manifest_checks, programs, repair_checks, replica_checks, search_checks,
+               storage_checks)
 from .checking import Check
 from .control_plane import ControlPlane
 from .loopback import only_loopback
@@ -87,7 +88,7 @@ def kubeadm(directory: Path, folder: Path) -> Tally:
 
 
 def manifests(directory: Path, folder: Path) -> Tally:
-    checks = manifest_checks.CHECKS + repair_checks.CHECKS
+    checks = manifest_checks.CHECKS + repair_checks.CHECKS + replica_checks.CHECKS
     with Cluster(folder / "troupe", size=1, etcd=True) as cluster:
         with ControlPlane(directory, folder / "kubernetes", start_plain(cluster)) as plane:
             with contextlib.closing(manifest_checks.Run(plane)) as run:

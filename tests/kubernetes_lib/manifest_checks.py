@@ -21,7 +21,7 @@ from .pods import DOMAIN, Pod
 
 MANIFESTS = CHECKOUT / "deploy" / "kubernetes"
 NAMES = ["troupe-0", "troupe-1", "troupe-2"]
-SERVICE = "troupe.troupe.svc"
+REPLICAS = [f"troupe-replica-{number}" for number in range(3)]
 STRICTLY = "--validate=strict --warnings-as-errors"
 
 
@@ -33,7 +33,7 @@ class Run:
         self.pods: list[Pod] = []
         self.kubelet: Kubelet | None = None  # from the repairs on
         self.shells = 0
-        self.network = Network(f"k{os.getpid()}", [*NAMES, "spare"])
+        self.network = Network(f"k{os.getpid()}", [*NAMES, *REPLICAS, "spare"])
 
     def close(self) -> None:
         try:
@@ -49,9 +49,10 @@ class Run:
     def ask(self, pod: Pod, line: str, body: Json | None = None, token: bool = True) -> tuple[int, Any]:
         """As a client of the Service that was sent to this Pod."""
         tls = ssl.create_default_context(cafile=self.folder / "certificates/ca.pem")
-        connection = http.client.HTTPConnection(SERVICE, pod.port("https"))
+        service = pod.name.rpartition("-")[0] + ".troupe.svc"
+        connection = http.client.HTTPConnection(service, pod.port("https"))
         connection.sock = tls.wrap_socket(socket.create_connection((pod.address, connection.port), 10),
-                                          server_hostname=SERVICE)
+                                          server_hostname=service)
         try:
             connection.request(*line.split(), None if body is None else json.dumps(body), {
                 "Content-Type": "application/json", **({"Authorization": f"Bearer {self.token}"} if token else {})})
@@ -106,7 +107,8 @@ def the_controllers_make_three_pods_at_once(run: Run) -> None:
 
 @CHECKS.add
 def a_pod_without_its_peers_is_alive_and_not_ready(run: Run) -> None:
-    hosts = [SERVICE, f"troupe.troupe.{DOMAIN}", *(f"{name}.troupe-peers.troupe.{DOMAIN}" for name in NAMES)]
+    hosts = ["troupe.troupe.svc", "troupe-replica.troupe.svc",
+             *(f"{name}.troupe-peers.troupe.{DOMAIN}" for name in NAMES)]
     made = certificates(run.folder / "certificates", "node=" + ",".join(hosts))
     run.plane.kubectl("create secret generic troupe-tls -n troupe", f"--from-file=tls.crt={made}/node.pem",
                       f"--from-file=tls.key={made}/node-key.pem", f"--from-file=ca.crt={made}/ca.pem")

@@ -107,7 +107,10 @@ class Pod:
         return self.metadata[variable["valueFrom"]["fieldRef"]["fieldPath"].removeprefix("metadata.")]
 
     def start(self) -> None:
-        self.process = Process(self.command("trouped", *self.container["args"]), self.log_path)
+        arguments = self.container["args"]
+        for variable in self.container["env"]:
+            arguments = [one.replace(f"$({variable['name']})", self._value_of(variable)) for one in arguments]
+        self.process = Process(self.command("trouped", *arguments), self.log_path)
 
     def stop(self, how: signal.Signals) -> int | None:
         """Sends the signal to its process 1. Returns the exit code, unless it did not run."""

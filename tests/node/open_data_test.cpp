@@ -378,5 +378,29 @@ TEST_F(open_data_test, no_space_at_the_first_start_is_no_disk_failure) {
   open();
 }
 
+TEST_F(open_data_test, only_a_read_replica_erases_its_removed_directory_and_finishes_that_after_a_crash) {
+  write_log(40);
+  auto replica = options();
+  replica.fresh_storage = {read_replica_mark, 2};
+  const auto mark_removed = [&](storage_id storage) {
+    return storage::write_node_identity(
+        disk, "/data", {storage, replica.self, encode(folder_record{{members, true}, true})});
+  };
+  ASSERT_TRUE(mark_removed({2, 2}));
+  EXPECT_NE(std::get<cannot_start>(open_data(disk, replica)).why.find("without --read-replica"),
+            std::string::npos);
+  ASSERT_TRUE(mark_removed({read_replica_mark, 1}));
+  expect_refusal(exit_code::refused, "was created with --read-replica");
+  EXPECT_GT(disk.list("/data/wal")->size(), 1U);
+  for (std::uint64_t operations = 1; operations < 60; ++operations) {
+    disk.power_off_after(operations);
+    open_data(disk, replica);
+    disk.crash(crash_mode::drop_unsynced);
+  }
+  const auto data = std::get<opened_data>(open_data(disk, replica));
+  EXPECT_EQ(data.identity.storage, replica.fresh_storage);
+  EXPECT_FALSE(data.recovered);
+}
+
 } // namespace
 } // namespace troupe::open_data_tests

@@ -27,12 +27,13 @@ void level_upgrade::recorded(feature_level level) {
   spdlog::info("upgrade: feature level {} is in force", level);
 }
 
-/// The newest feature level that all members, learners included, support. None if a member is not connected,
+/// The newest feature level that all members but read replicas support. None if a member is not connected,
 /// because it may return with an older version, or if its disk is full, because it could not record the
 /// level.
 std::optional<feature_level> level_upgrade::known_to_all() const {
   auto level = ctx_.options.build.known_level;
   for (auto& m : ctx_.core->members().members) {
+    if (is_read_replica(m.storage)) continue;
     if (disk_.is_full(m.id)) return std::nullopt;
     if (m.id == ctx_.options.self) continue;
     auto* peer = ctx_.peers.find(m.id);

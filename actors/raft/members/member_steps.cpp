@@ -83,6 +83,8 @@ member_step next_member_step(const member_request& what, const change_progress& 
     return raft::membership_change{raft::promote_learner{what.id}};
   }
   auto* joiner = find_joiner(what, m, peers);
+  if (const auto* meant = joiner ? joiner : m; meant && is_read_replica(meant->storage))
+    return not_possible((what.id.name + ": ").append(to_string(raft::change_refusal::read_replica)));
   if (what.action == member_action::replace) return next_replacement(what, so_far, m, joiner, peers);
   if (m && joiner)
     return not_possible(what.id.name +

@@ -9,7 +9,7 @@ namespace troupe {
 void memory_space::peer_reported(const node_id& peer, const peer_health& health) {
   const auto quota = health.memory_quota;
   if (quota != 0 && std::exchange(quotas_[peer], quota) != quota) agree_on_quota();
-  if (health.report && ctx_.core->members().find(peer))
+  if (const auto* m = ctx_.core->members().find(peer); health.report && m && !is_read_replica(m->storage))
     ctx_.memory.peer_reported(peer, health.report->usage);
   else
     ctx_.memory.peer_lost(peer);

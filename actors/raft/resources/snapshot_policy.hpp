@@ -86,6 +86,7 @@ public:
   /// Index 0: there is none.
   const snapshot_meta& newest() const { return newest_; }
   std::uint64_t bytes() const { return bytes_; }
+  std::uint64_t usual_log_bytes() const { return 2 * std::max(limits_.log_bytes, bytes_); }
 
 private:
   static double part(std::uint64_t of, std::uint64_t limit) {

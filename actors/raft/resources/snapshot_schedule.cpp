@@ -143,9 +143,8 @@ void snapshot_schedule::compact_log() {
 
 /// Followers keep the entries too, because one of them may upload them as the next leader.
 index_t snapshot_schedule::first_for_archive(bool has_space) const {
-  const auto usual_bytes = 2 * std::max(ctx_.options.snapshots.log_bytes, policy_.bytes());
   const bool keeps = !ctx_.options.backup.target.empty() && has_space && !ctx_.log.disk_full &&
-                     ctx_.log.bytes <= usual_bytes + ctx_.options.backup.backlog_bytes;
+                     ctx_.log.bytes <= policy_.usual_log_bytes() + ctx_.options.backup.backlog_bytes;
   return (keeps ? archived_ : newest().index) + 1;
 }
 
@@ -154,6 +153,9 @@ void snapshot_schedule::compact_log(bool is_new_snapshot) {
   // While the newest snapshot is damaged, a start needs the one before it and the log from there on.
   if (!newest().index || received_ || newest_is_damaged_) return;
   auto s = ctx_.core->get_status();
+  // Beyond this, a snapshot brings a read replica further than the log would.
+  if (ctx_.log.bytes > policy_.usual_log_bytes() + ctx_.facts.logical_bytes)
+    std::erase_if(s.followers, [&](const auto& f) { return is_read_replica(s.members.find(f.id)->storage); });
   // The next snapshot and the log need the disk more than followers need old entries.
   const bool is_measured = ctx_.log.bytes > 0; // not until the WAL writer's first report
   bool has_space = !is_measured || ctx_.log.space >= ctx_.log.bytes + policy_.bytes();

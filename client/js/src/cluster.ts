@@ -39,6 +39,7 @@ export interface Member {
   keepsUp?: boolean;
   diskFull?: boolean;
   lostLog?: boolean;
+  readReplica?: boolean;
   version?: string;
   knownFeatureLevel?: number;
   usage?: Usage;

@@ -54,7 +54,7 @@ function Resident({ usage: { resident_bytes: used, memory, values } }: { usage: 
   );
 }
 
-function cellsOf(status: Status, { id, http_address, role, version, usage }: Member) {
+function cellsOf(status: Status, { id, http_address, role, version, usage, read_replica }: Member) {
   const own = id === status.node_id;
   const judged = healthOf(status).members.find((one) => one.id === id);
   // Without a leader only this node's own connections tell something.
@@ -65,7 +65,7 @@ function cellsOf(status: Status, { id, http_address, role, version, usage }: Mem
       {own ? id : <a href={linkToNode(http_address, link("cluster"))}>{id}</a>}
       <small>{own ? `${http_address}, this node` : http_address}</small>
     </>,
-    role === "leader" ? <Badge tone="info">leader</Badge> : role,
+    role === "leader" ? <Badge tone="info">leader</Badge> : read_replica ? "read replica" : role,
     <Badge tone={TONES[state]}>{state}</Badge>,
     judged?.state === "unknown" ? "–" : `${number(judged?.lag ?? 0)} entries`,
     disk ? <Meter used={disk - usage.disk_free_bytes} of={disk} text={`${size(usage.disk_free_bytes)} free`} /> : "–",

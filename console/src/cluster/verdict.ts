@@ -65,8 +65,9 @@ function withoutQuorum(status: Status): Verdict {
 
 function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "command"> | undefined {
   const health = healthOf(status);
+  const matters = (name: string) => !status.members.some(({ id, read_replica }) => id === name && read_replica);
   const inState = (...states: string[]) =>
-    health.members.filter(({ state }) => states.includes(state)).map(({ id }) => id);
+    health.members.filter(({ id, state }) => matters(id) && states.includes(state)).map(({ id }) => id);
   const verb = (names: string[], one: string, many: string) => `${listed(names)} ${names.length > 1 ? many : one}`;
   const [lost, absent, full, behind] = [
     inState("log lost"),
@@ -80,7 +81,7 @@ function troubleOf(status: Status): Pick<Verdict, "sentence" | "advice" | "comma
     command: "troupe del --prefix PREFIX",
   };
   const flagged = (flag: "full" | "index_missing") =>
-    status.members.filter(({ usage }) => usage?.memory?.[flag]).map(({ id }) => id);
+    status.members.filter(({ id, usage }) => matters(id) && usage?.memory?.[flag]).map(({ id }) => id);
   const [atLimit, unindexed] = [flagged("full"), flagged("index_missing")];
   const makeRoom = { ...shrink, advice: "Give the node more memory ([limits] memory_limit_bytes), or delete keys:" };
   const damaged = status.members.filter(({ usage }) => usage?.values?.failed_reads).map(({ id }) => id);

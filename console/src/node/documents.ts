@@ -174,6 +174,7 @@ export interface Member {
   role: string;
   version: string | null;
   usage?: Usage;
+  read_replica?: boolean;
   replica?: "differs" | "quarantined";
 }
 

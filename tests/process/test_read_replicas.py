@@ -1,0 +1,70 @@
+"""Read replicas join, leave and return by themselves."""
+
+import shutil
+
+import pytest
+from support.cluster import Node, Process, program
+from support.deadline import wait_until
+from support.ports import free_port
+
+SETTINGS = {"read_replicas": {"allow": True, "remove_after": "4s"}, "storage": {"snapshot_keep_entries": 0}}
+
+
+class Replica(Node):
+    def start(self, more=""):
+        file = self.cluster.folder / "replica.toml"
+        file.write_text(self.config_path.read_text() + more)
+        self.process = Process([program("trouped"), f"--config={file}", "--read-replica", f"--node-id={self.id}",
+                                f"--port={self.http_port}", f"--peer-port={self.peer_port}",
+                                f"--data-dir={self.data_dir}"], self.log_path)
+        return self
+
+
+@pytest.fixture
+def make_pair(make_cluster):
+    def make(settings):
+        cluster = make_cluster(size=1, settings=settings).start()
+        cluster.nodes.append(Replica(cluster, "r1", free_port(), free_port()))
+        return cluster.nodes
+
+    return make
+
+
+def replicas_of(voter):
+    return [member["id"] for member in voter.status()["members"] if member.get("read_replica")]
+
+
+def finds_a_new_write(replica, word):
+    replica.wait_ready(60).cluster.write(word, word.encode())
+    return [hit["key"] for hit in replica.request("GET", f"/v1/search?q={word}").json()["hits"]] == [word]
+
+
+def test_a_replica_returns_with_its_old_directory_or_an_empty_one(make_pair):
+    voter, replica = make_pair(SETTINGS)
+    assert finds_a_new_write(replica.start(), "apple") and replicas_of(voter) == ["r1"]
+    assert replica.request("POST", "/v1/snapshot").status == 200 and replica.terminate() == 0
+    wait_until(lambda: not replicas_of(voter), 30, "it is removed")
+    assert voter.request("POST", "/v1/snapshot").status == 200
+    assert finds_a_new_write(replica.start(), "banana") and "starts again" in replica.log_path.read_text()
+    assert replica.terminate() == 0
+    shutil.rmtree(replica.data_dir)
+    assert finds_a_new_write(replica.start(), "cherry") and replica.status()["keys"] == 3
+
+
+def test_the_leaders_file_must_allow_it(make_pair):
+    voter, replica = make_pair({})
+    replica.start("[read_replicas]\nallow = true\n")
+    wait_until(lambda: "if its file has [read_replicas] allow" in replica.process.log(), 30, "the reason")
+    with pytest.raises(AssertionError):
+        wait_until(lambda: replicas_of(voter), 2.5, "two rounds of the leader")
+    assert not replica.ready()
+
+
+@pytest.mark.usefixtures("values_in_memory")
+def test_a_replica_without_room_stops_and_writes_go_on(make_pair):
+    voter, replica = make_pair(SETTINGS)
+    replica.start('[limits]\nmemory_limit_bytes = "96MiB"\n').wait_ready(60)
+    for number in range(100):
+        answer = voter.request("PUT", f"/v1/kv/{number}", bytes(1 << 20), {"Content-Type": "application/octet-stream"})
+        assert answer.status == 201
+    assert replica.process.wait(60) == 2 and "does not fit the memory limit" in replica.process.log()

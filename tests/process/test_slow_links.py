@@ -69,6 +69,7 @@ def test_a_megabyte_is_written_through_the_leader_and_through_a_follower(cluster
     assert_everywhere(cluster, "forwarded", value_of(MB))
 
 
+@pytest.mark.quiet
 def test_reads_are_answered_while_eight_megabytes_are_in_transit(cluster):
     assert put(cluster.leader(), "small", b"x") == 201
     with slow_and_without_election(cluster) as leader:

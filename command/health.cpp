@@ -32,6 +32,8 @@ member_health assess_member(const cluster_status& status, const member_status& m
     out.state = member_state::quarantined;
   else if (m.disk_full)
     out.state = member_state::disk_full;
+  else if (m.read_replica && m.usage && (m.usage->memory.full || m.usage->memory.index_missing))
+    out.state = member_state::memory_full;
   else if (!behind)
     out.state = member_state::ok;
   else
@@ -46,13 +48,14 @@ std::string describe_silence(const member_status& m) {
 
 /// Whether a node with an empty folder waits under the id of this member.
 bool has_successor(const cluster_status& status, const member_status& m) {
-  return std::ranges::find(status.waiting, m.id, &member_status::id) != status.waiting.end();
+  return std::ranges::any_of(status.waiting, [&](auto& w) { return w.id == m.id && !w.read_replica; });
 }
 
 void describe_member(const cluster_status& status, const member_status& m, const member_health& h,
                      std::vector<std::string>& problems) {
   switch (h.state) {
   case member_state::ok:
+  case member_state::memory_full:
   case member_state::quarantined: // describe_node() names it, also on followers
   case member_state::unknown: return;
   case member_state::unreachable:
@@ -159,6 +162,7 @@ std::string_view to_string(member_state state) {
   case member_state::disk_full: return "disk full";
   case member_state::unknown: return "unknown";
   case member_state::quarantined: return "quarantined";
+  case member_state::memory_full: return "memory full";
   }
   return "unknown";
 }

@@ -27,11 +27,13 @@ enum class member_state {
   disk_full, ///< reachable, but has no space for new log entries; its existing entries still count
   unknown,   ///< only the leader knows
   quarantined, ///< its state differs from that of the majority: it only votes, and has to be replaced
+  memory_full, ///< a read replica that is at its memory limit, or whose indexes do not fit
 };
 
 /// "forming", "follower", "candidate", "leader", "learner"
 std::string_view to_string(node_role role);
-/// "ok", "behind", "unreachable", "catching up", "log lost", "disk full", "unknown", "quarantined"
+/// "ok", "behind", "unreachable", "catching up", "log lost", "disk full", "unknown", "quarantined", "memory
+/// full"
 std::string_view to_string(member_state state);
 
 struct member_health {

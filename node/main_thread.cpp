@@ -117,7 +117,8 @@ bool wait_for_end(int signals, node_end& end, const supervisor_actor& supervisor
         caf::anon_send(supervisor,
                        fatal_failure{exit_code::refused,
                                      "the data does not fit the memory limit of this read replica: "
-                                     "give it more memory, or set [storage] values = \"disk\""});
+                                     "give it more memory, or set [storage] values = \"disk\". If the data "
+                                     "has shrunk since, delete its directory"});
       parts.loop->front().post([alive = parts.alive] { alive->watch_this_thread("the front end"); });
     }
     // The supervisor may be what is frozen.

@@ -66,7 +66,7 @@ result<storage::node_identity> identify(file_system& files, const storage::data_
     const bool of_replica = is_read_replica((*found)->storage);
     if (of_replica != is_read_replica(options.fresh_storage) && !options.also_lost_log)
       return error{errc::foreign, folder.path() + " was created " + (of_replica ? "with" : "without") +
-                                      " --read-replica; to change that, start with an empty directory"};
+                                      " --read-replica, and can only be used that way"};
     const auto record = read_record(**found);
     if (!record) return record.error();
     if (!is_read_replica(options.fresh_storage) || !is_removed(**found, *record)) return **found;

@@ -18,7 +18,8 @@ std::string_view to_string(change_refusal why) {
   case change_refusal::last_voter: return "it is the last voter";
   case change_refusal::unheard: return "too few of the remaining voters are reachable";
   case change_refusal::too_many: return "the cluster has the maximum number of members";
-  case change_refusal::read_replica: return "a read replica joins by itself, and never votes";
+  case change_refusal::read_replica:
+    return "a read replica never votes, and joins by itself when it starts with an empty directory";
   }
   return "unknown reason";
 }

@@ -332,6 +332,11 @@ bool is_cluster_to_join(const peer_identity_state& s, const std::string& address
   return std::ranges::binary_search(s.options.addresses, address) && !(known && known->voter);
 }
 
+/// Whether this joining node greets nobody first. An older leader could make a voter of a read replica.
+bool only_answers(const peer_identity_state& s) {
+  return is_read_replica(s.options.self.storage);
+}
+
 // Events
 
 void on_handshake(peer_identity_pointer self, const handshake_received& r) {
@@ -345,6 +350,9 @@ void on_handshake(peer_identity_pointer self, const handshake_received& r) {
     carry_out_bootstrap(self);
   } else if (auto* refused = std::get_if<raft::hello_refused>(&r.message)) {
     on_refused_joiner(self, r.address, *refused);
+  } else if (greeting && greeting->record.formed && only_answers(s)) {
+    if (greeting->known_level >= levels::read_replicas) return say_hello(self, r.address);
+    warn(self, "waits for an upgrade of " + greeting->self.id.name + ", whose version has no read replicas");
   } else if (greeting && has_met_a_cluster(s) && greeting->record.accepted && !greeting->record.formed) {
     auto sentence = raft::identity_error::not_formed(r.address, *greeting->record.accepted);
     report_waiting(self, sentence);
@@ -375,7 +383,7 @@ void on_link_state(peer_identity_pointer self, const link_state& l) {
   if (l.up && s.peers) {
     s.peers->connected(l.address, l.process);
     carry_out(self);
-  } else if (l.up) {
+  } else if (l.up && !only_answers(s)) {
     say_hello(self, l.address);
   }
   want_links(self);
@@ -411,7 +419,7 @@ void on_tick(peer_identity_pointer self, const tick& t) {
   } else if (s.peers) {
     s.peers->repeat_hellos();
     carry_out(self);
-  } else {
+  } else if (!only_answers(s)) {
     for (auto& [address, link] : s.connected)
       say_hello(self, address);
   }

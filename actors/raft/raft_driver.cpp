@@ -296,8 +296,7 @@ void raft_driver::maintain() {
   stall_.maintain();
   backups_.maintain();
   replicas_.maintain();
-  // A replacement frees a place for a moment.
-  if (members_.is_idle()) maintain_read_replicas(ctx_);
+  maintain_read_replicas(ctx_);
 }
 
 void raft_driver::finish_turn() {

@@ -84,8 +84,10 @@ cluster_status make_status(const raft_context& ctx, const disk_space& disk, cons
   out.search = search.status();
   out.recovered = ctx.options.recovered;
   out.address_problem = ctx.options.address_problem;
-  for (auto& j : ctx.peers.joiners())
+  for (auto& j : ctx.peers.joiners()) {
     out.waiting.push_back({j.id, j.peer_address, j.http_address, node_role::forming, {}, -1, false});
+    out.waiting.back().read_replica = is_read_replica(j.storage);
+  }
   if (!ctx.core) {
     out.members = ctx.forming.nodes;
     return out;

@@ -52,6 +52,7 @@ spec:
             - --host=0.0.0.0
             - --peer-host=$(TROUPE_NODE_ID).troupe-replica-peers.troupe.svc.cluster.local
             - --data-dir=/var/lib/troupe/node
+            - --initial-admin-token-file=/etc/troupe/admin/token # also closes the status until it has joined
           env:
             - name: TROUPE_NODE_ID
               valueFrom:
@@ -85,7 +86,10 @@ spec:
             - {name: data, mountPath: /var/lib/troupe}
             - {name: config, mountPath: /etc/troupe/config, readOnly: true}
             - {name: tls, mountPath: /etc/troupe/tls, readOnly: true}
+            - {name: admin, mountPath: /etc/troupe/admin, readOnly: true}
       volumes:
+        - name: admin
+          secret: {secretName: troupe-admin, defaultMode: 0440}
         - name: config
           configMap: {name: troupe}
         - name: tls

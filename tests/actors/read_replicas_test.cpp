@@ -63,6 +63,12 @@ TEST_F(read_replicas, take_only_the_place_of_an_absent_one) {
   EXPECT_TRUE(joins(r1));
 }
 
+TEST_F(read_replicas, leave_the_last_place_to_a_node_that_waits) {
+  ctx.peers.joiner_changed({node_of("n2", {2, 2}), true});
+  for (std::uint64_t place = 2; place <= raft::members_max; ++place)
+    EXPECT_EQ(joins(node_of(std::to_string(place), {read_replica_mark, place})), place < raft::members_max);
+}
+
 TEST_F(read_replicas, move) {
   ASSERT_TRUE(joins(r1));
   r1.peer_address = "elsewhere:7000";

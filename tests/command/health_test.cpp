@@ -75,6 +75,8 @@ TEST_F(health_test, a_read_replica_that_is_gone_or_full_does_not_degrade_the_clu
   m.read_replica = true;
   EXPECT_EQ(assess(s).state, cluster_state::healthy);
   EXPECT_EQ(assess(s).members.back().state, member_state::unreachable);
+  m.last_contact_ms = 0;
+  EXPECT_EQ(assess(s).members.back().state, member_state::memory_full);
 }
 
 TEST_F(health_test, a_member_whose_disk_lost_its_log_counts_for_nothing) {

@@ -131,7 +131,8 @@ TEST(openapi, lists_every_state_of_a_member) {
     described.insert(std::string{name.as_string()});
   using enum member_state;
   std::set<std::string> said;
-  for (auto each : {ok, behind, unreachable, catching_up, lost_log, disk_full, unknown, quarantined})
+  for (auto each :
+       {ok, behind, unreachable, catching_up, lost_log, disk_full, unknown, quarantined, memory_full})
     said.insert(std::string{to_string(each)});
   EXPECT_EQ(described, said);
 }

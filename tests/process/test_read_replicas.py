@@ -6,6 +6,7 @@ import pytest
 from support.cluster import Node, Process, program
 from support.deadline import wait_until
 from support.ports import free_port
+from test_members import must, troupe
 
 SETTINGS = {"read_replicas": {"allow": True, "remove_after": "4s"}, "storage": {"snapshot_keep_entries": 0}}
 
@@ -43,6 +44,7 @@ def test_a_replica_returns_with_its_old_directory_or_an_empty_one(make_pair):
     voter, replica = make_pair(SETTINGS)
     assert finds_a_new_write(replica.start(), "apple") and replicas_of(voter) == ["r1"]
     assert replica.request("POST", "/v1/snapshot").status == 200 and replica.terminate() == 0
+    must(troupe(voter.cluster, "verify"))
     wait_until(lambda: not replicas_of(voter), 30, "it is removed")
     assert voter.request("POST", "/v1/snapshot").status == 200
     assert finds_a_new_write(replica.start(), "banana") and "starts again" in replica.log_path.read_text()
@@ -63,7 +65,8 @@ def test_the_leaders_file_must_allow_it(make_pair):
 @pytest.mark.usefixtures("values_in_memory")
 def test_a_replica_without_room_stops_and_writes_go_on(make_pair):
     voter, replica = make_pair(SETTINGS)
-    replica.start('[limits]\nmemory_limit_bytes = "96MiB"\n').wait_ready(60)
+    replica.start('[limits]\nmemory_limit_bytes = "96MiB"\nmemory_quota_bytes = "1MiB"\n').wait_ready(60)
+    wait_until(lambda: replica.status()["memory"]["quota_bytes"] > 1 << 20, 30, "it shows the voter's quota")
     for number in range(100):
         answer = voter.request("PUT", f"/v1/kv/{number}", bytes(1 << 20), {"Content-Type": "application/octet-stream"})
         assert answer.status == 201

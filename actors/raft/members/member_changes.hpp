@@ -34,7 +34,6 @@ public:
   /// Repeats failed checks of the leadership, calls advance(), and refuses the requests whose deadline has
   /// passed.
   void advance_and_refuse_overdue();
-  bool is_idle() const { return changes_.empty(); }
 
 private:
   /// A caller at the node that forwarded the request. `number` is that node's number for the request.

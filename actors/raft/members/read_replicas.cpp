@@ -39,8 +39,14 @@ void maintain_read_replicas(raft_context& ctx) {
   for (const auto& follower : now.followers)
     if (const auto& m = *now.members.find(follower.id); is_read_replica(m.storage))
       if (update_read_replica(ctx, m, follower.ticks_since_contact)) return;
+  // Nodes that wait for `troupe member add` get the last places.
+  const auto others =
+      std::ranges::count_if(ctx.peers.joiners(), std::not_fn(is_read_replica), &member::storage);
+  if (!ctx.options.allows_read_replicas ||
+      std::cmp_greater_equal(std::ssize(now.members.members) + others, raft::members_max))
+    return;
   for (const auto& joiner : ctx.peers.joiners())
-    if (ctx.options.allows_read_replicas && is_read_replica(joiner.storage))
+    if (is_read_replica(joiner.storage))
       if (change_read_replica(ctx, joiner, raft::add_learner{joiner}, "is added")) return;
 }
 

@@ -57,6 +57,9 @@ void comparison_rounds::finish() {
   const auto ended = *std::exchange(round_, std::nullopt);
   comparison found{ended.order.index, ended.revision, ctx_.options.unix_ms(),
                    judge_hashes(ended.members, ended.answers, is_quarantined_)};
+  std::erase_if(found.nodes, [&](const replica_result& node) {
+    return node.hash.empty() && is_read_replica(ended.members.find(node.id)->storage);
+  });
   if (!ended.first && has_difference(found)) return begin(std::move(found));
   const comparison_done done{ended.order.of,
                              ended.first ? confirmed(ended.members, *ended.first, std::move(found)) : found};

@@ -72,6 +72,15 @@ std::optional<refusal> why_access_stays_on(const raft_options& options, std::str
   return std::nullopt;
 }
 
+/// All read replicas together take as much of the room for writes as one other member.
+std::size_t shares_of_room(const membership& all, const node_id& self) {
+  const auto replicas =
+      static_cast<std::size_t>(std::ranges::count_if(all.members, is_read_replica, &member::storage));
+  if (replicas == 0) return all.members.size();
+  const auto* own = all.find(self);
+  return (all.members.size() - replicas + 1) * (own && is_read_replica(own->storage) ? replicas : 1);
+}
+
 } // namespace
 
 client_writes::client_writes(raft_context& ctx)
@@ -114,7 +123,8 @@ void client_writes::submit_held() {
   if (ctx_.memory_is_full())
     for (const auto number : pending_.held())
       refuse_if_resolved(number, resource_limit::memory);
-  pending_.set_room(ctx_.memory.room(ctx_.core ? ctx_.core->members().members.size() : 1));
+  pending_.set_room(
+      ctx_.memory.room(ctx_.core ? shares_of_room(ctx_.core->members(), ctx_.options.self) : 1));
   for (auto released = pending_.release_held(); !released.empty(); released = pending_.release_held())
     submit(released);
 }

@@ -22,9 +22,12 @@ void memory_space::agree_on_quota() {
   auto& members = ctx_.core->members();
   auto least = ctx_.own_quota();
   const node_id* whose = &ctx_.options.self;
+  const auto* own = members.find(*whose);
+  bool counts = !own || !is_read_replica(own->storage);
   for (auto& m : members.members) {
     auto stated = quotas_.find(m.id);
-    if (!m.voter || stated == quotas_.end() || stated->second >= least) continue;
+    if (!m.voter || stated == quotas_.end() || (counts && stated->second >= least)) continue;
+    counts = true;
     least = stated->second;
     whose = &m.id;
   }

@@ -14,6 +14,7 @@ const TONES: Partial<Record<string, Tone>> = {
   behind: "warn",
   "catching up": "warn",
   "disk full": "bad",
+  "memory full": "bad",
   "log lost": "bad",
   quarantined: "bad",
   unreachable: "bad",

@@ -145,6 +145,7 @@ def test_clients_that_do_not_read_cost_no_memory(tmp_path):
         assert len(node.request("GET", "/v1/kv/large").body) == MIB
 
 
+@pytest.mark.usefixtures("values_in_memory")
 def test_cpp_clients_that_do_not_read_cost_no_memory(tmp_path):
     with Cluster(tmp_path / "cluster", size=1, settings=SMALL) as cluster:
         cluster.start()

@@ -28,6 +28,7 @@ RESTORING = """#!/bin/sh
 for word; do
   case $word in restore | --from) exec {new} "$@" ;; esac
 done
+case "$1 $2" in "backups verify") exec {new} "$@" ;; esac
 exec {earlier} "$@"
 """
 
@@ -67,8 +68,8 @@ SUITES = (
           with_npm=JAVASCRIPT),
     Suite("javascript-new-library", "its JavaScript tests with the new JavaScript client and the new server", True,
           "client/js/tests", ("*.test.mjs",), with_npm=JAVASCRIPT),
-    Suite("etcd", "its tests of etcd's protocol with the new server", False, "tests/process", ("test_etcd_*.py",),
-          with_npm=("tests/etcd3", "tests/data/etcd")),
+    Suite("etcd", "its tests of etcd's protocol with the new server (the new command line restores)", False,
+          "tests/process", ("test_etcd_*.py",), new_restore=True, with_npm=("tests/etcd3", "tests/data/etcd")),
 )
 
 # Earlier tests that expect a wrong result: (suite, test) -> words of the correction's entry in CHANGELOG.md.
@@ -93,6 +94,8 @@ CORRECTED = {
 # Earlier tests that expect the former text of a message, which is no promise.
 REWORDED = {
     ("scripts", "test_cli_files.py::test_a_mistake_is_named_with_its_place_in_the_file[too deep]"),
+    # It runs the examples of the new help, and cannot prepare a node for new commands.
+    ("scripts", "test_cli_help.py::test_the_examples_run_against_a_node"),
 }
 
 

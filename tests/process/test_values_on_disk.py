@@ -69,6 +69,8 @@ def test_a_restart_moves_the_values_in_either_direction(node):
     check(node.start().wait_ready())
     assert kinds(node) == [".snap"] and [file.name for file in (node.data_dir / "values").iterdir()] == ["foreign"]
     node.kill()
+    node.start().wait_ready().kill()
+    (node.data_dir / "values/foreign").unlink()
     node.config_path = node.cluster.config_path
     check(node.start().wait_ready())
     wait_until(lambda: kinds(node) == [".keys"], 30, "the complete snapshot is replaced")

@@ -141,12 +141,13 @@ bool wait_for_end(int signals, node_end& end, const supervisor_actor& supervisor
   }
 }
 
-/// Replaces this process, as the kernel started it: in the archive that is the loader. Returns if it cannot.
-void start_again() {
+/// Replaces this process, as the kernel started it: in the archive that is the loader. Returns why not.
+std::string start_again() {
   std::error_code failed;
   const auto program = std::filesystem::read_symlink("/proc/self/exe", failed);
   auto line = config::read_file("/proc/self/cmdline");
-  if (failed || !line) return;
+  if (failed) return "/proc/self/exe: " + failed.message();
+  if (!line) return line.error().detail;
   std::vector<char*> arguments;
   for (std::size_t at = 0; at < line->size(); at += std::strlen(arguments.back()) + 1)
     arguments.push_back(line->data() + at);
@@ -154,6 +155,7 @@ void start_again() {
   spdlog::default_logger()->flush();
   if (::close_range(STDERR_FILENO + 1, UINT_MAX, CLOSE_RANGE_CLOEXEC) == 0)
     ::execv(program.c_str(), arguments.data());
+  return std::generic_category().message(errno);
 }
 
 [[noreturn]] void end_process(const node_end& end, caf::actor_system& system,
@@ -201,7 +203,8 @@ void run_actors(std::shared_ptr<node_parts> parts, const char* program, log_writ
     watch(system, end);
     if (client_system) watch(*client_system, end);
     const bool was_stopped = wait_for_end(signals, end, handle, *parts, log, certificates);
-    if (!was_stopped && end.code == exit_code::not_yet) start_again();
+    if (!was_stopped && end.code == exit_code::not_yet)
+      spdlog::error("cannot start again: {}", start_again());
   }
   end_process(end, system, std::move(parts));
 }

@@ -169,7 +169,7 @@ constexpr command_help command_helps[]{
   # Replay an encrypted continuous backup
   $ troupe backups verify /mnt/backups --key-file backup.key)sh"},
     {"backups flush", nullptr, R"sh(
-  # Make sure that all writes so far can be restored, before a risky change
+  # Upload all writes so far, before a risky change
   $ troupe backups flush)sh"},
     {"restore", backups_group, R"sh(
   # Undo the deletion of a prefix

@@ -93,9 +93,10 @@ CORRECTED = {
 }
 # Earlier tests that expect the former text of a message, which is no promise.
 REWORDED = {
-    ("scripts", "test_cli_files.py::test_a_mistake_is_named_with_its_place_in_the_file[too deep]"),
-    # It runs the examples of the new help, and cannot prepare a node for new commands.
-    ("scripts", "test_cli_help.py::test_the_examples_run_against_a_node"),
+    ("scripts", "test_cli_files.py::test_a_mistake_is_named_with_its_place_in_the_file[too deep]"):
+        "the message has other words",
+    ("scripts", "test_cli_help.py::test_the_examples_run_against_a_node"):
+        "it runs the examples of the new help, and cannot prepare a node for new commands",
 }
 
 
@@ -116,7 +117,7 @@ class Run:
         changelog = (earlier_build.parents[1] / "CHANGELOG.md").read_text(encoding="utf-8")
         self.left_out = {test: words for (name, test), words in CORRECTED.items()
                          if name == suite.name and words not in changelog}
-        self.left_out |= {test: "the message has other words" for name, test in REWORDED if name == suite.name}
+        self.left_out |= {test: why for (name, test), why in REWORDED.items() if name == suite.name}
         self.variables = {"TROUPE_BUILD_DIR": str(folder / "build"), "PYTHONPATH": str(folder / "client/python")}
         if suite.with_npm == JAVASCRIPT:
             self.runner, command = ["node", "--test"], ["sh", "-c", NODE_TEST, "sh"]

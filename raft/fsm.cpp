@@ -63,7 +63,13 @@ void fsm::tick(std::int64_t clock_ms) {
   if (!leader_ && !durability_.state_is_durable()) return;
   // A node that installs a snapshot cannot lead, because its log is about to be replaced.
   const auto patience = election_timeout_ + (reluctant_ ? 4 * limits_.election_ticks_max : 0);
-  if (++election_ticks_ >= patience && may_elect() && may_campaign() && !receiver_.installing()) campaign();
+  if (++election_ticks_ < patience || !may_elect() || receiver_.installing()) return;
+  if (may_campaign()) return campaign();
+  if (!leader_) return;
+  // A learner forgets a silent leader too, or its clients would stay. It keeps its part of a snapshot.
+  auto receiver = receiver_;
+  become_follower(state_.term, {});
+  receiver_ = std::move(receiver);
 }
 
 void fsm::step(const node_id& from, message m) {

@@ -207,6 +207,9 @@ TEST_F(section_4_2_1, a_new_member_is_a_learner_that_starts_with_nothing_and_get
   EXPECT_EQ(voters(s.brain("n4")), (names{"n1", "n2", "n3"}));
   s.tick("n4", 20 * s.limits.election_ticks_max);
   EXPECT_EQ(s.brain("n4").role(), role_kind::follower) << "it does not campaign";
+  EXPECT_FALSE(s.brain("n4").leader()) << "it forgets a silent leader";
+  pass(4, {"n1"});
+  EXPECT_EQ(s.brain("n4").leader(), node_id{"n1"});
 }
 
 TEST_F(section_4_2_1, a_new_member_may_start_from_a_snapshot) {

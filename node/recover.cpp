@@ -297,6 +297,10 @@ result<surveyed_folder> survey(file_system& files, const std::string& folder,
 }
 
 result<recovery_plan> plan_recovery(const std::vector<surveyed_folder>& folders) {
+  const auto rank = [](const surveyed_folder& f) {
+    const auto* self = f.members().find(f.node);
+    return std::tuple{f.last_term, f.last, self && self->voter};
+  };
   recovery_plan plan;
   for (std::size_t i = 0; i < folders.size(); ++i) {
     auto& f = folders[i];
@@ -310,7 +314,7 @@ result<recovery_plan> plan_recovery(const std::vector<surveyed_folder>& folders)
       if (folders[j].node == f.node)
         return error{errc::invalid_argument,
                      folders[j].path + " and " + f.path + " are both of node " + f.node.name};
-    if (std::tie(f.last_term, f.last) > std::tie(best.last_term, best.last)) plan.chosen = i;
+    if (rank(f) > rank(best)) plan.chosen = i;
   }
   auto given = [&](const member& m) {
     return std::any_of(folders.begin(), folders.end(),

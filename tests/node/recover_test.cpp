@@ -182,6 +182,13 @@ TEST_F(recover_test, the_log_with_the_highest_last_term_is_the_most_complete) {
   EXPECT_EQ(plan->lost, (std::vector<node_id>{node_id{"n3"}, node_id{"n4"}, node_id{"n5"}}));
 }
 
+TEST_F(recover_test, of_equal_logs_that_of_a_voter_is_chosen) {
+  three.members.front().voter = false;
+  write_folder(disk, three, 1, 10);
+  write_folder(disk, three, 2, 10);
+  EXPECT_EQ(plan_recovery(look_at(disk, {"/n1", "/n2"})).value().chosen, 1u);
+}
+
 TEST_F(recover_test, a_majority_needs_no_recovery) {
   write_folder(disk, three, 1, 10);
   write_folder(disk, three, 2, 10);

@@ -101,7 +101,9 @@ std::string waiting(const member& node, const membership& known) {
     const auto why =
         find_storage(known, node) ? change_refusal::none : apply_change(with_it, add_learner{node});
     if (why != change_refusal::none) return text.append(to_string(why));
-    return text + "the leader does that if its file has [read_replicas] allow = true, from feature level " +
+    return text +
+           "that needs a leader, which does it if its file has [read_replicas] allow = true, from feature "
+           "level " +
            std::to_string(levels::read_replicas) + " on";
   }
   auto* before = known.find(node.id);

@@ -44,6 +44,7 @@ std::optional<std::string> client_url(const handler& h, const member_status& mem
 
 void list_members(handler& h, const pb::EmptyRequest&) {
   with_status(h, [&h](const cluster_status& status) {
+    if (status.members.empty()) throw bad_request{errors::no_leader}; // or a client would drop its endpoints
     pb::MemberListResponse response;
     for (const auto& member : status.members) {
       auto& listed = *response.add_members();

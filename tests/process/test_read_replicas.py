@@ -60,6 +60,7 @@ def test_the_leaders_file_must_allow_it(make_pair):
     with pytest.raises(AssertionError):
         wait_until(lambda: replicas_of(voter), 2.5, "two rounds of the leader")
     assert not replica.ready()
+    assert replica.request("POST", "/v3/cluster/member/list", b"{}").status == 503
 
 
 @pytest.mark.usefixtures("values_in_memory")

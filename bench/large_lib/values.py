@@ -7,6 +7,7 @@ import dataclasses
 import itertools
 import os
 import random
+import statistics
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -97,13 +98,14 @@ def _gets(node: Node, numbers: list[int]) -> tuple[float, int]:
 
 
 def _cold_gets(node: Node, count: int) -> nodes.Figures:
-    """Each batch is read twice, the second time from the cache."""
+    """Each batch is read twice, the second time from the cache. The median leaves out the background check."""
     step = max(2, count // 2_000)
     _gets(node, list(range(0, count, step)))  # the first read of a table opens it
     numbers = [number for number in random.Random(7).sample(range(count), min(count, 20 * GETS)) if number % step]
     pairs = [(_gets(node, some := numbers[first:first + GETS]), _gets(node, some))
              for first in range(0, len(numbers), GETS)]
-    cpu, reads = (sum(cold[part] - warm[part] for cold, warm in pairs) / len(numbers) for part in (0, 1))
+    cpu, reads = (statistics.median(cold[part] - warm[part] for cold, warm in pairs) / min(GETS, len(numbers))
+                  for part in (0, 1))
     return {"a cold get: more CPU, µs (more reads)": (cpu * 1e6, reads)}
 
 

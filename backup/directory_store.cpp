@@ -141,6 +141,8 @@ private:
 
   result<void> add_cluster(const std::string& directory, const std::string& after,
                            std::vector<stored_object>& to) {
+    // Fails for a broken link, below which nothing seems to exist.
+    if (const auto found = files_.exists(without_slash(root_ + directory)); !found) return found.error();
     for (const auto& kind : {directory + "full", directory + "log"}) {
       const auto exists = files_.exists(root_ + kind);
       if (!exists) return exists.error();

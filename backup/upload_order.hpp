@@ -46,6 +46,7 @@ struct upload_report {
   std::string problem = {};
   std::string removal_problem = {}; ///< uploads go on, and the archive grows
   bool is_current = false;          ///< the last upload has worked, and `newest` can be restored
+  bool awaits_full = false;         ///< a full backup is under way, and nothing else fails
 };
 
 } // namespace troupe::backup

@@ -30,6 +30,15 @@ error another_history(const archived& newest) {
               ". If this lasts, a copy of a data directory was started; give it a target of its own"};
 }
 
+/// Reads the last byte again, because a proxy may confirm an upload that it has dropped.
+result<void> finish_object(object_writer& writer, object_store& store, const archived& what) {
+  if (auto finished = writer.finish(); !finished) return finished;
+  const auto last = store.read(what.name(), writer.bytes() - 1, 1);
+  if (!last && last.error().code != errc::not_found) return last.error();
+  if (last && !last->empty()) return {};
+  return error{errc::io_error, "the target has confirmed " + what.name() + ", but not stored it"};
+}
+
 } // namespace
 
 uploader::uploader(archive_access to, upload_options options, std::shared_ptr<storage::log_reader> log,
@@ -60,6 +69,7 @@ upload_report uploader::report() const {
   const bool is_due = !is_whole || std::abs(unix_ms_ - span_->from.unix_ms) >= options_.every_ms ||
                       (span_->from.unix_ms <= doubted_ms_ && doubted_ms_ < unix_ms_);
   now.wants_snapshot = is_due && surveyed_in_ && !full_ && problems_.log.empty();
+  now.awaits_full = full_ && problems_.log.empty();
   // A full backup may have arrived although its upload has failed.
   now.problem = problems_.log.empty() && is_due ? problems_.full : problems_.log;
   now.removal_problem = problems_.retention.empty() ? problems_.outdated : problems_.retention;
@@ -139,6 +149,7 @@ result<void> uploader::survey(const upload_order& order) {
     });
     auto objects = list_logs(*to_.store, order.cluster, newest.last);
     if (!objects) return objects.error();
+    std::erase_if(*objects, [](const archived& one) { return one.bytes == 0; });
     objects->push_back(newest);
     span_ = spans_of(*std::move(objects)).front();
     goes_on_.reset();
@@ -220,7 +231,7 @@ result<void> uploader::upload_log(const upload_order& order) {
   auto writer = object_writer::begin(to_, next, *goes_on_, **last);
   if (!writer) return writer.error();
   if (auto added = append_entries(*writer, next.first, order); !added) return added;
-  if (auto finished = writer->finish(); !finished) return finished;
+  if (auto finished = finish_object(*writer, *to_.store, next); !finished) return finished;
   span_->to = next;
   goes_on_ = *last;
   // It only said that nothing had happened until its time, and its successor says so too.
@@ -289,7 +300,7 @@ result<void> uploader::continue_full() {
   const auto chunk = full_->from.next();
   if (!chunk) return chunk.error();
   if (*chunk) return full_->to.append(**chunk);
-  if (auto finished = full_->to.finish(); !finished) return finished;
+  if (auto finished = finish_object(full_->to, *to_.store, full_->end.object); !finished) return finished;
   auto end = full_->end;
   end.object.bytes = full_->to.bytes();
   full_.reset();

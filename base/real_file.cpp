@@ -39,6 +39,10 @@ errc code_of(int number) {
 }
 
 error os_error(int number, const std::string& what, const std::string& path) {
+  // Its target may be on a volume that is not mounted, so it must not count as absent or empty.
+  if (struct stat status{};
+      number == ENOENT && ::lstat(path.c_str(), &status) == 0 && S_ISLNK(status.st_mode))
+    return error{errc::inaccessible, path + ": " + what + ": the target of this symbolic link is missing"};
   return error{code_of(number), path + ": " + what + ": " + std::generic_category().message(number)};
 }
 
@@ -178,8 +182,9 @@ public:
   result<bool> exists(const std::string& path) override {
     struct stat status {};
     if (::stat(path.c_str(), &status) == 0) return true;
-    if (errno == ENOENT || errno == ENOTDIR) return false;
-    return os_error(errno, "stat", path);
+    const auto why = os_error(errno == ENOTDIR ? ENOENT : errno, "stat", path);
+    if (why.code == errc::not_found) return false;
+    return why;
   }
 
   result<void> rename(const std::string& from, const std::string& to) override {

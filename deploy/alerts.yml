@@ -204,7 +204,7 @@ groups:
       # Raise the 900 seconds if log_every is longer than a few minutes.
       - alert: TroupeBackupBehind
         expr: >-
-          time() - max by (job) (troupe_backup_restorable_timestamp_seconds) > 900
+          abs(time() - max by (job) (troupe_backup_restorable_timestamp_seconds)) > 900
           and max by (job) (troupe_backup_enabled) == 1
         for: 5m
         labels: { severity: critical }

@@ -134,6 +134,12 @@ troupe::result<restored_archive> restore_from_archive(const archive_arguments& g
   if (given.to_revision) goal.revision = revision_t{*given.to_revision};
   auto moment = backup::restore_moment(archive, goal);
   if (!moment) return moment.error();
+  // No later date contradicts such an end, so the archive alone cannot show that it is wrong.
+  constexpr std::time_t usual_skew_seconds = 2;
+  if (goal.unix_ms && archive.objects.back().unix_ms / 1'000 > std::time(nullptr) + usual_skew_seconds)
+    moment->warnings.emplace_back(
+        "the archive ends in the future, so a clock was wrong and writes may be left out; "
+        "check the revision, or choose one with --to-revision");
   return restored_archive{std::move(*moment), contents->highest_number};
 }
 

@@ -41,8 +41,9 @@ void upload_last(backup::uploader& core, const backup::upload_order& order) {
   if (const auto done = core.finish(order))
     spdlog::info("backup: the archive reaches revision {}", order.revision.value);
   else
-    spdlog::error("backup: the last upload FAILED, so revision {} is left to the next leader: {}",
-                  order.revision.value, done.error().detail);
+    spdlog::error(
+        "backup: the last upload FAILED, so the writes up to revision {} are left to the next leader: {}",
+        order.revision.value, done.error().detail);
 }
 
 } // namespace

@@ -57,7 +57,8 @@ result<void> walk_s3_listing(s3_client& client, const s3_listing_kind& kind, con
                               "the listing has a malformed entry, or one from elsewhere");
     }
     auto next = kind.next(page);
-    if (const auto more = page["IsTruncated"]; more.empty() ? next.empty() : more == "false") return {};
+    const bool seems_last = next.empty() && (pages == 0 || !page.children.empty());
+    if (const auto more = page["IsTruncated"]; more.empty() ? seems_last : more == "false") return {};
     if (next.empty() || next == position)
       return client.problem(errc::io_error, prefix, "the listing is incomplete, and names no further page");
     position = std::move(next);

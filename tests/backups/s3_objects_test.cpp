@@ -87,6 +87,8 @@ TEST(s3_listings, fail_rather_than_seem_shorter) {
     scripted_bucket b{{wrong}};
     EXPECT_FALSE(b.store().list("", ""));
   }
+  scripted_bucket b{{gives_page(truncated + element("NextContinuationToken", "t")), gives_page("")}};
+  EXPECT_FALSE(b.store().list("", ""));
 }
 
 script gives_uploads(const std::string& key, const std::string& id, const std::string& rest = "") {

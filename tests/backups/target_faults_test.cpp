@@ -11,7 +11,7 @@ using namespace test;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-/// A call that hangs ends with errc::unavailable, and may have taken effect. No code: it returns too little.
+/// A call that hangs ends with errc::unavailable, and may have taken effect. No code: it does too little.
 const std::array<std::optional<errc>, 6> faults{errc::io_error,  errc::unavailable, errc::inaccessible,
                                                 errc::disk_full, errc::not_found,   std::nullopt};
 
@@ -23,7 +23,8 @@ struct faulty_store final : object_store {
       return store.call([&] { return real->write(bytes); });
     }
     result<void> finish() override {
-      return store.call([&] { return real->finish(); });
+      const bool is_dropped = store.calls_left == 1 && !store.fault;
+      return store.call([&] { return is_dropped ? result<void>{} : real->finish(); });
     }
     faulty_store& store;
     std::unique_ptr<object_upload> real;
@@ -148,6 +149,16 @@ TEST_F(directory_faults, make_a_listed_object_that_is_gone_a_problem) {
   auto archive = to.archive();
   to.disk.remove("/target/" + archive.objects.back().name()).value();
   EXPECT_THAT(check_live_archive(archive)->problems, ElementsAre(HasSubstr(archive.objects.back().name())));
+}
+
+TEST_F(directory_faults, that_empty_an_object_are_repaired) {
+  const auto emptied = to.archive().objects.back();
+  l.put("b");
+  l.upload();
+  to.disk.set_content("/target/" + emptied.name(), "");
+  l.restart();
+  l.upload();
+  EXPECT_EQ(restore_moment(to.archive(), {}).value().state.applied(), l.state.applied());
 }
 
 TEST_F(directory_faults, do_not_include_what_retention_removes_during_a_check) {

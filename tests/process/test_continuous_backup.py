@@ -360,5 +360,37 @@ def test_a_flush_at_any_node_uploads_now_or_says_why_not(make_cluster, target):
     assert "has no [backup]" in Cli(peers(make_cluster(size=1).start())).refused("backups", "flush", code=NO)
 
 
+def test_a_flush_repeats_a_failed_full_backup_at_once(make_cluster, target):
+    cluster = make_cluster(size=1, settings={"backup": {"target": str(target), "log_every": "1h"}}).start()
+    cli = Cli(peers(cluster))
+    cli.ok("put", "k", "v")
+    cli.ok("backups", "flush")
+    full, = target.glob("*/full")
+    full.rename(target / "lost")
+    full.symlink_to("/proc")  # even root can only list it
+    assert "the full backup failed" in cli.refused("backups", "flush", code=NO)
+    full.unlink()
+    assert cli.ok("backups", "flush") == b"the archive reaches revision 1\n"
+
+
+def test_broken_links_and_dates_in_the_future_are_named(start, target, make_cluster):
+    cluster, cli = start(size=1)
+    cli.ok("put", "k", "v")
+    moment = a_moment_between_writes()
+    wait_archived(cluster)
+    cluster.nodes[0].terminate()
+    log = max(target.glob("*/log/*Z"))
+    for path in (log, log.parent, log.parent.parent):
+        away = path.rename(target / "away")
+        path.symlink_to("unmounted")
+        assert "symbolic link" in cli.refused("backups", "verify", str(target), code=INVALID)
+        path.unlink()
+        away.rename(path)
+    last = log.name.partition("-")[0]
+    log.with_name(f"{last}-{int(last) + 1}-1-21000101T000000.000Z").touch()
+    cli = Cli(peers(make_cluster(size=1).start()))
+    assert "in the future" in cli("restore", "--from", str(target), "--to-time", moment)[2]
+
+
 def test_a_file_beside_new_dir_is_told_its_option(tmp_path):
     assert "--snapshot a.snap" in Cli([]).refused("restore", "a.snap", "--new-dir", str(tmp_path), code=INVALID)

@@ -83,11 +83,13 @@ void backup_schedule::advance_snapshot() {
   } else {
     leading_->wanted.reset();
     leading_->lacks_snapshot = true;
+    if (flushes_.round_is_awaited()) leading_->next_round_ms = 0;
   }
 }
 
 void backup_schedule::confirm() {
   leading_->step = phase::confirming;
+  if (flushes_.wants_round()) leading_->next_full_ms = 0; // the cause of a failure may be repaired
   flushes_.round_begins();
   leading_->snapshot_seen = snapshots_.newest().index;
   leading_->next_round_ms = ctx_.now_ms + ctx_.options.backup.log_every_ms;
@@ -152,17 +154,22 @@ void backup_schedule::uploader_reported(const upload_progress& progress) {
     snapshots_.set_archived(*report.needed_after);
     if (!lead.wanted) times_.forget_until(*report.needed_after);
   }
-  if (!progress.answers_order) return;
+  if (!progress.answers_order) {
+    if (lead.has_failed && flushes_.round_is_awaited()) lead.next_round_ms = 0;
+    return;
+  }
   lead.step = phase::idle;
+  if (report.wants_snapshot && !lead.wanted && ctx_.now_ms >= lead.next_full_ms) {
+    lead.wanted = {order_.last, order_.unix_ms};
+    lead.full_pause_ms = std::min(std::max(2 * lead.full_pause_ms, retry_after_ms), full_pause_ms_max);
+    lead.next_full_ms = ctx_.now_ms + lead.full_pause_ms;
+  }
+  const bool tries_again = report.awaits_full || (report.wants_snapshot && lead.wanted);
   if (report.is_current && report.newest->last >= order_.last)
     flushes_.round_ended(report.newest->revision, {});
-  else if (lead.has_failed)
+  else if (lead.has_failed && !tries_again)
     flushes_.round_ended({}, status_.problem);
   if (lead.has_failed) lead.next_round_ms = std::min(lead.next_round_ms, ctx_.now_ms + retry_after_ms);
-  if (!report.wants_snapshot || lead.wanted || ctx_.now_ms < lead.next_full_ms) return;
-  lead.wanted = {order_.last, order_.unix_ms};
-  lead.full_pause_ms = std::min(std::max(2 * lead.full_pause_ms, retry_after_ms), full_pause_ms_max);
-  lead.next_full_ms = ctx_.now_ms + lead.full_pause_ms;
 }
 
 void backup_schedule::stopping() {

@@ -66,6 +66,17 @@ class Queue:
     def hold(self):
         return self.client.Lock(name=self.name, lease=self.other).key
 
+    def wait_for_the_cancellation(self):
+        """gRPC may send it after the call has returned. A later request lies behind it in the halted node's socket."""
+        def has_arrived():
+            with open("/proc/net/tcp", encoding="ascii") as sockets:
+                return any(row[1].endswith(f":{self.follower.etcd_port:04X}") and int(row[4][-8:], 16) > 1000
+                           for row in map(str.split, sockets))
+
+        later = self.caller.client.start("Range", key=bytes(1000))
+        wait_until(has_arrived, TIMEOUT, "the later request")
+        later.cancel()
+
     def wait_for_the_follower(self):
         """Until it has ended a later call of the same kind, and removed its key."""
         name = b"later-" + self.name
@@ -106,6 +117,7 @@ def test_a_call_that_a_halted_node_reads_late_leaves_the_waiting_one_alone(queue
     with halted(queue.follower):
         queue.caller.timeout = 0.5
         assert queue.caller.call(queue.method, name=queue.name, lease=queue.own) == "unavailable"
+        queue.wait_for_the_cancellation()
         repeated = queue.repeat()
         queue.wait_for(queue.other, queue.own)
     queue.wait_for_the_follower()

@@ -1,6 +1,7 @@
 // The first check of a request, on a follower whose access table may be behind.
 
 #include "actors/raft/requests/access_gate.hpp"
+#include "command/codec.hpp"
 #include "tests/actors/raft_group.hpp"
 
 namespace troupe::test::access_gate_tests {
@@ -99,8 +100,26 @@ TEST_F(access_gate_test, a_new_member_shows_no_keys_before_it_has_caught_up) {
   gate.joins();
   exchange_messages();
   EXPECT_FALSE(admit(get_request(1, "k", consistency::stale)));
+  const write_request reading{encode_command({{}, {}, transaction{}})};
+  EXPECT_FALSE(admit({3, 5'000, reading, {}, {.without_leader = true}}));
   catch_up();
   EXPECT_TRUE(admit(get_request(2, "k", consistency::stale)));
+}
+
+TEST_F(access_gate_test, a_node_that_is_behind_does_not_judge_by_its_feature_level) {
+  const write_request grant{encode_command({{}, {}, grant_lease{{}, 5'000}})};
+  n2.ctx.level = n2.ctx.facts.level = feature_level_first;
+  EXPECT_FALSE(admit({1, 5'000, grant}));
+  EXPECT_FALSE(admit({2, 5'000, renew_leases_request{}}));
+  gate.joins();
+  EXPECT_FALSE(admit({3, 5'000, grant, with_token}));
+  EXPECT_EQ(n2.refusal_of(3), refusal_kind::not_ready);
+  exchange_messages();
+  EXPECT_TRUE(passed.empty());
+  n2.ctx.facts.level = levels::expiry;
+  catch_up();
+  EXPECT_EQ(passed.size(), 2u);
+  EXPECT_TRUE(admit({4, 5'000, grant}));
 }
 
 TEST_F(access_gate_test, the_whole_hash_and_the_end_count) {

@@ -2,6 +2,7 @@
 
 #include "actors/raft/requests/refusals.hpp"
 #include "base/utc_text.hpp"
+#include "command/codec.hpp"
 #include "storage/state/permissions.hpp"
 
 #include <algorithm>
@@ -24,8 +25,19 @@ bool needs_newest_table(const request& r) {
   return std::holds_alternative<member_request>(r.body) || std::holds_alternative<transfer_request>(r.body);
 }
 
+/// Below this feature level the request is refused.
+feature_level cluster_level_needed(const request& r) {
+  if (const auto* write = std::get_if<write_request>(&r.body)) return level_needed(write->command.view());
+  return std::holds_alternative<renew_leases_request>(r.body) ? levels::expiry : feature_level_first;
+}
+
+refusal not_caught_up() {
+  return {refusal_kind::not_ready, 1'000, "this node has not caught up with the cluster; ask another node"};
+}
+
 /// These may wait for later writes, and then show them.
 bool shows_keys(const request& r) {
+  if (std::holds_alternative<write_request>(r.body)) return r.local.without_leader;
   return std::holds_alternative<read_request>(r.body) || std::holds_alternative<search_request>(r.body) ||
          std::holds_alternative<watch_request>(r.body);
 }
@@ -109,6 +121,12 @@ bool access_gate::admit(request& r, const answer_sink_actor& caller) {
     deny(ctx_, r, caller, *std::move(why));
     return false;
   }
+  const bool above_level = cluster_level_needed(r) > ctx_.cluster_level();
+  // It must not wait: the front end has translated it for a level that the cluster may have left long ago.
+  if (above_level && joins_) {
+    ctx_.answers.refuse(caller, r.id, not_caught_up());
+    return false;
+  }
   // After a start the table may be one from before access control, which ignores the credentials.
   if (may_be_ignored(r.from) && !ctx_.facts.access.on_since() &&
       ((joins_ && !std::holds_alternative<status_request>(r.body)) ||
@@ -118,14 +136,14 @@ bool access_gate::admit(request& r, const answer_sink_actor& caller) {
   }
   auto why = check(r);
   const bool too_early = joins_ && shows_keys(r) && r.from.caller != member_caller;
-  if (!why && !too_early && !needs_newest_table(r)) return true;
+  if (!why && !too_early && !above_level && !needs_newest_table(r)) return true;
   // Unless access control can be turned off, a newer table would not help a request without credentials. The
   // only token that does not look like one came with the entry that turned it on.
   const bool may_be_open = ctx_.options.allow_auth_disable && ctx_.has_leader();
   if (why && !may_be_open && (r.from.token ? r.from.maybe_for_proxy : r.from.certified_name.empty()))
     deny(ctx_, r, caller, *std::move(why));
   else
-    wait(std::move(r), caller, why || needs_no_permission(r));
+    wait(std::move(r), caller, why || above_level || needs_no_permission(r));
   return false;
 }
 
@@ -207,9 +225,7 @@ void access_gate::refuse_overdue() {
       return true;
     }
     if (!w.due.passed(ctx_.now_ms)) return false;
-    const refusal behind{refusal_kind::not_ready, 1'000,
-                         "this node could not fetch the current permissions in time; ask another node"};
-    ctx_.answers.refuse(w.caller, w.what.id, ctx_.has_leader() ? behind : no_leader_known(ctx_));
+    ctx_.answers.refuse(w.caller, w.what.id, ctx_.has_leader() ? not_caught_up() : no_leader_known(ctx_));
     return true;
   });
 }

@@ -7,7 +7,8 @@
 // The access table of this node may be behind the cluster's. So a request is refused, and one that changes
 // the cluster is let in, only by a table that is as new as a linearizable read. Only in an outage, and for
 // local_options::without_leader, a denial by the node's own table stands.
-// A write with embed=sync waits likewise: the embedder must know every collection that forbids it.
+// A write with embed=sync waits likewise: the embedder must know every collection that forbids it. So does
+// a request that needs a higher feature level than this node has heard of.
 
 #include "actors/raft/requests/client_reads.hpp"
 #include "actors/raft/requests/local_logins.hpp"
@@ -49,7 +50,7 @@ private:
     request what;
     answer_sink_actor caller;
     deadline due;
-    bool doubtful = false;        ///< this node's table refuses it, or any user may send it
+    bool doubtful = false;        ///< this node would refuse it, or any user may send it
     std::uint64_t round = 0;      ///< its ReadIndex request; 0: it needs one
     std::optional<index_t> index; ///< the answer to that
   };

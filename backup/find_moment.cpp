@@ -8,9 +8,6 @@ namespace troupe::backup {
 
 namespace {
 
-/// The clocks of two leaders may differ by this much without a warning.
-constexpr std::int64_t usual_skew_ms = 1'000;
-
 struct entry_date {
   index_t index;
   std::int64_t unix_ms = 0;

@@ -7,6 +7,9 @@
 
 namespace troupe::backup {
 
+/// Two clocks may differ by this much without a warning.
+inline constexpr std::int64_t usual_skew_ms = 1'000;
+
 struct found_moment {
   index_t committed; ///< the entry with that date; 0: all dates are later
   std::vector<std::string> warnings = {};

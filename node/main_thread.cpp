@@ -203,8 +203,10 @@ void run_actors(std::shared_ptr<node_parts> parts, const char* program, log_writ
     watch(system, end);
     if (client_system) watch(*client_system, end);
     const bool was_stopped = wait_for_end(signals, end, handle, *parts, log, certificates);
-    if (!was_stopped && end.code == exit_code::not_yet)
-      spdlog::error("cannot start again: {}", start_again());
+    if (!was_stopped && end.code == exit_code::not_yet) {
+      const auto why_not = start_again();
+      spdlog::error("cannot start again: {}", why_not);
+    }
   }
   end_process(end, system, std::move(parts));
 }

@@ -1,5 +1,6 @@
 #include "program/backup_options.hpp"
 
+#include "backup/find_moment.hpp"
 #include "base/rfc3339.hpp"
 #include "config/units.hpp"
 #include "program/spilled_values.hpp"
@@ -135,8 +136,7 @@ troupe::result<restored_archive> restore_from_archive(const archive_arguments& g
   auto moment = backup::restore_moment(archive, goal);
   if (!moment) return moment.error();
   // No later date contradicts such an end, so the archive alone cannot show that it is wrong.
-  constexpr std::time_t usual_skew_seconds = 2;
-  if (goal.unix_ms && archive.objects.back().unix_ms / 1'000 > std::time(nullptr) + usual_skew_seconds)
+  if (goal.unix_ms && (archive.objects.back().unix_ms - backup::usual_skew_ms) / 1'000 > std::time(nullptr))
     moment->warnings.emplace_back(
         "the archive ends in the future, so a clock was wrong and writes may be left out; "
         "check the revision, or choose one with --to-revision");

@@ -329,7 +329,7 @@ tests:
       - { eval_time: 24m, alertname: TroupeBackupBehind }
       - eval_time: 35m
         alertname: TroupeBackupBehind
-        exp_alerts:
+        exp_alerts: &backup_behind
           - exp_labels: { severity: critical, job: troupe }
             exp_annotations:
               summary: The recent writes of troupe cannot be restored
@@ -337,6 +337,14 @@ tests:
                 The continuous backup has stored nothing for a quarter of an hour, or has no full backup yet. troupe status
                 shows the cause.
               runbook: docs/operate/backups.md#when-the-target-fails
+
+  - name: the archive is dated a day ahead
+    interval: 1m
+    input_series:
+      - { series: 'troupe_backup_enabled{job="troupe",instance="n1"}', values: "1x10" }
+      - { series: 'troupe_backup_restorable_timestamp_seconds{job="troupe",instance="n1"}', values: "86400x10" }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: TroupeBackupBehind, exp_alerts: *backup_behind }
 
   - name: audit lines are lost
     interval: 1m

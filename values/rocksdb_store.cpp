@@ -53,7 +53,6 @@ rocksdb::Options rocksdb_options() {
   o.compression_opts.level = 1;
   rocksdb::BlockBasedTableOptions table;
   table.no_block_cache = true; // the tables' indexes then stay in memory, and a value costs one read
-  table.block_size = 8 << 10;
   o.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   o.env->SetAllowNonOwnerAccess(false);
   return o;
@@ -98,10 +97,15 @@ public:
   }
 
   result<blob> read(std::uint64_t number) override {
-    std::string value;
-    if (auto done = reading([&] { return db_->Get({}, key_of_number(number), &value); }); !done)
-      return done.error();
-    return blob{value};
+    blob value;
+    const auto done = reading([&] {
+      rocksdb::PinnableSlice found;
+      auto status = db_->Get({}, families_.front(), key_of_number(number), &found);
+      value = blob{found.ToStringView()};
+      return status;
+    });
+    if (!done) return done.error();
+    return value;
   }
 
   result<void> write(std::span<const numbered_value> values) override {

@@ -18,7 +18,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 20;
+inline constexpr feature_level feature_level_newest = 21;
 
 /// The level that brought each feature. Features that came together share a number.
 namespace levels {
@@ -67,6 +67,8 @@ inline constexpr feature_level backup_flushes = 18; ///< used at any level in fo
 inline constexpr feature_level larger_quota = 19;
 inline constexpr feature_level values_on_disk = 19; ///< snapshots without values, and hashes of checksums
 inline constexpr feature_level read_replicas = 20;
+inline constexpr feature_level groups = 21; ///< and cut totals, and the matches for changes by filter
+inline constexpr feature_level html_text = 21;
 
 } // namespace levels
 

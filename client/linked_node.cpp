@@ -24,7 +24,8 @@ const char* too_old(feature_level level, const call_body& body) {
     if (level < levels::range_count && counted_range(read->body)) return "to count keys";
   } else if (const auto* search = std::get_if<search_request>(&body)) {
     if ((level < levels::result_pages && needs_level_11(*search)) ||
-        (level < levels::places && needs_level_16(*search)))
+        (level < levels::places && needs_level_16(*search)) ||
+        (level < levels::groups && needs_level_21(*search)))
       return "for the options of this search";
     if (level < levels::search_warnings && is_misread_below_level_10(*search))
       return "for this order or for *";

@@ -113,9 +113,23 @@ problem check_query(const search_request& r) {
   return r.vector.empty() ? bad("q", "a semantic search needs a query text or a vector") : problem{};
 }
 
+problem check_groups(const search_request& r) {
+  if (!r.group_size) return {};
+  if (r.distinct.empty()) return bad("group_size", "it needs distinct, which names the field of the groups");
+  if (*r.group_size == 0 || *r.group_size > limits::group_size_max)
+    return bad("group_size", "must be between 1 and " + std::to_string(limits::group_size_max));
+  if (*r.group_size * r.limit > limits::search_results_max)
+    return bad("group_size", "times limit it must be at most " + std::to_string(limits::search_results_max));
+  return {};
+}
+
 problem check_page_options(const search_request& r) {
-  if (r.relevant && r.mode == search_mode::text)
-    return bad("relevant", "it has no effect in a text search; use mode semantic or hybrid");
+  if ((r.relevant || r.relevant_after_filter) && r.mode == search_mode::text)
+    return bad(r.relevant ? "relevant" : "relevant_after_filter",
+               "it has no effect in a text search; use mode semantic or hybrid");
+  if (r.relevant_after_filter && (r.min_similarity || r.auto_similarity))
+    return bad("relevant_after_filter", "it has no effect beside min_similarity");
+  if (auto wrong = check_groups(r)) return wrong;
   if (r.fill > limits::search_results_max)
     return bad("fill", "must be at most " + std::to_string(limits::search_results_max));
   if (auto wrong = check_length("collection", r.collection, limits::search_query_bytes_max)) return wrong;
@@ -186,6 +200,11 @@ bool needs_level_16(const search_request& r) {
          !r.collation.empty() ||
          std::ranges::any_of(r.facets, [](const facet_request& facet) { return !facet.query.empty(); }) ||
          std::ranges::any_of(r.further, [](const search_request& other) { return needs_level_16(other); });
+}
+
+bool needs_level_21(const search_request& r) {
+  return r.group_size || r.relevant_after_filter || r.now_ms != 0 || r.matches_from ||
+         std::ranges::any_of(r.further, needs_level_21);
 }
 
 std::optional<search_result> check_no_cursor(const search_request& r) {

@@ -25,7 +25,8 @@ bool browses(const search_request& r);
 bool is_misread_below_level_10(const search_request& r);
 /// Whether an older node would ignore a part of the request, or refuse it.
 bool needs_level_11(const search_request& r);
-/// Likewise for level 16.
+/// Likewise for levels 16 and 21.
 bool needs_level_16(const search_request& r);
+bool needs_level_21(const search_request& r);
 
 } // namespace troupe

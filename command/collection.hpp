@@ -40,6 +40,7 @@ struct collection_settings {
   std::vector<std::string> boosts = {}; ///< each as read_boost() takes it
   std::vector<query_rule> rules = {};
   std::string collation = {}; ///< a language tag, for sorting; empty: strings are ordered by their bytes
+  bool html_text = false;     ///< whole text values are HTML. Part of feature level 21
 
   bool embeds() const { return index && embed; }
   friend bool operator==(const collection_settings&, const collection_settings&) = default;

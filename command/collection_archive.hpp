@@ -17,14 +17,17 @@ void serialize(Archive& ar, query_rule& v, unsigned) {
   ar& v.pin;
   ar& v.hide;
 }
+/// The settings that came after feature level 11.
 template <class Archive>
-void serialize_level_16(Archive& ar, collection_settings& v) {
+void serialize_later_settings(Archive& ar, collection_settings& v, unsigned level) {
+  if (level < levels::places) return;
   ar& v.geo;
   ar& v.html;
   ar& v.infix;
   ar& v.boosts;
   ar& v.rules;
   ar& v.collation;
+  if (level >= levels::html_text) ar& v.html_text;
 }
 template <class Archive>
 void serialize(Archive& ar, collection_settings& v, unsigned level) {
@@ -36,7 +39,7 @@ void serialize(Archive& ar, collection_settings& v, unsigned level) {
   ar& v.language;
   ar& v.synonyms;
   ar& v.tie_break;
-  if (level >= levels::places) serialize_level_16(ar, v);
+  serialize_later_settings(ar, v, level);
 }
 template <class Archive>
 void serialize(Archive& ar, collection_change& v, unsigned) {

@@ -63,6 +63,7 @@ struct format_of_body {
     return is_new ? command_format_version_level_18 : (*this)(change.what);
   }
   format_version operator()(const collection_change& change) const {
+    if (change.settings && change.settings->html_text) return command_format_version_html_text;
     return change.settings && needs_level_16(*change.settings) ? command_format_version_places
                                                                : command_format_version_level_11;
   }

@@ -33,7 +33,8 @@ inline constexpr format_version command_format_version_keep_changes = 14;
 inline constexpr format_version command_format_version_level_15 = 15; ///< what feature level 15 adds
 inline constexpr format_version command_format_version_places = 16;
 inline constexpr format_version command_format_version_level_18 = 17; ///< what feature level 18 adds
-inline constexpr format_version command_format_version_newest = command_format_version_level_18;
+inline constexpr format_version command_format_version_html_text = 18;
+inline constexpr format_version command_format_version_newest = command_format_version_html_text;
 
 /// The feature level that brought a version; above feature_level_newest for one of a later build.
 constexpr feature_level level_of_format(format_version version) {
@@ -51,6 +52,7 @@ constexpr feature_level level_of_format(format_version version) {
   case command_format_version_level_15: return levels::access_edits;
   case command_format_version_places: return levels::places;
   case command_format_version_level_18: return levels::shared_leases;
+  case command_format_version_html_text: return levels::html_text;
   default:
     return version <= command_format_version_level ? feature_level_first
                                                    : std::numeric_limits<feature_level>::max();

@@ -142,6 +142,7 @@ inline constexpr std::size_t vectors_bytes_max =
 inline constexpr std::uint32_t search_limit_max = 1'000;
 /// Results of one search that can be read at all, by offset or by cursor.
 inline constexpr std::uint32_t search_results_max = 10'000;
+inline constexpr std::uint32_t group_size_max = 100;
 /// Query, filter, and each field name of a search.
 inline constexpr std::size_t search_query_bytes_max = 8 * 1024;
 inline constexpr std::size_t search_fields_max = 64;

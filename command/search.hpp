@@ -120,6 +120,15 @@ struct search_request {
   std::optional<geo_box> box = {};
   std::vector<std::string> boosts = {}; ///< beside those of the collection; see command/ranking_options.hpp
   std::string collation = {};           ///< of `sort`, in place of the collection's
+  // The members below are part of feature level 21.
+  /// With `distinct`: the hits of each group, at most limits::group_size_max. See search_hit::group_hits.
+  std::optional<std::uint32_t> group_size = {};
+  /// As `relevant`, but only the values that pass the filter decide what is near.
+  bool relevant_after_filter = false;
+  std::int64_t now_ms = 0; ///< the Unix time that filters and boosts take for now; 0: the node's clock
+  /// For changes by filter: lists the values that pass the filter in the order of their keys, from this key
+  /// on, whatever rules hide. search_result::cursor is then the key at which the list continues.
+  std::optional<std::string> matches_from = {};
 
   friend bool operator==(const search_request&, const search_request&) = default;
 };
@@ -189,6 +198,9 @@ struct search_hit {
   // The members below are part of feature level 16.
   std::optional<double> distance = {}; ///< in metres, from search_request::near to its nearest point
   bool pinned = false;                 ///< by a rule of its collection
+  // The members below are part of feature level 21, and need search_request::group_size.
+  std::uint64_t group_count = 0;           ///< the matches in its group, with itself
+  std::vector<search_hit> group_hits = {}; ///< those that follow it in its group
 
   friend bool operator==(const search_hit&, const search_hit&) = default;
 };
@@ -248,7 +260,7 @@ struct search_result {
   std::vector<search_hit> hits;
   /// Text: documents that match. Semantic: documents with a vector that pass filter and prefix. Hybrid:
   /// documents that pass them and match or have a vector. With min_similarity, of the documents with a vector
-  /// only the similar ones among the nearest 1,000, or offset + limit if that is more.
+  /// only the similar ones; see `counts_cut`.
   std::uint64_t total = 0;
   std::vector<facet_result> facets; ///< in the order of the request
   std::vector<search_correction> corrections;
@@ -265,6 +277,9 @@ struct search_result {
   // The members below are part of feature level 11.
   std::vector<facet_range> facet_stats = {}; ///< of the facets with numbers, in the order of the request
   std::vector<search_result> further = {};   ///< to search_request::further, if the code is ok
+  // The members below are part of feature level 21.
+  bool counts_cut = false; ///< more values are similar enough than total, facets and groups have counted
+  std::int64_t now_ms = 0; ///< with search_request::matches_from: what the filter took for now
 
   friend bool operator==(const search_result&, const search_result&) = default;
 };

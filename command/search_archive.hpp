@@ -142,6 +142,12 @@ void serialize_one(Archive& ar, search_request& v, unsigned level) {
     ar& v.boosts;
     ar& v.collation;
   }
+  if (level >= levels::groups) {
+    ar& v.group_size;
+    ar& v.relevant_after_filter;
+    ar& v.now_ms;
+    ar& v.matches_from;
+  }
 }
 template <class Archive>
 void serialize(Archive& ar, search_request& v, unsigned level) {
@@ -183,7 +189,7 @@ void serialize(Archive& ar, search_explanation& v, unsigned level) {
   if (level >= levels::places) ar& v.boosts;
 }
 template <class Archive>
-void serialize(Archive& ar, search_hit& v, unsigned level) {
+void serialize_one(Archive& ar, search_hit& v, unsigned level) {
   ar& v.key;
   ar& v.mod_revision;
   ar& v.type;
@@ -196,6 +202,13 @@ void serialize(Archive& ar, search_hit& v, unsigned level) {
   ar& v.pinned;
   if constexpr (Archive::is_loading::value)
     if (!std::isfinite(v.distance.value_or(0))) throw archive_error("not a finite number");
+}
+template <class Archive>
+void serialize(Archive& ar, search_hit& v, unsigned level) {
+  serialize_one(ar, v, level);
+  if (level < levels::groups) return;
+  ar& v.group_count;
+  serialize_list(ar, v.group_hits, [&](search_hit& one) { serialize_one(ar, one, level); });
 }
 template <class Archive>
 void serialize(Archive& ar, facet_value& v, unsigned level) {
@@ -239,6 +252,9 @@ void serialize_one(Archive& ar, search_result& v, unsigned level) {
   if (level >= levels::plain_search) ar& v.corrections;
   if (level >= levels::search_warnings) ar& v.warnings;
   if (level >= levels::result_pages) ar& v.facet_stats;
+  if (level < levels::groups) return;
+  ar& v.counts_cut;
+  ar& v.now_ms;
 }
 template <class Archive>
 void serialize(Archive& ar, search_result& v, unsigned level) {

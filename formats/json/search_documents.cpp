@@ -44,6 +44,9 @@ void add_hit(json_writer& out, const search_view& view, const search_hit& hit) {
   if (view.highlights)
     out.objects("highlights", hit.highlights, [&](auto& one) { add_snippet(out, one, view.html); });
   if (hit.explanation) out.member("explanation").object([&] { add_explanation(out, *hit.explanation); });
+  if (hit.group_count == 0) return;
+  out.add("group_count", hit.group_count);
+  out.objects("group_hits", hit.group_hits, [&](auto& one) { add_hit(out, view, one); });
 }
 
 void add_facets(json_writer& out, const std::vector<facet_result>& facets) {
@@ -66,6 +69,7 @@ void add_facet_stats(json_writer& out, const std::vector<facet_range>& ranges) {
 void add_search_result(json_writer& out, const search_view& view, const search_result& result) {
   out.objects("hits", result.hits, [&](auto& hit) { add_hit(out, view, hit); });
   add_revisions(out.add("total", result.total), result);
+  if (result.counts_cut) out.add("counts_cut", true);
   out.add("took_ms", static_cast<double>(result.took_us) / 1000);
   if (!result.facets.empty()) out.member("facets").object([&] { add_facets(out, result.facets); });
   if (!result.facet_stats.empty())

@@ -266,7 +266,7 @@ void snapshot_loader::impl::read_collections(input_archive& in) {
   while (rows.size() < record.count) {
     auto& row = rows.emplace_back();
     in >> row.name >> row.settings; // as of the first level
-    if (parts->level >= levels::places) serialize_level_16(in, row.settings);
+    serialize_later_settings(in, row.settings, parts->level);
     in >> row.embedded_since;
   }
   auto table = collection_table::load(record.version, record.others_embedded_since, std::move(rows));

@@ -12,6 +12,7 @@
 #include "client/cli/vector_check.hpp"
 #include "config/limit_settings.hpp"
 #include "formats/import/summary.hpp"
+#include "formats/import/target.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -26,6 +27,9 @@ struct import_arguments : load_arguments {
   std::optional<std::string> format;
   std::optional<std::string> delimiter;
   std::vector<std::string> types;
+  std::vector<std::string> points;
+  bool sync = false;
+  std::optional<std::uint64_t> max_deletes;
   bool dry_run = false;
   etcd_flags etcd;
   std::string collection; ///< empty: not given
@@ -40,7 +44,7 @@ failure bad_input(const error& why) {
 }
 
 struct dump_lines {
-  std::optional<vector_check> vectors; ///< none in a dry run, which needs no cluster
+  std::optional<vector_check> vectors; ///< none in a dry run that needs no cluster
   std::uint64_t superseded_vectors = 0;
 
   troupe::result<std::vector<operation>> parse(std::string_view text) {
@@ -74,10 +78,48 @@ result<importer::options> reading_options(const import_arguments& o, dump_lines&
     if (!type) return bad_input(type.error());
     reading.types.push_back(*type);
   }
+  for (const auto& text : o.points) {
+    const auto point = importer::parse_point_option(text);
+    if (!point) return bad_input(point.error());
+    reading.points.push_back(*point);
+  }
   for (auto& name : reading.columns)
     name = std::string{importer::trimmed(name)};
   reading.parse_dump_line = [&lines](std::string_view line) { return lines.parse(line); };
   return reading;
+}
+
+/// A sync through a client, whose failures keep their kinds.
+class client_sync : public importer::prefix_sync {
+public:
+  client_sync(client& to, const importer::options& reading, std::optional<std::uint64_t> max_deletes)
+      : prefix_sync({[this, &to](const range_query& range) { return noted(to.scan(range)); },
+                     [this, &to](transaction deletions) { return noted(to.transact(std::move(deletions))); }},
+                    reading, max_deletes) {}
+  client_sync(client_sync&&) = delete;
+
+  result<void> outcome_of(const troupe::result<void>& step) const {
+    if (step) return {};
+    return failure_.value_or(bad_input(step.error()));
+  }
+
+private:
+  template <class T>
+  troupe::result<T> noted(result<T> answer) {
+    if (answer) return *std::move(answer);
+    return error{errc::unavailable, failure_.emplace(answer.error()).detail};
+  }
+
+  std::optional<failure> failure_;
+};
+
+result<void> begin_sync(client& to, const std::string& prefix, client_sync& sync) {
+  if (auto begun = sync.outcome_of(sync.begin()); !begun) return begun;
+  const auto own = to.access({true});
+  if (!own) return own.error();
+  if (const auto may = check_sync_rights(importer::rights_in(*own), prefix); !may)
+    return failure{failure_kind::forbidden, may.error().detail};
+  return {};
 }
 
 /// Runs one pass over the input with its progress line.
@@ -87,12 +129,24 @@ auto with_progress(const cli_options& o, const char* what, const Pass& pass) {
   return pass([&line](std::uint64_t done, std::uint64_t total) { line.show(done, total); });
 }
 
-result<importer::checked_input> check_input(const cli_options& o, importer::source& from) {
+result<importer::checked_input> check_input(const import_arguments& o, importer::source& from,
+                                            client_sync* sync) {
   using sink = const importer::progress_sink&;
   const auto analysed = with_progress(o, "reading", [&](sink shown) { return from.analyse(shown); });
   if (!analysed) return bad_input(from.named(analysed.error()));
-  auto checked = with_progress(o, "checking", [&](sink shown) { return importer::check_items(from, shown); });
+  const auto each = [sync](const importer::item& item) -> troupe::result<void> {
+    if (sync) sync->add(item);
+    return {};
+  };
+  const bool preview = o.dry_run || (sync && !from.about().key_field);
+  auto checked = with_progress(o, "checking",
+                               [&](sink shown) { return importer::check_items(from, shown, each, preview); });
   if (!checked) return bad_input(from.named(checked.error()));
+  if (sync) {
+    if (const auto fit = sync->accept(from.about(), *checked); !fit)
+      return bad_input(from.named(fit.error()));
+    if (const auto planned = sync->outcome_of(sync->plan(from.about())); !planned) return planned.error();
+  }
   return *std::move(checked);
 }
 
@@ -121,9 +175,21 @@ bool is_within_default_limits(const importer::item& item) {
          (!item.put() || item.put()->value.size() <= usual.value_bytes);
 }
 
+load_summary summary_of_import(const import_arguments& o, const importer::source& from,
+                               const importer::checked_input& checked, const client_sync* sync) {
+  return {summary_text(from.about(), o.prefix) + suggestions_text(checked) +
+              (o.dry_run ? preview_text(checked) : "") + (sync ? sync_text(sync->counts(), o.dry_run) : ""),
+          [&, sync](net::json_writer& out) {
+            add_summary(out, from.about());
+            add_suggestions(out, checked);
+            if (sync) add_sync(out, sync->counts(), o.dry_run);
+            if (o.dry_run) add_preview(out, checked);
+          }};
+}
+
 /// Needs a cluster only for sizes that the default limits refuse.
 exit_code show_dry_run(const import_arguments& o, const importer::source& from,
-                       const importer::checked_input& checked) {
+                       const importer::checked_input& checked, const client_sync* sync) {
   for (const auto& item : checked.largest) {
     if (is_within_default_limits(item)) continue;
     client to{o.endpoints, o.client};
@@ -136,15 +202,27 @@ exit_code show_dry_run(const import_arguments& o, const importer::source& from,
                    "say whether it has others: " + why.detail;
     return say(o, why);
   }
-  const auto members = [&](net::json_writer& out) {
-    add_summary(out, from.about());
-    add_preview(out, checked);
-  };
-  return show_checked(o, checked.items,
-                      {summary_text(from.about(), o.prefix) + preview_text(checked), members});
+  return show_checked(o, checked.items, summary_of_import(o, from, checked, sync));
 }
 
-result<void> write_items(const cli_options& o, importer::source& from, bulk_loader& loader) {
+result<void> prepare_import_collection(const import_arguments& o, client& to,
+                                       const std::vector<std::string>& points) {
+  const auto own = to.access({true});
+  if (!own) return own.error();
+  const auto existing = to.collections(o.collection);
+  if (!existing) return existing.error();
+  const auto plan = importer::plan_collection(o.collection, o.prefix, points, *existing,
+                                              importer::rights_in(*own).collections);
+  if (!plan) return bad_input(plan.error());
+  if (!plan->warning.empty()) report(o, "warning", plan->warning);
+  if (plan->change)
+    if (const auto made = to.put_collection(o.collection, *plan->change->settings); !made)
+      return made.error();
+  return {};
+}
+
+result<void> write_items(const cli_options& o, importer::source& from, bulk_loader& loader,
+                         client_sync* sync) {
   progress line{o, "writing", progress::unit::bytes};
   std::uint64_t first = 0; // lines of the items that wait in the loader
   std::uint64_t last = 0;
@@ -158,12 +236,15 @@ result<void> write_items(const cli_options& o, importer::source& from, bulk_load
     const auto more = from.next(item);
     if (!more) return bad_input(from.named(more.error()));
     if (!*more) break;
+    const auto wanted = sync ? sync->must_write(item) : troupe::result<bool>{true};
+    if (!wanted) return bad_input(from.named(wanted.error()));
+    if (!*wanted) continue;
     if (auto added = loader.add(std::move(item.operations)); !added) return in_lines(added.error());
     last = item.where.line;
     if (loader.waiting() == 1) first = last;
   }
   if (auto done = loader.flush(); !done) return in_lines(done.error());
-  return {};
+  return sync ? sync->outcome_of(sync->delete_absent()) : result<void>{};
 }
 
 exit_code import_file(import_arguments o) {
@@ -176,34 +257,37 @@ exit_code import_file(import_arguments o) {
   }
   std::optional<client> cluster;
   dump_lines lines;
-  if (!o.dry_run) lines.vectors.emplace(cluster.emplace(o.endpoints, options_for_loading(o)));
+  if (!o.dry_run || o.sync) lines.vectors.emplace(cluster.emplace(o.endpoints, options_for_loading(o)));
   const auto reading = reading_options(o, lines);
   if (!reading) return say(o, reading.error());
+  const auto sync = o.sync ? std::make_unique<client_sync>(*cluster, *reading, o.max_deletes) : nullptr;
+  if (sync)
+    if (const auto begun = begin_sync(*cluster, o.prefix, *sync); !begun) return say(o, begun.error());
   const auto opened = importer::open_source(o.file, *reading);
   if (!opened) return say(o, bad_input(opened.error()));
   auto& from = **opened;
-  const auto checked = check_input(o, from);
+  const auto checked = check_input(o, from, sync.get());
   if (!checked) return say(o, checked.error());
   report_findings(o, from, checked->items);
   report_superseded_vectors(o, lines.superseded_vectors);
-  if (!cluster) return show_dry_run(o, from, *checked);
+  if (o.dry_run) return show_dry_run(o, from, *checked, sync.get());
 
   auto& to = *cluster;
-  for (const auto& item : checked->largest)
-    if (const auto fits = check_limits(to, from, item); !fits) return say(o, fits.error());
-  if (creates_collection)
-    if (const auto made = to.put_collection(o.collection, {o.prefix}); !made) return say(o, made.error());
+  if (!sync || sync->counts().unchanged < checked->items)
+    for (const auto& item : checked->largest)
+      if (const auto fits = check_limits(to, from, item); !fits) return say(o, fits.error());
+  if (const auto points = point_fields(from.about()); creates_collection || !points.empty())
+    if (const auto made = prepare_import_collection(o, to, points); !made) return say(o, made.error());
   auto loader = make_loader(to, false);
-  const auto done = write_items(o, from, loader);
+  const auto done = write_items(o, from, loader, sync.get());
   for (const auto& warning : loader.warnings())
     report(o, "warning", warning);
   if (!done)
-    return loading_stopped(o, loader, done.error(), "The command may be repeated with the same input");
+    return loading_stopped(o, loader, done.error(), "The command may be repeated with the same input",
+                           sync ? sync->deleted_so_far() : 0);
   // Nothing was detected that the user of a dump does not know.
   if (from.about().form == importer::format::dump && o.prefix.empty()) return show_written(o, loader);
-  return show_written(o, loader, {summary_text(from.about(), o.prefix), [&](net::json_writer& out) {
-                                    add_summary(out, from.about());
-                                  }});
+  return show_written(o, loader, summary_of_import(o, from, *checked, sync.get()));
 }
 
 exit_code run_import(const import_arguments& o) {
@@ -233,13 +317,28 @@ std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_argument
           ->check(not_empty),
       command.add_flag("--row-numbers", reading.row_numbers, "use the row numbers 1, 2, 3 and so on as keys")
           ->excludes(key_field),
+      command
+          .add_flag("--sync", o.sync,
+                    "write only what has changed, and delete the keys with the prefix that FILE lacks")
+          ->excludes("--row-numbers"),
+      command
+          .add_option("--max-deletes", o.max_deletes,
+                      "how many keys --sync may delete; by default half of them")
+          ->transform(natural_number)
+          ->type_name("NUMBER")
+          ->needs("--sync"),
       command.add_flag("--dry-run", o.dry_run,
                        "write nothing: check the input, and show its format and first records"),
       command
           .add_option("--type", o.types,
-                      "text, boolean, number, decimal-comma, date, date-dmy, date-mdy or list;\n"
-                      "may be repeated; the column * means all others")
+                      "text, boolean, number, decimal-comma, date, date-dmy, date-mdy, list or\n"
+                      "point; may be repeated; the column * means all others")
           ->type_name("COLUMN=TYPE")
+          ->allow_extra_args(false),
+      command
+          .add_option("--point", o.points,
+                      "add a field with the place that two columns give; may be repeated")
+          ->type_name("FIELD=LAT,LNG")
           ->allow_extra_args(false),
       command.add_option("--format", o.format, "format of FILE; detected by default")
           ->type_name("{csv,tsv,xlsx,json,jsonl,dump,directory}"),
@@ -255,6 +354,14 @@ std::vector<CLI::Option*> add_reading_options(CLI::App& command, import_argument
           ->delimiter(',')
           ->allow_extra_args(false)
           ->excludes("--header-line"),
+      command.add_option("--header-rows", reading.header_rows, "join so many rows to the column names")
+          ->check(CLI::Range(std::size_t{1}, importer::header_rows_max))
+          ->transform(natural_number)
+          ->type_name("NUMBER")
+          ->excludes("--columns"),
+      command.add_option("--member", reading.member, "file of a ZIP archive; by default its only table")
+          ->type_name("PATH")
+          ->check(not_empty),
       command
           .add_option("--sheet", reading.sheet,
                       "sheet of a workbook, by name or number; by default the first")

@@ -68,10 +68,11 @@ client_options options_for_loading(const cli_options& o) {
 }
 
 exit_code loading_stopped(const cli_options& o, const bulk_loader& loader, const failure& why,
-                          const std::string& hint) {
-  if (loader.written() == 0) return say(o, why);
+                          const std::string& hint, std::uint64_t deleted) {
+  if (loader.written() + deleted == 0) return say(o, why);
   report(o, to_string(why.kind),
-         why.detail + "; " + std::to_string(loader.written()) + " items are written. " + hint);
+         why.detail + "; " + std::to_string(loader.written()) + " items are written" +
+             (deleted > 0 ? ", and " + std::to_string(deleted) + " keys are deleted. " : ". ") + hint);
   return why.kind == failure_kind::outcome_unknown ? exit_code::unknown : exit_code::no;
 }
 

@@ -38,7 +38,7 @@ result<void> check_fits(client& to, std::vector<operation> item, const std::stri
 client_options options_for_loading(const cli_options& o);
 /// Reports `why`. If items were written before it, the exit codes for "nothing was changed" do not fit.
 exit_code loading_stopped(const cli_options& o, const bulk_loader& loader, const failure& why,
-                          const std::string& hint);
+                          const std::string& hint, std::uint64_t deleted = 0);
 /// What is shown beside the count of items.
 struct load_summary {
   std::string lines;

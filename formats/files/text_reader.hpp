@@ -53,6 +53,8 @@ public:
   const std::string& encoding() const { return decoder_.name(); }
   /// How many lines next_line() has returned.
   std::uint64_t lines() const { return lines_; }
+  /// At the end: whether the last line has no line break.
+  bool ends_within_line() const { return end_column_ > 1; }
   /// Bytes of the file: those that were read, which is up to a chunk more than was returned.
   std::uint64_t position() const { return from_.position(); }
   /// Bytes of the file; 0 if that is not known, as for a pipe.

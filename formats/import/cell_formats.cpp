@@ -21,7 +21,7 @@ std::string clock_text(std::int64_t ms) {
   return ms % 1'000 == 0 ? text : absl::StrFormat("%s.%03d", text, ms % 1'000);
 }
 
-std::string serial_date_text(double serial, cell_format shown_as, bool from_1904) {
+std::string serial_date_text(double serial, const cell_format& shown_as, bool from_1904) {
   using namespace std::chrono;
   const auto ms = static_cast<std::int64_t>(std::llround(serial * day_ms));
   if (!shown_as.has_date) return clock_text(ms);
@@ -43,9 +43,8 @@ cell_format built_in_format(std::uint32_t id) {
 }
 
 cell_format format_of_code(std::string_view code) {
-  constexpr std::size_t padded_digits_max = 30;
-  if (code.size() <= padded_digits_max && code.find_first_not_of('0') == std::string_view::npos)
-    return {false, false, static_cast<std::uint8_t>(code.size())};
+  if (auto mask = digit_mask::of_code(code))
+    return {false, false, std::make_shared<const digit_mask>(*std::move(mask))};
   std::string letters;
   for (std::size_t at = 0; at < code.size() && code[at] != ';'; ++at) {
     const char c = ascii::to_lower(code[at]);
@@ -64,18 +63,21 @@ cell_format format_of_code(std::string_view code) {
   return {has("yd") || (has("m") && !has("hs")), has("hs")};
 }
 
-std::string number_cell_text(std::string_view stored, cell_format shown_as, bool from_1904) {
+std::string number_cell_text(std::string_view stored, const cell_format& shown_as, bool from_1904) {
   constexpr double serial_max = 2'957'000; // in the year 9999
   double value = 0;
   const auto [end, failure] = std::from_chars(stored.data(), stored.data() + stored.size(), value);
   if (failure != std::errc{} || end != stored.data() + stored.size()) return std::string{stored};
   if ((shown_as.has_date || shown_as.has_time) && value >= 0 && value < serial_max)
     return serial_date_text(value, shown_as, from_1904);
-  if (std::ranges::all_of(stored, ascii::is_digit))
-    return std::string(shown_as.digits - std::min<std::size_t>(shown_as.digits, stored.size()), '0')
-        .append(stored);
+  const auto is_whole = [](std::string_view text) { return std::ranges::all_of(text, ascii::is_digit); };
   // Spreadsheets show 15 digits, and store 9.99 as 9.9900000000000002.
-  return absl::StrFormat("%.15g", value);
+  auto text = is_whole(stored) ? std::string{stored} : absl::StrFormat("%.15g", value);
+  const auto code = shown_as.mask && is_whole(text) ? shown_as.mask->apply(text, value) : std::nullopt;
+  if (!code) return text;
+  // A code such as 123.456 or 10-11-2012 must become neither a number nor a date.
+  const auto shown = std::string{ascii::trimmed(*code)};
+  return is_whole(shown) || shown.find('"') != std::string::npos ? shown : "=\"" + shown + "\"";
 }
 
 } // namespace troupe::importer

@@ -1,6 +1,7 @@
 #include "formats/import/check.hpp"
 
 #include "command/codec.hpp"
+#include "formats/import/suggestions.hpp"
 
 #include <absl/container/flat_hash_map.h>
 #include <absl/hash/hash.h>
@@ -43,7 +44,7 @@ public:
     if (field_) hashes_.push_back(hash_of(one));
   }
 
-  result<void> verdict(source& from) {
+  result<void> verdict(source& from, const std::vector<std::string>& unique_fields) {
     if (auto compared = find_duplicates(from); !compared) return compared;
     std::string why;
     if (empty_.count() > 0) why += "the key is empty in " + empty_.text() + ". ";
@@ -52,7 +53,9 @@ public:
     if (why.empty()) return {};
     if (!field_) return refusal(why + "Every line needs one");
     return refusal(why + "Keys come from " + in_quotes(*field_) +
-                   "; correct them, choose another column with --key-field, or add --row-numbers");
+                   "; correct them, choose another column with " +
+                   (unique_fields.empty() ? "--key-field" : flag_with("--key-field", unique_fields.front())) +
+                   ", or add --row-numbers");
   }
 
 private:
@@ -119,11 +122,16 @@ private:
 
 } // namespace
 
-result<checked_input> check_items(source& from, const progress_sink& progress, const item_check& also) {
+result<checked_input> check_items(source& from, const progress_sink& progress, const item_check& also,
+                                  bool preview) {
   if (auto rewound = from.rewind(); !rewound) return rewound.error();
   checked_input checked;
   key_check keys{from.about().key_field};
   size_records sizes;
+  const auto& about = from.about();
+  const auto is_point = [](const auto& one) { return one.second == column_type::point; };
+  point_finder points;
+  key_finder other_keys;
   for (item one;; progress(from.position(), from.size())) {
     const auto more = from.next(one);
     if (!more) return more.error();
@@ -131,11 +139,25 @@ result<checked_input> check_items(source& from, const progress_sink& progress, c
     keys.add(one);
     if (also && !one.key().empty())
       if (auto fits = also(one); !fits) return fits.error();
+    if (const bool sampled =
+            checked.items<point_finder::records_max; about.record_count> 0 && (sampled || preview)) {
+      const auto record = members_of(one.put()->value.view());
+      if (sampled) points.add(record);
+      if (preview) other_keys.add(record);
+    }
     sizes.add(one, ++checked.items);
     if (checked.first_items.size() < checked_input::first_items_max) checked.first_items.push_back(one);
   }
-  if (auto distinct = keys.verdict(from); !distinct) return distinct.error();
+  checked.unique_fields = other_keys.unique_fields();
+  const auto& unique = checked.unique_fields;
+  if (auto distinct = keys.verdict(from, unique); !distinct) return distinct.error();
   checked.largest = std::move(sizes).items();
+  checked.suggestions = about.suggestions;
+  if (!about.key_field && !unique.empty() && is_named_like_key(unique.front()))
+    checked.suggestions.push_back(
+        {"--key-field", unique.front(), "Use " + in_quotes(unique.front()) + " as the key"});
+  if (std::ranges::none_of(about.columns, is_point))
+    std::ranges::copy(points.suggestions(preview), std::back_inserter(checked.suggestions));
   return checked;
 }
 

@@ -18,13 +18,16 @@ struct checked_input {
   /// The item with the longest key, the one with the largest value, and the largest in all, as far as they
   /// differ. Limits are settings of the cluster, so only the cluster can check them.
   std::vector<item> largest;
+  std::vector<choice> suggestions;
+  std::vector<std::string> unique_fields; ///< of a preview; the likeliest key first
 };
 
 using item_check = std::function<result<void>(const item&)>;
 
 /// Refuses empty keys, and keys that occur twice except in a dump, whose lines apply in their order. For that
 /// it keeps 8 bytes for each key, unless they are row numbers or paths. Precondition: from.analyse()
-/// succeeded.
-result<checked_input> check_items(source& from, const progress_sink& progress, const item_check& also = {});
+/// succeeded. A `preview` also looks for other keys.
+result<checked_input> check_items(source& from, const progress_sink& progress, const item_check& also = {},
+                                  bool preview = false);
 
 } // namespace troupe::importer

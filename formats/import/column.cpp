@@ -3,6 +3,7 @@
 #include "base/utf8.hpp"
 #include "formats/import/dates.hpp"
 #include "formats/import/numbers.hpp"
+#include "formats/import/points.hpp"
 #include "formats/json/text.hpp"
 
 #include <algorithm>
@@ -79,6 +80,7 @@ bool is_list_of_integers(std::string_view cell) {
 bool has_type(cell_kind kind, column_type type) {
   switch (type) {
   case column_type::text:
+  case column_type::point:
   case column_type::list: return true;
   case column_type::boolean: return kind == cell_kind::boolean || kind == cell_kind::no;
   case column_type::number: return is_number(kind) && kind != cell_kind::comma_number;
@@ -94,6 +96,18 @@ bool has_type(cell_kind kind, column_type type) {
 std::string noun_of(column_type type) {
   if (type == column_type::boolean) return "boolean";
   return type == column_type::number || type == column_type::decimal_comma ? "number" : "date";
+}
+
+/// As an answer to a question: its label, and what follows its option in a sentence.
+std::pair<const char*, const char*> wording_of(column_type type) {
+  switch (type) {
+  case column_type::number: return {"Decimal point", " for a decimal point, "};
+  case column_type::decimal_comma: return {"Decimal comma", " for a decimal comma, "};
+  case column_type::list: return {"Lists", " for lists, "};
+  case column_type::date_dmy: return {"Day first", " if the day comes first, "};
+  case column_type::date_mdy: return {"Month first", " if the month does, "};
+  default: return {"Keep as text", ""};
+  }
 }
 
 } // namespace
@@ -168,22 +182,27 @@ std::string column::example(const tally& cells) {
   return in_quotes(cells.example) + " in " + to_string(cells.first);
 }
 
-error column::ambiguous(const std::string& why, const std::string& choices) const {
-  return refusal("column " + in_quotes(name_) + " can be read in two ways: " + why + ". Add " + choices +
-                 ", or " + type_flag(name_, column_type::text));
+error column::ambiguous(const std::string& why, std::vector<column_type> types) {
+  question_ = {"column " + in_quotes(name_) + " can be read in two ways: " + why, {}};
+  auto text = question_.text + ". Add ";
+  types.push_back(column_type::text);
+  for (const auto type : types) {
+    const auto [label, phrase] = wording_of(type);
+    question_.choices.push_back({"--type", name_ + "=" + std::string{to_string(type)}, label});
+    text += (type == column_type::text ? "or " : "") + type_flag(name_, type) + phrase;
+  }
+  return refusal(text);
 }
 
-result<column_type> column::number_type(usual_mark mark, std::vector<std::string>& warnings) const {
+result<column_type> column::number_type(usual_mark mark, std::vector<std::string>& warnings) {
   const auto& points = of(cell_kind::point_number);
   const auto& commas = of(cell_kind::comma_number);
   const auto& lone_points = of(cell_kind::point_either);
   const auto& lone_commas = of(cell_kind::comma_either);
   const auto likelier = commas.count > points.count ? column_type::decimal_comma : column_type::number;
   if (given_ || lone_points.count + lone_commas.count == 0) return likelier;
-  const bool may_have_lists = commas.count > 0 && points.count == 0 && has_only_lists();
-  const auto choices = type_flag(name_, column_type::number) + " for a decimal point, " +
-                       type_flag(name_, column_type::decimal_comma) + " for a decimal comma" +
-                       (may_have_lists ? ", " + type_flag(name_, column_type::list) + " for lists" : "");
+  std::vector choices{column_type::number, column_type::decimal_comma};
+  if (commas.count > 0 && points.count == 0 && has_only_lists()) choices.push_back(column_type::list);
   if (points.count > 0 && commas.count > 0)
     return ambiguous("it has " + example(points) + " and " + example(commas), choices);
   const auto why = example(lone_commas.count > 0 ? lone_commas : lone_points) +
@@ -205,11 +224,10 @@ result<column_type> column::number_type(usual_mark mark, std::vector<std::string
   return column_type::number;
 }
 
-result<column_type> column::date_type() const {
+result<column_type> column::date_type() {
   const auto& days = of(cell_kind::dmy_date);
   const auto& months = of(cell_kind::mdy_date);
-  const auto choices = type_flag(name_, column_type::date_dmy) + " if the day comes first, " +
-                       type_flag(name_, column_type::date_mdy) + " if the month does";
+  const std::vector choices{column_type::date_dmy, column_type::date_mdy};
   if (const auto& short_years = of(cell_kind::short_date); short_years.count > 0)
     return ambiguous(example(short_years) + " has no century. For the years 1969 to 2068 name the type",
                      choices);
@@ -236,7 +254,7 @@ std::string column::doubt_about_commas(usual_mark mark) const {
   return {};
 }
 
-result<column_type> column::likely_type(usual_mark mark, std::vector<std::string>& warnings) const {
+result<column_type> column::likely_type(usual_mark mark, std::vector<std::string>& warnings) {
   const auto values = cells_ - of(cell_kind::missing).count;
   const auto is_most = [values](std::uint64_t some) { return some > 0 && 2 * some >= values; };
   if (is_most(dates())) return date_type();
@@ -314,6 +332,11 @@ bool column::append_typed(std::string& out, std::string_view cell) const {
   if (type_ == column_type::number || type_ == column_type::decimal_comma)
     return append_cell_number(out, given_ ? without_unit(cell) : cell,
                               type_ == column_type::number ? '.' : ',') != number_kind::none;
+  if (type_ == column_type::point) {
+    const auto json = point_json(cell);
+    out += json.value_or("");
+    return json.has_value();
+  }
   if (type_ == column_type::boolean) {
     const bool truth = is_one_of(cell, true_words) || is_one_of(cell, short_true_words);
     if (!truth && !is_one_of(cell, false_words) && !is_one_of(cell, short_false_words)) return false;

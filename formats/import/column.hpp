@@ -58,13 +58,14 @@ public:
 
   /// `cell`: trimmed, and not empty.
   void observe(std::string_view cell, place where);
-  /// Fails if the column can be read in two ways.
+  /// Fails if the column can be read in two ways, which open_question() then asks.
   result<void> decide(usual_mark mark, std::vector<std::string>& warnings);
   /// Appends the cell as a JSON value, or nothing if it is empty or marks a missing value. A cell of another
   /// type is appended as text, or refused if the type was given.
   result<void> append(std::string& out, std::string_view cell, place where) const;
 
   const std::string& name() const { return name_; }
+  const question& open_question() const { return question_; }
   column_type type() const { return type_; }
   std::uint64_t cells() const { return cells_; }
   /// Whether most cells are numbers that can be read with this decimal mark only.
@@ -102,10 +103,10 @@ private:
   void observe_separators(std::string_view cell);
   /// `"1,5" in line 7`
   static std::string example(const tally& cells);
-  error ambiguous(const std::string& why, const std::string& choices) const;
-  result<column_type> number_type(usual_mark mark, std::vector<std::string>& warnings) const;
-  result<column_type> date_type() const;
-  result<column_type> likely_type(usual_mark mark, std::vector<std::string>& warnings) const;
+  error ambiguous(const std::string& why, std::vector<column_type> types);
+  result<column_type> number_type(usual_mark mark, std::vector<std::string>& warnings);
+  result<column_type> date_type();
+  result<column_type> likely_type(usual_mark mark, std::vector<std::string>& warnings);
   /// The cells that are neither of this type nor missing.
   tally misfits(column_type type) const;
   bool append_typed(std::string& out, std::string_view cell) const;
@@ -113,6 +114,7 @@ private:
   std::string name_;
   std::optional<column_type> given_;
   column_type type_ = column_type::text;
+  question question_;
   std::uint64_t cells_ = 0;
   std::size_t fraction_digits_ = 0; ///< of seconds, the most in any cell
   std::array<tally, kind_count> tallies_;

@@ -9,18 +9,18 @@
 
 namespace troupe::importer {
 
-namespace {
-
-error unknown_column(std::string_view flag, std::string_view wanted, const std::vector<std::string>& names) {
+std::string listed_names(const std::vector<std::string>& names) {
   constexpr std::size_t listed_max = 30;
-  std::string known;
+  std::string text;
   for (std::size_t i = 0; i < std::min(names.size(), listed_max); ++i)
-    known += (i == 0 ? "; there are " : ", ") + in_quotes(names[i]);
-  if (names.size() > listed_max) known += " and more";
-  return refusal(std::string{flag} + ": no column is named " + in_quotes(wanted) + known);
+    text += (i == 0 ? "" : ", ") + in_quotes(names[i]);
+  return names.size() > listed_max ? text + " and more" : text;
 }
 
-} // namespace
+error unknown_column(std::string_view flag, std::string_view wanted, const std::vector<std::string>& names) {
+  return refusal(std::string{flag} + ": no column is named " + in_quotes(wanted) +
+                 (names.empty() ? "" : "; there are " + listed_names(names)));
+}
 
 bool same_name(std::string_view a, std::string_view b) {
   return std::ranges::equal(a, b,
@@ -104,9 +104,9 @@ std::string counted(std::uint64_t count, std::string_view noun) {
 
 std::string flag_with(std::string_view flag, std::string_view argument) {
   const auto is_plain = [](char c) {
-    return absl::ascii_isalnum(c) || std::string_view{"_.=-"}.find(c) != std::string_view::npos;
+    return absl::ascii_isalnum(c) || std::string_view{"_.,=-"}.find(c) != std::string_view::npos;
   };
-  if (std::ranges::all_of(argument, is_plain) && !argument.ends_with('.'))
+  if (std::ranges::all_of(argument, is_plain) && !argument.ends_with('.') && !argument.ends_with(','))
     return std::string{flag} + " " + std::string{argument};
   auto quoted = std::string{flag} + " '";
   for (const char c : argument)

@@ -27,6 +27,7 @@ std::string_view without_formula(std::string_view text);
 
 /// The name itself, or else the first that is the same_name().
 std::optional<std::size_t> find_name(const std::vector<std::string>& names, std::string_view wanted);
+error unknown_column(std::string_view flag, std::string_view wanted, const std::vector<std::string>& names);
 /// The field that holds the keys; nothing: the row number is the key.
 result<std::optional<std::size_t>> choose_key(const std::vector<std::string>& names, const options& given);
 /// What --type says about each field.
@@ -46,6 +47,8 @@ inline error refusal(std::string why) {
 }
 /// The beginning of a text, as a JSON string.
 std::string in_quotes(std::string_view text);
+/// The first of them, each in_quotes().
+std::string listed_names(const std::vector<std::string>& names);
 /// "1 cell", "2 cells"
 std::string counted(std::uint64_t count, std::string_view noun);
 /// "--records data.items", quoted for a shell if necessary.

@@ -75,6 +75,11 @@ std::optional<std::string_view> value_at(const std::vector<json_member>& members
   return std::nullopt;
 }
 
+std::string cell_text_of(std::optional<std::string_view> json) {
+  if (!json || json == "null") return {};
+  return json->starts_with('"') ? unescaped(*json) : std::string{*json};
+}
+
 std::string largest_array_in(std::string_view object) {
   array_place largest;
   json_cursor in{object};

@@ -16,6 +16,8 @@ std::string_view plain_path(std::string_view path);
 
 /// The JSON text at this path. A name at the top may differ in case.
 std::optional<std::string_view> value_at(const std::vector<json_member>& members, std::string_view path);
+/// A JSON value as the cell of a table: empty for none and for null.
+std::string cell_text_of(std::optional<std::string_view> json);
 
 /// The path of the largest array of objects that only objects enclose; empty if there is none. `object`:
 /// JSON, which may be cut off.

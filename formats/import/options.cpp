@@ -1,5 +1,6 @@
 #include "formats/import/options.hpp"
 
+#include "base/utf8.hpp"
 #include "formats/import/fields.hpp"
 
 #include <algorithm>
@@ -11,8 +12,8 @@ namespace {
 
 constexpr std::array<std::string_view, 7> format_names{"csv",  "tsv",       "json", "jsonl",
                                                        "dump", "directory", "xlsx"};
-constexpr std::array<std::string_view, 8> type_names{"text", "boolean",  "number",   "decimal-comma",
-                                                     "date", "date-dmy", "date-mdy", "list"};
+constexpr std::array<std::string_view, 9> type_names{
+    "text", "boolean", "number", "decimal-comma", "date", "date-dmy", "date-mdy", "list", "point"};
 
 } // namespace
 
@@ -41,8 +42,19 @@ result<type_option> parse_type_option(std::string_view text) {
       if (same_name(name, type_names[i])) return type_option{column, static_cast<column_type>(i)};
   }
   return refusal("--type must be COLUMN=TYPE, with text, boolean, number, decimal-comma, date, date-dmy, "
-                 "date-mdy or list, not " +
+                 "date-mdy, list or point, not " +
                  in_quotes(text));
+}
+
+result<point_option> parse_point_option(std::string_view text) {
+  const auto sign = text.find('=');
+  if (const auto comma = text.find(',', sign); comma != std::string_view::npos && is_utf8(text)) {
+    point_option read{std::string{trimmed(text.substr(0, sign))},
+                      std::string{trimmed(text.substr(sign + 1, comma - sign - 1))},
+                      std::string{trimmed(text.substr(comma + 1))}};
+    if (!read.field.empty() && !read.lat.empty() && !read.lng.empty() && read.lat != read.lng) return read;
+  }
+  return refusal("--point must name a new field and two columns, as in at=lat,lng, not " + in_quotes(text));
 }
 
 result<char> parse_delimiter(std::string_view text) {

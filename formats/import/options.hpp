@@ -25,13 +25,36 @@ enum class column_type : std::uint8_t {
   date,          ///< the cells show whether the day or the month comes first, if that matters
   date_dmy,
   date_mdy,
-  list, ///< an array of strings
+  list,  ///< an array of strings
+  point, ///< {"lat":52.52,"lng":13.405}
 };
 
 struct type_option {
   std::string column; ///< "*": all that no other option names
   column_type type = column_type::text;
 };
+
+/// A new field, and the columns that it is made of.
+struct point_option {
+  std::string field;
+  std::string lat;
+  std::string lng;
+};
+
+/// An option that the user could add.
+struct choice {
+  std::string flag; ///< such as "--type"
+  std::string value;
+  std::string label; ///< what it does, as the text of a button
+};
+
+/// What only the user can decide.
+struct question {
+  std::string text;
+  std::vector<choice> choices;
+};
+
+inline constexpr std::size_t header_rows_max = 10;
 
 using dump_parser = std::function<result<std::vector<operation>>(std::string_view line)>;
 
@@ -51,19 +74,25 @@ struct options {
   std::string key_field{};
   bool row_numbers = false; ///< are the keys, whatever columns there are
   std::vector<type_option> types{};
+  std::vector<point_option> points{};
   char delimiter = 0;
   std::uint64_t header_line = 0;
+  std::size_t header_rows = 0;        ///< that are joined to the names; 0: not given
   std::vector<std::string> columns{}; ///< the names for a table without a header
   std::string records{};              ///< the path of the array that holds the records
   std::string sheet{};                ///< its name, or its number from 1 on
+  std::string member{};               ///< its path in a ZIP archive
   std::string extension{};            ///< as ".csv", for a file whose name does not tell its format
   dump_parser parse_dump_line{};
   reading_bounds bounds{};
+  /// Is told each question before the error that asks it in words.
+  std::function<void(const question&)> on_question = [](const question&) {};
 };
 
 /// Whether the options say that the input is a table.
 inline bool describes_table(const options& given) {
-  return given.form || given.delimiter != 0 || given.header_line != 0 || !given.columns.empty();
+  return given.form || given.delimiter != 0 || given.header_line != 0 || given.header_rows != 0 ||
+         !given.columns.empty();
 }
 
 // As the command line spells them.
@@ -72,6 +101,8 @@ std::string_view to_string(column_type type);
 result<format> parse_format(std::string_view name);
 /// COLUMN=TYPE
 result<type_option> parse_type_option(std::string_view text);
+/// FIELD=LAT,LNG
+result<point_option> parse_point_option(std::string_view text);
 result<char> parse_delimiter(std::string_view text);
 
 } // namespace troupe::importer

@@ -4,6 +4,7 @@
 #include "formats/import/column.hpp"
 #include "formats/import/formats.hpp"
 #include "formats/import/json_paths.hpp"
+#include "formats/import/points.hpp"
 #include "formats/json/text.hpp"
 
 #include <algorithm>
@@ -54,6 +55,7 @@ public:
       progress(position(), size());
     }
     describe().form = records_->in_array() ? format::json : format::jsonl;
+    describe().record_count = records_->count();
     describe().records = given().records;
     if (!given().records.empty() && !records_->in_array()) return no_such_array();
     if (records_->count() == 0) return {};
@@ -82,9 +84,10 @@ public:
                      "--format jsonl to store each line whole");
     const auto key = key_of_record();
     if (!key) return key.error();
-    if (!given().types.empty())
+    const bool converts = !given().types.empty() || !given().points.empty();
+    if (converts)
       if (auto converted = convert(); !converted) return converted.error();
-    put_record(into, *key, records_->count(), given().types.empty() ? records_->compact() : converted_);
+    put_record(into, *key, records_->count(), converts ? converted_ : records_->compact());
     return true;
   }
 
@@ -109,6 +112,10 @@ private:
       describe().warnings.push_back("the file is stored as one record, but it may have records in " +
                                     selected);
     if (is_meant || (array.empty() && !is_map)) return {};
+    if (!array.empty())
+      given().on_question(
+          {"the file is one object, whose records seem to be in the array " + in_quotes(array),
+           {{"--records", array, "Import these records"}, {"--format", "jsonl", "Store the object whole"}}});
     return refusal("is one object, whose records seem to be in " +
                    (array.empty() ? "its members. Take them out, for example with jq" : selected) +
                    ", or add --format jsonl to store the object whole");
@@ -136,6 +143,8 @@ private:
       if (this_one || (option.column == "*" && !type)) type = option.type;
       named = named || this_one;
     }
+    for (const auto& point : given().points)
+      named = named || find_name({point.field, point.lat, point.lng}, name);
     if (!named && (fields_.size() >= observed_fields_max || name.size() > observed_name_bytes_max))
       return nullptr;
     names_.push_back(name);
@@ -156,14 +165,19 @@ private:
     seen->strings.observe(trimmed(text), records_->where());
   }
 
-  /// Only those that are given a type.
+  /// Only those that an option names.
   void observe_nested_fields() {
     const auto& members = records_->members();
-    for (const auto& option : given().types) {
-      const auto is_whole_name = [&](const json_member& one) { return same_name(one.name, option.column); };
-      if (option.column.find('.') == std::string::npos || std::ranges::any_of(members, is_whole_name))
-        continue;
-      if (const auto value = value_at(members, option.column)) observe({option.column, *value});
+    const auto observe_path = [&](const std::string& path) {
+      const auto is_whole_name = [&](const json_member& one) { return same_name(one.name, path); };
+      if (path.find('.') == std::string::npos || std::ranges::any_of(members, is_whole_name)) return;
+      if (const auto value = value_at(members, path)) observe({path, *value});
+    };
+    for (const auto& option : given().types)
+      observe_path(option.column);
+    for (const auto& point : given().points) {
+      observe_path(point.lat);
+      observe_path(point.lng);
     }
   }
 
@@ -174,6 +188,9 @@ private:
     if (!key) return key.error();
     if (*key) describe().key_field = possible_keys[**key];
     if (const auto known = given_types(names_, given()); !known) return known.error();
+    if (auto fit = check_points(given().points, names_); !fit) return fit;
+    for (const auto& point : given().points)
+      describe().columns.emplace_back(point.field, column_type::point);
     auto& warnings = describe().warnings;
     if (begins_like_dump_ && records_->in_array() && !given().form && fields_.contains("value"))
       warnings.emplace_back(
@@ -182,7 +199,10 @@ private:
     for (const auto& name : names_) {
       auto& one = fields_.at(name);
       if (one.has_given_type) {
-        if (auto decided = one.strings.decide(column::usual_mark::point, warnings); !decided) return decided;
+        if (auto decided = one.strings.decide(column::usual_mark::point, warnings); !decided) {
+          given().on_question(one.strings.open_question());
+          return decided;
+        }
         describe().columns.emplace_back(name, one.strings.type());
       } else if (name != about().key_field && one.strings.cells() > 0 &&
                  (one.numbers >= one.strings.cells() || one.strings.has_only_numbers())) {
@@ -225,7 +245,10 @@ private:
       if (value.starts_with('"')) return cells.append(converted_, unescaped(value), records_->where());
       const bool is_scalar = is_number_value(value) || value == "true" || value == "false";
       const bool numeric = cells.type() == column_type::number || cells.type() == column_type::decimal_comma;
-      if (is_scalar && !(numeric && is_number_value(value)))
+      // In [13.4,52.5] either may be the latitude, so it is refused.
+      const bool is_bare_pair = cells.type() == column_type::point && value.starts_with('[') &&
+                                value != "[]" && !value.starts_with("[{");
+      if (is_bare_pair || (is_scalar && !(numeric && is_number_value(value))))
         return cells.append(converted_, value, records_->where());
     }
     converted_ += value;
@@ -234,7 +257,10 @@ private:
 
   result<void> convert() {
     converted_.clear();
-    return append_object(records_->members(), "");
+    const auto& members = records_->members();
+    if (auto fits = append_object(members, ""); !fits) return fits;
+    const auto cell_of = [&](const std::string& path) { return cell_text_of(value_at(members, path)); };
+    return add_points(converted_, given().points, cell_of, records_->where());
   }
 
   result<void> append_object(const std::vector<json_member>& members, const std::string& above) {

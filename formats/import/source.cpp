@@ -108,10 +108,13 @@ result<void> check_options(format form, const options& given) {
   if (form != format::xlsx && !given.sheet.empty()) return unused("--sheet");
   if (form != format::json && form != format::jsonl && !given.records.empty()) return unused("--records");
   if (!is_table && given.header_line != 0) return unused("--header-line");
+  if (!is_table && given.header_rows != 0) return unused("--header-rows");
+  if (form == format::directory && !given.member.empty()) return unused("--member");
   if (!is_table && !given.columns.empty()) return unused("--columns");
   if (!has_records && !given.key_field.empty()) return unused("--key-field");
   if (!has_records && given.row_numbers) return unused("--row-numbers");
   if (!has_records && !given.types.empty()) return unused("--type");
+  if (!has_records && !given.points.empty()) return unused("--point");
   return {};
 }
 
@@ -204,6 +207,7 @@ error source::named(error why) const {
 
 void source::set_origin(file_origin origin) {
   about_.warnings = std::exchange(origin.warnings, {});
+  about_.damage = std::exchange(origin.damage, {});
   about_.origin = std::move(origin);
 }
 

@@ -27,6 +27,14 @@ struct item {
   const put_operation* put() const { return std::get_if<put_operation>(&operations.front()); }
 };
 
+/// Merged cells of a sheet, counted from 1.
+struct cell_span {
+  std::uint64_t first_row = 0;
+  std::uint64_t last_row = 0;
+  std::uint64_t first_column = 0;
+  std::uint64_t last_column = 0;
+};
+
 /// What lies around the text.
 struct file_origin {
   std::string compression{};
@@ -34,6 +42,9 @@ struct file_origin {
   std::string sheet{};
   std::vector<std::string> sheets{};   ///< empty unless it is a workbook
   std::vector<std::string> warnings{}; ///< become those of the description
+  std::vector<std::string> members{};  ///< the tables of a ZIP archive that has several
+  std::vector<cell_span> spans{};      ///< those of several columns, where the header may be
+  std::string damage{};                ///< becomes that of the description
 };
 
 /// What was detected.
@@ -48,6 +59,12 @@ struct description {
   std::vector<std::string> warnings{};
   std::string records{}; ///< the path of their array
   file_origin origin{};
+  std::vector<choice> suggestions{};
+  // What a sync has to know before it deletes.
+  std::uint64_t record_count = 0; ///< of a table or JSON records
+  std::string damage{};           ///< a sign that records are missing; empty: there is none
+  bool ends_within_line = false;  ///< of a table
+  bool is_cut = false;            ///< that line also lacks cells
 };
 
 /// Is told the bytes that are read, and all of them, or 0 if that is not known.

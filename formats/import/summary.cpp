@@ -51,6 +51,7 @@ void add_summary(net::json_writer& out, const description& about) {
   const auto& origin = about.origin;
   if (!origin.compression.empty()) out.add("compression", origin.compression);
   if (!origin.member.empty()) out.add("member", origin.member);
+  if (!origin.members.empty()) out.add("members", origin.members);
   if (!origin.sheets.empty()) out.add("sheet", origin.sheet).add("sheets", origin.sheets);
   if (!about.records.empty()) out.add("records", about.records);
   if (!about.encoding.empty()) out.add("encoding", about.encoding);
@@ -64,6 +65,47 @@ void add_summary(net::json_writer& out, const description& about) {
   out.member("columns").object([&] {
     for (const auto& [name, type] : about.columns)
       out.add(name, to_string(type));
+  });
+}
+
+std::string suggestions_text(const checked_input& checked) {
+  std::string text;
+  for (const auto& one : checked.suggestions)
+    text += "hint     " + one.label + ": " + flag_with(one.flag, one.value) + "\n";
+  return text;
+}
+
+void add_suggestions(net::json_writer& out, const checked_input& checked) {
+  if (!checked.suggestions.empty()) add_choices(out, "suggestions", checked.suggestions);
+  if (!checked.unique_fields.empty()) out.add("unique_fields", checked.unique_fields);
+}
+
+void add_choices(net::json_writer& out, net::json_name name, const std::vector<choice>& choices) {
+  out.objects(name, choices, [&](const choice& one) {
+    auto parameter = one.flag.substr(2);
+    std::ranges::replace(parameter, '-', '_');
+    out.add("name", parameter).add("value", one.value).add("label", one.label);
+  });
+}
+
+std::string sync_text(const sync_counts& counts, bool dry_run) {
+  auto text = "sync     " + std::to_string(counts.created) + " new, " + std::to_string(counts.updated) +
+              " changed, " + std::to_string(counts.unchanged) + " unchanged, " +
+              std::to_string(counts.deleted) + (dry_run ? " to delete" : " deleted");
+  if (dry_run && counts.deleted > 0) text += ", such as " + listed_names(counts.first_deleted);
+  if (counts.kept > 0) text += "; " + std::to_string(counts.kept) + " written meanwhile and kept";
+  return text + "\n";
+}
+
+void add_sync(net::json_writer& out, const sync_counts& counts, bool dry_run) {
+  out.member("sync").object([&] {
+    out.add("created", counts.created).add("updated", counts.updated).add("unchanged", counts.unchanged);
+    out.add("deleted", counts.deleted).add("kept", counts.kept);
+    if (!dry_run) return;
+    out.member("first_deleted").array([&] {
+      for (const auto& key : counts.first_deleted)
+        out.add(net::json_bytes{key});
+    });
   });
 }
 

@@ -3,6 +3,7 @@
 #include "formats/import/column.hpp"
 #include "formats/import/fields.hpp"
 #include "formats/import/other_formats.hpp"
+#include "formats/import/workbook.hpp"
 
 #include <algorithm>
 #include <span>
@@ -25,8 +26,9 @@ struct sample_row {
   std::size_t filled = 0;
   std::size_t lines = 1;
   bool is_comment = false;
-  bool is_label = false; ///< "Exported:,2024-03-19"
-  std::string text = {}; ///< of its first cell that has one, in quotation marks
+  bool is_label = false;     ///< "Exported:,2024-03-19"
+  std::string text = {};     ///< of its first cell that has one, in quotation marks
+  bool repeats_cell = false; ///< in the next one
 };
 using sample_rows = std::vector<sample_row>;
 
@@ -55,6 +57,7 @@ sample_row describe_row(const csv_rows& row) {
   for (std::size_t i = 0; i < row.size(); ++i) {
     seen.cells.push_back(look_of(trimmed(row[i])));
     if (seen.text.empty() && seen.cells.back() != look::empty) seen.text = in_quotes(trimmed(row[i]));
+    if (i > 0 && !row[i].empty() && row[i] == row[i - 1]) seen.repeats_cell = true;
     seen.lines += static_cast<std::size_t>(std::ranges::count(row[i], '\n'));
   }
   seen.filled = row.size() - static_cast<std::size_t>(std::ranges::count(seen.cells, look::empty));
@@ -153,6 +156,57 @@ std::string doubt_about(const sample_rows& rows, std::size_t header) {
                                     rows[next].filled >= rows[header].filled && could_be_names(rows[next]))
     return taken + ", but an empty row follows it; if it is a title, add --header-line " + line(next);
   return {};
+}
+
+/// Whether this row names groups of the columns in the next one, and is no title.
+bool is_upper_header(const sample_rows& rows, std::size_t at, const std::vector<cell_span>& spans) {
+  const auto& row = rows[at];
+  if (rows[at + 1].follows_gap || row.cells.size() < rows[at + 1].cells.size() || row.is_comment ||
+      row.is_label)
+    return false;
+  return row.filled > 1 || row.cells.front() == look::empty ||
+         std::ranges::any_of(spans, [&](const cell_span& span) {
+           return span.first_row == row.line && span.last_column < row.cells.size();
+         });
+}
+
+/// Whether this row has a name where the one above it has none, or repeats a name.
+bool is_lower_header(const sample_rows& rows, std::size_t at) {
+  if (at >= rows.size() || rows[at].follows_gap || !could_be_names(rows[at]) || looks_like_record(rows, at))
+    return false;
+  for (std::size_t i = 1; i < std::min(rows[at].cells.size(), rows[at - 1].cells.size()); ++i)
+    if (rows[at - 1].cells[i] == look::empty && rows[at].cells[i] != look::empty) return true;
+  return rows[at - 1].repeats_cell && heads_values(rows, at);
+}
+
+/// The first of `count` rows of a header, of which detection has found any one.
+std::size_t first_of_header(const sample& taken, std::size_t count, const std::vector<cell_span>& spans) {
+  const auto& rows = taken.rows;
+  auto first = taken.header;
+  for (auto end = first + 1; end - first < count && first > 0 && !rows[first].follows_gap;) {
+    const bool goes_on = is_lower_header(rows, end) ||
+                         (end < rows.size() && could_be_names(rows[end]) && heads_values(rows, end));
+    if (goes_on && !is_upper_header(rows, first - 1, spans))
+      ++end;
+    else
+      --first;
+  }
+  return first;
+}
+
+void find_further_header(const sample& taken, const std::vector<cell_span>& spans, table_layout& layout) {
+  const auto& rows = taken.rows;
+  auto first = taken.header;
+  auto end = first + 1;
+  if (is_lower_header(rows, end)) ++end;
+  while (first > 0 && end - first < header_rows_max && is_upper_header(rows, first - 1, spans))
+    --first;
+  layout.likely_header_rows = end - first;
+  if (end - first == 1) return;
+  const auto& row = rows[first < taken.header ? first : end - 1];
+  layout.further_header = to_string(place{row.line}) + ", which begins with " + row.text +
+                          (first < taken.header ? ", is skipped" : ", is stored as a record") +
+                          "; if it belongs to the header, add --header-rows " + std::to_string(end - first);
 }
 
 result<sample> take_sample(files::text_reader& from, csv_dialect dialect, std::uint64_t first_line) {
@@ -264,22 +318,23 @@ result<bool> is_prose(files::text_reader& from, const sample& taken) {
   return has_punctuation_of_prose(*text, taken.dialect.delimiter, is_even);
 }
 
-result<std::vector<std::string>> read_names(files::text_reader& from, const table_layout& layout) {
-  if (auto rewound = from.rewind(); !rewound) return rewound.error();
-  csv_rows row{from, layout.dialect, layout.first_line};
-  if (const auto found = row.next(); !found) return found.error();
-  std::vector<std::string> names;
-  for (std::size_t i = 0; i < row.size(); ++i) {
-    auto& name = names.emplace_back(trimmed(row[i]));
-    std::ranges::replace(name, '\n', ' ');
+result<void> read_header_rows(files::text_reader& from, std::size_t count, table_layout& layout) {
+  if (auto rewound = from.rewind(); !rewound) return rewound;
+  for (csv_rows row{from, layout.dialect, layout.first_line}; layout.header.size() < count;) {
+    const auto found = row.next();
+    if (!found) return found.error();
+    if (!*found) return refusal("--header-rows: the table has fewer than " + counted(count, "row"));
+    layout.header.push_back({row.line(), {}});
+    for (std::size_t i = 0; i < row.size(); ++i)
+      layout.header.back().cells.emplace_back(trimmed(row[i]));
   }
-  return names;
+  return {};
 }
 
 } // namespace
 
 result<table_layout> detect_layout(files::text_reader& from, const options& given,
-                                   std::optional<format> named_as) {
+                                   std::optional<format> named_as, const file_origin& origin) {
   const auto announced = announced_delimiter(from);
   if (!announced) return announced.error();
   const auto first_line = std::max<std::uint64_t>(given.header_line, *announced != 0 ? 2 : 1);
@@ -297,17 +352,26 @@ result<table_layout> detect_layout(files::text_reader& from, const options& give
   if (taken->stopped_by) return *taken->stopped_by;
   if (taken->rows.empty() && given.header_line != 0)
     return refusal("--header-line: the file has no text from line " + std::to_string(first_line) + " on");
+  auto dialect = taken->dialect;
+  if (!origin.sheets.empty()) dialect.line_break = sheet_line_break;
   if (taken->rows.empty() || !given.columns.empty())
-    return table_layout{taken->dialect, first_line, false, given.columns};
-  table_layout layout{taken->dialect, taken->rows[taken->header].line, true, {}};
+    return table_layout{dialect, first_line, false, given.columns};
+  const auto count = std::max<std::size_t>(given.header_rows, 1);
+  const auto first = first_of_header(*taken, count, origin.spans);
+  table_layout layout{dialect, taken->rows[first].line, true, {}};
   if (const auto line = std::to_string(layout.first_line);
-      given.header_line == 0 && looks_like_record(taken->rows, taken->header))
+      given.header_line == 0 && count == 1 && looks_like_record(taken->rows, taken->header))
     return refusal("line " + line + " looks like a record, not like the names of columns. Name them with " +
                    "--columns A,B,C, or add --header-line " + line + " if it is the header");
-  auto names = read_names(from, layout);
-  if (!names) return names.error();
-  layout.names = *std::move(names);
-  if (given.header_line == 0) layout.doubt = doubt_about(taken->rows, taken->header);
+  if (auto read = read_header_rows(from, count, layout); !read) return read.error();
+  layout.names = joined_names(layout.header, origin.spans);
+  if (given.header_line != 0) return layout;
+  layout.skips_full_row =
+      std::ranges::any_of(std::span{taken->rows}.first(first), [&](const sample_row& row) {
+        return row.filled >= layout.names.size() && !row.is_comment && !row.is_label;
+      });
+  if (count == 1) layout.doubt = doubt_about(taken->rows, first);
+  if (given.header_rows == 0) find_further_header(*taken, origin.spans, layout);
   return layout;
 }
 

@@ -3,7 +3,7 @@
 // Finds the delimiter and the header of a table in its first rows.
 
 #include "formats/import/csv_rows.hpp"
-#include "formats/import/options.hpp"
+#include "formats/import/header_names.hpp"
 
 #include <cstdint>
 #include <string>
@@ -17,11 +17,15 @@ struct table_layout {
   bool has_header = false;
   std::vector<std::string> names; ///< as they are written: some may be empty or repeated
   std::string doubt = {};         ///< a warning, if the header may be another row
+  std::vector<header_row> header = {};
+  std::string further_header = {};    ///< a warning, if rows beside the header seem to belong to it
+  std::size_t likely_header_rows = 1; ///< with these
+  bool skips_full_row = false;        ///< above the header, so it may be a record
 };
 
 /// `named_as`: csv or tsv if the name of the file says so. Without that or an option, text that has no
 /// delimiter is refused, and not taken for one column. Leaves `from` anywhere.
 result<table_layout> detect_layout(files::text_reader& from, const options& given,
-                                   std::optional<format> named_as);
+                                   std::optional<format> named_as, const file_origin& origin);
 
 } // namespace troupe::importer

@@ -2,8 +2,8 @@
 
 #include "formats/import/column.hpp"
 #include "formats/import/formats.hpp"
+#include "formats/import/points.hpp"
 #include "formats/import/table_layout.hpp"
-#include "formats/import/workbook.hpp"
 #include "formats/json/text.hpp"
 
 #include <algorithm>
@@ -61,15 +61,10 @@ public:
       : text_source(std::move(from), std::move(given)), named_as_(named_as) {}
 
   result<void> analyse(const progress_sink& progress) override {
-    auto layout = detect_layout(reader(), given(), named_as_);
+    auto layout = detect_layout(reader(), given(), named_as_, about().origin);
     if (!layout) return layout.error();
     layout_ = *std::move(layout);
     if (is_sheet()) {
-      layout_.dialect.line_break = sheet_line_break;
-      for (auto& name : layout_.names) {
-        name = std::string{without_formula(name)};
-        std::ranges::replace(name, sheet_line_break, ' ');
-      }
       describe().form = format::xlsx;
       describe().encoding.clear();
     } else {
@@ -84,6 +79,7 @@ public:
       if (observe_rows(progress)) observed = result<void>{};
     }
     if (!observed) return observed;
+    report_damage();
     return decide_columns();
   }
 
@@ -91,9 +87,8 @@ public:
     if (auto rewound = reader().rewind(); !rewound) return rewound;
     rows_.emplace(reader(), layout_.dialect, layout_.first_line);
     records_ = 0;
-    if (!layout_.has_header) return {};
-    const auto header = rows_->next();
-    if (!header) return header.error();
+    for (std::size_t i = 0; i < layout_.header.size(); ++i)
+      if (const auto header = rows_->next(); !header) return header.error();
     return {};
   }
 
@@ -111,6 +106,11 @@ public:
       if (json_.size() == labelled) json_.resize(before);
     }
     json_ += '}';
+    const auto cell_of = [this](const std::string& name) {
+      const auto at = find_name(names_, name).value_or(SIZE_MAX);
+      return std::string{at < rows_->size() ? (*rows_)[at] : ""};
+    };
+    if (auto added = add_points(json_, given().points, cell_of, into.where); !added) return added.error();
     auto key = key_cell();
     if (key && whole_keys_) key = without_zero_fraction(*key);
     put_record(into, key, records_, json_);
@@ -122,6 +122,7 @@ private:
   struct oddities {
     std::uint64_t short_rows = 0;
     std::uint64_t first_short_line = 0;
+    bool last_is_short = false;
     std::uint64_t header_again_line = 0;
     std::uint64_t totals_line = 0; ///< of the last row
     std::uint64_t joined_rows = 0; ///< whose lines look like rows
@@ -138,10 +139,12 @@ private:
 
   /// As in files that were joined with cat.
   bool repeats_header() const {
-    if (!layout_.has_header || rows_->size() < 2 || rows_->size() != layout_.names.size()) return false;
-    for (std::size_t i = 0; i < rows_->size(); ++i)
-      if (trimmed((*rows_)[i]) != layout_.names[i]) return false;
-    return true;
+    return std::ranges::any_of(layout_.header, [this](const header_row& header) {
+      if (rows_->size() < 2 || rows_->size() != header.cells.size()) return false;
+      for (std::size_t i = 0; i < rows_->size(); ++i)
+        if (trimmed((*rows_)[i]) != header.cells[i]) return false;
+      return true;
+    });
   }
 
   result<bool> next_row() {
@@ -166,18 +169,19 @@ private:
   }
 
   result<void> make_columns() {
-    const auto names = distinct_names(layout_.names);
-    const auto types = given_types(names, given());
+    names_ = distinct_names(layout_.names);
+    if (auto fit = check_points(given().points, names_); !fit) return fit;
+    const auto types = given_types(names_, given());
     if (!types) return types.error();
-    const auto key = choose_key(names, given());
+    const auto key = choose_key(names_, given());
     if (!key) return key.error();
     key_ = *key;
-    if (key_) describe().key_field = names[*key_];
+    if (key_) describe().key_field = names_[*key_];
     columns_.clear();
     labels_.clear();
-    for (std::size_t i = 0; i < names.size(); ++i) {
-      columns_.emplace_back(names[i], (*types)[i]);
-      net::append_json_string(labels_.emplace_back(), names[i]);
+    for (std::size_t i = 0; i < names_.size(); ++i) {
+      columns_.emplace_back(names_[i], (*types)[i]);
+      net::append_json_string(labels_.emplace_back(), names_[i]);
       labels_.back() += ':';
     }
     return {};
@@ -214,7 +218,8 @@ private:
       const auto& row = *rows_;
       observe_cells(row);
       observe_lines(row);
-      if (row.size() < named && odd_.short_rows++ == 0) odd_.first_short_line = row.line();
+      odd_.last_is_short = row.size() < named;
+      if (odd_.last_is_short && odd_.short_rows++ == 0) odd_.first_short_line = row.line();
       const bool totals = is_word_for_total(row[0]) || (row.size() > 1 && is_word_for_total(row[1]));
       odd_.totals_line = totals ? row.line() : 0;
       if (const auto key = key_cell(); key && whole_keys_)
@@ -251,9 +256,28 @@ private:
                                     " looks like a value; if it is a record, add --columns A,B,C");
   }
 
+  void report_damage() {
+    auto& found = describe();
+    found.record_count = records_;
+    found.ends_within_line = !is_sheet() && reader().ends_within_line();
+    found.is_cut = found.ends_within_line && odd_.last_is_short;
+    if (layout_.skips_full_row) found.damage = "a row above the header may be a record";
+    if (odd_.joined_rows > 0)
+      found.damage = "quotation marks join " + to_string(place{odd_.first_joined_lines.first}) +
+                     " with lines that look like rows";
+    if (odd_.short_rows > 0)
+      found.damage = to_string(place{odd_.first_short_line}) + " has fewer cells than columns";
+  }
+
   void report_odd_rows() {
     auto& warnings = describe().warnings;
     if (!layout_.doubt.empty()) warnings.push_back(layout_.doubt);
+    if (!layout_.further_header.empty()) {
+      warnings.push_back(layout_.further_header);
+      const auto rows = std::to_string(layout_.likely_header_rows);
+      describe().suggestions.push_back(
+          {"--header-rows", rows, "Join " + rows + " rows to the names of the columns"});
+    }
     if (odd_.joined_rows > 0)
       warnings.push_back("quotation marks join lines that look like rows in " +
                          counted(odd_.joined_rows, "record") + ", first lines " +
@@ -278,8 +302,10 @@ private:
     std::string ambiguities;
     for (std::size_t i = 0; i < columns_.size(); ++i) {
       auto& one = columns_[i];
-      if (const auto decided = one.decide(mark, warnings); !decided)
+      if (const auto decided = one.decide(mark, warnings); !decided) {
+        given().on_question(one.open_question());
         ambiguities += (ambiguities.empty() ? "" : "\n") + decided.error().detail;
+      }
       const auto& written = layout_.names[i];
       if (one.cells() == 0 && written.empty()) continue;
       describe().columns.emplace_back(one.name(), one.type());
@@ -289,6 +315,8 @@ private:
                            ", and is stored as " + in_quotes(one.name()));
     }
     if (!ambiguities.empty()) return refusal(ambiguities);
+    for (const auto& point : given().points)
+      describe().columns.emplace_back(point.field, column_type::point);
     report_header_like_record();
     whole_keys_ = whole_keys_ && key_ && columns_[*key_].type() == column_type::number;
     return {};
@@ -298,6 +326,7 @@ private:
   table_layout layout_;
   std::optional<csv_rows> rows_;
   std::vector<column> columns_;
+  std::vector<std::string> names_;
   std::vector<std::string> labels_; ///< "name": for each column
   std::optional<std::size_t> key_;
   bool whole_keys_ = false; ///< all keys are numbers like 12 or 12.0

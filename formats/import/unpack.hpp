@@ -1,6 +1,6 @@
 #pragma once
 
-// From a file to the text in it: that of a compressed file, of the one file in a ZIP archive, or of a sheet.
+// From a file to the text in it: that of a compressed file, of the table in a ZIP archive, or of a sheet.
 
 #include "formats/import/source.hpp"
 

@@ -16,6 +16,8 @@ namespace {
 /// Those of Excel.
 constexpr std::uint64_t sheet_rows_max = 1'048'576;
 constexpr std::uint64_t sheet_columns_max = 16'384;
+/// More than the detection of a header reads.
+constexpr std::uint64_t header_search_rows = 1'000;
 
 /// Of a reference such as "AB7", from 1; 0 if it has no letters.
 std::uint64_t column_number(std::string_view reference) {
@@ -42,6 +44,7 @@ struct sheet_layout {
   std::uint64_t width = 0;
   /// Of cells that are merged with those below them: the last row, by the row and column of the first.
   std::map<std::pair<std::uint64_t, std::uint64_t>, std::uint64_t> merges;
+  std::vector<cell_span> spans; ///< as in file_origin
 };
 
 /// Passes on the cells that are not empty, in their order.
@@ -62,6 +65,7 @@ public:
       type_ = element["t"];
       style_ = net::parse_u64(element["s"]).value_or(0);
       has_formula_ = false;
+      value_.clear();
       take_text();
     } else if (element.name == "f") {
       has_formula_ = true;
@@ -71,8 +75,15 @@ public:
   void on_end(std::string_view name) final {
     cell_text_handler::on_end(name);
     if (name == "sheetData") in_data_ = false;
+    // A <v> beside an inline string is only a copy of it, or a placeholder.
+    if (name == "v" || name == "is") {
+      auto text = take_text();
+      const bool is_string = name == "is" && (!text.empty() || type_ == "inlineStr");
+      if (is_string) type_ = "is";
+      if (is_string || (name == "v" && type_ != "is")) value_ = std::move(text);
+    }
     if (name != "c" || !in_data_ || row_ == 0) return;
-    const auto stored = take_text();
+    const auto stored = value_.empty() ? take_text() : value_;
     if (stored.empty() && has_formula_ && type_ != "str") ++formulas_without_value_;
     if (stored.empty()) return;
     if (const auto text = text_of(stored); !text.empty()) on_cell(row_, column_, text);
@@ -108,7 +119,8 @@ private:
   bool in_data_ = false;
   std::uint64_t row_ = 0;
   std::uint64_t column_ = 0;
-  std::string type_;
+  std::string type_; ///< the attribute t, or "is" after an inline string
+  std::string value_;
   std::uint64_t style_ = 0;
   bool has_formula_ = false;
   std::uint64_t formulas_without_value_ = 0;
@@ -118,7 +130,8 @@ private:
 /// last.
 class layout_finder final : public sheet_handler {
 public:
-  using sheet_handler::sheet_handler;
+  layout_finder(const workbook_parts& parts, std::uint64_t header_line)
+      : sheet_handler(parts), header_line_(header_line) {}
   sheet_layout& layout() { return layout_; }
 
 private:
@@ -128,12 +141,17 @@ private:
 
   void on_merge(std::string_view range) override {
     const auto first = range.substr(0, range.find(':'));
-    const auto last_row = row_number(range.substr(range.find(':') + 1));
-    if (last_row > row_number(first)) layout_.merges[{row_number(first), column_number(first)}] = last_row;
-    if (layout_.merges.size() > sheet_rows_max)
+    const auto last = range.substr(range.find(':') + 1);
+    const cell_span span{row_number(first), row_number(last), column_number(first), column_number(last)};
+    if (span.last_row > span.first_row) layout_.merges[{span.first_row, span.first_column}] = span.last_row;
+    if (span.first_column > 0 && span.last_column > span.first_column &&
+        span.first_row < header_line_ + header_search_rows)
+      layout_.spans.push_back(span);
+    if (layout_.merges.size() + layout_.spans.size() > sheet_rows_max)
       fail("it has more than " + counted(sheet_rows_max, "merged cell"));
   }
 
+  std::uint64_t header_line_;
   sheet_layout layout_;
 };
 
@@ -245,14 +263,6 @@ private:
   std::size_t taken_ = 0; ///< of the writer's text
 };
 
-std::string listed_names(const std::vector<std::string>& names) {
-  constexpr std::size_t listed_max = 20;
-  std::string text;
-  for (std::size_t i = 0; i < std::min(names.size(), listed_max); ++i)
-    text += (i == 0 ? "" : ", ") + in_quotes(names[i]);
-  return names.size() > listed_max ? text + " and more" : text;
-}
-
 /// Those that may be meant, the likeliest first.
 std::vector<std::size_t> sheets_to_try(const workbook_parts& parts, const std::vector<std::string>& names,
                                        const std::string& wanted) {
@@ -272,19 +282,21 @@ std::vector<std::size_t> sheets_to_try(const workbook_parts& parts, const std::v
 } // namespace
 
 result<files::byte_source> open_sheet(const packed_file& file, const std::vector<zip_member>& members,
-                                      const std::string& wanted, file_origin& origin) {
+                                      const options& given, file_origin& origin) {
   auto parts = read_workbook_parts(file, members);
   if (!parts) return parts.error();
   for (const auto& sheet : parts->sheets)
     origin.sheets.push_back(sheet.name);
-  const auto candidates = sheets_to_try(*parts, origin.sheets, wanted);
+  const auto candidates = sheets_to_try(*parts, origin.sheets, given.sheet);
   for (const auto number : candidates) {
     const auto& sheet = parts->sheets[number];
-    layout_finder cells{*parts};
+    layout_finder cells{*parts, given.header_line};
     if (auto read = xml_part{unzipped(file, sheet.part), cells, title_of(sheet)}.parse_all(); !read)
       return read.error();
     if (cells.layout().width == 0 && number != candidates.back()) continue;
     origin.sheet = sheet.name;
+    origin.spans = std::exchange(cells.layout().spans, {});
+    if (cells.formulas_without_value() > 0) origin.damage = "formulas have no stored result";
     if (candidates.size() > 1)
       origin.warnings.push_back("only " + title_of(sheet) +
                                 " is read; for another, give --sheet: " + listed_names(origin.sheets));
@@ -294,7 +306,7 @@ result<files::byte_source> open_sheet(const packed_file& file, const std::vector
           " without a stored result; open the workbook in a spreadsheet, and save it again");
     return source_of<sheet_stream>(file, std::move(*parts), number, std::move(cells.layout()));
   }
-  return file.refusal("--sheet: no sheet is named " + in_quotes(wanted) + "; there are " +
+  return file.refusal("--sheet: no sheet is named " + in_quotes(given.sheet) + "; there are " +
                       listed_names(origin.sheets));
 }
 

@@ -10,8 +10,8 @@ namespace troupe::importer {
 /// Stands for a line break within a cell, so that the lines of the CSV are the rows of the sheet.
 inline constexpr char sheet_line_break = '\x1F';
 
-/// `wanted`: as options::sheet; empty: the first sheet that is visible and has cells.
+/// Without options::sheet, the first sheet that is visible and has cells.
 result<files::byte_source> open_sheet(const packed_file& file, const std::vector<zip_member>& members,
-                                      const std::string& wanted, file_origin& origin);
+                                      const options& given, file_origin& origin);
 
 } // namespace troupe::importer

@@ -15,6 +15,8 @@ namespace {
 
 /// Excel has at most 65,490 styles.
 constexpr std::size_t part_elements_max = 1'000'000;
+/// Excel has about 250.
+constexpr std::size_t number_formats_max = 10'000;
 constexpr std::uint64_t shared_string_bytes_max = std::uint64_t{1} << 30;
 
 const zip_member* member_at(const std::vector<zip_member>& members, std::string_view path) {
@@ -80,6 +82,8 @@ public:
     shared_string_handler strings{parts_.strings};
     if (done) done = parse(strings_, strings);
     if (!done) return done.error();
+    if (codes_.size() > number_formats_max)
+      return file_.refusal("has more than " + counted(number_formats_max, "number format"), errc::too_large);
     if (parts_.sheets.empty())
       return file_.refusal("is an Excel workbook without a readable sheet; save it as CSV");
     return std::move(parts_);
@@ -123,7 +127,8 @@ private:
         element.name == "dxfs")
       section_ = element.name;
     const auto id = static_cast<std::uint32_t>(net::parse_u64(element["numFmtId"]).value_or(0));
-    if (element.name == "numFmt" && section_ == "numFmts") codes_[id] = format_of_code(element["formatCode"]);
+    if (element.name == "numFmt" && section_ == "numFmts" && codes_.size() <= number_formats_max)
+      codes_[id] = format_of_code(element["formatCode"]);
     if (element.name != "xf" || section_ != "cellXfs") return;
     const auto own = codes_.find(id);
     parts_.formats.push_back(own != codes_.end() ? own->second : built_in_format(id));

@@ -7,9 +7,9 @@ namespace troupe::net {
 
 namespace {
 
-constexpr std::array<std::string_view, 11> import_flags{
-    "type",        "format",  "encoding", "key-field", "row-numbers", "delimiter",
-    "header-line", "columns", "records",  "sheet",     "prefix"};
+constexpr std::array<std::string_view, 16> import_flags{
+    "type",    "format", "encoding", "key-field", "row-numbers", "delimiter", "header-line", "columns",
+    "records", "sheet",  "prefix",   "point",     "header-rows", "member",    "max-deletes", "collection"};
 /// After a flag they continue the sentence.
 constexpr std::array<std::string_view, 6> words_after_flags{"and", "does", "if", "must", "names", "or"};
 constexpr std::string_view columns_example = "A,B,C";

@@ -1,7 +1,6 @@
 #include "net/rest/import_call.hpp"
 
-#include "command/role_keys.hpp"
-#include "formats/import/fields.hpp"
+#include "formats/import/target.hpp"
 #include "formats/json/media_types.hpp"
 #include "formats/json/text.hpp"
 #include "net/http/problems.hpp"
@@ -72,6 +71,8 @@ parsed<void> read_import_parameter(const std::string& name, const std::string& v
   if (name == "format") return take_option(importer::parse_format(value), reading.form);
   if (name == "delimiter") return take_option(importer::parse_delimiter(value), reading.delimiter);
   if (name == "type") return take_option(importer::parse_type_option(value), reading.types.emplace_back());
+  if (name == "point") return take_option(importer::parse_point_option(value), reading.points.emplace_back());
+  if (name == "member") reading.member = value;
   if (name == "prefix") reading.prefix = value;
   if (name == "encoding") reading.encoding = value;
   if (name == "extension") reading.extension = value.starts_with('.') ? value : "." + value;
@@ -80,17 +81,40 @@ parsed<void> read_import_parameter(const std::string& name, const std::string& v
   if (name == "sheet") reading.sheet = value;
   if (name == "columns")
     each_part(value, [&](std::string_view one) { reading.columns.emplace_back(importer::trimmed(one)); });
+  if (name == "header_rows") {
+    reading.header_rows = parse_u64(value).value_or(0);
+    if (reading.header_rows == 0 || reading.header_rows > importer::header_rows_max)
+      return problem(problems::bad_parameter,
+                     "header_rows must be a number from 1 to " + std::to_string(importer::header_rows_max));
+  }
   if (name == "header_line" && (reading.header_line = parse_u64(value).value_or(0)) == 0)
     return problem(problems::bad_parameter, "header_line must be a number from 1 on");
   return {};
 }
 
+parsed<void> read_sync_parameters(const http_target& target, import_call& call) {
+  auto sync = read_flag(target, "sync");
+  if (!sync) return std::move(sync).response();
+  call.sync = *sync;
+  if (call.sync && call.reading.row_numbers)
+    return problem(problems::bad_parameter, "sync cannot be combined with row_numbers");
+  if (call.sync && call.reading.prefix.empty() && call.collection.empty())
+    return problem(problems::bad_parameter, "sync needs a prefix that is not empty, or a collection");
+  const auto most = target.parameter("max_deletes");
+  if (!most) return {};
+  call.max_deletes = parse_u64(*most);
+  if (!call.max_deletes || !call.sync)
+    return problem(problems::bad_parameter, "max_deletes must be a number, and needs sync=true");
+  return {};
+}
+
 parsed<void> read_import_parameters(const http_target& target, import_call& call) {
   auto once = target;
-  std::erase_if(once.parameters, [](const auto& one) { return one.first == "type"; });
-  if (auto valid = check_parameters(once, {"prefix", "collection", "dry_run", "format", "encoding",
-                                           "key_field", "row_numbers", "delimiter", "header_line", "columns",
-                                           "records", "sheet", "extension"});
+  std::erase_if(once.parameters, [](const auto& one) { return one.first == "type" || one.first == "point"; });
+  if (auto valid =
+          check_parameters(once, {"prefix", "collection", "dry_run", "format", "encoding", "key_field",
+                                  "row_numbers", "delimiter", "header_line", "columns", "records", "sheet",
+                                  "extension", "header_rows", "member", "sync", "max_deletes"});
       !valid)
     return valid;
   auto dry_run = read_flag(target, "dry_run");
@@ -101,12 +125,12 @@ parsed<void> read_import_parameters(const http_target& target, import_call& call
   call.dry_run = *dry_run;
   reading.row_numbers = *row_numbers;
   for (const auto& [name, value] : target.parameters)
-    if (name != "dry_run" && name != "row_numbers")
+    if (name != "dry_run" && name != "row_numbers" && name != "sync")
       if (auto read = read_import_parameter(name, value, reading); !read) return read;
   if (reading.row_numbers && !reading.key_field.empty())
     return problem(problems::bad_parameter, "row_numbers cannot be combined with key_field");
-  if (reading.header_line != 0 && !reading.columns.empty())
-    return problem(problems::bad_parameter, "columns cannot be combined with header_line");
+  if ((reading.header_line != 0 || reading.header_rows != 0) && !reading.columns.empty())
+    return problem(problems::bad_parameter, "columns cannot be combined with header_line or header_rows");
   call.collection = target.parameter("collection").value_or("");
   if (call.collection.empty()) return {};
   if (auto valid = validate_name(call.collection, "a collection"); !valid)
@@ -117,6 +141,7 @@ parsed<void> read_import_parameters(const http_target& target, import_call& call
 parsed<http_call> post_import(route_request& request) {
   auto call = std::make_shared<import_call>();
   if (auto read = read_import_parameters(request.target, *call); !read) return std::move(read).response();
+  if (auto read = read_sync_parameters(request.target, *call); !read) return std::move(read).response();
   if (auto read = read_import_headers(request.http, call->reading); !read) return std::move(read).response();
   call->target = request.target;
   // The caller still reads the headers.
@@ -136,7 +161,9 @@ constinit const route_table import_routes{import_table};
 
 parsed<import_permit> permit_import(const import_call& call, const access_listing& own,
                                     const collection_listing& named) {
-  import_permit permit{"", key_ranges{{""}}, key_ranges{{""}}, call.reading.prefix};
+  const auto rights = importer::rights_in(own);
+  import_permit permit{rights.user,         rights.read, rights.write,
+                       call.reading.prefix, false,       rights.collections};
   if (!call.collection.empty()) {
     permit.creates_collection = named.collections.empty();
     const auto usual =
@@ -147,18 +174,14 @@ parsed<import_permit> permit_import(const import_call& call, const access_listin
                                                   " begin with " + quoted_key(usual) +
                                                   ", and prefix does not");
   }
-  if (!own.on || own.users.empty()) return permit;
-  permit.user = own.users.front().name;
-  access_role sum;
-  for (const auto& role : own.roles)
-    add_role(sum, role);
-  permit.read = key_ranges::union_of(std::move(sum.read_ranges));
-  permit.write = key_ranges::union_of(std::move(sum.write_ranges));
+  if (call.sync)
+    if (const auto may = importer::check_sync_rights(rights, permit.prefix); !may)
+      return problem(problems::forbidden, may.error().detail);
   if (permit.write.with_prefix(permit.prefix).empty())
     return problem(problems::forbidden,
                    "the user " + permit.user + " may not write any key" +
                        (permit.prefix.empty() ? "" : " with the prefix " + quoted_key(permit.prefix)));
-  if (permit.creates_collection && !includes(sum.cluster, permission::collections))
+  if (permit.creates_collection && !rights.collections)
     return problem(problems::forbidden, "the user " + permit.user +
                                             " lacks the permission collections, and sees no collection " +
                                             call.collection + "; import with prefix instead");

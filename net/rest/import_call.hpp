@@ -15,6 +15,8 @@ struct import_call {
   importer::options reading;
   std::string collection; ///< empty: none was named
   bool dry_run = false;
+  bool sync = false;
+  std::optional<std::uint64_t> max_deletes;
   http_request http;
   http_target target;
 };
@@ -25,6 +27,7 @@ struct import_permit {
   key_ranges write;
   std::string prefix;
   bool creates_collection = false;
+  bool may_change_collections = true;
 };
 
 /// Decides what can be decided without the body. `own`: the caller's user. `named`: the collection of the

@@ -2,6 +2,7 @@
 
 #include "command/request_limits.hpp"
 #include "formats/import/summary.hpp"
+#include "formats/import/target.hpp"
 #include "formats/json/dump_line.hpp"
 #include "formats/json/media_types.hpp"
 #include "net/http/problems.hpp"
@@ -23,7 +24,7 @@ constexpr std::string_view name_of_body = "the body";
 class import_job {
 public:
   import_job(import_call& call, const import_permit& permit, const api_options& options, import_host& host)
-      : call_(call), permit_(permit), options_(options), host_(host) {}
+      : call_(call), permit_(permit), options_(options), host_(host), reading_(reading_options()) {}
 
   http_response run() {
     std::optional<idempotency_stamp> stamp;
@@ -32,9 +33,12 @@ public:
       if (!made) return std::move(made).response();
       stamp = *std::move(made);
     }
+    import_writer writer{options_, host_, std::move(stamp)};
+    if (call_.sync)
+      if (const auto begun = sync_.emplace(store_of(writer), reading_, call_.max_deletes).begin(); !begun)
+        return refused(begun.error());
     const auto opened = importer::open_source(
-        files::byte_source::of_bytes(std::move(call_.http.body), std::string{name_of_body}),
-        reading_options());
+        files::byte_source::of_bytes(std::move(call_.http.body), std::string{name_of_body}), reading_);
     if (!opened) return refused(opened.error());
     auto& from = **opened;
     const auto checked = check(from);
@@ -44,10 +48,13 @@ public:
     if (superseded_vectors_ > 0)
       warnings_.push_back(importer::counted(superseded_vectors_, "line") +
                           " with \"vector_superseded\" will get no vector");
-    import_writer writer{options_, host_, std::move(stamp)};
+    if (sync_)
+      if (auto planned = plan_sync(from, *checked, writer); !planned) return std::move(planned).response();
+    if (auto prepared = prepare_collection(from, writer); !prepared) return std::move(prepared).response();
     if (!call_.dry_run)
       if (auto written = write(from, writer); !written)
-        return writer.stopped(std::move(written).response(), checked->items);
+        return writer.stopped(std::move(written).response(), checked->items,
+                              sync_ ? std::optional{sync_->deleted_so_far()} : std::nullopt);
     return summary(from, *checked, writer);
   }
 
@@ -56,6 +63,7 @@ private:
     auto reading = call_.reading;
     reading.prefix = permit_.prefix;
     reading.parse_dump_line = [this](std::string_view line) { return parse_dump_line(line); };
+    reading.on_question = [this](const importer::question& one) { questions_.push_back(one); };
     reading.bounds.unpacked_bytes_max = import_unpacked_bytes_max;
     reading.bounds.record_bytes_max =
         std::max<std::size_t>(6 * options_.bounds.value_bytes_max, import_step_bytes);
@@ -68,6 +76,23 @@ private:
       return interruption_ ? result<void>{error{errc::unavailable, "interrupted"}} : result<void>{};
     };
     return reading;
+  }
+
+  template <class T>
+  result<T> or_interruption(parsed<T> answer) {
+    if (answer) return *std::move(answer);
+    interruption_ = std::move(answer).response();
+    return error{errc::unavailable, "interrupted"};
+  }
+
+  importer::sync_store store_of(import_writer& writer) {
+    return {[this, &writer](const range_query& range) -> result<query_result> {
+              if (auto may = reading_.bounds.may_go_on(); !may) return may.error();
+              return or_interruption(writer.scan(range));
+            },
+            [this, &writer](transaction deletions) {
+              return or_interruption(writer.apply(std::move(deletions)));
+            }};
   }
 
   result<std::vector<operation>> parse_dump_line(std::string_view text) {
@@ -101,8 +126,12 @@ private:
   result<importer::checked_input> check(importer::source& from) {
     const auto unseen = [](std::uint64_t, std::uint64_t) {};
     if (auto analysed = from.analyse(unseen); !analysed) return analysed.error();
+    const auto each = [this](const importer::item& item) {
+      if (sync_) sync_->add(item);
+      return check_permission(item);
+    };
     auto checked =
-        importer::check_items(from, unseen, [this](const auto& item) { return check_permission(item); });
+        importer::check_items(from, unseen, each, call_.dry_run || (sync_ && !from.about().key_field));
     if (!checked) return checked;
     for (const auto& item : checked->largest) {
       transaction trial;
@@ -121,19 +150,52 @@ private:
                      out.objects("suggestions", advice.suggestions, [&](const auto& one) {
                        out.add("name", one.first).add("value", one.second);
                      });
+                     out.objects("questions", questions_, [&](const auto& one) {
+                       add_choices(out.add("text", one.text), "choices", one.choices);
+                     });
                    });
   }
 
+  parsed<void> plan_sync(const importer::source& from, const importer::checked_input& checked,
+                         import_writer& writer) {
+    if (const auto fit = sync_->accept(from.about(), checked); !fit) return refused(from.named(fit.error()));
+    if (!call_.dry_run) {
+      auto earlier = writer.spend_stamp(permit_.prefix);
+      if (!earlier) return std::move(earlier).response();
+      if (*earlier) sync_->repeat_from(**earlier);
+    }
+    if (const auto planned = sync_->plan(from.about()); !planned) return refused(planned.error());
+    return {};
+  }
+
+  parsed<void> prepare_collection(const importer::source& from, import_writer& writer) {
+    const auto points = point_fields(from.about());
+    if (!permit_.creates_collection && points.empty()) return {};
+    auto existing = writer.collections(call_.collection);
+    if (!existing) return std::move(existing).response();
+    const auto plan = importer::plan_collection(call_.collection, permit_.prefix, points, *existing,
+                                                permit_.may_change_collections);
+    if (!plan)
+      return problem(existing->collections.empty() ? problems::bad_parameter : problems::not_possible,
+                     plan.error().detail);
+    if (!plan->warning.empty()) warnings_.insert(warnings_.begin(), plan->warning);
+    return plan->change && !call_.dry_run ? writer.change_collection(*plan->change) : parsed<void>{};
+  }
+
   parsed<void> write(importer::source& from, import_writer& writer) {
-    if (permit_.creates_collection)
-      if (auto made = writer.create_collection(call_.collection, permit_.prefix); !made) return made;
     if (auto rewound = from.rewind(); !rewound) return refused(rewound.error());
     for (importer::item item;;) {
       const auto more = from.next(item);
       if (!more) return refused(more.error());
-      if (!*more) return writer.flush();
+      if (!*more) break;
+      const auto wanted = sync_ ? sync_->must_write(item) : result<bool>{true};
+      if (!wanted) return refused(wanted.error());
+      if (!*wanted) continue;
       if (auto added = writer.add(std::move(item.operations)); !added) return added;
     }
+    if (auto flushed = writer.flush(); !flushed || !sync_) return flushed;
+    if (const auto deleted = sync_->delete_absent(); !deleted) return refused(deleted.error());
+    return {};
   }
 
   http_response summary(const importer::source& from, const importer::checked_input& checked,
@@ -151,6 +213,8 @@ private:
           .add("prefix", json_bytes{permit_.prefix});
       if (writer.revision()) out.add("revision", writer.revision().value);
       add_summary(out, from.about());
+      add_suggestions(out, checked);
+      if (sync_) add_sync(out, sync_->counts(), call_.dry_run);
       if (call_.dry_run) add_preview(out, checked);
       out.add("warnings", warnings_);
     });
@@ -161,6 +225,9 @@ private:
   const import_permit& permit_;
   const api_options& options_;
   import_host& host_;
+  importer::options reading_;
+  std::optional<importer::prefix_sync> sync_;
+  std::vector<importer::question> questions_;
   std::optional<http_response> interruption_; ///< why the reading has failed, if the file is not at fault
   std::uint64_t superseded_vectors_ = 0;
   std::vector<std::string> warnings_;

@@ -2,7 +2,6 @@
 
 #include "command/limits.hpp"
 #include "command/request_limits.hpp"
-#include "formats/json/json.hpp"
 #include "net/http/problems.hpp"
 #include "net/rest/responses.hpp"
 
@@ -17,16 +16,6 @@ constexpr std::chrono::milliseconds import_retry_pause{500};
 bool may_pass(const refusal& why) {
   return why.kind == refusal_kind::no_leader || why.kind == refusal_kind::overloaded ||
          why.kind == refusal_kind::not_ready;
-}
-
-/// A string in a problem document.
-std::string member_of_problem(const http_response& response, std::string_view name) {
-  const auto document = read_json(response.body.view(), json_depth_any);
-  if (!document) return {};
-  const auto found = std::ranges::find(document->names, name);
-  return found == document->names.end()
-             ? ""
-             : document->children[static_cast<std::size_t>(found - document->names.begin())].text;
 }
 
 } // namespace
@@ -56,13 +45,11 @@ std::optional<idempotency_stamp> import_writer::next_stamp() {
   return stamp;
 }
 
-parsed<command_result> import_writer::send(const write_request& write, std::size_t items) {
+template <class Answer>
+parsed<Answer> import_writer::ask(const decltype(request::body)& body, std::size_t items) {
   for (unsigned attempt = 1;; ++attempt) {
-    auto answer = host_.ask(write);
-    if (auto* done = std::get_if<command_result>(&answer)) {
-      if (done->code != outcome::applied) return api::render_not_applied(*done);
-      return std::move(*done);
-    }
+    auto answer = host_.ask(body);
+    if (auto* done = std::get_if<Answer>(&answer)) return std::move(*done);
     const auto* why = std::get_if<refusal>(&answer);
     if (why == nullptr) return api::render_unexpected_answer();
     if (why->kind == refusal_kind::outcome_unknown) uncertain_ = items;
@@ -72,22 +59,44 @@ parsed<command_result> import_writer::send(const write_request& write, std::size
   }
 }
 
-parsed<void> import_writer::create_collection(const std::string& name, const std::string& prefix) {
-  const auto listed = host_.ask(collections_request{name});
-  if (const auto* why = std::get_if<refusal>(&listed)) return api::render_refusal(*why);
-  const auto* listing = std::get_if<collection_listing>(&listed);
-  if (listing == nullptr) return api::render_unexpected_answer();
-  if (!listing->collections.empty()) {
-    if (prefix.starts_with(listing->collections.front().settings.prefix)) return {};
-    return problem(problems::not_possible,
-                   "the collection " + name + " was created meanwhile, with another prefix");
-  }
-  auto encoded = encode(collection_change{name, collection_settings{prefix}}, options_);
+parsed<command_result> import_writer::send(const write_request& write, std::size_t items) {
+  auto done = ask<command_result>(write, items);
+  if (done && done->code != outcome::applied) return api::render_not_applied(*done);
+  return done;
+}
+
+parsed<collection_listing> import_writer::collections(const std::string& name) {
+  return ask<collection_listing>(collections_request{name});
+}
+
+parsed<void> import_writer::change_collection(collection_change change) {
+  auto encoded = encode(std::move(change), options_);
   if (!encoded) return problem(problems::bad_parameter, encoded.error().detail);
   auto done = send({*std::move(encoded)}, 0);
   if (!done) return std::move(done).response();
-  created_collection_ = true;
+  changed_collection_ = true;
   return {};
+}
+
+parsed<query_result> import_writer::scan(const range_query& range) {
+  return ask<query_result>(read_request{range});
+}
+
+parsed<std::optional<revision_t>> import_writer::spend_stamp(const std::string& key) {
+  if (!stamp_) return std::nullopt;
+  const transaction look{{{key, compare_target::exists, compare_op::equal, {}, 0}}, {}, {}};
+  auto encoded = encode(look, options_, std::exchange(stamp_, std::nullopt));
+  if (!encoded) return problem(problems::bad_parameter, encoded.error().detail);
+  auto done = send({*std::move(encoded)}, 0);
+  if (!done) return std::move(done).response();
+  return done->replayed ? std::optional{done->revision} : std::nullopt;
+}
+
+parsed<command_result> import_writer::apply(transaction deletions) {
+  command_result done;
+  const auto count = deletions.success.size();
+  if (auto sent = send_bulk(std::move(deletions), count, done); !sent) return std::move(sent).response();
+  return done;
 }
 
 parsed<void> import_writer::send_bulk(transaction puts, std::size_t items, command_result& out) {
@@ -102,15 +111,18 @@ parsed<void> import_writer::send_bulk(transaction puts, std::size_t items, comma
   return {};
 }
 
-http_response import_writer::stopped(http_response&& cause, std::uint64_t items) const {
+http_response import_writer::stopped(http_response&& cause, std::uint64_t items,
+                                     std::optional<std::uint64_t> deleted_by_sync) const {
   if (!has_changed()) return std::move(cause);
   auto detail = std::to_string(written()) + " of " + std::to_string(items) + " items are written";
+  if (deleted_by_sync) detail += ", " + std::to_string(*deleted_by_sync) + " keys are deleted";
   if (uncertain_ > 0) detail += ", and perhaps the next " + std::to_string(uncertain_);
   detail += ". The request may be repeated with the same file. The next write failed: " +
-            member_of_problem(cause, "detail");
+            api::problem_member(cause, "detail");
   return problem(problems::import_incomplete, detail, {}, [&](json_writer& out) {
     out.add("written", written()).add("uncertain", uncertain_).add("items", items);
-    out.add("cause", member_of_problem(cause, "type"));
+    if (deleted_by_sync) out.add("deleted", *deleted_by_sync);
+    out.add("cause", api::problem_member(cause, "type"));
   });
 }
 

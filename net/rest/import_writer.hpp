@@ -20,13 +20,20 @@ public:
   static result<blob> encode(decltype(command::body) what, const api_options& options,
                              std::optional<idempotency_stamp> stamp = {});
 
-  /// Unless somebody has done so meanwhile.
-  parsed<void> create_collection(const std::string& name, const std::string& prefix);
+  parsed<collection_listing> collections(const std::string& name);
+  parsed<void> change_collection(collection_change change);
+  parsed<query_result> scan(const range_query& range);
+  /// For a sync, whose bulks differ when it is repeated: spends the stamp on a transaction that only looks at
+  /// `key`. Returns the revision at which an earlier request did so, if one did.
+  parsed<std::optional<revision_t>> spend_stamp(const std::string& key);
+  /// Applies the deletions of a sync.
+  parsed<command_result> apply(transaction deletions);
   /// The operations on one key.
   parsed<void> add(std::vector<operation> item) { return bulk_.add(std::move(item)); }
   parsed<void> flush() { return bulk_.flush(); }
   /// `cause` itself if nothing was changed, and otherwise a response that says what was.
-  http_response stopped(http_response&& cause, std::uint64_t items) const;
+  http_response stopped(http_response&& cause, std::uint64_t items,
+                        std::optional<std::uint64_t> deleted_by_sync = {}) const;
 
   std::uint64_t written() const { return bulk_.written(); }
   /// Of the last bulk; 0 if there was none.
@@ -35,8 +42,10 @@ public:
   std::vector<std::string> warnings() const;
 
 private:
-  bool has_changed() const { return written() > 0 || created_collection_; }
+  bool has_changed() const { return revision_ || changed_collection_; }
   std::optional<idempotency_stamp> next_stamp();
+  template <class Answer>
+  parsed<Answer> ask(const decltype(request::body)& body, std::size_t items = 0);
   parsed<command_result> send(const write_request& write, std::size_t items);
   parsed<void> send_bulk(transaction puts, std::size_t items, command_result& out);
 
@@ -46,7 +55,7 @@ private:
   importer::bulk_writer<parsed<void>> bulk_;
   std::uint64_t bulks_ = 0;
   std::uint64_t uncertain_ = 0; ///< items of a bulk whose outcome is not known
-  bool created_collection_ = false;
+  bool changed_collection_ = false;
   bool all_replayed_ = true;
   revision_t revision_;
 };

@@ -13,6 +13,7 @@ namespace troupe::importer {
 struct read_input {
   std::vector<std::string> records; ///< "key value"
   description about;
+  checked_input checked;
   std::string warnings; ///< one on each line
   std::string refusal;  ///< empty if it was read
 };
@@ -26,7 +27,10 @@ inline read_input read_all_of(result<std::unique_ptr<source>> opened) {
   if (failed(opened)) return read;
   auto& from = **opened;
   const auto unseen = [](std::uint64_t, std::uint64_t) {};
-  if (failed(from.analyse(unseen)) || failed(check_items(from, unseen)) || failed(from.rewind())) return read;
+  if (failed(from.analyse(unseen))) return read;
+  const auto checked = check_items(from, unseen, {}, true);
+  if (failed(checked) || failed(from.rewind())) return read;
+  read.checked = *checked;
   for (item one;;) {
     const auto more = from.next(one);
     if (failed(more) || !*more) break;

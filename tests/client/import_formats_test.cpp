@@ -212,7 +212,7 @@ TEST(import_tables, finds_the_header) {
     const auto read = read_text(above + table);
     EXPECT_THAT(read.records, ElementsAre(R"(1 {"id":1,"name":"a","n":5})", R"(2 {"id":2,"name":"b","n":6})"))
         << above << read.refusal;
-    EXPECT_EQ(read.warnings, "");
+    EXPECT_EQ(read.warnings.empty(), above != ",Details,\n") << read.warnings; // an upper header row
   }
   EXPECT_EQ(read_text("Exported,2024-03-19\n\nid,n\n1,5\n").about.header_line, 3u);
   EXPECT_THAT(read_text("land,2019,2020\nx,5,6\n").records,

@@ -125,6 +125,18 @@ TEST(import_workbooks, formats_tell_dates_from_numbers) {
   EXPECT_EQ(stored("[h]:mm", "1.5"), R"("36:00:00")");
   EXPECT_EQ(stored("[Red]0.0 \"days\"", "45370"), "45370");
   EXPECT_EQ(stored("00000", "1067"), R"("01067")");
+  EXPECT_EQ(stored("00000\\-0000", "21345678"), R"("02134-5678")");
+  EXPECT_EQ(stored("000-00-0000", "2.1345678E7"), R"("021-34-5678")");
+  EXPECT_EQ(stored("[$-407]00000_);@", "1067.0"), R"("01067")");
+  EXPECT_EQ(stored("\"SKU-\"000", "12345"), R"("SKU-12345")");
+  EXPECT_EQ(stored("000\\.000", "123450"), R"("123.450")");
+  EXPECT_EQ(stored("0#\" \"##\" \"##", "12345"), R"("01 23 45")");
+  const auto* phone = R"([&lt;=9999999]###\-####;\(###\)\ ###\-####)";
+  EXPECT_EQ(stored(phone, "5550100"), R"("555-0100")");
+  EXPECT_EQ(stored(phone, "2125550100"), R"("(212) 555-0100")");
+  for (const auto* quantity : {"#,##0", "#\\ ##0", "0\" kg\"", "\"$\"0", "00.00", "# ?/?", "00%", "General"})
+    EXPECT_EQ(stored(quantity, "1234"), "1234") << quantity;
+  EXPECT_EQ(stored("000-00", "1.5"), "1.5");
 }
 
 TEST(import_workbooks, text_stays_text_unless_a_type_is_given) {
@@ -147,9 +159,40 @@ TEST(import_workbooks, a_merged_cell_counts_for_each_of_its_rows) {
       << read.refusal;
 }
 
+TEST(import_workbooks, an_inline_string_wins_over_a_value) {
+  for (const auto* cell :
+       {"<c t='inlineStr'><v>0</v><is><t>tea</t></is></c>",
+        "<c t='s'><is><r><t>t</t></r><r><t>ea</t></r></is><v>7</v></c>", "<c t='inlineStr'><v>tea</v></c>"})
+    EXPECT_THAT(read_book({{{"S", row_of(text_cell("v")) + row_of(cell)}}}).records,
+                ElementsAre(R"(1 {"v":"tea"})"));
+}
+
+TEST(import_workbooks, an_upper_header_row_is_named_or_joined) {
+  const workbook_sample book{
+      {{"S", row_of(text_cell("id") + text_cell("Price")) +
+                 row_of("<c/>" + text_cell("net") + text_cell("gross") + text_cell("note")) +
+                 row_of("<c><v>1</v></c><c><v>2</v></c><c><v>3</v></c>" + text_cell("x")) +
+                 "<mergeCell ref='A1:A2'/><mergeCell ref='B1:C1'/>"}}};
+  EXPECT_THAT(read_book(book).warnings,
+              AllOf(HasSubstr("line 1"), HasSubstr("skipped"), HasSubstr("--header-rows 2")));
+  EXPECT_THAT(read_book(book, {.header_rows = 2}).records,
+              ElementsAre(R"(1 {"id":1,"Price net":2,"Price gross":3,"note":"x"})"));
+}
+
+TEST(import_packed, finds_the_table_of_an_archive) {
+  named_files files{
+      {"README.txt", "a,b\nx,1\n"}, {"d/LICENSE", "x"}, {"about.pdf", "x"}, {"a.csv", "v\na\n"}};
+  EXPECT_THAT(read_text(zipped(files)).records, ElementsAre(R"(1 {"v":"a"})"));
+  files.emplace_back("d/b.csv", "v\nb\n");
+  EXPECT_THAT(read_text(zipped(files)).refusal, HasSubstr("--member a.csv"));
+  EXPECT_THAT(read_text(zipped(files), {.member = "d/b.csv"}).records, ElementsAre(R"(1 {"v":"b"})"));
+  EXPECT_THAT(read_text(zipped(files), {.member = "c.csv"}).refusal, HasSubstr("no file is named"));
+  EXPECT_THAT(read_text("a,b\nx,1\n", {.member = "a.csv"}).refusal, HasSubstr("does not apply"));
+}
+
 TEST(import_workbooks, need_not_be_in_the_usual_directory) {
   auto parts = parts_of({{{"S", row_of(text_cell("v")) + row_of(text_cell("a"))}}});
-  EXPECT_THAT(read_text(zipped({{"b.xlsx", zipped(parts)}})).refusal, HasSubstr("unpack it first"));
+  EXPECT_THAT(read_text(zipped({{"b.xlsx", zipped(parts)}})).records, ElementsAre(R"(1 {"v":"a"})"));
   EXPECT_THAT(read_text(compressed(packing::gzip, zipped(parts))).refusal, HasSubstr("unpack it first"));
   for (auto& part : parts)
     part.first.erase(0, 3);

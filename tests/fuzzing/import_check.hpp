@@ -30,11 +30,12 @@ inline void check_import(std::string bytes, importer::options given) {
   const auto from = importer::open_source(files::byte_source::of_bytes(std::move(bytes), "input"), given);
   const auto unseen = [](std::uint64_t, std::uint64_t) {};
   if (!from || !(*from)->analyse(unseen)) return;
-  const auto checked = importer::check_items(**from, unseen);
+  const auto checked = importer::check_items(**from, unseen, {}, true);
   if (!checked) return;
   read_again(**from, *checked);
   const auto summary = net::json_object([&](net::json_writer& out) {
     add_preview(out, *checked);
+    add_suggestions(out, *checked);
     add_summary(out, (*from)->about());
   });
   require_success(net::check_json(summary, net::json_depth_any), "the summary is JSON");

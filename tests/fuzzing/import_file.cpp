@@ -22,6 +22,9 @@ importer::options options_for(unsigned char choice) {
   if ((choice & 0x80) != 0) given.encoding = "windows-1252";
   if (choice % 4 == 3 && (choice & 0x40) != 0) given = {.key_field = "k.v", .records = "a.b"};
   if (choice == 0x3F) given = {.types = {{"*", importer::column_type::list}}};
+  if (choice == 0x3E) given = {.types = {{"*", importer::column_type::point}}};
+  if (choice == 0x3D) given = {.points = {{"at", "a", "b"}}};
+  if (choice == 0x3C) given = {.header_rows = 3};
   return given;
 }
 

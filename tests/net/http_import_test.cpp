@@ -21,9 +21,11 @@ struct scripted_node final : import_host {
   std::map<std::size_t, refusal_kind> refusals;
   std::size_t writes = 0;
   std::size_t stops_after = SIZE_MAX;
+  query_result stored;
 
   answer_body ask(decltype(request::body) body) override {
     if (std::holds_alternative<collections_request>(body)) return collection_listing{};
+    if (std::holds_alternative<read_request>(body)) return stored;
     if (const auto refused = refusals.find(writes++); refused != refusals.end())
       return refusal{refused->second, 0, "as scripted"};
     command_result applied;
@@ -88,6 +90,22 @@ TEST(http_import, ends_when_the_node_stops_or_lacks_memory) {
   full.memory_fits = [](std::size_t) { return false; };
   EXPECT_THAT(imported(node, full), HasSubstr("507 {"));
   EXPECT_EQ(node.writes, 0U);
+}
+
+TEST(http_import, a_sync_deletes_last_and_says_how_far_it_came) {
+  for (const std::size_t failing : {0U, 2U}) {
+    scripted_node node;
+    node.stored.items.resize(201, {"c/old", {}, {}, {}, {}});
+    node.refusals[failing] = refusal_kind::outcome_unknown;
+    import_call call;
+    call.sync = true;
+    call.max_deletes = 201;
+    call.http.body = "id,v\n1,a\n";
+    const auto response = run_import(call, {"", key_ranges{{""}}, key_ranges{{""}}, "c/"}, {}, node);
+    EXPECT_THAT(std::string{response.body.view()},
+                HasSubstr(failing == 0 ? "504" : R"("written":1,"uncertain":1,"items":1,"deleted":200)"));
+    EXPECT_EQ(node.writes, failing + 1);
+  }
 }
 
 TEST(http_import, advice_names_parameters) {

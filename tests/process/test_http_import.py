@@ -1,7 +1,9 @@
 """POST /v1/import at real nodes. tests/client/import_*_test.cpp have the details of reading files."""
 
 import gzip
+import io
 import socket
+import zipfile
 
 import pytest
 from support.access import manage, new_user, start_with_access_control
@@ -77,6 +79,21 @@ def test_a_mistake_writes_nothing_and_suggests_parameters(node):
                   "key_field=", "prefix=a&prefix=b"):
         post(node, query, FILMS, 400)
     assert stored(node) == {}
+
+
+def test_questions_have_choices_that_answer_them(node):
+    archive = io.BytesIO()
+    with zipfile.ZipFile(archive, "w") as files:
+        files.writestr("a.csv", ",Seen,\nshow_id,from,to\ns1,03/04/2024,05/06/2024\n")
+        files.writestr("b.csv", FILMS)
+    query = "dry_run=true&header_rows=2"
+    for labels in (["a.csv"], ["Day first", "Day first"]):
+        chosen = [question["choices"][0] for question in post(node, query, archive.getvalue(), 400)["questions"]]
+        assert [choice["label"] for choice in chosen] == labels
+        query += "".join("&{name}={value}".format(**choice).replace(" ", "%20") for choice in chosen)
+    preview = post(node, query, archive.getvalue())
+    assert preview["first"][0]["value"]["Seen to"] == "2024-06-05"
+    assert preview["suggestions"][0]["value"] == preview["unique_fields"][0] == "show_id"
 
 
 def test_permissions(cluster, node):

@@ -1,0 +1,115 @@
+"""Syncs and points, alike through `troupe import` and POST /v1/import."""
+
+import json
+from urllib.parse import urlencode
+
+import pytest
+from support.access import manage, new_user, start_with_access_control
+from support.cli import OK, Cli, peers
+from support.cluster import Cluster
+from support.deadline import wait_until
+
+
+class Refused(Exception):
+    pass
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("sync"), size=1) as made:
+        start_with_access_control(made).wait_feature_level(16)
+        yield made
+
+
+@pytest.fixture
+def node(cluster):
+    manage(cluster, "DELETE /v1/kv?all=true")
+    return cluster.nodes[0]
+
+
+@pytest.fixture(params=["cli", "http"])
+def load(request, cluster, node):
+    def over_http(file, token=cluster.token, **options):
+        query = urlencode({name: "true" if value is True else value for name, value in options.items()})
+        answer = node.request("POST", f"/v1/import?{query}", file, {"Authorization": f"Bearer {token}"})
+        if answer.status != 200:
+            raise Refused(answer.json()["detail"])
+        return answer.json()
+
+    def by_command(file, token=cluster.token, **options):
+        cli = Cli(peers(cluster), "--output", "json")
+        cli.environment["TROUPE_TOKEN"] = token
+        flags = ["--" + name.replace("_", "-") + ("" if value is True else f"={value}") for name, value in options.items()]
+        code, out, err = cli("import", *flags, stdin=file)
+        if code != OK:
+            raise Refused(err)
+        return {**json.loads(out), "warnings": err.splitlines()}
+
+    return by_command if request.param == "cli" else over_http
+
+
+def table(ids):
+    return b"id,v\n" + b"".join(b"%d,x\n" % number for number in ids)
+
+
+def revision(node):
+    return node.request("GET", "/v1/kv?limit=1").json()["revision"]
+
+
+def test_a_sync_writes_only_the_difference(node, load):
+    load(table(range(2_500)), prefix="p/")
+    node.request("PUT", "/v1/kv/p/1?ttl=1h", b'{"id":1,"v":"x"}', {"Content-Type": "application/json"})
+    node.request("PUT", "/v1/kv/p/2", b"other")
+    untouched, before = node.request("GET", "/v1/kv/p/0").headers["ETag"], revision(node)
+    file = table([*range(1_200), 9_000])
+    counts = {"created": 1, "updated": 2, "unchanged": 1_198, "deleted": 1_300, "kept": 0}
+    with pytest.raises(Refused, match="max.deletes.1300"):
+        load(file, prefix="p/", sync=True)
+    planned = load(file, prefix="p/", sync=True, max_deletes=1_300, dry_run=True)["sync"]
+    assert (planned.pop("first_deleted")[0], planned, revision(node)) == ("p/1200", counts, before)
+    assert load(file, prefix="p/", sync=True, max_deletes=1_300)["sync"] == counts
+    assert node.request("GET", "/v1/kv?count=true").json()["count"] == 1_201
+    assert node.request("GET", "/v1/kv/p/0").headers["ETag"] == untouched
+    before = revision(node)
+    assert (load(file, prefix="p/", sync=True)["written"], revision(node)) == (0, before)
+
+
+def test_what_a_sync_needs(cluster, node, load):
+    before = revision(node)
+    for options, why in (({"sync": True}, "prefix"), ({"max_deletes": 1}, "sync"),
+                         ({"sync": True, "prefix": "p/", "row_numbers": True}, "row.numbers")):
+        with pytest.raises(Refused, match=why):
+            load(table([1]), **options)
+    with pytest.raises(Refused, match="dump"):
+        load(b'{"key":"a","value":1}\n', prefix="p/", sync=True)
+    for role in ({"write": ["p/"]}, {"read": ["p/"], "write": ["p/1"]}):
+        with pytest.raises(Refused, match="may not read"):
+            load(table([1]), new_user(cluster, **role)["token"], prefix="p/", sync=True)
+    assert revision(node) == before
+    assert load(table([1]), new_user(cluster, read=["p/"], write=["p/"])["token"], prefix="p/", sync=True)["written"] == 1
+
+
+def test_a_repeated_sync_leaves_later_writes_alone(node):
+    def sync(ids):
+        return node.request("POST", "/v1/import?prefix=p/&sync=true", table(ids), {"Idempotency-Key": "k"})
+
+    assert sync([1, 2]).status == 200
+    for key in ("p/2", "p/3"):
+        node.request("PUT", f"/v1/kv/{key}", b"later")
+    before = revision(node)
+    assert (sync([1, 2]).json()["sync"]["kept"], sync([1]).status, revision(node)) == (2, 422, before)
+
+
+def test_a_suggested_point_is_found_by_place(cluster, node, load):
+    file = b'id,lat,lng,door\n1,52.52,13.405,"52.52,13.405"\n2,48.14,11.58,\n'
+    node.request("DELETE", "/v1/collections/c")
+    suggested = {one["name"]: one["value"] for one in load(file, dry_run=True)["suggestions"]}
+    assert suggested == {"point": "at=lat,lng", "type": "door=point"}
+    assert "setting geo" in str(load(file, prefix="p/", **suggested)["warnings"])
+    load(file, collection="c", point="at=lat,lng")
+    writer = new_user(cluster, read=["c/"], write=["c/"])["token"]
+    assert "permission collections" in str(load(file, writer, collection="c", **suggested)["warnings"])
+    load(file, collection="c", **suggested)
+    for field in ("at", "door"):
+        search = f"/v1/search?collection=c&near={field}:52.5,13.4,5km"
+        wait_until(lambda: node.request("GET", search).json().get("total") == 1, 20, "the index has the points")

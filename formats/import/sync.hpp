@@ -2,7 +2,7 @@
 
 // Makes the keys with a prefix equal to the records of a file, for the command line and for HTTP.
 
-#include "command/command.hpp"
+#include "command/outcome.hpp"
 #include "command/query.hpp"
 #include "formats/import/check.hpp"
 

@@ -39,7 +39,8 @@ def load(request, cluster, node):
     def by_command(file, token=cluster.token, **options):
         cli = Cli(peers(cluster), "--output", "json")
         cli.environment["TROUPE_TOKEN"] = token
-        flags = ["--" + name.replace("_", "-") + ("" if value is True else f"={value}") for name, value in options.items()]
+        flags = ["--" + name.replace("_", "-") + ("" if value is True else f"={value}")
+                 for name, value in options.items()]
         code, out, err = cli("import", *flags, stdin=file)
         if code != OK:
             raise Refused(err)
@@ -86,7 +87,8 @@ def test_what_a_sync_needs(cluster, node, load):
         with pytest.raises(Refused, match="may not read"):
             load(table([1]), new_user(cluster, **role)["token"], prefix="p/", sync=True)
     assert revision(node) == before
-    assert load(table([1]), new_user(cluster, read=["p/"], write=["p/"])["token"], prefix="p/", sync=True)["written"] == 1
+    owner = new_user(cluster, read=["p/"], write=["p/"])["token"]
+    assert load(table([1]), owner, prefix="p/", sync=True)["written"] == 1
 
 
 def test_a_repeated_sync_leaves_later_writes_alone(node):

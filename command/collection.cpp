@@ -145,6 +145,10 @@ result<void> validate(const collection_change& change) {
   if (auto ok = check_language(s.language); !ok) return ok;
   if (auto ok = check_synonyms(s.synonyms); !ok) return ok;
   if (auto ok = check_level_16_settings(s); !ok) return ok;
+  if (s.html_text && !s.fields.empty() && !(s.embed && s.embedded_fields.empty()))
+    return wrong_setting(
+        "html_text",
+        "it is for whole text values, which fields and embed leave out; name fields with HTML in html");
   return s.tie_break ? check_tie_break(*s.tie_break) : result<void>{};
 }
 

@@ -15,9 +15,10 @@ std::string_view name_of_row(const collection* row) {
   return row->name;
 }
 
-/// Ascending.
+/// Ascending. A whole text value is the field without a name.
 std::vector<std::string> embedded_html(const collection_settings& s) {
   auto fields = s.html;
+  if (s.html_text) fields.emplace_back();
   if (!s.embedded_fields.empty())
     std::erase_if(fields,
                   [&](const auto& field) { return std::ranges::count(s.embedded_fields, field) == 0; });
@@ -32,7 +33,8 @@ bool embed_alike(const collection_settings& a, const collection_settings& b) {
 
 /// As keys outside of collections are.
 bool embeds_whole_values(const collection_settings& settings) {
-  return settings.embeds() && settings.embedded_fields.empty() && settings.html.empty();
+  return settings.embeds() && settings.embedded_fields.empty() && settings.html.empty() &&
+         !settings.html_text;
 }
 
 } // namespace

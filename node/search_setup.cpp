@@ -184,7 +184,8 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
   auto& i = out.indexer;
   i.scope = out.embedder.scope;
   i.text.reset();
-  if (s.text) i.text = search::text_settings{{s.language, s.stop_words, s.fold_accents}, s.k1, s.b};
+  const search::analyzer_settings words{s.language, s.stop_words, s.fold_accents};
+  if (s.text) i.text = search::text_settings{words, s.k1, s.b};
   i.vectors = s.vectors;
   i.graph.m = static_cast<std::uint32_t>(s.hnsw_m);
   i.graph.ef_construction = static_cast<std::uint32_t>(s.hnsw_ef_construction);
@@ -201,10 +202,11 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
   i.own_threads = true;
   i.on_thread = niceness(indexer_niceness);
   i.now_ms = steady_now_ms;
-  if (i.text) {
-    auto words = search::analyzer::make(i.text->words);
-    if (!words) return cannot_start{exit_code::refused, "[search] language: " + words.error().detail};
-  }
+  i.unix_ms = unix_now_ms;
+  if (const auto known = search::analyzer::make(words))
+    i.rule_words = words;
+  else if (i.text)
+    return cannot_start{exit_code::refused, "[search] language: " + known.error().detail};
   return out;
 }
 

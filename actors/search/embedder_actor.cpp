@@ -352,7 +352,7 @@ std::optional<std::string> text_to_embed(const search::index_scope& scope,
   const auto* in = collections.of_key(key);
   if (in && !in->settings.embeds()) return std::nullopt;
   const search::document d{key, value, type, {}};
-  auto text = in ? search::embeddable_text(d, in->settings.embedded_fields, in->settings.html)
+  auto text = in ? search::embeddable_text(d, in->settings.embedded_fields, search::html_fields(in->settings))
                  : search::embeddable_text(d);
   if (text.empty()) return std::nullopt;
   return text;

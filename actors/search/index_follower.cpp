@@ -1,6 +1,7 @@
 #include "actors/search/index_follower.hpp"
 
 #include "base/deliberate_bug.hpp"
+#include "search/model/similarity_floor.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -53,6 +54,7 @@ std::optional<search::vector_settings> index_follower::graph_settings(const embe
   settings.dimension = model.dimension;
   settings.distance = model.metric;
   settings.seed = options_.seed;
+  settings.unrelated_is_zero = search::unrelated_is_zero(model);
   return settings;
 }
 
@@ -65,7 +67,10 @@ void index_follower::start() {
   reached_.ready = false;
   adopts_until_.reset();
   // The configuration was checked before the node started.
-  auto empty = search::catalog::make({options_.scope, memory_.is_short() ? std::nullopt : options_.text, {}});
+  auto empty = search::catalog::make({.scope = options_.scope,
+                                      .text = memory_.is_short() ? std::nullopt : options_.text,
+                                      .vectors = {},
+                                      .rule_words = options_.rule_words});
   context_.replace_index(std::make_shared<search::catalog>(std::move(empty).value()));
   publish_progress();
   const auto saved = memory_.is_short() ? std::nullopt : saved_.find_text();

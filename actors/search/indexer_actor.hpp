@@ -31,7 +31,8 @@ struct reader_turns {
 struct indexer_options {
   search::index_scope scope;
   std::optional<search::text_settings> text = search::text_settings{};
-  bool vectors = true; ///< keep a vector index when the cluster has a model
+  search::analyzer_settings rule_words = {}; ///< for the rules of collections, without `text`
+  bool vectors = true;                       ///< keep a vector index when the cluster has a model
   /// Dimension and metric come from the cluster's model.
   search::vector_settings graph = {};
   /// The model of the worker that embeds queries. Queries are embedded only while it is the cluster's model.
@@ -55,6 +56,8 @@ struct indexer_options {
   std::function<void()> on_thread = [] {}; ///< called once on each of its threads, to set the priority
   /// The node's steady clock in milliseconds; null: the time is that of the last tick.
   std::function<std::int64_t()> now_ms = {};
+  /// The wall clock, for `now` in searches; null: the steady one.
+  std::function<std::int64_t()> unix_ms = {};
 
   /// Called about once a second; must not block.
   std::function<void(const search_status&, const search::engine::sizes&)> report =

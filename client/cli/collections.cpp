@@ -112,6 +112,7 @@ std::string settings_lines(const collection_settings& s) {
     out += "synonyms:  " + rule + "\n";
   if (!s.geo.empty()) out += "geo:       " + listed(s.geo) + "\n";
   if (!s.html.empty()) out += "html:      " + listed(s.html) + "\n";
+  if (s.html_text) out += "html-text: yes\n";
   if (!s.infix.empty()) out += "infix:     " + listed(s.infix) + "\n";
   if (!s.collation.empty()) out += "collation: " + s.collation + "\n";
   for (const auto& boost : s.boosts)
@@ -173,6 +174,7 @@ void add_collection_settings(CLI::App& put, collection_arguments& a) {
       ->check(not_empty);
   list("--geo", a.settings.geo, "these fields have points, for searches near a place");
   list("--html", a.settings.html, "these fields have HTML, whose markup is neither indexed nor embedded");
+  put.add_flag("--html-text", a.settings.html_text, "whole text values are HTML");
   list("--infix", a.settings.infix, "also find parts of words in these fields");
   put.add_option("--boost", a.settings.boosts,
                  "raise or lower scores: rating^1.5, 'in_stock=true^2'; may be repeated")

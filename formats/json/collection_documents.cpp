@@ -7,10 +7,10 @@ namespace troupe::net {
 
 namespace {
 
-constexpr std::array<std::string_view, 20> collection_members{
+constexpr std::array<std::string_view, 21> collection_members{
     "prefix",    "index",   "fields", "embed",    "language",     "synonyms",  "tie_break",
     "geo",       "html",    "infix",  "boost",    "rules",        "collation", "name",
-    "documents", "vectors", "ready",  "progress", "memory_bytes", "warnings"};
+    "documents", "vectors", "ready",  "progress", "memory_bytes", "warnings",  "html_text"};
 
 constexpr std::pair<std::string_view, std::vector<std::string> collection_settings::*> list_settings[]{
     {"fields", &collection_settings::fields}, {"synonyms", &collection_settings::synonyms},
@@ -61,9 +61,9 @@ result<void> read_collection_setting(json_node& node, const std::string& name, c
     auto bytes = read_json_bytes(node);
     if (!bytes) return wrong(name, "must be a string");
     into.prefix = *std::move(bytes);
-  } else if (name == "index") {
+  } else if (name == "index" || name == "html_text") {
     if (!is_boolean) return wrong(name, "must be true or false");
-    into.index = node.truth;
+    (name == "index" ? into.index : into.html_text) = node.truth;
   } else if (name == "embed") {
     // An empty list names no field: nothing is embedded.
     into.embed = is_boolean ? node.truth : !node.children.empty();
@@ -100,7 +100,7 @@ void add_collection(json_writer& out, const collection_status& status) {
           out.add(json_bytes{key});
       });
   });
-  out.add("collation", or_null(s.collation));
+  out.add("collation", or_null(s.collation)).add("html_text", s.html_text);
   out.add("documents", status.documents).add("vectors", status.vectors);
   out.add("ready", status.ready).add("progress", status.progress());
   out.add("memory_bytes", status.memory_bytes).add("warnings", status.warnings);

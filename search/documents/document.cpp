@@ -5,6 +5,7 @@
 
 #include <absl/container/btree_set.h>
 
+#include <algorithm>
 #include <cmath>
 #include <functional>
 
@@ -15,12 +16,12 @@ namespace {
 /// Collects the scalars of a JSON document, up to the limits per document.
 class collector : public json_listener {
 public:
-  explicit collector(extracted& out) : out_(out) {}
+  collector(extracted& out, std::span<const std::string> with_codes) : out_(out), with_codes_(with_codes) {}
 
   void on_string(std::string_view path, std::string_view value) override {
     if (!admits(path)) return;
-    if (!value.empty() && out_.texts.size() < parts_per_document_max)
-      out_.texts.push_back({std::string{path}, std::string{value}});
+    if (!value.empty() && has_room(out_.texts))
+      out_.texts.push_back({std::string{path}, std::string{value}, false, has_codes(path)});
     if (value.size() <= keyword_bytes_max)
       add({std::string{path}, field_fact::type::keyword, 0, std::string{value}});
     else
@@ -29,21 +30,29 @@ public:
   void on_number(std::string_view path, json_number value) override {
     if (!admits(path)) return;
     add({std::string{path}, field_fact::type::number, value, {}});
-    if (value < 0 || value > number_word_max || value.nearest != std::trunc(value.nearest)) return;
-    if (out_.texts.size() < parts_per_document_max)
+    if (value < 0 || value.nearest != std::trunc(value.nearest)) return;
+    // Numbers beyond 64 bits have lost digits.
+    if (value.nearest <= (has_codes(path) ? 0x1p64 : number_word_max) && has_room(out_.texts))
       out_.texts.push_back({std::string{path}, to_text(value), true});
   }
   void on_boolean(std::string_view path, bool value) override {
     if (admits(path)) add({std::string{path}, field_fact::type::boolean, value ? 1.0 : 0.0, {}});
   }
+  void on_omitted() override { out_.is_partial = true; }
 
 private:
+  bool has_codes(std::string_view path) const { return std::ranges::count(with_codes_, path) > 0; }
+  bool has_room(const auto& in, std::size_t most = parts_per_document_max) {
+    if (in.size() >= most) on_omitted();
+    return in.size() < most;
+  }
+
   /// Whether values of this field are indexed.
   bool admits(std::string_view path) {
     is_new_ = false;
     if (path == last_ && !fields_.empty()) return true;
     if (!fields_.contains(path)) {
-      if (fields_.size() == fields_per_document_max) return false;
+      if (!has_room(fields_, fields_per_document_max)) return false;
       fields_.emplace(path);
       is_new_ = true;
     }
@@ -53,11 +62,11 @@ private:
 
   void add(field_fact fact) {
     // A bare string or number has no field name by which a filter could refer to it.
-    if (!fact.field.empty() && (is_new_ || out_.facts.size() < parts_per_document_max))
-      out_.facts.push_back(std::move(fact));
+    if (!fact.field.empty() && (is_new_ || has_room(out_.facts))) out_.facts.push_back(std::move(fact));
   }
 
   extracted& out_;
+  std::span<const std::string> with_codes_;
   absl::btree_set<std::string, std::less<>> fields_;
   std::string last_;
   bool is_new_ = false; ///< whether last_ was admitted for this value
@@ -66,14 +75,19 @@ private:
 } // namespace
 
 extracted extract(const document& d) {
+  return extract_with_codes(d, {});
+}
+
+extracted extract_with_codes(const document& d, std::span<const std::string> fields) {
   extracted out;
-  if (d.type == media_type::bytes || !is_utf8(d.value)) return out;
+  if (d.type == media_type::bytes) return out;
+  if (!is_utf8(d.value)) return {{}, {}, true};
   if (d.type == media_type::text) {
     if (!d.value.empty()) out.texts.push_back({"", std::string{d.value}});
     return out;
   }
-  collector listener{out};
-  if (!scan_json(d.value, {json_depth_max, field_bytes_max}, listener)) return {};
+  collector listener{out, fields};
+  if (!scan_json(d.value, {json_depth_max, field_bytes_max}, listener)) return {{}, {}, true};
   return out;
 }
 

@@ -6,6 +6,7 @@
 #include "command/transaction.hpp"
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,6 +33,7 @@ struct text_part {
   std::string field;
   std::string text;
   bool is_number = false; ///< a JSON number, which is searched for like a word but has no meaning to a model
+  bool has_codes = false; ///< its grouped digits are one word too (search/words/digit_groups.hpp)
 };
 
 /// Whole numbers from 0 to this one are words too: "rtx 4070" finds {"model":4070}.
@@ -64,11 +66,14 @@ inline constexpr std::size_t parts_per_document_max = 65'536;
 struct extracted {
   std::vector<text_part> texts; ///< in the order of the value
   std::vector<field_fact> facts;
+  bool is_partial = false; ///< something is beyond the limits, or cannot be read
 };
 
 /// What the text index takes from a value. Empty for bytes, for text that is not UTF-8 and for malformed
 /// JSON, which gateways refuse but CAF clients can store. A pure function.
 extracted extract(const document& d);
+/// The same where these fields may have codes, such as article numbers: all their whole numbers are words.
+extracted extract_with_codes(const document& d, std::span<const std::string> fields);
 
 /// The text that is embedded: a text value itself, or the strings of a JSON value in order, joined by ". ".
 /// Empty where extract() is.

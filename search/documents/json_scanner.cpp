@@ -39,7 +39,7 @@ struct event_handler {
     return true;
   }
   bool on_string(text s, std::size_t, error_code&) {
-    if (reported()) listener.on_string(path, whole(s));
+    reported() ? listener.on_string(path, whole(s)) : listener.on_omitted();
     part.clear();
     return true;
   }
@@ -47,7 +47,7 @@ struct event_handler {
   bool on_uint64(std::uint64_t, text s, error_code&) { return number(s); }
   bool on_double(double, text s, error_code&) { return number(s); }
   bool on_bool(bool value, error_code&) {
-    if (reported()) listener.on_boolean(path, value);
+    reported() ? listener.on_boolean(path, value) : listener.on_omitted();
     return true;
   }
   bool on_null(error_code&) { return true; }
@@ -69,8 +69,8 @@ private:
   }
   /// Converts the text itself: the parser's own double can differ in the last bit.
   bool number(text s) {
-    if (reported())
-      if (auto value = parse_json_number(whole(s))) listener.on_number(path, *value);
+    const auto value = reported() ? parse_json_number(whole(s)) : std::nullopt;
+    value ? listener.on_number(path, *value) : listener.on_omitted();
     part.clear();
     return true;
   }

@@ -21,6 +21,8 @@ public:
   virtual void on_string(std::string_view path, std::string_view value) = 0;
   virtual void on_number(std::string_view path, json_number value) = 0;
   virtual void on_boolean(std::string_view path, bool value) = 0;
+  /// In place of a scalar that is beyond the limits.
+  virtual void on_omitted() {}
 };
 
 struct json_limits {

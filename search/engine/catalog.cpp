@@ -2,6 +2,10 @@
 
 #include "base/assert.hpp"
 #include "base/fingerprint.hpp"
+#include "command/ranking_options.hpp"
+#include "search/engine/chosen_fields.hpp"
+#include "search/engine/engine_indexes.hpp"
+#include "search/words/query_lexer.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -28,15 +32,39 @@ std::vector<std::string> in_order(std::vector<std::string> names) {
   return names;
 }
 
-/// The other settings only concern searches.
+/// The other settings concern searches, and take effect at once.
 bool indexed_alike(const collection& a, const collection& b) {
   if (&a == &b) return true;
   if (a.settings.prefix != b.settings.prefix || a.settings.index != b.settings.index) return false;
   return !a.settings.index ||
          (a.embedded_since == b.embedded_since && a.settings.language == b.settings.language &&
           searched_names(a.settings) == searched_names(b.settings) &&
-          in_order(a.settings.html) == in_order(b.settings.html) &&
+          html_fields(a.settings) == html_fields(b.settings) &&
           in_order(a.settings.geo) == in_order(b.settings.geo));
+}
+
+std::vector<std::string> infix_names(const collection_settings& settings) {
+  return settings.fields.empty() ? in_order(settings.infix) : std::vector<std::string>{};
+}
+
+/// Whether its condition has more than comparisons.
+bool may_ask_for_words(const std::string& boost) {
+  const auto split = split_filter(read_boost(boost).value().condition);
+  const auto* all = std::get_if<std::vector<lexeme>>(&split);
+  const auto count = [&](lexeme::type tag) { return std::ranges::count(*all, tag, &lexeme::tag); };
+  return all && count(lexeme::type::word) + count(lexeme::type::quoted) > 2 * count(lexeme::type::compare);
+}
+
+text_use text_use_of(const collection_settings& own, const engine_settings& node) {
+  if (node.text || !own.embed || (own.rules.empty() && own.boosts.empty() && !own.tie_break))
+    return text_use::searches;
+  return std::ranges::any_of(own.boosts, may_ask_for_words) ? text_use::ranking_by_words : text_use::ranking;
+}
+
+/// Whether an engine has indexed all that the settings for searches need.
+bool is_enough_for(const collection_settings& own, const engine& built, const engine_settings& node) {
+  const auto& has = built.indexes().settings;
+  return has.use == text_use_of(own, node) && (!has.text || has.infix == infix_names(own));
 }
 
 } // namespace
@@ -102,10 +130,13 @@ catalog::part catalog::make_part(const collection_table::row& of) {
   if (!own.index) return {of, std::nullopt};
   auto settings = settings_;
   settings.scope.synonyms_key.clear();
+  settings.use = text_use_of(own, settings_);
+  if (settings.use != text_use::searches) settings.text.emplace().words = settings.rule_words;
   if (settings.text && !own.language.empty()) settings.text->words.language = own.language;
   settings.searched = searched_names(own);
   settings.embedded = own.embedded_fields;
-  settings.html = in_order(own.html);
+  settings.html = html_fields(own);
+  settings.infix = infix_names(own);
   settings.geo = in_order(own.geo);
   auto made = make_engine(std::move(settings), analyzers_);
   TROUPE_ASSERT(made.has_value(),
@@ -121,7 +152,9 @@ bool catalog::has_parts_within(const std::string& prefix) const {
 
 bool catalog::is_built(const collection& wanted) const {
   const auto found = parts_.find(wanted.settings.prefix);
-  return found != parts_.end() && indexed_alike(*found->second.of, wanted) && !has_parts_within(found->first);
+  return found != parts_.end() && indexed_alike(*found->second.of, wanted) &&
+         !has_parts_within(found->first) &&
+         (!found->second.index || is_enough_for(wanted.settings, *found->second.index, settings_));
 }
 
 bool catalog::is_wanted(const std::string& prefix) const {
@@ -143,13 +176,12 @@ void catalog::use(const collection_table& collections) {
   check_rebuild();
   for (const auto& row : table_.rows()) {
     const auto& prefix = row->settings.prefix;
-    if (is_built(*row)) {
-      auto& built = parts_.at(prefix);
-      if (built.of == row) continue;
-      if (built.index) built.index->configure(row);
-      built.of = row;
-      continue;
+    if (const auto found = parts_.find(prefix);
+        found != parts_.end() && indexed_alike(*found->second.of, *row)) {
+      auto& built = found->second;
+      if (std::exchange(built.of, row) != row && built.index) built.index->configure(row);
     }
+    if (is_built(*row)) continue;
     const auto& former = part_around(prefix);
     const bool is_empty =
         former.index && !has_parts_within(prefix) && !former.index->has_any(key_ranges{{prefix}});
@@ -163,7 +195,9 @@ void catalog::check_rebuild() {
   if (!rebuild_) return;
   const auto now = collections_at(rebuild_->at.prefix);
   if (auto& built = rebuild_->built) {
-    if (now.size() != 1 || !indexed_alike(*built->of, *now.front())) return rebuild_.reset();
+    if (now.size() != 1 || !indexed_alike(*built->of, *now.front()) ||
+        !is_enough_for(now.front()->settings, *built->index, settings_))
+      return rebuild_.reset();
     if (std::exchange(built->of, now.front()) != now.front()) built->index->configure(built->of);
   } else if (now != rebuild_->inside) {
     rest_.foreign.push_back(rebuild_->at.prefix);
@@ -224,6 +258,7 @@ void catalog::scanned(const scan_position& asked, std::optional<std::string> nex
 }
 
 void catalog::put(std::string_view key, blob value, media_type type, revision_t mod_revision) {
+  note_size(key, value.size());
   auto& owner = engine_to_change(key);
   if (auto* filled = filled_with(key)) {
     filled->put(key, value, type, mod_revision);
@@ -233,6 +268,7 @@ void catalog::put(std::string_view key, blob value, media_type type, revision_t 
 }
 
 void catalog::erase(std::string_view key) {
+  forget_left_out(key);
   if (auto* filled = filled_with(key)) filled->erase(key);
   if (auto& owner = engine_to_change(key)) owner->erase(key);
 }

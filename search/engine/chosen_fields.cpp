@@ -1,15 +1,22 @@
 #include "search/engine/chosen_fields.hpp"
 
-#include "search/words/html_text.hpp"
 #include "search/documents/points.hpp"
+#include "search/words/html_text.hpp"
 
 #include <algorithm>
 
 namespace troupe::search {
 
+std::vector<std::string> html_fields(const collection_settings& settings) {
+  auto names = settings.html;
+  if (settings.html_text) names.emplace_back();
+  std::ranges::sort(names);
+  return names;
+}
+
 extracted extract(const document& d, std::span<const std::string> fields, std::span<const std::string> html,
-                  std::span<const std::string> geo) {
-  auto content = extract(d);
+                  std::span<const std::string> geo, std::span<const std::string> infix) {
+  auto content = extract_with_codes(d, fields.empty() ? infix : fields);
   if (!content.facts.empty()) add_points(d.value, geo, content.facts);
   if (!fields.empty())
     std::erase_if(content.texts, [&](const text_part& part) {
@@ -25,12 +32,16 @@ extracted extract(const document& d, std::span<const std::string> fields, std::s
 std::string embeddable_text(const document& d, std::span<const std::string> fields,
                             std::span<const std::string> html) {
   if (fields.empty() && html.empty()) return embeddable_text(d);
-  const auto content = extract(d, fields, html);
+  const auto content = extract(d);
   std::string out;
   for (std::size_t i = 0; i < std::max<std::size_t>(fields.size(), 1); ++i)
-    for (const auto& part : content.texts)
-      if (!part.is_number && (fields.empty() || part.field == fields[i]))
-        out.append(out.empty() ? "" : ". ").append(part.text);
+    for (const auto& part : content.texts) {
+      if (part.is_number || (!fields.empty() && part.field != fields[i])) continue;
+      // Stored passages are offsets into this text, so fields get no spaces that release 0.4.0 did not add.
+      const auto text =
+          std::ranges::count(html, part.field) > 0 ? text_of_html(part.text, part.field.empty()) : part.text;
+      if (!text.empty()) out.append(out.empty() ? "" : ". ").append(text);
+    }
   return out;
 }
 

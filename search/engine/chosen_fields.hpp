@@ -2,6 +2,7 @@
 
 // The texts of the fields that a collection searches or embeds. No fields stand for all texts.
 
+#include "command/collection.hpp"
 #include "search/documents/document.hpp"
 
 #include <span>
@@ -9,10 +10,15 @@
 
 namespace troupe::search {
 
+/// The argument `html` below, ascending. A whole text value is the field without a name.
+std::vector<std::string> html_fields(const collection_settings& settings);
+
 /// As extract(d), without the texts of other fields. Their facts stay, for filters, facets and sorting.
-/// The fields in `html` lose their markup, and those in `geo` get their points.
+/// The fields in `html` lose their markup, and those in `geo` get their points. `fields` may have codes
+/// (extract_with_codes); without any, those in `infix` may.
 extracted extract(const document& d, std::span<const std::string> fields,
-                  std::span<const std::string> html = {}, std::span<const std::string> geo = {});
+                  std::span<const std::string> html = {}, std::span<const std::string> geo = {},
+                  std::span<const std::string> infix = {});
 /// As embeddable_text(d), with the strings of these fields in the order of `fields`.
 std::string embeddable_text(const document& d, std::span<const std::string> fields,
                             std::span<const std::string> html = {});

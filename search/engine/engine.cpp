@@ -2,6 +2,7 @@
 
 #include "base/fingerprint.hpp"
 #include "command/limits.hpp"
+#include "search/documents/partial_field.hpp"
 #include "search/engine/engine_impl.hpp"
 
 #include <algorithm>
@@ -44,6 +45,14 @@ engine::~engine() = default;
 
 const engine_indexes& engine::indexes() const {
   return *impl_;
+}
+
+extracted engine_indexes::content_of(const document& d) const {
+  auto content = extract(d, settings.searched, settings.html, settings.geo, settings.infix);
+  if (settings.use == text_use::ranking) content.texts.clear();
+  if (content.is_partial)
+    content.facts.push_back({std::string{partial_field}, field_fact::type::boolean, 1.0, {}});
+  return content;
 }
 
 void engine::impl::set_embedding(doc_id d, value_embedding embedding) {

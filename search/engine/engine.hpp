@@ -29,6 +29,10 @@ class index_writer;
 class workspace;
 struct engine_indexes;
 
+/// What a text index is for. A node without text search needs one for the rules, boosts and tie-break of a
+/// collection, and its words only if a boost asks for some.
+enum class text_use : std::uint8_t { searches, ranking_by_words, ranking };
+
 struct engine_settings {
   index_scope scope;
   std::optional<text_settings> text = text_settings{}; ///< none: no text index
@@ -36,16 +40,17 @@ struct engine_settings {
   std::vector<std::string> searched = {}; ///< the only fields whose words are indexed; empty: all texts
   std::vector<std::string> embedded = {}; ///< the fields that passages refer to; empty: all texts
   std::optional<sort_key> tie_break = {}; ///< orders hits that are otherwise equal, before their keys do
-  std::vector<std::string> html = {};     ///< as in collection_settings
+  std::vector<std::string> html = {};     ///< see html_fields()
   std::vector<std::string> geo = {};
+  std::vector<std::string> infix = {}; ///< only if `searched` is empty; see extract()
+  text_use use = text_use::searches;
+  analyzer_settings rule_words = {}; ///< of a catalog without `text`
+
+  bool searches_text() const { return text && use == text_use::searches; }
 };
 
 /// Bytes of texts in which one answer marks words; hits beyond that have no highlights.
 inline constexpr std::size_t highlight_bytes_max = 4 * 1024 * 1024;
-/// Hits of each ranking that are fused, at least offset + limit. Hybrid hits beyond that are counted in the
-/// total and not returned. With search_request::min_similarity so many near documents are looked for and
-/// counted, in semantic mode too.
-inline constexpr std::uint32_t fusion_depth = 1'000;
 
 enum class index_kind : std::uint8_t { text, vectors };
 

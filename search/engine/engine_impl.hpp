@@ -37,10 +37,6 @@ struct engine::impl : engine_indexes {
     return [this](doc_id d) -> const blob& { return docs.at(d).value; };
   }
 
-  /// Valid as long as `d`.
-  extracted content_of(const document& d) const {
-    return extract(d, settings.searched, settings.html, settings.geo);
-  }
   void forget_caches() { cache_owner = std::make_shared<char>(); }
   /// Precondition: there is a text index.
   const slot_table& slots() const { return text->inverted().slots(); }

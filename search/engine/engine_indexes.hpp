@@ -21,6 +21,8 @@ struct engine_indexes {
     const auto bytes = e.type == media_type::bytes ? blob{} : e.value.loaded(); // bytes have no text
     return {e.key, bytes.view(), e.type, e.mod_revision, bytes};
   }
+  /// What the text index takes from a value.
+  extracted content_of(const document& d) const;
 
   engine_settings settings;
   std::shared_ptr<const collection> of; ///< null: the keys outside of collections

@@ -6,6 +6,8 @@
 #include "search/engine/engine_impl.hpp"
 #include "search/text/inverted_index.hpp"
 #include "search/text/saved/saved_stream.hpp"
+#include "search/words/digit_groups.hpp"
+#include "search/words/html_text.hpp"
 #include "search/words/library_versions.hpp"
 
 namespace troupe::search {
@@ -21,6 +23,21 @@ std::uint32_t checksum_of(const corpus::entry& d) {
   const auto type = static_cast<std::uint32_t>(d.type);
   if (d.type == media_type::bytes) return 0;
   return d.value.is_handle() ? ~d.value.checksum() + type : crc32c(d.value.view(), type);
+}
+
+/// Is added to saved checksums. One without it is of a value that was indexed as release 0.4.0 does.
+constexpr std::uint32_t later_rules_mark = 0x100;
+
+/// Few values are, and to find them takes less time than to index all.
+bool is_indexed_differently_since_0_4(const document& d, const engine_settings& s) {
+  const auto content = extract(d, s.searched, {}, {}, s.infix);
+  return content.is_partial || std::ranges::any_of(content.texts, [&](const text_part& part) {
+           if (part.is_number) return parse_json_number(part.text) > number_word_max;
+           const bool is_html = std::ranges::count(s.html, part.field) > 0;
+           const auto text = is_html ? text_of_html(part.text) : part.text;
+           return (is_html && text != text_of_html(part.text, false)) ||
+                  (part.has_codes && !grouped_numbers(text).empty());
+         });
 }
 
 /// Changes with most rules of extraction and analysis. For the others the file gets a new version.
@@ -62,7 +79,8 @@ std::vector<engine::text_dependency> engine::text_dependencies() const {
   std::string fields;
   for (const auto& name : settings.searched)
     fields += (fields.empty() ? "" : ",") + std::to_string(name.size()) + ":" + name;
-  for (const auto& [kind, names] : {std::pair{";html ", &settings.html}, {";geo ", &settings.geo}})
+  for (const auto& [kind, names] :
+       {std::pair{";html ", &settings.html}, {";geo ", &settings.geo}, {";infix ", &settings.infix}})
     for (const auto& name : *names)
       fields += kind + std::to_string(name.size()) + ":" + name;
   return {{"language", settings.text->words.language},
@@ -92,7 +110,7 @@ void engine::write_text(index_writer& out) const {
       out.number(shared);
       out.text(one.key.substr(shared));
       out.number(one.mod_revision.value);
-      out.value(checksum_of(one));
+      out.value(checksum_of(one) + later_rules_mark);
       before = one.key;
       out.may_pause(200 + one.value.size() / 4);
     }
@@ -141,8 +159,11 @@ bool engine::impl::confirm(doc_id d) {
   next_unconfirmed = d + 1;
   const auto saved = std::exchange(unconfirmed[d], {});
   const auto now = docs.at(d);
+  if (!saved.is_loaded || saved.mod_revision != now.mod_revision) return false;
+  const auto mark = saved.checksum - checksum_of(now);
+  if (mark == 0) text_changes += text_change_bytes; // so that it is saved with the mark
   const bool same =
-      saved.is_loaded && saved.mod_revision == now.mod_revision && saved.checksum == checksum_of(now);
+      mark == later_rules_mark || (mark == 0 && !is_indexed_differently_since_0_4(document_of(d), settings));
   confirmed += same ? 1 : 0;
   return same;
 }

@@ -100,6 +100,7 @@ public:
                      "name IS NULL");
     for (const auto& child : tree.children)
       check_conditions(child, finds);
+    if (tree.tag == query_node::type::time && tree.text.empty()) check_unix_times(tree.field, finds);
     const auto advice = tree.tag == query_node::type::keyword ? advice_for_string(tree.text) : "";
     if (advice.empty()) return;
     auto equal = tree;
@@ -108,6 +109,22 @@ public:
     if (!finds(equal) && is_first("string", tree.text))
       out_.push_back("filter: no value has the whole string " + shown(tree.text) + " in " +
                      shown(tree.field) + "; " + std::string{advice});
+  }
+
+  /// `year<now-1y` holds for 2024 and for 20240601, which are seconds of 1970.
+  template <class Finds>
+  void check_unix_times(const std::string& field, const Finds& finds) {
+    const auto has_above = [&](double least) {
+      query_node above;
+      above.tag = query_node::type::number;
+      above.field = field;
+      above.op = query_node::comparison::greater;
+      above.number = least;
+      return finds(above);
+    };
+    if (!has_above(1e8) && has_above(0) && is_first("time", field))
+      out_.push_back("filter: the numbers in " + shown(field) +
+                     " are compared with now as Unix times, and all are before 1974");
   }
 
   void add(std::string text) { out_.push_back(std::move(text)); }
@@ -150,6 +167,10 @@ std::vector<std::string> request_warnings(const search_plan& p) {
     list.check_fields("q", *p.query.tree);
   for (const auto& boost : p.boosts.asked)
     list.check_boost(boost);
+  for (const auto& decay : p.boosts.asked_decays) {
+    if (decay.field != sort_by_distance) list.check_field("boost", decay.field);
+    if (!decay.problem.empty()) list.add("boost: " + decay.problem);
+  }
   if (!p.order.has_scores() && !request.boosts.empty())
     list.add("boost: it has no effect unless sort has @score");
   if (!p.filter.tree) return list.take();

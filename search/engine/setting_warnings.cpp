@@ -1,6 +1,6 @@
 // Warnings about the settings of a collection: in its status, and in the searches that they disappoint.
 
-#include "command/ranking_options.hpp"
+#include "search/engine/boost_decay.hpp"
 #include "search/engine/warnings.hpp"
 #include "search/words/query_parser.hpp"
 
@@ -128,10 +128,15 @@ std::vector<std::string> setting_warnings(const engine_indexes& index, const key
   }
   for (const auto& written : s.boosts) {
     const auto boost = read_boost(written).value();
+    if (const auto decay = decay_of(boost, c)) {
+      if (decay->field != sort_by_distance) check("boost", decay->field);
+      if (!decay->problem.empty()) out.push_back("boost: " + decay->problem);
+      continue;
+    }
     if (!boost.field.empty()) check("boost", boost.field);
     if (const auto wrong = known.problem_of_boosted(boost.field); !boost.field.empty() && !wrong.empty())
       out.push_back("boost: " + wrong);
-    const auto condition = parse_filter(boost.condition, c.words());
+    const auto condition = parse_filter(boost.condition, c.words(), nullptr, 0);
     if (const auto* wrong = std::get_if<query_problem>(&condition))
       out.push_back("boost: " + quoted_key(written) + " is not used: " + wrong->detail);
     else if (const auto& field = std::get<query_node>(condition).field; !field.empty())

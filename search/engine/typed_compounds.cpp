@@ -4,6 +4,7 @@
 #include "search/engine/typed_query.hpp"
 #include "search/text/index_view.hpp"
 #include "search/text/matching/phrase_parts.hpp"
+#include "search/words/digit_groups.hpp"
 #include "search/words/stop_words.hpp"
 #include "search/words/word_parts.hpp"
 
@@ -118,6 +119,26 @@ void typed_query::join(std::span<const typed_token> run, bool unfinished) {
             : (tokens_.size() == 2 && !ascii::is_digit(first.back())) || may_be_compound(first, second);
     if (!may_join || run[i - 1].end == run[i].begin) return;
   }
+  add_joined(run, spelling, unfinished);
+}
+
+/// "7041 2358" and "704.123.58" also find 70412358.
+void typed_query::join_digits() {
+  for (std::size_t first = 0; first < tokens_.size(); ++first)
+    for (auto last = first; last < tokens_.size() && ascii::is_digit(tokens_[last].spelling.front());
+         ++last) {
+      const auto run = std::span{tokens_}.subspan(first, last + 1 - first);
+      const auto typed =
+          std::string_view{request_.query}.substr(run.front().begin, run.back().end - run.front().begin);
+      const auto digits = joined_digits(typed);
+      const bool unfinished = request_.as_you_type && run.back().end == request_.query.size();
+      // "704.1" is on its way to such a number, but "1.5" and "19.99" are not.
+      if (digits.size() >= grouped_digits_min || (unfinished && digits.starts_with(typed.substr(0, 3))))
+        add_joined(run, digits, unfinished);
+    }
+}
+
+void typed_query::add_joined(std::span<const typed_token> run, const std::string& spelling, bool unfinished) {
   auto term = analyzer_.stem(spelling);
   if (term == run.front().term) return; // "cat s"
   std::vector<query_node> forms;
@@ -252,6 +273,7 @@ void typed_query::find_inside(std::span<const typed_token> run) {
   const auto find = [&](std::vector<query_node> parts) {
     look_up_part(*view_, parts.front());
     auto phrase = phrase_of_parts({}, std::move(parts));
+    phrase.guessed = true; // whole words come first
     phrase.weight = infix_weight / static_cast<double>(run.size());
     for (const auto field : context_.infix_fields) {
       phrase.field = field;
@@ -266,6 +288,8 @@ void typed_query::find_inside(std::span<const typed_token> run) {
       find({leaf_at({}, node_type::suffix, term)});
   }
   std::vector<std::vector<std::string>> ways{{joined}};
+  if (auto digits = joined_digits(joined); digits.size() >= grouped_digits_min)
+    ways.push_back({std::move(digits)});
   for (auto& pieces : {typed, letter_and_digit_runs(typed)})
     if (pieces.size() > 1 && pieces != ways.back()) ways.push_back(pieces);
   for (const auto& pieces : ways) {

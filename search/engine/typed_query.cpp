@@ -2,6 +2,7 @@
 
 #include "base/utf8.hpp"
 #include "search/text/index_view.hpp"
+#include "search/words/hangul.hpp"
 #include "search/words/word_parts.hpp"
 
 #include <algorithm>
@@ -65,6 +66,7 @@ typed_query::typed_query(const search_request& request, const text_index& index,
                              words_.back().node.end == tokens_.back().end;
   if (request.typos && tokens_.size() <= compound_query_words_max) {
     join_neighbours();
+    join_digits();
     for (auto& w : words_)
       split_compound(w);
   }
@@ -115,10 +117,19 @@ bool typed_query::has_term_of(const query_node& node) const {
   return has(node.text) || (node.tag == type::word && std::ranges::any_of(node.terms, has));
 }
 
+std::vector<std::string> typed_query::other_beginnings(std::string_view beginning) const {
+  auto others = analyzer_.other_beginnings(beginning, name_of(tokens_.back()));
+  if (!request_.as_you_type) return others;
+  for (auto& longer : hangul_continuations(beginning)) {
+    view_->pacing().spend(200);
+    if (index_.contains_beginning(longer, view_)) others.push_back(std::move(longer));
+  }
+  return others;
+}
+
 bool typed_query::has_beginning(std::string_view beginning) const {
   const auto has = [this](std::string_view one) { return index_.contains_beginning(one, view_); };
-  return has(beginning) ||
-         std::ranges::any_of(analyzer_.other_beginnings(beginning, name_of(tokens_.back())), has);
+  return has(beginning) || std::ranges::any_of(other_beginnings(beginning), has);
 }
 
 bool typed_query::has_match(const query_node& node) const {
@@ -130,7 +141,7 @@ bool typed_query::has_match(const query_node& node) const {
 
 query_node typed_query::beginning_at(const query_node& place, std::string beginning) const {
   auto node = leaf_at(place, type::prefix, std::move(beginning));
-  node.terms = analyzer_.other_beginnings(node.text, name_of(tokens_.back()));
+  node.terms = other_beginnings(node.text);
   return node;
 }
 
@@ -184,6 +195,7 @@ query_node typed_query::node_of(const word& w) const {
     auto either = w.joined;
     either.insert(either.begin(), std::move(node));
     node = group_of(type::any_of, std::move(either));
+    node.more_first = std::ranges::any_of(w.joined, &query_node::guessed);
   }
   node.weight = w.count;
   node.guessed = w.guessed;

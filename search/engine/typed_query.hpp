@@ -76,6 +76,8 @@ private:
   bool is_stop_word(const typed_token& one) const;
   bool makes_partial_match(const word& w) const;
   bool has_term_of(const query_node& node) const;
+  /// What else the last word may begin with.
+  std::vector<std::string> other_beginnings(std::string_view beginning) const;
   bool has_beginning(std::string_view beginning) const;
   bool has_match(const query_node& node) const;
   query_node beginning_at(const query_node& place, std::string beginning) const;
@@ -89,6 +91,8 @@ private:
   struct split;
   void join_neighbours();
   void join(std::span<const typed_token> run, bool unfinished);
+  void join_digits();
+  void add_joined(std::span<const typed_token> run, const std::string& spelling, bool unfinished);
   /// Lets this node stand for each of these words.
   void add_alternative(std::span<const typed_token> run, const query_node& node);
   void split_compound(word& w);

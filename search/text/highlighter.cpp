@@ -2,6 +2,7 @@
 
 #include "search/text/matching/phrase_parts.hpp"
 #include "search/text/snippet_window.hpp"
+#include "search/words/digit_groups.hpp"
 #include "search/words/edit_distance.hpp"
 #include "search/words/language_folding.hpp"
 #include "search/words/word_parts.hpp"
@@ -120,7 +121,7 @@ void mark_phrase(const query_node& phrase, std::uint32_t number, const std::vect
 }
 
 std::vector<marked_word> find_marks(std::string_view text, const std::vector<token>& words,
-                                    field_leaves& leaves, analyzer& analysis) {
+                                    field_leaves& leaves, analyzer& analysis, bool has_codes) {
   std::vector<std::optional<std::uint32_t>> marks(words.size());
   const auto terms = leaves.terms_in(words);
   const auto leaf_of = [&](std::string_view term) -> std::optional<std::uint32_t> {
@@ -134,6 +135,14 @@ std::vector<marked_word> find_marks(std::string_view text, const std::vector<tok
   }
   for (const auto& [phrase, number] : leaves.phrases)
     mark_phrase(*phrase, number, words, marks);
+  for (const auto& number : has_codes ? grouped_numbers(text) : std::vector<grouped_number>{}) {
+    const auto joined =
+        find_marks(number.digits, {token{number.digits, number.digits}}, leaves, analysis, false);
+    auto i = static_cast<std::size_t>(std::ranges::upper_bound(words, number.begin, {}, &token::end) -
+                                      words.begin());
+    for (; !joined.empty() && i < words.size() && words[i].begin < number.end; ++i)
+      marks[i] = joined.front().leaf;
+  }
   std::vector<marked_word> out;
   for (std::size_t i = 0; i < words.size(); ++i) {
     const auto& w = words[i];
@@ -251,7 +260,7 @@ std::vector<search_snippet> highlight(const extracted& d, const query_node& q, a
     const auto text = cut_utf8(part.text, left);
     left -= text.size();
     words.analyze(text, tokens);
-    const auto marked = find_marks(text, tokens, *here, words);
+    const auto marked = find_marks(text, tokens, *here, words, part.has_codes);
     for (auto& window : best_windows(marked, leaves.size(), room, settings.snippets_max))
       if (kept.admits(window))
         candidates.push_back({make_snippet(part, tokens, marked, window, room), std::move(window.leaves)});

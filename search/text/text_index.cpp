@@ -6,6 +6,7 @@
 #include "search/text/inverted_index.hpp"
 #include "search/text/matching/match_finder.hpp"
 #include "search/text/matching/text_search.hpp"
+#include "search/words/digit_groups.hpp"
 #include "search/words/edit_distance.hpp"
 
 #include <algorithm>
@@ -100,13 +101,22 @@ text_index& text_index::operator=(text_index&&) noexcept = default;
 text_index::~text_index() = default;
 
 void text_index::put(doc_id d, const extracted& content, const blob& value, const blob& replaced) {
+  auto& tokens = impl_->tokens;
   for (auto& part : content.texts) {
-    impl_->words->split(part.text, impl_->tokens);
-    impl_->index.add_part(part.field, impl_->tokens,
+    impl_->words->split(part.text, tokens);
+    const auto numbers = part.has_codes ? grouped_numbers(part.text) : std::vector<grouped_number>{};
+    for (std::size_t at = 0, words = tokens.size(); const auto& number : numbers) {
+      while (at < words && tokens[at].end <= number.begin)
+        ++at;
+      if (at < words) tokens.push_back({number.digits, {}, tokens[at].position}); // as a part of that word
+      if (number.end - number.begin == part.text.size()) impl_->index.add_whole_text(number.digits);
+    }
+    if (!numbers.empty()) std::ranges::stable_sort(tokens, {}, &token::position);
+    impl_->index.add_part(part.field, tokens,
                           [&](std::string_view word) { return impl_->words->stem(word); });
   }
   impl_->index.commit(d, content.facts, value, replaced);
-  if (impl_->tokens.capacity() > impl_->index.scratch_kept()) impl_->tokens = std::vector<token>{};
+  if (tokens.capacity() > impl_->index.scratch_kept()) tokens = std::vector<token>{};
 }
 
 void text_index::erase(doc_id d) {

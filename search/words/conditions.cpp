@@ -25,7 +25,8 @@ bool is_bare(const lexeme& value) {
 
 /// Whether `<` compares with it.
 bool is_ordered(const lexeme& value) {
-  return ((is_bare(value) || value.loose) && is_json_number(value.text)) || parse_rfc3339(value.text);
+  return ((is_bare(value) || value.loose) && is_json_number(value.text)) || parse_rfc3339(value.text) ||
+         is_relative_time(value);
 }
 
 /// A number or boolean that `field:value` would not find, since the index has no word for it.
@@ -423,7 +424,9 @@ condition read_condition(std::string_view text, std::size_t at, bool in_filter) 
   if (auto bound = turned.value("<>"); bound && is_ordered(*bound)) {
     const auto sign = turned.comparison();
     turned.skip_space();
-    if (auto name = turned.name(); name && (sign.starts_with('<') || sign.starts_with('>')))
+    auto name = turned.name();
+    if (name && is_relative_time(*bound) && is_ordered(*name)) name.reset(); // of a field that is named now
+    if (name && (sign.starts_with('<') || sign.starts_with('>')))
       return condition_reader{turned, *std::move(name), begin, in_filter}.after_bound(sign,
                                                                                       *std::move(bound));
   }

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <utility>
 
 namespace troupe::search {
 
@@ -22,9 +23,30 @@ bool is_inline_element(std::string_view name) {
   return std::ranges::any_of(names, [&](auto one) { return ascii::equal_ignoring_case(one, name); });
 }
 
+bool is_small_letter(char c) {
+  return c >= 'a' && c <= 'z';
+}
+
+bool may_be_in_word(char c) {
+  return ascii::is_letter(c) || ascii::is_digit(c) || (c & 0x80) != 0;
+}
+
+/// Whether raised or lowered text is a note, and no part of the word before it as in 1st, km2 and H2O.
+bool is_footnote(std::string_view before, bool is_raised, std::string_view text) {
+  constexpr std::size_t symbol_letters_max = 2;
+  std::size_t small = 0;
+  for (; small <= symbol_letters_max && !before.empty() && is_small_letter(before.back()); ++small)
+    before.remove_suffix(1);
+  if (small > symbol_letters_max) return true;
+  if (!is_raised || text.empty()) return false;
+  const char last = before.empty() ? ' ' : before.back();
+  if (small > 0) return may_be_in_word(last) && !ascii::is_digit(last);
+  return !ascii::is_digit(last) || !is_small_letter(text.front());
+}
+
 class html_reader {
 public:
-  explicit html_reader(std::string_view html) : rest_(html) {}
+  html_reader(std::string_view html, bool sets_apart) : rest_(html), sets_apart_(sets_apart) {}
 
   std::string run() {
     while (!rest_.empty()) {
@@ -38,6 +60,7 @@ public:
 
 private:
   void add(std::string_view text) {
+    if (std::exchange(at_boundary_, false) && !text.empty() && may_be_in_word(text.front())) add(" ");
     if (text.size() != 1 || html_spaces.find(text.front()) == std::string_view::npos)
       out_ += text;
     else if (!out_.empty() && out_.back() != ' ')
@@ -87,6 +110,12 @@ private:
     skip(1);
     if (!is_inline_element(name)) add(" ");
     const auto is = [&](std::string_view element) { return ascii::equal_ignoring_case(name, element); };
+    const bool is_shifted = is("sup") || is("sub");
+    if (is_shifted && !closes) in_footnote_ = is_footnote(out_, is("sup"), rest_);
+    const bool is_apart = is_shifted ? in_footnote_
+                                     : is("q") || is("s") || is("del") || is("strike") ||
+                                           (closes && is("a") && rest_.starts_with("<a"));
+    at_boundary_ = at_boundary_ || (sets_apart_ && is_apart);
     if (!closes && !is_empty && (is("script") || is("style") || is("template"))) skip_content_of(name);
     return true;
   }
@@ -129,13 +158,16 @@ private:
   }
 
   std::string_view rest_;
+  bool sets_apart_;
+  bool in_footnote_ = false;
+  bool at_boundary_ = false; ///< a word that follows needs a space
   std::string out_;
 };
 
 } // namespace
 
-std::string text_of_html(std::string_view html) {
-  return html_reader{html}.run();
+std::string text_of_html(std::string_view html, bool sets_apart) {
+  return html_reader{html, sets_apart}.run();
 }
 
 } // namespace troupe::search

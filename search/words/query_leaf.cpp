@@ -3,6 +3,7 @@
 #include "base/ascii.hpp"
 #include "base/rfc3339.hpp"
 #include "search/documents/document.hpp"
+#include "search/documents/times.hpp"
 #include "search/words/word_break.hpp"
 
 #include <utility>
@@ -83,6 +84,23 @@ comparison comparison_of(std::string_view op) {
   return comparison::equal;
 }
 
+leaf relative_time_leaf(query_node node, const lexeme& value, std::optional<std::int64_t> now_ms) {
+  const auto shift = std::string_view{value.text}.substr(3);
+  const auto duration = shift.empty() ? 0 : duration_of(shift.substr(1));
+  if (!duration)
+    return problem("Write a time as now, now-7d or now+1h. The units are s, m, h, d, w and y, up to 10000y.",
+                   value.begin, value.end);
+  if (!now_ms)
+    return problem("A watch cannot compare with now, because time passes without a change; give a time such "
+                   "as 2024-06-01T12:00:00Z.",
+                   value.begin, value.end);
+  node.tag = type::time;
+  node.number =
+      (static_cast<double>(*now_ms) + static_cast<double>(shift.starts_with('-') ? -*duration : *duration)) *
+      1000;
+  return node;
+}
+
 } // namespace
 
 leaf word_leaf(const lexeme& word, std::string_view field, analyzer& words) {
@@ -124,7 +142,8 @@ void set_terms(query_node& node, std::span<const token> terms) {
     set_terms(node.parts.emplace_back(), {&t, 1});
 }
 
-leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& value) {
+leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& value,
+                     std::optional<std::int64_t> now_ms) {
   lexeme whole;
   whole.begin = op.begin;
   whole.end = value.end;
@@ -150,10 +169,11 @@ leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& val
     node.text = value.text; // it may be finer than a microsecond
     return node;
   }
+  if (ordered && is_relative_time(value)) return relative_time_leaf(std::move(node), value, now_ms);
   if (ordered)
     return problem(op.text +
-                       " compares with a number, such as 20 or 1.5e3, or with a time, such as 2024-06-01 or "
-                       "2024-06-01T12:00:00Z.",
+                       " compares with a number, such as 20 or 1.5e3, or with a time, such as 2024-06-01, "
+                       "2024-06-01T12:00:00Z or now-7d.",
                    value.begin, value.end);
   if (const bool truth = ascii::equal_ignoring_case(value.text, "true");
       bare && (truth || ascii::equal_ignoring_case(value.text, "false"))) {

@@ -6,6 +6,7 @@
 #include "search/words/query_lexer.hpp"
 #include "search/words/query_tree.hpp"
 
+#include <optional>
 #include <span>
 #include <string_view>
 #include <variant>
@@ -26,6 +27,7 @@ query_node phrase_leaf(const lexeme& quoted, std::string_view field, analyzer& w
 void set_terms(query_node& node, std::span<const token> terms);
 
 /// `field op value`; the value is a lexeme of type word or quoted.
-leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& value);
+leaf comparison_leaf(std::string_view field, const lexeme& op, const lexeme& value,
+                     std::optional<std::int64_t> now_ms);
 
 } // namespace troupe::search

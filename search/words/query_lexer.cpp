@@ -236,6 +236,13 @@ bool is_connective(std::string_view word) {
          ascii::equal_ignoring_case(word, "not");
 }
 
+bool is_relative_time(const lexeme& value) {
+  const std::string_view text = value.text;
+  return (value.tag == lexeme::type::word || value.loose) &&
+         ascii::equal_ignoring_case(text.substr(0, 3), "now") &&
+         (text.size() == 3 || text[3] == '-' || text[3] == '+');
+}
+
 bool is_field_name(std::string_view word) {
   return !word.empty() && is_name_start(word.front()) && std::ranges::all_of(word, is_name_part);
 }

@@ -47,5 +47,7 @@ bool is_field_name(std::string_view word);
 bool is_name_part(char c);
 /// AND, OR or NOT in any letter case.
 bool is_connective(std::string_view word);
+/// Whether a value is meant as `now`, `now-7d` or `now+1h` where a time may stand. Its duration may be wrong.
+bool is_relative_time(const lexeme& value);
 
 } // namespace troupe::search

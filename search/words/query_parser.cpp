@@ -1,6 +1,8 @@
 #include "search/words/query_parser.hpp"
 
+#include "base/ascii.hpp"
 #include "search/documents/document.hpp"
+#include "search/documents/times.hpp"
 #include "search/words/query_leaf.hpp"
 #include "search/words/query_lexer.hpp"
 
@@ -21,8 +23,10 @@ class parser {
 public:
   enum class purpose { query, filter };
 
-  parser(std::vector<lexeme> lexemes, analyzer& words, purpose what_for, std::vector<std::string>* free_words)
-      : lexemes_(std::move(lexemes)), words_(words), purpose_(what_for), free_words_(free_words) {}
+  parser(std::vector<lexeme> lexemes, analyzer& words, purpose what_for, std::vector<std::string>* free_words,
+         std::optional<std::int64_t> now_ms)
+      : lexemes_(std::move(lexemes)), words_(words), purpose_(what_for), free_words_(free_words),
+        now_ms_(now_ms) {}
 
   std::variant<query_node, query_problem> run() {
     if (now().tag == type::end) {
@@ -265,9 +269,25 @@ private:
     if (value.tag != type::word && value.tag != type::quoted)
       return fail(op.text + " needs a value after it.", op.begin, op.end);
     ++at_;
-    auto node = made(comparison_leaf(name.text, op, value));
-    if (node) node->begin = name.begin;
+    auto node = made(comparison_leaf(name.text, op, value, now_ms_));
+    if (!node) return std::nullopt;
+    node->begin = name.begin;
+    if (node->tag == node_type::time && ascii::equal_ignoring_case(value.text, "now") && at_duration())
+      return fail("A time such as now-7d has no spaces; in a URL, + is written as %2B.", value.begin,
+                  value.end);
     return node;
+  }
+
+  /// The rest of `now - 7d`, `now -7 days` or `now 1h`, which would be taken for words.
+  bool at_duration() const {
+    auto at = at_;
+    while (lexemes_[at].tag == type::close)
+      ++at;
+    const bool minus = lexemes_[at].tag == type::minus;
+    const auto& word = lexemes_[minus ? at + 1 : at];
+    if (word.tag != type::word) return false;
+    return minus ? ascii::is_digit(word.text[0])
+                 : word.text == "-" || word.text[0] == '+' || duration_of(word.text);
   }
 
   parsed read_leaf() {
@@ -289,6 +309,7 @@ private:
   analyzer& words_;
   purpose purpose_;
   std::vector<std::string>* free_words_;
+  std::optional<std::int64_t> now_ms_;
   std::size_t at_ = 0;
   std::size_t nodes_ = 0;
   std::size_t fuzzy_ = 0;
@@ -298,22 +319,24 @@ private:
 };
 
 std::variant<query_node, query_problem> parse(std::string_view text, analyzer& words,
-                                              parser::purpose what_for,
-                                              std::vector<std::string>* free_words) {
+                                              parser::purpose what_for, std::vector<std::string>* free_words,
+                                              std::optional<std::int64_t> now_ms) {
   auto lexemes = what_for == parser::purpose::filter ? split_filter(text) : split_query(text);
   if (auto* bad = std::get_if<query_problem>(&lexemes)) return std::move(*bad);
-  return parser{std::move(std::get<std::vector<lexeme>>(lexemes)), words, what_for, free_words}.run();
+  return parser{std::move(std::get<std::vector<lexeme>>(lexemes)), words, what_for, free_words, now_ms}.run();
 }
 
 } // namespace
 
-std::variant<query_node, query_problem> parse_query(std::string_view text, analyzer& words) {
-  return parse(text, words, parser::purpose::query, nullptr);
+std::variant<query_node, query_problem> parse_query(std::string_view text, analyzer& words,
+                                                    std::optional<std::int64_t> now_ms) {
+  return parse(text, words, parser::purpose::query, nullptr, now_ms);
 }
 
 std::variant<query_node, query_problem> parse_filter(std::string_view text, analyzer& words,
-                                                     std::vector<std::string>* free_words) {
-  return parse(text, words, parser::purpose::filter, free_words);
+                                                     std::vector<std::string>* free_words,
+                                                     std::optional<std::int64_t> now_ms) {
+  return parse(text, words, parser::purpose::filter, free_words, now_ms);
 }
 
 } // namespace troupe::search

@@ -6,19 +6,22 @@
 #include "search/words/analyzer.hpp"
 #include "search/words/query_tree.hpp"
 
+#include <optional>
 #include <string_view>
 #include <variant>
 
 namespace troupe::search {
 
 /// A problem if the query is empty, has unbalanced quotes or parentheses, only excludes, or exceeds the
-/// limits of search/words/query_tree.hpp.
-std::variant<query_node, query_problem> parse_query(std::string_view text, analyzer& words);
+/// limits of search/words/query_tree.hpp. `now_ms` is the Unix time of `now`, which is refused without it.
+std::variant<query_node, query_problem> parse_query(std::string_view text, analyzer& words,
+                                                    std::optional<std::int64_t> now_ms = {});
 
 /// The same language for the `filter` of a search, where an empty text matches everything and a text may only
 /// exclude. Adds to `free_words` the words without a field or quotation marks, as they were typed,
 /// and the "or" of `title:(cat or dog)`.
 std::variant<query_node, query_problem> parse_filter(std::string_view text, analyzer& words,
-                                                     std::vector<std::string>* free_words = nullptr);
+                                                     std::vector<std::string>* free_words = nullptr,
+                                                     std::optional<std::int64_t> now_ms = {});
 
 } // namespace troupe::search

@@ -42,7 +42,7 @@ std::size_t space_at(std::string_view text, std::size_t at) {
   if (at >= text.size()) return 0;
   const auto c = decode_utf8(text, at);
   if (c.value <= 0x20 || c.value == 0x7F) return 1;
-  return c.value >= 0x80 && u_isUWhiteSpace(static_cast<UChar32>(c.value)) != 0 ? c.size : 0;
+  return c.valid && c.value >= 0x80 && u_isUWhiteSpace(static_cast<UChar32>(c.value)) != 0 ? c.size : 0;
 }
 
 bool query_scanner::at_boundary() const {

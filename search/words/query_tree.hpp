@@ -43,11 +43,12 @@ struct query_node {
   bool quoted = false;     ///< a word or phrase in quotation marks, which has no synonyms
   bool more_first = false; ///< of any_of: each child that matches counts, however long the document is
   bool all_first = false;  ///< with more_first, or of a preferred all_of: what has all children ranks first
-  bool guessed = false;    ///< of a child of more_first: stands for a word that no document has
+  bool guessed = false;    ///< of a child of more_first: what only such children match ranks last
   bool unmarked = false;   ///< neither it nor its children are highlighted
   double weight = 1;       ///< factor of the score
   std::string field;       ///< of text nodes: only in this JSON field; empty: in every text
-  /// See `type`. Of a time: as written. Of the all_of that reads `name is null` as words: the name.
+  /// See `type`. Of a time: as written; empty for `now-7d`, which numbers are compared with too.
+  /// Of the all_of that reads `name is null` as words: the name.
   std::string text;
   /// See `type`. Of a word or a prefix: other texts that count as `text` does.
   std::vector<std::string> terms;

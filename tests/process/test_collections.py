@@ -124,6 +124,29 @@ def test_a_tenant_sees_its_own_collection_and_counts(cluster, db):
     ask(node, token, "GET /v1/search?q=word&collection=neighbour", status=400)
 
 
+def test_pages_are_searched_and_embedded_without_markup(make_cluster, endpoint, tmp_path):
+    one = make_cluster(size=1, settings=endpoint.settings()).start()
+    cli = Cli(peers(one))
+    (tmp_path / "site").mkdir()
+    (tmp_path / "site/a.html").write_text('<style>p {color: red}</style><p class="hero">Our warranty<sup>2</sup></p>')
+    cli.ok("import", str(tmp_path / "site"), "--prefix", "pages/")
+    one.wait_feature_level(21)
+    assert "whole text" in cli.refused("collection", "put", "pages", "--html-text", "--fields=a", "--no-embed", code=2)
+    cli.ok("collection", "put", "pages", "--html-text")
+    cli.ok("backup", str(tmp_path / "backup"))
+    with DatabaseClient(nodes=[one.leader().address]) as db:
+        db.put_collection("pages", html_text=False)
+        assert not built(db, "pages").html_text and found(db, "hero")
+        cli.ok("restore", str(tmp_path / "backup"), "--replace")
+        assert built(db, "pages").html_text and found(db, "hero") == found(db, "color") == []
+        for query, mode in (("warranty", "text"), ("guarantee", "semantic")):
+            (hit,) = db.search(query, mode=mode, wait_vectors=mode != "text").hits
+            assert hit.highlights[0].text == "Our warranty 2"
+        db.put_collection("more", html_text=True)
+    assert "Our warranty 2" in endpoint.embedded()
+    assert b"html-text: yes" in cli.ok("collection", "show", "more")
+
+
 def test_the_command_line_imports_and_a_backup_keeps_the_settings(make_cluster, tmp_path):
     first, second = make_cluster(size=1).start(), make_cluster(size=1).start()
     for one in (first, second):

@@ -1,5 +1,6 @@
 // The saved text index: a catalog that starts from it answers like one that indexes every value.
 
+#include "base/checksum.hpp"
 #include "search/documents/block_file.hpp"
 #include "search/engine/catalog.hpp"
 #include "search/engine/workspace.hpp"
@@ -349,6 +350,26 @@ TEST_F(saved_text, other_versions_of_the_libraries_and_of_the_analyzer_are_named
     ASSERT_EQ(unused.size(), 1u);
     EXPECT_NE(unused[0].find(one.name), std::string::npos) << unused[0];
   }
+}
+
+TEST_F(saved_text, of_release_0_4_only_the_values_with_other_words_are_indexed_again) {
+  set_collection({{.prefix = "shop/", .fields = {"a"}, .html = {"a"}}});
+  live = empty();
+  for (const std::string a :
+       {"70412358", R"("704.123.58")", R"("red<sup>2</sup>")", "1e999", R"("<b>red</b>")", "7"})
+    put("shop/" + a, R"({"a":)" + a + "}", media_type::json);
+  save();
+  EXPECT_EQ(restart(), 6u);
+  rewrite(disk, disk.content(path), [&](std::string& payload) {
+    const auto bytes = [](std::uint32_t n) {
+      return std::string(reinterpret_cast<const char*>(&n), sizeof n);
+    };
+    for (const auto& one : values) {
+      const auto unmarked = crc32c(one.second.value.view(), static_cast<std::uint32_t>(media_type::json));
+      payload.replace(payload.find(bytes(unmarked + 0x100)), 4, bytes(unmarked));
+    }
+  });
+  EXPECT_EQ(restart(), 2u);
 }
 
 TEST_F(saved_text, damage_is_found) {

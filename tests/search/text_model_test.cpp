@@ -66,6 +66,7 @@ struct model {
     if (n.tag == type::number) return f.tag == field_fact::type::number && compares(n.op, f.number, n.number);
     if (n.tag == type::boolean)
       return f.tag == field_fact::type::boolean && compares(n.op, f.number, n.number);
+    if (f.tag == field_fact::type::long_string) return n.op == comparison::not_equal;
     return f.tag == field_fact::type::keyword && compares(n.op, f.keyword, n.text);
   }
 
@@ -162,8 +163,11 @@ protected:
     case 3: return in_field(any_field_name(), leaf(type::has_field, {}));
     case 0: return number_node("price", static_cast<comparison>(random_.below(6)), any_number());
     case 1: return boolean_node("sold", random_.one_in(2));
-    default: return keyword_node("tag", any_word().substr(0, 1));
+    default: break;
     }
+    auto string = keyword_node("tag", any_word().substr(0, 1));
+    if (random_.one_in(3)) string.op = comparison::not_equal;
+    return string;
   }
   query_node any_leaf() {
     query_node n;

@@ -93,6 +93,24 @@ TEST(collections, only_html_in_embedded_fields_drops_the_vectors) {
   EXPECT_EQ(d.waiting(), names{"a/1"});
 }
 
+TEST(collections, html_text_drops_the_vectors_and_survives_a_snapshot) {
+  const collection_settings pages{.prefix = "a/", .html_text = true};
+  const auto encoded = encode_command(changing("a", pages));
+  EXPECT_EQ(level_needed(encoded.view()), levels::html_text);
+  EXPECT_EQ(decode_command(encoded.view()).value(), changing("a", pages));
+  auto d = embedding_cluster();
+  d.apply({{}, {}, raise_feature_level{levels::html_text}});
+  d.apply(putting("a/1", "v"));
+  for (const auto& settings : {pages, collection_settings{"a/"}, pages}) {
+    ASSERT_TRUE(d.put_embedding(embedded_as("a/1", 1, 1, current_settings(d))));
+    d.apply(changing("a", settings));
+    EXPECT_EQ(d.waiting(), names{"a/1"});
+  }
+  const auto copy = copy_of(d.m);
+  ASSERT_TRUE(copy) << copy.error().detail;
+  EXPECT_EQ(copy->collections().named("a")->settings, pages);
+}
+
 TEST(collections, values_without_an_index_never_wait_for_the_embedder) {
   auto d = embedding_cluster();
   d.apply(putting("secret/old", "v"));

@@ -1,6 +1,7 @@
 #include "search/text/columns/field_columns.hpp"
 
 #include "base/rfc3339.hpp"
+#include "search/documents/times.hpp"
 #include "search/text/columns/sort_value.hpp"
 
 #include <algorithm>
@@ -31,7 +32,7 @@ bool holds(query_node::comparison op, const T& left, const T& right) {
 bool holds_for_time(const query_node& node, std::string_view text) {
   const auto time = parse_rfc3339(text);
   if (!time) return node.op == query_node::comparison::not_equal;
-  if (const auto rounded = static_cast<double>(*time); rounded != node.number.nearest)
+  if (const auto rounded = static_cast<double>(*time); rounded != node.number.nearest || node.text.empty())
     return holds(node.op, rounded, node.number.nearest);
   // Sorting knows all digits.
   return holds(node.op, value_of_string(text).text, value_of_string(node.text).text);
@@ -73,6 +74,13 @@ void match_numbers(const slot_table& table, pace pacing, const field_columns::co
   });
 }
 
+/// A long string differs from all strings and times that a condition may have.
+void match_long_strings(const slot_table& table, pace pacing, const field_columns::column& c,
+                        const query_node& node, slot_set& out) {
+  if (node.op == query_node::comparison::not_equal)
+    insert_chosen(c.long_strings, table, pacing, out, [](auto chunk) { return all_bits(chunk.size()); });
+}
+
 template <class T, class Dropped>
 void reclaim_facts(column_of<T>& c, const slot_table& table, Dropped dropped) {
   fact_slots kept;
@@ -102,6 +110,7 @@ void field_columns::match_keywords(const slot_table& slots, pace pacing, const c
     return insert_chosen(c.keywords, slots, pacing, out,
                          one_by_one(pacing, 10, [&](term_id v) { return holds(node.op, keyword(v), text); }));
   }
+  match_long_strings(slots, pacing, c, node, out);
   const auto id = keywords_.find(node.text);
   if (id == term_dictionary::none && node.op == op_t::equal) return;
   insert_chosen(c.keywords, slots, pacing, out, [&](std::span<const term_id> chunk) {
@@ -134,6 +143,13 @@ void field_columns::matches(const slot_table& slots, pace pacing, field_number f
                     if (cached.first != v) cached = {v, holds_for_time(node, keyword(v))};
                     return cached.second;
                   }));
+    match_long_strings(slots, pacing, c, node, out);
+    if (!node.text.empty()) break;
+    const auto as_time = one_by_one(pacing, 5, [&](json_number v) {
+      return holds(node.op, static_cast<double>(time_of(v.nearest)) * 1000, node.number.nearest);
+    });
+    insert_chosen(c.numbers, slots, pacing, out, as_time);
+    insert_chosen(c.large_numbers, slots, pacing, out, as_time);
     break;
   }
   case query_node::type::boolean: {

@@ -1,5 +1,8 @@
 #include "search/text/matching/whole_matches.hpp"
 
+#include "base/ascii.hpp"
+#include "search/words/digit_groups.hpp"
+
 #include <algorithm>
 
 namespace troupe::search {
@@ -17,6 +20,7 @@ struct whole_text {
   std::uint32_t hash = 0;
   std::uint32_t words = 0;
   double weight = 1;
+  bool is_code = false; ///< a field may have it as several groups of digits
 };
 
 /// The fewer letters are missing, the likelier a word was meant.
@@ -39,7 +43,9 @@ std::vector<whole_text> texts_of(const index_view& view, const query_node& whole
     }
     if (words < child.terms.size()) continue;
     if (child.tag != query_node::type::prefix) {
-      texts.push_back({static_cast<std::uint32_t>(hash), words, child.weight});
+      const bool is_code = words == 1 && child.terms[0].size() >= grouped_digits_min &&
+                           std::ranges::all_of(child.terms[0], ascii::is_digit);
+      texts.push_back({static_cast<std::uint32_t>(hash), words, child.weight, is_code});
       continue;
     }
     const auto& completions = completions_of(child.text);
@@ -88,8 +94,11 @@ std::vector<weighted_match> find_wholes(const index_view& view, const query_node
   std::pair<std::uint32_t, double> known_idf{0, 0}; // neighbours mostly have the same number of documents
   for (const auto& [s, i] : having) {
     pacing.spend(20);
-    const auto weight =
-        counts(i) ? texts[i].weight * fields.share_of_field_with(index, s, texts[i].words) : 0;
+    if (!counts(i)) continue;
+    auto share = fields.share_of_field_with(index, s, texts[i].words);
+    for (std::size_t groups = 2; share == 0 && texts[i].is_code && groups <= short_texts::words_max; ++groups)
+      share = fields.share_of_field_with(index, s, groups);
+    const auto weight = texts[i].weight * share;
     if (weight == 0) continue;
     if (known_idf.first != documents[i])
       known_idf = {documents[i], bm25::idf(view.documents(), documents[i])};

@@ -34,6 +34,29 @@ struct client_config : caf::actor_system_config {
   }
 };
 
+result<filter_progress> run_to_end(client& store, filter_change change, const client::filter_observer& seen) {
+  failure why;
+  std::size_t batch_keys = 0;
+  const auto noting_failure = [&]<class Done>(result<Done> answer) -> std::optional<Done> {
+    if (answer) return *std::move(answer);
+    why = answer.error();
+    return std::nullopt;
+  };
+  const auto list = [&](search_request asked) { return noting_failure(store.search(std::move(asked))); };
+  const auto write = [&](transaction batch) {
+    batch_keys = batch.success.size();
+    return noting_failure(store.transact(std::move(batch)));
+  };
+  while (change.step(list, write)) {
+    if (seen) seen(change.progress);
+    if (change.progress.done) return change.progress;
+  }
+  const auto uncertain = why.kind == failure_kind::outcome_unknown ? batch_keys : 0;
+  if (change.progress.changed == 0 && uncertain == 0) return why;
+  return failure{failure_kind::outcome_unknown, describe_stop(change.progress, uncertain) + why.detail,
+                 why.no_room};
+}
+
 } // namespace
 
 struct client::parts {
@@ -127,6 +150,19 @@ result<patch_done> client::patch(std::string key, std::string_view patch, const 
     return failure{failure_kind::invalid,
                    describe_excess("the patch", patch.size(), limits::command_bytes_max)};
   return parts_->ask<patch_done>(patch_request{std::move(key), blob{patch}, when});
+}
+
+result<filter_progress> client::erase_where(filter_selection selected, const filter_observer& seen) {
+  return run_to_end(*this, {std::move(selected)}, seen);
+}
+
+result<filter_progress> client::patch_where(filter_selection selected, std::string_view patch,
+                                            const filter_observer& seen) {
+  auto wrong = patch.size() > limits::command_bytes_max
+                   ? describe_excess("the patch", patch.size(), limits::command_bytes_max)
+                   : problem_of_filter_patch(patch);
+  if (!wrong.empty()) return failure{failure_kind::invalid, std::move(wrong)};
+  return run_to_end(*this, {std::move(selected), blob{patch}}, seen);
 }
 
 result<touch_done> client::touch(std::string key, key_end end) {

@@ -14,6 +14,7 @@
 #include "client/options.hpp"
 #include "client/requests.hpp"
 #include "client/watcher.hpp"
+#include "command/filter_change.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -66,6 +67,16 @@ public:
   /// Changes a JSON value by a JSON Merge Patch (RFC 7396), atomically; an absent key is created. The key
   /// keeps its expiry and a client's vector. failure_kind::conflict if the value is no JSON.
   result<patch_done> patch(std::string key, std::string_view patch, const condition& when = {});
+  /// Gets the sums after each batch, on the caller's thread.
+  using filter_observer = std::function<void(const filter_progress&)>;
+  /// Deletes the values that pass a filter: erase_where({.collection = "shop", .filter = "stock=0"}). It
+  /// works in batches, and the timeout holds for each. failure_kind::invalid for a filter that is empty or
+  /// has a warning, and for keys that are not all indexed. After a change every failure is outcome_unknown,
+  /// and says how far it came.
+  result<filter_progress> erase_where(filter_selection selected, const filter_observer& seen = {});
+  /// The same with patch() for each of them that is a JSON object.
+  result<filter_progress> patch_where(filter_selection selected, std::string_view patch,
+                                      const filter_observer& seen = {});
   /// Gives a key another end, and leaves its value.
   result<touch_done> touch(std::string key, key_end end = {});
   /// Writes all or nothing, at one revision.

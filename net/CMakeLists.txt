@@ -30,7 +30,7 @@ troupe_library(tls FOLDERS tls LINKS troupe::base OpenSSL::SSL)
 troupe_library(secrets FOLDERS secrets LINKS troupe::command OpenSSL::Crypto ${ARGON2_LIBRARY})
 
 # The parts of the protocols that know the front end.
-set(serving_sources http/gateway.cpp http/metrics.cpp rest/import_runner.cpp rest/monitoring_port.cpp rest/mount.cpp
+set(serving_sources http/gateway.cpp http/metrics.cpp rest/job_runner.cpp rest/monitoring_port.cpp rest/mount.cpp
   grpc/connection.cpp grpc/server.cpp grpc/standard_metrics.cpp)
 foreach(protocol http rest grpc)
   file(GLOB ${protocol}_sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${protocol}/*.cpp)

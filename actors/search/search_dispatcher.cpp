@@ -23,6 +23,18 @@ bool embed_alike(const search_request& a, const search_request& b) {
          a.collection == b.collection && a.prefix == b.prefix;
 }
 
+/// A change by filter needs what deleting its whole range does, so that it is not refused midway. The search
+/// refuses a collection that the caller cannot see, without telling its prefix.
+std::optional<refusal> authorize_change(const storage::access_table& access, const search::catalog& index,
+                                        const routed_search& s) {
+  if (!index.keys_of(s.request, &access.rights_of(s.caller)->read)) return std::nullopt;
+  const auto keys = index.keys_of(s.request, nullptr).value();
+  transaction whole;
+  for (const auto& [start, end] : keys.ranges())
+    whole.success.emplace_back(delete_range_operation{start, end});
+  return authorize(access, s.caller, whole);
+}
+
 } // namespace
 
 search_dispatcher::search_dispatcher(indexer_context& context, index_follower& follower,
@@ -48,6 +60,7 @@ void search_dispatcher::refuse_overload(const routed_search& s, std::string why,
 
 const storage::access_rights* search_dispatcher::rights_for(const routed_search& s) const {
   auto why = authorize(follower_.access(), s.caller, s.request);
+  if (!why && s.request.matches_from) why = authorize_change(follower_.access(), context_.index(), s);
   if (!why) return follower_.access().rights_of(s.caller);
   send(s, *std::move(why));
   return nullptr;
@@ -76,7 +89,10 @@ bool search_dispatcher::is_overdue(routed_search& s) const {
 void search_dispatcher::accept(search_batch& batch) {
   if (options_.own_tick_ms != 0) context_.note_time(context_.time()); // the last tick may be a second old
   follower_.note_access(batch.access);
+  const auto unix_ms = options_.unix_ms ? options_.unix_ms() : context_.time();
   for (auto& s : batch.searches) {
+    for (std::size_t i = 0; i < search_count(s.request); ++i)
+      if (auto& now_ms = search_at(s.request, i).now_ms; now_ms == 0) now_ms = unix_ms;
     if (auto problem = s.listing ? std::nullopt : check_search(s.request))
       fail(s, std::move(*problem));
     else if (!s.request.cursor.empty())
@@ -293,6 +309,7 @@ std::shared_ptr<const kept_results::entry> search_dispatcher::page_of(const sear
   const auto* kept = place ? kept_.find(place->number, context_.now_ms()) : nullptr;
   if (!kept || kept->user != rights.user || kept->readable != rights.read) return nullptr;
   kept_results::entry page{kept->request, {}, kept->total, kept->indexed, kept->vectors};
+  page.counts_cut = kept->counts_cut;
   for (std::size_t at = place->next; at < kept->hits.size() && page.hits.size() < request.limit; ++at)
     page.hits.push_back(kept->hits[at]);
   return std::make_shared<const kept_results::entry>(std::move(page));
@@ -304,7 +321,7 @@ void search_dispatcher::send_page(const routed_search& s, user_id user, key_rang
   auto place = kept_.parse(s.request.cursor);
   if (!place)
     place = {kept_.add({s.request, std::move(end.all_hits), page.total, page.indexed_revision,
-                        page.vector_revision, user, std::move(readable)},
+                        page.vector_revision, user, std::move(readable), page.counts_cut},
                        context_.now_ms(), options_.memory->cache_room(kept_results::bytes_max)),
              s.request.offset};
   // Results that were pushed out meanwhile still get a cursor, which then says so.

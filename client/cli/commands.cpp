@@ -6,6 +6,7 @@
 #include "client/cli/options.hpp"
 #include "client/cli/text_input.hpp"
 #include "client/cli/vector_check.hpp"
+#include "client/cli/where.hpp"
 #include "formats/json/json.hpp"
 #include "formats/json/transaction.hpp"
 
@@ -38,6 +39,7 @@ struct key_arguments : read_arguments {
   expiry_arguments expiry;
   std::int64_t by = 1;
   range_to_delete range;
+  filter_selection where;
 };
 
 struct batch_arguments : cli_options {
@@ -131,10 +133,17 @@ exit_code delete_range(const key_arguments& o, client& store) {
 }
 
 exit_code run_patch(const key_arguments& o) {
-  const bool in_argument = o.file.empty() && o.value && *o.value != "-";
-  const auto patch = in_argument ? result<std::string>{*o.value} : read_text(o.file, "PATCH", o.encoding);
+  const bool by_filter = !o.where.filter.empty();
+  if (!by_filter && o.key.empty())
+    return say(o, {failure_kind::invalid, "KEY is missing; for many keys use --filter"});
+  if (by_filter && (o.value || (!o.file.empty() && !o.key.empty())))
+    return say(o, {failure_kind::invalid, "--filter takes one patch, and no KEY"});
+  // Without KEY the first argument is the patch.
+  const auto argument = by_filter && !o.key.empty() ? o.key : o.value.value_or("-");
+  const auto patch = argument != "-" ? result<std::string>{argument} : read_text(o.file, "PATCH", o.encoding);
   if (!patch) return say(o, patch.error());
   if (auto fine = check_json_value(*patch); !fine) return say(o, fine.error());
+  if (by_filter) return run_where(o, o.where, *patch);
   client store{o.endpoints, o.client};
   const auto done = store.patch(o.key, *patch, condition_of(o));
   if (!done) return say(o, done.error());
@@ -146,17 +155,19 @@ CLI::App* add_patch(CLI::App& app, key_arguments& o) {
   auto* patch = add_command(app, "patch",
                             "update fields of a JSON value with a JSON Merge Patch\n"
                             "A field that is set to null is removed.");
-  patch->add_option("KEY", o.key)->required();
+  patch->add_option("KEY", o.key, "left out with --filter");
   auto* text = patch->add_option("PATCH", o.value,
                                  "a JSON Merge Patch; standard input if it is -, or missing and piped in");
   patch->add_option("--file", o.file, "read the patch from this file")->check(not_empty)->excludes(text);
   add_encoding_option(patch, o.encoding);
   add_conditions(*patch, o);
+  auto* filter = add_filter_options(*patch, o.where);
+  patch->add_option("--prefix", o.where.prefix, "with --filter: the keys with this prefix")->needs(filter);
   return patch;
 }
 
 CLI::App* add_del(CLI::App& app, key_arguments& o) {
-  auto* del = add_command(app, "del", "delete a key, or a range of keys atomically");
+  auto* del = add_command(app, "del", "delete a key, a range of keys atomically, or by a filter");
   auto* key = del->add_option("KEY", o.key);
   add_conditions(*del, o);
   add_previous(*del, o);
@@ -168,6 +179,7 @@ CLI::App* add_del(CLI::App& app, key_arguments& o) {
   prefix->excludes(start)->excludes(end);
   for (auto* of_range : {prefix, start, end, all})
     of_range->excludes(key)->excludes("--if-revision");
+  add_filter_options(*del, o.where)->excludes(key, start, end, all, "--previous");
   return del;
 }
 
@@ -209,6 +221,10 @@ exit_code run_get(const key_arguments& o) {
 
 exit_code run_del(const key_arguments& o) {
   const auto& range = o.range;
+  if (auto where = o.where; !where.filter.empty()) {
+    where.prefix = range.prefix.value_or("");
+    return run_where(o, where, std::nullopt);
+  }
   const bool names_range = range.prefix || range.start || range.end || range.all;
   if (!names_range && o.key.empty())
     return say(o, {failure_kind::invalid,

@@ -57,7 +57,9 @@ constexpr command_help command_helps[]{
   $ troupe get --json users/1)sh"},
     {"patch", keys_group, R"sh(
   # Set one field and remove another
-  $ troupe patch users/1 '{"born":1815,"city":null}')sh"},
+  $ troupe patch users/1 '{"born":1815,"city":null}'
+  # Count the values that a patch by filter would change
+  $ troupe patch --prefix users/ --filter 'born<1900' '{"historic":true}' --dry-run)sh"},
     {"del", keys_group, R"sh(
   # Delete one key
   $ troupe del app/db/host

@@ -48,6 +48,8 @@ inline constexpr problem_kind idempotency_conflict{422, "idempotency-conflict",
 inline constexpr problem_kind too_many_guesses{429, "too-many-guesses", "Too many logins have failed"};
 inline constexpr problem_kind internal{500, "internal", "Internal error"};
 inline constexpr problem_kind import_incomplete{500, "import-incomplete", "The import stopped midway"};
+inline constexpr problem_kind change_incomplete{500, "change-incomplete",
+                                                "The change by filter stopped midway"};
 inline constexpr problem_kind no_leader{503, "no-leader", "The cluster has no leader at the moment"};
 inline constexpr problem_kind stopping{503, "stopping", "The node is stopping"};
 inline constexpr problem_kind disk_full{503, "disk-full", "The node has no space for writes"};

@@ -53,6 +53,7 @@ struct api_options : json_options {
   std::function<std::string()> why_frozen = [] { return std::string{}; };
 };
 
+struct filter_call; // net/rest/filter_job.hpp
 struct import_call; // net/rest/import_call.hpp
 
 using password_request = std::variant<login_request, password_change>;
@@ -70,6 +71,7 @@ struct http_call {
   credentials from = {};
   /// In place of `body`: an import makes many requests, on a thread of its own.
   std::shared_ptr<import_call> file = nullptr;
+  std::shared_ptr<filter_call> change = nullptr; ///< likewise
 };
 
 struct translation {

@@ -58,7 +58,7 @@ rest_mount::rest_mount(frontend& front, http_gateway& gateway, api_options optio
 }
 
 void rest_mount::close() {
-  imports_.close();
+  jobs_.close();
   abandoned_timer_.reset();
   sample_timer_.reset();
 }
@@ -73,7 +73,7 @@ void rest_mount::on_request(http_request&& request, const http_exchange& unroute
   exchange.family = translated.family;
   if (!translated.call) return gateway_.respond(exchange, std::move(translated.call).response());
   auto& call = *translated.call;
-  if (call.file) return imports_.start(std::move(call), exchange);
+  if (call.file || call.change) return jobs_.start(std::move(call), exchange);
   if (call.password) return submit_password(std::move(call), exchange);
   const auto id = call.stream ? submit_stream(std::move(call), exchange) : submit(std::move(call), exchange);
   if (exchange.family != route_family::watch) return;
@@ -87,7 +87,7 @@ void rest_mount::on_upload(const http_request& header, std::uint64_t length, con
   auto exchange = unrouted;
   exchange.family = translated.family;
   if (!translated.call) return gateway_.turn_away(exchange, std::move(translated.call).response());
-  imports_.admit(*std::move(translated.call), length, exchange);
+  jobs_.admit(*std::move(translated.call), length, exchange);
 }
 
 request_id rest_mount::submit(http_call&& call, const http_exchange& exchange) {

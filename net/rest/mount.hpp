@@ -6,7 +6,7 @@
 #include "net/frontend/recent_metrics.hpp"
 #include "net/http/gateway.hpp"
 #include "net/rest/api.hpp"
-#include "net/rest/import_runner.hpp"
+#include "net/rest/job_runner.hpp"
 
 namespace troupe::net {
 
@@ -22,7 +22,7 @@ public:
   void on_upload(const http_request& header, std::uint64_t length, const http_exchange& unrouted) override;
   std::optional<std::uint64_t> resumed_event(const http_request& request) const override;
   void start() override { sample_metrics(); }
-  void drain() override { imports_.drain(); }
+  void drain() override { jobs_.drain(); }
   void close() override;
 
 private:
@@ -49,7 +49,7 @@ private:
   frontend::clock::time_point sampled_at_;
   timer sample_timer_;
   http_api api_;
-  import_runner imports_{front_, gateway_, api_.options()};
+  job_runner jobs_{front_, gateway_, api_.options()};
   std::vector<waiting_watch> watches_; ///< those that are open, and those of the last second
   timer abandoned_timer_;              ///< null while there are none
 };

@@ -1,8 +1,10 @@
 #include "net/rest/responses.hpp"
 
+#include "formats/json/json.hpp"
 #include "formats/json/text.hpp"
 #include "net/http/append.hpp"
 #include "net/http/problems.hpp"
+#include "net/rest/answer_renderer.hpp"
 
 namespace troupe::net::api {
 
@@ -37,6 +39,18 @@ http_response render_query_refused(const query_result& result) {
   std::string detail = "the newest revision is ";
   append_number(detail, result.revision.value);
   return problem(problems::revision_not_reached, detail, revision_header(result.revision));
+}
+
+http_response render_other_answer(const decltype(answer::body)& body) {
+  const auto* why = std::get_if<refusal>(&body);
+  return why != nullptr ? render_refusal(*why) : render_unexpected_answer();
+}
+
+std::string problem_member(const http_response& response, std::string_view name) {
+  const auto document = read_json(response.body.view(), json_depth_any);
+  for (std::size_t i = 0; document && i < document->names.size(); ++i)
+    if (document->names[i] == name) return document->children[i].text;
+  return {};
 }
 
 } // namespace troupe::net::api

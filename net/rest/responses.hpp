@@ -19,5 +19,9 @@ void append_replayed(std::string& headers, const command_result& result);
 http_response write_response(const command_result& result, std::string&& document, unsigned status = 200);
 /// The response to a read at a revision that is compacted or in the future. Precondition: the code is not ok.
 http_response render_query_refused(const query_result& result);
+/// For an answer that is not of the kind that was asked for.
+http_response render_other_answer(const decltype(answer::body)& body);
+/// A string in a problem document; empty if there is none.
+std::string problem_member(const http_response& response, std::string_view name);
 
 } // namespace troupe::net::api

@@ -6,10 +6,10 @@ namespace troupe::net {
 
 namespace {
 
-constexpr std::array tables{&kv_routes,     &range_routes,   &version_routes,   &batch_routes,
-                            &lease_routes,  &search_routes,  &embedding_routes, &collection_routes,
-                            &watch_routes,  &cluster_routes, &member_routes,    &access_routes,
-                            &health_routes, &docs_routes,    &console_routes,   &import_routes};
+constexpr std::array tables{
+    &kv_routes,     &range_routes,     &version_routes,    &batch_routes,   &lease_routes,   &search_routes,
+    &filter_routes, &embedding_routes, &collection_routes, &watch_routes,   &cluster_routes, &member_routes,
+    &access_routes, &health_routes,    &docs_routes,       &console_routes, &import_routes};
 
 bool matches(std::string_view path, std::span<const std::string> segments) {
   if (path == "/") return segments.empty() || (segments.size() == 1 && segments[0].empty());

@@ -40,6 +40,7 @@ extern const route_table batch_routes;
 extern const route_table import_routes;
 extern const route_table lease_routes;
 extern const route_table search_routes;
+extern const route_table filter_routes;
 extern const route_table embedding_routes;
 extern const route_table collection_routes;
 extern const route_table watch_routes;

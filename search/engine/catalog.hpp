@@ -14,6 +14,7 @@
 
 #include <deque>
 #include <map>
+#include <set>
 
 namespace troupe::search {
 
@@ -93,6 +94,8 @@ public:
   std::uint64_t confirmed() const;
 
   // catalog_search.cpp
+  /// The readable keys that prefix and collection allow; none: the caller sees no such collection.
+  std::optional<key_ranges> keys_of(const search_request& request, const key_ranges* readable) const;
   /// Also bad_request with the `part` "collection".
   search_result search(const search_request& request, const key_ranges* readable = nullptr,
                        workspace* space = nullptr) const;
@@ -168,8 +171,6 @@ private:
   bool is_plain(const search_request& request) const {
     return settled_ && parts_.empty() && request.collection.empty();
   }
-  /// The readable keys that prefix and collection allow; none: the caller sees no such collection.
-  std::optional<key_ranges> keys_of(const search_request& request, const key_ranges* readable) const;
   key_ranges without_hidden(const part& in, key_ranges keys) const;
   /// The parts that have documents with some of these keys, ascending by prefix.
   std::vector<selected> select(const key_ranges& keys) const;
@@ -178,12 +179,27 @@ private:
                                         const key_ranges* readable) const;
   collection_status status_of(const collection& wanted, const key_ranges& readable) const;
 
+  // catalog_matches.cpp: search_request::matches_from.
+  void note_size(std::string_view key, std::size_t bytes) {
+    if (bytes <= settings_.scope.value_bytes_max && !is_synonyms(key)) return forget_left_out(key);
+    left_out_.emplace(key);
+  }
+  void forget_left_out(std::string_view key) {
+    if (const auto found = left_out_.find(key); found != left_out_.end()) left_out_.erase(found);
+  }
+  /// Whether the engines of these keys are those of the table.
+  bool is_settled_for(const key_ranges& keys) const;
+  /// Why the index cannot tell which of these values pass a filter; empty: it can.
+  std::string gap_in(const key_ranges::range& keys, workspace& space) const;
+  search_result matches(const search_request& request, const key_ranges* readable, workspace& space) const;
+
   engine_settings settings_;
   analyzers analyzers_;
   collection_table table_;
   part rest_;
   std::map<std::string, part, std::less<>> parts_; ///< by prefix
   std::optional<rebuild> rebuild_;
+  std::set<std::string, std::less<>> left_out_; ///< the keys of too large values, and of the synonyms
   bool settled_ = true;
   std::deque<std::string> with_work_; ///< prefixes of the parts that may have something to merge
 };

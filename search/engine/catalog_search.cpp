@@ -135,6 +135,8 @@ std::vector<search_source> catalog::sources_of(const key_ranges& keys, const sea
 
 search_result catalog::search(const search_request& request, const key_ranges* readable,
                               workspace* space) const {
+  workspace own;
+  if (request.matches_from) return matches(request, readable, space ? *space : own);
   if (is_plain(request) && !request.near && !request.box)
     return rest_.index->search(request, readable, space);
   const auto keys = keys_of(request, readable);
@@ -149,7 +151,6 @@ search_result catalog::search(const search_request& request, const key_ranges* r
     return rest_.index->search(request, &none, space);
   }
   const auto& first = sources.front();
-  workspace own;
   auto found = sources.size() > 1 ? merged_search(request, sources, space ? *space : own)
                                   : first.index->search(first.request, or_null(first.readable), space);
   // The caller has not named the fields of a collection, so it is not warned of them.
@@ -181,7 +182,7 @@ void catalog::add_highlights(const search_request& request, search_hit& hit, std
                              const key_ranges* readable, workspace* space) const {
   if (is_plain(request)) return rest_.index->add_highlights(request, hit, bytes_left, readable, space);
   const auto& owner = owner_of(hit.key);
-  if (!owner.index || asks_for_all(request)) return;
+  if (!owner.index || browses(request)) return;
   const auto source = source_of(owner, request, readable);
   workspace own;
   std::vector<search_source> all;
@@ -202,6 +203,15 @@ void catalog::add_highlights(const search_request& request, search_hit& hit, std
 bool catalog::lacks_values_for(const search_request& request, const key_ranges& readable) const {
   if (settled_) return false;
   const auto keys = keys_of(request, &readable);
+  if (request.matches_from) return keys && !is_settled_for(*keys);
+  // Without text search, the first rule or boost of a collection needs a new index.
+  const auto lacks_ranking = [&](const collection_table::row& wanted) {
+    const auto& own = wanted->settings;
+    const auto& had = part_around(own.prefix).index;
+    return own.embeds() && !(own.rules.empty() && own.boosts.empty()) && had && !had->indexes().text &&
+           !keys->with_prefix(own.prefix).empty();
+  };
+  if (keys && !has_text() && std::ranges::any_of(table_.rows(), lacks_ranking)) return true;
   const auto lacks_points = [&](const collection_table::row& wanted) {
     const auto& own = wanted->settings;
     const auto& had = part_around(own.prefix).of;

@@ -56,6 +56,8 @@ EXAMPLES = {
     "GET /v1/search": ("?q=word", None),
     "POST /v1/search": ("", {"q": "word"}),
     "POST /v1/searches": ("", {"searches": [{"q": "word"}]}),
+    "POST /v1/search/delete": ("", {"prefix": "a", "filter": "word"}),
+    "POST /v1/search/patch": ("", {"prefix": "a", "filter": "word", "patch": {}}),
     "POST /v1/leases": ("", {"ttl": "1s"}),
     "POST /v1/leases/renew": ("", {"leases": [99]}),
     "POST /v1/cluster/members": ("", {"id": "nobody"}),

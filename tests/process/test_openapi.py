@@ -126,6 +126,9 @@ def searches(api):
     page = api("GET /v1/search?q=runnign+shoes&facets=title,size,new&paged=true&limit=2").json()
     assert page["corrections"] and page["facets"]
     api("GET /v1/search?q=shoes&explain=true")
+    assert api("GET /v1/search?q=shoes&distinct=title&group_size=2").json()["hits"][0]["group_hits"]
+    api("POST /v1/search/patch", {"prefix": "shoe", "filter": "size=2", "patch": {"new": False}})
+    api("POST /v1/search/delete", {"prefix": "shoe", "filter": "new=false", "dry_run": True})
     searches = [{"q": "shoes", "highlights": "html", "select": ["title"]}, {"distinct": "size"}]
     api("POST /v1/searches", {"searches": searches})
     assert api("POST /v1/search", {"cursor": page["cursor"]}).json()["cursor"] is None

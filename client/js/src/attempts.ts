@@ -95,7 +95,8 @@ export class Attempts {
     this.overtime = request.quiet ? settings.timeout - allowed : 0;
     this.limit = Math.max(attemptLimit(settings), request.waits ? request.waits + 1000 : 0);
     const needsKey = request.write === true && !request.repeatable;
-    this.key = needsKey && settings.idempotencyKeys && now >= memory.keylessUntil ? randomHex(16) : undefined;
+    const mayHaveKey = settings.idempotencyKeys && !request.keyless && now >= memory.keylessUntil;
+    this.key = needsKey && mayHaveKey ? randomHex(16) : undefined;
     this.once = needsKey && this.key === undefined;
   }
 

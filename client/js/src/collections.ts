@@ -33,6 +33,8 @@ export interface CollectionSettings {
   geo?: string[];
   /** The fields whose markup is left out. */
   html?: string[];
+  /** Whole text values are HTML. */
+  htmlText?: boolean;
   /** The fields in which parts of words are found. */
   infix?: string[];
   /** For all searches: "in_stock=true^2". */
@@ -61,7 +63,7 @@ interface WireCollection {
 }
 
 function collectionOf(shown: WireCollection): Collection {
-  const ofOlderNodes = { geo: [], html: [], infix: [], boost: [], collation: null };
+  const ofOlderNodes = { geo: [], html: [], htmlText: false, infix: [], boost: [], collation: null };
   return {
     ...ofOlderNodes,
     ...(camelCased(shown) as Collection),
@@ -83,7 +85,7 @@ function ruleInJson({ pin, hide, ...others }: Rule): object {
 }
 
 function settingsInJson(settings: Partial<CollectionSettings>): object {
-  const { prefix, geo, html, infix, boost, rules, collation, ...others } = settings;
+  const { prefix, geo, html, htmlText, infix, boost, rules, collation, ...others } = settings;
   // Older nodes refuse these names, and have to accept what `get` has returned.
   const ifAny = <T>(list: T[] | undefined) => (list?.length === 0 ? undefined : list);
   return {
@@ -91,6 +93,7 @@ function settingsInJson(settings: Partial<CollectionSettings>): object {
     prefix: prefix && boundInJson(prefix),
     geo: ifAny(geo),
     html: ifAny(html),
+    html_text: htmlText === false ? undefined : htmlText,
     infix: ifAny(infix),
     boost: ifAny(boost),
     rules: ifAny(rules?.map(ruleInJson)),

@@ -33,3 +33,4 @@ export type { RawItem } from "./store.js";
 export type { BranchResult, Compare, Operation, RangeResult, Txn, TxnResult } from "./transactions.js";
 export { type Int64, type Item, type Key, type MediaType, Raw } from "./values.js";
 export type { Watch, WatchEvent, WatchOptions } from "./watch.js";
+export type { Where, WhereResult } from "./where.js";

@@ -13,6 +13,8 @@ export interface Request {
   write?: boolean;
   /** A write that may be applied twice without harm. */
   repeatable?: boolean;
+  /** A write that takes no idempotency key, so that it is not sent again after a lost answer. */
+  keyless?: boolean;
   /** Milliseconds that the node is asked to wait. */
   waits?: number;
   /** A long poll: silence for `waits` is no sign of a fault. */
@@ -54,6 +56,7 @@ const BY_STATUS: Record<number, typeof errors.TroupeError> = {
 };
 const BY_PROBLEM = new Map<string | undefined, typeof errors.TroupeError>([
   ["bad-search", errors.BadSearch],
+  ["change-incomplete", errors.OutcomeUnknown],
   ["cursor-gone", errors.CursorGone],
   ["index-behind", errors.IndexBehind],
   ["other-cluster", errors.OtherCluster],
@@ -65,6 +68,7 @@ interface Problem {
   title?: string;
   detail?: string;
   revision?: number;
+  changed?: number;
   part?: string;
   position?: [number, number];
   indexed_revision?: number;
@@ -137,6 +141,7 @@ export function errorOf(answer: Answer): errors.TroupeError {
   const details = { status, type: typeof problem.type === "string" ? problem.type : undefined };
   const kind = BY_PROBLEM.get(new errors.TroupeError("", details).problem) ?? BY_STATUS[status] ?? errors.ServerError;
   const error = new kind(problem.detail ?? problem.title ?? `HTTP status ${status}`, details);
+  error.done = problem.changed ?? 0;
   if (error instanceof errors.Compacted) error.revision = problem.revision;
   if (error instanceof errors.BadSearch) [error.part, error.position] = [problem.part, problem.position];
   if (error instanceof errors.IndexBehind)

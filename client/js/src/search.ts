@@ -20,7 +20,7 @@ import {
 } from "./values.js";
 
 /** The longest time that a node waits for its index. */
-const WAIT_MAX = 60_000;
+export const WAIT_MAX = 60_000;
 
 /** How fresh the indexes have to be. */
 export interface Freshness extends CallOptions {
@@ -89,13 +89,17 @@ export interface SearchParameters {
   select?: readonly string[] | undefined;
   /** Only the best hit for each value of this field. */
   distinct?: string | undefined;
+  /** With `distinct`: so many hits of each group. `limit` and `total` count groups. */
+  groupSize?: number | undefined;
   /** By meaning, only the values that are near the query. */
   relevant?: boolean | undefined;
+  /** As `relevant`, but judged among the values that pass the filter. */
+  relevantAfterFilter?: boolean | undefined;
   /** Values with only some of the words follow where fewer than so many have all. */
   fill?: number | undefined;
   near?: Near | undefined;
   box?: Box | undefined;
-  /** Conditions or numeric fields that multiply the score: "in_stock=true^2", "sold^1.5". */
+  /** These multiply the score: "in_stock=true^2", "sold^1.5", "published~30d^2", "@distance~5km^2". */
   boost?: readonly string[] | undefined;
   /** The language in whose alphabetical order strings are sorted, such as "en". */
   collation?: string | undefined;
@@ -150,6 +154,9 @@ export interface Hit<T = unknown> {
   distance: number | undefined;
   /** By a rule of its collection. */
   pinned: boolean;
+  /** With `groupSize`: the matches in its group, and the hits that follow it there. */
+  groupCount?: number;
+  groupHits?: Hit<T>[];
 }
 
 export interface FacetValue {
@@ -170,6 +177,8 @@ export interface FacetRange {
 export interface SearchResult<T = unknown> {
   hits: Hit<T>[];
   total: number;
+  /** More values are similar enough than `total` and the facets count. */
+  countsCut?: boolean;
   /** By field, the most frequent values first. */
   facets: Record<string, FacetValue[]>;
   /** Of the fields in `facets` that have numbers, over all matches. */
@@ -191,6 +200,8 @@ interface WireHit extends WireValue {
   explanation?: object;
   distance?: number;
   pinned?: boolean;
+  group_count?: number;
+  group_hits?: WireHit[];
 }
 
 interface WireRange {
@@ -201,6 +212,7 @@ interface WireRange {
 export interface WireResult extends Partial<Pick<SearchResult, "facets" | "corrections" | "warnings">> {
   hits: WireHit[];
   total: number;
+  counts_cut?: boolean;
   facet_stats?: Record<string, WireRange>;
   cursor?: string | null;
   indexed_revision: number;
@@ -262,20 +274,26 @@ function rangeOf({ min, max }: WireRange): FacetRange {
   };
 }
 
+function hitOf<T>(hit: WireHit): Hit<T> {
+  return {
+    key: bytesFromJson(hit.key),
+    score: hit.score,
+    value: valueFromJson(hit) as T,
+    mediaType: hit.media_type,
+    modRevision: hit.mod_revision,
+    highlights: hit.highlights?.map(highlightOf) ?? [],
+    explanation: camelCased(hit.explanation) as Explanation | undefined,
+    distance: hit.distance,
+    pinned: hit.pinned ?? false,
+    ...(hit.group_count && { groupCount: hit.group_count, groupHits: hit.group_hits?.map(hitOf<T>) ?? [] }),
+  };
+}
+
 export function searchResultOf<T>(shown: WireResult): SearchResult<T> {
   return {
-    hits: shown.hits.map((hit) => ({
-      key: bytesFromJson(hit.key),
-      score: hit.score,
-      value: valueFromJson(hit) as T,
-      mediaType: hit.media_type,
-      modRevision: hit.mod_revision,
-      highlights: hit.highlights?.map(highlightOf) ?? [],
-      explanation: camelCased(hit.explanation) as Explanation | undefined,
-      distance: hit.distance,
-      pinned: hit.pinned ?? false,
-    })),
+    hits: shown.hits.map(hitOf<T>),
     total: shown.total,
+    countsCut: shown.counts_cut ?? false,
     facets: shown.facets ?? {},
     facetStats: Object.fromEntries(
       Object.entries(shown.facet_stats ?? {}).map(([field, range]) => [field, rangeOf(range)]),

@@ -24,6 +24,7 @@ import {
 import * as transactions from "./transactions.js";
 import type { Transport } from "./transport.js";
 import { type Int64, type Item, itemOf, type Key, keyInJson, type MediaType, type WireItem } from "./values.js";
+import { changeWhere, type Where, type WhereResult } from "./where.js";
 
 /** A value as it is stored. */
 export interface RawItem extends Pick<Item, "mediaType" | "modRevision" | "ttl" | "lease"> {
@@ -115,6 +116,16 @@ export class Store {
   /** Deletes up to 100,000 keys at one revision, and returns how many existed. */
   async deleteRange(range: Key | RangeToDelete, options: CallOptions = {}): Promise<number> {
     return (await this.write<{ deleted: number }>(rangeDeletion(range, options), options, "deleted")).deleted;
+  }
+
+  /** Deletes the values that pass a filter, in batches and however long it takes. An error's `done` counts them. */
+  deleteWhere(where: Where): Promise<WhereResult> {
+    return changeWhere(this.transport, where);
+  }
+
+  /** The same with a JSON Merge Patch for each of them, as in `patch`. */
+  async patchWhere({ patch, ...where }: Where & { patch: object }): Promise<WhereResult> {
+    return changeWhere(this.transport, where, keys.mergePatch(patch));
   }
 
   /** As `set`, but returns what was there before. This and the next two need read permission, and may throw `ResultLost`. */

@@ -26,6 +26,17 @@ describe("retries", LIMIT, () => {
     );
   });
 
+  it("follows the cursor of a change by filter, and never sends a part twice", async (t) => {
+    const part = json({ matched: 3, changed: 3, conflicts: 0, skipped: 0, revision: 1, cursor: "c" });
+    const { address, requests } = await scripted(t, part, part, drop);
+    const change = new Client(address).deleteWhere({ prefix: "p/", filter: "a=1" });
+    await assert.rejects(change, { name: "OutcomeUnknown", done: 6 });
+    assert.deepEqual(
+      requests.map(({ body }) => JSON.parse(body).cursor),
+      [undefined, "c", "c"],
+    );
+  });
+
   for (const [name, steps, expected] of [
     ["a refusal until the end", [problem(503, "no-leader", 1)], Unavailable],
     ["full memory", [problem(507, "memory-full")], MemoryFull],

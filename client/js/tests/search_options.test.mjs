@@ -32,6 +32,18 @@ describe("options of searches", LIMIT, () => {
   const facetHits = async (params, client = db, indexName = "s") =>
     (await createSearchClient(client).searchForFacetValues([{ indexName, params }]))[0].facetHits;
 
+  it("has groups, HTML values, and changes by filter", async () => {
+    await db.collections.put("g", { htmlText: true });
+    assert.equal((await db.collections.get("g")).htmlText, true);
+    await db.bulkSet({ "g/1": { n: 1 }, "g/2": { n: 2 }, "g/3": { n: 3 } });
+    assert.equal((await db.patchWhere({ collection: "g", filter: ["n>0"], patch: { model: "a" } })).changed, 3);
+    assert.equal((await db.deleteWhere({ prefix: "g/", filter: "n>1", dryRun: true })).matched, 2);
+    const { hits, countsCut } = await db.search("", { collection: "g", distinct: "model", groupSize: 2 });
+    assert.deepEqual([hits[0].groupCount, hits[0].groupHits.map((hit) => hit.key), countsCut], [3, ["g/2"], false]);
+    await assert.rejects(db.deleteWhere({ prefix: "g/", filter: "n>1", dry_run: true }), /no option/);
+    assert.equal((await db.deleteWhere({ prefix: "g/", filter: "n>0" })).changed, 3);
+  });
+
   it("finds places", async () => {
     const near = await search("repair", { near: { lat: 48.17, lng: 11.58, radius: "5km" }, sort: "@distance" });
     assert.deepEqual([keys(near), Math.round(near.hits[0].distance)], [["s/2", "s/1"], 665]);

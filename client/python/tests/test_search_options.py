@@ -29,7 +29,7 @@ def cluster(tmp_path_factory):
     settings = {"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}}
     with Cluster(tmp_path_factory.mktemp("search-options"), size=1, settings=settings) as made:
         made.start()
-        made.wait_feature_level(16)
+        made.wait_feature_level(21)
         with DatabaseClient(nodes=made.addresses, timeout=60) as db:
             db.put_collection("s", geo=["at"], embed=["name"])
             db.bulk_set(STORES.items())
@@ -134,3 +134,11 @@ def test_a_string_is_no_list(client, server):
         with pytest.raises(InvalidRequest):
             client.put_collection("s", **wrong)
     assert server.requests == []
+
+
+def test_groups_and_html_values(db):
+    db.put_collection("g", html_text=True)
+    db.bulk_set((f"g/{number}", {"model": "tent"}) for number in range(3))
+    found = db.search("tent", collection="g", mode="hybrid", relevant_after_filter=True, distinct="model", group_size=2)
+    assert [(hit.group_count, len(hit.group_hits)) for hit in found] == [(3, 1)]
+    assert (found.counts_cut, db.collection("g").html_text) == (False, True)

@@ -31,6 +31,7 @@ from .protocol import Item, VectorItem
 from .search import Correction, FacetRange, FacetValue, Highlight, Hit, SearchResult, quoted
 from .search_options import Box, FacetQuery, Near
 from .transactions import Compare, Delete, DeleteRange, Get, Incr, Patch, Put, Range, RangeResult, Touch, Txn, TxnResult
+from .where import WhereResult
 
 __all__ = [
     "AsyncDatabaseClient",
@@ -83,5 +84,6 @@ __all__ = [
     "Unavailable",
     "VectorItem",
     "Version",
+    "WhereResult",
     "quoted",
 ]

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from typing import Any, List, Literal, Mapping, Optional, Sequence, Union
+from typing import Any, Dict, List, Literal, Mapping, Optional, Sequence, Union
 
-from . import collection, protocol, search
+from . import collection, protocol, search, where
 from .client_base import ClientBase
 from .collection import Collection, Rule
+from .errors import TroupeError
 from .retries import Request
 from .search import Facet, SearchResult
 from .search_options import Box, Near
-from .values import Key
+from .values import Key, encode
+from .where import WhereResult
 
 
 class SearchMethods(ClientBase):
@@ -51,6 +53,8 @@ class SearchMethods(ClientBase):
         box: Optional[Box] = None,
         boost: Optional[Sequence[str]] = None,
         collation: Optional[str] = None,
+        group_size: Optional[int] = None,
+        relevant_after_filter: bool = False,
     ) -> SearchResult:
         """Searches values by words (``mode="text"``), by meaning ("semantic") or by both ("hybrid").
 
@@ -68,6 +72,9 @@ class SearchMethods(ClientBase):
         ``collation`` is the language in whose alphabetical order strings are sorted. A ``FacetQuery`` among ``facets``
         searches the values of a field.
 
+        The boosts "published~30d^2" and "@distance~5km^2" prefer what is new or near. With ``distinct``, ``group_size``
+        returns so many hits of each group. ``relevant_after_filter`` is ``relevant`` among what passes the filter.
+
         ``timeout`` is the time in seconds that a node waits for its index to reach the requested revision; by default
         half the time that the client gives to one node, so that it can try the others, too. With ``paged`` the result
         has a ``cursor`` for the next page. Only the node that created a cursor accepts it, so use a client with a
@@ -83,7 +90,8 @@ class SearchMethods(ClientBase):
             offset=offset, filter=filter, consistency=consistency, min_revision=min_revision,
             explain=explain, values=values, highlights=highlights, text_weight=text_weight, vector_weight=vector_weight,
             min_similarity=min_similarity, paged=paged, cursor=cursor,
-            near=near, box=box, boost=boost, collation=collation,
+            near=near, box=box, boost=boost, collation=collation, group_size=group_size,
+            relevant_after_filter=relevant_after_filter or None,
         )  # fmt: skip
         answer = self._transport.call(protocol.post("/v1/search", body, write=False, waits=wait))
         return search.result_of(protocol.json_in(answer))
@@ -111,6 +119,46 @@ class SearchMethods(ClientBase):
         answer = self._transport.call(protocol.post("/v1/searches", body, write=False, waits=wait))
         return search.results_of(protocol.json_in(answer))
 
+    def delete_where(
+        self, filter: str, *, collection: Optional[str] = None, prefix: Optional[Key] = None, dry_run: bool = False
+    ) -> WhereResult:
+        """Deletes the values of a collection or prefix that pass a filter; with ``dry_run`` it only counts them.
+
+        It works in batches, however long that takes. The ``done`` of an error counts the values that were changed
+        before. Raises BadSearch for a filter that is empty or has a warning, and for keys that are not all indexed.
+        """
+        return self._change_where(
+            "/v1/search/delete", filter=filter, collection=collection, prefix=prefix, dry_run=dry_run
+        )
+
+    def patch_where(
+        self,
+        filter: str,
+        patch: Dict[str, Any],
+        *,
+        collection: Optional[str] = None,
+        prefix: Optional[Key] = None,
+        dry_run: bool = False,
+    ) -> WhereResult:
+        """As ``delete_where``, but applies a JSON Merge Patch to each value, as ``patch`` does."""
+        encode(protocol.merge_patch(patch))  # refuses what JSON would change
+        return self._change_where(
+            "/v1/search/patch", filter=filter, patch=patch, collection=collection, prefix=prefix, dry_run=dry_run
+        )
+
+    def _change_where(self, target: str, **members: Any) -> WhereResult:
+        sums, cursor = WhereResult(), None
+        try:
+            while True:
+                request = where.request(target, self._settings, cursor, members)
+                part = protocol.json_in(self._transport.call(request))
+                sums, cursor = where.added(sums, part), part.get("cursor")
+                if cursor is None:
+                    return sums
+        except TroupeError as error:
+            error.done += sums.changed
+            raise
+
     def put_collection(
         self,
         name: str,
@@ -128,6 +176,7 @@ class SearchMethods(ClientBase):
         boost: Sequence[str] = (),
         rules: Sequence[Rule] = (),
         collation: Optional[str] = None,
+        html_text: bool = False,
     ) -> None:
         """Gives the keys with ``prefix`` (by default the name and a slash) their own index, or replaces all its
         settings.
@@ -139,11 +188,11 @@ class SearchMethods(ClientBase):
 
         ``geo`` names the fields that have points, ``html`` those whose markup is left out, and ``infix`` those in which
         parts of words are found. ``boost`` and ``collation`` are those of ``search``, for all searches. ``rules`` pin
-        and hide keys.
+        and hide keys. With ``html_text`` whole text values are HTML.
         """
         request = collection.put(
             name, prefix, index, fields, embed, language, synonyms, tie_break,
-            geo=geo, html=html, infix=infix, boost=boost, rules=rules, collation=collation,
+            geo=geo, html=html, infix=infix, boost=boost, rules=rules, collation=collation, html_text=html_text,
         )  # fmt: skip
         protocol.json_in(self._transport.call(request))
 

@@ -49,10 +49,11 @@ class Collection:
     boost: List[str] = dataclasses.field(default_factory=list)
     rules: List[Rule] = dataclasses.field(default_factory=list)
     collation: Optional[str] = None
+    html_text: bool = False
 
 
-# Nodes of release 0.3.0 neither show nor accept these.
-_LATER_SETTINGS = ("geo", "html", "infix", "boost", "rules", "collation")
+# Older nodes neither show nor accept these.
+_LATER_SETTINGS = ("geo", "html", "infix", "boost", "rules", "collation", "html_text")
 
 
 def put(
@@ -71,6 +72,7 @@ def put(
     boost: Sequence[str] = (),
     rules: Sequence[Rule] = (),
     collation: Optional[str] = None,
+    html_text: bool = False,
 ) -> Request:
     body: Dict[str, Any] = {
         "index": index,
@@ -85,6 +87,7 @@ def put(
         "boost": _listed("boost", boost),
         "rules": [_rule_in_json(rule) for rule in _listed("rules", rules)],
         "collation": collation,
+        "html_text": html_text,
     }
     body = {setting: value for setting, value in body.items() if value or setting not in _LATER_SETTINGS}
     if prefix is not None:

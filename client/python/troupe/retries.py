@@ -42,6 +42,7 @@ class Request:
     repeatable: bool = False
     waits: float = 0  #: seconds that the node has been asked to wait; the client waits a little longer for the node's own error
     quiet: bool = False  #: the node is expected to answer nothing for that time
+    keyless: bool = False  #: a write that takes no idempotency key, so that it is not sent again after a lost answer
 
     def only_in(self, cluster: Optional[str]) -> Request:
         """The same request, which the nodes of any other cluster refuse. None: of any cluster."""
@@ -100,7 +101,8 @@ class Attempts:
         # A node that hangs leaves time for the others.
         self._limit = max(attempt_limit(settings), request.waits + 1 if request.waits else 0)
         needs_key = request.write and not request.repeatable
-        self._key = str(uuid.uuid4()) if needs_key and settings.idempotency_keys and now >= memory.keyless_until else None
+        may_have_key = settings.idempotency_keys and not request.keyless and now >= memory.keyless_until
+        self._key = str(uuid.uuid4()) if needs_key and may_have_key else None
         self._once = needs_key and self._key is None  # a lost answer is final
         self._in_doubt = False  # an earlier attempt may have been applied
         self._over = False

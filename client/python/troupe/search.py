@@ -18,7 +18,7 @@ Facet = Union[str, Tuple[str, int], FacetQuery]
 T = TypeVar("T")
 
 # Longest time that a node waits for its index.
-_WAIT_MAX = 60.0
+WAIT_MAX = 60.0
 
 
 @dataclass(frozen=True)
@@ -56,6 +56,8 @@ class Hit:
     explanation: Optional[Dict[str, Any]] = None  #: the parts of the score, with ``explain``
     distance: Optional[float] = None  #: metres from ``near``, if the value has a point
     pinned: bool = False  #: by a rule of its collection
+    group_count: Optional[int] = None  #: with ``group_size``: the matches in its group
+    group_hits: Tuple[Hit, ...] = ()  #: those that follow it there
 
 
 @dataclass(frozen=True)
@@ -97,6 +99,7 @@ class SearchResult:
     corrections: Tuple[Correction, ...] = ()
     warnings: Tuple[str, ...] = ()  #: about fields that the search names and no value has
     facet_stats: Dict[str, FacetRange] = field(default_factory=dict)  #: by field, for the facets that have numbers
+    counts_cut: bool = False  #: more values are similar enough than ``total`` and the facets count
 
     def __iter__(self) -> Iterator[Hit]:
         return iter(self.hits)
@@ -124,8 +127,8 @@ def floats(vector: Sequence[float], what: str = "vector") -> List[float]:
 def wait_of(timeout: Optional[float], settings: Settings) -> float:
     """Seconds that a node waits for its index: by default half the time that it has to answer."""
     wait = attempt_limit(settings) / 2 if timeout is None else timeout
-    if not 0.001 <= wait <= _WAIT_MAX:
-        raise InvalidRequest(f"timeout must be from 0.001 to {_WAIT_MAX:g} seconds")
+    if not 0.001 <= wait <= WAIT_MAX:
+        raise InvalidRequest(f"timeout must be from 0.001 to {WAIT_MAX:g} seconds")
     return min(wait, settings.timeout)
 
 
@@ -184,6 +187,7 @@ def result_of(parsed: Dict[str, Any]) -> SearchResult:
                 name: tuple(FacetValue(one["value"], int(one["count"]), str(one["filter"])) for one in counts)
                 for name, counts in parsed.get("facets", {}).items()
             },
+            counts_cut=bool(parsed.get("counts_cut", False)),
             cursor=parsed.get("cursor"),
             corrections=tuple(Correction(one["word"], tuple(one["meant"])) for one in parsed.get("corrections", ())),
             warnings=tuple(str(one) for one in parsed.get("warnings", ())),
@@ -211,6 +215,8 @@ def _hit_of(hit: Dict[str, Any]) -> Hit:
         explanation=hit.get("explanation"),
         distance=None if hit.get("distance") is None else float(hit["distance"]),
         pinned=bool(hit.get("pinned", False)),
+        group_count=hit.get("group_count"),
+        group_hits=tuple(_hit_of(one) for one in hit.get("group_hits", ())),
     )
 
 

@@ -1,7 +1,7 @@
 #pragma once
 
-// The imports of a node: admits their bodies, and runs each on a thread of its own. For the thread of the
-// event loop.
+// Runs imports and changes by filter, each on a thread of its own, and admits the bodies of imports. For the
+// thread of the event loop.
 
 #include "net/http/gateway.hpp"
 #include "net/rest/import_job.hpp"
@@ -11,15 +11,16 @@
 
 namespace troupe::net {
 
-class import_runner {
+class job_runner {
 public:
-  static constexpr std::size_t running_max = 4;
+  static constexpr std::size_t imports_max = 4;
+  static constexpr std::size_t changes_max = 16;
 
   /// All three must outlive it.
-  import_runner(frontend& front, http_gateway& gateway, const api_options& options);
-  import_runner(const import_runner&) = delete;
-  import_runner& operator=(const import_runner&) = delete;
-  ~import_runner() { close(); }
+  job_runner(frontend& front, http_gateway& gateway, const api_options& options);
+  job_runner(const job_runner&) = delete;
+  job_runner& operator=(const job_runner&) = delete;
+  ~job_runner() { close(); }
 
   /// For a call without its body. `length`: 0 if it is not known.
   void admit(http_call&& call, std::uint64_t length, const http_exchange& exchange);
@@ -30,9 +31,13 @@ public:
   void close();
 
 private:
-  class running_import;
+  class running_job;
+  using job_list = std::list<std::shared_ptr<running_job>>;
+  using work = std::function<http_response(import_host&)>;
   using permit_handler = std::function<void(parsed<import_permit>)>;
 
+  void launch(job_list& among, const std::shared_ptr<running_job>& job, work what,
+              const http_exchange& exchange);
   void ask_for_permit(const http_call& call, permit_handler then);
   parsed<std::shared_ptr<const void>> reserve(std::uint64_t length);
 
@@ -40,7 +45,8 @@ private:
   http_gateway& gateway_;
   const api_options& options_;
   std::shared_ptr<std::atomic<std::uint64_t>> reserved_ = std::make_shared<std::atomic<std::uint64_t>>(0);
-  std::list<std::shared_ptr<running_import>> running_;
+  job_list imports_;
+  job_list changes_;
 };
 
 } // namespace troupe::net

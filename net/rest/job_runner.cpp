@@ -1,7 +1,9 @@
-#include "net/rest/import_runner.hpp"
+#include "net/rest/job_runner.hpp"
 
 #include "net/frontend/lost_answer.hpp"
 #include "net/http/problems.hpp"
+#include "net/rest/filter_job.hpp"
+#include "net/rest/responses.hpp"
 
 #include <pthread.h>
 
@@ -13,30 +15,24 @@ namespace troupe::net {
 
 namespace {
 
-http_response render_other_answer(const answer_body& body) {
-  const auto* why = std::get_if<refusal>(&body);
-  return why != nullptr ? api::render_refusal(*why) : api::render_unexpected_answer();
-}
-
-http_response too_many_imports() {
-  return unavailable(problems::overloaded, "too many imports are under way on this node; nothing was applied",
-                     5'000);
+http_response too_many_jobs(const std::string& kind) {
+  return unavailable(problems::overloaded,
+                     "too many " + kind + " are under way on this node; nothing was applied", 5'000);
 }
 
 } // namespace
 
 /// Its thread calls the functions of import_host, and the loop the others.
-class import_runner::running_import final : public import_host,
-                                            public std::enable_shared_from_this<running_import> {
+class job_runner::running_job final : public import_host, public std::enable_shared_from_this<running_job> {
 public:
-  running_import(frontend& front, const http_call& call)
-      : front_(front), call_(call.file), from_(call.from), timeout_ms_(call.timeout_ms) {}
+  running_job(frontend& front, const http_call& call)
+      : front_(front), from_(call.from), timeout_ms_(call.timeout_ms) {}
 
   /// `done` is called on the loop, unless close() comes first.
-  void start(import_permit permit, const api_options& options, std::function<void(http_response&&)> done) {
-    thread_ = std::thread{[this, &options, permit = std::move(permit), done = std::move(done)] {
-      pthread_setname_np(pthread_self(), "troupe-import");
-      on_loop([done, response = run(permit, options)]() mutable { done(std::move(response)); });
+  void start(work what, std::function<void(http_response&&)> done) {
+    thread_ = std::thread{[this, what = std::move(what), done = std::move(done)] {
+      pthread_setname_np(pthread_self(), "troupe-job");
+      on_loop([done, response = run(what)]() mutable { done(std::move(response)); });
     }};
   }
 
@@ -71,11 +67,12 @@ public:
 
 private:
   /// An exception that left the thread would end the node.
-  http_response run(const import_permit& permit, const api_options& options) {
+  http_response run(const work& what) {
     try {
-      return run_import(*call_, permit, options, *this);
+      return what(*this);
     } catch (const std::exception& failure) {
-      return problem(problems::internal, std::string{"the import failed, perhaps midway: "} + failure.what());
+      return problem(problems::internal,
+                     std::string{"the request failed, perhaps midway: "} + failure.what());
     }
   }
 
@@ -94,7 +91,6 @@ private:
   }
 
   frontend& front_;
-  std::shared_ptr<import_call> call_;
   credentials from_;
   std::uint32_t timeout_ms_;
   std::atomic<bool> stopping_ = false;
@@ -105,31 +101,31 @@ private:
   std::thread thread_;
 };
 
-import_runner::import_runner(frontend& front, http_gateway& gateway, const api_options& options)
+job_runner::job_runner(frontend& front, http_gateway& gateway, const api_options& options)
     : front_(front), gateway_(gateway), options_(options) {
   gateway.take_uploads(std::string{import_path}, options.import_bytes_max);
 }
 
-void import_runner::ask_for_permit(const http_call& call, permit_handler then) {
+void job_runner::ask_for_permit(const http_call& call, permit_handler then) {
   auto with_user = [this, file = call.file, from = call.from, timeout_ms = call.timeout_ms,
                     then = std::move(then)](answer_body& first) {
     auto* own = std::get_if<access_listing>(&first);
-    if (own == nullptr) return then(render_other_answer(first));
+    if (own == nullptr) return then(api::render_other_answer(first));
     if (file->collection.empty()) return then(permit_import(*file, *own, {}));
     front_.submit({0, timeout_ms, collections_request{file->collection}, from}, {},
                   [file, then, user = std::move(*own)](answer_body& second) {
                     const auto* named = std::get_if<collection_listing>(&second);
-                    if (named == nullptr) return then(render_other_answer(second));
+                    if (named == nullptr) return then(api::render_other_answer(second));
                     then(permit_import(*file, user, *named));
                   });
   };
   front_.submit({0, call.timeout_ms, access_request{true}, call.from}, {}, std::move(with_user));
 }
 
-parsed<std::shared_ptr<const void>> import_runner::reserve(std::uint64_t length) {
+parsed<std::shared_ptr<const void>> job_runner::reserve(std::uint64_t length) {
   const std::uint64_t bytes = length != 0 ? length : options_.import_bytes_max;
-  if (running_.size() >= running_max || *reserved_ + bytes > 2 * options_.import_bytes_max)
-    return too_many_imports();
+  if (imports_.size() >= imports_max || *reserved_ + bytes > 2 * options_.import_bytes_max)
+    return too_many_jobs("imports");
   // Once as the body, and at least once as values.
   if (!options_.memory_fits(2 * length))
     return unavailable(problems::memory_full,
@@ -139,7 +135,7 @@ parsed<std::shared_ptr<const void>> import_runner::reserve(std::uint64_t length)
                                      [sum = reserved_, bytes](const void*) { *sum -= bytes; }};
 }
 
-void import_runner::admit(http_call&& call, std::uint64_t length, const http_exchange& exchange) {
+void job_runner::admit(http_call&& call, std::uint64_t length, const http_exchange& exchange) {
   ask_for_permit(call, [this, length, exchange](parsed<import_permit> permit) {
     if (!permit) return gateway_.turn_away(exchange, std::move(permit).response());
     auto share = reserve(length);
@@ -148,30 +144,46 @@ void import_runner::admit(http_call&& call, std::uint64_t length, const http_exc
   });
 }
 
-/// Asks again, since permissions and collections may have changed during the upload.
-void import_runner::start(http_call&& call, const http_exchange& exchange) {
-  ask_for_permit(call, [this, exchange,
-                        job = std::make_shared<running_import>(front_, call)](parsed<import_permit> permit) {
-    if (!permit) return gateway_.respond(exchange, std::move(permit).response());
-    if (running_.size() >= running_max) return gateway_.respond(exchange, too_many_imports());
-    const auto place = running_.insert(running_.end(), job);
-    job->start(*std::move(permit), options_, [this, exchange, place](http_response&& response) {
-      (*place)->close();
-      running_.erase(place);
-      gateway_.respond(exchange, std::move(response));
-    });
+void job_runner::launch(job_list& among, const std::shared_ptr<running_job>& job, work what,
+                        const http_exchange& exchange) {
+  const auto place = among.insert(among.end(), job);
+  job->start(std::move(what), [this, &among, exchange, place](http_response&& response) {
+    (*place)->close();
+    among.erase(place);
+    gateway_.respond(exchange, std::move(response));
   });
 }
 
-void import_runner::drain() {
-  for (const auto& one : running_)
-    one->drain();
+void job_runner::start(http_call&& call, const http_exchange& exchange) {
+  const auto job = std::make_shared<running_job>(front_, call);
+  if (call.change) {
+    if (changes_.size() >= changes_max) return gateway_.respond(exchange, too_many_jobs("changes by filter"));
+    const auto run = [this, asked = call.change](import_host& host) {
+      return run_filter_change(*asked, options_, host);
+    };
+    return launch(changes_, job, run, exchange);
+  }
+  // Asks again, since permissions and collections may have changed during the upload.
+  ask_for_permit(call, [this, exchange, job, file = call.file](parsed<import_permit> permit) {
+    if (!permit) return gateway_.respond(exchange, std::move(permit).response());
+    if (imports_.size() >= imports_max) return gateway_.respond(exchange, too_many_jobs("imports"));
+    const auto run = [this, file, given = *std::move(permit)](import_host& host) {
+      return run_import(*file, given, options_, host);
+    };
+    launch(imports_, job, run, exchange);
+  });
 }
 
-void import_runner::close() {
-  for (const auto& one : running_)
-    one->close();
-  running_.clear();
+void job_runner::drain() {
+  for (const auto* jobs : {&imports_, &changes_})
+    for (const auto& one : *jobs)
+      one->drain();
+}
+
+void job_runner::close() {
+  for (auto* jobs : {&imports_, &changes_})
+    for (const auto& one : std::exchange(*jobs, {}))
+      one->close();
 }
 
 } // namespace troupe::net

@@ -1,0 +1,42 @@
+#include "client/cli/where.hpp"
+
+#include "client/cli/progress.hpp"
+#include "formats/json/filter_progress.hpp"
+
+namespace troupe::client {
+
+CLI::Option* add_filter_options(CLI::App& command, filter_selection& selected) {
+  auto* filter =
+      command.add_option("--filter", selected.filter,
+                         "all values of --collection or --prefix that pass this filter, in batches");
+  filter->check(not_empty)->excludes("--if-revision");
+  command.add_option("--collection", selected.collection, "with --filter: the values of this collection")
+      ->check(not_empty)
+      ->needs(filter);
+  command.add_flag("--dry-run", selected.dry_run, "with --filter: only count the values")->needs(filter);
+  return filter;
+}
+
+exit_code run_where(const cli_options& o, const filter_selection& selected,
+                    std::optional<std::string_view> patch) {
+  client store{o.endpoints, o.client};
+  std::optional<progress> bar{std::in_place, o, selected.dry_run ? "counting" : "changing",
+                              progress::unit::keys};
+  const auto seen = [&](const filter_progress& p) { bar->show(p.matched, 0); };
+  const auto done = patch ? store.patch_where(selected, *patch, seen) : store.erase_where(selected, seen);
+  bar.reset();
+  if (!done) return say(o, done.error());
+  auto text = std::to_string(done->matched) + " matched, " + std::to_string(done->changed) +
+              (patch ? " patched" : " deleted");
+  if (done->conflicts > 0)
+    text += ", " + std::to_string(done->conflicts) + " left because others kept writing them";
+  if (done->skipped > 0)
+    text += ", " + std::to_string(done->skipped) + " left because they are no JSON objects";
+  if (selected.dry_run) text += " (dry run)";
+  if (o.json_output)
+    text = net::json_object([&](net::json_writer& out) { net::add_filter_progress(out, *done); });
+  const auto code = done->matched > 0 && done->conflicts + done->skipped == 0 ? exit_code::ok : exit_code::no;
+  return done->changed > 0 ? show_change(o, text + "\n", code) : show(o, text + "\n", code);
+}
+
+} // namespace troupe::client

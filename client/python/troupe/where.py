@@ -1,0 +1,35 @@
+"""Deletes and patches by filter, in requests that each end well within the client's timeout."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass, replace
+from typing import Any, Dict, Optional
+
+from . import protocol, search
+from .retries import Request
+from .settings import Settings
+
+
+@dataclass(frozen=True)
+class WhereResult:
+    """What ``delete_where`` or ``patch_where`` has done."""
+
+    matched: int = 0
+    changed: int = 0
+    conflicts: int = 0  #: matches that were left alone, because others kept writing them
+    skipped: int = 0  #: matches that a patch left alone, because they are no JSON objects
+    revision: int = 0  #: all changes have at most this one
+
+
+def request(target: str, settings: Settings, cursor: Optional[str], members: Dict[str, Any]) -> Request:
+    # The node finishes its batch after this time, and may wait as long for its search and for its write.
+    wait = math.ceil(min(settings.timeout / 3, search.WAIT_MAX) * 1000) / 1000
+    body = search.body_of(wait, cursor=cursor, **members)
+    return replace(protocol.post(target, body, write=not members["dry_run"], waits=2 * wait), keyless=True)
+
+
+def added(sums: WhereResult, part: Dict[str, Any]) -> WhereResult:
+    names = ("matched", "changed", "conflicts", "skipped")
+    counts = {name: getattr(sums, name) + protocol.field(part, name) for name in names}
+    return WhereResult(**counts, revision=protocol.field(part, "revision"))

@@ -1,0 +1,102 @@
+#include "command/filter_change.hpp"
+
+#include "base/json_cursor.hpp"
+#include "command/limits.hpp"
+
+namespace troupe {
+
+namespace {
+
+bool begins_json_object(std::string_view text) {
+  json_cursor in{text};
+  in.blanks();
+  return in.sees('{');
+}
+
+/// At least those of its compare and its operation.
+std::size_t bytes_in_batch(const filter_change& change, std::string_view key) {
+  return 64 + 2 * key.size() + (change.patch ? change.patch->size() : 0);
+}
+
+search_request next_listing(const filter_change& change) {
+  search_request out;
+  out.collection = change.selected.collection;
+  out.prefix = change.selected.prefix;
+  out.filter = change.selected.filter;
+  out.query = "*";
+  out.limit = static_cast<std::uint32_t>(
+      std::clamp<std::size_t>(change.batch_bytes_max / bytes_in_batch(change, {}), 1, change.batch_keys));
+  out.values = change.patch.has_value();
+  out.now_ms = change.progress.now_ms;
+  out.matches_from = change.progress.next_key;
+  return out;
+}
+
+/// Cuts the page where the batch is full.
+transaction batch_of_page(const filter_change& change, search_result& page) {
+  transaction out;
+  std::size_t bytes = 0;
+  for (std::size_t i = 0; i < page.hits.size(); ++i) {
+    const auto& hit = page.hits[i];
+    if (change.patch && !(hit.type == media_type::json && begins_json_object(hit.value.view()))) continue;
+    bytes += bytes_in_batch(change, hit.key);
+    if (bytes > change.batch_bytes_max && i > 0) {
+      page.cursor = hit.key;
+      page.hits.resize(i);
+      break;
+    }
+    out.compares.push_back(
+        {hit.key, compare_target::mod_revision, compare_op::equal, {}, hit.mod_revision.value});
+    if (change.patch)
+      out.success.emplace_back(merge_patch_operation{hit.key, *change.patch, limits::command_bytes_max});
+    else
+      out.success.emplace_back(delete_operation{hit.key});
+  }
+  return out;
+}
+
+} // namespace
+
+std::string problem_of_filter_patch(std::string_view patch) {
+  json_cursor in{patch};
+  in.blanks();
+  if (in.value().starts_with('{') && in.finish()) return {};
+  return R"(the patch must be a JSON object, such as {"in_stock":false})";
+}
+
+std::string describe_stop(const filter_progress& reached, std::size_t uncertain) {
+  return "stopped after changing " + std::to_string(reached.changed) + " of the values" +
+         (uncertain == 0 ? "" : ", and perhaps " + std::to_string(uncertain) + " more") +
+         ". The next step failed: ";
+}
+
+// A batch is written as a whole or not at all, since the answer to a repeated write may lack the results of
+// its parts. After a conflict a smaller page is listed, which checks the new values.
+bool filter_change::step(const lister& list, const writer& write) {
+  for (unsigned attempts = 0;;) {
+    auto page = list(next_listing(*this));
+    if (!page) return false;
+    progress.now_ms = page->now_ms;
+    progress.revision = std::max(progress.revision, page->indexed_revision);
+    auto batch = batch_of_page(*this, *page);
+    const auto keys = static_cast<std::uint32_t>(batch.success.size());
+    if (keys > 0 && !selected.dry_run) {
+      const auto written = write(std::move(batch));
+      if (!written) return false;
+      if (!written->succeeded && (keys > 1 || ++attempts < attempts_max)) {
+        batch_keys = std::max(keys / 4, 1U);
+        continue;
+      }
+      (written->succeeded ? progress.changed : progress.conflicts) += keys;
+      progress.revision = written->revision;
+    }
+    batch_keys = std::min(2 * batch_keys, batch_keys_max);
+    progress.matched += page->hits.size();
+    progress.skipped += page->hits.size() - keys;
+    progress.done = page->cursor.empty();
+    progress.next_key = std::move(page->cursor);
+    return true;
+  }
+}
+
+} // namespace troupe

@@ -1,0 +1,137 @@
+// Changes by filter: which values a catalog lists, and the transactions that are made of them.
+
+#include "catalog_support.hpp"
+#include "command/filter_change.hpp"
+
+#include <gmock/gmock.h>
+
+namespace troupe::search::engine_matches_tests {
+namespace {
+
+using testing::HasSubstr;
+
+struct matches : testing::Test, store {
+  std::function<void()> before_write = [] {};
+  std::int64_t clock_ms = 1'800'000'000'000; ///< 2027-01-15
+  filter_progress progress;
+  keys deleted;
+
+  /// Begins with pages of two keys. Returns the refusal, if there is one.
+  std::string erase_where(std::string filter, std::string prefix = "p/") {
+    std::string refused;
+    const auto list = [&](search_request asked) {
+      if (asked.now_ms == 0) asked.now_ms = clock_ms;
+      const auto page = index.search(asked);
+      refused = page.detail;
+      return page.code == search_outcome::ok ? std::optional{page} : std::nullopt;
+    };
+    const auto write = [&](const transaction& batch) {
+      before_write();
+      command_result out;
+      out.succeeded = std::ranges::all_of(
+          batch.compares, [&](const compare& c) { return values.at(c.key).revision.value == c.number; });
+      for (const auto& one : out.succeeded ? batch.success : batch.failure)
+        erase(deleted.emplace_back(std::get<delete_operation>(one).key));
+      return out;
+    };
+    filter_change run{.selected = {"", std::move(prefix), std::move(filter)}, .batch_keys = 2};
+    while (!run.progress.done && run.step(list, write))
+      progress = run.progress;
+    return refused;
+  }
+};
+
+TEST_F(matches, come_in_key_order_from_all_engines_whatever_rules_say) {
+  change("b", {{.prefix = "p/b/", .rules = {{.query = "*", .pin = {"p/b/3"}, .hide = {"p/b/1"}}}}});
+  for (const auto* key : {"q", "p/c", "p/b/3", "p/b/2", "p/b/1", "p/a", "o"})
+    put(key, R"({"old":true})");
+  put("p/b/0", "{}");
+  put("p/d", "{}");
+  EXPECT_EQ(erase_where("old=true"), "");
+  EXPECT_EQ(deleted, (keys{"p/a", "p/b/1", "p/b/2", "p/b/3", "p/c"}));
+}
+
+TEST_F(matches, are_judged_alone_with_the_settings_of_their_collection) {
+  add_collection("de", {.prefix = {}, .fields = {"t"}, .language = "german", .html = {"t"}},
+                 {R"({"t":"H&auml;user","u":"alt"})", R"({"t":"<p class='haus'>Hof"})", R"({"u":"Haus"})"});
+  put("p/1", R"({"t":"connection"})");
+  put("p/2", R"({"t":"connected"})");
+  EXPECT_EQ(erase_where("haus -alt", "de/"), "");
+  EXPECT_EQ(erase_where("connecti*"), "");
+  EXPECT_EQ(deleted, (keys{"de/0", "p/1"}));
+}
+
+TEST_F(matches, keep_their_meaning_when_time_passes_and_a_field_vanishes) {
+  add_collection("p", {}, {R"({"a":1})", R"({"a":1})", R"({"t":"2027-01-01"})", R"({"t":"2027-01-14"})"});
+  before_write = [&] { clock_ms *= 2; };
+  EXPECT_EQ(erase_where("NOT (a is null) OR t<now-7d"), "");
+  EXPECT_EQ(deleted, (keys{"p/0", "p/1", "p/2"}));
+}
+
+TEST_F(matches, that_are_written_meanwhile_are_checked_again) {
+  add_collection("p", {}, std::vector<std::string>(5, R"({"a":1})"));
+  before_write = [&, first = true]() mutable {
+    put("p/3", R"({"a":1})");
+    if (!std::exchange(first, false)) return;
+    put("p/0", R"({"a":2})");
+    put("p/1", R"({"a":1,"b":1})");
+  };
+  EXPECT_EQ(erase_where("a=1"), "");
+  EXPECT_EQ(deleted, (keys{"p/1", "p/2", "p/4"}));
+  EXPECT_EQ(std::tuple(progress.matched, progress.changed, progress.conflicts), std::tuple(4U, 3U, 1U));
+}
+
+TEST_F(matches, need_a_filter_that_leaves_no_doubt) {
+  const std::string word(70, 'x');
+  add_collection("p", {.prefix = {}, .fields = {"t"}}, {R"({"price":1,"u":"new","t":")" + word + "a\"}"});
+  for (const auto* filter :
+       {"", " ", "[]", "[[]]", "[\"\"]", "()", "-\"\"", "-prize=1", "-price", "-u:new", "price<"})
+    EXPECT_NE(erase_where(filter), "") << filter;
+  EXPECT_THAT(erase_where(word + "b"), HasSubstr("first 64 bytes"));
+  EXPECT_THAT(erase_where("price=1", ""), HasSubstr("needs a collection"));
+  EXPECT_EQ(deleted, keys{});
+  EXPECT_EQ(erase_where("*"), "");
+  EXPECT_EQ(deleted, keys{"p/0"});
+}
+
+TEST_F(matches, need_every_value_of_the_range_to_be_wholly_indexed) {
+  std::string wide = "{";
+  std::string many = R"({"keep":[)";
+  for (std::size_t i = 0; i < fields_per_document_max; ++i)
+    wide += "\"f" + std::to_string(i) + "\":1,";
+  for (std::size_t i = 0; i < parts_per_document_max; ++i)
+    many += "false,";
+  put("p/kept", R"({"keep":1})");
+  for (const auto& json :
+       {wide + R"("keep":1})", many + "1]}", std::string{R"({"keep":1e999})"}, std::string{R"({"keep":1,)"},
+        R"({"keep":)" + std::string(70, '[') + "1" + std::string(70, ']') + "}",
+        std::string(1 << 20, ' ') + "{}"}) {
+    put("p/odd", json);
+    EXPECT_THAT(erase_where("-keep>0"), HasSubstr("p/odd")) << json.substr(0, 20);
+    EXPECT_EQ(erase_where("-keep>0", "p/k"), "");
+  }
+  erase("p/odd");
+  EXPECT_EQ(erase_where("-keep>0"), "");
+  EXPECT_EQ(deleted, keys{});
+}
+
+TEST_F(matches, need_an_index_of_the_whole_range_with_its_current_settings) {
+  auto narrow = plain_settings(2);
+  narrow.scope.prefixes = {"p/"};
+  index = catalog::make(narrow).value();
+  put("p/c/1", "{}");
+  EXPECT_THAT(erase_where("*", "p"), HasSubstr("leave out"));
+  change("c", {{"p/c/"}});
+  EXPECT_THAT(erase_where("*"), HasSubstr("rebuilt"));
+  EXPECT_EQ(erase_where("*", "p/d"), "");
+  change("c", {{"p/c/", false}});
+  EXPECT_THAT(erase_where("*"), HasSubstr("c is not indexed"));
+  change("c", std::nullopt);
+  EXPECT_THAT(erase_where("*"), HasSubstr("rebuilt"));
+  settle();
+  EXPECT_EQ(erase_where("*"), "");
+  EXPECT_EQ(deleted, keys{"p/c/1"});
+}
+
+} // namespace
+} // namespace troupe::search::engine_matches_tests

@@ -29,7 +29,7 @@ struct matches : testing::Test, store {
       before_write();
       command_result out;
       out.succeeded = std::ranges::all_of(
-          batch.compares, [&](const compare& c) { return values.at(c.key).revision.value == c.number; });
+          batch.compares, [&](const auto& c) { return values.at(c.key).revision.value == c.number; });
       for (const auto& one : out.succeeded ? batch.success : batch.failure)
         erase(deleted.emplace_back(std::get<delete_operation>(one).key));
       return out;

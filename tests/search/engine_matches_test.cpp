@@ -54,6 +54,7 @@ TEST_F(matches, come_in_key_order_from_all_engines_whatever_rules_say) {
 TEST_F(matches, are_judged_alone_with_the_settings_of_their_collection) {
   add_collection("de", {.prefix = {}, .fields = {"t"}, .language = "german", .html = {"t"}},
                  {R"({"t":"H&auml;user","u":"alt"})", R"({"t":"<p class='haus'>Hof"})", R"({"u":"Haus"})"});
+  change("p", {{.prefix = "p/", .language = "english"}});
   put("p/1", R"({"t":"connection"})");
   put("p/2", R"({"t":"connected"})");
   EXPECT_EQ(erase_where("haus -alt", "de/"), "");

@@ -5,7 +5,8 @@ import { useEffect, useErrorBoundary, useRef } from "preact/hooks";
 import { AccessPage } from "./access/page";
 import { SignIn } from "./access/sign_in";
 import { ClusterPage } from "./cluster/page";
-import { verdictOf, waitsToBeAdded } from "./cluster/verdict";
+import { badgeOf, waitsToBeAdded } from "./cluster/verdict";
+import { FileDrop } from "./import/drop";
 import { ImportPage } from "./import/page";
 import { LeasesPage } from "./keys/leases";
 import { KeysPage } from "./keys/page";
@@ -48,16 +49,17 @@ function HealthLink() {
   const status = useSession((now) => now.status);
   const signedOut = useSession((now) => now.signIn === "needed" || now.signIn === "expired");
   if (!reach || signedOut) return null; // without a user, nothing is known of the cluster
-  const { tone, word } =
+  const node = status ? `Node ${status.node_id}` : "Node";
+  const { tone, subject, word } =
     reach === "ok"
       ? status
-        ? verdictOf(status)
-        : { tone: "ok", word: "connected" }
-      : { tone: "bad", word: TROUBLES[reach] };
+        ? badgeOf(status)
+        : { tone: "ok", subject: node, word: "connected" }
+      : { tone: "bad", subject: node, word: TROUBLES[reach] };
   return (
     <a class={`health ${tone}`} href={link("cluster")}>
       <span class="dot" />
-      {status && <b>Node {status.node_id}</b>} {word}
+      <b>{subject}</b> {word}
     </a>
   );
 }
@@ -176,6 +178,7 @@ export function App() {
         <Slow waiting={!begun.current && !signIn} />
         {begun.current ? <Page key={name} name={name} route={route} /> : !signIn && <Skeleton />}
         <Toast />
+        <FileDrop />
       </main>
       {signIn && <SignIn reason={signIn} />}
     </>

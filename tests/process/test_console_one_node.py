@@ -27,7 +27,7 @@ def test_an_edit_keeps_the_vector_of_a_client(play, make_cluster):
     "scenario", ("places", "boostsAndPins", "largeFacets", "facetsCountTheHits", "settingsSurvive"))
 def test_tuning(play, make_cluster, scenario):
     own = make_cluster(size=1).start()
-    own.wait_feature_level(16)
+    own.wait_feature_level(21)
     play(scenario, on=own)
 
 
@@ -43,4 +43,13 @@ def test_edges(play, make_cluster, scenario):
 def test_files_and_many_keys(play, make_cluster, scenario):
     own = make_cluster(size=1).start()
     own.wait_feature_level(16)
+    play(scenario, on=own)
+
+
+@pytest.mark.parametrize("scenario", ("hitsShowEachFieldOnce", "dropKeepsAnEdit", "importOffers", "tablesOfAnArchive",
+                                      "syncDeletesWhatItShowed", "newerAndNearer", "groups", "cutTotals",
+                                      "patchAndDeleteByFilter"))
+def test_catalogue(play, make_cluster, scenario):
+    own = make_cluster(size=1).start()
+    own.wait_feature_level(21)
     play(scenario, on=own)

@@ -189,3 +189,20 @@ export function verdictOf(status: Status): Verdict {
     sentence: `The cluster is healthy: ${health.voters_ok} of ${health.voters} voters are up, and ${margin}.`,
   };
 }
+
+function isNodeDegraded(status: Status): boolean {
+  const isSelf = ({ id }: { id: string }) => id === status.node_id;
+  const { replica, usage } = status.members.find(isSelf) ?? {};
+  const state = healthOf(status).members.find(isSelf)?.state ?? "unknown";
+  const { disk_slow, values, memory } = usage ?? {};
+  const faults = [replica, disk_slow, values?.failed_reads, memory?.full, memory?.index_missing];
+  return !["ok", "unknown"].includes(state) || faults.some(Boolean);
+}
+
+/** The node that serves the page is called degraded only for trouble of its own. */
+export function badgeOf(status: Status): { tone: Tone; subject: string; word: string } {
+  const { tone, word } = verdictOf(status);
+  const node = `Node ${status.node_id}`;
+  if (tone !== "bad" && isNodeDegraded(status)) return { tone: "warn", subject: node, word: "degraded" };
+  return { tone, subject: tone === "warn" ? "Cluster" : node, word };
+}

@@ -1,5 +1,6 @@
 // What the user has said about a file, as the parameters of POST /v1/import.
 
+import type { Suggestion } from "../node/documents";
 import type { Parameter } from "../node/upload";
 
 const columnOf = (type: string) => type.slice(0, type.lastIndexOf("="));
@@ -7,18 +8,31 @@ const columnOf = (type: string) => type.slice(0, type.lastIndexOf("="));
 /** Parameters of one group exclude each other. */
 function groupOf([name, value]: Parameter): string {
   if (name === "type") return `type ${columnOf(value)}`;
+  if (name === "point") return `point ${value}`;
   return name === "row_numbers" ? "key_field" : name;
 }
+
+/** The consent to delete was given for one reading of the file, so it goes with any change. */
+export const without = (choices: Parameter[], goes: (choice: Parameter) => boolean): Parameter[] =>
+  choices.filter((one) => !goes(one) && one[0] !== "max_deletes");
 
 /** An empty value, or the empty type, takes the choice back. */
 export function withChoice(choices: Parameter[], choice: Parameter): Parameter[] {
   const [name, value] = choice;
-  // Columns and keys belong to one sheet or array.
-  const stays = (other: Parameter) =>
-    groupOf(other) !== groupOf(choice) &&
-    !(["sheet", "records"].includes(name) && /^(?:type|key_field)/.test(groupOf(other)));
+  // Columns and keys belong to one table, and a sheet or an array to one file.
+  const goes = (other: Parameter) =>
+    groupOf(other) === groupOf(choice) ||
+    (["member", "sheet", "records", "header_rows"].includes(name) &&
+      /^(?:type|point|key_field)/.test(groupOf(other))) ||
+    (name === "member" && ["sheet", "records"].includes(other[0]));
   const isEmpty = value === "" || (name === "type" && value.endsWith("="));
-  return [...choices.filter(stays), ...(isEmpty ? [] : [choice])];
+  return [...without(choices, goes), ...(isEmpty ? [] : [choice])];
+}
+
+/** A sync needs a key column, so it takes the one that is suggested. */
+export function withSync(choices: Parameter[], on: boolean, suggestions: Suggestion[] = []): Parameter[] {
+  const key = on && !chosenValue(choices, "key_field") && suggestions.find(({ name }) => name === "key_field");
+  return withChoice(key ? withChoice(choices, [key.name, key.value]) : choices, ["sync", on ? "true" : ""]);
 }
 
 export const chosenValue = (choices: Parameter[], name: string): string =>
@@ -38,14 +52,19 @@ export const TYPE_NAMES = new Map([
   ["date-dmy", "Date, day first"],
   ["date-mdy", "Date, month first"],
   ["list", "List"],
+  ["point", "Point"],
 ]);
 
-export function described([name, value]: Parameter): string {
+export function described({ name, value, label }: Suggestion): string {
+  if (label) return label;
   if (name === "type") return `${columnOf(value)}: ${TYPE_NAMES.get(value.slice(value.lastIndexOf("=") + 1)) ?? ""}`;
   if (name === "row_numbers") return "Use row numbers as keys";
   const labels = new Map([
     ["records", "Records in"],
     ["key_field", "Keys from"],
+    ["member", "The file"],
+    ["point", "Point"],
+    ["header_rows", "Header rows:"],
     ["header_line", "Header in line"],
   ]);
   return `${labels.get(name) ?? "Read as"} ${value}`;

@@ -1,11 +1,13 @@
 // From a file to its search page.
 
-import { useState } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
+import { useStore } from "../lib/store";
 import { useTask } from "../node/hooks";
 import { Failure } from "../node/send";
 import { Button } from "../ui/controls";
 import { Empty, Failed } from "../ui/feedback";
 import { SectionTabs } from "../ui/tabs";
+import { chooseFile, chosenFile } from "./drop";
 import { Review } from "./review";
 
 const SAMPLE = "products.csv";
@@ -17,33 +19,17 @@ async function sample(): Promise<File> {
 }
 
 export function ImportPage() {
-  const [chosen, setChosen] = useState<{ file: File; number: number }>();
-  const [hovering, setHovering] = useState(false);
+  const { file, number } = useStore(chosenFile, (now) => now);
+  useLayoutEffect(() => () => chooseFile(undefined), []);
   const task = useTask();
-  const choose = (file: File | undefined) => file && setChosen({ file, number: (chosen?.number ?? 0) + 1 });
-  const onDragOver = (event: DragEvent) => {
-    event.preventDefault();
-    setHovering(true);
-  };
-  const onDrop = (event: DragEvent) => {
-    event.preventDefault();
-    setHovering(false);
-    choose(event.dataTransfer?.files[0]);
-  };
   return (
     <>
       <SectionTabs of="Search" page="import" />
-      <section
-        class={hovering ? "card drop hovering" : "card drop"}
-        aria-label="File"
-        onDragOver={onDragOver}
-        onDragLeave={() => setHovering(false)}
-        onDrop={onDrop}
-      >
-        {chosen ? (
-          <Review key={chosen.number} file={chosen.file} onCancel={() => setChosen(undefined)} />
+      <section class="card drop" aria-label="File">
+        {file ? (
+          <Review key={number} file={file} onCancel={() => chooseFile(undefined)} />
         ) : (
-          <Empty icon="file" title="Drop a file here">
+          <Empty icon="file" title="Drop a file here, or on any page">
             <p>
               CSV, an Excel workbook, JSON, JSON Lines or GeoJSON, also compressed. You see it before anything is
               stored.
@@ -51,9 +37,9 @@ export function ImportPage() {
             <div class="row centred">
               <label class="button primary">
                 Choose a file
-                <input type="file" class="unseen" onChange={(event) => choose(event.currentTarget.files?.[0])} />
+                <input type="file" class="unseen" onChange={(event) => chooseFile(event.currentTarget.files?.[0])} />
               </label>
-              <Button onClick={() => task.run(async () => void choose(await sample()))}>Load the sample</Button>
+              <Button onClick={() => task.run(async () => chooseFile(await sample()))}>Load the sample</Button>
             </div>
             <Failed failure={task.failure} />
           </Empty>

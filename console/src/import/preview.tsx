@@ -18,10 +18,31 @@ function recordsOf({ first = [] }: Imported) {
   return first.map((one) => ("key" in one ? one : { key: one.delete, value: '"(deleted)"' }));
 }
 
+export function TableChoice({ found, choices, choose }: Props) {
+  const among = (name: "member" | "sheet", label: string, all: string[] = []) =>
+    all.length > 1 && (
+      <Select
+        label={label}
+        value={chosenValue(choices, name) || (found[name] ?? "")}
+        options={all.map((one): [string, string] => [one, one])}
+        onChange={(one) => choose([name, one])}
+      />
+    );
+  return (
+    <>
+      {among("member", "File in the archive", found.members)}
+      {among("sheet", "Sheet", found.sheets)}
+    </>
+  );
+}
+
 export function KeyChoice({ found, choices, choose }: Props) {
   if (found.format === "dump") return null;
   const key = chosenValue(choices, "row_numbers") ? "" : chosenValue(choices, "key_field") || (found.key_field ?? "");
+  const unique = found.unique_fields ?? [];
+  const labelled = (field: string): [string, string] => [field, unique.includes(field) ? `${field} (unique)` : field];
   const fields = [
+    ...unique,
     ...Object.keys(found.columns ?? {}),
     ...columnsOf(recordsOf(found).map(({ value }) => cellsOf(value))),
   ];
@@ -30,22 +51,36 @@ export function KeyChoice({ found, choices, choose }: Props) {
     <Select
       label="Key"
       value={key}
-      options={[["", "Row number"], ...options.map((field): [string, string] => [field, field])]}
+      options={[["", "Row number"], ...options.map(labelled)]}
       onChange={(field) => choose(field ? ["key_field", field] : ["row_numbers", "true"])}
     />
   );
 }
 
+/** A point is one cell, and not one for each coordinate. */
+function joinPoints(cells: Map<string, string>, isPoint: (column: string) => boolean): Map<string, string> {
+  const joined = new Map<string, string>();
+  for (const [column, json] of cells) {
+    const outer = column.replace(/\.(?:lat|lng)$/, "");
+    if (isPoint(outer)) joined.set(outer, [joined.get(outer), json].filter(Boolean).join(", "));
+    else joined.set(column, json);
+  }
+  return joined;
+}
+
 export function Preview({ found, choices, choose }: Props) {
   const records = recordsOf(found);
   const isDump = found.format === "dump";
-  const rows = records.map(({ value }) => (isDump ? new Map([["value", value]]) : cellsOf(value)));
   const detected = new Map(Object.entries(found.columns ?? {}));
+  const isPoint = (column: string) => (chosenType(choices, column) || detected.get(column)) === "point";
+  const isMade = (column: string) =>
+    choices.some(([name, value]) => name === "point" && value.startsWith(`${column}=`));
+  const rows = records.map(({ value }) => (isDump ? new Map([["value", value]]) : joinPoints(cellsOf(value), isPoint)));
   const columns = [...new Set([...columnsOf(rows), ...detected.keys()])].slice(0, GRID_COLUMNS_MAX);
   const heading = (column: string) => (
     <>
       {column}
-      {!isDump && (
+      {!isDump && !isMade(column) && (
         <select
           aria-label={`Type of ${column}`}
           value={chosenType(choices, column) || (detected.get(column) ?? "")}

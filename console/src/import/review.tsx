@@ -5,14 +5,16 @@ import { countKeys } from "../keys/moves";
 import { type Bytes, fromText, fromWire, shown, toText } from "../lib/bytes";
 import { counted, number, size } from "../lib/format";
 import { allowLeaving, go, useLeaveWarning } from "../lib/route";
+import type { Imported } from "../node/documents";
 import { useLoad, useTask } from "../node/hooks";
 import { failureOf } from "../node/send";
 import { may, prefixes, useSession } from "../node/session";
 import { type Parameter, Unreadable, upload } from "../node/upload";
-import { Button, Field, Select, submitting } from "../ui/controls";
+import { Button, Check, Field, submitting } from "../ui/controls";
 import { Failed, Notice, toast } from "../ui/feedback";
-import { chosenValue, described, nameFor, withChoice } from "./choices";
-import { KeyChoice, Preview } from "./preview";
+import { changesOf, Offers, Questions, SyncPreview } from "./advice";
+import { chosenValue, nameFor, withChoice, withSync } from "./choices";
+import { KeyChoice, Preview, TableChoice } from "./preview";
 
 const CHOOSING_PAUSE_MS = 300;
 const PROGRESS_POLL_MS = 400;
@@ -21,6 +23,7 @@ const FURTHER_OPTIONS = {
   encoding: ["Encoding", "windows-1250"],
   delimiter: ["Delimiter", ";"],
   header_line: ["Header line", "3"],
+  header_rows: ["Header rows to join", "2"],
   columns: ["Names, if there is no header", "id,name"],
   records: ["Array with the records", "data.items"],
 } as const;
@@ -47,6 +50,12 @@ function Progress({ prefix, items, isNew }: { prefix: Bytes; items: number; isNe
   );
 }
 
+function reportOf({ written, sync }: Imported): string {
+  if (!sync) return `${counted(written, "record was", "records were")} imported.`;
+  const kept = sync.kept > 0 ? ` Others wrote ${counted(sync.kept, "key")} meanwhile, which stayed.` : "";
+  return `Synced: ${changesOf(sync)}, ${number(sync.deleted)} deleted.${kept}`;
+}
+
 export function Review({ file, onCancel }: { file: File; onCancel: () => void }) {
   const identity = useSession((now) => now.identity);
   const writable = toText(prefixes(identity, "write")[0] ?? "") ?? "";
@@ -56,7 +65,10 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
   const [name, setName] = useState(target === "prefix" ? `${writable}${nameFor(file.name)}/` : nameFor(file.name));
   const [choices, setChoices] = useState<Parameter[]>([]);
   const choose = (choice: Parameter) => setChoices(withChoice(choices, choice));
+  const [point, setPoint] = useState("");
   const parameters: Parameter[] = [[target, name], ...choices];
+  if (point) parameters.push(["point", point]);
+  const syncs = chosenValue(choices, "sync") !== "";
   const checked = useLoad(
     async (signal) => {
       const dry = await upload(file, parameters, false, signal);
@@ -75,12 +87,17 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
   const isShown = useRef(true);
   useEffect(() => () => void (isShown.current = false), []);
   useLeaveWarning(task.busy);
+  // The preview of a sync that has failed is out of date.
+  useEffect(() => {
+    if (task.failure && syncs) checked.reload();
+  }, [task.failure]);
+  const sync = failure || loading ? undefined : found?.sync;
   const ready = found && found.items > 0 && !failure && !loading && !task.busy;
   const start = () =>
     task.run(async () => {
-      const { written, warnings } = await upload(file, parameters, true);
-      const news = warnings.find((one) => !found?.warnings.includes(one)) ?? "";
-      toast(`${counted(written, "record was", "records were")} imported. ${news}`);
+      // A sync must not delete more than its preview said.
+      const done = await upload(file, withChoice(parameters, ["max_deletes", String(sync?.deleted ?? "")]), true);
+      toast(`${reportOf(done)} ${done.warnings.find((one) => !found?.warnings.includes(one)) ?? ""}`);
       if (!isShown.current) return;
       allowLeaving();
       go("search", { [target]: fromText(name) });
@@ -104,36 +121,29 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
             label={target === "prefix" ? "Prefix" : "Collection"}
             required={!isDump}
             value={name}
-            onInput={setName}
+            onInput={(typed) => (setName(typed), choose(["max_deletes", ""]))}
           />
-          {found?.sheets && found.sheets.length > 1 && (
-            <Select
-              label="Sheet"
-              value={chosenValue(choices, "sheet") || (found.sheet ?? "")}
-              options={found.sheets.map((sheet): [string, string] => [sheet, sheet])}
-              onChange={(sheet) => choose(["sheet", sheet])}
-            />
-          )}
+          {found && <TableChoice found={found} choices={choices} choose={choose} />}
           {found && <KeyChoice found={found} choices={choices} choose={choose} />}
         </div>
+        <div class="offers">
+          <Offers suggestions={found?.suggestions ?? []} choices={choices} onChange={setChoices} />
+          {(syncs || Boolean(found?.existing && name)) && (
+            <Check checked={syncs} onChange={(on) => setChoices(withSync(choices, on, found?.suggestions))}>
+              Sync: also delete the keys that the file lacks
+            </Check>
+          )}
+        </div>
+        {sync && <SyncPreview sync={sync} />}
         {failure instanceof Unreadable ? (
-          <Notice tone="bad" title="The file cannot be read like this.">
-            <p class="lines">{failure.message}</p>
-            <div class="row">
-              {failure.suggestions.map((one) => (
-                <Button key={one.join()} disabled={loading} onClick={() => choose(one)}>
-                  {described(one)}
-                </Button>
-              ))}
-            </div>
-          </Notice>
+          <Questions failure={failure} choose={choose} />
         ) : (
           <Failed failure={failure} retry={checked.reload} />
         )}
-        {found && found.items > 0 && <Preview found={found} choices={choices} choose={choose} />}
+        {found && found.items > 0 && <Preview found={found} choices={parameters} choose={choose} />}
         <details>
           <summary>More options</summary>
-          <div class="row fields">
+          <div class="sides">
             {Object.entries(FURTHER_OPTIONS).map(([option, [label, example]]) => (
               <Field
                 key={option}
@@ -143,6 +153,7 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
                 onInput={(typed) => choose([option, typed])}
               />
             ))}
+            <Field label="Point from two columns" placeholder="at=lat,lng" value={point} onInput={setPoint} />
           </div>
         </details>
       </fieldset>
@@ -153,7 +164,7 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
           ))}
         </Notice>
       )}
-      {found?.existing && !failure ? (
+      {found?.existing && !syncs && !failure ? (
         <Notice
           tone="warn"
           title={`${shown(fromWire(found.prefix)) || "The cluster"} has ${counted(found.existing, "key")} already.`}
@@ -166,8 +177,8 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
         <Progress prefix={fromWire(found.prefix)} items={found.items} isNew={found.existing === 0} />
       )}
       <div class="row">
-        <Button look="primary" disabled={!ready}>
-          Import
+        <Button look={sync?.deleted ? "danger" : "primary"} disabled={!ready}>
+          {sync?.deleted ? `Import, and delete ${counted(sync.deleted, "key")}` : "Import"}
         </Button>
         <Button disabled={task.busy} onClick={onCancel}>
           Choose another file

@@ -2,8 +2,11 @@
 
 export const number = (value: number | bigint): string => value.toLocaleString("en-US");
 
-export const counted = (count: number, one: string, many = `${one}s`): string =>
-  `${number(count)} ${count === 1 ? one : many}`;
+/** `cut`: there are more. */
+export const atLeast = (count: number, cut = false): string => number(count) + (cut ? "+" : "");
+
+export const counted = (count: number, one: string, many = `${one}s`, cut = false): string =>
+  `${atLeast(count, cut)} ${count === 1 && !cut ? one : many}`;
 
 /** About three digits. */
 export const rounded = (value: number): string =>

@@ -57,12 +57,14 @@ export function allowLeaving(): void {
   unsaved = false;
 }
 
+export const mayLeave = (): boolean => !unsaved || confirm("Discard your changes?");
+
 export function useRoute(): Route {
   const [route, setRoute] = useState(current);
   useLayoutEffect(() => {
     const follow = (event: HashChangeEvent) => {
-      if (unsaved && !confirm("Discard your changes?")) history.pushState(null, "", event.oldURL);
-      else setRoute(current());
+      if (mayLeave()) setRoute(current());
+      else history.pushState(null, "", event.oldURL);
     };
     addEventListener("hashchange", follow);
     return () => removeEventListener("hashchange", follow);

@@ -199,6 +199,7 @@ export interface Search {
   mode?: "text" | "semantic" | "hybrid";
   as_you_type?: boolean;
   relevant?: boolean;
+  relevant_after_filter?: boolean;
   min_similarity?: "auto";
   collection?: string;
   prefix?: string;
@@ -207,6 +208,8 @@ export interface Search {
   near?: { field?: string; lat: number; lng: number; radius?: string };
   box?: { field?: string; south: number; west: number; north: number; east: number };
   boost?: string[];
+  distinct?: string;
+  group_size?: number;
   facets?: { field: string; limit: number; query?: string }[];
   limit?: number;
   offset?: number;
@@ -227,6 +230,15 @@ export function search({ q, ...options }: Search): Action {
 }
 
 export const nextHits = (cursor: string, limit: number): Action => get("/v1/search", { cursor, limit });
+
+/** Deletes, unless there is a `patch`. */
+export function changeWhere(where: Pick<Search, "collection" | "prefix" | "filter">, patch?: object): Action {
+  const verb = patch ? "patch" : "delete";
+  return {
+    ...withJson("POST", `/v1/search/${verb}`, { ...where, patch }),
+    ...calls(`${verb}_where`, `${verb}Where`, argumentsOf([], { ...where, patch }), true),
+  };
+}
 
 export const collections = (): Action => ({
   ...get("/v1/collections"),

@@ -30,6 +30,23 @@ export interface Lease {
   remaining_ms?: number;
 }
 
+/** A parameter of the import. */
+export interface Suggestion {
+  name: string;
+  value: string;
+  label?: string;
+}
+
+export interface Synced {
+  created: number;
+  updated: number;
+  unchanged: number;
+  deleted: number;
+  /** Left alone, because they were written meanwhile. */
+  kept: number;
+  first_deleted?: WireKey[];
+}
+
 export interface Imported {
   written: number;
   items: number;
@@ -38,6 +55,11 @@ export interface Imported {
   encoding?: string;
   sheet?: string;
   sheets?: string[];
+  member?: string;
+  members?: string[];
+  suggestions?: Suggestion[];
+  unique_fields?: string[];
+  sync?: Synced;
   key_field?: string;
   columns?: Record<string, string>;
   first?: ({ key: WireKey; value: string } | { delete: WireKey })[];
@@ -93,6 +115,9 @@ export interface Hit {
   pinned?: boolean;
   highlights?: Snippet[];
   explanation?: Explanation;
+  group_count?: number;
+  /** Those that follow it in its group. */
+  group_hits?: Hit[];
 }
 
 export interface FacetValue {
@@ -104,6 +129,8 @@ export interface FacetValue {
 export interface Found {
   hits: Hit[];
   total: number;
+  /** More values match than `total` and the facets count. */
+  counts_cut?: boolean;
   took_ms: number;
   cursor?: string | null;
   indexed_revision: number;
@@ -132,6 +159,7 @@ export interface CollectionSettings {
   tie_break: string | null;
   geo: string[];
   html: string[];
+  html_text?: boolean;
   infix: string[];
   boost: string[];
   rules: Rule[];
@@ -162,6 +190,7 @@ export interface ResidentMemory {
 export interface Usage {
   disk_free_bytes: number;
   disk_size_bytes: number;
+  disk_slow?: boolean;
   log_bytes: number;
   resident_bytes: number;
   memory?: ResidentMemory;

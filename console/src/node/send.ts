@@ -2,6 +2,7 @@
 
 import { Client, OutcomeUnknown, TroupeError, Unavailable } from "troupe";
 import { toArray } from "../lib/bytes";
+import { counted } from "../lib/format";
 import { parseKeepingValues } from "../lib/json";
 import type { Action } from "./actions";
 import { refused, session } from "./session";
@@ -44,6 +45,8 @@ export function failureOf(error: unknown): Failure {
   if (!(error instanceof TroupeError)) return new Failure("refused", String(error));
   const { problem, status } = error;
   const as = (kind: FailureKind, message = sentence(error.message)) => new Failure(kind, message, problem);
+  if (error.done > 0)
+    return as("incomplete", `It changed at least ${counted(error.done, "value")}. ${sentence(error.message)}`);
   if (error instanceof OutcomeUnknown)
     return as("unknown", "There was no response. Check the current state before you retry.");
   if (problem === "precondition-failed")
@@ -88,9 +91,12 @@ function impatientFetch(write: boolean, stop: AbortController) {
 }
 
 /** Throws a Failure, or the reason of the signal. */
-export async function send(action: Action, sending: Sending = {}): Promise<{ headers: Headers; body: Uint8Array }> {
-  const { method, target, body, write = method !== "GET" } = action;
-  const { signal, cluster, timeout = TIMEOUT_MS + (action.waitsMs ?? 0) } = sending;
+export async function withClient<T>(
+  write: boolean,
+  sending: Sending,
+  call: (client: Client, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const { signal, timeout = TIMEOUT_MS } = sending;
   const own = session.state.token;
   // Once sent, a browser cannot tell whether a write has reached the node.
   if (write && session.state.reach === "down") throw new Failure("down", "Nothing was sent.");
@@ -100,15 +106,7 @@ export async function send(action: Action, sending: Sending = {}): Promise<{ hea
   signal?.addEventListener("abort", cancel);
   try {
     const token = sending.token === undefined ? own?.secret : (sending.token ?? undefined);
-    const client = new Client(NODE_URL, { timeout, token, fetch: impatientFetch(write, stop) });
-    const answer = await client.request(method, target, {
-      headers: { ...action.headers, ...(cluster && { "Troupe-Cluster-Id": cluster }) },
-      body: body === undefined ? undefined : toArray(body),
-      write,
-      signal: stop.signal,
-    });
-    sending.onCluster?.(answer.cluster);
-    return answer;
+    return await call(new Client(NODE_URL, { timeout, token, fetch: impatientFetch(write, stop) }), stop.signal);
   } catch (error) {
     if (stop.signal.aborted) throw stop.signal.reason;
     const failure = failureOf(error);
@@ -117,6 +115,21 @@ export async function send(action: Action, sending: Sending = {}): Promise<{ hea
   } finally {
     signal?.removeEventListener("abort", cancel);
   }
+}
+
+export function send(action: Action, sending: Sending = {}): Promise<{ headers: Headers; body: Uint8Array }> {
+  const { method, target, body, write = method !== "GET" } = action;
+  const { cluster, timeout = TIMEOUT_MS + (action.waitsMs ?? 0) } = sending;
+  return withClient(write, { ...sending, timeout }, async (client, signal) => {
+    const answer = await client.request(method, target, {
+      headers: { ...action.headers, ...(cluster && { "Troupe-Cluster-Id": cluster }) },
+      body: body === undefined ? undefined : toArray(body),
+      write,
+      signal,
+    });
+    sending.onCluster?.(answer.cluster);
+    return answer;
+  });
 }
 
 export async function ask<T>(action: Action, sending?: Sending): Promise<T> {

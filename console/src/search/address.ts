@@ -48,6 +48,7 @@ export function queryIn({ parameters }: Route): Query {
     offered: [...new Set(listIn(text("offered"), ","))],
     filter: text("filter"),
     sort: text("sort"),
+    group: text("group"),
     boost: text("boost"),
     place: {
       shape: text("box") ? "box" : "point",
@@ -77,6 +78,7 @@ export function parametersOf(query: Query): Route["parameters"] {
     offered: !query.facets && ticked.size + ranges.size > 0 ? fieldsAsText(query.offered) : "",
     filter,
     sort,
+    group: query.group,
     boost,
     geo: place.field,
     ...(place.shape === "box" ? { box: place.edges } : { near: place.point, radius: place.radius }),

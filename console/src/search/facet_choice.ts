@@ -14,7 +14,9 @@ const SHOWN: Record<string, number> = { choice: 5, number: 3 };
 export const fieldsOfKind = (fields: Fields, kind: FieldKind): string[] =>
   [...fields].flatMap(([field, its]) => (its === kind ? field : []));
 
-const isIdentifier = (field: string) =>
+export const isCoordinate = (field: string): boolean => /(?:^|[\W_])(?:lat|lng|lon|latitude|longitude)$/i.test(field);
+
+export const isIdentifier = (field: string): boolean =>
   /(?:^|[\W_])(?:id|ID|Id|index|rank|no)$|[a-z](?:Id|ID)$|^column_\d+$/.test(field);
 
 function best(
@@ -39,10 +41,23 @@ export function candidatesOf(fields: Fields, samples: ReadonlyMap<string, unknow
     const different = new Set(values).size;
     // Short numbers, such as years and ratings, are easier to type. Flags of 0 and 1 make no range.
     const digits = Math.max(0, ...values.map((one) => String(one).length));
-    if (kind === "number") return isIdentifier(field) ? 0 : (1 + values.length * Math.min(different, 4)) / (3 + digits);
+    if (kind === "number" && (isIdentifier(field) || isCoordinate(field))) return 0;
+    if (kind === "number") return (1 + values.length * Math.min(different, 4)) / (3 + digits);
     // Sorted hits may all have one value, so that is no reason to leave a field out.
     return different === values.length ? 1 : different === 1 ? 2 : 2 + values.length;
   });
+}
+
+/** The fields that tell the hits apart, the best first: the leading facets, a time, and the other facets. */
+export function tellingOf(facets: string[], fields: Fields, samples: ReadonlyMap<string, unknown[]>): string[] {
+  const varies = (field: string) => {
+    const values = samples.get(field) ?? [];
+    const counts = new Map<unknown, number>();
+    for (const one of values) counts.set(one, (counts.get(one) ?? 0) + 1);
+    return [...counts.values()].every((count) => count <= Math.max(3, 0.8 * values.length));
+  };
+  const leading = facets.filter((field, at) => at < LISTS_BEFORE_RANGES || fields.get(field) === "number");
+  return [...leading, ...fieldsOfKind(fields, "time").slice(0, 1), ...facets].filter(varies);
 }
 
 /** What a click on one of the listed values tells about the results: their entropy, by their share of all. */

@@ -1,6 +1,6 @@
 // Narrowing by the fields that the hits have.
 
-import { number } from "../lib/format";
+import { atLeast } from "../lib/format";
 import type { FacetValue } from "../node/documents";
 import { Button, Check, Select } from "../ui/controls";
 import { FACETS_MAX } from "./facet_choice";
@@ -59,7 +59,7 @@ function Choice({ field, query, results, change }: Props & { field: string }) {
           onChange={(on) => tick(one, on)}
         >
           <span class="name">{textOf(one)}</span>{" "}
-          {(one.count > 0 || !partial) && <span class="count">{number(one.count)}</span>}
+          {(one.count > 0 || !partial) && <span class="count">{atLeast(one.count, results.counts_cut)}</span>}
         </Check>
       ))}
     </fieldset>

@@ -4,21 +4,14 @@ import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { fromText, fromWire, shown, toText } from "../lib/bytes";
 import { cellsOf, cellText, columnsOf } from "../lib/cells";
-import { distance, rounded } from "../lib/format";
-import { members } from "../lib/json";
+import { counted, distance, number, rounded } from "../lib/format";
 import { link } from "../lib/route";
-import { kindOf, preview, valueIn } from "../lib/value";
 import type { Search } from "../node/actions";
 import type { Explanation, Hit, Snippet } from "../node/documents";
 import { Badge } from "../ui/feedback";
 import { Grid, GRID_COLUMNS_MAX, shortened } from "../ui/grid";
-
-const MEMBERS_MAX = 10;
-const MEMBERS_READ = 100;
-const TEXT_MAX = 200;
-/** Longer texts get a line of their own. */
-const SHORT_TEXT = 40;
-const TITLE = /^(?:title|name)$/i;
+import { fieldsInUse, groupName, type Results, withGroup } from "./query";
+import { type Part, summaryOf } from "./summary";
 
 function marked({ text, marks }: Snippet): ComponentChildren[] {
   const bytes = fromText(text); // marks count bytes
@@ -30,64 +23,20 @@ function marked({ text, marks }: Snippet): ComponentChildren[] {
   return [...parts, part(marks.at(-1)?.[1] ?? 0)];
 }
 
-interface Member {
-  name: string;
-  long: boolean;
-  content: ComponentChildren;
-}
-
-/** The first members of an object that have a value, its title, and all that have matched. */
-function membersOf(hit: Hit): Member[] {
-  const snippets = new Map(
-    hit.highlights
-      ?.filter((one) => one.field)
-      .reverse()
-      .map((one) => [one.field, one]),
-  );
-  // A feature of GeoJSON says what it is in its properties.
-  const own = members(hit.value, MEMBERS_READ);
-  const byName = new Map(own);
-  const properties = byName.get("type") === '"Feature"' ? members(byName.get("properties") ?? "", MEMBERS_READ) : [];
-  const path = properties.length > 0 ? "properties." : "";
-  const filled = (path ? properties : own).filter(([, json]) => json !== "null");
-  const first = filled
-    .filter(([name], at) => at < MEMBERS_MAX || TITLE.test(name))
-    .map(([name, json]): Member => {
-      const isText = json.startsWith('"');
-      const text = isText ? (JSON.parse(json) as string) : json;
-      const snippet = isText ? snippets.get(path + name) : undefined;
-      if (snippet) snippets.delete(path + name);
-      const cut = text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
-      return { name, long: text.length > SHORT_TEXT, content: snippet ? marked(snippet) : cut };
-    });
-  return [...first, ...Array.from(snippets, ([name, one]) => ({ name, long: true, content: marked(one) }))];
-}
-
-function Content({ hit }: { hit: Hit }) {
-  const all = useMemo(() => (kindOf(hit.media_type) === "json" ? membersOf(hit) : []), [hit]);
-  if (all.length === 0) {
-    const snippet = hit.highlights?.[0];
-    return <p class="text">{snippet ? marked(snippet) : preview(valueIn(hit))}</p>;
-  }
-  const title = all.find(({ name }) => TITLE.test(name));
+function Parts({ parts, look }: { parts: Part[]; look: "facts" | "rest" }) {
   return (
-    <>
-      {title && <p class="title">{title.content}</p>}
-      <dl>
-        {all
-          .filter((one) => one !== title)
-          .map(({ name, long, content }, at) => (
-            <div key={at} class={long ? "long" : undefined}>
-              <dt>{name}</dt>
-              <dd>{content}</dd>
-            </div>
-          ))}
-      </dl>
-    </>
+    <dl class={look}>
+      {parts.map((one) => (
+        <div key={one.field}>
+          <dt>{one.label}</dt>
+          <dd>{marked(one)}</dd>
+        </div>
+      ))}
+    </dl>
   );
 }
 
-function Why({ why, pinned, search }: { why: Explanation; pinned?: boolean; search: Search }) {
+function Why({ why, hit: { pinned, score }, search }: { why: Explanation; hit: Hit; search: Search }) {
   const place = (rank: number | null) => (rank === null ? "" : `place ${rank}, `);
   const byWords = search.mode === "text" || why.text_rank !== null;
   const byMeaning = search.mode === "semantic" || why.vector_rank !== null;
@@ -124,19 +73,22 @@ function Why({ why, pinned, search }: { why: Explanation; pinned?: boolean; sear
             : "not among the nearest values"}
         </p>
       )}
-      {search.mode === "hybrid" && (
-        <p class="muted">Each is scaled so that its best value counts 1, and the two are added.</p>
-      )}
+      {search.mode === "hybrid" && <p class="muted">Each counts between 0 and 1, and the two are added.</p>}
       {why.boosts?.map(({ boost, factor }, at) => (
         <p key={at}>
           <b>Boost:</b> times {rounded(factor)} for <code>{boost}</code>
         </p>
       ))}
+      <p>
+        <b>Score:</b> {rounded(score)}
+      </p>
     </div>
   );
 }
 
-export function HitTable({ hits }: { hits: Hit[] }) {
+export function HitTable({ results }: { results: Results }) {
+  const hits = useMemo(() => results.hits.flatMap(withGroup), [results]);
+  const grouped = Boolean(results.search.distinct);
   const rows = useMemo(() => hits.map(({ value }) => cellsOf(value)), [hits]);
   const columns = columnsOf(rows).slice(0, GRID_COLUMNS_MAX);
   const cell = (hit: Hit, column: string, json: string | undefined) => {
@@ -146,37 +98,79 @@ export function HitTable({ hits }: { hits: Hit[] }) {
   return (
     <Grid
       label="Hits"
-      columns={["Key", ...columns]}
+      columns={["Key", ...(grouped ? ["Size of group"] : []), ...columns]}
       rows={hits.map((hit, at) => [
         <a class="key" href={link("keys", { key: fromWire(hit.key) })}>
           {shortened(shown(fromWire(hit.key)))}
         </a>,
+        ...(grouped ? [hit.group_count ? number(hit.group_count) : ""] : []),
         ...columns.map((column) => cell(hit, column, rows[at]?.get(column))),
       ])}
     />
   );
 }
 
-export function HitView({ hit, search }: { hit: Hit; search: Search }) {
+interface HitProps {
+  hit: Hit;
+  results: Results;
+}
+
+export function HitView({ hit, results }: HitProps) {
   const [explained, setExplained] = useState(false);
+  const [unfolded, setUnfolded] = useState(false);
+  const { title, text, facts, rest } = useMemo(
+    () => summaryOf(hit, { needed: fieldsInUse(results), telling: results.telling, known: results.search.distinct }),
+    [hit],
+  );
   const key = fromWire(hit.key);
   return (
     <li class="hit">
-      <div class="row">
+      <div class="heading">
+        {title && <p class="title">{marked(title)}</p>}
         <a class="key" href={link("keys", { key })}>
           {shown(key)}
         </a>
         {hit.pinned && <Badge tone="info">Pinned</Badge>}
         {hit.distance !== undefined && <Badge>{distance(hit.distance)}</Badge>}
-        <span class="grow" />
+      </div>
+      {text && <p class="text">{marked(text)}</p>}
+      {facts.length > 0 && <Parts parts={facts} look="facts" />}
+      <div class="toggles">
+        {rest.length > 0 && (
+          <button type="button" class="expander" aria-expanded={unfolded} onClick={() => setUnfolded(!unfolded)}>
+            {counted(rest.length, "more field")}
+          </button>
+        )}
         {hit.explanation && (
-          <button type="button" class="score" aria-expanded={explained} onClick={() => setExplained(!explained)}>
-            {rounded(hit.score)} · Why here?
+          <button type="button" class="expander" aria-expanded={explained} onClick={() => setExplained(!explained)}>
+            Why here?
           </button>
         )}
       </div>
-      <Content hit={hit} />
-      {explained && hit.explanation && <Why why={hit.explanation} pinned={hit.pinned} search={search} />}
+      {unfolded && rest.length > 0 && <Parts parts={rest} look="rest" />}
+      {explained && hit.explanation && <Why why={hit.explanation} hit={hit} search={results.search} />}
+    </li>
+  );
+}
+
+export function GroupView({ hit, results }: HitProps) {
+  const hits = withGroup(hit);
+  const count = hit.group_count ?? 1;
+  const name = useMemo(() => groupName(hit, results.query.group), [hit]);
+  return (
+    <li class="group">
+      <h2>
+        {shortened(name)}{" "}
+        <span class="count">
+          {count > hits.length && `${hits.length} of `}
+          {counted(count, "result", "results", results.counts_cut)}
+        </span>
+      </h2>
+      <ol class="entries">
+        {hits.map((one) => (
+          <HitView key={JSON.stringify(one.key)} hit={one} results={results} />
+        ))}
+      </ol>
     </li>
   );
 }

@@ -1,22 +1,25 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { counted } from "../lib/format";
 import { remember, type Route } from "../lib/route";
 import * as actions from "../node/actions";
 import type { Collection } from "../node/documents";
 import { useLoad } from "../node/hooks";
 import { ask } from "../node/send";
+import { prefixes, ranges, useSession } from "../node/session";
 import { Button, Field, Segments, Select } from "../ui/controls";
 import { CopyAsCode } from "../ui/copy";
 import { Failed, Skeleton, Slow } from "../ui/feedback";
 import { Icon } from "../ui/icon";
 import { SectionTabs } from "../ui/tabs";
 import { parametersOf, queryIn } from "./address";
+import { Boosts } from "./boosts";
+import { ByFilterDialog } from "./by_filter";
 import { fieldsOfKind } from "./facet_choice";
 import { Facets } from "./facets";
 import { NOWHERE, placeOf } from "./place";
 import { PlaceFields } from "./place_fields";
-import { BY_DISTANCE, isNarrowed, type Mode, type Query, type Results, runQuery, sortName, sortOf } from "./query";
-import { ExportHits, Hits, Remarks } from "./results";
+import type { Mode, Query, Results } from "./query";
+import { BY_DISTANCE, fieldName, isNarrowed, runQuery, searchOf, sortName, sortOf } from "./query";
+import { ExportHits, Hits, Remarks, totalOf } from "./results";
 
 const TYPING_PAUSE_MS = 100;
 const MODES: Record<Mode, string> = { hybrid: "Both", text: "Words", semantic: "Meaning" };
@@ -58,6 +61,13 @@ interface FiltersProps {
 
 function Filters({ query, results, geo, change }: FiltersProps) {
   const { place, boost } = query;
+  const [changing, setChanging] = useState(false);
+  const writes = useSession(
+    ({ identity }) => prefixes(identity, "write").length + ranges(identity, "write").length > 0,
+  );
+  // The results lag behind what is typed.
+  const search = searchOf(query, false);
+  const times = fieldsOfKind(results?.fields ?? new Map(), "time");
   // What an address has set stays in view, so that it can be taken back.
   const placed = geo.length > 0 || Boolean(place.point || place.edges);
   const boostable = Boolean(results?.fields.size) && !sortOf(query);
@@ -68,22 +78,39 @@ function Filters({ query, results, geo, change }: FiltersProps) {
       <Field
         label="Filter"
         placeholder="price<30 has:brand"
+        hint={times[0] && `Last 7 days: ${fieldName(times[0])}>now-7d`}
         value={query.filter}
         onInput={(filter) => change({ filter })}
       />
-      {results && isNarrowed(results.search) && <Button onClick={() => change(UNNARROWED)}>Clear filters</Button>}
-      {results && <Facets query={query} results={results} change={change} />}
-      {(boostable || boost) && (
-        <Field
-          label="Boosts"
-          rows={2}
-          placeholder="in_stock=true^2"
-          hint="One on each line"
-          value={boost}
-          onInput={(typed) => change({ boost: typed })}
-        />
+      {results && isNarrowed(results.search) && (
+        <div class="stack narrowed">
+          <Button onClick={() => change(UNNARROWED)}>Clear filters</Button>
+          {search.filter && writes && (
+            <Button look="quiet" onClick={() => setChanging(true)}>
+              Patch or delete…
+            </Button>
+          )}
+        </div>
       )}
+      {/* Closing searches again, also after a failure: a part may be done. */}
+      {changing && <ByFilterDialog search={search} onClose={() => (setChanging(false), change({}))} />}
+      {results && <Facets query={query} results={results} change={change} />}
+      {(boostable || boost) && <Boosts query={query} times={times} onChange={(typed) => change({ boost: typed })} />}
     </>
+  );
+}
+
+function GroupChoice({ query, results, change }: Omit<FiltersProps, "geo">) {
+  const fields = new Set([...(results?.fields.keys() ?? []), query.group].filter(Boolean));
+  if (fields.size === 0) return null;
+  return (
+    <Select
+      inline
+      label="Group"
+      value={query.group}
+      options={[["", "None"], ...Array.from(fields, (field): [string, string] => [field, field])]}
+      onChange={(group) => change({ group })}
+    />
   );
 }
 
@@ -131,7 +158,7 @@ export function SearchPage(route: Route) {
           onInput={(event) => change({ q: event.currentTarget.value, distant: false })}
         />
       </div>
-      <div class="row">
+      <div class={narrowing ? "row options open" : "row options"}>
         <Segments label="Search by" value={query.mode} options={MODES} onChange={(mode) => change({ mode })} />
         {names.size > 0 && (
           <Select
@@ -139,10 +166,13 @@ export function SearchPage(route: Route) {
             label="Collection"
             value={query.collection}
             options={[["", "All values"], ...Array.from(names, (name): [string, string] => [name, name])]}
-            onChange={(collection) => change({ ...UNNARROWED, sort: "", boost: "", facets: null, collection })}
+            onChange={(collection) =>
+              change({ ...UNNARROWED, sort: "", group: "", boost: "", facets: null, collection })
+            }
           />
         )}
         <span class="grow" />
+        <GroupChoice query={query} results={results} change={change} />
         <Select
           inline
           label="Sort"
@@ -169,10 +199,9 @@ export function SearchPage(route: Route) {
           {!results && loaded.loading && <Skeleton />}
           {results && !loaded.failure && (
             <>
-              <div class="row">
+              <div class="row summary">
                 <p class="grow" role="status">
-                  <b>{counted(results.total, "result")}</b>{" "}
-                  <span class="muted">in&nbsp;{results.took_ms.toFixed(1)}&nbsp;ms</span>
+                  <b>{totalOf(results)}</b> <span class="muted">in&nbsp;{results.took_ms.toFixed(1)}&nbsp;ms</span>
                 </p>
                 <Segments
                   label="View"

@@ -3,9 +3,10 @@
 import * as actions from "../node/actions";
 import type { FacetValue, Found, Hit } from "../node/documents";
 import { ask, Failure } from "../node/send";
+import { cellsOf, cellText } from "../lib/cells";
 import { partsOf } from "../lib/lists";
 import { kindOf } from "../lib/value";
-import { candidatesOf, chosenAmong, FACETS_MAX, type FieldKind, type Fields } from "./facet_choice";
+import { candidatesOf, chosenAmong, FACETS_MAX, type FieldKind, type Fields, tellingOf } from "./facet_choice";
 import { type Place, placeOf } from "./place";
 
 export type Mode = "hybrid" | "text" | "semantic";
@@ -24,6 +25,8 @@ export interface Query {
   offered: string[];
   filter: string;
   sort: string;
+  /** The field whose values form the groups. */
+  group: string;
   /** One on each line. */
   boost: string;
   place: Place;
@@ -43,11 +46,14 @@ export interface Results extends Found {
   fields: Fields;
   /** The fields that are shown as facets. */
   shown: string[];
+  /** Those that the hits prefer to show. */
+  telling: string[];
   choices: ReadonlyMap<string, FacetValue[]>;
 }
 
 export const PAGE = 20;
 export const REACHABLE_HITS = 10_000;
+export const GROUP_SIZE = 3;
 const EXPORT_PAGE = 500;
 export const VALUES_SHOWN = 10;
 export const BY_DISTANCE = "@distance";
@@ -71,6 +77,15 @@ function* leaves(value: unknown, path = "", depth = 0): Generator<[string, unkno
       yield* leaves(inner, Array.isArray(value) ? path : path ? `${path}.${name}` : name, depth + 1);
     }
   }
+}
+
+/** Of several values the smallest decides. */
+export function groupName({ value, media_type }: Hit, field: string): string {
+  const json = kindOf(media_type) === "json" ? value : "null";
+  const cell = cellsOf(json).get(field) ?? "null";
+  if (!/^[[{n]/.test(cell)) return cell.startsWith('"') && cell !== '""' ? cellText(cell) : `${field}: ${cell}`;
+  const all = [...leaves(JSON.parse(json))].flatMap(([its, one]) => (its === field ? (one as string | number) : []));
+  return all.length > 0 ? String(all.reduce((a, b) => (b < a ? b : a))) : `No ${field}`;
 }
 
 function kindOfField(value: unknown): FieldKind | null {
@@ -129,10 +144,25 @@ export const isNarrowed = ({ filter, prefix, near, box }: actions.Search): boole
 /** The order by distance waits for its point. */
 export const sortOf = ({ sort, place }: Query): string => (sort === BY_DISTANCE && !placeOf(place).near ? "" : sort);
 
-function searchOf(query: Query, byMeaning: boolean): actions.Search {
+/** So does a boost by distance. */
+const boostsOf = ({ boost, place }: Query) =>
+  partsOf(boost, "\n").filter((one) => !one.startsWith(`${BY_DISTANCE}~`) || placeOf(place).near);
+
+/** Those that the user has named to order or narrow the hits. */
+export function fieldsInUse({ fields, query, search }: Results): string[] {
+  const typed = [search.sort, query.filter, query.boost].join(" ");
+  const names = new Set(typed.match(/"(?:\\.|[^"\\])*"|[\p{L}\p{N}_.]+/gu));
+  return [...fields.keys()].filter(
+    (field) => names.has(fieldName(field)) || typed.startsWith(`${field}:`) || query.ranges.has(field),
+  );
+}
+
+export const withGroup = (hit: Hit): Hit[] => [hit, ...(hit.group_hits ?? [])];
+
+export function searchOf(query: Query, byMeaning: boolean): actions.Search {
   const typed = !["", "*"].includes(query.q.trim());
   const mode = typed && byMeaning ? query.mode : "text";
-  const boosts = partsOf(query.boost, "\n");
+  const boosts = boostsOf(query);
   return {
     q: typed ? query.q : "*",
     mode,
@@ -145,6 +175,7 @@ function searchOf(query: Query, byMeaning: boolean): actions.Search {
     ...placeOf(query.place),
     boost: boosts.length > 0 ? boosts : undefined,
     sort: sortOf(query) || undefined,
+    ...(query.group && { distinct: query.group, group_size: GROUP_SIZE }),
     limit: PAGE,
     offset: query.page * PAGE || undefined,
     explain: typed || boosts.length > 0 || undefined,
@@ -169,7 +200,7 @@ export async function* hitsOf(search: actions.Search, signal: AbortSignal): Asyn
   // The first limit stays, because it decides whether partial matches count.
   const first = { ...search, offset: undefined, explain: undefined, highlights: false, paged: true };
   let found = await ask<Found>(actions.search(first), { signal });
-  for (yield found.hits; found.cursor; yield found.hits)
+  for (yield found.hits.flatMap(withGroup); found.cursor; yield found.hits.flatMap(withGroup))
     found = await ask<Found>(actions.nextHits(found.cursor, EXPORT_PAGE), { signal });
 }
 
@@ -187,15 +218,18 @@ export async function runQuery(
   const sameData = last?.query.collection === query.collection && last.query.prefix === query.prefix;
   let byMeaning = !sameData || last.byMeaning;
   let search = searchOf(query, byMeaning);
-  const first = await find(search).catch((error: unknown) => {
+  let first = await find(search).catch((error: unknown) => {
     const noModel = error instanceof Failure && (error.problem === "search-off" || /\bvector\b/.test(error.message));
     if (search.mode === "text" || !noModel) throw error;
     byMeaning = false;
     return find((search = searchOf(query, false)));
   });
+  // Better matches outside of the filter may hide all within. This is not the default, as it blurs the facets' counts.
+  if (first.total === 0 && search.relevant && (search.filter ?? search.near ?? search.box))
+    first = await find((search = { ...search, relevant: undefined, relevant_after_filter: true }));
   const found = await filled(first, search, find);
 
-  const samples = samplesOf(found.hits, geo);
+  const samples = samplesOf(found.hits.flatMap(withGroup), geo);
   const narrowing = [
     ...[...query.ticked].flatMap(([field, values]): [string, FieldKind][] =>
       values.length > 0 ? [[field, "choice"]] : [],
@@ -231,6 +265,7 @@ export async function runQuery(
       facets: facets.map(facet),
       offset: undefined,
       explain: undefined,
+      group_size: undefined,
       values: false,
       highlights: false,
     }).catch((error: unknown) => {
@@ -249,5 +284,7 @@ export async function runQuery(
   const fields = new Map([...all].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)));
   const shown = settled ? facets : withNarrowing(chosenAmong(facets, all, choices, found.total));
   const warnings = [...new Set([found, counts].flatMap((one) => one.warnings ?? []))];
-  return { ...found, facet_stats: counts.facet_stats, warnings, query, search, byMeaning, fields, shown, choices };
+  const { facet_stats } = counts;
+  const telling = tellingOf(shown, fields, samples);
+  return { ...found, facet_stats, warnings, query, search, byMeaning, fields, shown, telling, choices };
 }

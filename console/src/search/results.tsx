@@ -10,8 +10,8 @@ import { useSession } from "../node/session";
 import { Button } from "../ui/controls";
 import { Copyable } from "../ui/copy";
 import { Empty, Notice } from "../ui/feedback";
-import { HitTable, HitView } from "./hit";
-import { hitsOf, isNarrowed, PAGE, type Query, REACHABLE_HITS, type Results } from "./query";
+import { GroupView, HitTable, HitView } from "./hit";
+import { GROUP_SIZE, hitsOf, isNarrowed, PAGE, type Query, REACHABLE_HITS, type Results } from "./query";
 
 interface ResultsProps {
   results: Results;
@@ -61,12 +61,19 @@ export function Remarks({ results, change }: ResultsProps) {
   );
 }
 
-export function ExportHits({ results: { search, total } }: { results: Results }) {
+export function totalOf({ total, counts_cut, search }: Results): string {
+  const noun = search.distinct ? "group" : "result";
+  return counted(total, noun, `${noun}s`, counts_cut);
+}
+
+export function ExportHits({ results }: { results: Results }) {
+  const { search, total, counts_cut } = results;
   const [open, setOpen] = useState(false);
+  const all = totalOf(results) + (search.distinct ? `, with up to ${GROUP_SIZE} hits of each` : "");
   const what =
-    total > REACHABLE_HITS
-      ? `The first ${number(REACHABLE_HITS)} of ${counted(total, "result")}. The page Keys exports a whole prefix.`
-      : `${counted(total, "result")}.`;
+    total > REACHABLE_HITS || counts_cut
+      ? `The first ${number(Math.min(total, REACHABLE_HITS))} of ${all}. The page Keys exports a whole prefix.`
+      : `${all}.`;
   return (
     <>
       <Button look="quiet" onClick={() => setOpen(true)}>
@@ -87,6 +94,7 @@ export function ExportHits({ results: { search, total } }: { results: Results })
 export function Hits({ results, view, change }: ResultsProps & { view: Query["view"] }) {
   const { hits, total, search, query } = results;
   const pages = Math.ceil(Math.min(total, REACHABLE_HITS) / PAGE);
+  const Entry = search.distinct ? GroupView : HitView;
   const turnTo = (page: number) => (change({ page }), scrollTo(0, 0));
   const showDistant = () => (change({ distant: true }), scrollTo(0, 0));
   if (total === 0 && search.q === "*" && !isNarrowed(search)) return <NoData />;
@@ -106,11 +114,11 @@ export function Hits({ results, view, change }: ResultsProps & { view: Query["vi
   return (
     <>
       {view === "table" ? (
-        <HitTable hits={hits} />
+        <HitTable results={results} />
       ) : (
         <ol class="entries" aria-label="Hits">
           {hits.map((hit) => (
-            <HitView key={JSON.stringify(hit.key)} hit={hit} search={search} />
+            <Entry key={JSON.stringify(hit.key)} hit={hit} results={results} />
           ))}
         </ol>
       )}

@@ -47,8 +47,8 @@ function Rules({ rules, onChange }: { rules: RuleForm[]; onChange: (rules: RuleF
   );
 }
 
-const isTuned = ({ geo, html, infix, boost, collation, rules }: Form) =>
-  [geo, html, infix, boost, collation, rules].some((one) => one.length > 0);
+const isTuned = ({ geo, html, htmlText, infix, boost, collation, rules }: Form) =>
+  htmlText || [geo, html, infix, boost, collation, rules].some((one) => one.length > 0);
 
 interface SettingsProps {
   old: Collection | undefined;
@@ -61,7 +61,7 @@ export function Settings({ old, all, onDone, onClose }: SettingsProps) {
   const [form, setForm] = useState(() => formOf(old));
   const [unfolded, setUnfolded] = useState(isTuned(form));
   const incomplete = old?.warnings?.some((warning) => warning.startsWith(KEYS_WITHHELD));
-  const text = (name: Exclude<keyof Form, "index" | "embed" | "rules">) => ({
+  const text = (name: Exclude<keyof Form, "index" | "embed" | "htmlText" | "rules">) => ({
     value: form[name],
     onInput: (value: string) => setForm({ ...form, [name]: value }),
   });
@@ -74,7 +74,9 @@ export function Settings({ old, all, onDone, onClose }: SettingsProps) {
       onDone={onDone}
       onClose={onClose}
     >
-      {old?.warnings?.map((warning) => <Notice key={warning} tone="warn" title={warning} />)}
+      {old?.warnings?.map((warning) => (
+        <Notice key={warning} tone="warn" title={warning} />
+      ))}
       <div class="row fields">
         {!old && <Field label="Name" required autofocus {...text("name")} />}
         <Field label="Prefix" placeholder={`${form.name || "name"}/`} {...text("prefix")} />
@@ -109,7 +111,15 @@ export function Settings({ old, all, onDone, onClose }: SettingsProps) {
             <Field label="Fields searched for parts of words" placeholder="None" {...text("infix")} />
             <Field label="Alphabetical order" placeholder="By bytes, or a language: en" {...text("collation")} />
           </div>
-          <Field label="Boosts" rows={2} hint="One on each line: in_stock=true^2, or sold^1.5" {...text("boost")} />
+          <Check checked={form.htmlText} onChange={(htmlText) => setForm({ ...form, htmlText })}>
+            Text values are HTML pages
+          </Check>
+          <Field
+            label="Boosts"
+            rows={2}
+            hint="One on each line: in_stock=true^2, sold^1.5, or added~30d^2 for newer first"
+            {...text("boost")}
+          />
           <Rules rules={form.rules} onChange={(rules) => setForm({ ...form, rules })} />
         </>
       )}

@@ -24,16 +24,15 @@ export function formOf(old: Collection | undefined) {
     tieBreak: old?.tie_break ?? "",
     geo: listAsText(old?.geo ?? [], ","),
     html: listAsText(old?.html ?? [], ","),
+    htmlText: old?.html_text ?? false,
     infix: listAsText(old?.infix ?? [], ","),
     boost: listAsText(old?.boost ?? [], "\n"),
     collation: old?.collation ?? "",
-    rules: (old?.rules ?? []).map(
-      (rule): RuleForm => ({
-        ...rule,
-        pin: keysAsText(rule.pin.map(fromWire)),
-        hide: keysAsText(rule.hide.map(fromWire)),
-      }),
-    ),
+    rules: (old?.rules ?? []).map((rule): RuleForm => ({
+      ...rule,
+      pin: keysAsText(rule.pin.map(fromWire)),
+      hide: keysAsText(rule.hide.map(fromWire)),
+    })),
   };
 }
 
@@ -51,6 +50,7 @@ export function settingsOf(form: Form, old: Collection | undefined): CollectionS
     tie_break: form.tieBreak.trim() || null,
     geo: listIn(form.geo, ","),
     html: listIn(form.html, ","),
+    html_text: form.htmlText || undefined,
     infix: listIn(form.infix, ","),
     boost: listIn(form.boost, "\n"),
     collation: form.collation.trim() || null,

@@ -5,6 +5,7 @@
 import { createInterface } from "node:readline";
 import { launch } from "../chromium.mjs";
 import * as access from "./access.mjs";
+import * as catalogue from "./catalogue.mjs";
 import * as cluster from "./cluster.mjs";
 import * as edges from "./edges.mjs";
 import * as files from "./files.mjs";
@@ -18,6 +19,7 @@ import { Visit } from "./visit.mjs";
 
 const scenarios = {
   ...access,
+  ...catalogue,
   ...cluster,
   ...edges,
   ...files,

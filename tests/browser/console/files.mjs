@@ -4,8 +4,10 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import {
   button,
+  chooseFile,
   confirm,
   dialog,
+  drop,
   eventually,
   field,
   hasTexts,
@@ -16,8 +18,6 @@ import {
   sees,
 } from "./visit.mjs";
 
-const chooseFile = (page, name, text) =>
-  field(page, "Choose a file").setInputFiles({ name, mimeType: "application/vnd.ms-excel", buffer: Buffer.from(text) });
 const facets = (page) => page.locator(".facet legend");
 const keysOf = async (visit, prefix) =>
   (await visit.request("GET", `/v1/kv?prefix=${prefix}`)).json().items.map(({ key }) => key);
@@ -52,9 +52,10 @@ export async function fileToFacets(visit) {
   await link(page, "Import a file, or the sample").click();
   await isAccessible(page);
   await chooseFile(page, "Old Films.csv", films());
-  await button(page, "Seen: Date, day first").waitFor();
+  await button(page, "Day first").waitFor();
+  assert.equal(await page.getByRole("alert").count(), 0);
   await isAccessible(page);
-  await button(page, "Seen: Date, day first").click();
+  await button(page, "Day first").click();
   await field(page, "Key").selectOption("Title");
   await button(page, "Use row numbers as keys").click();
   await field(page, "Type of Tags").selectOption("list");
@@ -99,13 +100,7 @@ export async function sampleOnAPhone(visit) {
   await button(page, "Filters").click();
   await page.getByRole("group", { name: "category" }).waitFor();
   await isAccessible(page);
-  await link(page, "Import").click();
-  const files = await page.evaluateHandle(() => {
-    const dropped = new DataTransfer();
-    dropped.items.add(new File(["id,name\n1,x\n"], "products.csv"));
-    return dropped;
-  });
-  await page.dispatchEvent(".drop", "drop", { dataTransfer: files });
+  await drop(page, "products.csv", "id,name\n1,x\n");
   await sees(page, "products/ has 288 keys already");
 }
 

@@ -52,6 +52,7 @@ export async function failover(visit) {
   await onLeader.getByRole("link", { name: `Continue on ${follower}` }).click();
   await sees(onLeader, `${leader} is unreachable, and one more failure stops the cluster.`);
   await sees(onLeader, `trouped --config cluster.toml --node ${leader}`);
+  await hasTexts(onLeader.locator("a.health"), ["Cluster degraded"]);
   await isAccessible(onLeader);
   await visit.control("start", leader);
   await sees(onLeader, "The cluster is healthy");

@@ -108,6 +108,13 @@ export async function nonsenseFindsNothing(visit) {
   }
 }
 
+export async function filterFindsWhatBetterMatchesHide(visit) {
+  const [q, filter] = ["I forgot my password", "id=1072"];
+  const hidden = await visit.request("POST", "/v1/search", { q, filter, mode: "semantic", relevant: true });
+  assert.equal(hidden.json().total, 0);
+  await firstHitIs(await visit.open("n1", `search?q=${q}&mode=semantic&distant=1&filter=${filter}`), "products/1072");
+}
+
 export async function facetsRangesAndSorting(visit) {
   const page = await visit.open("n2", "search?filter=has:brand");
   await showsTotal(page, await total(visit, "has:brand"));

@@ -70,7 +70,7 @@ export async function boostsAndPins(visit) {
   await field(page, "Boosts").fill(`tag="b${MARKUP}"^3\nhas:name^0.5`);
   await hasKeys(page, ["shop/pan", "shop/b", "shop/a"]);
   await page.reload();
-  for (const at of [0, 1]) await page.locator(".hit .score").nth(at).click();
+  for (const at of [0, 1]) await button(page, "Why here?").nth(at).click();
   await sees(page, "A rule of the collection pins this value");
   await sees(page, `Boost: times 3 for tag="b${MARKUP}"^3`);
   await sees(page, "Boost: times 0.5 for has:name^0.5");
@@ -131,6 +131,7 @@ export async function settingsSurvive(visit) {
     fields: ["name^2", "a,b", "titel"],
     geo: ["at", "from,to"],
     html: ["a,b"],
+    html_text: true,
     infix: ["name"],
     boost: ["tag IN [a, b]^2", '"unit price"'],
     collation: "de-u-co-phonebk",

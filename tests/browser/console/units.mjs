@@ -116,3 +116,54 @@ export async function verdicts() {
   const survivor = { ...alone, cluster_id: "c", members: [...lost, { id: "n3" }], waiting: lost };
   assert.match(verdictOf(survivor).sentence, /empty on n1 and n2\.$/);
 }
+
+export async function badges() {
+  const { badgeOf } = await load("cluster/verdict");
+  const badge = (node_id, { state = "ok", alarm = false, ...member }) => {
+    const { subject, word } = badgeOf({
+      node_id,
+      memory: { alarm },
+      members: [{ id: "n1" }, { id: "n2", ...member }],
+      waiting: [],
+      search: {},
+      health: { problems: member.usage ? ["slow"] : [], tolerates: 1, members: [{ id: "n2", state }] },
+    });
+    return `${subject} ${word}`;
+  };
+  for (const [ofSecond, ...expected] of [
+    [{}, "Node n1 healthy", "Node n2 healthy"],
+    [{ state: "disk full" }, "Cluster degraded", "Node n2 degraded"],
+    [{ usage: { disk_slow: true } }, "Cluster degraded", "Node n2 degraded"],
+    [{ state: "behind", read_replica: true }, "Node n1 healthy", "Node n2 degraded"],
+    [{ alarm: true }, "Cluster degraded", "Cluster degraded"],
+  ])
+    assert.deepEqual([badge("n1", ofSecond), badge("n2", ofSecond)], expected);
+}
+
+export async function summaries() {
+  const { summaryOf } = await load("search/summary");
+  const prose = "A crew sails to the end of the world and back again.";
+  const cast = "Ann Lee, Bob Ray, Cy Young, Di Prince, Ed Wood, Flo Rida, Gus Grissom";
+  const passage = { field: "", text: "…and back again.", marks: [] };
+  const inner = { field: "parts.sku", text: "x", marks: [[0, 1]] };
+  for (const [value, highlights, ...expected] of [
+    [{ code: "k", Film: "Sea", cast, story: prose, year: 1999 }, [], "Sea", prose, ["year"]],
+    [{ kind: "small", "Airport Name": "Lee", lat: 1, url: "http://x" }, [], "Lee", undefined, ["kind"]],
+    [
+      { type: "Feature", geometry: { type: "Point" }, properties: { name: "Inn", beds: 2 } },
+      [],
+      "Inn",
+      undefined,
+      ["beds"],
+    ],
+    [{ title: "Sea", body: prose.repeat(9) }, [passage], "Sea", passage.text, []],
+    [{ name: "Kit", parts: [{ sku: "x" }] }, [inner], "Kit", undefined, ["parts.sku"]],
+    [{ on: true, n: 1 }, [], undefined, undefined, ["on", "n"]],
+    [{ a: null }, [], undefined, '{"a":null}', []],
+    [[1], [], undefined, "[1]", []],
+  ]) {
+    const hit = { key: "p/k", media_type: "application/json", value: JSON.stringify(value), highlights };
+    const { title, text, facts } = summaryOf(hit, { needed: [], telling: [] });
+    assert.deepEqual([title?.text, text?.text, facts.map(({ label }) => label)], expected);
+  }
+}

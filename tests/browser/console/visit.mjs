@@ -36,6 +36,21 @@ export async function confirm(page, verb) {
   await page.getByRole("dialog").waitFor({ state: "detached" });
 }
 
+export const chooseFile = (page, name, text) =>
+  field(page, "Choose a file").setInputFiles({ name, mimeType: "application/vnd.ms-excel", buffer: Buffer.from(text) });
+
+export async function drop(page, name, text) {
+  const dataTransfer = await page.evaluateHandle(
+    (file) => {
+      const dropped = new DataTransfer();
+      dropped.items.add(new File([file.text], file.name));
+      return dropped;
+    },
+    { name, text },
+  );
+  await page.dispatchEvent("main", "drop", { dataTransfer });
+}
+
 /** No finding of axe-core, and nothing wider than the window. */
 export async function isAccessible(page) {
   await page.mouse.move(0, 0);

@@ -1,0 +1,171 @@
+// Showing a catalogue, and keeping it up to date. Each scenario has an empty node.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { runCopied } from "./copied.mjs";
+import {
+  button,
+  chooseFile,
+  confirm,
+  dialog,
+  drop,
+  field,
+  hasTexts,
+  isAccessible,
+  PHONE,
+  radio,
+  sees,
+} from "./visit.mjs";
+
+const CLIPBOARD = { permissions: ["clipboard-read", "clipboard-write"] };
+const ZIP_OF_TWO_TABLES = `import sys, zipfile
+with zipfile.ZipFile(sys.stdout.buffer, "w") as out:
+    out.writestr("a.csv", "id,name\\n1,Ann\\n")
+    out.writestr("b.csv", "id,name\\n1,Bob\\n")`;
+
+const tick = (page, name) => page.getByRole("checkbox", { name });
+const hasKeys = (page, keys) => hasTexts(page.locator(".hit .key"), keys);
+const keysOf = async (visit) => (await visit.request("GET", "/v1/kv?prefix=")).json().items.map(({ key }) => key);
+
+/** shop/1 to shop/5, each newer and farther north than the one before. */
+async function fillShop(visit) {
+  await visit.request("PUT", "/v1/collections/shop", { geo: ["at"] });
+  for (let n = 1; n <= 5; n++) {
+    const added = new Date(Date.now() - (5 - n) * 5 * 86_400_000).toISOString();
+    const at = { lat: 48 + n / 100, lng: 11 };
+    await visit.put(`shop/${n}`, { name: n === 1 ? "kettle" : "pan", brand: n < 5 ? "Moss" : "Fern", added, at });
+  }
+}
+
+export async function hitsShowEachFieldOnce(visit) {
+  const film = { show_id: "s1", title: "Up", tags: ["été", "sea"], a: 1, b: 2, c: 3, d: 4, description: "At sea." };
+  await visit.put("films/s1", film);
+  const page = await visit.open("n1", "search?q=sea&mode=text&sort=d:asc", PHONE);
+  await hasTexts(page.locator(".hit :is(.title, .text, dd)"), ["Up", "At sea.", "été, sea", "1", "2", "4"]);
+  await hasTexts(page.locator(".hit mark"), ["sea", "sea"]);
+  await button(page, "2 more fields").click();
+  await hasTexts(page.locator(".hit dt"), ["tags", "a", "b", "d", "show_id", "c"]);
+  await isAccessible(page);
+}
+
+export async function dropKeepsAnEdit(visit) {
+  const page = await visit.open("n1", "keys?create=1");
+  await field(page, "Value").fill("unsaved");
+  page.once("dialog", (question) => question.dismiss());
+  await drop(page, "a.csv", "id,name\n1,x\n");
+  assert.equal(await field(page, "Value").inputValue(), "unsaved");
+  page.once("dialog", (question) => question.accept());
+  await drop(page, "a.csv", "id,name\n1,x\n");
+  await sees(page, "1 record");
+}
+
+export async function importOffers(visit) {
+  const page = await visit.open("n1", "import");
+  await chooseFile(page, "shows.csv", "show_id,name,lat,lng\ns1,Inn,52.52,13.405\ns2,Inn,48.14,11.58\n");
+  await tick(page, "show_id").check();
+  await tick(page, "Search by place").check();
+  await sees(page, "52.52, 13.405");
+  await isAccessible(page);
+  await button(page, "Import").click();
+  await field(page, "Latitude, longitude").fill("48, 11");
+  await tick(page, "Nearer first").waitFor();
+  await field(page, "Radius").fill("100km");
+  await hasKeys(page, ["shows/s2"]);
+}
+
+export async function tablesOfAnArchive(visit) {
+  const page = await visit.open("n1", "import");
+  await chooseFile(page, "two.zip", execFileSync("/usr/bin/python3", ["-c", ZIP_OF_TWO_TABLES]));
+  await page.getByRole("status").getByRole("button", { name: "b.csv" }).click();
+  await sees(page, "Bob");
+  await field(page, "File in the archive").selectOption("a.csv");
+  await page.getByRole("cell", { name: "Ann" }).waitFor();
+}
+
+export async function syncDeletesWhatItShowed(visit) {
+  await fillShop(visit);
+  const page = await visit.open("n1", "import", PHONE);
+  await chooseFile(page, "shop.csv", "item_id,name\n1,a\n2,b\n3,c\n4,d\n");
+  await tick(page, "Sync").check();
+  await page.getByRole("status").getByText("shop/5").waitFor();
+  await isAccessible(page);
+  await visit.put("shop/6", "new");
+  await button(page, "Import, and delete 1 key").click();
+  await button(page, "Import, and delete 2 keys").waitFor();
+  assert.equal((await keysOf(visit)).length, 6);
+
+  await drop(page, "shop.csv", "id,name\n1,a\n");
+  await sees(page, "1 record");
+  await tick(page, "Sync").check();
+  await page.getByRole("status").getByRole("button", { name: "5 keys" }).click();
+  await button(page, "Import, and delete 5 keys").click();
+  await hasKeys(page, ["shop/1"]);
+}
+
+export async function newerAndNearer(visit) {
+  await fillShop(visit);
+  const page = await visit.open("n1", "search?collection=shop&filter=added>now-7d&near=48.05,11");
+  for (const boost of ["Newer first: added", "Nearer first"]) {
+    await hasKeys(page, ["shop/4", "shop/5"]);
+    await tick(page, boost).check();
+    await hasKeys(page, ["shop/5", "shop/4"]);
+    await tick(page, boost).uncheck();
+  }
+}
+
+export async function groups(visit) {
+  await fillShop(visit);
+  const page = await visit.open("n1", "search", CLIPBOARD);
+  await field(page, "Group").selectOption("brand");
+  await page.reload();
+  await sees(page, "2 groups");
+  await hasTexts(page.locator(".group h2"), ["Moss 3 of 4 results", "Fern 1 result"]);
+  await hasKeys(page, ["shop/1", "shop/2", "shop/3", "shop/5"]);
+  await isAccessible(page);
+  await runCopied(page, page, (printed, language) => assert.match(printed, /group_?count\W+4/i, language));
+}
+
+export async function cutTotals(visit) {
+  await fillShop(visit);
+  const page = await visit.open("n1", "search");
+  await sees(page, "5 results");
+  await page.route("**/v1/search", async (route) => {
+    const found = await (await route.fetch()).json();
+    await route.fulfill({ json: { ...found, total: 1000, counts_cut: true } });
+  });
+  await radio(page, "Table").check();
+  await sees(page, "1,000+ results");
+  await tick(page, "Moss 4+").waitFor();
+}
+
+export async function patchAndDeleteByFilter(visit) {
+  await fillShop(visit);
+  await visit.put("other", { brand: "Moss" });
+  const page = await visit.open("n1", "search?collection=shop&q=kettle&mode=text&filter=brand=Moss", CLIPBOARD);
+  await button(page, "Patch or delete…").click();
+  await sees(dialog(page), "This affects 4 values in the collection shop");
+  await sees(dialog(page), "not the search for “kettle”");
+  await field(page, "Fields to set").fill('{"n": 9007199254740993}');
+  await sees(page, "would round");
+  await field(page, "Fields to set").fill('{"on_sale": true, "at": null, "added": null}');
+  await isAccessible(page);
+  const isPatched = async (_, language) => {
+    assert.deepEqual((await visit.get("shop/4")).json(), { name: "pan", brand: "Moss", on_sale: true }, language);
+    await fillShop(visit);
+  };
+  await runCopied(page, dialog(page), isPatched);
+  await confirm(page, "Patch 4 values");
+  await isPatched();
+
+  await button(page, "Patch or delete…").click();
+  await radio(page, "Delete").check();
+  await button(page, "Delete 4 values").waitFor();
+  const isDeleted = async (_, language) => {
+    assert.deepEqual(await keysOf(visit), ["other", "shop/5"], language);
+    await fillShop(visit);
+  };
+  await runCopied(page, dialog(page), isDeleted);
+  await confirm(page, "Delete 4 values");
+  await sees(page, "Nothing was found");
+  await isDeleted();
+}

@@ -37,12 +37,16 @@ struct answer_estimator {
     for (const auto& stored : read.vectors)
       add_item(stored.vectors.size());
   }
-  void operator()(const search_result& found) {
-    for (const auto& hit : found.hits) {
+  void add_hits(const std::vector<search_hit>& hits) {
+    for (const auto& hit : hits) {
       add_item(hit.key.size() + hit.value.size());
       for (const auto& snippet : hit.highlights)
         size.overhead += snippet.text.size() + 8 * snippet.marks.size() + item_overhead;
+      add_hits(hit.group_hits);
     }
+  }
+  void operator()(const search_result& found) {
+    add_hits(found.hits);
     for (const auto& other : found.further)
       (*this)(other);
   }

@@ -118,8 +118,9 @@ problem check_groups(const search_request& r) {
   if (r.distinct.empty()) return bad("group_size", "it needs distinct, which names the field of the groups");
   if (*r.group_size == 0 || *r.group_size > limits::group_size_max)
     return bad("group_size", "must be between 1 and " + std::to_string(limits::group_size_max));
-  if (*r.group_size * r.limit > limits::search_results_max)
-    return bad("group_size", "times limit it must be at most " + std::to_string(limits::search_results_max));
+  if (*r.group_size * (r.offset + r.limit) > limits::search_results_max)
+    return bad("group_size",
+               "(offset + limit) * group_size must be at most " + std::to_string(limits::search_results_max));
   return {};
 }
 

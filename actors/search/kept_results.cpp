@@ -10,10 +10,10 @@ namespace troupe {
 
 namespace {
 
-std::size_t cost(const kept_results::entry& e) {
-  std::size_t bytes = 256;
-  for (auto& h : e.hits)
-    bytes += 192 + h.key.size() + h.value.size();
+std::size_t cost(const std::vector<search_hit>& hits) {
+  std::size_t bytes = 0;
+  for (auto& h : hits)
+    bytes += sizeof h + h.key.size() + h.value.size() + cost(h.group_hits);
   return bytes;
 }
 
@@ -26,7 +26,7 @@ void kept_results::use(entry& e, std::int64_t now_ms) {
 
 std::uint64_t kept_results::add(entry e, std::int64_t now_ms, std::size_t room) {
   use(e, now_ms);
-  e.bytes = cost(e);
+  e.bytes = 256 + cost(e.hits);
   bytes_ += e.bytes;
   entries_.emplace(++last_, std::move(e));
   // The newest entry stays, however large: the client is about to get a cursor to it.

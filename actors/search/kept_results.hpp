@@ -28,8 +28,9 @@ public:
     revision_t vectors;       ///< of the vector index
     user_id user = {};        ///< who searched
     key_ranges readable = {}; ///< for that user then
-    std::uint64_t used = 0;   ///< the larger, the later it was last used
-    deadline expiry = {};     ///< of results that are not used again
+    bool counts_cut = false;
+    std::uint64_t used = 0; ///< the larger, the later it was last used
+    deadline expiry = {};   ///< of results that are not used again
     std::size_t bytes = 0;
   };
 

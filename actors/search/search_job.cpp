@@ -13,7 +13,22 @@ std::size_t cost(const search_hit& h) {
   std::size_t bytes = 256 + h.key.size() + h.value.size();
   for (const auto& s : h.highlights)
     bytes += s.field.size() + s.text.size() + s.marks.size() * 8;
+  for (const auto& other : h.group_hits)
+    bytes += cost(other);
   return bytes;
+}
+
+/// Calls use() for a hit and those of its group, which it cuts to what one answer can hold.
+template <class Use>
+void each_in_group(search_hit& hit, Use use) {
+  auto others = std::exchange(hit.group_hits, {});
+  use(hit);
+  for (auto bytes = others.empty() ? 0 : cost(hit); auto& other : others) {
+    use(other);
+    bytes += cost(other);
+    if (bytes > limits::search_answer_bytes_max) return;
+    hit.group_hits.push_back(std::move(other));
+  }
 }
 
 std::size_t cost(const search_result& r) {
@@ -41,7 +56,9 @@ search_result find_at_once(const search_job& job, search::workspace& space, cons
     if (bytes > limits::search_answer_bytes_max && at > 0) out.hits.resize(at);
   }
   for (auto& hit : out.hits)
-    if (hit.value.is_handle()) hit.value = hit.value.loaded();
+    each_in_group(hit, [](search_hit& one) {
+      if (one.value.is_handle()) one.value = one.value.loaded();
+    });
   return out;
 }
 
@@ -52,9 +69,11 @@ std::vector<search_hit> shown(const search_job& job, search::workspace& space, c
   std::size_t bytes = 0;
   std::size_t highlight_bytes = search::highlight_bytes_max;
   for (auto hit : kept) {
-    if (request.highlights) job.index->add_highlights(request, hit, highlight_bytes, &job.readable, &space);
-    hit.value = request.values ? hit.value.loaded() : blob{};
-    search::select_members(hit, request.select);
+    each_in_group(hit, [&](search_hit& one) {
+      if (request.highlights) job.index->add_highlights(request, one, highlight_bytes, &job.readable, &space);
+      one.value = request.values ? one.value.loaded() : blob{};
+      search::select_members(one, request.select);
+    });
     bytes += cost(hit);
     if (bytes > limits::search_answer_bytes_max && !page.empty()) break;
     page.push_back(std::move(hit));
@@ -67,7 +86,7 @@ search_result first_page(const search_job& job, search::workspace& space, const 
   if (request.explain)
     return bad_search("explain", "a paged search does not support explain; repeat it without \"paged\"");
   auto all = request;
-  all.limit = limits::search_results_max;
+  all.limit = limits::search_results_max / request.group_size.value_or(1);
   all.offset = 0;
   all.highlights = false;
   all.values = true;
@@ -84,6 +103,7 @@ search_result first_page(const search_job& job, search::workspace& space, const 
 search_result next_page(const search_job& job, search::workspace& space) {
   search_result out;
   out.total = job.page->total;
+  out.counts_cut = job.page->counts_cut;
   out.indexed_revision = job.page->indexed;
   out.vector_revision = job.page->vectors;
   out.hits = shown(job, space, job.page->request, job.page->hits);

@@ -72,6 +72,7 @@ std::string explanation_of(const search_explanation& why) {
 /// What stands in front of the text of a hit.
 std::string notes_of(const search_hit& hit) {
   std::string out = hit.pinned ? "(pinned) " : "";
+  if (hit.group_count > 0) out += "(group of " + std::to_string(hit.group_count) + ") ";
   if (!hit.distance) return out;
   char text[32];
   const bool is_far = *hit.distance >= 1'000;
@@ -97,14 +98,20 @@ std::string facets_of(const search_result& found) {
 } // namespace
 
 std::string search_table(const search_result& found, bool bold) {
+  std::vector<search_hit> rows;
+  for (const auto& hit : found.hits) {
+    rows.push_back(hit);
+    for (const auto& other : hit.group_hits)
+      rows.emplace_back(other).key.insert(0, "  ");
+  }
   std::size_t keys = 0;
   std::size_t scores = 0;
-  for (auto& hit : found.hits) {
+  for (auto& hit : rows) {
     keys = std::max(keys, std::min(hit.key.size(), key_column_max));
     scores = std::max(scores, number(hit.score).size());
   }
   std::string out;
-  for (auto& hit : found.hits) {
+  for (auto& hit : rows) {
     const auto score = number(hit.score);
     out.append(scores - score.size(), ' ').append(score).append("  ").append(without_controls(hit.key));
     out.append(keys - std::min(hit.key.size(), keys) + 2, ' ').append(notes_of(hit));
@@ -123,7 +130,8 @@ std::string search_table(const search_result& found, bool bold) {
   out += facets_of(found);
   char took[64];
   std::snprintf(took, sizeof took, "%.1f", static_cast<double>(found.took_us) / 1000);
-  out += std::to_string(found.hits.size()) + " of " + std::to_string(found.total) + ", indexed to revision " +
+  out += std::to_string(found.hits.size()) + (found.counts_cut ? " of at least " : " of ") +
+         std::to_string(found.total) + ", indexed to revision " +
          std::to_string(found.indexed_revision.value) + ", vectors to " +
          std::to_string(found.vector_revision.value) + ", " + took + " ms\n";
   if (!found.cursor.empty()) out += "cursor " + without_controls(found.cursor) + "\n";

@@ -1,13 +1,28 @@
+#include "search/engine/hit_highlights.hpp"
 #include "search/engine/stages.hpp"
 
 namespace troupe::search {
+
+namespace {
+
+/// None also if the value or the model has changed since the hit was found.
+std::optional<vector_hit> nearest_passage_of(const search_context& c, const search_hit& hit) {
+  const auto d = c.wants_vectors() && c.index.vectors ? c.index.docs.find(hit.key) : std::nullopt;
+  if (!d || c.index.docs.at(*d).mod_revision != hit.mod_revision) return std::nullopt;
+  doc_set only;
+  only.insert(*d);
+  const auto found = c.index.vectors->search_exactly(c.request.vector, 1, &only, c.pacing);
+  return found && !found->empty() ? std::optional{found->front()} : std::nullopt;
+}
+
+} // namespace
 
 search_result engine::search(const search_request& request, const key_ranges* readable,
                              workspace* space) const {
   workspace own;
   const auto plan = prepare({indexes(), request, readable, space ? *space : own});
   if (!plan) return plan.error();
-  auto ranked = rank(*plan);
+  auto ranked = rank(*plan, meaning_scale{{&*plan, 1}});
   return ranked ? present({&*plan, 1}, std::move(*ranked), request.offset) : ranked.error();
 }
 
@@ -21,9 +36,14 @@ std::vector<mistyped_word> engine::mistyped_words(const search_request& request,
 void engine::add_highlights(const search_request& request, search_hit& hit, std::size_t& bytes_left,
                             const key_ranges* readable, workspace* space,
                             const known_elsewhere* elsewhere) const {
-  if (!indexes().text || request.query.empty()) return;
   workspace own;
   const search_context c{indexes(), request, readable, space ? *space : own, elsewhere};
+  const auto add = [&](const query_node* words) {
+    hit.highlights = highlights_of(c, {hit.key, hit.value.loaded().view(), hit.type, hit.mod_revision}, words,
+                                   nearest_passage_of(c, hit), bytes_left);
+  };
+  if (request.query.empty() && !c.wants_vectors()) return;
+  if (!indexes().text || request.query.empty()) return add(nullptr);
   auto& last = c.caches->last_marked;
   if (!last || *last != request || last->is_merged != (elsewhere != nullptr) ||
       (readable ? last->readable != *readable : last->readable.has_value())) {
@@ -31,9 +51,7 @@ void engine::add_highlights(const search_request& request, search_hit& hit, std:
             std::nullopt,  c.words_to_mark(), elsewhere != nullptr};
     if (readable) last->readable = *readable;
   }
-  if (last->query)
-    hit.highlights = marked_words(c, {hit.key, hit.value.loaded().view(), hit.type, hit.mod_revision},
-                                  *last->query, bytes_left);
+  add(or_null(last->query));
 }
 
 } // namespace troupe::search

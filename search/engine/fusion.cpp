@@ -1,47 +1,122 @@
 #include "search/engine/fusion.hpp"
 
-#include "search/engine/hit_order.hpp"
+#include "search/engine/vector_hits.hpp"
+#include "search/text/matching/text_search.hpp"
 
-#include <algorithm>
-#include <array>
+#include <cfloat>
 
 namespace troupe::search {
 
-std::pair<double, double> similarity_range(std::vector<double> scores) {
-  if (scores.empty()) return {0, 0};
-  const auto last =
-      scores.begin() + static_cast<std::ptrdiff_t>(std::min<std::size_t>(scores.size(), fusion_depth) - 1);
-  std::nth_element(scores.begin(), last, scores.end(), std::greater{});
-  return {*std::max_element(scores.begin(), last + 1), *last};
+namespace {
+
+/// Of each engine, to estimate the scale of an unknown model.
+constexpr std::size_t scale_sample_size = 32;
+/// Within this distance from 0 and from 1 a share is bent, so that it reaches neither.
+constexpr double share_margin = 0.1;
+/// In typical scores. BM25 alone would bury a long text that has just what was asked for.
+constexpr double all_words_bonus = 0.5;
+/// Words stand in for meaning with at most so many times their own weight, so that they fade with it.
+constexpr double stand_in_ratio_max = 10;
+
+/// The first keys: all nodes take the same ones, and few writes change them.
+doc_set scale_sample(const search_plan& p) {
+  auto candidates = p.index.vectors->contained();
+  if (const auto* allowed = allowed_documents(p)) candidates.intersect(*allowed);
+  if (candidates.size() <= scale_sample_size) return candidates;
+  doc_set sample;
+  p.index.docs.each_from(p.request.prefix, [&](doc_id d) {
+    p.pacing.spend(10);
+    if (candidates.contains(d)) sample.insert(d);
+    return sample.size() < scale_sample_size;
+  });
+  return sample;
 }
 
-void fuse(const search_request& request, std::span<hit_list> lists) {
-  std::vector<double> similarities;
-  std::array<double, 2> best{}; // by is_whole: texts that are the query score more than any other
-  for (const auto& hits : lists)
-    for (const auto& r : hits) {
-      if (r.vector_rank != 0) similarities.push_back(r.vector_score);
-      best[r.is_whole] = std::max(best[r.is_whole], r.text_score);
+double length_of(const std::vector<float>& v, std::size_t dimension) {
+  return std::sqrt(
+      -distance_for(vector_metric::inner_product, widest_simd())({v.data()}, {v.data()}, dimension));
+}
+
+/// A word that no value has counts as an average one.
+double typical_score_of(const search_plan& p, std::span<const query_node> words) {
+  double sum = 0, known = 0;
+  for (const auto& word : words)
+    if (const auto score = typical_score(*p.view(), p.matching_in_fields(word, nullptr)); score > 0) {
+      sum += score;
+      ++known;
     }
-  const auto [nearest, farthest] = similarity_range(std::move(similarities));
-  const auto scaled = [](double score, double least, double most) {
-    return most > least ? std::max((score - least) / (most - least), 0.0) : 1;
-  };
-  for (auto& hits : lists) {
-    for (auto& r : hits) {
-      const double by_words = r.has_words ? scaled(r.text_score, 0, best[r.is_whole]) : 0;
-      const double by_meaning = r.vector_rank != 0 ? scaled(r.vector_score, farthest, nearest) : 0;
-      const double lead = r.is_whole ? request.text_weight + request.vector_weight : 0;
-      r.score = boosted(r, request.text_weight * by_words + request.vector_weight * by_meaning + lead);
+  return sum * static_cast<double>(words.size()) / std::max(known, 1.0);
+}
+
+} // namespace
+
+meaning_scale::meaning_scale(std::span<const search_plan> plans) {
+  const auto& request = plans.front().request;
+  if (request.mode != search_mode::hybrid) return;
+  const auto& settings = plans.front().index.vectors->settings();
+  if (settings.unrelated_is_zero && settings.distance == vector_metric::cosine) return;
+  is_l2_ = settings.distance == vector_metric::l2;
+  same_ = settings.distance == vector_metric::cosine ? 1 : 0;
+  std::vector<double> scores;
+  for (const auto& p : plans) {
+    const auto sample = scale_sample(p);
+    const auto hits = p.index.vectors->search_exactly(request.vector, sample.size(), &sample, p.pacing);
+    if (!hits) return; // rank() reports it
+    for (const auto& hit : *hits) {
+      scores.push_back(linear(hit.score));
+      if (settings.distance == vector_metric::inner_product)
+        same_ = std::max(same_, length_of(request.vector, settings.dimension) *
+                                    length_of(p.index.vectors->vectors_of(hit.doc), settings.dimension));
     }
-    if (request.sort.empty()) sort_hits(hits);
   }
+  if (is_l2_ && !scores.empty())
+    unrelated_ = std::ranges::min(scores);
+  else if (scores.size() >= scale_sample_size)
+    unrelated_ = std::clamp(std::ranges::min(scores), 0.0, (1 - share_margin) * same_);
+  if (unrelated_ == same_) unrelated_ = same_ - 1;
 }
 
-double boosted(const ranked_hit& r, double score) {
-  if (!r.plan->boosts.factors) return score;
-  const auto factor = r.plan->boosts.factors->factor(r.plan->slot_of(r.doc));
-  return score < 0 ? score / factor : score * factor;
+double meaning_scale::share_of(double similarity) const {
+  const auto bent = [](double x) { return share_margin * share_margin / (2 * share_margin - x); };
+  const auto x = (linear(similarity) - unrelated_) / (same_ - unrelated_);
+  return x < share_margin ? bent(x) : x > 1 - share_margin ? 1 - bent(1 - x) : x;
+}
+
+fusion::fusion(const search_plan& p, meaning_scale scale, std::span<const vector_hit> nearest)
+    : some(p.slots().end()), all(some), exact(some), request_(p.request), scale_(scale) {
+  if (!p.wants_text()) return;
+  const auto& query = p.query;
+  const auto& words =
+      query.tree->tag == query_node::type::preferred ? query.tree->children.front() : *query.tree;
+  const bool takes_any = words.tag == query_node::type::any_of;
+  typical_ = typical_score_of(p, takes_any ? std::span{words.children} : std::span{&words, 1});
+  some = p.slots_matching(words);
+  if (query.all_words)
+    all = p.slots_matching(*query.all_words);
+  else if (!takes_any)
+    all = some;
+  if (query.whole && !query.whole->children.empty()) exact = p.slots_matching(*query.whole);
+  exact.intersect(some);
+  all.intersect(some);
+  all.unite(exact);
+  for (const auto& hit : nearest.first(std::min(nearest.size(), walk_depth(p, 0))))
+    if (!all.contains(p.slot_of(hit.doc)))
+      rival_meaning_ = std::max(rival_meaning_, scale.share_of(hit.score));
+}
+
+double fusion::score_of(const evidence& e) const {
+  if (request_.mode == search_mode::semantic) {
+    const auto similarity = e.similarity.value_or(0);
+    return similarity < 0 ? similarity / e.factor : similarity * e.factor;
+  }
+  const bool has_all = e.words >= word_match::all;
+  const auto ratio = (typical_ > 0 ? e.text_score / typical_ : 0) + (has_all ? all_words_bonus : 0);
+  const auto by_words = 1 - 1 / (1 + ratio);
+  const auto stand_in_weight = std::min(request_.vector_weight, stand_in_ratio_max * request_.text_weight);
+  const auto by_meaning = e.similarity ? request_.vector_weight * scale_.share_of(*e.similarity)
+                                       : stand_in_weight * std::max(by_words, has_all ? rival_meaning_ : 0);
+  const auto lead = e.words == word_match::exact ? request_.text_weight + stand_in_weight : 0;
+  return std::min((request_.text_weight * by_words + by_meaning + lead) * e.factor, DBL_MAX);
 }
 
 } // namespace troupe::search

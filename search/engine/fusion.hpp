@@ -1,19 +1,55 @@
 #pragma once
 
-// Semantic and hybrid scores. A hybrid score adds those by words and by meaning, each scaled to what it has
-// at most (Bruch, Gai and Ingber, "An Analysis of Fusion Functions for Hybrid Retrieval", TOIS 2023). A value
-// of which a text is the query itself comes first, whatever it means to the model.
+// Semantic and hybrid scores; docs/internals/ranking.md explains them. A hybrid score adds a share for words
+// and one for meaning (Bruch, Gai and Ingber, "An Analysis of Fusion Functions for Hybrid Retrieval", TOIS
+// 2023). Their scales belong to the query and to the model, and not to the other hits.
 
 #include "search/engine/search_plan.hpp"
 
 namespace troupe::search {
 
-/// The best of these similarities, and the last one within fusion_depth.
-std::pair<double, double> similarity_range(std::vector<double> scores);
-/// Scores the hybrid hits of any number of engines on one scale, with their boosts. Sorts each list, unless
-/// the request has sort keys. Reads no former ranked_hit::score, so lists may be fused again with others.
-void fuse(const search_request& request, std::span<hit_list> lists);
-/// Applies the boosts of a hit to a score, which may be negative.
-double boosted(const ranked_hit& r, double score);
+/// Turns similarities into shares, alike for all engines of a search.
+class meaning_scale {
+public:
+  explicit meaning_scale(std::span<const search_plan> plans);
+
+  /// Between 0 and 1, and strictly increasing.
+  double share_of(double similarity) const;
+
+private:
+  double linear(double similarity) const { return is_l2_ ? 1 - 1 / similarity : similarity; }
+
+  bool is_l2_ = false;
+  double unrelated_ = 0; ///< as linear() returns it
+  double same_ = 1;
+};
+
+enum class word_match : std::uint8_t { none, some, all, exact };
+
+/// What a value is scored by. Its score grows with each member.
+struct evidence {
+  word_match words = word_match::none;
+  double text_score = 0;
+  std::optional<double> similarity = {}; ///< none: it has no vector
+  double factor = 1;                     ///< of its boosts
+};
+
+/// Scores the hits of one plan, to which it refers.
+class fusion {
+public:
+  /// `nearest`: the first hits by meaning.
+  fusion(const search_plan& p, meaning_scale scale, std::span<const vector_hit> nearest);
+
+  double score_of(const evidence& e) const;
+
+  /// The documents that pass the filter, with at least such a word_match.
+  slot_set some, all, exact;
+
+private:
+  const search_request& request_;
+  meaning_scale scale_;
+  double typical_ = 0;       ///< text score of an average value with all words
+  double rival_meaning_ = 0; ///< share of the nearest value that lacks a word
+};
 
 } // namespace troupe::search

@@ -71,7 +71,8 @@ sort_value order_value(const ranked_hit& r, const sort_key& key) {
   return metres ? sort_value{sort_value::kind::number, *metres} : sort_value{};
 }
 
-/// `same_keys`: all engines break ties alike. Otherwise their tie-breaks cannot be compared.
+} // namespace
+
 bool precedes(const ranked_hit& a, const ranked_hit& b, bool same_keys) {
   const auto &p = *a.plan, &q = *b.plan;
   if (a.pin != b.pin) return a.pin != 0 && (b.pin == 0 || a.pin < b.pin);
@@ -92,19 +93,10 @@ bool precedes(const ranked_hit& a, const ranked_hit& b, bool same_keys) {
   return p.index.docs.at(a.doc).key < q.index.docs.at(b.doc).key;
 }
 
-} // namespace
-
-void sort_hits(hit_list& hits) {
-  for (auto& r : hits) {
-    r.plan->pacing.spend(100);
-    r.order_values.clear();
-    for (const auto& key : r.plan->order.keys)
-      r.order_values.push_back(order_value(r, key));
-  }
-  std::sort(hits.begin(), hits.end(), [](const ranked_hit& a, const ranked_hit& b) {
-    a.plan->pacing.spend(40);
-    return precedes(a, b, true);
-  });
+void set_order_values(ranked_hit& r) {
+  r.order_values.clear();
+  for (const auto& key : r.plan->order.keys)
+    r.order_values.push_back(order_value(r, key));
 }
 
 /// Only the page is sorted. Each sort key chooses among the slots that the keys before it have left equal.
@@ -117,24 +109,29 @@ hit_list first_by_keys(const search_plan& p, slot_set among, std::size_t depth,
   choose_by_key(p, choice);
   hit_list hits(choice.chosen.size(), {&p});
   for (std::size_t i = 0; i < hits.size(); ++i) {
-    p.pacing.spend(200);
+    p.pacing.spend(300);
     const auto s = choice.chosen[i];
     hits[i].doc = p.slots().doc(s);
     const auto known =
         std::ranges::lower_bound(scored, s, {}, [&](const scored_doc& one) { return p.slot_of(one.doc); });
     if (known != scored.end() && known->doc == hits[i].doc) hits[i].score = known->score;
+    set_order_values(hits[i]);
   }
-  sort_hits(hits);
+  std::sort(hits.begin(), hits.end(), [&](const ranked_hit& a, const ranked_hit& b) {
+    p.pacing.spend(40);
+    return precedes(a, b);
+  });
   return hits;
 }
 
-hit_list merge_hits(std::span<const search_plan> plans, std::span<hit_list> lists, std::size_t depth) {
+hit_list merge_hits(std::span<const search_plan> plans, std::span<hit_list> lists, std::size_t depth,
+                    const std::string& distinct) {
   const bool same_keys =
       std::ranges::all_of(plans, [&](const auto& p) { return p.order.keys == plans.front().order.keys; });
   const auto follows = [&](auto a, auto b) { return precedes(b.front(), a.front(), same_keys); };
   std::set<sort_value> groups;
   const auto begins_group = [&](const search_plan& p, doc_id d) {
-    auto group = sort_value_of(p.inverted(), p.pacing, {p.request.distinct}, p.slot_of(d));
+    auto group = sort_value_of(p.inverted(), p.pacing, {distinct}, p.slot_of(d));
     return group.tag == sort_value::kind::none || groups.insert(std::move(group)).second;
   };
   std::vector<std::span<ranked_hit>> heap;
@@ -146,7 +143,7 @@ hit_list merge_hits(std::span<const search_plan> plans, std::span<hit_list> list
     std::pop_heap(heap.begin(), heap.end(), follows);
     auto& r = heap.back().front();
     r.plan->pacing.spend(200);
-    if (r.plan->request.distinct.empty() || begins_group(*r.plan, r.doc)) merged.push_back(std::move(r));
+    if (distinct.empty() || begins_group(*r.plan, r.doc)) merged.push_back(std::move(r));
     heap.back() = heap.back().subspan(1);
     if (heap.back().empty())
       heap.pop_back();

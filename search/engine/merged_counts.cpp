@@ -31,6 +31,7 @@ std::string_view complaint_of(std::string_view warning) {
 
 void merged_counts::add(const search_result& found, pace pacing) {
   total_ += found.total;
+  is_cut_ = is_cut_ || found.counts_cut;
   for (std::size_t i = 0; i < found.facets.size(); ++i) {
     auto& sum = facets_[i];
     for (const auto& one : found.facets[i].values) {
@@ -60,6 +61,7 @@ void merged_counts::keep_common_warnings(const std::vector<std::string>& given) 
 search_result merged_counts::sum() const {
   search_result out;
   out.total = total_;
+  out.counts_cut = is_cut_;
   if (warnings_) out.warnings = *warnings_;
   for (std::size_t i = 0; i < facets_.size(); ++i) {
     std::vector<facet_value> values;

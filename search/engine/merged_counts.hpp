@@ -32,6 +32,7 @@ private:
 
   const search_request& request_;
   std::uint64_t total_ = 0;
+  bool is_cut_ = false;
   std::vector<facet_sum> facets_; ///< in the order of the request
   std::optional<std::vector<std::string>> warnings_;
 };

@@ -1,7 +1,6 @@
 #include "search/engine/merged_search.hpp"
 
 #include "command/check_search.hpp"
-#include "search/engine/fusion.hpp"
 #include "search/engine/hit_order.hpp"
 #include "search/engine/merged_counts.hpp"
 #include "search/engine/stages.hpp"
@@ -14,26 +13,16 @@ namespace troupe::search {
 
 namespace {
 
-bool is_fused(const search_request& request) {
-  return request.mode == search_mode::hybrid && request.sort.empty();
-}
-
 /// What is near has to be judged among all values: the nearest of a collection may all be far.
-double least_relevant_similarity(std::span<const search_source> sources, workspace& space) {
+double least_relevant_similarity(std::span<const search_plan> plans) {
   std::vector<double> scores;
-  for (const auto& one : sources) {
-    search_request nearest;
-    nearest.mode = search_mode::semantic;
-    nearest.vector = one.request.vector;
-    nearest.prefix = one.request.prefix;
-    nearest.limit = fusion_depth;
-    nearest.values = nearest.highlights = false;
-    nearest.explain = true; // the scores have the collection's boosts
-    for (const auto& hit : one.index->search(nearest, or_null(one.readable), &space).hits)
-      if (hit.explanation->vector_rank != 0) scores.push_back(hit.explanation->vector_score);
-  }
-  const auto [best, last] = similarity_range(std::move(scores));
-  return (best + last) / 2;
+  for (const auto& p : plans)
+    if (const auto hits = relevant_range(p)) // rank() reports an error
+      std::ranges::transform(*hits, std::back_inserter(scores), &vector_hit::score);
+  if (scores.empty()) return 0;
+  const auto last = scores.begin() + static_cast<std::ptrdiff_t>(std::min(scores.size(), relevant_depth) - 1);
+  std::nth_element(scores.begin(), last, scores.end(), std::greater{});
+  return (std::ranges::max(scores) + *last) / 2;
 }
 
 /// Hits can be merged only if all engines order strings alike.
@@ -50,16 +39,13 @@ std::string common_collation(std::span<const search_source> sources) {
 }
 
 /// Asks each engine for all that the merged page may need of it.
-void align_requests(const search_request& request, std::span<search_source> sources, workspace& space) {
+void align_requests(const search_request& request, std::span<search_source> sources) {
   const auto alphabet = request.collation.empty() ? common_collation(sources) : request.collation;
-  const bool by_range = request.mode != search_mode::text && wants_relevant(request);
-  const auto least = by_range ? least_relevant_similarity(sources, space) : request.min_similarity;
   for (auto& one : sources) {
-    one.request.min_similarity = least;
     one.request.collation = alphabet;
     one.request.fill_before_filter = request.fill_before_filter || !request.fill;
     one.request.offset = 0;
-    one.request.limit = std::max(request.offset + request.limit, is_fused(request) ? fusion_depth : 0);
+    one.request.limit = request.offset + request.limit;
     for (auto& facet : one.request.facets)
       facet.limit = merged_facet_values;
   }
@@ -86,7 +72,8 @@ bool needs_fill(const search_request& request, std::span<const search_plan> plan
       asks_for_all(request))
     return false;
   for (const auto& p : plans) {
-    auto ask = p.matching_in_fields(*p.query.tree, p.filter.counted_for_fill(p.request));
+    auto ask = p.matching_in_fields(p.query.all_words ? *p.query.all_words : *p.query.tree,
+                                    p.filter.counted_for_fill(p.request));
     ask.hits_max = 0;
     if (p.index.text->matches_at_least(ask, missing)) return false;
     missing -= p.index.text->search(ask).total;
@@ -94,11 +81,12 @@ bool needs_fill(const search_request& request, std::span<const search_plan> plan
   return true;
 }
 
-void mark_partial_matches(const search_plan& p, hit_list& hits) {
-  if (!p.query.all_words) return;
+hit_list with_partial_marks(const search_plan& p, hit_list hits) {
+  if (!p.query.all_words) return hits;
   const auto complete = p.slots_matching(*p.query.all_words);
   for (auto& r : hits)
     r.is_partial = !complete.contains(p.slot_of(r.doc));
+  return hits;
 }
 
 or_refusal<ranked_result> rank_all(const search_request& request, std::span<const search_plan> plans) {
@@ -106,15 +94,24 @@ or_refusal<ranked_result> rank_all(const search_request& request, std::span<cons
   const bool has_boosts = std::ranges::any_of(plans, [](auto& p) { return p.boosts.factors.has_value(); });
   merged_counts counts{request};
   std::vector<hit_list> lists;
+  std::vector<grouped_matches> grouped;
+  const meaning_scale scale{plans};
   for (const auto& p : plans) {
-    auto ranked = rank(p);
+    auto ranked = rank(p, scale);
     if (!ranked) return ranked;
-    if (request.mode == search_mode::text && !has_boosts) mark_partial_matches(p, ranked->hits);
+    if (request.mode == search_mode::text && !has_boosts) {
+      ranked->hits = with_partial_marks(p, std::move(ranked->hits));
+      for (auto& matches : ranked->grouped)
+        matches.first = [&p, first = std::move(matches.first)](const slot_set& among, std::size_t depth) {
+          return with_partial_marks(p, first(among, depth));
+        };
+    }
     counts.add(ranked->summary, p.pacing);
     lists.push_back(std::move(ranked->hits));
+    std::ranges::move(ranked->grouped, std::back_inserter(grouped));
   }
-  if (is_fused(request)) fuse(request, lists); // each engine has chosen its hits on a scale of its own
-  ranked_result out{merge_hits(plans, lists, page_end(request)), counts.sum()};
+  ranked_result out{merge_hits(plans, lists, page_end(request), request.distinct), counts.sum(),
+                    std::move(grouped)};
   if (!out.hits.empty()) out.summary.corrections = out.hits.front().plan->query.corrections;
   return out;
 }
@@ -137,7 +134,7 @@ known_elsewhere known_in(std::span<const search_source> sources, workspace& spac
 
 search_result merged_search(const search_request& request, std::span<search_source> sources,
                             workspace& space) {
-  align_requests(request, sources, space);
+  align_requests(request, sources);
   const auto known = known_in(sources, space);
   auto plans = prepare_all(sources, 0, space, known);
   if (plans && needs_fill(request, *plans)) {
@@ -145,6 +142,9 @@ search_result merged_search(const search_request& request, std::span<search_sour
     plans = prepare_all(sources, fill_of(request), space, known);
   }
   if (!plans) return plans.error();
+  if (request.mode != search_mode::text && wants_relevant(request))
+    for (const auto least = least_relevant_similarity(*plans); auto& one : sources)
+      one.request.min_similarity = least;
   auto ranked = rank_all(request, *plans);
   return ranked ? present(*plans, std::move(*ranked), request.offset) : ranked.error();
 }

@@ -1,7 +1,6 @@
 // Makes the plan of a search. Each of its parts is made by one function, from the parts that it depends on.
 
 #include "command/check_search.hpp"
-#include "command/ranking_options.hpp"
 #include "command/sort_text.hpp"
 #include "search/engine/stages.hpp"
 #include "search/words/query_parser.hpp"
@@ -22,10 +21,11 @@ search_result bad_syntax(std::string part, const query_problem& what) {
 /// Checks that the engine has what the request needs.
 std::optional<search_result> missing_input(const search_context& c) {
   const auto& request = c.request;
-  if (c.wants_text() && !c.index.text) return bad_search("mode", "this node keeps no text index");
+  if (c.wants_text() && !c.index.settings.searches_text())
+    return bad_search("mode", "this node keeps no text index");
   if (c.wants_vectors() && !c.index.vectors)
     return bad_search("mode", "the cluster keeps no vectors, or this node does not index them");
-  if (!c.index.text) {
+  if (!c.index.settings.searches_text()) {
     const auto refuse = [](const char* part, const std::string& subject = "it needs") {
       return bad_search(part, subject + " the text index, which this node does not keep");
     };
@@ -68,14 +68,21 @@ planned_query plan_plain_query(const search_context& c, const planned_filter& fi
   }
   for (const auto& one : typed.mistyped())
     out.corrections.push_back(one.correction);
-  // A text that is only a guess must not come before what the model finds.
-  if (c.request.mode == search_mode::hybrid) out.whole = typed.whole_texts(false);
+  // A text that is only a guess or a completion must not come before what the model finds.
+  if (c.wants_vectors()) {
+    out.whole = typed.whole_texts(false);
+    std::erase_if(out.whole->children, [](const query_node& text) { return text.tag == type::prefix; });
+  }
   const auto* counted = filter.counted_for_fill(c.request);
   const auto finds = [&](const query_node& wanted, std::size_t count) {
     return count == 0 || c.index.text->matches_at_least(c.matching_in_fields(wanted, counted), count);
   };
   auto all = group_of(type::all_of, words);
-  if (words.size() == 1 || !typed.has_content_words() || finds(all, fill_of(c.request))) {
+  const bool has_parts = words.size() > 1 && typed.has_content_words();
+  const bool is_filled = has_parts && finds(all, fill_of(c.request));
+  // The default of `fill` depends on the page, and hybrid scores must not.
+  out.needs_all_words = is_filled && c.wants_vectors() && (!c.request.fill || c.request.fill_before_filter);
+  if (!has_parts || (is_filled && !out.needs_all_words)) {
     out.tree = pair_of(type::preferred, std::move(all), typed.whole_texts(true));
     return out;
   }
@@ -182,7 +189,7 @@ planned_filter plan_keys(const search_context& c) {
 or_refusal<planned_filter> plan_filter(const search_context& c, const planned_query& query) {
   auto out = plan_keys(c);
   if (!c.request.filter.empty()) {
-    auto read = parse_filter(c.request.filter, c.words(), &out.words);
+    auto read = parse_filter(c.request.filter, c.words(), &out.words, c.request.now_ms);
     if (const auto* wrong = std::get_if<query_problem>(&read)) return bad_syntax("filter", *wrong);
     out.tree = std::get<query_node>(std::move(read));
     drop_conditions_without_field(*out.tree, c.known());
@@ -236,15 +243,27 @@ or_refusal<planned_boosts> plan_boosts(const search_context& c, const planned_fi
     for (const auto& written : *texts) {
       const auto boost = read_boost(written).value();
       const bool is_asked = texts == &c.request.boosts;
-      auto condition = parse_filter(boost.condition, c.words());
+      if (order.has_scores() && !out.factors) out.factors.emplace(c.inverted(), c.pacing);
+      if (auto decay = decay_of(boost, c)) {
+        const bool by_distance = decay->field == sort_by_distance;
+        if (is_asked && by_distance && !c.request.near)
+          return bad_search("boost", "@distance needs the parameter near");
+        if (is_asked) out.asked_decays.push_back(*decay);
+        if (!out.factors || !decay->problem.empty()) continue;
+        if (!by_distance)
+          out.factors->add_age(written, decay->field, boost.weight, decay->half, c.request.now_ms);
+        else if (c.request.near)
+          out.factors->add_distance(written, *filter.places, boost.weight, decay->half, *c.request.near);
+        continue;
+      }
+      auto condition = parse_filter(boost.condition, c.words(), nullptr, c.request.now_ms);
       if (const auto* wrong = std::get_if<query_problem>(&condition)) {
         if (is_asked) return bad_search("boost", quoted_key(written) + ": " + wrong->detail);
         continue;
       }
       auto& tree = std::get<query_node>(condition);
       if (!boost.field.empty()) tree.field = boost.field;
-      if (order.has_scores()) {
-        if (!out.factors) out.factors.emplace(c.inverted(), c.pacing);
+      if (out.factors) {
         if (boost.field.empty())
           out.factors->add_condition(
               written, c.index.text->slots_matching(c.matching(tree, filter.passing())), boost.weight);

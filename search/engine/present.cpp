@@ -1,11 +1,10 @@
 // Turns ranked hits into an answer: values, highlights and explanations.
 
 #include "search/documents/selection.hpp"
-#include "search/engine/chosen_fields.hpp"
-#include "search/engine/passage_snippet.hpp"
+#include "search/engine/hit_groups.hpp"
+#include "search/engine/hit_highlights.hpp"
 #include "search/engine/stages.hpp"
 #include "search/engine/warnings.hpp"
-#include "search/text/highlighter.hpp"
 
 #include <algorithm>
 
@@ -14,27 +13,6 @@ namespace troupe::search {
 namespace {
 
 constexpr std::size_t merged_warnings_max = 16;
-
-std::size_t nodes_in(const query_node& query) {
-  std::size_t count = 1;
-  for (const auto& child : query.children)
-    count += nodes_in(child);
-  return count;
-}
-
-std::vector<search_snippet> highlights_of(const ranked_hit& r, std::size_t& bytes_left) {
-  const auto& index = r.plan->index;
-  const auto d = index.document_of(r.doc);
-  if (const auto& query = r.plan->query; query.tree && query.tree->tag != query_node::type::everything) {
-    auto marked = marked_words(*r.plan, d, query.all_words ? *query.all_words : *query.tree, bytes_left);
-    if (!marked.empty()) return marked;
-  }
-  if (r.vector_rank == 0 || r.passage >= index.value_embeddings[r.doc].passages.size()) return {};
-  auto near = passage_snippet(embeddable_text(d, index.settings.embedded, index.settings.html),
-                              index.value_embeddings[r.doc].passages[r.passage]);
-  if (!near) return {};
-  return {std::move(*near)};
-}
 
 void fill_hit(const ranked_hit& r, search_hit& hit, std::size_t& highlight_bytes) {
   const auto& p = *r.plan;
@@ -50,7 +28,11 @@ void fill_hit(const ranked_hit& r, search_hit& hit, std::size_t& highlight_bytes
     p.pacing.spend(p.request.select.empty() ? 100 : 5 * e.value.size());
     select_members(hit, p.request.select);
   }
-  if (p.request.highlights) hit.highlights = highlights_of(r, highlight_bytes);
+  if (!p.request.highlights) return;
+  const auto nearest =
+      r.has_vector ? std::optional{vector_hit{r.doc, r.vector_score, r.passage}} : std::nullopt;
+  const auto* words = or_null(p.query.all_words ? p.query.all_words : p.query.tree);
+  hit.highlights = highlights_of(p, p.index.document_of(r.doc), words, nearest, highlight_bytes);
 }
 
 /// Explains those hits of the page that this plan has found.
@@ -74,24 +56,16 @@ void explain_hits(const search_plan& p, std::span<const ranked_hit> page, std::s
 
 } // namespace
 
-std::vector<search_snippet> marked_words(const search_context& c, const document& d, const query_node& query,
-                                         std::size_t& bytes_left) {
-  if (bytes_left == 0) return {};
-  c.pacing.spend(2'000 + (30 + 10 * nodes_in(query)) * std::min(d.value.size(), bytes_left));
-  auto content = extract(d, c.index.settings.searched, c.index.settings.html);
-  if (!c.fields.empty())
-    std::erase_if(content.texts, [&](const text_part& part) {
-      return std::ranges::count(c.fields, part.field, &weighted_field::name) == 0;
-    });
-  snippet_settings snippets;
-  snippets.text_bytes_max = std::min(snippets.text_bytes_max, bytes_left);
-  bytes_left -= std::min(bytes_left, std::max<std::size_t>(d.value.size(), 1));
-  return highlight(content, query, c.words(), snippets);
-}
-
 search_result present(std::span<const search_plan> plans, ranked_result ranked, std::size_t offset) {
   auto out = std::move(ranked.summary);
-  const auto page = std::span{ranked.hits}.subspan(std::min(offset, ranked.hits.size()));
+  offset = std::min(offset, ranked.hits.size());
+  // The followers of all groups are presented behind the page, and then moved into their groups.
+  std::vector<hit_group> groups;
+  if (!ranked.grouped.empty())
+    groups = groups_of(plans, ranked.grouped, std::span{ranked.hits}.subspan(offset));
+  for (const auto& group : groups)
+    ranked.hits.insert(ranked.hits.end(), group.followers.begin(), group.followers.end());
+  const auto page = std::span{ranked.hits}.subspan(offset);
   out.hits.reserve(page.size());
   for (auto highlight_bytes = highlight_bytes_max; const auto& r : page)
     fill_hit(r, out.hits.emplace_back(), highlight_bytes);
@@ -100,6 +74,12 @@ search_result present(std::span<const search_plan> plans, ranked_result ranked, 
     for (auto& warning : collection_warnings(p, out.total == 0))
       if (plans.size() == 1 || out.warnings.size() < merged_warnings_max)
         out.warnings.push_back(std::move(warning));
+  }
+  for (auto i = groups.size(); i-- > 0;) {
+    const auto followers = out.hits.end() - std::ssize(groups[i].followers);
+    out.hits[i].group_count = groups[i].count;
+    std::move(followers, out.hits.end(), std::back_inserter(out.hits[i].group_hits));
+    out.hits.erase(followers, out.hits.end());
   }
   return out;
 }

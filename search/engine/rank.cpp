@@ -1,101 +1,17 @@
 // Chooses the hits of one engine, and counts its matches.
 
-#include "command/limits.hpp"
 #include "search/engine/facet_query.hpp"
-#include "search/engine/fusion.hpp"
+#include "search/engine/fused_hits.hpp"
+#include "search/engine/hit_groups.hpp"
 #include "search/engine/hit_order.hpp"
 #include "search/engine/stages.hpp"
-#include "search/engine/vector_hits.hpp"
 #include "search/engine/warnings.hpp"
-#include "search/text/columns/field_counts.hpp"
-
-#include <absl/container/flat_hash_map.h>
 
 #include <algorithm>
 
 namespace troupe::search {
 
 namespace {
-
-/// Hits that are sorted at a time in the search for different groups.
-constexpr std::size_t group_round_max = 20'000;
-
-/// Returns the first hits of a set, at most so many.
-using hit_finder = std::function<hit_list(const slot_set&, std::size_t)>;
-
-/// Adds the best `depth` matches of the query to hits by meaning, and gives each hit the score of its words.
-void add_text_hits(const search_plan& p, std::size_t depth, hit_list& hits) {
-  absl::flat_hash_map<doc_id, std::size_t> places(hits.size());
-  doc_set unscored;
-  for (std::size_t i = 0; i < hits.size(); ++i) {
-    places[hits[i].doc] = i;
-    unscored.insert(hits[i].doc);
-  }
-  const auto add = [&](const scored_doc& match, std::uint32_t text_rank) {
-    auto& r = unscored.contains(match.doc) ? hits[places.at(match.doc)]
-                                           : hits.emplace_back(ranked_hit{&p, match.doc});
-    r.has_words = true;
-    r.text_score = match.score;
-    r.text_rank = text_rank;
-    unscored.erase(match.doc);
-  };
-  for (std::uint32_t text_rank = 0; const auto& match : p.index.text->search(p.text_search(depth)).hits)
-    add(match, ++text_rank);
-  auto ask = p.text_search(unscored.size());
-  ask.within = &unscored;
-  for (const auto& match : p.index.text->search(ask).hits)
-    add(match, 0);
-  if (!p.query.whole || p.query.whole->children.empty()) return;
-  const auto wholes = p.slots_matching(*p.query.whole);
-  for (auto& r : hits)
-    r.is_whole = r.has_words && wholes.contains(p.slot_of(r.doc));
-}
-
-/// The scored hits from which a semantic or hybrid search chooses; sorted, unless the request has sort keys.
-result<hit_list> candidates_of(const search_plan& p, std::size_t depth) {
-  const bool is_deep = p.wants_text() || has_floor(p.request) || !p.request.distinct.empty() ||
-                       p.boosts.factors || !p.filter.pinned.empty();
-  depth = std::max(page_end(p.request), is_deep ? depth : 0);
-  auto hits = vector_hits(p, depth);
-  if (!hits) return hits;
-  if (p.wants_text()) {
-    add_text_hits(p, depth, *hits);
-    fuse(p.request, {&*hits, 1});
-  } else if (p.boosts.factors || !p.order.keys.empty()) {
-    for (auto& r : *hits)
-      r.score = boosted(r, r.score);
-    sort_hits(*hits);
-  }
-  return hits;
-}
-
-/// The first `depth` of some slots, of which only the candidates have a score.
-hit_list first_scored(const search_plan& p, const hit_list& candidates, const slot_set& among,
-                      std::size_t depth) {
-  std::vector<const ranked_hit*> inside;
-  for (const auto& r : candidates)
-    if (among.contains(p.slot_of(r.doc))) inside.push_back(&r);
-  hit_list hits;
-  if (p.order.asked.empty()) {
-    for (std::size_t i = 0; i < std::min(depth, inside.size()); ++i)
-      hits.push_back(*inside[i]);
-    return hits;
-  }
-  const auto slot = [&](const ranked_hit* r) { return p.slot_of(r->doc); };
-  std::ranges::sort(inside, {}, slot);
-  std::vector<scored_doc> scores;
-  scores.reserve(inside.size());
-  for (const auto* r : inside)
-    scores.push_back({r->doc, r->score});
-  hits = first_by_keys(p, among, depth, scores);
-  for (auto& hit : hits) {
-    const auto known = std::ranges::lower_bound(inside, slot(&hit), {}, slot);
-    auto values = std::move(hit.order_values);
-    if (known != inside.end() && (*known)->doc == hit.doc) hit = **known;
-    hit.order_values = std::move(values);
-  }
-  return hits;
-}
 
 /// The first `depth` matches of the query, in a set of them if there is one. Sets `total` to their number.
 hit_list first_matches(const search_plan& p, const slot_set* among, std::size_t depth, std::uint64_t& total) {
@@ -159,38 +75,6 @@ hit_list pinned_first(const search_plan& p, slot_set among, std::size_t depth, c
   return hits;
 }
 
-/// The first hit of each group. A round leaves out the groups found before, so a large one costs one round.
-hit_list first_of_groups(const search_plan& p, slot_set left, const slot_groups& groups,
-                         const hit_finder& first) {
-  hit_list hits;
-  std::vector<bool> seen(groups.count() + 1);
-  for (auto round = 4 * page_end(p.request);; round *= 4) {
-    round = std::min(round, group_round_max);
-    auto next = first(left, round);
-    for (auto& r : next) {
-      const auto group = groups.of(p.slot_of(r.doc));
-      if (seen[group]) continue;
-      seen[group] = true;
-      hits.push_back(std::move(r));
-      if (hits.size() == page_end(p.request)) return hits;
-    }
-    if (next.size() < round) return hits;
-    left.each([&](slot_t s) {
-      p.pacing.spend(3);
-      if (seen[groups.of(s)]) left.erase(s);
-    });
-  }
-}
-
-/// All documents that match the request: `total` counts them, and facets are computed over them.
-slot_set found_by(const search_plan& p, const hit_list& candidates) {
-  auto found = p.wants_text() ? p.slots_matching(*p.query.tree) : slot_set(p.slots().end());
-  if (p.wants_vectors()) found.unite(slots_of(found_by_meaning(p, candidates), p.slots(), p.pacing));
-  for (const auto d : p.filter.pinned)
-    found.insert(p.slot_of(d));
-  return found;
-}
-
 void add_facets(const search_plan& p, const slot_set& found, const slot_groups* groups, search_result& out) {
   for (auto& facet : p.request.facets) {
     std::function<bool(std::string_view)> is_listed;
@@ -206,50 +90,95 @@ void add_facets(const search_plan& p, const slot_set& found, const slot_groups* 
   }
 }
 
-/// A text search has no candidates: it asks the index for just the hits that it needs.
-ranked_result rank_among(const search_plan& p, hit_list candidates) {
+bool needs_all_matches(const search_plan& p) {
+  return !p.request.distinct.empty() || !p.request.facets.empty() || !p.filter.pinned.empty();
+}
+
+/// Counts `found`, and takes the hits from `reachable`, which has more only without groups and sort keys.
+ranked_result rank_among(const search_plan& p, const slot_set& found, const slot_set& reachable,
+                         hit_finder first) {
   const auto& request = p.request;
-  const auto unpinned = [&](const slot_set& among, std::size_t depth) {
-    std::uint64_t total = 0;
-    return p.wants_vectors() ? first_scored(p, candidates, among, depth)
-                             : first_matches(p, &among, depth, total);
-  };
-  const bool has_pins = !p.filter.pinned.empty();
   // Somebody who sorts by a field expects that order.
-  const bool pins_lead = has_pins && (p.order.asked.empty() || p.order.asked.front().field == sort_by_score);
-  const auto first = [&](const slot_set& among, std::size_t depth) {
-    return pins_lead ? pinned_first(p, among, depth, unpinned) : unpinned(among, depth);
-  };
+  if (!p.filter.pinned.empty() && (p.order.asked.empty() || p.order.asked.front().field == sort_by_score))
+    first = [&p, unpinned = std::move(first)](const slot_set& among, std::size_t depth) {
+      return pinned_first(p, among, depth, unpinned);
+    };
   ranked_result out;
-  if (!request.distinct.empty() || !request.facets.empty() || request.mode == search_mode::hybrid ||
-      has_pins) {
-    const auto found = found_by(p, candidates);
-    std::optional<slot_groups> groups;
-    if (!request.distinct.empty()) groups.emplace(p.inverted(), p.pacing, request.distinct, found);
-    out.hits = groups ? first_of_groups(p, found, *groups, first) : first(found, page_end(request));
-    out.summary.total = groups ? groups->count() : found.count();
-    add_facets(p, found, or_null(groups), out.summary);
-  } else if (p.wants_vectors()) {
-    out.summary.total = found_by_meaning(p, candidates).size();
-    candidates.resize(std::min(candidates.size(), page_end(request)));
-    out.hits = std::move(candidates);
-  } else {
-    out.hits = first_matches(p, nullptr, page_end(request), out.summary.total);
+  if (request.distinct.empty()) {
+    out.hits = first(reachable, page_end(request));
+    out.summary.total = found.count();
+    add_facets(p, found, nullptr, out.summary);
+    return out;
   }
+  grouped_matches matches{&p, found, {p.inverted(), p.pacing, request.distinct, found}, std::move(first)};
+  out.hits = first_of_groups(matches, found, 1, page_end(request));
+  out.summary.total = matches.groups.count();
+  add_facets(p, found, &matches.groups, out.summary);
+  if (request.group_size) out.grouped.push_back(std::move(matches));
+  return out;
+}
+
+ranked_result rank_by_words(const search_plan& p) {
+  if (!needs_all_matches(p)) {
+    ranked_result out;
+    out.hits = first_matches(p, nullptr, page_end(p.request), out.summary.total);
+    return out;
+  }
+  auto found = p.slots_matching(*p.query.tree);
+  for (const auto d : p.filter.pinned)
+    found.insert(p.slot_of(d));
+  return rank_among(p, found, found, [&p](const slot_set& among, std::size_t depth) {
+    std::uint64_t total = 0;
+    return first_matches(p, &among, depth, total);
+  });
+}
+
+/// Where only the similarity counts. Needs no text index.
+ranked_result rank_by_similarity(const search_plan& p, nearest_values near) {
+  const auto depth = page_end(p.request);
+  const auto& reachable = near.is_cut ? near.candidates : near.counted();
+  if (near.hits.size() < std::min(depth, reachable.size()))
+    near.hits = nearest_among(p, depth, &reachable).value();
+  ranked_result out;
+  out.summary.total = near.counted().size();
+  for (const auto& one : near.hits) {
+    if (one.score < near.floor || out.hits.size() == depth) break;
+    auto& r = out.hits.emplace_back(
+        ranked_hit{.plan = &p, .doc = one.doc, .has_vector = true, .passage = one.passage});
+    r.score = r.vector_score = one.score;
+    r.vector_rank = static_cast<std::uint32_t>(out.hits.size());
+  }
+  return out;
+}
+
+ranked_result rank_by_fusion(const search_plan& p, const meaning_scale& scale, nearest_values near) {
+  const auto fused = std::make_shared<const fused_hits>(p, scale, std::move(near));
+  const auto& similar = fused->near.similar;
+  auto found = similar ? slots_of(*similar, p.slots(), p.pacing) : fused->with_vector;
+  found.unite(fused->by_words);
+  auto reachable = found;
+  if (fused->near.is_cut && p.order.asked.empty()) reachable.unite(fused->with_vector);
+  return rank_among(p, found, reachable, std::bind_front(&fused_hits::first, fused));
+}
+
+or_refusal<ranked_result> rank_by_meaning(const search_plan& p, const meaning_scale& scale) {
+  const bool is_fused = p.wants_text() || p.boosts.factors || !p.order.keys.empty() || needs_all_matches(p);
+  auto near = find_nearest(p, is_fused ? walk_depth(p, page_end(p.request)) : page_end(p.request));
+  if (!near) return bad_search("vector", near.error().detail);
+  const bool is_cut = near->is_cut;
+  auto out = is_fused ? rank_by_fusion(p, scale, std::move(*near)) : rank_by_similarity(p, std::move(*near));
+  out.summary.counts_cut = is_cut;
+  out.summary.total = std::max<std::uint64_t>(out.summary.total, out.hits.size());
   return out;
 }
 
 } // namespace
 
-or_refusal<ranked_result> rank(const search_plan& p) {
-  auto candidates = p.wants_vectors() ? candidates_of(p, fusion_depth) : hit_list{};
-  if (!candidates) return bad_search("vector", candidates.error().detail);
-  auto out = rank_among(p, std::move(*candidates));
-  if (p.wants_vectors() && !p.request.distinct.empty() &&
-      out.hits.size() < std::min<std::uint64_t>(page_end(p.request), out.summary.total))
-    out = rank_among(p, candidates_of(p, limits::search_results_max).value()); // they had too few groups
-  out.summary.corrections = p.query.corrections;
-  if (p.index.text) out.summary.warnings = request_warnings(p);
+or_refusal<ranked_result> rank(const search_plan& p, const meaning_scale& scale) {
+  auto out = p.wants_vectors() ? rank_by_meaning(p, scale) : rank_by_words(p);
+  if (!out) return out;
+  out->summary.corrections = p.query.corrections;
+  if (p.index.text) out->summary.warnings = request_warnings(p);
   return out;
 }
 

@@ -25,7 +25,7 @@ search_context::search_context(const engine_indexes& in, const search_request& a
 }
 
 std::variant<query_node, query_problem> search_context::read_query() const {
-  auto read = parse_query(request.query, words());
+  auto read = parse_query(request.query, words(), request.now_ms);
   if (auto* tree = std::get_if<query_node>(&read); tree && synonyms_) synonyms_->add_to(*tree);
   return read;
 }

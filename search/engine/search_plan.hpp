@@ -2,8 +2,9 @@
 
 // The values that the stages of a search pass on (stages.hpp).
 
-#include "search/engine/search_context.hpp"
+#include "search/engine/boost_decay.hpp"
 #include "search/text/columns/collation.hpp"
+#include "search/text/columns/field_counts.hpp"
 #include "search/text/columns/field_places.hpp"
 #include "search/text/columns/score_boosts.hpp"
 #include "search/text/columns/sort_value.hpp"
@@ -20,6 +21,7 @@ struct planned_query {
   std::optional<query_node> all_words; ///< plain, if `tree` finds values with only some of them
   std::optional<query_node> whole;     ///< plain, hybrid: finds values of which a text is the query itself
   std::vector<search_correction> corrections;
+  bool needs_all_words = false; ///< hybrid: some of the words add to a score, but make no hit
 };
 
 /// The documents that may be hits. A set that is none excludes nothing that the view shows.
@@ -52,6 +54,7 @@ struct planned_order {
 struct planned_boosts {
   std::optional<score_boosts> factors; ///< none also if the order needs no scores
   std::vector<query_node> asked;       ///< the conditions of the request
+  std::vector<boost_decay> asked_decays;
 };
 
 /// What a request means in one engine.
@@ -81,8 +84,7 @@ struct search_plan : search_context {
 struct ranked_hit {
   const search_plan* plan = nullptr; ///< that has found it
   doc_id doc = 0;
-  bool has_words = false;  ///< hybrid: it matches the query
-  bool is_whole = false;   ///< hybrid: one of its texts is the query
+  bool has_vector = false; ///< that was compared with the query
   bool is_partial = false; ///< it lacks some words, and follows other engines' hits that have all
   double score = 0;
   double text_score = 0;
@@ -95,9 +97,21 @@ struct ranked_hit {
 };
 using hit_list = std::vector<ranked_hit>;
 
+/// Returns the first hits of a set, at most so many.
+using hit_finder = std::function<hit_list(const slot_set&, std::size_t)>;
+
+/// All matches of a plan, by the field of `distinct`.
+struct grouped_matches {
+  const search_plan* plan;
+  slot_set found;
+  slot_groups groups;
+  hit_finder first;
+};
+
 struct ranked_result {
-  hit_list hits;         ///< in their order, up to the end of the page
-  search_result summary; ///< total, facets, corrections and warnings
+  hit_list hits;                        ///< in their order, up to the end of the page
+  search_result summary;                ///< total, facets, corrections and warnings
+  std::vector<grouped_matches> grouped; ///< with search_request::group_size: of each plan
 };
 
 inline std::size_t page_end(const search_request& request) {

@@ -3,7 +3,7 @@
 // The three stages of a search. Each returns a value, and changes nothing but the workspace. Their values
 // refer to each other, so a plan must stay in its place once it is ranked.
 
-#include "search/engine/search_plan.hpp"
+#include "search/engine/fusion.hpp"
 
 namespace troupe::search {
 
@@ -14,12 +14,8 @@ using or_refusal = boost::system::result<T, search_result>;
 /// Parses the request and evaluates its filter. Finds every fault but those of the query vector's numbers.
 or_refusal<search_plan> prepare(search_context context);
 /// Finds, scores, orders and counts the hits of one engine. Reads no stored value.
-or_refusal<ranked_result> rank(const search_plan& p);
+or_refusal<ranked_result> rank(const search_plan& p, const meaning_scale& scale);
 /// Builds the answer from the hits after `offset`, which may come from any of these plans.
 search_result present(std::span<const search_plan> plans, ranked_result ranked, std::size_t offset);
-
-/// Marks the words of a query as present() does, in the fields that the request names. Reduces `bytes_left`.
-std::vector<search_snippet> marked_words(const search_context& c, const document& d, const query_node& query,
-                                         std::size_t& bytes_left);
 
 } // namespace troupe::search

@@ -1,8 +1,5 @@
 #include "search/engine/vector_hits.hpp"
 
-#include <cmath>
-#include <numeric>
-
 namespace troupe::search {
 
 namespace {
@@ -13,98 +10,141 @@ constexpr std::size_t floor_sample_min = 8;
 constexpr std::size_t sampled_by_key_max = 20'000;
 /// See docs/internals/ranking.md.
 constexpr double floor_deviations = 1.0;
+/// Numbers of vectors that are read to count the similar ones exactly: for the total of a first page, and
+/// where more depends on it. Beyond that the graph finds up to so many values.
+struct counting_effort {
+  std::uint64_t scanned_numbers;
+  std::size_t values;
+};
+constexpr counting_effort quick_count{4'000'000, 1'000}, thorough_count{100'000'000, 10'000};
 
 /// As vector_hit::score, of the first passages.
 double similarity_of(const vector_settings& settings, const std::vector<float>& a,
                      const std::vector<float>& b) {
-  const auto end = a.begin() + settings.dimension;
-  if (settings.distance != vector_metric::l2) return std::inner_product(a.begin(), end, b.begin(), 0.0);
-  return 1 / (1 + std::inner_product(a.begin(), end, b.begin(), 0.0, std::plus{},
-                                     [](double x, double y) { return (x - y) * (x - y); }));
+  const bool is_l2 = settings.distance == vector_metric::l2;
+  const double distance = distance_for(is_l2 ? vector_metric::l2 : vector_metric::inner_product,
+                                       widest_simd())({a.data()}, {b.data()}, settings.dimension);
+  return is_l2 ? 1 / (1 + distance) : -distance;
 }
 
-/// The documents that may be found, but for the filter; null: all.
-const doc_set* allowed_documents(const search_plan& p) {
-  return p.readable && !p.filter.within ? p.view()->visible_documents() : or_null(p.filter.within);
-}
-
-/// For search_request::auto_similarity, with a model of unknown scale; none if there are too few vectors.
 /// Two values that are chosen blindly are seldom about the same thing, so their similarity is that of a miss.
-std::optional<double> estimated_floor(const search_plan& p) {
-  auto candidates = p.index.vectors->contained();
-  if (const auto* allowed = allowed_documents(p)) candidates.intersect(*allowed);
-  if (candidates.size() < floor_sample_min) return std::nullopt;
+double floor_of(const search_plan& p, std::span<const doc_id> docs) {
   std::vector<std::vector<float>> sample;
-  std::size_t passed = 0;
-  const auto offer = [&](doc_id d) {
-    p.pacing.spend(5);
-    if (candidates.contains(d) && passed++ * floor_sample_max >= sample.size() * candidates.size() &&
-        sample.size() < floor_sample_max)
-      sample.push_back(p.index.vectors->vectors_of(d));
-  };
-  // Document numbers depend on values that the caller may not read.
-  if (p.readable || p.index.docs.size() <= sampled_by_key_max)
-    p.index.docs.each(offer);
-  else
-    candidates.each(offer);
   double sum = 0, squares = 0, pairs = 0;
-  for (std::size_t i = 1; i < sample.size(); ++i)
+  for (std::size_t i = 0; i < docs.size(); ++i) {
+    sample.push_back(p.index.vectors->vectors_of(docs[i]));
     for (std::size_t j = 0; j < i; ++j, ++pairs) {
       p.pacing.spend(p.index.vectors->settings().dimension);
       const auto similarity = similarity_of(p.index.vectors->settings(), sample[i], sample[j]);
       sum += similarity;
       squares += similarity * similarity;
     }
+  }
   const auto mean = sum / pairs;
   return mean + floor_deviations * std::sqrt(std::max(squares / pairs - mean * mean, 0.0));
 }
 
-} // namespace
-
-result<hit_list> vector_hits(const search_plan& p, std::size_t depth) {
-  const auto& request = p.request;
-  const auto& filtered = p.filter.filtered;
-  // What is relevant does not depend on the filter, or a facet would not find as many as it has counted.
-  std::optional<doc_set> passing;
-  if (filtered && !wants_relevant(request)) passing = documents_of(*filtered, p.slots(), p.pacing);
-  const auto* allowed = passing ? &*passing : allowed_documents(p);
-  if (wants_relevant(request)) depth = fusion_depth;
-  // What a walk through the graph misses depends on all vectors in it.
-  auto found = p.readable
-                   ? p.index.vectors->search_exactly(request.vector, depth, allowed, p.pacing)
-                   : p.index.vectors->search(request.vector, depth, allowed, p.pacing, &p.space.walk());
-  if (!found) return found.error();
-  if (has_floor(request) || wants_relevant(request)) {
-    const auto middle = found->empty() ? 0 : (found->front().score + found->back().score) / 2;
-    const auto least = request.auto_similarity ? estimated_floor(p).value_or(-HUGE_VAL)
-                                               : request.min_similarity.value_or(middle);
-    std::erase_if(*found, [&](const vector_hit& hit) {
-      return hit.score < least || (filtered && !filtered->contains(p.slot_of(hit.doc)));
-    });
-  }
-  hit_list hits;
-  hits.reserve(found->size());
-  for (const auto& one : *found) {
-    auto& r = hits.emplace_back(ranked_hit{.plan = &p, .doc = one.doc, .passage = one.passage});
-    r.score = r.vector_score = one.score;
-    r.vector_rank = static_cast<std::uint32_t>(hits.size());
-  }
-  return hits;
+/// For search_request::auto_similarity, with a model of unknown scale; none if there are too few vectors.
+std::optional<double> estimated_floor(const search_plan& p) {
+  auto candidates = p.index.vectors->contained();
+  if (const auto* allowed = allowed_documents(p)) candidates.intersect(*allowed);
+  if (candidates.size() < floor_sample_min) return std::nullopt;
+  std::vector<doc_id> sample;
+  std::size_t passed = 0;
+  const auto offer = [&](doc_id d) {
+    p.pacing.spend(5);
+    if (candidates.contains(d) && passed++ * floor_sample_max >= sample.size() * candidates.size() &&
+        sample.size() < floor_sample_max)
+      sample.push_back(d);
+  };
+  // Document numbers depend on values that the caller may not read.
+  if (p.readable || p.index.docs.size() <= sampled_by_key_max)
+    p.index.docs.each(offer);
+  else
+    candidates.each(offer);
+  if (p.caches == nullptr) return floor_of(p, sample);
+  std::vector identity{static_cast<std::uint64_t>(p.index.vectors->settings().distance)};
+  for (const auto d : sample)
+    identity.insert(identity.end(),
+                    {d, p.index.value_embeddings[d].revision.value, p.index.value_embeddings[d].checksum});
+  if (identity != p.caches->floor_sample) p.caches->auto_floor = floor_of(p, sample);
+  p.caches->floor_sample = std::move(identity);
+  return p.caches->auto_floor;
 }
 
-doc_set found_by_meaning(const search_plan& p, const hit_list& candidates) {
-  doc_set found;
-  if (has_floor(p.request) || wants_relevant(p.request)) {
-    for (const auto& r : candidates)
-      if (r.vector_rank != 0) found.insert(r.doc);
-    return found;
-  }
-  found = p.index.vectors->contained();
+doc_set passing_vectors(const search_plan& p) {
+  auto found = p.index.vectors->contained();
   if (p.filter.filtered)
     found.intersect(documents_of(*p.filter.filtered, p.slots(), p.pacing));
   else if (const auto* allowed = allowed_documents(p))
     found.intersect(*allowed);
   return found;
+}
+
+void count_similar(const search_plan& p, nearest_values& near) {
+  auto& similar = near.similar.emplace();
+  for (const auto& hit : near.hits)
+    if (hit.score >= near.floor) similar.insert(hit.doc);
+  if (near.ceiling < near.floor || near.hits.size() == near.candidates.size()) return;
+  const auto& request = p.request;
+  const auto& index = *p.index.vectors;
+  const bool is_quick = request.facets.empty() && request.distinct.empty() && request.sort.empty() &&
+                        page_end(request) <= near.hits.size();
+  const auto effort = is_quick ? quick_count : thorough_count;
+  const auto vectors = near.candidates.size() * index.vectors() / index.documents();
+  // The graph lacks the vectors that wait, and has those that the caller may not read.
+  near.is_cut = !p.readable && index.waiting() < vectors / 8 &&
+                vectors * index.settings().dimension > effort.scanned_numbers;
+  const auto query = index.probe(request.vector);
+  similar = near.is_cut
+                ? index.more_similar(query, near.floor, near.candidates, similar, effort.values, p.pacing)
+                : index.all_similar(query, near.floor, near.candidates, p.pacing);
+}
+
+} // namespace
+
+const doc_set* allowed_documents(const search_plan& p) {
+  return p.readable && !p.filter.within ? p.view()->visible_documents() : or_null(p.filter.within);
+}
+
+/// A walk costs in proportion to its depth, and the comparisons after it to the size divided by that depth.
+std::size_t walk_depth(const search_plan& p, std::size_t depth) {
+  const auto size = p.readable ? 0 : p.index.vectors->documents();
+  return std::max({std::size_t{64}, static_cast<std::size_t>(std::sqrt(size) / 2), depth + depth / 2});
+}
+
+result<std::vector<vector_hit>> nearest_among(const search_plan& p, std::size_t depth, const doc_set* among) {
+  // What a walk through the graph misses depends on all vectors in it.
+  return p.readable ? p.index.vectors->search_exactly(p.request.vector, depth, among, p.pacing)
+                    : p.index.vectors->search(p.request.vector, depth, among, p.pacing, &p.space.walk());
+}
+
+result<std::vector<vector_hit>> relevant_range(const search_plan& p) {
+  // By default it does not depend on the filter, so that a facet's filter finds just what it has counted.
+  if (!p.request.relevant_after_filter) return nearest_among(p, relevant_depth, allowed_documents(p));
+  const auto passing = passing_vectors(p);
+  return nearest_among(p, relevant_depth, &passing);
+}
+
+result<nearest_values> find_nearest(const search_plan& p, std::size_t depth) {
+  const auto& request = p.request;
+  nearest_values near;
+  near.candidates = passing_vectors(p);
+  const bool is_narrowed = near.candidates.size() < p.index.vectors->documents();
+  auto hits = wants_relevant(request) ? relevant_range(p)
+                                      : nearest_among(p, has_floor(request) ? walk_depth(p, 0) : depth,
+                                                      is_narrowed ? &near.candidates : nullptr);
+  if (!hits) return hits.error();
+  if (hits->empty()) return near;
+  near.hits = std::move(*hits);
+  near.ceiling = near.hits.back().score;
+  if (!has_floor(request) && !wants_relevant(request)) return near;
+  near.floor = request.auto_similarity
+                   ? estimated_floor(p).value_or(-HUGE_VAL)
+                   : request.min_similarity.value_or((near.hits.front().score + near.ceiling) / 2);
+  std::erase_if(near.hits, [&](const vector_hit& hit) { return !near.candidates.contains(hit.doc); });
+  count_similar(p, near);
+  return near;
 }
 
 } // namespace troupe::search

@@ -36,6 +36,9 @@ public:
     term_unions unions;
     readable_views views;
     std::optional<marked_query> last_marked;
+    /// What identifies the vectors from which `auto_floor` was estimated.
+    std::vector<std::uint64_t> floor_sample;
+    double auto_floor = 0;
   };
 
   explicit workspace(pace pacing = {}) : pacing_(pacing) {}

@@ -15,4 +15,8 @@ std::optional<double> calibrated_floor(const embedding_model& model) {
   return std::nullopt;
 }
 
+bool unrelated_is_zero(const embedding_model& model) {
+  return calibrated_floor(model) && model.name.starts_with(minilm_name);
+}
+
 } // namespace troupe::search

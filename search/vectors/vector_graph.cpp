@@ -50,6 +50,11 @@ const vector_store& vector_graph::vectors() const {
   return impl_->vectors;
 }
 
+std::span<const std::uint32_t> vector_graph::links_of(std::uint32_t id) const {
+  const auto list = impl_->links(id, 0);
+  return {list.begin(), list.end()};
+}
+
 void vector_graph::replace(std::uint32_t id, stored_vector v) {
   impl_->vectors.replace(id, std::move(v));
 }

@@ -58,6 +58,8 @@ public:
   void replace(std::uint32_t id, stored_vector v);
   std::uint32_t size() const;
   const vector_store& vectors() const;
+  /// On the lowest level.
+  std::span<const std::uint32_t> links_of(std::uint32_t id) const;
 
   /// Algorithms 5 and 2 of the paper: finds up to `ef` vectors near `query` that the filter accepts (all, if
   /// its function is null), and writes them to `found`, nearest first, replacing its contents. Returns false,

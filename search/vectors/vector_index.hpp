@@ -24,6 +24,7 @@ namespace troupe::search {
 class block_reader;
 class block_writer;
 class graph_walk;
+class vector_probe;
 
 struct vector_settings {
   std::uint32_t dimension = 0; ///< 1 to limits::vector_dimension_max
@@ -36,6 +37,7 @@ struct vector_settings {
                                   ///< of them exactly
   double rebuild_at = 0.5; ///< share of tombstones in the graph at which it is rebuilt; above 0, up to 1
   std::uint64_t seed = 1;  ///< of the random levels of the graph
+  bool unrelated_is_zero = false; ///< the model is known to give unrelated texts a cosine of about 0
 };
 
 /// errc::invalid_argument, with a sentence that names the setting.
@@ -93,6 +95,20 @@ public:
   /// The same result computed exactly, by comparing every vector.
   result<std::vector<vector_hit>> search_exactly(std::span<const float> query, std::size_t k,
                                                  const doc_set* within = nullptr, pace pacing = {}) const;
+
+  /// Prepares a query for the functions below. Precondition: search() accepts it.
+  vector_probe probe(std::span<const float> query) const;
+  /// The least and the most that each of these documents may score, by int8; infinite where that is not
+  /// known. The memory reads of a few dozen overlap. Precondition, here and below: it contains them.
+  std::vector<std::pair<double, double>> score_bounds(const vector_probe& query, std::span<const doc_id> docs,
+                                                      pace pacing) const;
+  /// The exact score. Passages below `least` need not be read.
+  vector_hit compare(const vector_probe& query, doc_id d, double least) const;
+  /// The documents of `among` that score at least `least`.
+  doc_set all_similar(const vector_probe& query, double least, const doc_set& among, pace pacing) const;
+  /// Some of those, and not many more than `most`: `found` and what the graph joins to it by similar vectors.
+  doc_set more_similar(const vector_probe& query, double least, const doc_set& among, doc_set found,
+                       std::size_t most, pace pacing) const;
 
   /// A hidden document keeps its id and its vectors but is excluded from results and counts.
   void hide(doc_id d);

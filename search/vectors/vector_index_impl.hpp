@@ -52,6 +52,8 @@ struct vector_index::impl {
   template <class Use>
   void each_vector(doc_id d, Use use) const;
   vector_hit nearest_passage(const vector_probe& query, doc_id d, double least, bool waiting_only) const;
+  std::pair<double, double> score_bounds(const vector_probe& query, doc_id d, pace pacing) const;
+  bool is_similar(const vector_probe& query, doc_id d, double least, pace pacing) const;
   std::vector<vector_hit> scan(const vector_probe& query, std::size_t k, const doc_set& among,
                                pace pacing) const;
   void add_hits(const vector_probe& query, const vector_graph::neighbour& found, std::size_t k,

@@ -67,6 +67,26 @@ vector_hit vector_index::impl::nearest_passage(const vector_probe& query, doc_id
   return best;
 }
 
+/// The least and the most that a document may score, by int8.
+std::pair<double, double> vector_index::impl::score_bounds(const vector_probe& query, doc_id d,
+                                                           pace pacing) const {
+  const auto& state = docs[d];
+  pacing.spend(state.passages * (20 + floats / 4));
+  std::pair bounds{below_all_scores, state.linked < state.passages ? -below_all_scores : below_all_scores};
+  for (auto m = state.last; m != vector_places::none; m = places.at(m).next) {
+    if (places.own_vector_of(m) != nullptr) return {bounds.first, -below_all_scores};
+    const auto [near, far] =
+        places.graph().vectors().distance_bounds(settings.distance, query, places.id_of(m));
+    bounds = {std::max(bounds.first, score(far)), std::max(bounds.second, score(near))};
+  }
+  return bounds;
+}
+
+bool vector_index::impl::is_similar(const vector_probe& query, doc_id d, double least, pace pacing) const {
+  const auto [low, high] = score_bounds(query, d, pacing);
+  return low >= least || (high >= least && nearest_passage(query, d, least, false).score >= least);
+}
+
 std::vector<vector_hit> vector_index::impl::scan(const vector_probe& query, std::size_t k,
                                                  const doc_set& among, pace pacing) const {
   std::vector<vector_hit> hits; // a heap with the worst hit on top
@@ -186,6 +206,80 @@ result<std::vector<vector_hit>> vector_index::search_exactly(std::span<const flo
   k = std::min(k, among.size());
   if (k == 0) return std::vector<vector_hit>{};
   return impl_->scan(vector_probe{std::move(*q)}, k, among, pacing);
+}
+
+vector_probe vector_index::probe(std::span<const float> query) const {
+  return vector_probe{impl_->prepared(query, 1).value()};
+}
+
+std::vector<std::pair<double, double>>
+vector_index::score_bounds(const vector_probe& query, std::span<const doc_id> docs, pace pacing) const {
+  const auto& places = impl_->places;
+  const auto prefetch = [&](doc_id d, std::size_t bytes) {
+    if (const auto m = impl_->docs[d].last; m != vector_places::none)
+      places.graph().vectors().prefetch_code(places.id_of(m), bytes);
+  };
+  for (const auto d : docs)
+    prefetch(d, 1);
+  std::vector<std::pair<double, double>> bounds(docs.size());
+  for (std::size_t i = 0; i < docs.size(); ++i) {
+    if (i + 1 < docs.size()) prefetch(docs[i + 1], SIZE_MAX);
+    bounds[i] = impl_->score_bounds(query, docs[i], pacing);
+  }
+  return bounds;
+}
+
+vector_hit vector_index::compare(const vector_probe& query, doc_id d, double least) const {
+  return impl_->nearest_passage(query, d, least, false);
+}
+
+doc_set vector_index::all_similar(const vector_probe& query, double least, const doc_set& among,
+                                  pace pacing) const {
+  doc_set found;
+  among.each([&](doc_id d) {
+    if (impl_->is_similar(query, d, least, pacing)) found.insert(d);
+  });
+  return found;
+}
+
+doc_set vector_index::more_similar(const vector_probe& query, double least, const doc_set& among,
+                                   doc_set found, std::size_t most, pace pacing) const {
+  const auto& places = impl_->places;
+  const auto& graph = places.graph();
+  graph_walk walk;
+  walk.reset(graph.size());
+  std::vector<std::uint32_t> similar,
+      unseen; // also outside of `among`, because the way may lead through them
+  const auto reach = [&](std::uint32_t id) {
+    if (!walk.see(id)) return;
+    graph.vectors().prefetch_code(id);
+    unseen.push_back(id);
+  };
+  found.each([&](doc_id d) {
+    for (auto m = impl_->docs[d].last; m != vector_places::none; m = places.at(m).next)
+      reach(places.id_of(m));
+  });
+  // It gives up when the links of many vectors have led to nothing new.
+  for (std::size_t next = 0, last_success = 0; next < last_success + most / 64; ++next) {
+    pacing.spend(100 + unseen.size() * (20 + impl_->floats / 4));
+    for (const auto id : unseen) {
+      const auto [near, far] = graph.vectors().distance_bounds(impl_->settings.distance, query, id);
+      if (impl_->score(near) < least) continue;
+      const bool is_certain = impl_->score(far) >= least;
+      similar.push_back(id);
+      last_success = next;
+      places.each_member(id, [&](const vector_places::member& m, const stored_vector* own) {
+        if (among.contains(m.doc) &&
+            ((is_certain && own == nullptr) || impl_->is_similar(query, m.doc, least, pacing)))
+          found.insert(m.doc);
+        return found.size() < most;
+      });
+    }
+    unseen.clear();
+    if (next == std::min(similar.size(), most) || found.size() >= most) break;
+    std::ranges::for_each(graph.links_of(similar[next]), reach);
+  }
+  return found;
 }
 
 } // namespace troupe::search

@@ -71,10 +71,11 @@ struct rough_distance {
       value = std::max(0.0, a.length * a.length + b.length * b.length + 2 * value);
   }
 
-  double least() const {
-    if (is_product) return value - error;
-    const auto root = std::max(0.0, std::sqrt(value) - error);
-    return root * root - underflow;
+  /// `side`: -1 for the lower bound, 1 for the upper one.
+  double bound(double side) const {
+    if (is_product) return value + side * error;
+    const auto root = std::max(0.0, std::sqrt(value) + side * error);
+    return root * root + side * underflow;
   }
   bool is_close() const {
     return is_product ? 8 * error < std::abs(value) : 16 * 16 * error * error + 8 * underflow < value;
@@ -147,9 +148,11 @@ quantisation vector_store::form_of(std::uint32_t id) const {
   return form;
 }
 
-float vector_store::least_distance(vector_metric m, const vector_probe& from, std::uint32_t id) const {
+std::pair<float, float> vector_store::distance_bounds(vector_metric m, const vector_probe& from,
+                                                      std::uint32_t id) const {
   const auto product = code_product_.wide(from.code_.data(), code_of(id), code_size_);
-  return static_cast<float>(rough_distance{m, from.form_, form_of(id), product}.least());
+  const rough_distance rough{m, from.form_, form_of(id), product};
+  return {static_cast<float>(rough.bound(-1)), static_cast<float>(rough.bound(1))};
 }
 
 float vector_store::estimate(vector_metric m, const vector_probe& from, std::uint32_t id) const {
@@ -165,8 +168,8 @@ float vector_store::estimate(vector_metric m, std::uint32_t from, std::uint32_t 
 }
 
 // The processor's own prefetcher continues from the first lines.
-void vector_store::prefetch_code(std::uint32_t id) const {
-  prefetch_bytes(codes_[id], std::min<std::size_t>(sizeof(quantisation) + code_size_, 256));
+void vector_store::prefetch_code(std::uint32_t id, std::size_t bytes_max) const {
+  prefetch_bytes(codes_[id], std::min<std::size_t>(sizeof(quantisation) + code_size_, bytes_max));
 }
 
 void vector_store::prefetch_floats(std::uint32_t id) const {

@@ -67,14 +67,18 @@ public:
     return compare(from, has_floats(id) ? exact_[id].floats() : loaded(id).floats(), dimension_);
   }
   /// At most distance(). Reads no floats.
-  float least_distance(vector_metric m, const vector_probe& from, std::uint32_t id) const;
+  float least_distance(vector_metric m, const vector_probe& from, std::uint32_t id) const {
+    return distance_bounds(m, from, id).first;
+  }
+  /// The same, and a number that is at least distance().
+  std::pair<float, float> distance_bounds(vector_metric m, const vector_probe& from, std::uint32_t id) const;
   /// The distance by int8 if that is certain to be within about an eighth of distance(), otherwise
   /// distance(). With hundreds of dimensions it is usually within a thousandth.
   float estimate(vector_metric m, const vector_probe& from, std::uint32_t id) const;
   float estimate(vector_metric m, std::uint32_t from, std::uint32_t id) const;
 
   /// Announce a call of estimate(), and of distance().
-  void prefetch_code(std::uint32_t id) const;
+  void prefetch_code(std::uint32_t id, std::size_t bytes_max = 256) const;
   void prefetch_floats(std::uint32_t id) const;
 
   /// Without the floats.

@@ -209,24 +209,27 @@ private:
       auto& before = answer.hits[i - 1];
       ASSERT_TRUE(before.score > hit.score || (before.score == hit.score && before.key < hit.key));
     }
-    if (q.ask.mode == search_mode::hybrid) check_fusion(q, answer);
+    if (q.ask.mode == search_mode::hybrid) check_fusion(q);
   }
 
-  /// Hybrid scores follow from the scores of the two other modes.
-  void check_fusion(question q, const search_result& hybrid) {
-    q.ask.limit = fusion_depth;
-    std::map<std::string, double> scores;
+  /// Hybrid hits have the scores and ranks of the two other modes.
+  void check_fusion(question q) {
+    q.ask.explain = true;
+    const auto hybrid = answer_of(engine_, q.ask);
+    q.ask.limit = 1'000;
+    q.ask.min_similarity.reset();
     for (auto mode : {search_mode::text, search_mode::semantic}) {
       q.ask.mode = mode;
-      auto answer = answer_of(engine_, q.ask);
-      if (answer.hits.empty()) continue;
-      const auto least = mode == search_mode::text ? 0 : answer.hits.back().score;
-      const auto range = answer.hits.front().score - least;
-      for (auto& hit : answer.hits)
-        scores[hit.key] += range > 0 ? (hit.score - least) / range : 1;
+      std::map<std::string, std::pair<double, std::uint32_t>> own;
+      for (std::uint32_t rank = 0; auto& hit : answer_of(engine_, q.ask).hits)
+        own[hit.key] = {hit.score, ++rank};
+      for (auto& hit : hybrid.hits) {
+        const auto& why = *hit.explanation;
+        ASSERT_EQ(own[hit.key], mode == search_mode::text ? std::pair(why.text_score, why.text_rank)
+                                                          : std::pair(why.vector_score, why.vector_rank))
+            << hit.key;
+      }
     }
-    for (auto& hit : hybrid.hits)
-      ASSERT_NEAR(hit.score, scores[hit.key], 1e-12) << hit.key;
   }
 
   void same_answers(const engine& fresh) {

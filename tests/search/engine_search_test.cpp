@@ -99,7 +99,7 @@ TEST(engine_search, finds_nothing_below_the_least_similarity) {
   both.min_similarity = 0.9;
   both.facets = {{"colour", 5}};
   auto found = answer_of(e, both);
-  EXPECT_EQ(keys_of(found), (keys{"a/1", "a/0", "a/3", "a/2"})) << "a/3 by its word only";
+  EXPECT_EQ(keys_of(found), (keys{"a/1", "a/3", "a/0", "a/2"})) << "a/3 by its word only";
   EXPECT_EQ(found.total, 4u);
   EXPECT_EQ(found.facets[0].values, (std::vector<facet_value>{{"green", 2}, {"red", 2}}));
   both.query = "stone";
@@ -107,21 +107,7 @@ TEST(engine_search, finds_nothing_below_the_least_similarity) {
   EXPECT_EQ(answer_of(e, both).total, 0u);
 }
 
-TEST(engine_search, counts_values_above_the_least_similarity_up_to_a_limit) {
-  auto e = make_engine();
-  for (std::uint64_t i = 0; i < fusion_depth + 20; ++i) {
-    const auto key = std::to_string(i);
-    put_text(e, key, "x", i + 1);
-    put_embedding(e, key, i + 1, {1, static_cast<float>(i) / 1e4f, 0, 0});
-  }
-  auto ask = semantic_ask_of({1, 0, 0, 0});
-  ask.min_similarity = 0.5;
-  EXPECT_EQ(answer_of(e, ask).total, fusion_depth);
-  ask.offset = fusion_depth;
-  EXPECT_EQ(answer_of(e, ask).total, fusion_depth + 10) << "what can be reached is counted";
-}
-
-TEST(engine_search, adds_scores_in_proportion_to_the_best) {
+TEST(engine_search, adds_a_share_for_words_and_one_for_meaning) {
   auto e = make_engine();
   put_text(e, "both", "apple pie", 1);
   put_text(e, "words", "apple", 2);
@@ -138,11 +124,15 @@ TEST(engine_search, adds_scores_in_proportion_to_the_best) {
   ASSERT_EQ(keys_of(answer), (keys{"words", "both", "meaning", "neither"}));
   EXPECT_EQ(answer.total, 4u);
   // By text "words" is first, as it is shorter; by vector "meaning" is.
-  const auto by_text = [&](std::size_t i) { return answer.hits[i].explanation->text_score; };
-  EXPECT_DOUBLE_EQ(answer.hits[0].score, 2);
-  EXPECT_NEAR(answer.hits[1].score, 2 * by_text(1) / by_text(0) + 0.5 * std::sqrt(0.5), 1e-6);
-  EXPECT_DOUBLE_EQ(answer.hits[2].score, 0.5);
-  EXPECT_DOUBLE_EQ(answer.hits[3].score, 0);
+  const auto by_words = [&](std::size_t i) {
+    const auto& part = answer.hits[i].explanation->text.at(0);
+    return 1 - 1 / (1.5 + part.score / part.idf);
+  };
+  EXPECT_NEAR(answer.hits[0].score, 2 * by_words(0) + 0.5 * 0.95, 1e-6)
+      << "as near as the one without the word";
+  EXPECT_NEAR(answer.hits[1].score, 2 * by_words(1) + 0.5 * std::sqrt(0.5), 1e-6);
+  EXPECT_NEAR(answer.hits[2].score, 0.5 * 0.95, 1e-6);
+  EXPECT_NEAR(answer.hits[3].score, 0.5 * 0.05, 1e-6);
   auto& why = *answer.hits[1].explanation;
   EXPECT_EQ(why.text_rank, 2u);
   EXPECT_EQ(why.vector_rank, 2u);

@@ -213,6 +213,26 @@ text_answer find_best_with_ties(const index_view& view, const text_settings& set
   return collect(view, settings, ask, best_and_ties{ask.hits_max, view.documents()});
 }
 
+void each_match(const index_view& view, const text_settings& settings, const text_request& ask,
+                const std::function<double(slot_t, double)>& use) {
+  const auto rank = ranking(view, settings);
+  const auto work = 4 * work_of_match(ask.query);
+  double least = 0;
+  for (const auto matches = plan(view, rank, ask); matches->slot() != no_slot;) {
+    view.pacing().spend(work);
+    double score = 0;
+    matches->add_score(score);
+    if (score >= least) least = std::max(least, use(matches->slot(), score));
+    least > 0 ? matches->next_competitive(least, no_slot) : matches->next();
+  }
+}
+
+double typical_score(const index_view& view, const text_request& ask) {
+  const bm25 once{0, 0, 1}; // neither repetitions nor the length count
+  const auto matches = plan(view, once, ask);
+  return matches->slot() == no_slot ? 0 : matches->bound_of_all();
+}
+
 slot_set find_all(const index_view& view, const text_settings& settings, const text_request& ask) {
   const auto& slots = view.index().slots();
   const auto rank = ranking(view, settings);

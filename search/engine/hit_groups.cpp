@@ -1,0 +1,98 @@
+#include "search/engine/hit_groups.hpp"
+
+#include "search/engine/hit_order.hpp"
+#include "search/text/columns/field_order.hpp"
+
+#include <map>
+
+namespace troupe::search {
+
+namespace {
+
+/// Hits that are sorted at a time in the search for different groups.
+constexpr std::size_t group_round_max = 20'000;
+
+sort_value group_value(const search_plan& p, slot_t s) {
+  return sort_value_of(p.inverted(), p.pacing, {p.request.distinct}, s);
+}
+
+/// For each group of the matches, the place of its hit in the page; page.size() if it has none.
+std::vector<std::size_t> places_in_page(const grouped_matches& matches, std::span<const ranked_hit> page) {
+  const auto& p = *matches.plan;
+  std::vector places(matches.groups.count() + 1, page.size());
+  std::map<sort_value, std::size_t> foreign;
+  for (std::size_t i = 0; i < page.size(); ++i) {
+    const auto s = page[i].plan->slot_of(page[i].doc);
+    if (page[i].plan == &p)
+      places[matches.groups.of(s)] = i;
+    else
+      foreign[group_value(*page[i].plan, s)] = i;
+  }
+  foreign.erase(sort_value{});
+  if (foreign.empty()) return places;
+  matches.found.each([&](slot_t s) {
+    p.pacing.spend(200);
+    auto& place = places[matches.groups.of(s)];
+    if (place != page.size()) return;
+    if (const auto same = foreign.find(group_value(p, s)); same != foreign.end()) place = same->second;
+  });
+  return places;
+}
+
+} // namespace
+
+/// A round leaves out the groups that are full, so a large one costs one round.
+hit_list first_of_groups(const grouped_matches& matches, slot_set left, std::size_t quota,
+                         std::size_t wanted) {
+  const auto& p = *matches.plan;
+  hit_list hits;
+  std::vector<std::uint8_t> taken(matches.groups.count() + 1);
+  for (auto round = 4 * wanted; hits.size() < wanted; round *= 4) {
+    round = std::min(round, group_round_max);
+    auto next = matches.first(left, round);
+    for (auto& r : next) {
+      left.erase(p.slot_of(r.doc));
+      auto& count = taken[matches.groups.of(p.slot_of(r.doc))];
+      if (count == quota) continue;
+      ++count;
+      hits.push_back(std::move(r));
+      if (hits.size() == wanted) return hits;
+    }
+    if (next.size() < round) break;
+    left.each([&](slot_t s) {
+      p.pacing.spend(3);
+      if (taken[matches.groups.of(s)] == quota) left.erase(s);
+    });
+  }
+  return hits;
+}
+
+std::vector<hit_group> groups_of(std::span<const search_plan> plans, std::span<const grouped_matches> grouped,
+                                 std::span<const ranked_hit> page) {
+  const std::size_t followers = *plans.front().request.group_size - 1;
+  std::vector<hit_group> groups(page.size());
+  std::vector<std::vector<hit_list>> lists(page.size()); // of each group, one for each plan that has members
+  for (const auto& matches : grouped) {
+    const auto& p = *matches.plan;
+    const auto places = places_in_page(matches, page);
+    slot_set members(p.slots().end());
+    matches.found.each([&](slot_t s) {
+      p.pacing.spend(5);
+      const auto i = places[matches.groups.of(s)];
+      if (i == page.size()) return;
+      ++groups[i].count;
+      if (page[i].plan != &p || page[i].doc != p.slots().doc(s)) members.insert(s);
+    });
+    for (auto& r : first_of_groups(matches, std::move(members), followers, followers * page.size())) {
+      auto& own = lists[places[matches.groups.of(p.slot_of(r.doc))]];
+      if (own.empty() || own.back().front().plan != &p) own.emplace_back();
+      if (!p.wants_vectors()) r.text_rank = 0; // it is that among the members
+      own.back().push_back(std::move(r));
+    }
+  }
+  for (std::size_t i = 0; i < page.size(); ++i)
+    groups[i].followers = merge_hits(plans, lists[i], followers, {});
+  return groups;
+}
+
+} // namespace troupe::search

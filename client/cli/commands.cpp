@@ -162,7 +162,9 @@ CLI::App* add_patch(CLI::App& app, key_arguments& o) {
   add_encoding_option(patch, o.encoding);
   add_conditions(*patch, o);
   auto* filter = add_filter_options(*patch, o.where);
-  patch->add_option("--prefix", o.where.prefix, "with --filter: the keys with this prefix")->needs(filter);
+  patch->add_option("--prefix", o.where.prefix, "with --filter: the keys with this prefix")
+      ->check(not_empty)
+      ->needs(filter);
   return patch;
 }
 
@@ -222,6 +224,7 @@ exit_code run_get(const key_arguments& o) {
 exit_code run_del(const key_arguments& o) {
   const auto& range = o.range;
   if (auto where = o.where; !where.filter.empty()) {
+    if (range.prefix == "") return say(o, {failure_kind::invalid, "--prefix must not be empty"});
     where.prefix = range.prefix.value_or("");
     return run_where(o, where, std::nullopt);
   }

@@ -4,11 +4,17 @@
 
 #include <algorithm>
 #include <charconv>
+#include <numeric>
 
 namespace troupe::importer {
 
 bool digit_mask::section::is_code() const {
   if (has_other_symbols || places.size() < 2) return false;
+  const auto inner = std::accumulate(literals.begin() + 1, literals.end() - 1, std::string{});
+  const bool has_unit = literals.front().empty() && inner.empty() && literals.back().starts_with(' ') &&
+                        !ascii::trimmed(literals.back()).empty();
+  const bool has_cents = (inner == "." || inner == ",") && places == "000" && !literals[1].empty();
+  if (has_unit || has_cents) return false;
   const auto divides = [](const std::string& text) { return text.find_first_of("-/)") != std::string::npos; };
   return places.find('0') < places.size() - 1 ||
          std::any_of(literals.begin() + 1, literals.end() - 1, divides);

@@ -51,11 +51,16 @@ result<zip_member> choose_member(const std::vector<zip_member>& members, const o
                                  file_origin& origin) {
   if (members.empty()) return refusal("is a ZIP archive without files");
   const int best = likelihood_of_table(std::ranges::max(members, {}, likelihood_of_table));
+  // JSON often only describes a table that has another name, such as data.txt.
+  const bool is_certain =
+      best < 2 || std::ranges::any_of(members, [](const zip_member& one) {
+        return likelihood_of_table(one) == 2 && !same_name(extension_of(one.path), ".json");
+      });
   std::vector<std::string> paths;
   std::vector<std::string> tables;
   for (const auto& one : members) {
     paths.push_back(one.path);
-    if (likelihood_of_table(one) == best) tables.push_back(one.path);
+    if (likelihood_of_table(one) >= (is_certain ? best : 1)) tables.push_back(one.path);
   }
   if (given.member.empty() && tables.size() > 1) return ask_for_member(tables, given);
   const auto found = find_name(paths, given.member.empty() ? tables.front() : given.member);

@@ -61,6 +61,9 @@ result<filter_call> read_filter_call(json_node& root, bool patches, const std::s
   search_call read;
   if (auto valid = read_search(others, read); !valid) return valid.error();
   const auto& s = read.search;
+  // That is what a variable without a value leaves, and the other one alone would change more than was meant.
+  if (((*found)[2] != nullptr && s.collection.empty()) || ((*found)[3] != nullptr && s.prefix.empty()))
+    return wrong("the body", "collection and prefix must not be empty; leave one of them out");
   filter_call call{{{s.collection, s.prefix, s.filter, dry_run != nullptr && dry_run->truth}},
                    read.timeout_ms};
   if (patches) call.change.patch = blob{patch};

@@ -85,7 +85,7 @@ search_result checked_matches(const search_context& c, const query_node& filter,
 
 /// Not by prepare(), which applies rules, and lets the meaning of `name is null` depend on the values left.
 search_result matches_in(const search_context& c, const key_ranges::range& keys) {
-  auto read = parse_filter(c.request.filter, c.words(), nullptr, c.request.now_ms);
+  auto read = parse_whole_filter(c.request.filter, c.words(), c.request.now_ms);
   if (const auto* wrong = std::get_if<query_problem>(&read))
     return bad_search("filter", wrong->detail, wrong->begin, wrong->end);
   search_plan plan{c, {}, {}, {}, {}};

@@ -64,6 +64,7 @@ bool facet_query::operator()(std::string_view value) {
       joined_ += words_->fold(written.substr(0, apostrophe));
       starts_.push_back(joined_.size());
     }
+    if (t.word.find('\'') == 1) starts_.push_back(joined_.size() + 1); // the Neill of O'Neill
     append_without_signs(t.word, joined_);
   }
   return joined_.starts_with(typed_joined_) ||

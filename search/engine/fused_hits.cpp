@@ -3,8 +3,6 @@
 #include "search/engine/hit_order.hpp"
 #include "search/text/matching/text_search.hpp"
 
-#include <absl/container/flat_hash_map.h>
-
 namespace troupe::search {
 
 namespace {
@@ -211,34 +209,30 @@ slot_set slots_with_vector(const search_plan& p, const doc_set& candidates) {
   return passing.count() == candidates.size() ? passing : slots_of(candidates, p.slots(), p.pacing);
 }
 
-void add_ranks(const fused_hits& of, hit_list& hits) {
-  const auto& p = of.plan;
-  const auto set = [&](std::uint32_t ranked_hit::*rank, const auto& ranking) {
-    absl::flat_hash_map<doc_id, std::uint32_t> ranks;
-    for (std::uint32_t place = 0; const auto& one : ranking)
-      ranks[one.doc] = ++place;
-    for (auto& r : hits)
-      r.*rank = ranks[r.doc];
-  };
-  const auto depth = std::max(explained_ranks_max, page_end(p.request));
-  set(&ranked_hit::vector_rank, nearest_among(p, depth, &of.near.candidates).value());
-  if (p.wants_text()) set(&ranked_hit::text_rank, p.index.text->search(p.text_search(depth)).hits);
-}
-
 } // namespace
 
 fused_hits::fused_hits(const search_plan& p, meaning_scale scale, nearest_values nearest)
     : plan(p), near(std::move(nearest)), query(p.index.vectors->probe(p.request.vector)),
-      scores(p, scale, near.hits), with_vector(slots_with_vector(p, near.candidates)),
+      with_vector(slots_with_vector(p, near.candidates)), scores(p, scale, with_vector),
       by_words(p.query.needs_all_words ? scores.all : scores.some) {
   for (const auto d : p.filter.pinned)
     by_words.insert(p.slot_of(d));
+  if (!p.request.explain) return;
+  const auto depth = std::max(explained_ranks_max, page_end(p.request));
+  const auto by_meaning = nearest_among(p, depth, &near.candidates).value();
+  for (std::uint32_t rank = 0; const auto& hit : by_meaning)
+    ranks[hit.doc].second = ++rank;
+  if (!p.wants_text()) return;
+  for (std::uint32_t rank = 0; const auto& hit : p.index.text->search(p.text_search(depth)).hits)
+    ranks[hit.doc].first = ++rank;
 }
 
 hit_list fused_hits::first(const slot_set& among, std::size_t depth) const {
   auto hits = plan.order.asked.empty() ? threshold_search{*this, among, depth}.run()
                                        : first_sorted(*this, among, depth);
-  if (plan.request.explain) add_ranks(*this, hits);
+  for (auto& r : hits)
+    if (const auto own = ranks.find(r.doc); own != ranks.end())
+      std::tie(r.text_rank, r.vector_rank) = own->second;
   return hits;
 }
 

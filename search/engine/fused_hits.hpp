@@ -7,6 +7,8 @@
 #include "search/engine/fusion.hpp"
 #include "search/engine/vector_hits.hpp"
 
+#include <absl/container/flat_hash_map.h>
+
 namespace troupe::search {
 
 /// Refers to the plan, which has a text index.
@@ -19,9 +21,11 @@ struct fused_hits {
   const search_plan& plan;
   nearest_values near;
   vector_probe query;
-  fusion scores;
   slot_set with_vector;
+  fusion scores;
   slot_set by_words; ///< the hits that need no similarity, with the pinned ones
+  absl::flat_hash_map<doc_id, std::pair<std::uint32_t, std::uint32_t>>
+      ranks; ///< to explain: by words, by meaning
 };
 
 } // namespace troupe::search

@@ -37,8 +37,7 @@ struct evidence {
 /// Scores the hits of one plan, to which it refers.
 class fusion {
 public:
-  /// `nearest`: the first hits by meaning.
-  fusion(const search_plan& p, meaning_scale scale, std::span<const vector_hit> nearest);
+  fusion(const search_plan& p, meaning_scale scale, const slot_set& with_vector);
 
   double score_of(const evidence& e) const;
 
@@ -46,10 +45,15 @@ public:
   slot_set some, all, exact;
 
 private:
+  void find_rivals(const search_plan& p, const query_node* all_words);
+  double assumed_meaning(const evidence& e, double by_words) const;
+
   const search_request& request_;
   meaning_scale scale_;
-  double typical_ = 0;       ///< text score of an average value with all words
-  double rival_meaning_ = 0; ///< share of the nearest value that lacks a word
+  double typical_ = 0; ///< text score of an average value with all words
+  /// The text scores and shares of meaning of the nearest values that lack a word; for those without a
+  /// vector.
+  std::vector<std::pair<double, double>> rivals_;
 };
 
 } // namespace troupe::search

@@ -68,10 +68,15 @@ planned_query plan_plain_query(const search_context& c, const planned_filter& fi
   }
   for (const auto& one : typed.mistyped())
     out.corrections.push_back(one.correction);
+  auto wholes = typed.whole_texts(true);
   // A text that is only a guess or a completion must not come before what the model finds.
   if (c.wants_vectors()) {
     out.whole = typed.whole_texts(false);
     std::erase_if(out.whole->children, [](const query_node& text) { return text.tag == type::prefix; });
+    // If the last word is a whole one, the model knows better than a longer name what was meant.
+    std::erase_if(wholes.children, [&](const query_node& text) {
+      return text.tag == type::prefix && c.index.text->contains(c.words().stem(text.text), c.view());
+    });
   }
   const auto* counted = filter.counted_for_fill(c.request);
   const auto finds = [&](const query_node& wanted, std::size_t count) {
@@ -83,7 +88,7 @@ planned_query plan_plain_query(const search_context& c, const planned_filter& fi
   // The default of `fill` depends on the page, and hybrid scores must not.
   out.needs_all_words = is_filled && c.wants_vectors() && (!c.request.fill || c.request.fill_before_filter);
   if (!has_parts || (is_filled && !out.needs_all_words)) {
-    out.tree = pair_of(type::preferred, std::move(all), typed.whole_texts(true));
+    out.tree = pair_of(type::preferred, std::move(all), std::move(wholes));
     return out;
   }
   out.all_words = std::move(all);
@@ -97,7 +102,7 @@ planned_query plan_plain_query(const search_context& c, const planned_filter& fi
   any.more_first = true;
   // In a hybrid search the values that have all words need not come first.
   any.all_first = c.request.mode == search_mode::text;
-  out.tree = pair_of(type::preferred, std::move(any), typed.whole_texts(true));
+  out.tree = pair_of(type::preferred, std::move(any), std::move(wholes));
   if (!lacks_words || c.request.mode != search_mode::text) return out;
   // The words that make no partial match still decide what comes first.
   out.tree->children.emplace_back(*out.all_words).all_first = true;

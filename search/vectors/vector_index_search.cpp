@@ -259,15 +259,16 @@ doc_set vector_index::more_similar(const vector_probe& query, double least, cons
     for (auto m = impl_->docs[d].last; m != vector_places::none; m = places.at(m).next)
       reach(places.id_of(m));
   });
-  // It gives up when the links of many vectors have led to nothing new.
-  for (std::size_t next = 0, last_success = 0; next < last_success + most / 64; ++next) {
+  // It gives up when many vectors in a row were too far.
+  for (std::size_t next = 0, misses = 0; misses < most / 4; ++next) {
+    misses += unseen.size();
     pacing.spend(100 + unseen.size() * (20 + impl_->floats / 4));
     for (const auto id : unseen) {
       const auto [near, far] = graph.vectors().distance_bounds(impl_->settings.distance, query, id);
       if (impl_->score(near) < least) continue;
       const bool is_certain = impl_->score(far) >= least;
       similar.push_back(id);
-      last_success = next;
+      misses = 0;
       places.each_member(id, [&](const vector_places::member& m, const stored_vector* own) {
         if (among.contains(m.doc) &&
             ((is_certain && own == nullptr) || impl_->is_similar(query, m.doc, least, pacing)))

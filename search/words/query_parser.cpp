@@ -1,8 +1,10 @@
 #include "search/words/query_parser.hpp"
 
 #include "base/ascii.hpp"
+#include "base/json_cursor.hpp"
 #include "search/documents/document.hpp"
 #include "search/documents/times.hpp"
+#include "search/words/filter_array.hpp"
 #include "search/words/query_leaf.hpp"
 #include "search/words/query_lexer.hpp"
 
@@ -21,7 +23,7 @@ namespace {
 ///   "has:" name | name op value )
 class parser {
 public:
-  enum class purpose { query, filter };
+  enum class purpose { query, filter, whole_filter };
 
   parser(std::vector<lexeme> lexemes, analyzer& words, purpose what_for, std::vector<std::string>* free_words,
          std::optional<std::int64_t> now_ms)
@@ -30,7 +32,7 @@ public:
 
   std::variant<query_node, query_problem> run() {
     if (now().tag == type::end) {
-      if (purpose_ == purpose::filter) return query_node{};
+      if (purpose_ != purpose::query) return query_node{};
       return query_problem{"The query is empty: give at least one word, or * for everything.", 0, now().end};
     }
     auto tree = read_any(0);
@@ -72,6 +74,9 @@ private:
     return node;
   }
   parsed counted(query_node leaf) {
+    if (purpose_ == purpose::whole_filter && leaf.tag == node_type::nothing)
+      return fail("This has no word that is indexed; compare the whole string, as in name=\"text\".",
+                  leaf.begin, leaf.end);
     count_costly(leaf);
     for (const auto& way : leaf.children)
       count_costly(way);
@@ -321,9 +326,20 @@ private:
 std::variant<query_node, query_problem> parse(std::string_view text, analyzer& words,
                                               parser::purpose what_for, std::vector<std::string>* free_words,
                                               std::optional<std::int64_t> now_ms) {
-  auto lexemes = what_for == parser::purpose::filter ? split_filter(text) : split_query(text);
+  auto lexemes = what_for != parser::purpose::query ? split_filter(text) : split_query(text);
   if (auto* bad = std::get_if<query_problem>(&lexemes)) return std::move(*bad);
   return parser{std::move(std::get<std::vector<lexeme>>(lexemes)), words, what_for, free_words, now_ms}.run();
+}
+
+bool has_empty_element(json_cursor& in, int depth_left = 2) {
+  in.blanks();
+  if (!in.sees('[') || depth_left == 0) {
+    const auto text = in.value();
+    return !in.failed() && text.starts_with('"') && ascii::trimmed(unescaped(text)).empty();
+  }
+  bool has_empty = true;
+  in.elements([&] { return !(has_empty = has_empty_element(in, depth_left - 1)); });
+  return has_empty;
 }
 
 } // namespace
@@ -337,6 +353,14 @@ std::variant<query_node, query_problem> parse_filter(std::string_view text, anal
                                                      std::vector<std::string>* free_words,
                                                      std::optional<std::int64_t> now_ms) {
   return parse(text, words, parser::purpose::filter, free_words, now_ms);
+}
+
+std::variant<query_node, query_problem> parse_whole_filter(std::string_view text, analyzer& words,
+                                                           std::int64_t now_ms) {
+  if (json_cursor in{text}; is_json_filter(text) && has_empty_element(in))
+    return query_problem{"An array or one of its elements is empty.", 0,
+                         static_cast<std::uint32_t>(text.size())};
+  return parse(text, words, parser::purpose::whole_filter, nullptr, now_ms);
 }
 
 } // namespace troupe::search

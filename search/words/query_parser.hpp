@@ -23,5 +23,8 @@ std::variant<query_node, query_problem> parse_query(std::string_view text, analy
 std::variant<query_node, query_problem> parse_filter(std::string_view text, analyzer& words,
                                                      std::vector<std::string>* free_words = nullptr,
                                                      std::optional<std::int64_t> now_ms = {});
+/// Also refuses the parts that parse_filter() ignores: those without words, and empty elements of an array.
+std::variant<query_node, query_problem> parse_whole_filter(std::string_view text, analyzer& words,
+                                                           std::int64_t now_ms);
 
 } // namespace troupe::search

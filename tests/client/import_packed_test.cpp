@@ -134,7 +134,8 @@ TEST(import_workbooks, formats_tell_dates_from_numbers) {
   const auto* phone = R"([&lt;=9999999]###\-####;\(###\)\ ###\-####)";
   EXPECT_EQ(stored(phone, "5550100"), R"("555-0100")");
   EXPECT_EQ(stored(phone, "2125550100"), R"("(212) 555-0100")");
-  for (const auto* quantity : {"#,##0", "#\\ ##0", "0\" kg\"", "\"$\"0", "00.00", "# ?/?", "00%", "General"})
+  for (const auto* quantity :
+       {"#,##0", "#\\ ##0", "0\" kg\"", "\"$\"0", "00.00", "# ?/?", "00%", "General", "00\" min\"", "0\\.00"})
     EXPECT_EQ(stored(quantity, "1234"), "1234") << quantity;
   EXPECT_EQ(stored("000-00", "1.5"), "1.5");
 }
@@ -183,6 +184,8 @@ TEST(import_packed, finds_the_table_of_an_archive) {
   named_files files{
       {"README.txt", "a,b\nx,1\n"}, {"d/LICENSE", "x"}, {"about.pdf", "x"}, {"a.csv", "v\na\n"}};
   EXPECT_THAT(read_text(zipped(files)).records, ElementsAre(R"(1 {"v":"a"})"));
+  EXPECT_THAT(read_text(zipped({{"a.txt", "v\na\n"}, {"meta.json", "{}"}})).refusal,
+              HasSubstr("--member a.txt"));
   files.emplace_back("d/b.csv", "v\nb\n");
   EXPECT_THAT(read_text(zipped(files)).refusal, HasSubstr("--member a.csv"));
   EXPECT_THAT(read_text(zipped(files), {.member = "d/b.csv"}).records, ElementsAre(R"(1 {"v":"b"})"));

@@ -85,6 +85,7 @@ def test_the_whole_range_must_be_readable_and_writable(cluster, db):
 def test_a_wrong_request_changes_nothing(cluster, db):
     before = db.revision()
     for more in ({"patch": {}}, {"dry_run": "true"}, {"dry_run": None}, {"q": "x"}, {"filter": []}, {"prefix": ""},
+                 {"collection": "p", "prefix": ""}, {"collection": ""},
                  {"cursor": "x"}, {"collection": "none"}, {"collection": "p", "prefix": "q/"}):
         manage(cluster, DELETE, {**ODD, **more}, 400)
     for body in (ODD, {**ODD, "patch": None}, {**ODD, "patch": "{}"}, [ODD]):

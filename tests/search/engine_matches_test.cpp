@@ -86,11 +86,13 @@ TEST_F(matches, need_a_filter_that_leaves_no_doubt) {
   const std::string word(70, 'x');
   add_collection("p", {.prefix = {}, .fields = {"t"}}, {R"({"price":1,"u":"new","t":")" + word + "a\"}"});
   for (const auto* filter :
-       {"", " ", "[]", "[[]]", "[\"\"]", "()", "-\"\"", "-prize=1", "-price", "-u:new", "price<"})
+       {"", " ", "[]", "[[]]", "[\"\"]", "()", "-\"\"", "-prize=1", "-price", "-u:new", "price<",
+        "price=1 t:\"\"", "price=1 -t:?", R"(["price=1", " "])", R"(["price=1", []])"})
     EXPECT_NE(erase_where(filter), "") << filter;
   EXPECT_THAT(erase_where(word + "b"), HasSubstr("first 64 bytes"));
   EXPECT_THAT(erase_where("price=1", ""), HasSubstr("needs a collection"));
   EXPECT_EQ(deleted, keys{});
+  EXPECT_EQ(erase_where(R"([ "price>0" , ["price=2","price=3"]])"), "");
   EXPECT_EQ(erase_where("*"), "");
   EXPECT_EQ(deleted, keys{"p/0"});
 }

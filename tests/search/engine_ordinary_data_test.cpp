@@ -147,7 +147,7 @@ TEST(html_words, are_those_that_a_reader_sees) {
 TEST(facet_names, are_found_without_their_signs) {
   const auto s = store_of({.prefix = {}, .language = "french"},
                           {R"(["O'Neill","Jack O’Neill","ONeill","L'Oréal","J.Crew","McDonald Farm",1.5])"});
-  for (const auto* typed : {"oneill", "o'nei"})
+  for (const auto* typed : {"oneill", "o'nei", "neill"})
     EXPECT_THAT(facet_values(s, typed), UnorderedElementsAre("O'Neill", "Jack O’Neill", "ONeill")) << typed;
   for (const auto* typed : {"oneill jack", "jack o neill", "loreal", "oreal", "jcrew", "mcdonaldf", "1.5"})
     EXPECT_EQ(facet_values(s, typed).size(), 1U) << typed;

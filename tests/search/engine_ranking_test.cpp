@@ -44,6 +44,8 @@ TEST_F(fused_ranking, takes_a_missing_vector_for_no_evidence) {
     asked.vector_weight = weight;
     EXPECT_EQ(first(asked), "both");
   }
+  put_without_vector("both", R"({"t":"a korean zombie film"})");
+  EXPECT_EQ(first(hybrid("korean zombie movie")), "both");
 }
 
 TEST_F(fused_ranking, takes_no_completion_for_an_exact_match) {
@@ -53,6 +55,9 @@ TEST_F(fused_ranking, takes_no_completion_for_an_exact_match) {
   auto asked = hybrid("tea");
   asked.as_you_type = true;
   EXPECT_EQ(first(asked), "tea");
+  for (int i = 0; i < 12; ++i)
+    put("tea" + std::to_string(i), R"({"t":"a box of black tea"})", at(0.5));
+  EXPECT_EQ(first(asked), "tea") << "among mostly teas";
   asked.query = "teakwood";
   asked.vector = {0, -1};
   EXPECT_EQ(first(asked), "knife");
@@ -121,6 +126,7 @@ TEST_F(fused_ranking, gives_meaning_its_weight_with_any_model) {
       };
       for (int i = 0; i < 40; ++i)
         put(std::to_string(i), i == 0 ? R"({"t":"red hat"})" : R"({"t":"a lamp"})", scaled(0.9));
+      put("-odd", "{}", {-length, 100 * length});
       put("meant", R"({"t":"crimson sneakers"})", scaled(0.97));
       auto asked = hybrid("red shoes");
       asked.vector = scaled(1);
@@ -275,13 +281,13 @@ TEST_F(ranking_laws, pages_add_up_to_the_whole_result) {
   }
 }
 
-TEST_F(ranking_laws, a_filter_changes_no_score_of_a_value_with_a_vector) {
+TEST_F(ranking_laws, a_filter_changes_no_score) {
   for (int round = 0; round < 20; ++round) {
     auto asked = question();
     const auto before = scores_of(asked);
     asked.filter += " g<9";
     for (const auto& [key, score] : scores_of(asked))
-      ASSERT_TRUE(!values.contains(key) || score == before.at(key)) << round << key;
+      ASSERT_EQ(score, before.at(key)) << round << key;
   }
 }
 

@@ -124,8 +124,8 @@ class SearchMethods(ClientBase):
     ) -> WhereResult:
         """Deletes the values of a collection or prefix that pass a filter; with ``dry_run`` it only counts them.
 
-        It works in batches, however long that takes. The ``done`` of an error counts the values that were changed
-        before. Raises BadSearch for a filter that is empty or has a warning, and for keys that are not all indexed.
+        It works in batches, however long that takes. After an error, at least its ``done`` values are changed.
+        Raises BadSearch for a filter that is empty or has a warning, and for keys that are not all indexed.
         """
         return self._change_where(
             "/v1/search/delete", filter=filter, collection=collection, prefix=prefix, dry_run=dry_run

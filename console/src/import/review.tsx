@@ -5,9 +5,10 @@ import { countKeys } from "../keys/moves";
 import { type Bytes, fromText, fromWire, shown, toText } from "../lib/bytes";
 import { counted, number, size } from "../lib/format";
 import { allowLeaving, go, useLeaveWarning } from "../lib/route";
-import type { Imported } from "../node/documents";
+import { collections } from "../node/actions";
+import type { Collection, Imported } from "../node/documents";
 import { useLoad, useTask } from "../node/hooks";
-import { failureOf } from "../node/send";
+import { ask, failureOf } from "../node/send";
 import { may, prefixes, useSession } from "../node/session";
 import { type Parameter, Unreadable, upload } from "../node/upload";
 import { Button, Check, Field, submitting } from "../ui/controls";
@@ -34,6 +35,15 @@ const countOf = (prefix: Bytes, signal?: AbortSignal) =>
     if (failureOf(error).kind !== "forbidden") throw error;
     return null;
   });
+
+/** The suggested points that the collection already searches by. Without them its values would lose their places. */
+async function formerPoints({ prefix, suggestions = [] }: Imported, signal: AbortSignal) {
+  const points = suggestions.filter(({ name }) => name === "point" || name === "type");
+  if (points.length === 0) return [];
+  const all = await ask<{ collections: Collection[] }>(collections(), { signal });
+  const geo = all.collections.find((one) => fromWire(prefix).startsWith(fromWire(one.prefix)))?.geo ?? [];
+  return points.filter(({ value }) => geo.some((field) => value.startsWith(`${field}=`)));
+}
 
 /** Only new keys can be counted while they are written. */
 function Progress({ prefix, items, isNew }: { prefix: Bytes; items: number; isNew: boolean }) {
@@ -72,7 +82,8 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
   const checked = useLoad(
     async (signal) => {
       const dry = await upload(file, parameters, false, signal);
-      return { ...dry, existing: await countOf(fromWire(dry.prefix), signal) };
+      const existing = await countOf(fromWire(dry.prefix), signal);
+      return { ...dry, existing, points: existing ? await formerPoints(dry, signal) : [] };
     },
     [JSON.stringify(parameters)],
     CHOOSING_PAUSE_MS,
@@ -82,6 +93,15 @@ export function Review({ file, onCancel }: { file: File; onCancel: () => void })
     if (found?.format !== "dump" || isDump) return;
     setIsDump(true);
     setName("");
+  }, [found]);
+  // Each is ticked once, so that the user can still take it back.
+  const ticked = useRef(new Set<string>()).current;
+  useLayoutEffect(() => {
+    const fresh = found?.points.filter(({ value }) => !ticked.has(value)) ?? [];
+    for (const { name, value } of fresh) {
+      ticked.add(value);
+      setChoices((before) => withChoice(before, [name, value]));
+    }
   }, [found]);
   const task = useTask();
   const isShown = useRef(true);

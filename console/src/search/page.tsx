@@ -85,11 +85,7 @@ function Filters({ query, results, geo, change }: FiltersProps) {
       {results && isNarrowed(results.search) && (
         <div class="stack narrowed">
           <Button onClick={() => change(UNNARROWED)}>Clear filters</Button>
-          {search.filter && writes && (
-            <Button look="quiet" onClick={() => setChanging(true)}>
-              Patch or delete…
-            </Button>
-          )}
+          {search.filter && writes && <Button onClick={() => setChanging(true)}>Patch or delete…</Button>}
         </div>
       )}
       {/* Closing searches again, also after a failure: a part may be done. */}

@@ -61,6 +61,8 @@ export function Remarks({ results, change }: ResultsProps) {
   );
 }
 
+const reachable = ({ group_size = 1 }: Results["search"]) => Math.floor(REACHABLE_HITS / group_size);
+
 export function totalOf({ total, counts_cut, search }: Results): string {
   const noun = search.distinct ? "group" : "result";
   return counted(total, noun, `${noun}s`, counts_cut);
@@ -71,8 +73,8 @@ export function ExportHits({ results }: { results: Results }) {
   const [open, setOpen] = useState(false);
   const all = totalOf(results) + (search.distinct ? `, with up to ${GROUP_SIZE} hits of each` : "");
   const what =
-    total > REACHABLE_HITS || counts_cut
-      ? `The first ${number(Math.min(total, REACHABLE_HITS))} of ${all}. The page Keys exports a whole prefix.`
+    total > reachable(search) || counts_cut
+      ? `The first ${number(Math.min(total, reachable(search)))} of ${all}. The page Keys exports a whole prefix.`
       : `${all}.`;
   return (
     <>
@@ -93,7 +95,7 @@ export function ExportHits({ results }: { results: Results }) {
 
 export function Hits({ results, view, change }: ResultsProps & { view: Query["view"] }) {
   const { hits, total, search, query } = results;
-  const pages = Math.ceil(Math.min(total, REACHABLE_HITS) / PAGE);
+  const pages = Math.min(Math.ceil(total / PAGE), Math.floor(reachable(search) / PAGE));
   const Entry = search.distinct ? GroupView : HitView;
   const turnTo = (page: number) => (change({ page }), scrollTo(0, 0));
   const showDistant = () => (change({ distant: true }), scrollTo(0, 0));

@@ -128,8 +128,12 @@ slot_set score_boosts::reaching(const boost& one, double measure, slot_set among
   // Most texts are too old in any time zone, which their first bytes show without parsing.
   const auto oldest = (static_cast<double>(now_ms_) + measure) / 1'000 - 2 * 86'400;
   const auto first_day = oldest > 0 && oldest < 1e11 ? utc_text(static_cast<std::int64_t>(oldest)) : "";
+  std::vector<std::pair<term_id, bool>> judged(4'096, {term_dictionary::none, false}); // dates repeat
   each_among(one.column->keywords, index_.slots(), pacing_, among, 40, [&](slot_t s, term_id id) {
-    if (index_.columns().keyword(id) >= first_day) offer(s, id);
+    auto& known = judged[id % 4'096];
+    if (known.first != id)
+      known = {id, index_.columns().keyword(id) >= first_day && measure_of(one, id) >= measure};
+    if (known.second) found.insert(s);
   });
   return found;
 }

@@ -71,6 +71,9 @@ export async function importOffers(visit) {
   await tick(page, "Nearer first").waitFor();
   await field(page, "Radius").fill("100km");
   await hasKeys(page, ["shows/s2"]);
+
+  await drop(page, "shows.csv", "show_id,name,lat,lng\ns1,Inn,52.5,13.4\n");
+  await page.getByRole("checkbox", { name: "Search by place", checked: true }).waitFor();
 }
 
 export async function tablesOfAnArchive(visit) {

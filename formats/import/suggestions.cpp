@@ -86,8 +86,8 @@ std::vector<choice> point_finder::suggestions(bool with_objects) const {
     for (int number = 2; find_name(names, fresh); ++number)
       fresh = "at_" + std::to_string(number);
     names.push_back(fresh);
-    found.push_back(
-        {"--point", fresh + "=" + name + "," + seen.longitude, label + " and " + in_quotes(seen.longitude)});
+    found.push_back({"--point", fresh.append("=").append(name).append(",").append(seen.longitude),
+                     label + " and " + in_quotes(seen.longitude)});
   }
   return found;
 }

@@ -21,7 +21,7 @@ constexpr double all_words_bonus = 0.5;
 /// Words stand in for meaning with at most so many times their own weight, so that they fade with it.
 constexpr double stand_in_ratio_max = 10;
 /// A text score that is so many times another one has clearly more of the words.
-constexpr double clear_lead = 1.5;
+constexpr double clear_lead = 2;
 
 /// The first keys: all nodes take the same ones, and few writes change them.
 doc_set scale_sample(const search_plan& p) {

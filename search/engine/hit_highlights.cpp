@@ -61,13 +61,13 @@ std::vector<search_snippet> highlights_of(const search_context& c, const documen
   if (!nearest) return marked;
   const auto& passages = c.index.value_embeddings[nearest->doc].passages;
   if (nearest->passage >= passages.size()) return marked;
-  if (!marked.empty() &&
-      (passages.size() == 1 || (c.wants_text() && shows_all_words(c, marked.front(), *words))))
+  const bool has_marks = words != nullptr && !marked.empty();
+  if (has_marks && (passages.size() == 1 || (c.wants_text() && shows_all_words(c, marked.front(), *words))))
     return marked;
   const auto text = embeddable_text(d, c.index.settings.embedded, c.index.settings.html);
   auto found = passage_snippet(text, passages[nearest->passage]);
   if (!found) return marked;
-  if (marked.empty()) return {std::move(*found)};
+  if (!has_marks) return {std::move(*found)};
   if (marked.front().text.find(without_ellipses(found->text)) != std::string::npos) return marked;
   // The passage comes first, with the words that it has, and under the name of its field if it lies in one.
   if (const auto whole = passage_snippet(text, passages[nearest->passage], SIZE_MAX))

@@ -222,7 +222,8 @@ struct split_and_whole {
     split.change("d", {{"d"}});
     for (int i = 0; i < 120; ++i) {
       const auto key = static_cast<char>('a' + random() % 5) + std::to_string(i);
-      const auto json = R"({"text":"w)" + std::to_string(random() % 3) + " x" + std::to_string(random() % 2) +
+      // Each pair of words fills a page. Partial matches would depend on what is common in a collection.
+      const auto json = R"({"text":"w)" + std::to_string(i % 3) + " x" + std::to_string(i % 2) +
                         R"(","colour":"c)" + std::to_string(random() % 15) + R"(","price":)" +
                         std::to_string(random() % 20) + "}";
       for (auto* s : {&split, &whole})

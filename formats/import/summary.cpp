@@ -77,7 +77,6 @@ std::string suggestions_text(const checked_input& checked) {
 
 void add_suggestions(net::json_writer& out, const checked_input& checked) {
   if (!checked.suggestions.empty()) add_choices(out, "suggestions", checked.suggestions);
-  if (!checked.unique_fields.empty()) out.add("unique_fields", checked.unique_fields);
 }
 
 void add_choices(net::json_writer& out, net::json_name name, const std::vector<choice>& choices) {

@@ -16,7 +16,7 @@ void add_summary(net::json_writer& out, const description& about);
 
 /// A line for each suggestion.
 std::string suggestions_text(const checked_input& checked);
-/// The members "suggestions" and "unique_fields", unless they are empty.
+/// The member "suggestions", unless it is empty.
 void add_suggestions(net::json_writer& out, const checked_input& checked);
 /// A member whose options are named as parameters of HTTP.
 void add_choices(net::json_writer& out, net::json_name name, const std::vector<choice>& choices);

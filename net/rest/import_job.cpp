@@ -214,6 +214,7 @@ private:
       if (writer.revision()) out.add("revision", writer.revision().value);
       add_summary(out, from.about());
       add_suggestions(out, checked);
+      if (!checked.unique_fields.empty()) out.add("unique_fields", checked.unique_fields);
       if (sync_) add_sync(out, sync_->counts(), call_.dry_run);
       if (call_.dry_run) add_preview(out, checked);
       out.add("warnings", warnings_);

@@ -109,7 +109,6 @@ def test_a_dry_run_needs_no_cluster():
         "1 items checked; nothing was written",
     ]
     assert json.loads(nobody.ok("--output", "json", *arguments, stdin=table)) == {
-        "unique_fields": ["name", "seen"],
         "written": 0, "items": 1, "format": "csv", "encoding": "UTF-8", "delimiter": ";", "header_line": 3,
         "key": "row number", "columns": {"name": "text", "seen": "date-dmy"},
         "first": [{"key": "1", "value": {"name": "Up", "seen": "2024-04-03"}}],

@@ -11,6 +11,8 @@ namespace {
 
 /// Shortest pause after a refusal that names no time.
 constexpr std::int64_t shortest_pause_ms = 50;
+/// A pause holds up all calls, but a refusal may concern only some, as that of an embedding endpoint does.
+constexpr std::int64_t refusal_pause_max_ms = 1'000;
 /// Before a node that has named no cluster is asked again.
 constexpr std::int64_t ask_cluster_again_ms = 200;
 
@@ -343,10 +345,12 @@ void call_tracker::on_refusal(open_call& c, refusal& r, std::int64_t now_ms) {
   case refusal_kind::not_ready:
   case refusal_kind::stopping: node_failed_ = node_failed_ || c.link == link_; break;
   case refusal_kind::overloaded:
+    if (c.first_overload.empty()) c.first_overload = r.detail;
+    break;
   case refusal_kind::outcome_unknown:
   case refusal_kind::timed_out: break;
   }
-  pause(now_ms + std::max<std::int64_t>(shortest_pause_ms, r.retry_after_ms));
+  pause(now_ms + std::clamp<std::int64_t>(r.retry_after_ms, shortest_pause_ms, refusal_pause_max_ms));
   retry(c, now_ms);
 }
 
@@ -374,7 +378,9 @@ void call_tracker::give_up(open_call& c, const std::string& why) {
     kind = failure_kind::outcome_unknown;
   else if (!c.changes_something() && c.sent)
     kind = failure_kind::timed_out;
-  fail(c, kind, why);
+  // The last attempt often has too little time to learn the cause.
+  fail(c, kind,
+       c.first_overload.empty() || c.first_overload == why ? why : why + "; earlier: " + c.first_overload);
 }
 
 bool call_tracker::node_too_slow(std::int64_t now_ms) const {

@@ -65,6 +65,7 @@ struct open_call {
                              ///< be sent
   link_id link = 0;          ///< of that attempt
   std::int64_t sent_ms = 0;  ///< of that attempt
+  std::string first_overload; ///< the detail of that refusal
 
   /// Whether the outcome is unknown when no answer arrives.
   bool changes_something() const {

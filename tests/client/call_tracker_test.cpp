@@ -76,6 +76,17 @@ TEST(call_tracker, a_write_refused_at_every_attempt_is_unavailable) {
   EXPECT_EQ(t.failure_of(call), failure_kind::unavailable);
 }
 
+TEST(call_tracker, a_long_pause_of_an_endpoint_holds_up_other_calls_for_a_second) {
+  call_tracker_fixture t;
+  t.x.link_up(1, t.now);
+  t.submit(put_of("a"), 100);
+  t.open_session();
+  t.refuse(t.one().id, refusal_kind::overloaded, 3'600'000);
+  t.after(1'000);
+  t.submit(put_of("b"));
+  EXPECT_EQ(t.sent().size(), 1U);
+}
+
 TEST(call_tracker, after_a_lost_attempt_a_refused_write_has_an_unknown_outcome) {
   call_tracker_fixture t;
   t.x.link_up(1, t.now);

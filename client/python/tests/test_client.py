@@ -295,6 +295,13 @@ def test_nobody_there_is_unavailable(connect):
         assert time.monotonic() - started < 3
 
 
+def test_a_refusal_is_reported_although_a_later_attempt_gets_no_answer(server, connect):
+    with connect(nodes=[server.address, f"127.0.0.1:{closed_port()}"], timeout=0.5) as db:
+        server.script.extend(unavailable() for _ in range(100))
+        with pytest.raises(Unavailable, match="no leader"):
+            db.get("k")
+
+
 def test_503_until_the_deadline_is_unavailable(server, connect):
     server.script.extend(unavailable() for _ in range(10_000))
     with connect(host="127.0.0.1", port=server.port, timeout=0.3) as db:

@@ -9,7 +9,7 @@ import uuid
 from dataclasses import dataclass, field, replace
 from typing import Dict, Mapping, Optional, Set
 
-from .errors import IndexBehind, OutcomeUnknown, TroupeError, Unavailable, error_from_answer
+from .errors import OutcomeUnknown, TroupeError, Unavailable, error_from_answer
 from .http1 import Answer
 from .settings import Address, Settings
 
@@ -200,8 +200,8 @@ class Attempts:
         return last if isinstance(last, Unavailable) else Unavailable(str(last), last.status, last.type)
 
     def _unanswered(self, address: Address, error: Exception) -> None:
-        # An IndexBehind error tells the user more than a node that did not answer in time.
-        if not isinstance(self._last, IndexBehind):
+        # A node's refusal tells the user more than that a node did not answer in time.
+        if self._last.problem is None:
             self._last = Unavailable(f"{address}: {error or type(error).__name__}")
         self._tried += 1
         self._pause = _PAUSE_DEFAULT

@@ -34,6 +34,12 @@ public:
   std::size_t mistake() const { return mistake_; }
   std::size_t place() const { return at_; }
   std::string_view since(std::size_t begin) const { return text_.substr(begin, at_ - begin); }
+  std::string_view rest() const { return text_.substr(at_); }
+  /// Passes over so many bytes of rest(), unchecked.
+  std::string_view skip(std::size_t bytes) {
+    at_ += bytes;
+    return since(at_ - bytes);
+  }
   bool sees(char c) const { return at_ < text_.size() && text_[at_] == c; }
   bool take(char c) {
     if (!sees(c)) return false;

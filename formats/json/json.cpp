@@ -8,8 +8,10 @@
 #include <absl/strings/numbers.h>
 #include <boost/json/basic_parser_impl.hpp>
 
+#include <charconv>
 #include <cmath>
 #include <cstdint>
+#include <cstring>
 #include <optional>
 
 namespace troupe::net {
@@ -78,7 +80,7 @@ public:
       if (depth == depth_max_) return too_deep("the body");
       return cursor_.sees('{') ? read_object(node, depth + 1) : read_array(node, depth + 1);
     }
-    const auto text = cursor_.value();
+    const auto text = cursor_.sees('"') ? checked_string() : cursor_.value();
     const char first = text.front();
     if (first == '"') {
       node.tag = json_node::kind::string;
@@ -116,15 +118,23 @@ private:
            fail("the body has more than " + std::to_string(json_nodes_max) + " elements", errc::too_large);
   }
 
+  /// A long one, such as a vector in base64, mostly has no escapes, and then its end is quickly found.
+  std::string_view checked_string() {
+    const auto rest = cursor_.rest();
+    const auto end = rest.find('"', 1);
+    return rest[end - 1] == '\\' ? cursor_.string() : cursor_.skip(end + 1);
+  }
+
   bool read_object(json_node& node, std::size_t depth) {
     node.tag = json_node::kind::object;
     return cursor_.elements([&] {
       const auto& name = node.names.emplace_back(unescaped(cursor_.name()));
       const bool is_array = cursor_.sees('[');
       auto& member = node.children.emplace_back();
+      if (name == "vector" && cursor_.sees('{')) return read(member, depth) && unpack_vector(member);
       return name == "value"                         ? read_value(member)
              : name == "vector" && is_array          ? read_vector(member)
-             : name == "further_vectors" && is_array ? read_vectors(member)
+             : name == "further_vectors" && is_array ? read_vectors(member, depth)
                                                      : read(member, depth);
     });
   }
@@ -158,26 +168,51 @@ private:
     if (!count()) return false;
     node.tag = json_node::kind::vector;
     const bool is_read = cursor_.elements([&] {
-      const auto text = cursor_.value();
-      if (text.front() != '-' && (text.front() < '0' || text.front() > '9'))
-        return fail("\"vector\" holds something that is not a number");
+      // The syntax was checked, so the conversion alone finds the end of the number.
+      const auto rest = cursor_.rest();
       float number = 0;
-      if (!absl::SimpleAtof({text.data(), text.size()}, &number) || !std::isfinite(number))
+      const auto [end, failed] = std::from_chars(rest.begin(), rest.end(), number);
+      const auto text = cursor_.skip(static_cast<std::size_t>(end - rest.begin()));
+      if (text.empty()) return fail("\"vector\" holds something that is not a number");
+      // from_chars also refuses what rounds to 0.
+      if (failed != std::errc{} &&
+          (!absl::SimpleAtof({text.data(), text.size()}, &number) || !std::isfinite(number)))
         return fail("\"vector\" holds a number that is too large", errc::too_large);
-      if (node.numbers.size() == limits::vector_dimension_max)
-        return fail("\"vector\" holds more than " + std::to_string(limits::vector_dimension_max) + " numbers",
-                    errc::too_large);
       node.numbers.push_back(number);
-      return true;
+      return is_dimension(node.numbers.size());
     });
-    return is_read && (!node.numbers.empty() || fail("\"vector\" is empty"));
+    return is_read && is_dimension(node.numbers.size());
   }
 
-  bool read_vectors(json_node& node) {
+  bool is_dimension(std::size_t size) {
+    if (size == 0) return fail("\"vector\" is empty");
+    return size <= limits::vector_dimension_max ||
+           fail("\"vector\" holds more than " + std::to_string(limits::vector_dimension_max) + " numbers",
+                errc::too_large);
+  }
+
+  /// Makes a vector of {"base64": ...}. Another object stays, for its reader to judge.
+  bool unpack_vector(json_node& node) {
+    if (node.names.size() != 1 || node.names.front() != "base64") return true;
+    const auto bytes = read_json_bytes(node);
+    if (!bytes || bytes->size() % sizeof(float) != 0)
+      return fail("\"vector\" is not the base64 of little-endian float32, with 4 bytes for each number");
+    if (!is_dimension(bytes->size() / sizeof(float))) return false;
+    node = {};
+    node.tag = json_node::kind::vector;
+    node.numbers.resize(bytes->size() / sizeof(float));
+    std::memcpy(node.numbers.data(), bytes->data(), bytes->size());
+    return std::ranges::all_of(node.numbers, [](float x) { return std::isfinite(x); }) ||
+           fail("\"vector\" holds a number that is not finite; is it little-endian float32?");
+  }
+
+  bool read_vectors(json_node& node, std::size_t depth) {
     node.tag = json_node::kind::array;
     return cursor_.elements([&] {
-      if (!cursor_.sees('[')) return fail("\"further_vectors\" holds something that is not an array");
-      return read_vector(node.children.emplace_back());
+      auto& row = node.children.emplace_back();
+      return (cursor_.sees('[') ? read_vector(row) : read(row, depth) && unpack_vector(row)) &&
+             (row.tag == json_node::kind::vector ||
+              fail("\"further_vectors\" holds something that is not an array"));
     });
   }
 

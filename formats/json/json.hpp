@@ -75,9 +75,10 @@ inline constexpr std::size_t json_nodes_max = 12 * limits::operations_max + 4;
 
 /// Parses a request body. A member "value" becomes one node: text for a string, bytes for an object with only
 /// the member "base64", JSON for anything else, without the blanks before and after it. A member "vector"
-/// that is an array becomes floats and must contain only numbers. A byte order mark is skipped. `depth_max`
-/// holds for the body without its values, and for each value by itself. Errors as in check_json(), and
-/// errc::unavailable if the tree and what is made of it would take more than `memory_bytes`.
+/// becomes floats if it is an array, which must contain only numbers, or the base64 of float32. A byte order
+/// mark is skipped. `depth_max` holds for the body without its values, and for each value by itself. Errors
+/// as in check_json(), and errc::unavailable if the tree and what is made of it would take more than
+/// `memory_bytes`.
 result<json_node> read_json(std::string_view text, std::size_t depth_max, text_position start = {},
                             std::size_t memory_bytes = SIZE_MAX);
 /// The same document without blanks between its tokens, and with the fewest escapes. Precondition:

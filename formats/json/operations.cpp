@@ -24,7 +24,8 @@ using kind = json_node::kind;
 result<put_embedding_operation> read_vector(json_node& node, std::string key, const std::string& where,
                                             const json_options& options) {
   const auto dimension = options.vector_dimension;
-  if (node.tag != kind::vector) return wrong(where, "\"vector\" must be an array of numbers, or \"keep\"");
+  if (node.tag != kind::vector)
+    return wrong(where, "\"vector\" must be an array of numbers, {\"base64\": ...} or \"keep\"");
   if (dimension == 0)
     return wrong(where, "\"vector\" is not allowed: this cluster does not accept vectors from clients");
   const auto wanted = dimension == json_options::any_dimension ? node.numbers.size() : dimension;

@@ -263,7 +263,8 @@ result<void> read_names(json_node* list, const std::string& name, std::vector<st
 
 result<void> read_lists(json_node* facets, json_node* vector, search_request& into) {
   if (facets && facets->tag != kind::array) return wrong("facets", "must be an array");
-  if (vector && vector->tag != kind::vector) return wrong("vector", "must be an array of numbers");
+  if (vector && vector->tag != kind::vector)
+    return wrong("vector", "must be an array of numbers or {\"base64\": ...}");
   for (std::size_t i = 0; facets && i < facets->children.size(); ++i) {
     auto facet = facet_of(facets->children[i], "facets[" + std::to_string(i) + "]");
     if (!facet) return facet.error();

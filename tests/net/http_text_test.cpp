@@ -143,5 +143,28 @@ TEST(http_cursor, survives_encoding_and_detects_damage) {
   }
 }
 
+TEST(json_vector, is_a_list_of_numbers_or_the_base64_of_float32) {
+  const auto read = [](const std::string& vector) {
+    return read_json(R"({"vector": )" + vector + R"(, "further_vectors": [)" + vector + R"(], "a": "\"\\"})",
+                     8);
+  };
+  for (const auto* vector : {"[1e-60 , 1, -0.25E+1]", R"({"base64": "AAAAAAAAgD8AACDA"})"}) {
+    const auto members = read(vector).value().children;
+    EXPECT_EQ(members[0].numbers, (std::vector<float>{0, 1, -2.5})) << vector;
+    EXPECT_EQ(members[1].children.at(0).numbers, members[0].numbers);
+    EXPECT_EQ(members[2].text, "\"\\");
+  }
+  const std::pair<std::string, const char*> mistakes[] = {
+      {"[null]", "not a number"},
+      {"[1e39]", "too large"},
+      {R"({"base64": ""})", "is empty"},
+      {R"({"base64": "AAAA"})", "4 bytes"},
+      {R"({"base64": 1})", "4 bytes"},
+      {R"({"base64": "AADAfw=="})", "not finite"},
+      {R"({"base64": ")" + std::string(32'000, 'A') + "\"}", "more than 4096"}};
+  for (const auto& [vector, cause] : mistakes)
+    EXPECT_NE(read(vector).error().detail.find(cause), std::string::npos) << cause;
+}
+
 } // namespace
 } // namespace troupe::net::http_text_tests

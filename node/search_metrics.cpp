@@ -34,6 +34,8 @@ struct search_metrics::families {
         synonym_problems(
             gauge(r, "troupe_search_synonym_problems", "Synonym rules that are ignored; the log says why")),
         vectors(gauge(r, "troupe_search_vectors", "Vectors in the vector index")),
+        vectors_waiting(gauge(r, "troupe_search_vectors_waiting",
+                              "Vectors that are not in the graph yet, which searches compare one by one")),
         vector_bytes(gauge(r, "troupe_search_vector_bytes", "Memory of the vector index")),
         searches(
             prometheus::BuildHistogram()
@@ -61,6 +63,7 @@ struct search_metrics::families {
   prometheus::Gauge& synonym_rules;
   prometheus::Gauge& synonym_problems;
   prometheus::Gauge& vectors;
+  prometheus::Gauge& vectors_waiting;
   prometheus::Gauge& vector_bytes;
   prometheus::Family<Histogram>& searches;
   Histogram& text;
@@ -90,6 +93,7 @@ void search_metrics::show(const search_status& s, const search::engine::sizes& s
   set(f.synonym_rules, sizes.synonym_rules);
   set(f.synonym_problems, sizes.synonym_problems);
   set(f.vectors, sizes.vectors);
+  set(f.vectors_waiting, sizes.vectors_waiting);
   set(f.vector_bytes, sizes.vector_bytes);
 }
 

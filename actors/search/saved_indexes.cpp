@@ -184,16 +184,29 @@ void saved_indexes::end_save() {
   if (after_save_) std::exchange(after_save_, nullptr)();
 }
 
-void saved_indexes::stop(std::function<void()> then) {
+void saved_indexes::stop(std::function<void()> then, std::int64_t began_ms) {
   if (saving_ && context_.progress.ready) {
-    after_save_ = [this, then] { stop(then); };
+    after_save_ = [=, this] { stop(then, began_ms); };
     return;
   }
   const auto size = context_.index().size();
   if (!can_save(index_kind::text) || !save_schedule::is_due_at_stop(unsaved_text_bytes(), size.text_bytes))
+    return save_graph_at_stop(std::move(then), began_ms);
+  after_save_ = [=, this] { save_graph_at_stop(then, began_ms); };
+  save(index_kind::text, text_file_bytes(size));
+}
+
+/// This save cannot be interrupted, so it begins only if a slow disk would end it in time.
+void saved_indexes::save_graph_at_stop(std::function<void()> then, std::int64_t began_ms) {
+  constexpr std::int64_t stop_ms = 15'000, bytes_per_ms = 50'000;
+  const auto size = context_.index().size();
+  const auto bytes = size.vector_bytes + size.vectors_waiting * options_.model.dimension * sizeof(float);
+  const auto unsaved = graph_.collections ? context_.index().unsaved(index_kind::vectors) : size.vectors;
+  if (!can_save(index_kind::vectors) || unsaved <= size.vectors / save_schedule::unsaved_share_at_stop ||
+      std::cmp_greater(bytes, (began_ms + stop_ms - context_.time()) * bytes_per_ms))
     return then();
   after_save_ = std::move(then);
-  save(index_kind::text, text_file_bytes(size));
+  save(index_kind::vectors, bytes);
 }
 
 } // namespace troupe

@@ -28,8 +28,8 @@ public:
 
   /// Call about once a second while the index is complete.
   void tend(bool searches_wait);
-  /// Ends the running save, and saves the text index if that is worth the time.
-  void stop(std::function<void()> then);
+  /// Ends the running save, and saves the indexes for which that is worth the time.
+  void stop(std::function<void()> then) { stop(std::move(then), context_.time()); }
 
 private:
   struct index_file {
@@ -51,6 +51,8 @@ private:
   void save(search::index_kind of, std::uint64_t bytes);
   void begin_save(search::catalog& index, std::uint64_t bytes);
   void end_save();
+  void stop(std::function<void()> then, std::int64_t began_ms);
+  void save_graph_at_stop(std::function<void()> then, std::int64_t began_ms);
 
   indexer_context& context_;
   const indexer_options& options_;

@@ -266,7 +266,7 @@ void measure_graph(const options& o, std::span<const float> all) {
   ours.queries_a_second = middle(our_rounds);
   bare.queries_a_second = middle(bare_rounds);
 
-  const char* levels[] = {"portable", "avx2", "avx512"};
+  const char* levels[] = {"portable", "avx2", "avx512", "avx512_vnni"};
   std::printf("{\"vectors\": %zu, \"dimension\": %u, \"m\": %u, \"ef_construction\": %u, \"ef\": %u, "
               "\"instructions\": \"%s\", \"memory_bytes\": %llu, ",
               indexed, o.dimension, settings.m, settings.ef_construction, o.ef,

@@ -359,6 +359,7 @@ engine::sizes catalog::size() const {
     sum.synonym_problems += s.synonym_problems;
     sum.vector_documents += s.vector_documents;
     sum.vectors += s.vectors;
+    sum.vectors_waiting += s.vectors_waiting;
   });
   for (const auto& one : analyzers_)
     sum.text_bytes += one.second->memory_bytes();

@@ -168,6 +168,7 @@ public:
     std::uint64_t vector_documents = 0;
     std::uint64_t vectors = 0;
     std::uint64_t vector_bytes = 0; ///< also the keys if there is no text index
+    std::uint64_t vectors_waiting = 0; ///< not in the graph yet
   };
   /// Its time does not depend on the content.
   sizes size() const;

@@ -120,6 +120,7 @@ result<void> engine::read_vectors(block_reader& in, bool last) {
     i.set_embedding(d, {documents[n].mod_revision, std::move(documents[n].passages), documents[n].checksum});
     if (i.docs.contains(d) && documents[n].mod_revision < i.docs.at(d).mod_revision) i.drop_vectors(d);
   }
+  i.vector_changes += unlinked(); // the file lacks their links
   return {};
 }
 

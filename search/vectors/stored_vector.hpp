@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <vector>
 
 namespace troupe::search {
 
@@ -55,6 +56,12 @@ public:
   }
   stored_vector loaded() const {
     return is_on_disk() ? stored_vector{bytes_.loaded(), offset_, normalised_} : *this;
+  }
+  /// Precondition: it is not empty.
+  std::vector<float> numbers(std::size_t dimension) const {
+    std::vector<float> out(dimension);
+    loaded().floats().copy_to(out);
+    return out;
   }
   bool empty() const { return bytes_.empty(); }
   bool is_on_disk() const { return is_on_disk_; }

@@ -81,7 +81,8 @@ int16x8_t eight_codes_at(const std::int16_t* from) {
 }
 
 template <class Code>
-std::int32_t code_product_portable(const Code* a, const std::int8_t* b, std::size_t size) {
+std::int32_t code_product_portable(const Code* a, const std::int8_t* b, std::size_t size,
+                                   const std::int8_t*) {
   int32x4_t sums[4] = {};
   for (std::size_t at = 0; at < size; at += code_block)
 #pragma GCC unroll 2
@@ -96,7 +97,8 @@ std::int32_t code_product_portable(const Code* a, const std::int8_t* b, std::siz
 #else
 
 template <class Code>
-std::int32_t code_product_portable(const Code* a, const std::int8_t* b, std::size_t size) {
+std::int32_t code_product_portable(const Code* a, const std::int8_t* b, std::size_t size,
+                                   const std::int8_t*) {
   std::int32_t total = 0;
   // The compiler vectorises a loop that it knows to have no remainder.
   for (std::size_t at = 0; at < size / code_block * code_block; ++at)
@@ -127,15 +129,58 @@ __attribute__((target("avx2"))) __m256i code_block_at(const std::int16_t* from) 
 }
 
 template <class Code>
-__attribute__((target("avx2"))) std::int32_t code_product_avx2(const Code* a, const std::int8_t* b,
-                                                               std::size_t size) {
-  auto sums = _mm256_setzero_si256();
+__attribute__((target("avx2"), always_inline)) inline std::int32_t
+add_code_product(__m256i sums, const Code* a, const std::int8_t* b, std::size_t size,
+                 const std::int8_t* next) {
+  std::size_t at = 0;
+  while (at + 4 * code_block <= size) {
+    _mm_prefetch(next + at, _MM_HINT_T1);
 #pragma GCC unroll 4
-  for (std::size_t at = 0; at < size; at += code_block)
+    for (std::size_t i = 0; i < 4; ++i, at += code_block)
+      sums = _mm256_add_epi32(sums, _mm256_madd_epi16(code_block_at(a + at), code_block_at(b + at)));
+  }
+  for (; at < size; at += code_block)
     sums = _mm256_add_epi32(sums, _mm256_madd_epi16(code_block_at(a + at), code_block_at(b + at)));
   auto four = _mm_add_epi32(_mm256_castsi256_si128(sums), _mm256_extracti128_si256(sums, 1));
   auto two = _mm_add_epi32(four, _mm_unpackhi_epi64(four, four));
   return _mm_cvtsi128_si32(two) + _mm_extract_epi32(two, 1);
+}
+
+template <class Code>
+__attribute__((target("avx2"))) std::int32_t code_product_avx2(const Code* a, const std::int8_t* b,
+                                                               std::size_t size, const std::int8_t* next) {
+  return add_code_product(_mm256_setzero_si256(), a, b, size, next);
+}
+
+using sixteen_sums = std::int32_t __attribute__((vector_size(64)));
+
+__attribute__((target("avx512bw"))) __m512i two_blocks_at(const std::int8_t* from) {
+  return _mm512_cvtepi8_epi16(_mm256_loadu_si256(reinterpret_cast<const __m256i*>(from)));
+}
+
+__attribute__((target("avx512bw"))) __m512i two_blocks_at(const std::int16_t* from) {
+  return _mm512_loadu_si512(from);
+}
+
+template <class Code, bool HasVnni>
+__attribute__((target("avx512bw"))) std::int32_t
+code_product_avx512(const Code* a, const std::int8_t* b, std::size_t size, const std::int8_t* next) {
+  sixteen_sums sums[4] = {};
+  std::size_t at = 0;
+  while (at + 8 * code_block <= size)
+#pragma GCC unroll 4
+    for (std::size_t i = 0; i < 4; ++i, at += 2 * code_block) {
+      if (i % 2 == 0) _mm_prefetch(next + at, _MM_HINT_T1);
+      const auto x = two_blocks_at(a + at), y = two_blocks_at(b + at);
+      if constexpr (HasVnni) // its intrinsic would need another target, and so a copy of this function
+        asm("vpdpwssd %2, %1, %0" : "+v"(sums[i]) : "v"(x), "v"(y));
+      else
+        sums[i] += reinterpret_cast<sixteen_sums>(_mm512_madd_epi16(x, y));
+    }
+  const auto all = (sums[0] + sums[1]) + (sums[2] + sums[3]);
+  const auto eight = __builtin_shufflevector(all, all, 0, 1, 2, 3, 4, 5, 6, 7) +
+                     __builtin_shufflevector(all, all, 8, 9, 10, 11, 12, 13, 14, 15);
+  return add_code_product(reinterpret_cast<__m256i>(eight), a + at, b + at, size - at, next + at);
 }
 
 #endif
@@ -144,7 +189,8 @@ __attribute__((target("avx2"))) std::int32_t code_product_avx2(const Code* a, co
 
 simd widest_simd() {
 #if defined(__x86_64__)
-  if (__builtin_cpu_supports("avx512f")) return simd::avx512;
+  if (__builtin_cpu_supports("avx512bw"))
+    return __builtin_cpu_supports("avx512vnni") ? simd::avx512_vnni : simd::avx512;
   if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma")) return simd::avx2;
 #endif
   return simd::portable;
@@ -153,7 +199,7 @@ simd widest_simd() {
 distance_function distance_for(vector_metric m, [[maybe_unused]] simd level) {
   const bool is_product = m == vector_metric::inner_product;
 #if defined(__x86_64__)
-  if (level == simd::avx512) return is_product ? distance_avx512<true> : distance_avx512<false>;
+  if (level >= simd::avx512) return is_product ? distance_avx512<true> : distance_avx512<false>;
   if (level == simd::avx2) return is_product ? distance_avx2<true> : distance_avx2<false>;
 #endif
   return is_product ? distance_portable<true> : distance_portable<false>;
@@ -161,7 +207,11 @@ distance_function distance_for(vector_metric m, [[maybe_unused]] simd level) {
 
 code_products code_products_for([[maybe_unused]] simd level) {
 #if defined(__x86_64__)
-  if (level != simd::portable) return {code_product_avx2<std::int8_t>, code_product_avx2<std::int16_t>};
+  if (level == simd::avx512_vnni)
+    return {code_product_avx512<std::int8_t, true>, code_product_avx512<std::int16_t, true>};
+  if (level == simd::avx512)
+    return {code_product_avx512<std::int8_t, false>, code_product_avx512<std::int16_t, false>};
+  if (level == simd::avx2) return {code_product_avx2<std::int8_t>, code_product_avx2<std::int16_t>};
 #endif
   return {code_product_portable<std::int8_t>, code_product_portable<std::int16_t>};
 }

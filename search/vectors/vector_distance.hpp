@@ -11,7 +11,7 @@
 
 namespace troupe::search {
 
-enum class simd : std::uint8_t { portable = 0, avx2 = 1, avx512 = 2 };
+enum class simd : std::uint8_t { portable = 0, avx2 = 1, avx512 = 2, avx512_vnni = 3 };
 
 /// The widest level that this processor and its operating system support.
 simd widest_simd();
@@ -29,9 +29,12 @@ distance_function distance_for(vector_metric m, simd level);
 inline constexpr std::size_t code_block = 16;
 
 /// Inner products of quantised vectors. Precondition: the sum of the products' magnitudes is below 2^31.
+/// A walk mostly waits for memory, so x86 prefetches the vector `next` meanwhile, a line at a time.
 struct code_products {
-  std::int32_t (*narrow)(const std::int8_t* a, const std::int8_t* b, std::size_t size);
-  std::int32_t (*wide)(const std::int16_t* a, const std::int8_t* b, std::size_t size);
+  std::int32_t (*narrow)(const std::int8_t* a, const std::int8_t* b, std::size_t size,
+                         const std::int8_t* next);
+  std::int32_t (*wide)(const std::int16_t* a, const std::int8_t* b, std::size_t size,
+                       const std::int8_t* next);
 };
 code_products code_products_for(simd level);
 

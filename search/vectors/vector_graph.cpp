@@ -98,9 +98,9 @@ std::uint32_t vector_graph::impl::append_links(std::uint32_t levels) {
   return id;
 }
 
-float vector_graph::impl::distance(const target& to, std::uint32_t id) const {
+float vector_graph::impl::distance(const target& to, std::uint32_t id, std::uint32_t next) const {
   return to.is_exact ? vectors.distance(to.metric, to.probe.floats(), id)
-                     : vectors.estimate(to.metric, to.probe, id);
+                     : vectors.estimate(to.metric, to.probe, id, next);
 }
 
 /// Greedy search from the highest level down to the one above `level`; returns where to search `level`.
@@ -162,8 +162,9 @@ bool vector_graph::impl::explore(const target& to, neighbour start, std::uint32_
       unvisited.push_back({0, id});
     }
     work += unvisited.size();
-    for (auto& each : unvisited)
-      each.distance = distance(to, each.id);
+    for (std::size_t i = 0; i < unvisited.size(); ++i)
+      unvisited[i].distance =
+          distance(to, unvisited[i].id, unvisited[std::min(i + 1, unvisited.size() - 1)].id);
     for (auto& each : unvisited)
       consider(each);
   }
@@ -177,20 +178,17 @@ bool vector_graph::impl::rescore(const target& to, const sufficiency& suffices,
                                  std::vector<neighbour>& found) const {
   if (found.empty()) return true;
   const auto range = found.back().distance - found[(found.size() - 1) / 2].distance;
-  for (auto& each : found)
-    vectors.prefetch_floats(each.id);
-  const bool saves_reads = suffices && vectors[found.back().id].is_on_disk();
   bool has_enough = false;
   auto farthest = -std::numeric_limits<float>::infinity(); // of those that suffice
   for (auto& each : found) {
-    if (has_enough && vectors[each.id].is_on_disk() &&
-        vectors.least_distance(to.metric, to.probe, each.id) > farthest) {
+    if (has_enough && vectors.least_distance(to.metric, to.probe, each.id) > farthest) {
       each.id = none;
       continue;
     }
+    if (&each != &found.back()) vectors.prefetch_floats((&each)[1].id);
     const auto exact = vectors.distance(to.metric, to.probe.floats(), each.id);
     if (2 * std::abs(exact - std::exchange(each.distance, exact)) > range) return false;
-    if (!saves_reads || has_enough) continue;
+    if (!suffices || has_enough) continue;
     farthest = std::max(farthest, exact);
     has_enough = suffices(each.id);
   }

@@ -49,11 +49,20 @@ public:
   vector_graph& operator=(vector_graph&&) noexcept;
   ~vector_graph();
 
+  /// The part of adding a vector that only reads the graph, and takes most of the time.
+  struct insertion {
+    vector_probe probe;
+    std::uint32_t known = 0;                  ///< the graph had so many vectors
+    std::vector<std::vector<neighbour>> near; ///< for each of its levels: candidates for links, nearest first
+    std::vector<neighbour> answers = {};      ///< for the inner product
+  };
   /// `v` has settings.dimension floats, all finite and small enough that no distance overflows. Takes about
-  /// as long as a search with ef_construction. If `stands_for` accepts a vector that differs from `v` by less
-  /// than 20 bits of precision, nothing is added and that one is returned. Precondition: size() < size_max.
-  std::uint32_t add(const stored_vector& v, const id_filter& stands_for);
-  std::uint32_t add(const stored_vector& v) { return add(v, {}); }
+  /// as long as a search with ef_construction. `ahead`: so many others may be added first.
+  insertion prepare(std::vector<float> v, std::uint32_t ahead = 0) const;
+  /// If `stands_for` accepts a vector that differs from `v` by less than 20 bits of precision, nothing is
+  /// added and that one is returned. Precondition: size() < size_max, and this graph has prepared `v`.
+  std::uint32_t add(const stored_vector& v, insertion prepared, const id_filter& stands_for);
+  std::uint32_t add(const stored_vector& v);
   /// Precondition: the numbers are the same.
   void replace(std::uint32_t id, stored_vector v);
   std::uint32_t size() const;
@@ -64,7 +73,7 @@ public:
   /// Algorithms 5 and 2 of the paper: finds up to `ef` vectors near `query` that the filter accepts (all, if
   /// its function is null), and writes them to `found`, nearest first, replacing its contents. Returns false,
   /// with an incomplete `found`, when it has compared more than about `work_max` vectors. The walk goes by
-  /// int8, but the distances in `found` are those of the floats. A vector on disk is left out unread if int8
+  /// int8, but the distances in `found` are those of the floats. A vector is left out unread if int8
   /// proves it farther than those that suffice.
   bool search(const vector_probe& query, std::size_t ef, const id_filter& filter, std::size_t work_max,
               graph_walk& walk, std::vector<neighbour>& found, const sufficiency& suffices = {}) const;

@@ -40,7 +40,7 @@ struct vector_graph::impl {
   link_list links(std::uint32_t id, std::uint32_t level);
   const_link_list links(std::uint32_t id, std::uint32_t level) const;
   std::uint32_t append_links(std::uint32_t levels);
-  float distance(const target& to, std::uint32_t id) const;
+  float distance(const target& to, std::uint32_t id, std::uint32_t next = 0) const;
   neighbour descend(const target& to, std::uint32_t level) const;
   bool explore(const target& to, neighbour start, std::uint32_t level, std::size_t ef,
                const id_filter& filter, std::size_t work_max, graph_walk& walk,
@@ -51,7 +51,8 @@ struct vector_graph::impl {
   std::uint32_t draw_levels(std::uint32_t id) const;
   void connect(std::uint32_t id, const vector_probe& v, std::uint32_t level, std::vector<neighbour>& found);
   bool may_be_parent(std::uint32_t id, std::uint32_t level);
-  void link_answers(std::uint32_t id, const vector_probe& v);
+  void link_answers(std::uint32_t id, const std::vector<neighbour>& found);
+  void shorten(std::vector<neighbour>& found, vector_metric metric, std::size_t nearest) const;
   void choose(const std::vector<neighbour>& found, vector_metric metric,
               std::vector<neighbour>& chosen) const;
   std::uint32_t nearer_to(const neighbour& next, vector_metric metric,

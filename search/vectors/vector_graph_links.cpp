@@ -48,28 +48,62 @@ std::uint32_t vector_graph::impl::draw_levels(std::uint32_t id) const {
   return std::min(levels_max, static_cast<std::uint32_t>(levels));
 }
 
-std::uint32_t vector_graph::add(const stored_vector& added, const id_filter& stands_for) {
-  auto& i = *impl_;
-  std::vector<float> numbers(i.settings.dimension);
-  added.loaded().floats().copy_to(numbers);
-  const vector_probe v{std::move(numbers)};
-  auto levels = i.draw_levels(size());
-  std::vector<std::vector<neighbour>> near; // by level, nearest first
-  if (size() != 0) {
-    near.resize(std::min(levels, i.levels_of(i.entry)) + 1);
-    auto start = i.descend({v, impl::to_vector}, levels);
-    for (auto level = static_cast<std::uint32_t>(near.size()); level-- > 0; start = near[level].front())
-      i.explore({v, impl::to_vector}, start, level, std::max(i.settings.ef_construction, i.settings.m), {},
-                no_limit, i.own_walk, near[level]);
-    auto alike = alike_below(v.numbers());
-    for (auto each = near[0].begin(); each != near[0].end() && each->distance <= alike; ++each)
-      if (stands_for.accepts != nullptr && stands_for.accepts(stands_for.context, each->id)) return each->id;
+vector_graph::insertion vector_graph::prepare(std::vector<float> v, std::uint32_t ahead) const {
+  const auto& i = *impl_;
+  const auto levels = i.draw_levels(size() + ahead);
+  insertion out{vector_probe{std::move(v)}, size(), std::vector<std::vector<neighbour>>(levels + 1)};
+  if (size() == 0) return out;
+  graph_walk walk;
+  const impl::target to{out.probe, impl::to_vector}, as_query{out.probe, i.settings.distance};
+  auto start = i.descend(to, levels);
+  for (auto level = std::min(levels, i.levels_of(i.entry)) + 1; level-- > 0;
+       start = out.near[level].front()) {
+    i.explore(to, start, level, std::max(i.settings.ef_construction, i.settings.m), {}, no_limit, walk,
+              out.near[level]);
+    i.shorten(out.near[level], to.metric, 1 + i.settings.m / 2);
   }
-  i.vectors.append(added);
+  if (as_query.metric != vector_metric::inner_product) return out;
+  i.explore(as_query, i.descend(as_query, 0), 0, i.settings.ef_construction, {}, no_limit, walk, out.answers);
+  i.shorten(out.answers, as_query.metric, 0);
+  return out;
+}
+
+/// Leaves the choice of Algorithm 4, and so many of the nearest vectors, for rules 1 and 3.
+void vector_graph::impl::shorten(std::vector<neighbour>& found, vector_metric metric,
+                                 std::size_t nearest) const {
+  std::vector<neighbour> chosen;
+  choose(found, metric, chosen);
+  found.resize(std::min(found.size(), nearest));
+  for (const auto& each : chosen)
+    if (found.empty() || found.back() < each) found.push_back(each);
+}
+
+std::uint32_t vector_graph::add(const stored_vector& v) {
+  return add(v, prepare(v.numbers(impl_->settings.dimension)), {});
+}
+
+std::uint32_t vector_graph::add(const stored_vector& v, insertion prepared, const id_filter& stands_for) {
+  auto& i = *impl_;
+  auto& near = prepared.near;
+  const auto levels = static_cast<std::uint32_t>(near.size() - 1);
+  // Those that were added meanwhile.
+  for (auto other = prepared.known; other < size(); ++other) {
+    const auto offer = [&](std::vector<neighbour>& to, vector_metric metric) {
+      const neighbour next{i.distance({prepared.probe, metric}, other), other};
+      to.insert(std::upper_bound(to.begin(), to.end(), next), next);
+    };
+    for (std::uint32_t level = 0; level <= std::min(levels, i.levels_of(other)); ++level)
+      offer(near[level], impl::to_vector);
+    if (i.settings.distance == vector_metric::inner_product) offer(prepared.answers, i.settings.distance);
+  }
+  const auto alike = alike_below(prepared.probe.numbers());
+  for (auto each = near[0].begin(); each != near[0].end() && each->distance <= alike; ++each)
+    if (stands_for.accepts != nullptr && stands_for.accepts(stands_for.context, each->id)) return each->id;
+  i.vectors.append(v);
   auto id = i.append_links(levels);
-  for (std::uint32_t level = 0; level < near.size(); ++level)
-    i.connect(id, v, level, near[level]);
-  if (id != 0 && i.settings.distance == vector_metric::inner_product) i.link_answers(id, v);
+  for (std::uint32_t level = 0; level <= levels && !near[level].empty(); ++level)
+    i.connect(id, prepared.probe, level, near[level]);
+  i.link_answers(id, prepared.answers);
   if (id == 0 || levels > i.levels_of(i.entry)) i.entry = id;
   return id;
 }
@@ -83,7 +117,8 @@ void vector_graph::impl::connect(std::uint32_t id, const vector_probe& v, std::u
   };
   auto parent = find_parent();
   // A level has fewer children than vectors, so one that may have another child is found at last.
-  for (auto ef = 2 * found.size(); parent == found.end(); ef *= 2) {
+  for (auto ef = std::max<std::size_t>(settings.ef_construction, 2 * found.size()); parent == found.end();
+       ef *= 2) {
     explore({v, to_vector}, neighbour{found.front()}, level, ef, {}, no_limit, own_walk, found);
     parent = find_parent();
   }
@@ -107,11 +142,7 @@ bool vector_graph::impl::may_be_parent(std::uint32_t id, std::uint32_t level) {
 }
 
 /// Rule 4.
-void vector_graph::impl::link_answers(std::uint32_t id, const vector_probe& v) {
-  std::vector<neighbour> found;
-  auto start = descend({v, settings.distance}, 0);
-  explore({v, settings.distance}, start, 0, settings.ef_construction, {}, no_limit, own_walk, found);
-  std::erase_if(found, [&](auto& each) { return each.id == id; });
+void vector_graph::impl::link_answers(std::uint32_t id, const std::vector<neighbour>& found) {
   std::vector<neighbour> chosen;
   choose(found, settings.distance, chosen);
   auto list = links(id, 0);

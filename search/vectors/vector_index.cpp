@@ -15,6 +15,8 @@ namespace {
 /// During a rebuild one of so many steps links a waiting vector and the others copy, so that copying outruns
 /// new insertions and the rebuild finishes.
 constexpr std::uint32_t rebuild_steps = 3;
+/// Vectors that are prepared together are compared with each other on one thread.
+constexpr std::size_t prepared_by_a_thread = 16;
 
 /// What a vector is multiplied with before it is compared. Infinite: it has no direction.
 double factor_for(std::span<const float> v, vector_metric m) {
@@ -156,12 +158,31 @@ void vector_index::impl::forget_queue_front() {
     queue.pop_front();
 }
 
+/// Inserts so many waiting vectors. The graph does not depend on which thread has prepared them.
+void vector_index::impl::link(std::size_t count) {
+  std::vector<const stored_vector*> next;
+  for (auto entry = queue.begin(); next.size() < count; ++entry)
+    if (entry->doc != no_doc)
+      for (const auto& v : std::span{entry->vectors}.subspan(docs[entry->doc].linked))
+        next.push_back(&v);
+  std::vector<vector_places::preparation> ready(count);
+  const auto part = [&](std::size_t i) {
+    ready[i] = places.prepare(*next[i], static_cast<std::uint32_t>(i));
+  };
+  if (settings.share_work != nullptr) settings.share_work(settings.threads, count, part);
+  for (std::size_t i = 0; settings.share_work == nullptr && i < count; ++i)
+    part(i);
+  for (auto& one : ready)
+    link_one(std::move(one));
+}
+
 /// Inserts the next waiting vector into the graph. Precondition: there is one. The front of the queue is
 /// never an erased document.
-void vector_index::impl::link_one() {
+void vector_index::impl::link_one(vector_places::preparation prepared) {
   auto& entry = queue.front();
   auto& state = docs[entry.doc];
-  state.last = places.add(entry.doc, state.linked, entry.vectors[state.linked], state.last);
+  state.last =
+      places.add(entry.doc, state.linked, entry.vectors[state.linked], std::move(prepared), state.last);
   ++state.linked;
   --waiting;
   if (state.linked != state.passages) return;
@@ -172,13 +193,15 @@ void vector_index::impl::link_one() {
 
 bool vector_index::link_some(std::size_t count) {
   auto& i = *impl_;
-  for (; count != 0; --count) {
-    if (i.rebuilds() && (i.waiting == 0 || ++i.step % rebuild_steps != 0))
+  for (; count != 0 && i.rebuilds(); --count) {
+    if (i.waiting == 0 || ++i.step % rebuild_steps != 0)
       i.places.rebuild_some();
-    else if (i.waiting != 0)
-      i.link_one();
     else
-      break;
+      i.link(1);
+  }
+  for (std::size_t some = 0; count != 0 && i.waiting != 0; count -= some) {
+    some = std::min(count, prepared_by_a_thread);
+    i.link(std::min(i.waiting, some * i.settings.threads));
   }
   return i.waiting != 0 || i.rebuilds();
 }

@@ -13,6 +13,7 @@
 #include "search/documents/pace.hpp"
 
 #include <experimental/propagate_const>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -38,6 +39,10 @@ struct vector_settings {
   double rebuild_at = 0.5; ///< share of tombstones in the graph at which it is rebuilt; above 0, up to 1
   std::uint64_t seed = 1;  ///< of the random levels of the graph
   bool unrelated_is_zero = false; ///< the model is known to give unrelated texts a cosine of about 0
+  /// Calls part(0) to part(count - 1), on up to `threads` threads. Null: the index calls them itself.
+  void (*share_work)(std::size_t threads, std::size_t count,
+                     const std::function<void(std::size_t)>& part) = nullptr;
+  std::size_t threads = 1;
 };
 
 /// errc::invalid_argument, with a sentence that names the setting.
@@ -79,8 +84,8 @@ public:
   /// for put(), with the vectors that the document has. False: it is too short for that.
   bool share(doc_id d, const blob& stored);
   void erase(doc_id d);
-  /// Background work: inserts up to `count` waiting vectors into the graph, or copies that many during a
-  /// rebuild. Returns whether more work is left.
+  /// Background work: inserts up to `count` waiting vectors for each thread into the graph, or copies `count`
+  /// during a rebuild. Returns whether more work is left.
   bool link_some(std::size_t count);
   /// Vectors that are not in the graph yet.
   std::size_t waiting() const;

@@ -40,7 +40,8 @@ struct vector_index::impl {
   const waiting_doc& waiting_of(const doc_state& state) const {
     return queue[state.queue_number - queue_begin];
   }
-  void link_one();
+  void link(std::size_t count);
+  void link_one(vector_places::preparation prepared);
   void forget_queue_front();
 
   // vector_index_search.cpp

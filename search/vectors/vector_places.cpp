@@ -37,28 +37,37 @@ vector_places::vector_places(const vector_settings& settings, vector_tie_break t
     : settings_(settings), ties_(ties), graph_(settings) {}
 
 std::uint32_t vector_places::find(std::span<const float> v) const {
-  auto found = by_hash_.find(hash_of_floats(v));
+  return find(v, hash_of_floats(v));
+}
+
+std::uint32_t vector_places::find(std::span<const float> v, std::uint64_t hash) const {
+  auto found = by_hash_.find(hash);
   if (found == by_hash_.end()) return none;
   auto id = places_[found->second].id;
   if (graph_.vectors()[id].empty()) return none;
   return bytes_of_floats(graph_.vectors().numbers_of(id)) == bytes_of_floats(v) ? id : none;
 }
 
+vector_places::preparation vector_places::prepare(const stored_vector& v, std::uint32_t ahead) const {
+  auto numbers = v.numbers(settings_.dimension);
+  const auto hash = hash_of_floats(numbers);
+  if (const auto equal = find(numbers, hash); equal != none) return {hash, equal};
+  return {hash, none, graph_.prepare(std::move(numbers), ahead)};
+}
+
 std::uint32_t vector_places::add(doc_id d, std::uint32_t passage, const stored_vector& v,
-                                 std::uint32_t next) {
-  std::vector<float> numbers(settings_.dimension);
-  v.loaded().floats().copy_to(numbers);
+                                 preparation prepared, std::uint32_t next) {
   auto has_room = [](const void* self, std::uint32_t id) {
     auto& of = *static_cast<const vector_places*>(self);
     if (of.place_of_[id] == none) return false;
     auto& p = of.places_[of.place_of_[id]];
     return p.all == nullptr || p.all->near.size() < near_max;
   };
-  auto id = find(numbers);
+  auto id = prepared.insertion ? find(prepared.insertion->probe.numbers(), prepared.hash) : prepared.equal;
   if (id == none) {
-    id = graph_.add(v, {has_room, this});
+    id = graph_.add(v, *std::move(prepared.insertion), {has_room, this});
     if (id < place_of_.size()) return join(place_of_[id], d, passage, &v, next);
-    new_place(id, hash_of_floats(numbers));
+    new_place(id, prepared.hash);
   }
   auto m = join(place_of_[id], d, passage, nullptr, next);
   share(m, v);

@@ -39,9 +39,16 @@ public:
   vector_places(const vector_places&) = delete;
   vector_places& operator=(const vector_places&) = delete;
 
+  /// The slow part of add(), which threads may do at the same time. Valid until rebuild_some().
+  struct preparation {
+    std::uint64_t hash = 0;
+    std::uint32_t equal = none; ///< an equal vector has this place already, in use or not
+    std::optional<vector_graph::insertion> insertion = {}; ///< otherwise
+  };
+  preparation prepare(const stored_vector& v, std::uint32_t ahead) const;
   /// Adds a passage and returns the number of the member. `next`: another member of the document, or none.
-  /// Takes as long as vector_graph::add(), unless an equal vector has a place already, in use or not.
-  std::uint32_t add(doc_id d, std::uint32_t passage, const stored_vector& v, std::uint32_t next);
+  std::uint32_t add(doc_id d, std::uint32_t passage, const stored_vector& v, preparation prepared,
+                    std::uint32_t next);
   /// Replaces the floats of a member, if they are a copy, by these equal ones.
   void share(std::uint32_t m, const stored_vector& v);
   void remove(std::uint32_t m);
@@ -105,6 +112,7 @@ private:
     std::uint32_t next = 0; ///< vector of the old graph to copy
   };
 
+  std::uint32_t find(std::span<const float> v, std::uint64_t hash) const;
   void new_place(std::uint32_t id, std::uint64_t hash);
   void set_floats(const place& p, const stored_vector& v);
   std::uint32_t join(std::uint32_t place, doc_id d, std::uint32_t passage, const stored_vector* own,

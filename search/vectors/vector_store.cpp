@@ -137,9 +137,7 @@ stored_vector vector_store::loaded(std::uint32_t id) const {
 }
 
 std::vector<float> vector_store::numbers_of(std::uint32_t id) const {
-  std::vector<float> numbers(dimension_);
-  loaded(id).floats().copy_to(numbers);
-  return numbers;
+  return loaded(id).numbers(dimension_);
 }
 
 quantisation vector_store::form_of(std::uint32_t id) const {
@@ -150,19 +148,20 @@ quantisation vector_store::form_of(std::uint32_t id) const {
 
 std::pair<float, float> vector_store::distance_bounds(vector_metric m, const vector_probe& from,
                                                       std::uint32_t id) const {
-  const auto product = code_product_.wide(from.code_.data(), code_of(id), code_size_);
+  const auto product = code_product_.wide(from.code_.data(), code_of(id), code_size_, code_of(id));
   const rough_distance rough{m, from.form_, form_of(id), product};
   return {static_cast<float>(rough.bound(-1)), static_cast<float>(rough.bound(1))};
 }
 
-float vector_store::estimate(vector_metric m, const vector_probe& from, std::uint32_t id) const {
-  const auto product = code_product_.wide(from.code_.data(), code_of(id), code_size_);
+float vector_store::estimate(vector_metric m, const vector_probe& from, std::uint32_t id,
+                             std::uint32_t next) const {
+  const auto product = code_product_.wide(from.code_.data(), code_of(id), code_size_, code_of(next));
   const rough_distance rough{m, from.form_, form_of(id), product};
   return rough.is_close() ? static_cast<float>(rough.value) : distance(m, from.floats(), id);
 }
 
 float vector_store::estimate(vector_metric m, std::uint32_t from, std::uint32_t id) const {
-  const auto product = code_product_.narrow(code_of(from), code_of(id), code_size_);
+  const auto product = code_product_.narrow(code_of(from), code_of(id), code_size_, code_of(id));
   const rough_distance rough{m, form_of(from), form_of(id), product};
   return rough.is_close() ? static_cast<float>(rough.value) : distance(m, loaded(from).floats(), id);
 }

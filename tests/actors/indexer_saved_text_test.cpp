@@ -63,6 +63,16 @@ protected:
     stop();
     log.take();
   }
+  void write_with_vector() {
+    write({{}, {}, set_embedding{test_model()}});
+    write(putting_text("a", "red shoes"));
+    std::vector<float> vector(test_model().dimension, 1);
+    write(command_of(transaction{
+        {},
+        {put_embedding_operation{"a", machine->revision(), machine->embedding().id,
+                                 embedding_outcome::embedded, encode_vectors({{{0, 1}}, vector})}},
+        {}}));
+  }
   void expect_logged(const std::string& part) {
     const auto text = log.take();
     EXPECT_NE(text.find(part), std::string::npos) << text;
@@ -201,14 +211,7 @@ TEST_F(indexer_saved_text, the_saved_vector_graph_leaves_the_disk_to_the_log_too
   options.log_room_bytes = 1 << 20;
   disk.set_capacity(2 << 20);
   start();
-  write({{}, {}, set_embedding{test_model()}});
-  write(putting_text("a", "red shoes"));
-  std::vector<float> vector(test_model().dimension, 1);
-  write(command_of(
-      transaction{{},
-                  {put_embedding_operation{"a", machine->revision(), machine->embedding().id,
-                                           embedding_outcome::embedded, encode_vectors({{{0, 1}}, vector})}},
-                  {}}));
+  write_with_vector();
   pass(1'000);
   ASSERT_EQ(status.vectors, 1U);
   pass(save_schedule::quiet_ms);
@@ -220,6 +223,16 @@ TEST_F(indexer_saved_text, the_saved_vector_graph_leaves_the_disk_to_the_log_too
   disk.set_capacity(options.log_room_bytes);
   pass(1'000);
   EXPECT_EQ(disk.files(), keys{});
+}
+
+TEST_F(indexer_saved_text, a_stop_saves_the_vector_graph_too) {
+  options.vector_file = "data/vectors.index";
+  start();
+  write_with_vector();
+  stop();
+  start();
+  apply_log();
+  expect_logged("the vector graph of revision 1 was loaded");
 }
 
 TEST_F(indexer_saved_text, it_rests_between_writes_while_nobody_searches) {

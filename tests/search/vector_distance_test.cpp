@@ -53,7 +53,7 @@ TEST(vector_distance, has_the_same_bits_at_every_level_whether_scaled_before_or_
 
 TEST(vector_distance, products_of_codes_are_exact_at_every_level) {
   dice random{given_seed()};
-  for (std::size_t size = code_block; size <= 10 * code_block; size += code_block) {
+  for (std::size_t size = code_block; size <= 20 * code_block; size += code_block) {
     std::vector<std::int8_t> a(size), b(size);
     std::vector<std::int16_t> wide(size);
     std::int32_t narrow_product = 0, wide_product = 0;
@@ -66,8 +66,8 @@ TEST(vector_distance, products_of_codes_are_exact_at_every_level) {
     }
     for (int level = 0; level <= static_cast<int>(widest_simd()); ++level) {
       const auto products = code_products_for(static_cast<simd>(level));
-      ASSERT_EQ(products.narrow(a.data(), b.data(), size), narrow_product) << level;
-      ASSERT_EQ(products.wide(wide.data(), b.data(), size), wide_product) << level;
+      ASSERT_EQ(products.narrow(a.data(), b.data(), size, a.data()), narrow_product) << level;
+      ASSERT_EQ(products.wide(wide.data(), b.data(), size, a.data()), wide_product) << level;
     }
   }
 }

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include <thread>
+
 namespace troupe::search::vector_recall_tests {
 namespace {
 
@@ -22,6 +24,16 @@ double recall(const vector_index& index, clusters& source, const doc_set* within
   return static_cast<double>(found) / (static_cast<double>(k) * queries);
 }
 
+void share_work_backwards(std::size_t threads, std::size_t count,
+                          const std::function<void(std::size_t)>& part) {
+  std::vector<std::jthread> all;
+  for (std::size_t first = 0; first < threads; ++first)
+    all.emplace_back([=, &part] {
+      for (auto i = first; i < count; i += threads)
+        part(count - 1 - i);
+    });
+}
+
 class vector_recall : public testing::TestWithParam<vector_metric> {};
 
 TEST_P(vector_recall, stays_high_with_updates_deletes_and_filters) {
@@ -31,6 +43,8 @@ TEST_P(vector_recall, stays_high_with_updates_deletes_and_filters) {
   settings.distance = GetParam();
   settings.scan_below = 100;
   settings.ef_construction = 100;
+  settings.threads = 4;
+  settings.share_work = share_work_backwards;
   vector_index index{settings};
   clusters source{seed, 40, settings.dimension};
   dice random{seed};
@@ -47,7 +61,7 @@ TEST_P(vector_recall, stays_high_with_updates_deletes_and_filters) {
       index.erase(d);
     else
       ASSERT_TRUE(index.put(d, source.draw()).has_value());
-  index.link_some(200);
+  index.link_some(50);
   EXPECT_GE(recall(index, source, nullptr, 60), 0.95);
 
   doc_set most;

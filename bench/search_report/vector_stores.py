@@ -1,0 +1,159 @@
+"""troupe, pgvector and faiss behind one interface. Needs the Python that `stores.py` installs."""
+
+# mypy: allow-untyped-calls
+
+import base64
+import contextlib
+import os
+import re
+import shutil
+import struct
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import faiss  # type: ignore[import]
+import psycopg  # type: ignore[import]
+from against_lib import processor
+from compare_lib.systems import KeptConnection, Troupe
+from support.deadline import wait_until  # type: ignore[import]
+
+M, EF_CONSTRUCTION, HITS = 16, 200, 10
+GROUPS = 500  # a filter keeps one of them
+Array = Any
+
+
+class TroupeStore:
+    def __init__(self, system: Troupe) -> None:
+        self._node, self._connection = system.leader, KeptConnection(system.port)
+        self.sends_lists = False
+
+    def cpu_seconds(self) -> float:
+        return float(processor.seconds(self._node.process.pid))
+
+    def _json(self, vector: Array) -> object:
+        return vector.tolist() if self.sends_lists else {"base64": base64.b64encode(vector.tobytes()).decode()}
+
+    def load(self, vectors: Array, step: int = 1) -> None:
+        """With a `step`, it deletes every so-manyth key first, and writes only those."""
+        for first in range(0, len(vectors), 100 * step):
+            numbers = range(first, min(first + 100 * step, len(vectors)), step)
+            if step > 1:
+                self._connection.post("/v1/txn", {"success": [{"delete": {"key": str(i)}} for i in numbers]})
+            revision = self._connection.post_patiently("/v1/bulk", {"items": [
+                {"key": str(i), "value": {"team": i % GROUPS}, "vector": self._json(vectors[i])}
+                for i in numbers]})["revision"]
+        self._revision = revision
+        self._wait_for_graph()
+
+    def _wait_for_graph(self) -> None:
+        def is_complete() -> bool:
+            now = self._node.metrics()
+            return now["troupe_search_vector_revision"] >= self._revision and not now["troupe_search_vectors_waiting"]
+
+        wait_until(is_complete, 1_800, "all vectors are in the graph", pause_max=0.2)
+
+    def set_ef(self, ef: int) -> None:
+        self._node.terminate(60)
+        path = self._node.config_path
+        path.write_text(re.sub(r"hnsw_ef = \d+", f"hnsw_ef = {ef}", path.read_text()))
+        self._node.start().wait_ready(120)
+        self._wait_for_graph()
+        self._connection = KeptConnection(self._node.http_port)
+
+    def search(self, vector: Array, group: int | None = None) -> list[int]:
+        body = {"mode": "semantic", "vector": self._json(vector), "limit": HITS, "values": False, "highlights": False}
+        found = self._connection.post("/v1/search", body if group is None else body | {"filter": f"team={group}"})
+        return [int(hit["key"]) for hit in found["hits"]]
+
+
+class Pgvector:
+    """Vectors travel in binary form, are stored in their rows, and are indexed after they are loaded."""
+
+    def __init__(self, directory: Path) -> None:
+        self._server = int((directory / "data/postmaster.pid").read_text().split()[0])
+        self._db = psycopg.connect(host=str(directory), user="bench", dbname="postgres", autocommit=True)
+        self._db.execute("CREATE EXTENSION vector")
+        self._db.execute("CREATE TABLE items (id int PRIMARY KEY, team int)")
+
+    def cpu_seconds(self) -> float:
+        """Of all its processes, including the workers that have ended."""
+        own = Path(f"/proc/{self._server}")
+        ticks = sum(map(int, (own / "stat").read_text().rpartition(") ")[2].split()[13:15]))
+        children = (own / f"task/{self._server}/children").read_text().split()
+        return float(ticks / os.sysconf("SC_CLK_TCK") + sum(processor.seconds(int(pid)) for pid in children))
+
+    @staticmethod
+    def _binary(vector: Array) -> bytes:
+        return struct.pack(">HH", len(vector), 0) + bytes(vector.astype(">f4").tobytes())
+
+    def load(self, vectors: Array) -> None:
+        self._db.execute(f"ALTER TABLE items ADD v vector({vectors.shape[1]}) STORAGE PLAIN")
+        with self._db.cursor().copy("COPY items FROM STDIN (FORMAT BINARY)") as copy:
+            copy.set_types(["int4", "int4", "bytea"])
+            for number, vector in enumerate(vectors):
+                copy.write_row((number, number % GROUPS, self._binary(vector)))
+        self._db.execute("CREATE INDEX ON items (team); CREATE INDEX ON items USING hnsw (v vector_cosine_ops) "
+                         f"WITH (m = {M}, ef_construction = {EF_CONSTRUCTION}); ANALYZE; SET enable_seqscan = off")
+        # The "+ 0" keeps the planner from the graph, in which it would find too few of a group.
+        self._db.execute(f"PREPARE near AS SELECT id FROM items ORDER BY v <=> $1 LIMIT {HITS}; PREPARE in_group AS "
+                         f"SELECT id FROM items WHERE team = $2 ORDER BY (v <=> $1) + 0 LIMIT {HITS}")
+
+    def set_ef(self, ef: int) -> None:
+        self._db.execute(f"SET hnsw.ef_search = {ef}")
+
+    def search(self, vector: Array, group: int | None = None) -> list[int]:
+        values = [self._binary(vector), *([] if group is None else [struct.pack(">i", group)])]
+        found = self._db.pgconn.exec_prepared(b"near" if group is None else b"in_group", values, [1] * len(values))
+        if found.error_message:
+            raise RuntimeError(found.error_message.decode())
+        return [int(found.get_value(row, 0)) for row in range(found.ntuples)]
+
+
+class Faiss:
+    cpu_seconds = staticmethod(time.process_time)
+
+    def load(self, vectors: Array) -> None:
+        self._index = faiss.IndexHNSWFlat(vectors.shape[1], M, faiss.METRIC_INNER_PRODUCT)
+        self._index.hnsw.efConstruction = EF_CONSTRUCTION
+        faiss.omp_set_num_threads(os.cpu_count())
+        self._index.add(vectors)
+        faiss.omp_set_num_threads(1)
+
+    def set_ef(self, ef: int) -> None:
+        self._index.hnsw.efSearch = ef
+
+    def search(self, vector: Array) -> list[int]:
+        return list(self._index.search(vector[None], HITS)[1][0])
+
+
+@contextlib.contextmanager
+def troupe(folder: Path, dimension: int) -> Iterator[TroupeStore]:
+    settings = {"embedding": {"provider": "client", "name": "given", "dimension": dimension},
+                "search": {"hnsw_m": M, "hnsw_ef_construction": EF_CONSTRUCTION, "hnsw_ef": 64}}
+    with Troupe(folder, settings, size=1) as system:
+        system.cluster.wait_feature_level(16)
+        yield TroupeStore(system)
+
+
+@contextlib.contextmanager
+def pgvector() -> Iterator[Pgvector]:
+    """It listens only on a socket in its own directory."""
+    user = "nobody" if os.geteuid() == 0 else None  # PostgreSQL refuses root
+    with tempfile.TemporaryDirectory() as directory:
+        def control(*words: str) -> None:
+            subprocess.run([str(Path(sys.executable).with_name("pg_ctl")), "-D", "data", *words], cwd=directory,
+                           user=user, check=True, stdout=subprocess.DEVNULL)
+
+        if user:
+            shutil.chown(directory, user)
+        control("initdb", "-o", "-U bench -A trust")
+        control("start", "-l", "log", "-o", f"-h '' -k {directory} -B 2GB --maintenance_work_mem=2GB --autovacuum=off")
+        try:
+            yield Pgvector(Path(directory))
+        finally:
+            control("stop", "-m", "immediate")

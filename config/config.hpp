@@ -135,6 +135,17 @@ std::string_view to_string(vector_metric metric);
 /// "plain", "query"
 std::string_view to_string(search_syntax syntax);
 
+/// A table of members that are added to the requests to an endpoint, in both notations.
+struct request_members {
+  static constexpr std::size_t bytes_max = 4'096;
+  static constexpr std::size_t depth_max = 8;
+  std::string json = "{}";
+  std::string toml = "{}";
+
+  bool empty() const { return json == "{}"; }
+  friend bool operator==(const request_members&, const request_members&) = default;
+};
+
 /// [embedding]: the cluster's embedding model. If the files of the nodes differ, the leader's counts.
 struct embedding_settings {
   embedding_provider provider = embedding_provider::none;
@@ -159,6 +170,8 @@ struct embedding_settings {
   std::string model_dir = {}; ///< builtin: a BERT model in the Hugging Face layout, in place of model_file
   bool bundled = false;       ///< no setting: nothing names a model, and model_dir is the archive's
   std::uint64_t threads = 0;  ///< builtin; 0: as many as the node may use cores
+  request_members query_members = {};    ///< http
+  request_members document_members = {}; ///< http
 
   friend bool operator==(const embedding_settings&, const embedding_settings&) = default;
 };

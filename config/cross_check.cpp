@@ -140,6 +140,8 @@ void check_embedding(draft& all) {
                                {"passage_bytes", {http}, false},
                                {"query_prefix", {builtin, http}, false},
                                {"document_prefix", {builtin, http}, false},
+                               {"query_members", {http}, false},
+                               {"document_members", {http}, false},
                                {"send_dimensions", {http}, false},
                                {"batch_values", {http}, false},
                                {"concurrent_requests", {http}, false},

@@ -1,24 +1,10 @@
 #include "config/load.hpp"
 #include "config/schema.hpp"
+#include "config/toml_text.hpp"
 #include "config/units.hpp"
 
 namespace troupe::config {
 namespace {
-
-std::string toml_text(std::string_view text) {
-  std::string out = "\"";
-  for (char c : text) {
-    if (static_cast<unsigned char>(c) < ' ' || c == '\x7f') {
-      constexpr std::string_view digits = "0123456789ABCDEF";
-      out.append("\\u00") += digits[static_cast<unsigned char>(c) >> 4];
-      out += digits[static_cast<unsigned char>(c) & 15];
-      continue;
-    }
-    if (c == '"' || c == '\\') out += '\\';
-    out += c;
-  }
-  return out + '"';
-}
 
 std::string toml_number(const setting& row, const settings& from) {
   const auto number = format_quantity(row.kind, row.get(from));
@@ -104,6 +90,8 @@ std::string embedding_of(const settings& all) {
   if (!e.ca_file.empty()) text("ca_file", e.ca_file);
   if (!e.query_prefix.empty()) text("query_prefix", e.query_prefix);
   if (!e.document_prefix.empty()) text("document_prefix", e.document_prefix);
+  if (!e.query_members.empty()) out += "query_members = " + e.query_members.toml + "\n";
+  if (!e.document_members.empty()) out += "document_members = " + e.document_members.toml + "\n";
   if (e.provider == client || e.provider == http) {
     text("name", e.name);
     text("metric", to_string(e.metric));

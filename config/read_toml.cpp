@@ -4,6 +4,7 @@
 #include "config/error_text.hpp"
 #include "config/origin.hpp"
 #include "config/read_file.hpp"
+#include "config/request_members.hpp"
 #include "config/schema.hpp"
 #include "config/toml.hpp"
 #include "config/units.hpp"
@@ -243,9 +244,19 @@ private:
       parse_into(text(), parse_text_prefix, where, embedding.query_prefix);
     else if (key == "document_prefix")
       parse_into(text(), parse_text_prefix, where, embedding.document_prefix);
+    else if (key == "query_members")
+      read_members(value, where, embedding.query_members);
+    else if (key == "document_members")
+      read_members(value, where, embedding.document_members);
     else
       return false;
     return true;
+  }
+
+  void read_members(const toml::node& value, const source_location& where, request_members& into) {
+    auto members = parse_request_members(value);
+    if (!members) return draft_.problems.add(where, members.error().detail);
+    into = *std::move(members);
   }
 
   /// A string value, or a problem and nothing.

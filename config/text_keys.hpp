@@ -94,7 +94,9 @@ inline constexpr auto text_keys = std::to_array<text_key>({
      "too. Messages hide it, but `--check-config` prints it, so keep keys in `api_key_file`."},
     {"embedding", "metric", "`\"cosine\"`",
      "For `client` and `http`: `\"cosine\"`, `\"inner_product\"` or `\"l2\"`."},
-    {"embedding", "api_key_file", "none", "For `http`: a file with the API key in its first line."},
+    {"embedding", "api_key_file", "none",
+     "For `http`: a file with the API key in its first line. It is read for each request, so a new key needs "
+     "no restart."},
     {"embedding", "api_key_header", "none",
      "For `http`: the header that carries the bare key, such as `\"api-key\"`. Without it, the key is sent "
      "as `Authorization: Bearer KEY`."},
@@ -111,6 +113,11 @@ inline constexpr auto text_keys = std::to_array<text_key>({
     {"embedding", "document_prefix", "none",
      "For `http` and `model_dir`: up to 1,024 bytes that are put before each passage of a value, such as "
      "`\"passage: \"` for e5 or `\"search_document: \"` for nomic."},
+    {"embedding", "query_members", "none",
+     "For `http`: a table of further members of each request for a query, such as `{ input_type = \"query\" "
+     "}`. It may have 4,096 bytes as JSON, and 8 levels."},
+    {"embedding", "document_members", "none",
+     "For `http`: the same for values. The model's name in the status then ends with a hash of the table."},
 
     {"backup", "target", "none",
      "Where the continuous backup goes: `\"s3://BUCKET/PREFIX\"`, or a directory that all nodes share. "

@@ -1,9 +1,11 @@
 #include "node/search_setup.hpp"
 
+#include "actors/search/share_work.hpp"
 #include "actors/steady_clock.hpp"
+#include "base/fingerprint.hpp"
 #include "config/read_file.hpp"
-#include "formats/files/secret_file.hpp"
 #include "net/embedding/http_embedder.hpp"
+#include "node/api_key.hpp"
 #include "node/builtin_model.hpp"
 #include "program/machine_cores.hpp"
 #include "search/documents/value_review.hpp"
@@ -59,21 +61,6 @@ search::index_scope scope_of(const config::search_settings& s) {
   return {s.prefixes, s.value_bytes, s.text_values, s.json_values, s.synonyms_key};
 }
 
-result<std::string> read_key(const std::string& path) {
-  constexpr std::size_t key_bytes_max = 4'096;
-  const auto unusable = [](const error& why) {
-    return error{why.code, "[embedding] api_key_file: " + why.detail};
-  };
-  auto from = files::byte_source::open(path);
-  if (!from) return unusable({errc::not_found, "cannot read " + from.error().detail});
-  auto key = files::read_token(std::move(*from));
-  if (!key) return unusable(key.error());
-  const bool printable = std::ranges::all_of(*key, [](unsigned char c) { return c > 0x20 && c < 0x7f; });
-  if (key->size() > key_bytes_max || !printable)
-    return unusable({errc::invalid_argument, path + " holds no key in its first line"});
-  return key;
-}
-
 /// libcurl reads the file only when it connects.
 result<void> check_ca_file(const std::string& path) {
   const auto text = config::read_file(path);
@@ -84,8 +71,9 @@ result<void> check_ca_file(const std::string& path) {
   return {};
 }
 
-result<embedder_factory> http_factory(const config::embedding_settings& e) {
+result<embedder_factory> http_factory(const config::embedding_settings& e, search_setup& out) {
   net::http_embedder_options o;
+  out.indexer.on_embeddings_retry = [pace = o.pace] { pace->reset(); };
   o.url = e.url;
   o.model = e.name;
   o.dimension = e.dimension;
@@ -100,10 +88,12 @@ result<embedder_factory> http_factory(const config::embedding_settings& e) {
   o.inputs_max = e.batch_values;
   o.query_prefix = e.query_prefix;
   o.document_prefix = e.document_prefix;
+  o.query_members = e.query_members.json;
+  o.document_members = e.document_members.json;
   if (!e.ca_file.empty())
     if (auto usable = check_ca_file(e.ca_file); !usable) return usable.error();
   if (!e.api_key_file.empty()) {
-    auto key = read_key(e.api_key_file);
+    auto key = open_api_key(e.api_key_file);
     if (!key) return key.error();
     o.key = std::move(*key);
   }
@@ -117,8 +107,18 @@ result<embedder_factory> http_factory(const config::embedding_settings& e) {
   return embedder_factory{make};
 }
 
+/// Other members may give other vectors, so they make it another model.
+std::string model_name_of(const config::embedding_settings& e) {
+  if (e.document_members.empty()) return e.name;
+  fingerprint print;
+  print.bytes(e.name + e.document_members.json);
+  const auto suffix = "+" + print.digits().substr(0, 8);
+  return (e.name.size() + suffix.size() <= limits::model_name_bytes_max ? e.name : "") + suffix;
+}
+
 /// Sets the model that the cluster file describes. Returns what runs it; null unless the nodes do.
-result<embedder_factory> open_provider(const config::embedding_settings& e, embedding_model& model) {
+result<embedder_factory> open_provider(const config::embedding_settings& e, search_setup& out) {
+  auto& model = out.model;
   if (e.provider == embedding_provider::none) return embedder_factory{};
   if (e.provider == embedding_provider::builtin) {
     auto opened = open_builtin_model(e);
@@ -131,10 +131,10 @@ result<embedder_factory> open_provider(const config::embedding_settings& e, embe
   }
   // The default size is 0 in the model, whether the file names it or not.
   const auto passage_bytes = e.passage_bytes == net::http_embedder_passage_bytes ? 0 : e.passage_bytes;
-  model = {e.provider,     e.name,           e.dimension, e.metric, static_cast<std::uint32_t>(passage_bytes),
+  model = {e.provider,     model_name_of(e), e.dimension, e.metric, static_cast<std::uint32_t>(passage_bytes),
            e.query_prefix, e.document_prefix};
   if (e.provider == embedding_provider::client) return embedder_factory{};
-  return http_factory(e);
+  return http_factory(e, out);
 }
 
 } // namespace
@@ -149,7 +149,7 @@ write_reviewer reviewer_of(const config::search_settings& s) {
 std::variant<search_setup, cannot_start> prepare_search(const config::node_config& config) {
   auto& s = config.search;
   search_setup out;
-  const auto made = open_provider(config.embedding, out.model);
+  const auto made = open_provider(config.embedding, out);
   if (!made) return cannot_start{exit_code::refused, made.error().detail};
   if (out.model.nodes_make_vectors()) {
     for (auto* worker : {&out.queries, &out.writes, &out.background}) {
@@ -178,6 +178,7 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
   } else {
     out.embedder.batch_values = config.embedding.batch_values;
     out.queries.helpers_max = out.writes.helpers_max = config.embedding.concurrent_requests;
+    out.queries.recent_queries_max = 256;
     out.background.helpers_max = 1; // so that the worker can end a long wait when the node stops
   }
 
@@ -199,6 +200,8 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
   i.own_tick_ms = 100;
   i.rest_ms = 50;
   i.threads = threads_of(s.threads, config);
+  i.graph.share_work = share_work;
+  i.graph.threads = std::min<std::size_t>(i.threads, 8); // more would only wait for the one that links
   i.own_threads = true;
   i.on_thread = niceness(indexer_niceness);
   i.now_ms = steady_now_ms;

@@ -11,9 +11,11 @@
 #include "search/words/mistyped_word.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
+#include <caf/sec.hpp>
 #include <caf/typed_actor.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -36,11 +38,17 @@ struct embedding_attempt {
 
 struct embed_texts {
   std::vector<std::string> texts;
-  /// On the node's steady clock. Texts whose turn comes later are answered as unavailable. 0: no deadline.
+  /// On the node's steady clock. Texts whose turn comes later are answered as unavailable, but the answer to
+  /// an open request may come after it. 0: no deadline.
   std::int64_t deadline_ms = 0;
   /// Of a single text. Only what is a mistake to the model is corrected: it knows words that no value has.
   std::vector<search::mistyped_word> mistyped = {};
   search::text_role role = search::text_role::stored;
+
+  /// How long to wait for the answer. CAF takes 0 for no limit.
+  std::chrono::milliseconds timeout(std::int64_t now_ms) const {
+    return std::chrono::milliseconds{std::max<std::int64_t>(1, deadline_ms - now_ms)};
+  }
 };
 /// Answers embed_texts, in the same order.
 struct embedded_texts {
@@ -57,6 +65,12 @@ struct embedded_texts {
     return static_cast<std::uint32_t>(std::max<std::int64_t>(retry_after_ms, 1'000));
   }
 };
+
+/// Why a request to the worker got no answer.
+inline std::string embedding_failure(const caf::error& why) {
+  return why == caf::sec::request_timeout ? "the model did not answer in time; it may still be loading"
+                                          : "the embedding worker exited";
+}
 
 using embed_worker_actor = caf::typed_actor<caf::replies_to<embed_texts>::with<embedded_texts>>;
 

@@ -30,12 +30,20 @@ struct embed_worker_state {
   std::int64_t retry_ms = 0;            ///< earliest next try after an outage
   std::int64_t wanted_ms = 0;           ///< the time that the provider has named for it
   std::string outage;
+  std::int64_t repeat_warning_ms = 0;
+
+  struct recent_query {
+    std::string text;
+    embedding_attempt attempt;
+    std::int64_t expiry_ms = 0;
+  };
+  std::deque<recent_query> recent; ///< oldest first
 
   struct job {
     embed_texts asked;
     caf::typed_response_promise<embedded_texts> answer;
   };
-  std::deque<job> jobs; ///< that wait for a helper; the senders bound their open requests
+  std::deque<job> jobs; ///< that wait for a helper; the senders bound those that are not late
   std::vector<embed_worker_actor> idle;
   std::size_t helpers = 0;
 };

@@ -149,7 +149,8 @@ void on_share_embedded(embedder_pointer self, open_batch& batch, const std::vect
   s.rest_ms = std::max(s.rest_ms, made.rest_ms);
   if (!made.outage.empty()) {
     batch.outage = true;
-    s.resume_ms = s.now_ms + std::max(s.options.pause_ms, made.retry_after_ms);
+    s.resume_ms =
+        s.now_ms + s.options.pause_ms; // a longer pause is kept by the provider, where it can be ended
     // One of these texts may be what brings the endpoint down, so the later values go first.
     if (made.retry_after_ms == 0) s.skip_to = {batch.values.back().mod_revision, batch.values.back().key};
   }

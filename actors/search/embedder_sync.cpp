@@ -150,7 +150,8 @@ void embed(embedder_pointer self, const shared_write& w, const pending_values& s
   if (puts.empty()) return propose(self, w, model, made);
   texts.deadline_ms = w->deadline_ms;
   texts.role = search::text_role::write;
-  self->request(s.foreground, caf::infinite, std::move(texts))
+  const auto timeout = texts.timeout(time_of(s));
+  self->request(s.foreground, timeout, std::move(texts))
       .then(
           [=](embedded_texts& answer) mutable {
             for (std::size_t i = 0; i < puts.size(); ++i) {
@@ -165,8 +166,8 @@ void embed(embedder_pointer self, const shared_write& w, const pending_values& s
             }
             propose(self, w, model, made);
           },
-          [=](const caf::error&) {
-            refuse(self, w, refusal_kind::overloaded, "not applied: the embedding worker exited");
+          [=](const caf::error& why) {
+            refuse(self, w, refusal_kind::overloaded, "not applied: " + embedding_failure(why));
           });
 }
 

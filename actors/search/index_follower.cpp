@@ -216,6 +216,7 @@ bool index_follower::follow(search::catalog& index, storage::change_batch& batch
   reached_.indexed = batch.revision;
   unembedded_ = batch.pending;
   given_up_ = batch.failed;
+  if (std::exchange(retries_, batch.retries) != batch.retries) options_.on_embeddings_retry();
   reached_.vectors = std::min(reached_.vectors, batch.vector_revision); // values may wait again
   if (!batch.complete) return true;
   reached_.vectors = batch.vector_revision;

@@ -113,6 +113,7 @@ private:
   storage::access_table access_;
   std::uint64_t unembedded_ = 0; ///< values that wait for their vector, cluster-wide
   std::uint64_t given_up_ = 0;   ///< values that are marked as failed, cluster-wide
+  std::uint64_t retries_ = 0;    ///< as in the last batch
   /// Changes up to this revision may adopt vectors of the loaded graph.
   std::optional<revision_t> adopts_until_;
   std::optional<std::int64_t> searched_ms_;

@@ -62,6 +62,8 @@ struct indexer_options {
   /// Called about once a second; must not block.
   std::function<void(const search_status&, const search::engine::sizes&)> report =
       [](const search_status&, const search::engine::sizes&) {};
+  /// Called when this node has applied retry_embeddings; must not block.
+  std::function<void()> on_embeddings_retry = [] {};
   /// Called by the workers for each answered search, with the time it took without waiting; must not block.
   std::function<void(search_mode mode, double seconds)> observe = [](search_mode, double) {};
   std::size_t threads = 2; ///< searches that run at a time; see index_gate

@@ -27,6 +27,10 @@ struct embed_worker_options {
   std::size_t helpers_max = 0;
   /// A helper that had no text for so long frees its model, and makes it again when needed. 0: it does not.
   std::int64_t helper_idle_ms = 0;
+  /// So many answers to queries are kept for `recent_ms`, so that further pages cost no request. Needs
+  /// now_ms.
+  std::size_t recent_queries_max = 0;
+  std::int64_t recent_ms = 600'000;
 };
 
 /// Runs a model on the calling thread.

@@ -212,16 +212,17 @@ void search_dispatcher::embed(const search_ptr& s, std::size_t number,
   texts.role = search::text_role::query;
   texts.mistyped = std::move(mistyped);
   ++embedding_queries_;
+  const auto timeout = texts.timeout(context_.time());
   context_.self()
-      ->request(embedder_, caf::infinite, std::move(texts))
+      ->request(embedder_, timeout, std::move(texts))
       .then(
           [this, s, number](embedded_texts& made) {
             --embedding_queries_;
             if (!model_has_changed(*s)) use_embedding(s, number, made);
           },
-          [this, s](const caf::error&) {
+          [this, s](const caf::error& why) {
             --embedding_queries_;
-            refuse_overload(s->asked, "the embedding worker exited", 1'000);
+            refuse_overload(s->asked, "the query could not be embedded: " + embedding_failure(why), 1'000);
           });
 }
 

@@ -83,7 +83,8 @@ result<node_id> node_of(const std::string& name) {
 void add_status_commands(CLI::App& app, raw_options& raw, cli_actions& actions) {
   auto* embeddings = add_command(app, "embeddings", "manage the embeddings that semantic search uses");
   embeddings->require_subcommand(1);
-  actions[add_command(*embeddings, "retry", "retry the values that could not be embedded")] =
+  actions[add_command(*embeddings, "retry",
+                      "retry the values that could not be embedded, and end the pause after a rate limit")] =
       run_embeddings_retry;
 
   auto* status = add_command(app, "status", "show the health of the cluster and its nodes");

@@ -24,6 +24,7 @@ public:
     queue_passages();
     while (!groups_.empty() && stopped_.empty())
       if (const auto inputs = next_group(); !inputs.empty()) embed(inputs);
+    if (stopped_.empty() && !blamed_ && fewest_refused_ != SIZE_MAX) size_.too_large(fewest_refused_);
     for (auto& text : states_) {
       if (text.problem)
         out_.texts.emplace_back(*text.problem);
@@ -95,11 +96,11 @@ private:
     for (const auto& one : inputs)
       sent.push_back(with_prefix(text_of(one)));
     const auto reply = ask(sent, [&](kind what) { return tries_for(inputs, what); });
-    if (reply.what == kind::limited) size_.limited(inputs.size(), options_.now_ms());
     if (reply.what == kind::vectors) return take(inputs, reply.vectors);
     if (!inputs_are_the_cause(inputs, reply)) return;
     if (inputs.size() == 1) return blame(inputs.front(), reply);
     if (reply.what == kind::timed_out) size_.too_large(inputs.size());
+    if (reply.what == kind::refused) fewest_refused_ = std::min(fewest_refused_, inputs.size());
     const auto middle = inputs.begin() + static_cast<std::ptrdiff_t>(inputs.size() / 2);
     groups_.emplace_front(middle, inputs.end());
     groups_.emplace_front(inputs.begin(), middle);
@@ -133,9 +134,8 @@ private:
     if (what == kind::limited || what == kind::unreachable || what == kind::late) return stop(reply);
     // A firewall may deny one text for its content, which must not hold up the other stored values.
     if (what == kind::denied && !is_stored()) return stop(reply);
-    // A caller who waits is told what the endpoint has said; only stored values are given up for good.
-    if (!is_stored() && what == kind::refused) return true;
-    if (!is_stored() && alone && what != kind::failed) return stop(reply);
+    // A refusal needs the probe too, because some services answer an expired key with 400.
+    if (!is_stored() && alone && what != kind::failed && what != kind::refused) return stop(reply);
     if (probed_ && (!alone || (what == kind::refused && can_be_halved(inputs.front())))) return true;
     probed_ = true;
     const auto probe = ask(std::vector{with_prefix(search::probe_text)},
@@ -153,6 +153,7 @@ private:
   /// For a passage that was sent alone.
   void blame(const input& one, const endpoint_reply& reply) {
     auto& text = states_[one.text];
+    blamed_ = true;
     if ((reply.what == kind::refused || reply.what == kind::failed) && can_be_halved(one)) {
       auto& halves = groups_.emplace_front();
       for (const auto& half : search::halve_passage(texts_[one.text], one.part))
@@ -173,56 +174,57 @@ private:
   endpoint_reply ask(std::span<const std::string> inputs, Tries tries_after) {
     const auto began_ms = options_.now_ms();
     auto pause = options_.backoff;
+    const auto pause_end_ms = [this] {
+      options_.pace->use_key(options_.key());
+      return options_.pace->pause_of(terms_.role).until_ms;
+    };
     for (std::uint32_t attempt = 1;; ++attempt) {
-      if (auto held = wait_out_hold()) return *std::move(held);
+      if (!wait(pause_end_ms)) return paused();
       const auto sent_ms = options_.now_ms();
-      auto reply = connection_.post(inputs, terms_.time_left_ms);
+      auto reply = connection_.post(inputs, terms_);
       const auto now_ms = options_.now_ms();
       took_ms_ = now_ms - sent_ms;
-      if (reply.retry_after_ms > 0) options_.hold->extend(now_ms + reply.retry_after_ms);
-      bool again = false;
       if (reply.what == kind::limited) {
+        options_.pace->limited(terms_.role, now_ms, reply.retry_after_ms, reply.why);
         // A batch that needs more requests than a rate limit admits in a row must not start over each time.
-        again = attempt < options_.tries ||
-                (is_stored() && begun_ && now_ms - began_ms < http_embedder_wait_max.count());
-      } else if (reply.what == kind::unreachable) {
-        again = attempt < options_.tries;
-      } else {
-        begun_ = true;
-        const bool may_pass =
-            reply.what == kind::failed || reply.what == kind::timed_out || reply.what == kind::broken;
-        again = may_pass && attempt < tries_after(reply.what);
+        const bool again = attempt < options_.tries ||
+                           (is_stored() && begun_ && now_ms - began_ms < http_embedder_wait_max.count());
+        if (size_.limited(inputs.size(), now_ms) || !again) return paused();
+        continue;
       }
-      if (!again || !wait(std::max<std::int64_t>(pause.count(), reply.retry_after_ms))) return reply;
+      if (reply.what != kind::unreachable && reply.what != kind::late) {
+        begun_ = true;
+        options_.pace->admitted(terms_.role, now_ms);
+      }
+      const bool may_pass =
+          reply.what == kind::failed || reply.what == kind::timed_out || reply.what == kind::broken;
+      const auto tries = reply.what == kind::unreachable ? options_.tries
+                         : may_pass                      ? tries_after(reply.what)
+                                                         : 1;
+      if (attempt >= tries || !wait([&] { return now_ms + pause.count(); })) return reply;
       pause = std::min(2 * pause, options_.backoff_max);
     }
   }
 
-  /// Nothing when a request may be sent.
-  std::optional<endpoint_reply> wait_out_hold() const {
-    for (;;) {
-      const auto left_ms = options_.hold->until_ms() - options_.now_ms();
-      if (left_ms <= 0) return std::nullopt;
-      if (!wait(left_ms))
-        return endpoint_reply{kind::limited,
-                              "the endpoint asked for a pause of " + std::to_string((left_ms + 999) / 1'000) +
-                                  " s (Retry-After)",
-                              {},
-                              left_ms};
-    }
+  endpoint_reply paused() const {
+    const auto [until_ms, why] = options_.pace->pause_of(terms_.role);
+    return {kind::limited,
+            "requests pause after " + why,
+            {},
+            std::max<std::int64_t>(1, until_ms - options_.now_ms())};
   }
 
-  /// False if that is too long, or the vectors are not wanted any more.
-  bool wait(std::int64_t ms) const {
-    if (ms >= terms_.time_left_ms() || ms > http_embedder_wait_max.count()) return false;
-    if (options_.wait) {
-      options_.wait(std::chrono::milliseconds{ms});
-      return true;
+  /// The end may move meanwhile. False if it is too far, or the vectors are not wanted any more.
+  bool wait(const std::function<std::int64_t()>& until_ms) const {
+    for (;;) {
+      const std::chrono::milliseconds left{until_ms() - options_.now_ms()};
+      if (left.count() <= 0) return true;
+      if (left.count() >= terms_.time_left_ms() || left > http_embedder_wait_max) return false;
+      if (options_.wait)
+        options_.wait(left);
+      else
+        std::this_thread::sleep_for(std::min(left, std::chrono::milliseconds{100}));
     }
-    constexpr std::int64_t step_ms = 100;
-    for (; ms > 0 && terms_.time_left_ms() > 0; ms -= step_ms)
-      std::this_thread::sleep_for(std::chrono::milliseconds{std::min(ms, step_ms)});
-    return ms <= 0;
   }
 
   endpoint_connection& connection_;
@@ -235,6 +237,8 @@ private:
   /// Still to be sent, in the order of the texts and their passages. A request has inputs of one group.
   std::deque<group> groups_;
   bool probed_ = false;
+  bool blamed_ = false; ///< a passage has failed alone; if none has, requests were refused for their size
+  std::size_t fewest_refused_ = SIZE_MAX;
   bool begun_ = false;       ///< a request has got past the rate limit
   std::int64_t took_ms_ = 0; ///< of the last attempt
   std::string stopped_;      ///< why the rest is not sent

@@ -16,7 +16,7 @@
 
 namespace troupe::net {
 
-/// Precondition: the options have `now_ms` and `hold`.
+/// Precondition: the options have `now_ms` and `pace`.
 search::embedded_batch embed_at_endpoint(endpoint_connection& connection,
                                          const http_embedder_options& options, request_size& size,
                                          std::span<const std::string> texts,

@@ -23,23 +23,41 @@ constexpr std::size_t answer_overhead_bytes = std::size_t{64} * 1024;
 /// Error messages quote so many bytes of an error response.
 constexpr std::size_t quoted_bytes_max = 200;
 
-std::string request_body(const http_embedder_options& options, std::span<const std::string> inputs) {
+std::string request_body(const http_embedder_options& options, std::span<const std::string> inputs,
+                         search::text_role role) {
   boost::json::array list;
   for (const auto& input : inputs)
     list.emplace_back(std::string_view{input});
-  boost::json::object body{{"model", options.model}, {"input", std::move(list)}};
+  auto body =
+      boost::json::parse(role == search::text_role::query ? options.query_members : options.document_members)
+          .as_object();
+  body["model"] = options.model;
+  body["input"] = std::move(list);
   if (options.send_dimensions) body["dimensions"] = options.dimension;
   return boost::json::serialize(body);
 }
 
+/// The key, and those values of the query string that are long enough to be one.
+std::vector<std::string_view> secrets_of(std::string_view key, std::string_view url) {
+  constexpr std::size_t secret_bytes_min = 8;
+  std::vector<std::string_view> all;
+  if (!key.empty()) all.push_back(key);
+  for (auto at = url.find('=', url.find('?')); at != url.npos; at = url.find('=', at + 1))
+    if (const auto value = url.substr(at + 1, url.find('&', at) - at - 1); value.size() >= secret_bytes_min)
+      all.push_back(value);
+  return all;
+}
+
 /// The beginning of an error response as one line of UTF-8. It goes into the log and to callers, and some
 /// endpoints repeat the key that they refuse.
-std::string quoted_answer(std::string_view body, std::string_view key) {
+std::string quoted_answer(std::string_view body, const std::vector<std::string_view>& secrets) {
   std::string out;
   for (std::size_t at = 0; at < body.size() && out.size() < quoted_bytes_max;) {
-    if (!key.empty() && body.substr(at).starts_with(key)) {
+    const auto secret =
+        std::ranges::find_if(secrets, [&](auto one) { return body.substr(at).starts_with(one); });
+    if (secret != secrets.end()) {
       out += "***";
-      at += key.size();
+      at += secret->size();
       continue;
     }
     const auto c = decode_utf8(body, at);
@@ -69,30 +87,32 @@ public:
 
   bool is_ready() const { return curl_.is_ready(); }
 
-  endpoint_reply post(std::span<const std::string> inputs,
-                      const std::function<std::int64_t()>& time_left_ms) override {
-    const auto timeout_ms = std::min<std::int64_t>(options_.timeout.count(), time_left_ms());
-    if (timeout_ms <= 0) return problem(reply_kind::late, "the time for the request was over");
-    const auto body = request_body(options_, inputs);
+  endpoint_reply post(std::span<const std::string> inputs, const search::embed_terms& terms) override {
+    if (terms.time_left_ms() <= 0) return problem(reply_kind::late, "the time for the request was over");
+    const auto body = request_body(options_, inputs, terms.role);
     const auto bytes_max =
         answer_overhead_bytes + inputs.size() * (item_overhead_bytes + options_.dimension * number_bytes_max);
     curl_request sent{url_, {"Content-Type: application/json", "Accept: application/json"}, body, [&] {
                         return bytes_max;
                       }};
-    if (!options_.key.empty())
+    key_ = options_.key();
+    if (!key_.empty())
       sent.headers.push_back(
-          (options_.key_header.empty() ? "Authorization: Bearer " : options_.key_header + ": ") +
-          options_.key);
-    sent.why_cancelled = [&] { return time_left_ms() <= 0 ? "late" : ""; };
-    curl_.set(CURLOPT_TIMEOUT_MS, static_cast<long>(timeout_ms));
+          (options_.key_header.empty() ? "Authorization: Bearer " : options_.key_header + ": ") + key_);
+    std::unique_lock goes_on{options_.pace->abandoned_request, std::defer_lock};
+    sent.why_cancelled = [&] {
+      if (terms.is_stopping()) return "the node stops";
+      return terms.time_left_ms() > 0 || goes_on || goes_on.try_lock()
+                 ? ""
+                 : "no answer in the time that was left";
+    };
+    curl_.set(CURLOPT_TIMEOUT_MS, static_cast<long>(options_.timeout.count()));
     const auto got = curl_.exchange(sent);
-    if (got.code == CURLE_ABORTED_BY_CALLBACK ||
-        (got.code == CURLE_OPERATION_TIMEDOUT && timeout_ms < options_.timeout.count()))
-      return problem(reply_kind::late, "no answer in the time that was left");
+    if (got.code == CURLE_ABORTED_BY_CALLBACK) return problem(reply_kind::late, got.failure);
     if (got.code != CURLE_OK)
       return problem(kind_of_failure(got.code, curl_.info<long>(CURLINFO_REQUEST_SIZE) > 0), got.failure);
     if (const auto status = curl_.info<long>(CURLINFO_RESPONSE_CODE); status != 200)
-      return read_error(status, got.body);
+      return read_error(status, read_complaint(got.body));
     if (got.cut)
       return problem(reply_kind::unusable,
                      "the answer has more than " + std::to_string(bytes_max) + " bytes");
@@ -108,22 +128,30 @@ private:
     endpoint_reply out;
     out.vectors.resize(count * options_.dimension);
     const auto read = read_embedding_answer(body, count, options_.dimension, out.vectors.data());
-    if (!read) return problem(reply_kind::unusable, read.error().detail);
-    return out;
+    if (read) return out;
+    const auto said = read_complaint(body);
+    if (said.status != 0) return read_error(said.status, said);
+    return problem(reply_kind::unusable, read.error().detail + (said.has_data ? "" : ": " + quoted(said)));
   }
 
-  endpoint_reply read_error(long status, std::string_view body) const {
+  std::string quoted(const endpoint_complaint& said) const {
+    return quoted_answer(said.message, secrets_of(key_, url_));
+  }
+
+  endpoint_reply read_error(long status, const endpoint_complaint& said) const {
     // libcurl reads both forms of Retry-After: seconds, and a date.
-    const auto seconds = std::clamp<std::int64_t>(curl_.info<curl_off_t>(CURLINFO_RETRY_AFTER), 0,
-                                                  http_embedder_retry_after_max.count());
+    const auto seconds = std::min<double>(
+        std::max(static_cast<double>(curl_.info<curl_off_t>(CURLINFO_RETRY_AFTER)), said.delay_seconds),
+        http_embedder_retry_after_max.count());
     auto out = problem(kind_of_status(status, seconds > 0),
-                       "status " + std::to_string(status) + ": " + quoted_answer(body, options_.key));
-    if (out.what == reply_kind::limited) out.retry_after_ms = seconds * 1'000;
+                       "status " + std::to_string(status) + ": " + quoted(said));
+    if (out.what == reply_kind::limited) out.retry_after_ms = static_cast<std::int64_t>(seconds * 1'000);
     return out;
   }
 
   const http_embedder_options& options_;
   std::string url_;
+  std::string key_; ///< of the last request
   curl_handle curl_;
 };
 

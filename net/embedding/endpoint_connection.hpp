@@ -28,14 +28,14 @@ struct endpoint_reply {
     timed_out, ///< no answer within the timeout of one attempt
     broken,    ///< 408, another 5xx, or the connection ended
     // No input is the cause:
-    limited,     ///< 429, or 5xx with Retry-After
+    limited,     ///< 429, or 5xx that names a pause
     unreachable, ///< no connection
     denied,      ///< any other status: 401, 403, 404, a redirect
-    late,        ///< the caller's time ran out
+    late,        ///< the caller's time ran out, or the node stops
   };
 
   kind what = kind::vectors;
-  std::string why;            ///< unless there are vectors; one line, without the key and the query string
+  std::string why;            ///< unless there are vectors; one line, without secrets
   std::vector<float> vectors; ///< in the order of the inputs
   std::int64_t retry_after_ms = 0; ///< at most http_embedder_retry_after_max
 };
@@ -47,9 +47,8 @@ public:
   static std::unique_ptr<endpoint_connection> make(const http_embedder_options& options);
   virtual ~endpoint_connection() = default;
 
-  /// Blocks for at most the timeout of the options, and 50 ms beyond `time_left_ms`.
-  virtual endpoint_reply post(std::span<const std::string> inputs,
-                              const std::function<std::int64_t()>& time_left_ms) = 0;
+  /// Blocks for at most the timeout of the options, and 50 ms after a stop.
+  virtual endpoint_reply post(std::span<const std::string> inputs, const search::embed_terms& terms) = 0;
 };
 
 } // namespace troupe::net

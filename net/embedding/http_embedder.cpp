@@ -32,7 +32,7 @@ result<std::unique_ptr<http_embedder>> http_embedder::make(http_embedder_options
   if (options.model.empty()) return wrong("the model has no name");
   if (options.dimension == 0 || options.dimension > http_embedder_dimension_max)
     return wrong("the dimension has to be 1 to " + std::to_string(http_embedder_dimension_max));
-  if (has_control_characters(options.key)) return wrong("the key has control characters");
+  if (has_control_characters(options.key())) return wrong("the key has control characters");
   if (has_control_characters(options.key_header) ||
       options.key_header.find_first_of(": ") != std::string::npos)
     return wrong("the header of the key has no valid name");

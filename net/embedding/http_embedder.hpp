@@ -30,12 +30,12 @@ struct http_embedder_options {
   std::string url;   ///< http:// or https://; see embeddings_url
   std::string model; ///< its name at the service
   std::uint32_t dimension = 0;
-  std::string key;   ///< empty: none
+  std::function<std::string()> key = [] { return ""; }; ///< asked for each request; printable; empty: none
   std::string proxy; ///< for CURLOPT_PROXY of libcurl; empty: none, even if the environment names one
   std::chrono::milliseconds connect_timeout{5'000};
   std::chrono::milliseconds timeout{30'000}; ///< of one attempt, including the connection
   /// Attempts for one request. The pause between two starts at `backoff` and doubles each time, up to
-  /// `backoff_max`. It is longer if the endpoint asks for that with Retry-After.
+  /// `backoff_max`. After a rate limit, `pace` decides it.
   std::uint32_t tries = 4;
   std::chrono::milliseconds backoff{250};
   std::chrono::milliseconds backoff_max{5'000};
@@ -44,7 +44,7 @@ struct http_embedder_options {
   /// A steady clock in milliseconds; null: that of the system.
   std::function<std::int64_t()> now_ms;
   /// Shared by the embedders that are made from copies of these options.
-  std::shared_ptr<endpoint_hold> hold = std::make_shared<endpoint_hold>();
+  std::shared_ptr<endpoint_pace> pace = std::make_shared<endpoint_pace>();
   std::string key_header; ///< the header that has the bare key; empty: Authorization, as a bearer token
   std::string ca_file;    ///< the only authorities to trust, for the proxy too; empty: those of the system
   bool send_dimensions = false;
@@ -52,6 +52,9 @@ struct http_embedder_options {
   std::size_t inputs_max = http_embedder_inputs_max;
   std::string query_prefix;
   std::string document_prefix;
+  /// JSON objects with further members of a request.
+  std::string query_members = "{}";
+  std::string document_members = "{}";
 };
 
 class endpoint_connection;

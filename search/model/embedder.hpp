@@ -16,6 +16,7 @@
 
 namespace troupe::search {
 
+/// The most urgent one first.
 enum class text_role : std::uint8_t {
   query,  ///< of a search, which needs the first passage only
   write,  ///< values of one write whose caller waits, and which needs all of them or none
@@ -26,6 +27,8 @@ struct embed_terms {
   text_role role = text_role::write;
   /// Milliseconds for which the vectors are still wanted. May fall to 0 at any time.
   std::function<std::int64_t()> time_left_ms = [] { return std::numeric_limits<std::int64_t>::max(); };
+  /// Until then a request may outlive its time: a server may stop loading its model if the caller hangs up.
+  std::function<bool()> is_stopping = [] { return false; };
 };
 
 struct embedded_batch {

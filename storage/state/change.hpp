@@ -91,6 +91,7 @@ struct change_batch {
   std::uint64_t failed = 0;                   ///< values that the embedder has given up, now
   collection_table collections = {};          ///< as they are now
   std::optional<scanned_values> scanned = {}; ///< if the request had a prefix_scan
+  std::uint64_t retries = 0;                  ///< changes with each retry_embeddings; differs between nodes
 };
 
 } // namespace troupe::storage

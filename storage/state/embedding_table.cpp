@@ -218,6 +218,7 @@ bool embedding_table::put_embedding(std::string_view key, revision_t mod_revisio
 }
 
 void embedding_table::retry() {
+  ++retries_;
   if (!nodes_make_vectors()) return;
   absl::erase_if(content_->stored, [this](const embedding_slot& slot) {
     if (embedded(slot.what.outcome)) return false;

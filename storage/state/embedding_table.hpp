@@ -68,6 +68,8 @@ public:
   /// The values that have a stored embedding without vectors wait again, if nodes_make_vectors(). Takes time
   /// proportional to the number of stored embeddings.
   void retry();
+  /// Calls of retry(), which snapshots do not have.
+  std::uint64_t retries() const { return retries_; }
 
   /// Null if the value with this mod_revision has no embedding. One that was carried over has a later
   /// mod_revision, and is found too: a snapshot needs it for the entry that carries it over. Valid until the
@@ -106,6 +108,7 @@ private:
   std::unique_ptr<content> content_;
   std::vector<std::unique_ptr<content>> dropped_; ///< of former models
   std::uint64_t bytes_ = 0;
+  std::uint64_t retries_ = 0;
 };
 
 } // namespace troupe::storage

@@ -46,6 +46,7 @@ change_batch state_machine::changes_after(index_t after, std::size_t bytes_max) 
   batch.vector_revision = vector_revision();
   batch.pending = pending_vectors();
   batch.failed = failed_vectors();
+  batch.retries = parts_->embedding->retries();
   batch.embedding = embedding();
   batch.access = access();
   batch.collections = collections();

@@ -89,6 +89,7 @@ query_prefix = "Instruct: \"find\"\nQuery: "
 document_prefix = "passage: "
 batch_values = 10
 concurrent_requests = 4
+query_members = { input_type = "a \"b\"\n", more.list = [1, true, 1e20, {}] }
 )";
   auto e = of(text).embedding;
   EXPECT_EQ(e.api_key_header, "api-key");
@@ -100,6 +101,8 @@ concurrent_requests = 4
   EXPECT_EQ(e.document_prefix, "passage: ");
   EXPECT_EQ(e.batch_values, 10U);
   EXPECT_EQ(e.concurrent_requests, 4U);
+  EXPECT_EQ(e.query_members.json,
+            R"({"input_type": "a \"b\"\u000A", "more": {"list": [1, true, 1e+20, {}]}})");
   testing::start start;
   start.flags.config = "c.toml";
   start.files["c.toml"] = text;
@@ -163,6 +166,10 @@ TEST(search_settings, mistakes_are_named) {
       {"[embedding]\napi_key_header = \"Host\"\n", "cannot carry the key"},
       {"[embedding]\nprovider = \"http\"\napi_key_header = \"k\"\n", "api_key_header: needs api_key_file"},
       {"[embedding]\nquery_prefix = \"" + std::string(1'025, 'q') + "\"\n", "is longer than 1024 bytes"},
+      {"[embedding]\nquery_members = 1\n", "is no table"},
+      {"[embedding]\nquery_members.input = 1\n", "may not have model, input"},
+      {"[embedding]\nquery_members.a = [nan]\n", "inf or nan"},
+      {"[embedding]\ndocument_members.a = [[[[[[[[1]]]]]]]]\n", "more than 8 levels"},
       {"[embedding]\nprovider = \"builtin\"\nquery_prefix = \"q\"\n",
        "needs model_dir, or provider = \"http\""},
       {"[embedding]\nprovider = \"builtin\"\nmodel_file = \"m\"\nmodel_dir = \"d\"\n",

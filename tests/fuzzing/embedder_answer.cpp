@@ -19,10 +19,13 @@ void run(std::string_view input) {
   std::size_t count = 1 + in.byte() % 4;
   std::uint32_t dimension = 1 + in.byte() % 4;
   std::vector<float> vectors(count * dimension);
+  const auto body = in.rest();
   result<void> read;
   {
     memory_bound bound{input.size()};
-    read = net::read_embedding_answer(in.rest(), count, dimension, vectors.data());
+    read = net::read_embedding_answer(body, count, dimension, vectors.data());
+    const auto delay = net::read_complaint(body).delay_seconds;
+    require(std::isfinite(delay) && delay >= 0, "a delay is a time");
   }
   if (!read) {
     require(read.error().code == errc::unavailable && !read.error().detail.empty(), "an error has a detail");

@@ -3,6 +3,7 @@
 #include "command/limits.hpp"
 #include "net/embedding/endpoint_connection.hpp"
 #include "tests/net/embedding_service.hpp"
+#include "tests/seed.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -27,6 +28,7 @@ protected:
       now_ms_ += time.count();
     };
     o.now_ms = [this] { return now_ms_; };
+    o.pace = std::make_shared<endpoint_pace>(test_seed(1));
     return o;
   }
 
@@ -43,7 +45,7 @@ protected:
 TEST_F(http_embedder_test, sends_a_request_and_reads_the_vectors) {
   service s{{gives_vectors(3)}};
   auto o = options(s);
-  o.key = "secret";
+  o.key = [] { return "secret"; };
   auto embedder = http_embedder::make(o);
   ASSERT_TRUE(embedder);
   EXPECT_EQ((*embedder)->dimension(), 3U);
@@ -87,7 +89,7 @@ TEST_F(http_embedder_test, sends_no_request_for_blank_text) {
 }
 
 TEST_F(http_embedder_test, retries_with_growing_pauses) {
-  service s{{says(500, "oh"), says(429, "slowly"), gives_vectors(3)}};
+  service s{{says(500, "oh"), says(502, "oh"), gives_vectors(3)}};
   EXPECT_TRUE(embed(s));
   EXPECT_THAT(waits_, ::testing::ElementsAre(100, 150));
 }
@@ -126,9 +128,9 @@ TEST_F(http_embedder_test, an_absent_service_is_unavailable) {
 
 TEST_F(http_embedder_test, distinguishes_a_refused_text_from_a_refused_client) {
   for (const unsigned status : {400, 413, 422}) {
-    service s{{says(status, "no")}};
+    service s{{says(status, "no"), gives_vectors(3)}};
     EXPECT_EQ(embed(s).error().code, errc::io_error) << status;
-    EXPECT_EQ(s.requests().size(), 1U);
+    EXPECT_EQ(s.requests().size(), 2U) << "the text and a probe";
   }
   for (const unsigned status : {401, 403, 404, 302}) {
     service s{{says(status, "no")}};
@@ -194,7 +196,7 @@ TEST_F(http_embedder_test, refuses_invalid_options) {
   EXPECT_TRUE(refused([](auto& o) { o.model = ""; }));
   EXPECT_TRUE(refused([](auto& o) { o.dimension = 0; }));
   EXPECT_TRUE(refused([](auto& o) { o.dimension = http_embedder_dimension_max + 1; }));
-  EXPECT_TRUE(refused([](auto& o) { o.key = "a\r\nX-Other: b"; }));
+  EXPECT_TRUE(refused([](auto& o) { o.key = [] { return "a\r\nX-Other: b"; }; }));
   EXPECT_TRUE(refused([](auto& o) { o.key_header = "a: b"; }));
   EXPECT_TRUE(refused([](auto& o) { o.inputs_max = 0; }));
   EXPECT_TRUE(refused([](auto& o) { o.tries = 0; }));
@@ -215,7 +217,7 @@ TEST_F(http_embedder_test, an_error_is_one_line_without_secrets) {
   service s{{says(401, "wrong key\r\nsecret\xff" + std::string(1'000, 'x'))}};
   auto o = options(s);
   o.url += "?key=hidden";
-  o.key = "secret";
+  o.key = [] { return "secret"; };
   const auto why = (*http_embedder::make(o))->embed("a").error().detail;
   EXPECT_THAT(why, ::testing::StartsWith(s.url() + "/v1/embeddings?***: status 401: wrong key  *** x"));
   EXPECT_LT(why.size(), 300U);
@@ -346,14 +348,15 @@ TEST_F(http_embedder_batch, waits_as_long_as_retry_after_says) {
   EXPECT_THAT(waits_, ::testing::ElementsAre(7'000, 3'000));
 }
 
-TEST_F(http_embedder_batch, a_long_retry_after_holds_back_all_connections) {
+TEST_F(http_embedder_batch, a_long_retry_after_holds_back_all_connections_but_no_query) {
   for (const auto* later : {"999999999", "Fri, 31 Dec 2100 23:59:59 GMT"}) {
     service s{{says_later(429, later), gives_vectors(3)}};
     const auto o = options(s);
     EXPECT_EQ(outcomes(o, {"a"}), "?");
     EXPECT_EQ(batch_.retry_after_ms, 3'600'000) << later;
-    EXPECT_EQ(outcomes(o, {"a"}, search::text_role::query), "?");
-    EXPECT_EQ(s.requests().size(), 1U);
+    EXPECT_EQ(outcomes(o, {"a"}, search::text_role::query), "+");
+    EXPECT_EQ(outcomes(o, {"a"}), "?");
+    EXPECT_EQ(s.requests().size(), 2U);
     now_ms_ += 3'600'000;
     EXPECT_EQ(outcomes(o, {"a"}), "+");
   }
@@ -385,11 +388,102 @@ TEST_F(http_embedder_batch, requests_shrink_for_a_rate_limit_that_never_admits_t
   EXPECT_EQ(outcomes(**embedder, poisoned_), "+++++");
 }
 
-TEST_F(http_embedder_batch, the_end_of_a_callers_time_is_no_outage) {
+TEST_F(http_embedder_batch, a_limit_of_inputs_is_learnt_once) {
+  int refusals = 0;
+  service s{{[&](const request& r) {
+    return inputs_of(r).size() > 10 && ++refusals ? answer(413, "10") : vectors_for(r, 3);
+  }}};
+  const auto embedder = http_embedder::make(options(s));
+  for (int i = 0; i < 10; ++i)
+    EXPECT_EQ(outcomes(**embedder, strings(32, "a")), std::string(32, '+'));
+  EXPECT_LE(refusals, 5) << "32, 16 and 16; then one more batch tries 16";
+}
+
+TEST_F(http_embedder_batch, a_refused_text_does_not_shrink_the_requests) {
+  service s{{unless(is_poison, says(400, "no"))}};
+  const auto embedder = http_embedder::make(options(s));
+  outcomes(**embedder, poisoned_);
+  outcomes(**embedder, strings(32, "a"));
+  EXPECT_EQ(inputs_of(s.requests().back()).size(), 32U);
+}
+
+/// Admits so many requests in any minute, and counts the refused ones too.
+struct rate_limit {
+  std::ptrdiff_t most;
+  const std::int64_t& now_ms;
+  std::vector<std::int64_t> times = {};
+
+  bool has_room() const {
+    return std::ranges::count_if(times, [&](auto at) { return at > now_ms - 60'000; }) < most;
+  }
+  response operator()(const request& asked) {
+    const bool admits = has_room();
+    times.push_back(now_ms);
+    return admits ? vectors_for(asked, 3) : answer(429, "slowly");
+  }
+};
+
+TEST_F(http_embedder_batch, gets_through_a_limit_that_counts_refusals_and_leaves_room_for_queries) {
+  for (const int most : {3, 30}) {
+    rate_limit limit{most, now_ms_};
+    service s{{std::ref(limit)}};
+    auto o = options(s);
+    int seconds = 0, with_room = 0, embedded = 0;
+    o.wait = [&](auto) {
+      now_ms_ += 1'000;
+      ++seconds;
+      with_room += limit.has_room();
+    };
+    const auto embedder = http_embedder::make(o);
+    for (; seconds < 1'800; o.wait({}))
+      embedded += outcomes(**embedder, {"a"}) == "+";
+    EXPECT_GT(embedded, most * 30 / 3) << most;
+    EXPECT_GT(with_room, most == 3 ? 0 : seconds * 3 / 4) << most;
+  }
+}
+
+TEST_F(http_embedder_batch, one_refusal_neither_slows_nor_shrinks_for_long) {
+  service s{{says(400, "oh"), gives_vectors(3), says_later(429, "60"), gives_vectors(3)}};
+  const auto embedder = http_embedder::make(options(s));
+  EXPECT_EQ(outcomes(**embedder, {"a", "b"}), "++");
+  EXPECT_EQ(outcomes(**embedder, strings(1'000, "a")), std::string(1'000, '+'));
+  EXPECT_THAT(waits_, ::testing::ElementsAre(60'000));
+  EXPECT_LT(s.requests().size(), 70U);
+}
+
+TEST_F(http_embedder_batch, a_new_key_ends_a_pause) {
+  service s{{says_later(429, "86400"), gives_vectors(3)}};
+  auto o = options(s);
+  EXPECT_EQ(outcomes(o, {"a"}), "?");
+  o.key = [] { return "new"; };
+  EXPECT_EQ(outcomes(o, {"a"}), "+");
+}
+
+TEST_F(http_embedder_batch, waits_as_long_as_the_body_says) {
+  const std::string body = R"({"error":{"code":429,"details":[{"links":[]},{"retryDelay":"41.5s"}]}})";
+  service s{{says(429, "[" + body + "]"), says(200, body), gives_vectors(3)}};
+  EXPECT_EQ(outcomes(options(s), {"a"}), "+");
+  EXPECT_THAT(waits_, ::testing::ElementsAre(41'500, 41'500));
+}
+
+TEST_F(http_embedder_batch, an_outage_has_the_words_of_the_endpoint_in_any_form) {
+  for (const unsigned status : {200, 400})
+    for (const auto* body :
+         {R"({"error":{"message":"a\/b or 12345678 expired"}})", R"({"error":"a\/b or 12345678 expired"})",
+          R"({"data":null,"msg":"a/b or 12345678 expired"})", "<p>a/b or 12345678 expired"}) {
+      service s{{says(status, body)}};
+      auto o = options(s);
+      o.url += "?v=1&key=12345678";
+      o.key = [] { return "a/b"; };
+      EXPECT_EQ(outcomes(o, {"a"}, search::text_role::query), "?") << status << body;
+      EXPECT_THAT(batch_.outage, ::testing::HasSubstr("*** or *** expired"));
+    }
+}
+
+TEST_F(http_embedder_batch, a_stop_ends_a_request_and_is_no_outage) {
   service s{{hangs()}};
-  const auto batch =
-      (*http_embedder::make(options(s)))->embed_all(strings{"a"}, {search::text_role::query, [] {
-                                                                     return 50;
+  const auto batch = (*http_embedder::make(options(s)))->embed_all(strings{"a"}, {.is_stopping = [&] {
+                                                                     return !s.requests().empty();
                                                                    }});
   EXPECT_EQ(batch.texts.at(0).error().code, errc::unavailable);
   EXPECT_EQ(batch.outage, "");

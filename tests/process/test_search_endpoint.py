@@ -32,7 +32,7 @@ def start(make_cluster, endpoint):
 
 
 def with_model(node):
-    wait_until(lambda: node.status()["search"]["model"] == "letters", 30, node.process.log)
+    wait_until(lambda: (node.status()["search"]["model"] or "").startswith("letters"), 30, node.process.log)
     return node
 
 
@@ -50,8 +50,8 @@ def settled(node, revision):
     return node.status()["search"]
 
 
-def search(node, query):
-    return node.request("GET", "/v1/search?" + urlencode({"q": query, "mode": "semantic"}), timeout=30)
+def search(node, query, **more):
+    return node.request("GET", "/v1/search?" + urlencode({"q": query, "mode": "semantic", **more}), timeout=30)
 
 
 def put_embedded(node, key, value):
@@ -145,6 +145,51 @@ def test_retry_after_holds_back_queries_and_writes_but_not_a_stop(start, endpoin
     assert node.terminate() == 0
 
 
+def test_a_retry_ends_the_pauses_of_all_nodes(make_cluster, endpoint):
+    endpoint.decide = lambda request: Refusal(429, "no quota", {"Retry-After": "86400"})
+    cluster = make_cluster(settings=endpoint.settings()).start()
+    cluster.wait_feature_level(9)
+    revision = put_all(with_model(cluster.nodes[0]), healthy(1))
+    assert all("no quota" in search(with_model(node), "a").json()["detail"] for node in cluster.nodes)
+    endpoint.decide = lambda request: None
+    Cli(peers(cluster)).ok("embeddings", "retry")
+    for node in cluster.nodes:
+        wait_until(lambda: search(node, "a").status == 200, 10, node.process.log)
+        assert settled(node, revision)["vectors"] == 1
+
+
+def test_a_request_outlives_its_search_and_serves_the_later_pages(start, endpoint):
+    loaded = threading.Event()
+    endpoint.decide = lambda request: None if loaded.wait(30) else Refusal(500)
+    node = start(timeout="1m", concurrent_requests=1)
+    assert search(node, "a", timeout="1s").status == 503
+    loaded.set()
+    assert [search(node, "a", offset=offset).status for offset in (0, 10, 20)] == [200] * 3
+    assert len(endpoint.requests) == 1
+
+
+def test_requests_that_hang_do_not_keep_all_connections(start, endpoint):
+    over = threading.Event()
+    endpoint.decide = lambda request: Refusal(500) if request.inputs == ["a"] and over.wait(60) else None
+    node = start(timeout="1m", concurrent_requests=2)
+    statuses = [search(node, "a", timeout="500ms").status for _ in range(2)] + [search(node, "b").status]
+    over.set()
+    assert statuses == [503, 503, 200]
+
+
+def test_an_expired_key_is_named_and_a_new_one_needs_no_restart(start, endpoint, tmp_path):
+    key = tmp_path / "key"
+    key.write_text("first-key")
+    endpoint.decide = lambda request: None if "second" in request.headers["Authorization"] else Refusal(400, "expired")
+    node = start(api_key_file=str(key))
+    refused = search(node, "a")
+    key.write_text("second-key")
+    wait_until(lambda: search(node, "b").status == 200, 10, node.process.log)
+    assert refused.status == 503 and "expired" in refused.json()["detail"] and "expired" in node.process.log()
+    key.unlink()
+    assert search(node, "c").status == 200
+
+
 @pytest.mark.parametrize("ask, status", [(search, 200), (lambda node, text: put_embedded(node, text, text), 201)])
 def test_32_callers_are_at_the_endpoint_at_once(start, endpoint, ask, status):
     node = start(retries=0)
@@ -200,6 +245,7 @@ def test_the_settings_shape_the_request(start, endpoint, tmp_path):
         batch_values=2,
         query_prefix="query: ",
         document_prefix="passage: ",
+        **{"query_members.input_type": "query", "document_members.input_type": "passage"},
     )
     a, b, c = (letter * 40 for letter in "abc")
     settled(node, put_all(node, {"k": f"{a} {b} {c}"}))
@@ -212,9 +258,10 @@ def test_the_settings_shape_the_request(start, endpoint, tmp_path):
         assert request.target == "http://127.0.0.1:1/openai/v1/embeddings?api-version=2"
         assert (request.headers["api-key"], request.headers["Authorization"]) == ("secret", None)
         assert request.body["dimensions"] == 3
+        assert request.inputs[0].startswith(request.body["input_type"])
 
 
-def test_only_another_prefix_or_passage_size_embeds_values_again(start, endpoint):
+def test_only_settings_that_change_the_vectors_embed_values_again(start, endpoint):
     node = start()
     settled(node, put_all(node, {"old": "a"}))
 
@@ -229,6 +276,8 @@ def test_only_another_prefix_or_passage_size_embeds_values_again(start, endpoint
     assert endpoint.embedded() == ["a", "b"]
     restart_with('document_prefix = "d: "')
     wait_until(lambda: endpoint.embedded() == ["a", "b", "d: a", "d: b"], 30, endpoint.embedded)
+    restart_with('document_members = { task = "passage" }')
+    wait_until(lambda: endpoint.embedded()[4:] == ["d: a", "d: b"], 30, endpoint.embedded)
 
 
 def test_an_endpoint_with_a_private_ca(make_cluster, tmp_path):

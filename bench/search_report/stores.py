@@ -1,4 +1,4 @@
-"""A node beside pgvector and faiss. The comparison itself, `vector_race.py`, runs in the Python that has these peers."""
+"""A node beside pgvector and faiss. The comparison itself, `vector_race.py`, runs in the Python that has them."""
 
 import argparse
 import json
@@ -22,7 +22,7 @@ def rows(options: argparse.Namespace) -> list[Row]:
                    "OPENBLAS_NUM_THREADS": "1"}
     found = []
     for shape in [(5_000, 768)] if options.quick else SHAPES:
-        subprocess.run([python, "-Bm", "search_report.vector_race", options.folder, *map(str, (options.rounds, *shape))],
-                       env=environment, check=True)
+        arguments = map(str, (options.folder, options.rounds, *shape))
+        subprocess.run([python, "-Bm", "search_report.vector_race", *arguments], env=environment, check=True)
         found += [Row(**row | {"spread": ()}) for row in json.loads(Path(options.folder, "rows.json").read_text())]
     return found

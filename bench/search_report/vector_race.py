@@ -91,7 +91,8 @@ def rows(folder: Path, rounds: int, count: int, dimension: int) -> list[Row]:
         took = {name: median(each) for name, each in turns.take("CPU µs", rounds, {
             "lists": partial(cpu_us, ours, queries, lists=True),
             **{name: partial(cpu_us, store, queries) for name, store in stores.items()},
-            "our filter": partial(cpu_us, ours, queries, True), "their filter": partial(cpu_us, pgvector, queries, True),
+            "our filter": partial(cpu_us, ours, queries, True),
+            "their filter": partial(cpu_us, pgvector, queries, True),
         }).items()}
         # Each new vector lies between two former ones, since an equal one would only take its old place.
         mixed = vectors[::2] + vectors[1::2] / 2

@@ -29,8 +29,9 @@ public:
   int number(std::size_t digits, int most) {
     int value = 0;
     for (std::size_t i = 0; i < digits; ++i) {
-      if (!take("0123456789")) return fail();
-      value = value * 10 + (last_ - '0');
+      if (!at_digit()) return fail();
+      value = value * 10 + (rest_.front() - '0');
+      rest_.remove_prefix(1);
     }
     return value <= most ? value : fail();
   }

@@ -43,6 +43,8 @@ public:
       count_ += bit_count(words_[i]);
     }
   }
+  /// May be false for equal sets of which one has been larger.
+  bool is_copy_of(const doc_set& other) const { return words_ == other.words_; }
   std::uint64_t memory_bytes() const { return words_.capacity() * sizeof(std::uint64_t); }
 
   /// Calls use(doc_id) in ascending order.

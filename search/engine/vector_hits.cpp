@@ -58,7 +58,11 @@ std::optional<double> estimated_floor(const search_plan& p) {
       sample.push_back(d);
   };
   // Document numbers depend on values that the caller may not read.
-  if (p.readable || p.index.docs.size() <= sampled_by_key_max)
+  const bool by_key = p.readable || p.index.docs.size() <= sampled_by_key_max;
+  if (by_key && p.caches && p.caches->floor_puts == p.index.vectors->puts() &&
+      candidates.is_copy_of(p.caches->floor_candidates))
+    sample = p.caches->floor_documents;
+  else if (by_key)
     p.index.docs.each(offer);
   else
     candidates.each(offer);
@@ -69,6 +73,9 @@ std::optional<double> estimated_floor(const search_plan& p) {
                     {d, p.index.value_embeddings[d].revision.value, p.index.value_embeddings[d].checksum});
   if (identity != p.caches->floor_sample) p.caches->auto_floor = floor_of(p, sample);
   p.caches->floor_sample = std::move(identity);
+  p.caches->floor_documents = std::move(sample);
+  p.caches->floor_candidates = by_key ? std::move(candidates) : doc_set{};
+  p.caches->floor_puts = p.index.vectors->puts();
   return p.caches->auto_floor;
 }
 

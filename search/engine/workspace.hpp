@@ -39,6 +39,10 @@ public:
     /// What identifies the vectors from which `auto_floor` was estimated.
     std::vector<std::uint64_t> floor_sample;
     double auto_floor = 0;
+    /// The documents of that sample, and from which candidates it was drawn after how many puts of vectors.
+    std::vector<doc_id> floor_documents;
+    doc_set floor_candidates;
+    std::uint64_t floor_puts = 0;
   };
 
   explicit workspace(pace pacing = {}) : pacing_(pacing) {}

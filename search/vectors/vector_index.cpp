@@ -257,6 +257,10 @@ std::uint64_t vector_index::vectors() const {
   return impl_->shown_vectors;
 }
 
+std::uint64_t vector_index::puts() const {
+  return impl_->queue_begin + impl_->queue.size();
+}
+
 std::uint64_t vector_index::memory_bytes() const {
   auto& i = *impl_;
   constexpr std::size_t empty_queue_bytes = 576; // a deque begins with one block

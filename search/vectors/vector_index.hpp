@@ -129,6 +129,8 @@ public:
   const doc_set& contained() const;
   std::uint64_t documents() const;
   std::uint64_t vectors() const;
+  /// Grows with each put().
+  std::uint64_t puts() const;
   /// Without the floats that are shared.
   std::uint64_t memory_bytes() const;
   const vector_settings& settings() const;

@@ -53,7 +53,8 @@ struct vector_index::impl {
   template <class Use>
   void each_vector(doc_id d, Use use) const;
   vector_hit nearest_passage(const vector_probe& query, doc_id d, double least, bool waiting_only) const;
-  std::pair<double, double> score_bounds(const vector_probe& query, doc_id d, pace pacing) const;
+  std::pair<double, double> score_bounds(const vector_probe& query, doc_id d, pace pacing,
+                                         std::uint32_t next = 0) const;
   bool is_similar(const vector_probe& query, doc_id d, double least, pace pacing) const;
   std::vector<vector_hit> scan(const vector_probe& query, std::size_t k, const doc_set& among,
                                pace pacing) const;

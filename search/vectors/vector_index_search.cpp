@@ -68,15 +68,15 @@ vector_hit vector_index::impl::nearest_passage(const vector_probe& query, doc_id
 }
 
 /// The least and the most that a document may score, by int8.
-std::pair<double, double> vector_index::impl::score_bounds(const vector_probe& query, doc_id d,
-                                                           pace pacing) const {
+std::pair<double, double> vector_index::impl::score_bounds(const vector_probe& query, doc_id d, pace pacing,
+                                                           std::uint32_t next) const {
   const auto& state = docs[d];
   pacing.spend(state.passages * (20 + floats / 4));
   std::pair bounds{below_all_scores, state.linked < state.passages ? -below_all_scores : below_all_scores};
   for (auto m = state.last; m != vector_places::none; m = places.at(m).next) {
     if (places.own_vector_of(m) != nullptr) return {bounds.first, -below_all_scores};
     const auto [near, far] =
-        places.graph().vectors().distance_bounds(settings.distance, query, places.id_of(m));
+        places.graph().vectors().distance_bounds(settings.distance, query, places.id_of(m), next);
     bounds = {std::max(bounds.first, score(far)), std::max(bounds.second, score(near))};
   }
   return bounds;
@@ -167,7 +167,7 @@ bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, 
       return seen.size() >= k;
     };
     if (!places.graph().search(query, ef, filter, static_cast<std::size_t>(candidates), walk, found,
-                               std::ref(suffices)))
+                               k < ef ? std::ref(suffices) : vector_graph::sufficiency{}))
       return false;
     hits = certain;
     for (auto& each : found)
@@ -215,17 +215,13 @@ vector_probe vector_index::probe(std::span<const float> query) const {
 std::vector<std::pair<double, double>>
 vector_index::score_bounds(const vector_probe& query, std::span<const doc_id> docs, pace pacing) const {
   const auto& places = impl_->places;
-  const auto prefetch = [&](doc_id d, std::size_t bytes) {
-    if (const auto m = impl_->docs[d].last; m != vector_places::none)
-      places.graph().vectors().prefetch_code(places.id_of(m), bytes);
-  };
-  for (const auto d : docs)
-    prefetch(d, 1);
+  std::vector<std::uint32_t> ids(docs.size() + 1);
+  for (std::size_t i = 0; i < docs.size(); ++i)
+    if (const auto m = impl_->docs[docs[i]].last; m != vector_places::none)
+      places.graph().vectors().prefetch_code(ids[i] = places.id_of(m), 1);
   std::vector<std::pair<double, double>> bounds(docs.size());
-  for (std::size_t i = 0; i < docs.size(); ++i) {
-    if (i + 1 < docs.size()) prefetch(docs[i + 1], SIZE_MAX);
-    bounds[i] = impl_->score_bounds(query, docs[i], pacing);
-  }
+  for (std::size_t i = 0; i < docs.size(); ++i)
+    bounds[i] = impl_->score_bounds(query, docs[i], pacing, ids[i + 1]);
   return bounds;
 }
 
@@ -263,8 +259,9 @@ doc_set vector_index::more_similar(const vector_probe& query, double least, cons
   for (std::size_t next = 0, misses = 0; misses < most / 4; ++next) {
     misses += unseen.size();
     pacing.spend(100 + unseen.size() * (20 + impl_->floats / 4));
-    for (const auto id : unseen) {
-      const auto [near, far] = graph.vectors().distance_bounds(impl_->settings.distance, query, id);
+    for (std::size_t i = 0; i < unseen.size(); ++i) {
+      const auto id = unseen[i], after = unseen[std::min(i + 1, unseen.size() - 1)];
+      const auto [near, far] = graph.vectors().distance_bounds(impl_->settings.distance, query, id, after);
       if (impl_->score(near) < least) continue;
       const bool is_certain = impl_->score(far) >= least;
       similar.push_back(id);

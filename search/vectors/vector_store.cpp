@@ -147,8 +147,8 @@ quantisation vector_store::form_of(std::uint32_t id) const {
 }
 
 std::pair<float, float> vector_store::distance_bounds(vector_metric m, const vector_probe& from,
-                                                      std::uint32_t id) const {
-  const auto product = code_product_.wide(from.code_.data(), code_of(id), code_size_, code_of(id));
+                                                      std::uint32_t id, std::uint32_t next) const {
+  const auto product = code_product_.wide(from.code_.data(), code_of(id), code_size_, code_of(next));
   const rough_distance rough{m, from.form_, form_of(id), product};
   return {static_cast<float>(rough.bound(-1)), static_cast<float>(rough.bound(1))};
 }
@@ -172,8 +172,10 @@ void vector_store::prefetch_code(std::uint32_t id, std::size_t bytes_max) const 
 }
 
 void vector_store::prefetch_floats(std::uint32_t id) const {
-  if (has_floats(id))
-    prefetch_bytes(exact_[id].floats().numbers, std::min<std::size_t>(dimension_ * sizeof(float), 256));
+  // A few lines of each page, since the processor's prefetcher stops at its end.
+  constexpr std::size_t stride = 128;
+  for (std::size_t at = 0; has_floats(id) && at < dimension_; at += stride)
+    __builtin_prefetch(exact_[id].floats().numbers + at);
 }
 
 std::uint64_t vector_store::memory_bytes() const {

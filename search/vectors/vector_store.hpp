@@ -70,10 +70,11 @@ public:
   float least_distance(vector_metric m, const vector_probe& from, std::uint32_t id) const {
     return distance_bounds(m, from, id).first;
   }
-  /// The same, and a number that is at least distance().
-  std::pair<float, float> distance_bounds(vector_metric m, const vector_probe& from, std::uint32_t id) const;
+  /// The same, and a number that is at least distance(). `next` is prefetched, here and below.
+  std::pair<float, float> distance_bounds(vector_metric m, const vector_probe& from, std::uint32_t id,
+                                          std::uint32_t next = 0) const;
   /// The distance by int8 if that is certain to be within about an eighth of distance(), otherwise
-  /// distance(). With hundreds of dimensions it is usually within a thousandth. `next` is prefetched.
+  /// distance(). With hundreds of dimensions it is usually within a thousandth.
   float estimate(vector_metric m, const vector_probe& from, std::uint32_t id, std::uint32_t next = 0) const;
   float estimate(vector_metric m, std::uint32_t from, std::uint32_t id) const;
 

@@ -17,8 +17,8 @@ SHAPES = ((10_000, 1_536), (50_000, 768), (10_000, 0))
 def rows(options: argparse.Namespace) -> list[Row]:
     python = conda.find(options.programs, ["python", "pg_ctl"], *PACKAGES) / "python"
     # Idle threads of numpy and faiss would spin, at the expense of faiss' CPU time.
-    environment = {**os.environ, "PYTHONPATH": f"{CHECKOUT}/bench:{CHECKOUT}/tests/process", "OMP_WAIT_POLICY": "passive",
-                   "OPENBLAS_NUM_THREADS": "1"}
+    environment = {**os.environ, "PYTHONPATH": f"{CHECKOUT}/bench:{CHECKOUT}/tests/process",
+                   "OMP_WAIT_POLICY": "passive", "OPENBLAS_NUM_THREADS": "1"}
     found = []
     for shape in [(5_000, 768)] if options.quick else SHAPES:
         arguments = map(str, (options.folder, options.rounds, *shape))

@@ -19,6 +19,7 @@ import numpy  # type: ignore[import]
 from compare_lib import turns
 from compare_lib.systems import Troupe
 from figures import Row
+from support.deadline import wait_until  # type: ignore[import]
 from support.programs import MODEL_DIR  # type: ignore[import]
 
 from . import texts, vector_stores
@@ -44,13 +45,11 @@ def embedded(count: int, folder: Path) -> Array:
     settings = {"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}}
     with Troupe(folder / "model", settings, size=1) as system:
         system.put((str(number), text) for number, text in enumerate(chosen))
-        vectors: list[list[float]] = []
-        while len(vectors) < count:
-            if vector := system.leader.request("GET", f"/v1/kv/{len(vectors)}?vectors=true").json()["vector"]:
-                vectors.append(vector)
-            else:
-                time.sleep(1)
-    return numpy.array(vectors, "f4")
+
+        def vector(number: int) -> Any:
+            return system.leader.request("GET", f"/v1/kv/{number}?vectors=true").json()["vector"]
+
+        return numpy.array([wait_until(partial(vector, i), 1_800, "a gloss is embedded") for i in range(count)], "f4")
 
 
 def recall(store: Any, vectors: Array, queries: Array) -> float:

@@ -2,6 +2,7 @@
 
 #include "actors/client_endpoint_outdated.hpp"
 #include "command/answer_size.hpp"
+#include "command/check_vectors.hpp"
 #include "command/request_limits.hpp"
 #include "config/member.hpp"
 
@@ -39,8 +40,9 @@ std::optional<refusal> check(const client_endpoint_options& o, request& r) {
   if (!write) return std::nullopt;
   auto decoded = decode_checked(write->command, o.bounds);
   if (!decoded) return invalid(decoded.error());
-  if (auto* values = std::get_if<transaction>(&decoded->body); values && o.review)
-    write->warnings = o.review(*values, {});
+  const auto* values = std::get_if<transaction>(&decoded->body);
+  if (values && o.review) write->warnings = o.review(*values, {});
+  if (values && has_client_vectors(*values)) write->checks = checked_vectors::of_collections;
   return std::nullopt;
 }
 

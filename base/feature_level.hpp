@@ -18,7 +18,7 @@ using feature_level = unsigned;
 /// The level of a state whose level was never raised.
 inline constexpr feature_level feature_level_first = 1;
 /// The newest level that this build supports.
-inline constexpr feature_level feature_level_newest = 21;
+inline constexpr feature_level feature_level_newest = 22;
 
 /// The level that brought each feature. Features that came together share a number.
 namespace levels {
@@ -69,6 +69,8 @@ inline constexpr feature_level values_on_disk = 19; ///< snapshots without value
 inline constexpr feature_level read_replicas = 20;
 inline constexpr feature_level groups = 21; ///< and cut totals, and the matches for changes by filter
 inline constexpr feature_level html_text = 21;
+inline constexpr feature_level collection_models = 22;
+inline constexpr feature_level retrieval = 22; ///< passages, vectors of hits, `like`, `keys`, `ef`
 
 } // namespace levels
 

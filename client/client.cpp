@@ -297,6 +297,10 @@ result<command_result> client::remove_collection(std::string name) {
   return parts_->ask<command_result>(collection_change{std::move(name), std::nullopt});
 }
 
+result<command_result> client::change_collection(collection_change change) {
+  return parts_->ask<command_result>(std::move(change));
+}
+
 result<collection_listing> client::collections(std::string name) {
   return parts_->ask<collection_listing>(collections_request{std::move(name)});
 }

@@ -125,6 +125,8 @@ public:
   result<command_result> put_collection(std::string name, collection_settings settings);
   /// Its keys stay. failure_kind::conflict: there is no such collection.
   result<command_result> remove_collection(std::string name);
+  /// Either of the two, and with collection_change::drop_vectors.
+  result<command_result> change_collection(collection_change change);
   /// All collections, or the one with this name if there is one, as the connected node has indexed them.
   result<collection_listing> collections(std::string name = {});
   /// The status as reported by the node that this client is connected to.

@@ -25,7 +25,8 @@ const char* too_old(feature_level level, const call_body& body) {
   } else if (const auto* search = std::get_if<search_request>(&body)) {
     if ((level < levels::result_pages && needs_level_11(*search)) ||
         (level < levels::places && needs_level_16(*search)) ||
-        (level < levels::groups && needs_level_21(*search)))
+        (level < levels::groups && needs_level_21(*search)) ||
+        (level < levels::retrieval && needs_level_22(*search)))
       return "for the options of this search";
     if (level < levels::search_warnings && is_misread_below_level_10(*search))
       return "for this order or for *";

@@ -208,6 +208,11 @@ bool needs_level_21(const search_request& r) {
          std::ranges::any_of(r.further, needs_level_21);
 }
 
+bool needs_level_22(const search_request& r) {
+  return r.passages != 0 || r.like || r.include_vectors || r.keys || r.ef || r.text_fallback ||
+         std::ranges::any_of(r.further, needs_level_22);
+}
+
 std::optional<search_result> check_no_cursor(const search_request& r) {
   if (!r.paged && r.cursor.empty()) return {};
   return bad(r.paged ? "paged" : "cursor", "a multi-search does not support cursors; use offset");

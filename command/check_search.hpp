@@ -28,5 +28,6 @@ bool needs_level_11(const search_request& r);
 /// Likewise for levels 16 and 21.
 bool needs_level_16(const search_request& r);
 bool needs_level_21(const search_request& r);
+bool needs_level_22(const search_request& r);
 
 } // namespace troupe

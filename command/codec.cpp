@@ -193,6 +193,7 @@ feature_level level_needed(const request& r) {
   if (needs_expiry_level(r)) return levels::expiry;
   const auto* search = std::get_if<search_request>(&r.body);
   if (!search) return feature_level_first;
+  if (needs_level_22(*search)) return levels::retrieval;
   if (needs_level_21(*search)) return levels::groups;
   if (needs_level_16(*search)) return levels::places;
   if (needs_level_11(*search)) return levels::result_pages;

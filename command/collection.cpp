@@ -145,6 +145,12 @@ result<void> validate(const collection_change& change) {
   if (auto ok = check_language(s.language); !ok) return ok;
   if (auto ok = check_synonyms(s.synonyms); !ok) return ok;
   if (auto ok = check_level_16_settings(s); !ok) return ok;
+  if (const auto& m = s.model) {
+    if (auto ok = validate_model(*m); !ok)
+      return wrong_setting(m->alias.empty() ? "client_vectors" : "model", ok.error().detail);
+    if (m->alias.empty() && *m != embedding_model{} && *m != client_vectors(m->dimension, m->metric))
+      return wrong_setting("model", "it needs the name of a table in [embedding.models]");
+  }
   if (s.html_text && !s.fields.empty() && !(s.embed && s.embedded_fields.empty()))
     return wrong_setting(
         "html_text",
@@ -153,11 +159,15 @@ result<void> validate(const collection_change& change) {
 }
 
 std::string describe(const collection_change& change) {
-  if (!change.settings) return "remove collection " + change.name;
+  std::string more = change.drop_vectors ? " drop_vectors=true" : "";
+  if (!change.settings) return "remove collection " + change.name + more;
   const auto& s = *change.settings;
+  if (s.model)
+    more += s.model->clients_make_vectors() ? " client_vectors=" + std::to_string(s.model->dimension)
+                                            : " model=" + s.model->alias;
   return "put collection " + change.name +
          " prefix=" + quoted_key(s.prefix, limits::collection_prefix_bytes_max) +
-         (s.index ? " index=true" : " index=false") + (s.embeds() ? " embed=true" : " embed=false");
+         (s.index ? " index=true" : " index=false") + (s.embeds() ? " embed=true" : " embed=false") + more;
 }
 
 std::size_t charge_of(const collection_settings& s) {

@@ -4,6 +4,7 @@
 // of feature level 11.
 
 #include "base/result.hpp"
+#include "command/embedding.hpp"
 #include "command/search.hpp"
 
 #include <cstdint>
@@ -41,6 +42,9 @@ struct collection_settings {
   std::vector<query_rule> rules = {};
   std::string collation = {}; ///< a language tag, for sorting; empty: strings are ordered by their bytes
   bool html_text = false;     ///< whole text values are HTML. Part of feature level 21
+  /// client_vectors() or named_model(); none: the cluster's model. In a collection_change, none keeps what
+  /// the collection has, and embedding_model{} resets it. Part of feature level 22.
+  std::optional<embedding_model> model = {};
 
   bool embeds() const { return index && embed; }
   friend bool operator==(const collection_settings&, const collection_settings&) = default;
@@ -50,6 +54,8 @@ struct collection_settings {
 struct collection_change {
   std::string name;
   std::optional<collection_settings> settings; ///< none: remove it
+  /// Confirms that keys may lose the vectors that clients gave them. Part of feature level 22.
+  bool drop_vectors = false;
 
   friend bool operator==(const collection_change&, const collection_change&) = default;
 };
@@ -86,6 +92,7 @@ struct collection_status {
   std::uint64_t built = 0; ///< values in the index that is being built
   std::uint64_t memory_bytes = 0;
   std::vector<std::string> warnings = {}; ///< of settings that do not work as they were meant to
+  model_id model = {}; ///< what an embedding by its named model has to name. Part of feature level 22
 
   /// From 0 to 1; 1 only if ready.
   double progress() const;

@@ -10,6 +10,28 @@
 
 namespace troupe {
 
+constexpr bool is_valid(vector_metric v) {
+  return v <= vector_metric::l2;
+}
+constexpr bool is_valid(embedding_provider v) {
+  return v <= embedding_provider::http;
+}
+
+template <class Archive>
+void serialize(Archive& ar, embedding_model& v, unsigned level) {
+  ar& v.provider;
+  ar& v.name;
+  ar& v.dimension;
+  ar& v.metric;
+  if (level >= levels::embedding_settings) {
+    ar& v.passage_bytes;
+    ar& v.query_prefix;
+    ar& v.document_prefix;
+  }
+  if (level >= levels::collection_models) ar& v.alias;
+  if constexpr (Archive::is_loading::value)
+    if (auto valid = validate_model(v); !valid) throw archive_error(valid.error().detail);
+}
 template <class Archive>
 void serialize(Archive& ar, query_rule& v, unsigned) {
   ar& v.query;
@@ -28,6 +50,7 @@ void serialize_later_settings(Archive& ar, collection_settings& v, unsigned leve
   ar& v.rules;
   ar& v.collation;
   if (level >= levels::html_text) ar& v.html_text;
+  if (level >= levels::collection_models) ar& v.model;
 }
 template <class Archive>
 void serialize(Archive& ar, collection_settings& v, unsigned level) {
@@ -42,9 +65,10 @@ void serialize(Archive& ar, collection_settings& v, unsigned level) {
   serialize_later_settings(ar, v, level);
 }
 template <class Archive>
-void serialize(Archive& ar, collection_change& v, unsigned) {
+void serialize(Archive& ar, collection_change& v, unsigned level) {
   ar& v.name;
   ar& v.settings;
+  if (level >= levels::collection_models) ar& v.drop_vectors;
   if constexpr (Archive::is_loading::value)
     if (auto valid = validate(v); !valid) throw archive_error(valid.error().detail);
 }
@@ -53,7 +77,7 @@ void serialize(Archive& ar, collections_request& v, unsigned) {
   ar& v.name;
 }
 template <class Archive>
-void serialize(Archive& ar, collection_status& v, unsigned) {
+void serialize(Archive& ar, collection_status& v, unsigned level) {
   ar& v.name;
   ar& v.settings;
   ar& v.documents;
@@ -62,6 +86,7 @@ void serialize(Archive& ar, collection_status& v, unsigned) {
   ar& v.built;
   ar& v.memory_bytes;
   ar& v.warnings;
+  if (level >= levels::collection_models) ar& v.model;
 }
 template <class Archive>
 void serialize(Archive& ar, collection_listing& v, unsigned) {

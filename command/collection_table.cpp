@@ -27,20 +27,27 @@ std::vector<std::string> embedded_html(const collection_settings& s) {
 }
 
 bool embed_alike(const collection_settings& a, const collection_settings& b) {
-  return a.embeds() == b.embeds() &&
+  return a.model == b.model && a.embeds() == b.embeds() &&
          (!a.embeds() || (a.embedded_fields == b.embedded_fields && embedded_html(a) == embedded_html(b)));
 }
 
 /// As keys outside of collections are.
 bool embeds_whole_values(const collection_settings& settings) {
   return settings.embeds() && settings.embedded_fields.empty() && settings.html.empty() &&
-         !settings.html_text;
+         !settings.html_text && !settings.model;
+}
+
+/// A named model counts as the largest one, so that there is always room for its successor.
+std::size_t charge_in_table(const collection_settings& settings) {
+  constexpr auto largest = 2 * (limits::model_name_bytes_max + limits::model_prefix_bytes_max);
+  return charge_of(settings) + (settings.model && !settings.model->alias.empty() ? largest : 0);
 }
 
 } // namespace
 
 void collection_table::content::erase(const collection& gone) {
-  bytes -= charge_of(gone.settings);
+  bytes -= charge_in_table(gone.settings);
+  models -= gone.settings.model ? 1 : 0;
   std::erase(by_name, &gone);
   std::erase_if(by_prefix, [&](const row& one) { return one.get() == &gone; });
 }
@@ -51,7 +58,8 @@ outcome collection_table::content::insert(collection added) {
   if ((next != by_prefix.end() && prefix_of_row(*next).starts_with(prefix)) ||
       (next != by_prefix.begin() && prefix.starts_with(prefix_of_row(*std::prev(next)))))
     return outcome::collections_overlap;
-  bytes += charge_of(added.settings);
+  bytes += charge_in_table(added.settings);
+  models += added.settings.model ? 1 : 0;
   if (by_prefix.size() == limits::collections_max || bytes > limits::collections_bytes_max)
     return outcome::collections_full;
   const auto* made = by_prefix.insert(next, std::make_shared<const collection>(std::move(added)))->get();
@@ -137,10 +145,20 @@ result<collection_table> collection_table::load(index_t version, index_t others_
     const bool in_order =
         loaded->by_prefix.empty() || prefix_of_row(loaded->by_prefix.back()) < one.settings.prefix;
     if (!in_order || one.embedded_since > version || table.named(one.name) ||
+        (one.settings.model && one.settings.model->dimension == 0) ||
         !validate(collection_change{one.name, one.settings}) ||
         loaded->insert(std::move(one)) != outcome::applied)
       return error{errc::corrupt, "a collection that cannot be there"};
   }
+  return table;
+}
+
+collection_table collection_table::of_listing(const collection_listing& listed) {
+  const auto made = std::make_shared<content>();
+  for (const auto& one : listed.collections)
+    made->insert({one.name, one.settings, index_t{one.model.value}});
+  collection_table table;
+  if (!listed.collections.empty()) table.content_ = made;
   return table;
 }
 

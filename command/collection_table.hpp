@@ -35,9 +35,16 @@ public:
   const collection* named(std::string_view name) const;
   const collection* of_key(std::string_view key) const;
 
+  /// Whether a collection has a model of its own.
+  bool has_models() const { return content_ && content_->models > 0; }
+  /// That of the key's collection, or else `of_cluster` itself.
+  const embedding_model& model_of(std::string_view key, const embedding_model& of_cluster) const {
+    const auto* found = has_models() ? of_key(key) : nullptr;
+    return found && found->settings.model ? *found->settings.model : of_cluster;
+  }
   /// Whether the value of this key may be shown to an embedder, and have vectors.
   bool embeds(std::string_view key) const;
-  /// Whether both tables have the same texts of its value embedded.
+  /// Whether both tables have the same texts of its value embedded, by the same model.
   bool embeds_like(const collection_table& other, std::string_view key) const;
   /// As collection::embedded_since, for any key.
   index_t embedded_since(std::string_view key) const;
@@ -45,17 +52,21 @@ public:
   index_t others_embedded_since() const { return others_since_; }
 
   /// Changes nothing unless the outcome is `applied`. Adds to `embed_anew` the prefixes of the values of
-  /// which other texts are embedded from now on. Precondition: validate() accepts the change.
+  /// which other texts are embedded from now on, or by another model. Precondition: validate() accepts the
+  /// change, and its model is complete or none.
   outcome apply(const collection_change& change, index_t entry, std::vector<std::string>& embed_anew);
 
   /// `rows` as rows() has them. errc::corrupt for what no table has.
   static result<collection_table> load(index_t version, index_t others_since, std::vector<collection> rows);
+  /// As a client knows it: without a version.
+  static collection_table of_listing(const collection_listing& listed);
 
 private:
   struct content {
     std::vector<row> by_prefix;
     std::vector<const collection*> by_name;
     std::size_t bytes = 0;
+    std::size_t models = 0;
 
     void erase(const collection& gone);
     outcome insert(collection added);

@@ -46,6 +46,7 @@ struct format_of_body {
     return command_format_version;
   }
   format_version operator()(const set_embedding& set) const {
+    if (!set.model.alias.empty()) return command_format_version_models;
     return set.model.has_text_settings() ? command_format_version_level_9 : command_format_version_embedding;
   }
   format_version operator()(const set_memory_alarm&) const { return command_format_version_alarm; }
@@ -63,6 +64,8 @@ struct format_of_body {
     return is_new ? command_format_version_level_18 : (*this)(change.what);
   }
   format_version operator()(const collection_change& change) const {
+    if (change.drop_vectors || (change.settings && change.settings->model))
+      return command_format_version_models;
     if (change.settings && change.settings->html_text) return command_format_version_html_text;
     return change.settings && needs_level_16(*change.settings) ? command_format_version_places
                                                                : command_format_version_level_11;

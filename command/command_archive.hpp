@@ -18,12 +18,6 @@
 
 namespace troupe {
 
-constexpr bool is_valid(vector_metric v) {
-  return v <= vector_metric::l2;
-}
-constexpr bool is_valid(embedding_provider v) {
-  return v <= embedding_provider::http;
-}
 constexpr bool is_valid(count_mode v) {
   return v <= count_mode::only;
 }
@@ -88,27 +82,6 @@ void serialize(Archive& ar, skip_to_revision& v, unsigned) {
   ar& v.revision;
   if constexpr (Archive::is_loading::value)
     if (v.revision > skip_to_revision::revision_max) throw archive_error("a revision that is too high");
-}
-template <class Archive>
-void serialize(Archive& ar, embedding_model& v, unsigned level) {
-  ar& v.provider;
-  ar& v.name;
-  ar& v.dimension;
-  ar& v.metric;
-  if (level >= levels::embedding_settings) {
-    ar& v.passage_bytes;
-    ar& v.query_prefix;
-    ar& v.document_prefix;
-  }
-  if constexpr (Archive::is_loading::value) {
-    if (v.passage_bytes > limits::model_passage_bytes_max) throw archive_error("passages too long");
-    if (std::max(v.query_prefix.size(), v.document_prefix.size()) > limits::model_prefix_bytes_max)
-      throw archive_error("prefix of a model too long");
-    if (v.name.size() > limits::model_name_bytes_max) throw archive_error("name of a model too long");
-    if (v.dimension > limits::vector_dimension_max) throw archive_error("dimension too large");
-    if ((v.provider == embedding_provider::none) != (v.dimension == 0))
-      throw archive_error("dimension does not fit the provider");
-  }
 }
 template <class Archive>
 void serialize(Archive& ar, set_embedding& v, unsigned) {

@@ -8,12 +8,14 @@
 #include "base/ids.hpp"
 #include "command/operations/put_embedding.hpp"
 
+#include <array>
 #include <cstdint>
 #include <string>
 
 namespace troupe {
 
 enum class vector_metric : std::uint8_t { cosine = 0, inner_product = 1, l2 = 2 };
+inline constexpr std::array<std::string_view, 3> metric_names{"cosine", "inner_product", "l2"};
 
 enum class embedding_provider : std::uint8_t {
   none = 0,    ///< the cluster keeps no vectors
@@ -22,8 +24,8 @@ enum class embedding_provider : std::uint8_t {
   http = 3,    ///< the leader's embedder, with an endpoint of the configuration
 };
 
-/// The embedding model of the cluster, part of the replicated state. Models that differ in any member are
-/// different models, whose vectors are never compared with each other.
+/// The embedding model of the cluster or of a collection, part of the replicated state. Models that differ in
+/// any member are different models, whose vectors are never compared with each other.
 struct embedding_model {
   embedding_provider provider = embedding_provider::none;
   std::string name; ///< with its version, "use-lite-en@0.2.0.1"; at most limits::model_name_bytes_max bytes
@@ -33,6 +35,9 @@ struct embedding_model {
   std::uint32_t passage_bytes = 0;  ///< at most limits::model_passage_bytes_max; 0: the provider's usual size
   std::string query_prefix = {};    ///< at most limits::model_prefix_bytes_max bytes
   std::string document_prefix = {}; ///< likewise
+  /// Its NAME in [embedding.models.NAME]. Empty for the cluster's model and for clients. Part of feature
+  /// level 22.
+  std::string alias = {};
 
   /// Whether a cluster below feature level 9 cannot have this model.
   bool has_text_settings() const {
@@ -42,15 +47,29 @@ struct embedding_model {
   bool nodes_make_vectors() const {
     return provider == embedding_provider::builtin || provider == embedding_provider::http;
   }
+  bool clients_make_vectors() const { return provider == embedding_provider::client; }
   friend bool operator==(const embedding_model&, const embedding_model&) = default;
 };
+
+/// errc::invalid_argument or errc::too_large.
+result<void> validate_model(const embedding_model& m);
+
+// For collection_settings::model.
+inline embedding_model client_vectors(std::uint32_t dimension, vector_metric metric = vector_metric::cosine) {
+  return {embedding_provider::client, {}, dimension, metric};
+}
+/// The node that is asked adds the rest from its configuration.
+inline embedding_model named_model(std::string alias) {
+  return {.name = {}, .alias = std::move(alias)};
+}
 
 /// Whether `a` is an earlier version of the built-in model `b`: the same name in front of the @, and behind
 /// it numbers with dots between them that are smaller.
 bool is_earlier_version(const embedding_model& a, const embedding_model& b);
 
 /// Sets the cluster's model. Without effect if the cluster has it already. Otherwise drops all stored
-/// embeddings, and every value waits for a new one if the leader's embedder makes the vectors.
+/// embeddings, and every value waits for a new one if the leader's embedder makes the vectors. With an alias
+/// it does the same for the collections that name it.
 struct set_embedding {
   embedding_model model;
 

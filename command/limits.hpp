@@ -125,6 +125,10 @@ inline constexpr std::uint32_t vector_dimension_max = 4'096;
 /// vectors overflows.
 inline constexpr float vector_float_max = 1e16f;
 inline constexpr std::size_t model_name_bytes_max = 128;
+inline constexpr std::uint32_t search_ef_max = 10'000;
+/// The keys of a search, and the values of the lists in its filter. Stored filters have lower limits.
+inline constexpr std::size_t search_list_max = 10'000;
+inline constexpr std::size_t search_filter_bytes_max = std::size_t{1024} * 1024;
 /// Of the text that is put before each query, or each passage, for the model.
 inline constexpr std::size_t model_prefix_bytes_max = 1'024;
 inline constexpr std::uint32_t model_passage_bytes_max = 1024 * 1024;

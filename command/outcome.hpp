@@ -55,6 +55,9 @@ enum class outcome : std::uint8_t {
   role_not_granted,
   keys_not_granted,
   grants_full,
+  // From feature level 22 on; likewise.
+  model_unknown,
+  drops_vectors,
 };
 
 struct refusal_explanation {
@@ -100,6 +103,12 @@ constexpr std::optional<refusal_explanation> explain_refusal(outcome code) {
   case outcome::grants_full:
     return {{kind::conflict, "a user may have 16 roles, and a role 64 prefixes and 64 ranges to read, and as "
                              "many to write; nothing was applied"}};
+  case outcome::model_unknown:
+    return {{kind::invalid, "model: the configuration of this node has no such table in [embedding.models]; "
+                            "nothing was applied"}};
+  case outcome::drops_vectors:
+    return {{kind::conflict, "keys would lose the vectors that clients gave them; nothing was applied. "
+                             "Confirm that with drop_vectors=true or --drop-vectors"}};
   case outcome::applied:
   case outcome::session_unknown:
   case outcome::sequence_forgotten:

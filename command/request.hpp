@@ -20,6 +20,10 @@ namespace troupe {
 struct write_warnings; // command/write_warnings.hpp
 
 /// A write: an encoded command (command/codec.hpp). These bytes go into the log, unless `embed` adds vectors.
+/// Which vectors of a write have to fit. Otherwise a value is stored without its vector, and the result says
+/// so.
+enum class checked_vectors : std::uint8_t { none, of_collections, all };
+
 struct write_request {
   blob command;
   /// The asked node embeds the values before it proposes the write, so that semantic searches find them as
@@ -27,6 +31,7 @@ struct write_request {
   bool embed = false;
   /// What the asked node has found out about the values; null: nothing. Never encoded.
   std::shared_ptr<const write_warnings> warnings = {};
+  checked_vectors checks = checked_vectors::none; ///< never encoded
 
   friend bool operator==(const write_request&, const write_request&) = default;
 };
@@ -151,6 +156,7 @@ struct refusal {
   refusal_kind kind = refusal_kind::no_leader;
   std::uint32_t retry_after_ms = 0; ///< a hint; 0: none
   std::string detail;               ///< one sentence for the user
+  bool blames_body = false;         ///< of an invalid HTTP request, and not its parameters. Never encoded
 
   friend bool operator==(const refusal&, const refusal&) = default;
 };

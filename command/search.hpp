@@ -129,6 +129,15 @@ struct search_request {
   /// For changes by filter: lists the values that pass the filter in the order of their keys, from this key
   /// on, whatever rules hide. search_result::cursor is then the key at which the list continues.
   std::optional<std::string> matches_from = {};
+  // The members below are part of feature level 22.
+  std::uint32_t passages = 0; ///< semantic and hybrid: so many of each hit, at most limits::passages_max
+  /// In place of `vector`: that of this key, which the caller may read. The key is no hit.
+  std::optional<std::string> like = {};
+  bool include_vectors = false;
+  std::optional<std::vector<std::string>> keys = {}; ///< only these are hits; at most limits::search_list_max
+  std::optional<std::uint32_t> ef = {}; ///< in place of [search] hnsw_ef; 1 to limits::search_ef_max
+  bool text_fallback = false;           ///< hybrid: searches by words alone while the model is unavailable
+  bool is_embedded = false;             ///< the node has made `vector` of `query`. Never encoded
 
   friend bool operator==(const search_request&, const search_request&) = default;
 };
@@ -187,6 +196,18 @@ struct search_explanation {
   friend bool operator==(const search_explanation&, const search_explanation&) = default;
 };
 
+/// A part of a value that has a vector of its own. That of a client's vector has only a number and a score.
+struct search_passage {
+  std::uint32_t number = 0; ///< among the vectors of the value, from 0
+  std::string field;        ///< empty: a text value
+  std::string text;
+  std::uint32_t begin = 0; ///< of `text`, in bytes of the field's text
+  std::uint32_t end = 0;
+  double score = 0;
+
+  friend bool operator==(const search_passage&, const search_passage&) = default;
+};
+
 struct search_hit {
   std::string key;
   revision_t mod_revision;
@@ -201,6 +222,9 @@ struct search_hit {
   // The members below are part of feature level 21, and need search_request::group_size.
   std::uint64_t group_count = 0;           ///< the matches in its group, with itself
   std::vector<search_hit> group_hits = {}; ///< those that follow it in its group
+  // The members below are part of feature level 22.
+  std::vector<search_passage> passages = {}; ///< the best first
+  blob vectors = {}; ///< for decode_vectors(), with search_request::include_vectors; empty: it has none
 
   friend bool operator==(const search_hit&, const search_hit&) = default;
 };
@@ -280,6 +304,7 @@ struct search_result {
   // The members below are part of feature level 21.
   bool counts_cut = false; ///< more values are similar enough than total, facets and groups have counted
   std::int64_t now_ms = 0; ///< with search_request::matches_from: what the filter took for now
+  bool text_fallback = false; ///< it was needed, and a warning says why. Part of feature level 22
 
   friend bool operator==(const search_result&, const search_result&) = default;
 };
@@ -318,6 +343,7 @@ struct search_status {
   // Part of feature level 13.
   std::uint32_t client_dimension = 0; ///< of the vectors that clients supply; 0: the cluster takes none
   bool by_direction = false;          ///< the metric is the cosine
+  std::uint64_t vectors_waiting = 0;  ///< of `vectors`, not yet in the graph. Part of feature level 22
 
   friend bool operator==(const search_status&, const search_status&) = default;
 };

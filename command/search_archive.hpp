@@ -148,6 +148,13 @@ void serialize_one(Archive& ar, search_request& v, unsigned level) {
     ar& v.now_ms;
     ar& v.matches_from;
   }
+  if (level < levels::retrieval) return;
+  ar& v.passages;
+  ar& v.like;
+  ar& v.include_vectors;
+  ar& v.keys;
+  ar& v.ef;
+  ar& v.text_fallback;
 }
 template <class Archive>
 void serialize(Archive& ar, search_request& v, unsigned level) {
@@ -189,6 +196,15 @@ void serialize(Archive& ar, search_explanation& v, unsigned level) {
   if (level >= levels::places) ar& v.boosts;
 }
 template <class Archive>
+void serialize(Archive& ar, search_passage& v, unsigned) {
+  ar& v.number;
+  ar& v.field;
+  ar& v.text;
+  ar& v.begin;
+  ar& v.end;
+  serialize_finite(ar, v.score);
+}
+template <class Archive>
 void serialize_one(Archive& ar, search_hit& v, unsigned level) {
   ar& v.key;
   ar& v.mod_revision;
@@ -202,6 +218,9 @@ void serialize_one(Archive& ar, search_hit& v, unsigned level) {
   ar& v.pinned;
   if constexpr (Archive::is_loading::value)
     if (!std::isfinite(v.distance.value_or(0))) throw archive_error("not a finite number");
+  if (level < levels::retrieval) return;
+  ar& v.passages;
+  ar& v.vectors;
 }
 template <class Archive>
 void serialize(Archive& ar, search_hit& v, unsigned level) {
@@ -255,6 +274,7 @@ void serialize_one(Archive& ar, search_result& v, unsigned level) {
   if (level < levels::groups) return;
   ar& v.counts_cut;
   ar& v.now_ms;
+  if (level >= levels::retrieval) ar& v.text_fallback;
 }
 template <class Archive>
 void serialize(Archive& ar, search_result& v, unsigned level) {
@@ -279,6 +299,7 @@ void serialize(Archive& ar, search_status& v, unsigned level) {
     ar& v.client_dimension;
     ar& v.by_direction;
   }
+  if (level >= levels::retrieval) ar& v.vectors_waiting;
 }
 
 } // namespace troupe

@@ -23,26 +23,6 @@ result<void> validate_key(std::string_view key, const command_bounds& bounds) {
   return validate_key_size(key, bounds);
 }
 
-result<void> validate_model(const embedding_model& m) {
-  if (m.name.size() > limits::model_name_bytes_max)
-    return error{errc::too_large, "the name of the embedding model has " + std::to_string(m.name.size()) +
-                                      " bytes, the limit is " + std::to_string(limits::model_name_bytes_max)};
-  if (m.provider == embedding_provider::none && m.dimension != 0)
-    return error{errc::invalid_argument, "without vectors the dimension is 0"};
-  if (m.provider != embedding_provider::none &&
-      (m.dimension == 0 || m.dimension > limits::vector_dimension_max))
-    return error{errc::invalid_argument, "the dimension of an embedding model is 1 to " +
-                                             std::to_string(limits::vector_dimension_max)};
-  if (m.passage_bytes > limits::model_passage_bytes_max)
-    return error{errc::too_large,
-                 describe_excess("a passage", m.passage_bytes, limits::model_passage_bytes_max)};
-  if (const auto size = std::max(m.query_prefix.size(), m.document_prefix.size());
-      size > limits::model_prefix_bytes_max)
-    return error{errc::too_large,
-                 describe_excess("a prefix of the embedding model", size, limits::model_prefix_bytes_max)};
-  return {};
-}
-
 result<void> validate_ttl(std::int64_t ttl_ms) {
   if (ttl_ms >= 1 && ttl_ms <= limits::ttl_ms_max) return {};
   return error{errc::invalid_argument, "a TTL must be between 1 ms and 3650 days"};

@@ -85,17 +85,4 @@ std::uint32_t dimension_of(std::string_view bytes) {
   return dimension <= limits::vector_dimension_max ? static_cast<std::uint32_t>(dimension) : 0;
 }
 
-result<void> check_client_vector(std::span<const float> v, std::size_t dimension, bool by_direction) {
-  if (v.size() != dimension)
-    return error{errc::invalid_argument, "\"vector\" has " + std::to_string(v.size()) +
-                                             " numbers, and the vectors of this cluster have " +
-                                             std::to_string(dimension)};
-  constexpr float least = 1e-15f;
-  if (std::ranges::all_of(v, [](float x) { return std::abs(x) <= limits::vector_float_max; }) &&
-      (!by_direction || std::ranges::any_of(v, [](float x) { return std::abs(x) >= least; })))
-    return {};
-  return error{errc::invalid_argument,
-               "\"vector\" has a number beyond 1e16, or only zeros where directions are compared"};
-}
-
 } // namespace troupe

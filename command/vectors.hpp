@@ -37,8 +37,5 @@ result<passage_vectors> decode_vectors(std::string_view bytes, std::uint32_t dim
 bool valid_vectors(std::string_view bytes, std::uint32_t dimension);
 /// The dimension of encoded vectors as their size implies it; 0 when the size fits no dimension.
 std::uint32_t dimension_of(std::string_view bytes);
-/// errc::invalid_argument unless the vector index can compare `v` with other vectors. Its value would be
-/// stored and never found.
-result<void> check_client_vector(std::span<const float> v, std::size_t dimension, bool by_direction);
 
 } // namespace troupe

@@ -16,7 +16,6 @@ namespace {
 
 constexpr std::array<std::string_view, 5> level_names{"trace", "debug", "info", "warn", "error"};
 constexpr std::array<std::string_view, 4> provider_names{"none", "builtin", "client", "http"};
-constexpr std::array<std::string_view, 3> metric_names{"cosine", "inner_product", "l2"};
 constexpr std::array<std::string_view, 2> syntax_names{"plain", "query"};
 /// The algorithms of Debian's libstemmer 2.2; "porter" is the older English one.
 constexpr auto languages = std::to_array<std::string_view>(

@@ -56,6 +56,9 @@ raft_options options_of_raft(node_parts& p) {
   o.incarnation = p.incarnation;
   o.seed = p.random();
   o.tick_ms = c.raft.tick.count();
+  o.models.clear();
+  for (const auto& one : p.search.models)
+    o.models.push_back(one.embedder.model);
   o.expiry_delay_ms = o.core.log_time_step_ms;
   o.join = c.join;
   o.form_or_join = c.form_or_join;

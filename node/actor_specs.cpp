@@ -59,7 +59,8 @@ std::vector<ticked> tick_receivers(const node_parts& p) {
   out.push_back({as_actor(p.links), 1});
   // These two send themselves further ticks while something waits.
   out.push_back({as_actor(p.indexer), std::max<std::uint64_t>(1, per_second)});
-  out.push_back({as_actor(p.embedder), std::max<std::uint64_t>(1, per_second)});
+  for (const auto& one : p.models)
+    out.push_back({as_actor(one.embedder), std::max<std::uint64_t>(1, per_second)});
   out.push_back({as_actor(p.watches), std::max<std::uint64_t>(1, per_second),
                  std::max<std::uint64_t>(1, per_second / 10)});
   return out;
@@ -153,21 +154,35 @@ void add_links(std::vector<child_spec>& out, const shared_parts& p) {
 }
 
 void announce_search(const shared_parts& p) {
-  caf::anon_send(p->raft, search_parts{p->indexer, p->embedder});
+  search_parts parts{p->indexer, p->models.front().embedder};
+  for (const auto& one : std::span{p->models}.subspan(1))
+    parts.named_embedders.push_back(one.embedder);
+  caf::anon_send(p->raft, std::move(parts));
   if (p->ticker) caf::anon_send(p->ticker, tick_these{tick_receivers(*p)});
 }
 
 /// A restarted worker has a new handle, so restart the actors that hold the old one.
 void restart_embedding_users(const shared_parts& p) {
-  caf::anon_send_exit(p->embedder, caf::exit_reason::kill);
+  for (const auto& one : p->models)
+    caf::anon_send_exit(one.embedder, caf::exit_reason::kill);
   caf::anon_send_exit(p->indexer, caf::exit_reason::kill);
 }
 
-void add_workers(std::vector<child_spec>& out, const shared_parts& p) {
-  if (!p->search.model.nodes_make_vectors()) return;
+std::vector<model_worker> named_workers(const node_parts& p, embed_worker_actor model_actors::*kind) {
+  std::vector<model_worker> out;
+  for (std::size_t i = 1; i < p.models.size(); ++i)
+    out.push_back({p.search.models[i].embedder.model, p.models[i].*kind});
+  return out;
+}
+
+void add_model(std::vector<child_spec>& out, const shared_parts& p, model_setup& setup,
+               model_actors& actors) {
+  const auto& model = setup.embedder.model;
+  const auto of = model.alias.empty() ? "" : " of " + model.alias;
   auto worker = [&](const char* name, embed_worker_options& options, embed_worker_actor& handle) {
+    if (!model.nodes_make_vectors()) return;
     child_spec spec;
-    spec.name = name;
+    spec.name = name + of;
     spec.restarts_max = search_restarts_max;
     spec.start = [p, &options, &handle](const supervisor_actor&) {
       handle = p->system->spawn<caf::detached>(embed_worker_behavior, options);
@@ -176,28 +191,32 @@ void add_workers(std::vector<child_spec>& out, const shared_parts& p) {
     spec.restarted = [p] { restart_embedding_users(p); };
     out.push_back(std::move(spec));
   };
-  worker("embed_worker queries", p->search.queries, p->queries);
-  worker("embed_worker writes", p->search.writes, p->writes);
-  worker("embed_worker values", p->search.background, p->background);
-}
-
-void add_search(std::vector<child_spec>& out, const shared_parts& p) {
-  add_workers(out, p);
-  auto raft = [p] { return caf::actor_cast<caf::strong_actor_ptr>(p->raft); };
+  worker("embed_worker queries", setup.queries, actors.queries);
+  worker("embed_worker writes", setup.writes, actors.writes);
+  worker("embed_worker values", setup.background, actors.background);
   child_spec embeds;
-  embeds.name = "embedder";
+  embeds.name = "embedder" + of;
   embeds.restarts_max = search_restarts_max;
-  embeds.start = [p, raft](const supervisor_actor&) {
-    auto o = p->search.embedder;
+  embeds.start = [p, &setup, &actors](const supervisor_actor&) {
+    auto o = setup.embedder;
+    if (o.model.alias.empty()) o.write_workers = named_workers(*p, &model_actors::writes);
     o.report = [m = p->searches](std::uint64_t embedded, std::uint64_t failed, double seconds) {
       m->embedded(embedded, failed, seconds);
     };
-    p->embedder =
-        p->system->spawn(embedder_behavior, o, raft(), p->workers.storage, p->writes, p->background);
-    return caf::actor_cast<caf::actor>(p->embedder);
+    actors.embedder = p->system->spawn(embedder_behavior, o, caf::actor_cast<caf::strong_actor_ptr>(p->raft),
+                                       p->workers.storage, actors.writes, actors.background);
+    return caf::actor_cast<caf::actor>(actors.embedder);
   };
   embeds.restarted = [p] { announce_search(p); };
   out.push_back(std::move(embeds));
+}
+
+void add_search(std::vector<child_spec>& out, const shared_parts& p) {
+  p->models.resize(p->search.models.size());
+  // The cluster's embedder comes last, because it uses the workers of all models.
+  for (auto i = p->models.size(); i-- > 0;)
+    add_model(out, p, p->search.models[i], p->models[i]);
+  auto raft = [p] { return caf::actor_cast<caf::strong_actor_ptr>(p->raft); };
   child_spec indexes;
   indexes.name = "indexer";
   indexes.restarts_max = search_restarts_max;
@@ -207,13 +226,15 @@ void add_search(std::vector<child_spec>& out, const shared_parts& p) {
     auto o = p->search.indexer;
     o.cluster = [known = p->cluster] { return known->get(); };
     o.log_end = log_end;
+    o.named_models = named_workers(*p, &model_actors::queries);
     o.supervisor = supervisor;
     o.memory = p->memory;
     // Only 32 bits: the seed is visible in cursors, and shorter ones are easier to handle.
     o.seed = p->random() & 0xffff'ffff;
     o.report = [m = p->searches](const search_status& s, const search::engine::sizes& z) { m->show(s, z); };
     o.observe = [m = p->searches](search_mode mode, double seconds) { m->observe(mode, seconds); };
-    p->indexer = p->system->spawn<caf::detached>(indexer_behavior, o, p->workers.storage, p->queries, raft());
+    p->indexer = p->system->spawn<caf::detached>(indexer_behavior, o, p->workers.storage,
+                                                 p->models.front().queries, raft());
     announce_search(p);
     return caf::actor_cast<caf::actor>(p->indexer);
   };
@@ -309,8 +330,7 @@ void add_request_handlers(std::vector<child_spec>& out, const shared_parts& p) {
 } // namespace
 
 command_bounds bounds_of(const config::node_config& config) {
-  return {config.limits.key_bytes, config.limits.value_bytes, config.limits.command_bytes,
-          config.embedding.provider == embedding_provider::client};
+  return {config.limits.key_bytes, config.limits.value_bytes, config.limits.command_bytes};
 }
 
 std::vector<child_spec> actor_specs(const std::shared_ptr<node_parts>& parts) {

@@ -37,6 +37,13 @@ class Registry;
 
 namespace troupe {
 
+struct model_actors {
+  embed_worker_actor queries; ///< this and the next two: null unless the nodes run the model
+  embed_worker_actor writes;
+  embed_worker_actor background;
+  embedder_actor embedder;
+};
+
 /// State shared by the start functions: the handles of the actors spawned so far, and the arguments for
 /// spawning. Exists until the node has ended; used by the main thread before the supervisor starts and by the
 /// supervisor afterwards.
@@ -72,10 +79,7 @@ struct node_parts {
   dialer_actor dialer = {};
   peer_identity_actor peer_identity = {};
   link_manager_actor links = {};
-  embed_worker_actor queries = {}; ///< this and the next two: null when this node runs no model
-  embed_worker_actor writes = {};
-  embed_worker_actor background = {};
-  embedder_actor embedder = {};
+  std::vector<model_actors> models = {}; ///< for each of search_setup::models
   indexer_actor indexer = {};
   watch_hub_actor watches = {};
   client_endpoint_actor endpoint = {};

@@ -107,9 +107,8 @@ net::api_options options_of_routes(const config::node_config& config,
   o.range_limit_max = static_cast<std::uint32_t>(l.range_items);
   o.range_limit_default = std::min(o.range_limit_default, o.range_limit_max);
   o.range_bytes_max = static_cast<std::uint32_t>(l.range_bytes);
-  if (config.embedding.provider == embedding_provider::client)
-    o.vector_dimension = config.embedding.dimension;
-  o.vectors_by_direction = config.embedding.metric == vector_metric::cosine;
+  const auto& e = config.embedding;
+  o.model = {e.provider, e.name, e.dimension, e.metric};
   o.import_bytes_max = l.requests_in_flight_bytes / 2;
   o.search_on = true;
   o.why_frozen = [alive] { return alive->problem(); };
@@ -301,7 +300,7 @@ exit_code run_node(const config::node_config& config, const char* program) {
   if (const auto& known = opened.record.bootstrap; known.formed) cluster->set(known.accepted->cluster);
   memory->values = opened.values;
   log_recovery(opened, config.data_dir);
-  std::get<search_setup>(search).embedder.cluster_is_new =
+  std::get<search_setup>(search).models.front().embedder.cluster_is_new =
       !opened.recovered && !config.join && !config.form_or_join;
   log_console(config, tls.http != nullptr);
 

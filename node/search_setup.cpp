@@ -71,9 +71,9 @@ result<void> check_ca_file(const std::string& path) {
   return {};
 }
 
-result<embedder_factory> http_factory(const config::embedding_settings& e, search_setup& out) {
+result<embedder_factory> http_factory(const config::embedding_settings& e, model_setup& out) {
   net::http_embedder_options o;
-  out.indexer.on_embeddings_retry = [pace = o.pace] { pace->reset(); };
+  out.end_pauses = [pace = o.pace] { pace->reset(); };
   o.url = e.url;
   o.model = e.name;
   o.dimension = e.dimension;
@@ -117,8 +117,8 @@ std::string model_name_of(const config::embedding_settings& e) {
 }
 
 /// Sets the model that the cluster file describes. Returns what runs it; null unless the nodes do.
-result<embedder_factory> open_provider(const config::embedding_settings& e, search_setup& out) {
-  auto& model = out.model;
+result<embedder_factory> open_provider(const config::embedding_settings& e, model_setup& out) {
+  auto& model = out.embedder.model;
   if (e.provider == embedding_provider::none) return embedder_factory{};
   if (e.provider == embedding_provider::builtin) {
     auto opened = open_builtin_model(e);
@@ -137,6 +137,42 @@ result<embedder_factory> open_provider(const config::embedding_settings& e, sear
   return http_factory(e, out);
 }
 
+result<model_setup> prepare_model(const config::embedding_settings& e, const config::node_config& config) {
+  model_setup out;
+  const auto made = open_provider(e, out);
+  if (!made) return made.error();
+  if (out.embedder.model.nodes_make_vectors()) {
+    for (auto* worker : {&out.queries, &out.writes, &out.background}) {
+      worker->make = *made;
+      worker->now_ms = steady_now_ms;
+    }
+  }
+  out.background.on_thread = niceness(background_niceness);
+  out.background.retry_after_ms = 0; // the embedder pauses after an outage
+
+  out.embedder.replace = e.replace;
+  out.embedder.only_for_new_cluster = e.bundled;
+  out.embedder.scope = scope_of(config.search);
+  out.embedder.command_bytes_max = config.limits.command_bytes;
+  out.embedder.now_ms = steady_now_ms;
+  out.embedder.own_tick_ms = 20;
+  if (out.embedder.model.provider == embedding_provider::builtin) {
+    // Short batches, so that the embedder can give way between them.
+    out.embedder.batch_bytes = 4 * 1024;
+    out.background.worked_ms = thread_worked_ms;
+    out.embedder.threads = threads_of(e.threads, config);
+    if (out.embedder.threads > 1) out.background.helpers_max = out.queries.helpers_max = out.embedder.threads;
+    out.background.helper_idle_ms = out.queries.helper_idle_ms = 5'000;
+    out.queries.on_thread = niceness(indexer_niceness);
+  } else {
+    out.embedder.batch_values = e.batch_values;
+    out.queries.helpers_max = out.writes.helpers_max = e.concurrent_requests;
+    out.queries.recent_queries_max = 256;
+    out.background.helpers_max = 1; // so that the worker can end a long wait when the node stops
+  }
+  return out;
+}
+
 } // namespace
 
 write_reviewer reviewer_of(const config::search_settings& s) {
@@ -149,41 +185,17 @@ write_reviewer reviewer_of(const config::search_settings& s) {
 std::variant<search_setup, cannot_start> prepare_search(const config::node_config& config) {
   auto& s = config.search;
   search_setup out;
-  const auto made = open_provider(config.embedding, out);
-  if (!made) return cannot_start{exit_code::refused, made.error().detail};
-  if (out.model.nodes_make_vectors()) {
-    for (auto* worker : {&out.queries, &out.writes, &out.background}) {
-      worker->make = *made;
-      worker->now_ms = steady_now_ms;
-    }
-  }
-  out.background.on_thread = niceness(background_niceness);
-  out.background.retry_after_ms = 0; // the embedder pauses after an outage
-
-  out.embedder.model = out.model;
-  out.embedder.replace = config.embedding.replace;
-  out.embedder.only_for_new_cluster = config.embedding.bundled;
-  out.embedder.scope = scope_of(s);
-  out.embedder.command_bytes_max = config.limits.command_bytes;
-  out.embedder.now_ms = steady_now_ms;
-  out.embedder.own_tick_ms = 20;
-  if (out.model.provider == embedding_provider::builtin) {
-    // Short batches, so that the embedder can give way between them.
-    out.embedder.batch_bytes = 4 * 1024;
-    out.background.worked_ms = thread_worked_ms;
-    out.embedder.threads = threads_of(config.embedding.threads, config);
-    if (out.embedder.threads > 1) out.background.helpers_max = out.queries.helpers_max = out.embedder.threads;
-    out.background.helper_idle_ms = out.queries.helper_idle_ms = 5'000;
-    out.queries.on_thread = niceness(indexer_niceness);
-  } else {
-    out.embedder.batch_values = config.embedding.batch_values;
-    out.queries.helpers_max = out.writes.helpers_max = config.embedding.concurrent_requests;
-    out.queries.recent_queries_max = 256;
-    out.background.helpers_max = 1; // so that the worker can end a long wait when the node stops
+  auto tables = config.embedding_models;
+  tables[""] = config.embedding;
+  for (const auto& [alias, table] : tables) {
+    auto one = prepare_model(table, config);
+    if (!one) return cannot_start{exit_code::refused, config::for_model(alias, one.error().detail)};
+    one->embedder.model.alias = alias;
+    out.models.push_back(*std::move(one));
   }
 
   auto& i = out.indexer;
-  i.scope = out.embedder.scope;
+  i.scope = scope_of(s);
   i.text.reset();
   const search::analyzer_settings words{s.language, s.stop_words, s.fold_accents};
   if (s.text) i.text = search::text_settings{words, s.k1, s.b};
@@ -191,7 +203,11 @@ std::variant<search_setup, cannot_start> prepare_search(const config::node_confi
   i.graph.m = static_cast<std::uint32_t>(s.hnsw_m);
   i.graph.ef_construction = static_cast<std::uint32_t>(s.hnsw_ef_construction);
   i.graph.ef = static_cast<std::uint32_t>(s.hnsw_ef);
-  i.model = out.model;
+  i.model = out.models.front().embedder.model;
+  i.on_embeddings_retry = [models = out.models] {
+    for (const auto& one : models)
+      one.end_pauses();
+  };
   i.files = &real_file_system();
   i.vector_file = config.data_dir + "/vectors.index";
   i.text_file = config.data_dir + "/text.index";

@@ -13,16 +13,20 @@
 
 namespace troupe {
 
-struct search_setup {
-  embedding_model model;
+struct model_setup {
   embedder_options embedder;
-  indexer_options indexer;
   /// Worker that embeds queries.
   embed_worker_options queries;
   /// Worker for writes that are embedded before they are proposed (embed=sync).
   embed_worker_options writes;
   /// Worker for values that the leader embeds after commit; its thread has the lowest priority.
   embed_worker_options background;
+  std::function<void()> end_pauses = [] {};
+};
+
+struct search_setup {
+  std::vector<model_setup> models; ///< that of [embedding], and then the named ones
+  indexer_options indexer;
 };
 
 /// Warns of values that this node's text index will not take. None if it has no such index.

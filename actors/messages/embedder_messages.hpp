@@ -74,6 +74,24 @@ inline std::string embedding_failure(const caf::error& why) {
 
 using embed_worker_actor = caf::typed_actor<caf::replies_to<embed_texts>::with<embedded_texts>>;
 
+/// A model of this node's configuration, and a worker that runs it.
+struct model_worker {
+  embedding_model model;
+  embed_worker_actor worker;
+};
+
+/// Null: this node cannot run the model.
+inline embed_worker_actor worker_for(const std::vector<model_worker>& all, const embedding_model& model) {
+  const auto found = std::ranges::find(all, model, &model_worker::model);
+  return found == all.end() ? embed_worker_actor{} : found->worker;
+}
+
+inline std::string model_is_missing(const embedding_model& model) {
+  if (model.alias.empty()) return "this node's embedding model is not (yet) the cluster's";
+  return "the model " + model.alias + " is unavailable: this node has no table [embedding.models." +
+         model.alias + "] for \"" + model.name + "\" with the settings that the collection was embedded with";
+}
+
 /// Writes whose values are embedded before they are proposed. Their answers go to the sink.
 struct embed_writes {
   std::vector<request> requests;

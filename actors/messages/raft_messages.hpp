@@ -86,6 +86,7 @@ struct process_ready {};
 struct search_parts {
   indexer_actor indexer;
   embedder_actor embedder;
+  std::vector<embedder_actor> named_embedders = {};
 };
 
 using raft_actor = caf::typed_actor<

@@ -58,6 +58,7 @@ struct storage_facts {
   storage::access_table access = {};
   bool newest_may_delete = false;
   revision_t changes_kept_after;
+  collection_table collections = {};
 };
 
 /// Answers an apply_batch with the results of the entries that this process proposed, by proposal_id::number.
@@ -147,6 +148,8 @@ struct pending_request {
   revision_t after = {}; ///< only values after (after, key)
   std::string key = {};
   std::vector<std::string> overwritten = {}; ///< asks for pending_values::former
+  /// Of the model whose values are wanted. With one, `model` is embedded_by() model and collections.
+  std::string alias = {};
 };
 struct pending_values {
   storage::embedding_state embedding;

@@ -67,7 +67,11 @@ private:
   }
   void deliver(search_batch&& m) { self_->send(search.indexer, std::move(m)); }
   void deliver(watch_batch&& m) { self_->send(watches, std::move(m)); }
-  void deliver(leadership&& m) { self_->send(search.embedder, m); }
+  void deliver(leadership&& m) {
+    self_->send(search.embedder, m);
+    for (const auto& one : search.named_embedders)
+      self_->send(one, m);
+  }
   void deliver(embedded_write&& m) { self_->send(search.embedder, embed_writes{{m.request}}, m.caller); }
   template <one_of<members_known, log_lost> T>
   void deliver(T&& m) {

@@ -57,7 +57,9 @@ void propose(embedder_pointer self, command c) {
 void warn(embedder_state& s, const std::string& why) {
   if (s.now_ms < s.next_warning_ms) return;
   s.next_warning_ms = s.now_ms + 60'000;
-  spdlog::warn("embedding: values wait for their vectors: {}", why);
+  const auto& alias = s.options.model.alias;
+  spdlog::warn("embedding: values wait for their vectors{}{}: {}", alias.empty() ? "" : " of the model ",
+               alias, why);
 }
 
 /// Whether a value without a vector is marked as failed now. Only its own refusals count.
@@ -86,7 +88,7 @@ transaction value_embeddings(embedder_state& s, const std::vector<key_value>& va
     s.suspects.forget(values[i]);
     bytes += a.made.vectors.size() * sizeof(float);
     out.success.emplace_back(
-        embedding_of(values[i].key, values[i].mod_revision, embedded_by(s.model, s.collections), a));
+        embedding_of(values[i].key, values[i].mod_revision, storage::embedded_by(s.model, s.collections), a));
   }
   return out;
 }
@@ -225,10 +227,20 @@ void say_model_is_kept(embedder_state& s, const embedding_model& now) {
         now.name);
 }
 
+/// For an alias: the model of a collection that has another one than the configuration, if there is any.
+storage::embedding_state model_in_force(const embedding_model& own, const pending_values& p) {
+  if (own.alias.empty()) return p.embedding;
+  storage::embedding_state now{storage::embedded_by(p.embedding.id, p.collections), own};
+  for (const auto& row : p.collections.rows())
+    if (const auto& model = row->settings.model; model && model->alias == own.alias && model != own)
+      now.model = *model;
+  return now;
+}
+
 /// Proposes the model of the leader's cluster file unless the cluster has it. Returns false if it has.
 bool set_model(embedder_pointer self, const pending_values& p) {
   auto& s = self->state;
-  const auto& now = p.embedding;
+  const auto now = model_in_force(s.options.model, p);
   if (std::exchange(s.model, now.id) != now.id) s.suspects.clear();
   s.has_model = now.model == s.options.model;
   if (s.has_model) return false;
@@ -263,6 +275,9 @@ bool set_model(embedder_pointer self, const pending_values& p) {
   }
   if (now.model.provider == embedding_provider::none)
     spdlog::info("embedding: setting the cluster's model to \"{}\"", s.options.model.name);
+  else if (!now.model.alias.empty())
+    spdlog::warn("embedding: the model {} becomes \"{}\" (was \"{}\"); its collections are embedded again",
+                 now.model.alias, s.options.model.name, now.model.name);
   else
     spdlog::warn("embedding: the cluster's model becomes \"{}\" (was \"{}\"); all values are embedded again",
                  s.options.model.name, now.model.name);
@@ -283,14 +298,19 @@ void next_batch(embedder_pointer self) {
   // Nor must one whose last answer had another model, which may be proposed again.
   bool wait = s.has_model || (!s.model && s.options.model.provider == embedding_provider::none);
   self->request(s.storage, caf::infinite,
-                pending_request{s.model, wait, s.options.batch_bytes * batch_scale(s), s.skip_to.first,
-                                s.skip_to.second})
+                pending_request{s.model,
+                                wait,
+                                s.options.batch_bytes * batch_scale(s),
+                                s.skip_to.first,
+                                s.skip_to.second,
+                                {},
+                                s.options.model.alias})
       .then(
           [=](pending_values& p) {
             auto& s = self->state;
             if (s.epoch != epoch) return;
             note_time(s);
-            s.collections = std::move(p.collections);
+            s.collections = p.collections;
             if (set_model(self, p)) return;
             const auto rest_ms = std::exchange(s.rest_ms, 0);
             const auto values_max = s.options.batch_values * batch_scale(s);
@@ -378,7 +398,7 @@ embedder_actor::behavior_type embedder_behavior(embedder_pointer self, embedder_
   s.options = std::move(options);
   s.raft = std::move(raft);
   s.storage = std::move(storage);
-  s.foreground = std::move(foreground);
+  if (foreground) s.options.write_workers.push_back({s.options.model, std::move(foreground)});
   s.background = std::move(background);
   return {
       [=](const answer_batch& batch) {

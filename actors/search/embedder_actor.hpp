@@ -4,6 +4,8 @@
 // no vector yet: oldest first, one batch at a time, proposed through the log as stored embeddings. The list
 // of these values is replicated state, so a new leader continues where the old one stopped. On every node the
 // embedder embeds the writes that ask for it before they are proposed (embedder_sync.cpp).
+//
+// Each named model has a further embedder for its stored values, so that no model waits for another.
 
 #include "actors/answer_collector.hpp"
 #include "actors/messages/embedder_messages.hpp"
@@ -49,6 +51,8 @@ struct embedder_options {
   /// Receives the outcomes of a batch and how long it took; must not block.
   std::function<void(std::uint64_t embedded, std::uint64_t failed, double seconds)> report =
       [](std::uint64_t, std::uint64_t, double) {};
+  std::vector<model_worker> write_workers =
+      {}; ///< for writes that wait for their vectors; the embedder adds its own
 };
 
 struct embedder_state {
@@ -57,7 +61,6 @@ struct embedder_state {
   embedder_options options;
   caf::strong_actor_ptr raft;
   storage_actor storage;
-  embed_worker_actor foreground; ///< for writes that wait for their vectors; null: this node makes no vectors
   embed_worker_actor background; ///< for stored values
 
   bool leads = false;
@@ -103,10 +106,6 @@ void embed_and_write(embedder_pointer self, embed_writes& batch, const answer_si
 std::optional<std::string> text_to_embed(const search::index_scope& scope,
                                          const collection_table& collections, std::string_view key,
                                          std::string_view value, media_type type);
-/// What stored embeddings name as their model, so that they are refused after a change of either.
-inline model_id embedded_by(model_id model, const collection_table& collections) {
-  return model_id{std::max(model.value, collections.version().value)};
-}
 /// The operation that stores the result of an attempt. Precondition: the result is not `unavailable`.
 put_embedding_operation embedding_of(std::string key, revision_t mod_revision, model_id model,
                                      const embedding_attempt& a);

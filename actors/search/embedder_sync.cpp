@@ -23,6 +23,8 @@ struct open_write {
   command what;
   std::int64_t deadline_ms = 0; ///< on the clock of the worker
   std::size_t bytes = 0;        ///< counted in sync_bytes
+  pending_values state;
+  std::map<const put_operation*, embedding_attempt> made;
 };
 using shared_write = std::shared_ptr<open_write>;
 
@@ -64,18 +66,17 @@ due_embeddings take_written(due_embeddings& due, const transaction& nested) {
 /// Adds a stored embedding for each key that the branch puts, for its last put only, which is the value that
 /// stays. Keys for which the client itself stores an embedding are left out. All come at the end of a branch,
 /// so that the results of the client's operations keep their places. `due`: of puts before the branch.
-void add_embeddings(std::vector<operation>& branch, model_id model,
-                    const std::map<const put_operation*, embedding_attempt>& made, due_embeddings due = {}) {
-  const embedding_attempt skipped{attempt_result::nothing, {}, {}};
+void add_embeddings(std::vector<operation>& branch, const open_write& w, due_embeddings due = {}) {
+  const auto model = storage::embedded_by(w.state.embedding.id, w.state.collections);
   const auto note = [&]<class Op>(Op& op) {
     if constexpr (std::same_as<Op, put_operation>) {
-      const auto found = made.find(&op);
-      due[op.key] = embedding_of(op.key, {}, model, found == made.end() ? skipped : found->second);
+      const auto found = w.made.find(&op);
+      if (found != w.made.end()) due[op.key] = embedding_of(op.key, {}, model, found->second);
     } else if constexpr (std::same_as<Op, transaction>) {
       // Only the branch that runs knows whether these values stay.
       auto inherited = take_written(due, op);
-      add_embeddings(op.success, model, made, inherited);
-      add_embeddings(op.failure, model, made, std::move(inherited));
+      add_embeddings(op.success, w, inherited);
+      add_embeddings(op.failure, w, std::move(inherited));
     } else {
       // A value that is not known before the entry is applied is embedded afterwards.
       const auto f = op.footprint();
@@ -95,15 +96,14 @@ bool computes_values(const transaction& t) {
   return any_operation(t, []<class Op>(const Op&) { return computes_value<Op>; });
 }
 
-void propose(embedder_pointer self, const shared_write& w, model_id model,
-             const std::map<const put_operation*, embedding_attempt>& made) {
+void propose(embedder_pointer self, const shared_write& w) {
   auto& s = self->state;
   // The client has already been told that the outcome is unknown; it is better not to apply the write now.
   if (time_of(s) >= w->deadline_ms)
     return refuse(self, w, refusal_kind::overloaded, "not applied: embedding timed out");
   auto& t = std::get<transaction>(w->what.body);
-  add_embeddings(t.success, model, made);
-  add_embeddings(t.failure, model, made);
+  add_embeddings(t.success, *w);
+  add_embeddings(t.failure, *w);
   if (const auto size = encoded_size(w->what); size > s.options.command_bytes_max)
     return refuse(self, w, refusal_kind::invalid,
                   describe_excess("with its vectors the command", size, s.options.command_bytes_max) +
@@ -122,38 +122,29 @@ std::optional<passage_vectors> reusable_vectors(const embedder_options& options,
   if (former == state.former.end() || !former->embedding || former->embedding->vectors.empty() ||
       text_to_embed(options.scope, state.collections, key, former->value.view(), former->type) != text)
     return std::nullopt;
-  return decode_vectors(former->embedding->vectors.view(), state.embedding.model.dimension).value();
+  const auto bytes = former->embedding->vectors.view();
+  return decode_vectors(bytes, dimension_of(bytes)).value();
 }
 
-void embed(embedder_pointer self, const shared_write& w, const pending_values& state) {
-  auto& s = self->state;
-  const auto model = embedded_by(state.embedding.id, state.collections);
+/// The texts of a write that go to one model.
+struct model_share {
   std::vector<const put_operation*> puts;
   embed_texts texts;
-  std::map<const put_operation*, embedding_attempt> made;
-  for_each_operation(std::get<transaction>(w->what.body), [&]<class Op>(const Op& op) {
-    if constexpr (std::same_as<Op, put_operation>) {
-      auto text = text_to_embed(s.options.scope, state.collections, op.key, op.value.view(), op.type);
-      if (!text) return;
-      if (auto reused = reusable_vectors(s.options, state, op.key, *text)) {
-        made.emplace(&op, embedding_attempt{attempt_result::embedded, *std::move(reused), {}});
-      } else {
-        puts.push_back(&op);
-        texts.texts.push_back(std::move(*text));
-      }
-    }
-  });
-  if (const auto count = puts.size() + made.size(); count > s.options.sync_texts_max)
-    return refuse(self, w, refusal_kind::invalid,
-                  describe_excess("the write", count, s.options.sync_texts_max, "values to embed") +
-                      "; split it");
-  if (puts.empty()) return propose(self, w, model, made);
+};
+using model_shares = std::map<embed_worker_actor, model_share>;
+
+/// Asks one model after the other, and proposes.
+void embed(embedder_pointer self, const shared_write& w, model_shares shares) {
+  auto& s = self->state;
+  if (shares.empty()) return propose(self, w);
+  auto next = shares.extract(shares.begin());
+  auto& texts = next.mapped().texts;
   texts.deadline_ms = w->deadline_ms;
   texts.role = search::text_role::write;
   const auto timeout = texts.timeout(time_of(s));
-  self->request(s.foreground, timeout, std::move(texts))
+  self->request(next.key(), timeout, std::move(texts))
       .then(
-          [=](embedded_texts& answer) mutable {
+          [=, puts = std::move(next.mapped().puts)](embedded_texts& answer) mutable {
             for (std::size_t i = 0; i < puts.size(); ++i) {
               auto& a = answer.attempts[i];
               if (a.result == attempt_result::failed)
@@ -162,13 +153,51 @@ void embed(embedder_pointer self, const shared_write& w, const pending_values& s
               if (a.result == attempt_result::unavailable)
                 return refuse(self, w, refusal_kind::overloaded, "not applied: embedding failed: " + a.why,
                               answer.retry_hint_ms());
-              made.emplace(puts[i], std::move(a));
+              w->made.emplace(puts[i], std::move(a));
             }
-            propose(self, w, model, made);
+            embed(self, w, std::move(shares));
           },
           [=](const caf::error& why) {
             refuse(self, w, refusal_kind::overloaded, "not applied: " + embedding_failure(why));
           });
+}
+
+void share_out(embedder_pointer self, const shared_write& w) {
+  const auto& o = self->state.options;
+  std::vector<const put_operation*> puts;
+  for_each_operation(std::get<transaction>(w->what.body), [&]<class Op>(const Op& op) {
+    if constexpr (std::same_as<Op, put_operation>) puts.push_back(&op);
+  });
+  model_shares shares;
+  std::size_t count = 0;
+  bool has_model = puts.empty() && !o.write_workers.empty();
+  for (const auto* op : puts) {
+    // The configuration counts, because the cluster may not have its model yet.
+    if (!w->state.collections.model_of(op->key, o.model).nodes_make_vectors()) continue;
+    has_model = true;
+    const auto& model = w->state.collections.model_of(op->key, w->state.embedding.model);
+    const auto worker = worker_for(o.write_workers, model);
+    if (!worker) return refuse(self, w, refusal_kind::overloaded, "not applied: " + model_is_missing(model));
+    auto text = text_to_embed(o.scope, w->state.collections, op->key, op->value.view(), op->type);
+    count += text ? 1 : 0;
+    if (!text) {
+      w->made.emplace(op, embedding_attempt{attempt_result::nothing, {}, {}});
+    } else if (auto reused = reusable_vectors(o, w->state, op->key, *text)) {
+      w->made.emplace(op, embedding_attempt{attempt_result::embedded, *std::move(reused), {}});
+    } else {
+      shares[worker].puts.push_back(op);
+      shares[worker].texts.texts.push_back(std::move(*text));
+    }
+  }
+  w->state.former.clear();
+  if (!has_model)
+    return refuse(self, w, refusal_kind::invalid,
+                  "this cluster does not compute embeddings for these keys ([embedding] provider, or the "
+                  "model of their collection)");
+  if (count > o.sync_texts_max)
+    return refuse(self, w, refusal_kind::invalid,
+                  describe_excess("the write", count, o.sync_texts_max, "values to embed") + "; split it");
+  embed(self, w, std::move(shares));
 }
 
 void begin(embedder_pointer self, const shared_write& w) {
@@ -180,11 +209,10 @@ void begin(embedder_pointer self, const shared_write& w) {
   });
   self->request(s.storage, model_timeout, std::move(asked))
       .then(
-          [=](const pending_values& p) {
-            if (p.embedding.model != self->state.options.model)
-              return refuse(self, w, refusal_kind::overloaded,
-                            "not applied: the cluster does not have this node's embedding model yet");
-            embed(self, w, p);
+          [=](pending_values& p) {
+            w->state = std::move(p);
+            w->state.values.clear();
+            share_out(self, w);
           },
           [=](const caf::error&) {
             refuse(self, w, refusal_kind::overloaded, "not applied: the node is busy");
@@ -207,11 +235,6 @@ void embed_and_write(embedder_pointer self, embed_writes& batch, const answer_si
     bool full = s.sync_writes > s.options.sync_writes_max || s.sync_bytes > s.options.sync_bytes_max;
     if (full) {
       refuse(self, w, refusal_kind::overloaded, "too many writes wait for their vectors; not applied");
-      continue;
-    }
-    if (!s.foreground) {
-      refuse(self, w, refusal_kind::invalid,
-             "this cluster does not compute embeddings ([embedding] provider)");
       continue;
     }
     auto decoded = decode_command(std::get<write_request>(w->received.body).command.view());

@@ -22,10 +22,11 @@ void log_synonym_problems(const search::catalog& index) {
                numbers);
 }
 
-void put_vectors(search::catalog& index, const storage::key_change& change, std::uint32_t dimension) {
+void put_vectors(search::catalog& index, const storage::key_change& change) {
   if (index.adopt_embedding(change.key, change.mod_revision, change.embedding->vectors)) return;
   // The state machine has checked the bytes, so an error is a bug; the value then has no vector in the index.
-  auto decoded = decode_vectors(change.embedding->vectors.loaded().view(), dimension);
+  const auto bytes = change.embedding->vectors.loaded();
+  auto decoded = decode_vectors(bytes.view(), dimension_of(bytes.view()));
   if (!decoded) return spdlog::error("indexer: vectors that cannot be read: {}", decoded.error().detail);
   if (auto done = index.put_embedding(change.key, change.mod_revision, std::move(decoded->passages),
                                       decoded->vectors, change.embedding->vectors);
@@ -47,7 +48,7 @@ bool index_changes::put_all(std::span<storage::key_change> changes) const {
       if (change.key == synonyms_key) log_synonym_problems(index);
     }
     if (index.has_vectors() && change.embedding && change.embedding->outcome == embedding_outcome::embedded)
-      put_vectors(index, change, dimension);
+      put_vectors(index, change);
   }
   return true;
 }

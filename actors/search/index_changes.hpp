@@ -12,8 +12,7 @@ struct index_changes {
   search::catalog& index;
   index_memory& memory;
   std::string_view synonyms_key;
-  std::uint32_t dimension = 0; ///< of the model
-  bool confirms = false;       ///< the index was loaded, and is told of values that it has already
+  bool confirms = false; ///< the index was loaded, and is told of values that it has already
 
   /// Takes the values. False: the memory has run out midway.
   bool put_all(std::span<storage::key_change> changes) const;

@@ -1,7 +1,6 @@
 #include "actors/search/index_follower.hpp"
 
 #include "base/deliberate_bug.hpp"
-#include "search/model/similarity_floor.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -47,19 +46,13 @@ void index_follower::ask(Request request, caf::duration timeout, Then then) {
             in_this_start<const caf::error&>([this](const caf::error&) { phase_ = failed{}; }));
 }
 
-std::optional<search::vector_settings> index_follower::graph_settings(const embedding_model& model) const {
-  if (!options_.vectors || memory_.is_short() || model.provider == embedding_provider::none)
-    return std::nullopt;
-  auto settings = options_.graph;
-  settings.dimension = model.dimension;
-  settings.distance = model.metric;
-  settings.seed = options_.seed;
-  settings.unrelated_is_zero = search::unrelated_is_zero(model);
-  return settings;
+bool index_follower::keeps_vectors(const embedding_model& model, const collection_table& collections) const {
+  return options_.vectors && (model.provider != embedding_provider::none || collections.has_models());
 }
 
-bool index_follower::keeps_documents(const embedding_model& model) const {
-  return (options_.text && !memory_.is_short()) || graph_settings(model);
+bool index_follower::keeps_documents(const embedding_model& model,
+                                     const collection_table& collections) const {
+  return !memory_.is_short() && (options_.text || keeps_vectors(model, collections));
 }
 
 void index_follower::start() {
@@ -128,7 +121,7 @@ void index_follower::open_view(std::shared_ptr<search::catalog> loaded) {
                           if (index.has_vectors()) adopts_until_ = saved_.load_vectors(index);
                           reached_.applied = view.meta.index;
                           reached_.indexed = view.revision;
-                          if (keeps_documents(embedding_.model)) return pull_items(view.number);
+                          if (keeps_documents()) return pull_items(view.number);
                           context_.self()->send(storage_, close_read_view{view.number});
                           end_scan(index);
                         });
@@ -162,7 +155,7 @@ void index_follower::end_scan(search::catalog& index) {
 
 void index_follower::pull_changes(bool refreshes) {
   phase_ = pulling{refreshes};
-  const bool keeps = keeps_documents(embedding_.model);
+  const bool keeps = keeps_documents();
   const auto& index = context_.index();
   // A rebuild may need values at any moment, so until it is done no request waits for a change.
   changes_request asked{reached_.applied, embedding_.id,
@@ -184,7 +177,7 @@ void index_follower::use_changes(search::catalog& index, storage::change_batch& 
     spdlog::warn("indexer: the changes after log index {} are no longer kept; rebuilding the index",
                  reached_.applied.value);
   // Another model can decide whether there is anything to index.
-  if (batch.behind || keeps_documents(batch.embedding.model) != keeps) return start();
+  if (batch.behind || keeps_documents(batch.embedding.model, batch.collections) != keeps) return start();
   if (!follow(index, batch, scan)) return give_up_indexes();
   publish_progress();
   if (options_.memory->is_tight()) publish(context_.size()); // for the message of a refusal
@@ -218,8 +211,14 @@ bool index_follower::follow(search::catalog& index, storage::change_batch& batch
   given_up_ = batch.failed;
   if (std::exchange(retries_, batch.retries) != batch.retries) options_.on_embeddings_retry();
   reached_.vectors = std::min(reached_.vectors, batch.vector_revision); // values may wait again
+  for (const auto& [alias, revision] : batch.by_model) {
+    auto& known = reached_.by_model.try_emplace(alias, revision).first->second;
+    known = std::min(known, revision);
+  }
   if (!batch.complete) return true;
   reached_.vectors = batch.vector_revision;
+  reached_.by_model = std::move(batch.by_model);
+  reached_.other_vectors = batch.collections.has_models() ? batch.revision : revision_t{};
   if (adopts_until_ && reached_.indexed >= *adopts_until_) {
     adopts_until_.reset();
     index.drop_unadopted();
@@ -233,16 +232,16 @@ bool index_follower::follow(search::catalog& index, storage::change_batch& batch
 
 void index_follower::use_model(search::catalog& index, const storage::embedding_state& embedding) {
   embedding_ = embedding;
-  reached_.vectors = {};
-  if (auto done = index.reset_vectors(graph_settings(embedding.model)); !done)
+  reached_.vectors = reached_.other_vectors = {};
+  auto graph = options_.vectors && !memory_.is_short() ? std::optional{options_.graph} : std::nullopt;
+  if (graph) graph->seed = options_.seed;
+  if (auto done = index.use_model(embedding.model, graph); !done)
     spdlog::error("indexer: no vectors of this model are kept: {}", done.error().detail);
 }
 
 bool index_follower::put_all(search::catalog& index, std::span<storage::key_change> changes) {
   const auto* scan = std::get_if<scanning>(&phase_);
-  return index_changes{index, memory_, options_.scope.synonyms_key, embedding_.model.dimension,
-                       scan && scan->from_file}
-      .put_all(changes);
+  return index_changes{index, memory_, options_.scope.synonyms_key, scan && scan->from_file}.put_all(changes);
 }
 
 void index_follower::on_tick(bool searches_wait) {
@@ -280,7 +279,7 @@ void index_follower::tend() {
 }
 
 void index_follower::give_up_indexes() {
-  if (memory_.is_short() || !keeps_documents(embedding_.model)) return;
+  if (memory_.is_short() || !keeps_documents()) return;
   const bool for_snapshot = options_.memory->snapshot_needs_room;
   if (for_snapshot)
     spdlog::info("indexer: dropping the indexes to make room for the leader's snapshot");
@@ -300,7 +299,7 @@ void index_follower::give_up_indexes() {
 void index_follower::publish_progress() {
   context_.progress = reached_.ready ? reached_ : index_progress{};
   const auto indexed = std::max(reached_.applied, options_.log_end);
-  memory_.publish(reached_.ready, keeps_documents(embedding_.model) ? std::optional{indexed} : std::nullopt);
+  memory_.publish(reached_.ready, keeps_documents() ? std::optional{indexed} : std::nullopt);
 }
 
 void index_follower::publish(const search::engine::sizes& size) const {
@@ -312,7 +311,7 @@ search_status index_follower::status() const {
   const auto& model = embedding_.model;
   search_status s;
   s.text_on = options_.text.has_value();
-  s.vectors_on = options_.vectors && model.provider != embedding_provider::none;
+  s.vectors_on = keeps_vectors(model, context_.index().table());
   if (!memory_.is_short()) {
     s.ready = context_.progress.ready;
     s.indexed_revision = context_.progress.indexed;

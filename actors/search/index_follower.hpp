@@ -92,9 +92,10 @@ private:
   void give_up_indexes();
   void publish_progress();
 
-  std::optional<search::vector_settings> graph_settings(const embedding_model& model) const;
-  /// Whether the configuration and this model give the index anything to contain.
-  bool keeps_documents(const embedding_model& model) const;
+  bool keeps_vectors(const embedding_model& model, const collection_table& collections) const;
+  /// Whether the configuration and these models give the index anything to contain.
+  bool keeps_documents(const embedding_model& model, const collection_table& collections) const;
+  bool keeps_documents() const { return keeps_documents(embedding_.model, context_.index().table()); }
   index_memory::settings index_settings() const {
     return {context_.index().table().version(), embedding_.id};
   }

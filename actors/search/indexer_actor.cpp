@@ -50,6 +50,7 @@ private:
     auto status = follower.status();
     status.documents = size.documents;
     status.vectors = size.vectors;
+    status.vectors_waiting = size.vectors_waiting;
     follower.publish(size);
     context.options().report(status, size);
     context.self()->send(caf::actor_cast<raft_actor>(raft_), search_report{std::move(status)});

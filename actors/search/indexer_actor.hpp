@@ -33,10 +33,11 @@ struct indexer_options {
   std::optional<search::text_settings> text = search::text_settings{};
   search::analyzer_settings rule_words = {}; ///< for the rules of collections, without `text`
   bool vectors = true;                       ///< keep a vector index when the cluster has a model
-  /// Dimension and metric come from the cluster's model.
+  /// Dimension and metric come from the models.
   search::vector_settings graph = {};
   /// The model of the worker that embeds queries. Queries are embedded only while it is the cluster's model.
   embedding_model model;
+  std::vector<model_worker> named_models = {}; ///< likewise, for collections
   std::uint64_t seed = 1;                      ///< of the graph; also the incarnation in cursors
   std::size_t pull_bytes = 256 * 1024;         ///< of changes in one portion
   file_system* files = nullptr;                ///< null: no index is saved

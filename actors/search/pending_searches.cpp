@@ -4,17 +4,39 @@
 
 namespace troupe {
 
-bool pending_searches::fresh(waiting& w, const index_progress& now) {
+revision_t index_progress::vectors_for(const search_request& request,
+                                       const collection_table& collections) const {
+  if (by_model.empty() || !collections.has_models()) return vectors;
+  auto least = other_vectors;
+  const auto count = [&](const collection* one) {
+    const auto* own = one && one->settings.model ? &*one->settings.model : nullptr;
+    const auto found = by_model.find(own ? own->alias : "");
+    if (found != by_model.end() && !(own && own->clients_make_vectors()))
+      least = std::min(least, found->second);
+  };
+  const auto* in =
+      request.collection.empty() ? collections.of_key(request.prefix) : collections.named(request.collection);
+  count(in);
+  if (!in)
+    for (const auto& row : collections.rows())
+      if (row->settings.prefix.starts_with(request.prefix)) count(row.get());
+  for (const auto& other : request.further)
+    least = std::min(least, vectors_for(other, collections));
+  return std::max(least, vectors);
+}
+
+bool pending_searches::fresh(waiting& w, const index_progress& now, const collection_table& collections) {
   if (!now.ready || now.applied < w.index || now.indexed < w.search.request.min_revision) return false;
   if (!w.search.request.wait_vectors) return true;
   if (!w.vectors_wanted) w.vectors_wanted = now.indexed;
-  return now.vectors >= *w.vectors_wanted;
+  return now.vectors_for(w.search.request, collections) >= *w.vectors_wanted;
 }
 
-std::vector<routed_search> pending_searches::ready(const index_progress& now) {
+std::vector<routed_search> pending_searches::ready(const index_progress& now,
+                                                   const collection_table& collections) {
   std::vector<routed_search> out;
   std::erase_if(waiting_, [&](waiting& w) {
-    bool is_fresh = fresh(w, now);
+    bool is_fresh = fresh(w, now, collections);
     if (is_fresh) out.push_back(std::move(w.search));
     return is_fresh;
   });
@@ -29,10 +51,6 @@ std::vector<routed_search> pending_searches::overdue(std::int64_t now_ms) {
     return over;
   });
   return out;
-}
-
-bool pending_searches::wants_vectors() const {
-  return std::any_of(waiting_.begin(), waiting_.end(), [](auto& w) { return w.search.request.wait_vectors; });
 }
 
 search_result with_progress(search_result failed, const index_progress& now) {

@@ -3,6 +3,7 @@
 // Searches that wait until the index has reached the revision they require.
 
 #include "actors/messages/indexer_messages.hpp"
+#include "storage/state/change.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -16,6 +17,11 @@ struct index_progress {
   index_t applied;
   revision_t indexed;
   revision_t vectors;
+  storage::vector_revisions by_model = {};
+  revision_t other_vectors = {}; ///< of the models that `by_model` lacks
+
+  /// Only the models of the searched keys count, so that one model's outage holds up no other.
+  revision_t vectors_for(const search_request& request, const collection_table& collections) const;
 };
 
 /// Bounded by count; searches leave at their deadline at the latest. Used by one actor.
@@ -30,11 +36,9 @@ public:
   void add(index_t index, routed_search s) { waiting_.push_back({index, std::move(s), std::nullopt}); }
 
   /// Removes and returns the searches that the index can answer now, in the order of arrival.
-  std::vector<routed_search> ready(const index_progress& now);
+  std::vector<routed_search> ready(const index_progress& now, const collection_table& collections);
   /// Removes and returns the searches whose deadline has passed.
   std::vector<routed_search> overdue(std::int64_t now_ms);
-  /// Whether a search waits for vectors.
-  bool wants_vectors() const;
 
 private:
   struct waiting {
@@ -45,7 +49,7 @@ private:
     std::optional<revision_t> vectors_wanted;
   };
 
-  static bool fresh(waiting& w, const index_progress& now);
+  static bool fresh(waiting& w, const index_progress& now, const collection_table& collections);
 
   std::vector<waiting> waiting_;
 };

@@ -65,9 +65,15 @@ std::optional<index_t> saved_indexes::find_text() {
 }
 
 bool saved_indexes::fits_into_memory(index_kind of) const {
-  const auto opened = options_.files->open(options_.file_of(of), open_mode::read);
-  const auto bytes = opened ? (*opened)->size() : opened.error();
-  return !bytes || options_.memory->fits(*bytes); // whoever reads the file reports its errors
+  const auto size_of = [&](const std::string& path) -> std::uint64_t {
+    const auto opened = options_.files->open(path, open_mode::read);
+    const auto bytes = opened ? (*opened)->size() : opened.error();
+    return bytes ? *bytes : 0; // whoever reads the file reports its errors
+  };
+  const auto& path = options_.file_of(of);
+  const auto bytes =
+      size_of(path) + (of == index_kind::vectors ? size_of(search::catalog::collections_path(path)) : 0);
+  return bytes == 0 || options_.memory->fits(bytes);
 }
 
 void saved_indexes::load_text(collection_table collections, std::function<bool()> is_wanted,
@@ -200,7 +206,7 @@ void saved_indexes::stop(std::function<void()> then, std::int64_t began_ms) {
 void saved_indexes::save_graph_at_stop(std::function<void()> then, std::int64_t began_ms) {
   constexpr std::int64_t stop_ms = 15'000, bytes_per_ms = 50'000;
   const auto size = context_.index().size();
-  const auto bytes = size.vector_bytes + size.vectors_waiting * options_.model.dimension * sizeof(float);
+  const auto bytes = size.vector_bytes + size.waiting_bytes;
   const auto unsaved = graph_.collections ? context_.index().unsaved(index_kind::vectors) : size.vectors;
   if (!can_save(index_kind::vectors) || unsaved <= size.vectors / save_schedule::unsaved_share_at_stop ||
       std::cmp_greater(bytes, (began_ms + stop_ms - context_.time()) * bytes_per_ms))

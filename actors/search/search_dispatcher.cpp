@@ -10,11 +10,11 @@ namespace troupe {
 
 namespace {
 
-/// Queries at the embedding worker at a time; more are refused as overload.
+/// Queries at one embedding worker at a time; more are refused as overload.
 constexpr std::size_t embedding_queries_max = 256;
 
 bool needs_vector(const search_request& r) {
-  return r.mode != search_mode::text && r.vector.empty();
+  return r.mode != search_mode::text && r.vector.empty() && !r.like;
 }
 
 /// Whether the model would be given the same text for both.
@@ -39,8 +39,10 @@ std::optional<refusal> authorize_change(const storage::access_table& access, con
 
 search_dispatcher::search_dispatcher(indexer_context& context, index_follower& follower,
                                      embed_worker_actor embedder)
-    : context_(context), options_(context.options()), follower_(follower), embedder_(std::move(embedder)),
-      workers_(context), kept_(options_.seed) {}
+    : context_(context), options_(context.options()), follower_(follower), embedders_(options_.named_models),
+      workers_(context), kept_(options_.seed) {
+  embedders_.push_back({options_.model, std::move(embedder)});
+}
 
 void search_dispatcher::send(const routed_search& s, decltype(answer::body) body) const {
   answer_batch one;
@@ -75,8 +77,10 @@ bool search_dispatcher::lacks_memory(const routed_search& s) const {
 }
 
 bool search_dispatcher::model_has_changed(const running_search& s) const {
-  if (!s.embedded_by || s.embedded_by == follower_.embedding().id) return false;
-  refuse_overload(s.asked, "the cluster's embedding model has just changed", 1'000);
+  if (std::ranges::all_of(s.embedded_by,
+                          [&](auto& one) { return *model_for(s.asked, one.first).model == one.second; }))
+    return false;
+  refuse_overload(s.asked, "the embedding model has just changed", 1'000);
   return true;
 }
 
@@ -110,7 +114,7 @@ void search_dispatcher::accept(search_batch& batch) {
 void search_dispatcher::run_ready() {
   // Stale searches wait for a refresh only if that is quick.
   if (follower_.is_refreshing() && !context_.gate().is_held()) return;
-  for (auto& s : pending_.ready(context_.progress))
+  for (auto& s : pending_.ready(context_.progress, context_.index().table()))
     run(std::move(s));
 }
 
@@ -143,47 +147,68 @@ void search_dispatcher::run(routed_search s) {
   if (s.listing) return list_collections(s);
   if (lacks_memory(s)) return;
   if (waits_for_rebuild(s)) return pending_.add(context_.progress.applied, std::move(s));
-  for (std::size_t i = 0; i < search_count(s.request); ++i) {
-    auto& request = search_at(s.request, i);
-    if (request.mode != search_mode::text && browses(request)) request.mode = search_mode::text;
-    if (request.auto_similarity) {
-      request.min_similarity = search::calibrated_floor(follower_.embedding().model);
-      request.auto_similarity = !request.min_similarity;
+  const auto running = std::make_shared<running_search>(running_search{std::move(s)});
+  const auto& asked = running->asked;
+  for (std::size_t i = 0; i < search_count(asked.request); ++i)
+    if (auto lacking = choose_model(*running, i)) {
+      if (rights_for(asked)) fail(asked, failure_in(asked.request, i, *std::move(lacking)));
+      return;
     }
-    if (auto lacking = lacks_index_for(request))
-      return fail(s, failure_in(s.request, i, *std::move(lacking)));
-  }
-  embed_and_run(std::make_shared<running_search>(running_search{std::move(s)}));
+  embed_and_run(running);
 }
 
 bool search_dispatcher::waits_for_rebuild(const routed_search& s) const {
   const auto& index = context_.index();
-  if (index.settled() || (s.request.freshness == consistency::stale && !s.request.min_revision)) return false;
+  if (index.settled()) return false;
+  const bool is_stale = s.request.freshness == consistency::stale && !s.request.min_revision;
   const auto* rights = follower_.access().rights_of(s.caller);
   for (std::size_t i = 0; rights && i < search_count(s.request); ++i)
-    if (index.lacks_values_for(search_at(s.request, i), rights->read)) return true;
+    if (const auto& one = search_at(s.request, i); index.changes_model_for(one, rights->read) ||
+                                                   (!is_stale && index.lacks_values_for(one, rights->read)))
+      return true;
   return false;
 }
 
 void search_dispatcher::list_collections(const routed_search& s) const {
   if (auto why = authorize(follower_.access(), s.caller, *s.listing)) return send(s, *std::move(why));
   const auto& rights = *follower_.access().rights_of(s.caller);
-  send(s, context_.index().list(*s.listing, rights.read, rights.has(permission::collections)));
+  auto listing = context_.index().list(*s.listing, rights.read, rights.has(permission::collections));
+  for (auto& one : listing.collections)
+    if (const auto& model = one.settings.model;
+        model && model->nodes_make_vectors() && !worker_for(embedders_, *model))
+      one.warnings.push_back("model: " + model_is_missing(*model));
+  send(s, std::move(listing));
 }
 
-std::optional<search_result> search_dispatcher::lacks_index_for(const search_request& request) const {
+search::model_choice search_dispatcher::model_for(const routed_search& s, std::size_t number) const {
+  const key_ranges none;
+  const auto* rights = follower_.access().rights_of(s.caller);
+  return context_.index().model_for(search_at(s.request, number), rights ? &rights->read : &none);
+}
+
+std::optional<search_result> search_dispatcher::choose_model(running_search& s, std::size_t number) const {
+  auto& request = search_at(s.asked.request, number);
+  if (request.mode != search_mode::text && browses(request)) request.mode = search_mode::text;
   const bool by_words = request.mode == search_mode::text;
   if ((request.mode != search_mode::semantic && !options_.text) || (!by_words && !options_.vectors))
     return failed_search(search_outcome::no_index,
                          "this index is disabled in [search] of this node's configuration file");
+  if (by_words) return std::nullopt;
+  const auto choice = model_for(s.asked, number);
+  const auto& model = *choice.model;
+  if (request.auto_similarity) {
+    request.min_similarity = search::calibrated_floor(model);
+    request.auto_similarity = !request.min_similarity;
+  }
   if (!needs_vector(request)) return std::nullopt;
-  const auto provider = follower_.embedding().model.provider;
-  if (provider == embedding_provider::none)
+  if (choice.refusal) return choice.refusal;
+  if (model.provider == embedding_provider::none)
     return failed_search(search_outcome::no_index,
                          "this cluster has no embedding model ([embedding] provider)");
-  if (provider == embedding_provider::client)
+  if (model.clients_make_vectors())
     return bad_search("vector",
-                      "this cluster's vectors come from its clients: pass the query vector as \"vector\"");
+                      "the vectors of these keys come from clients: pass the query vector as \"vector\"");
+  s.embedded_by[number] = model;
   return std::nullopt;
 }
 
@@ -193,48 +218,59 @@ void search_dispatcher::embed_and_run(const search_ptr& s) {
   while (number < search_count(all) && !needs_vector(search_at(all, number)))
     ++number;
   if (number == search_count(all)) return queue(s);
-  const auto& embedding = follower_.embedding();
-  if (!embedder_ || options_.model != embedding.model)
-    return refuse_overload(
-        s->asked, "this node's embedding model is not (yet) the cluster's; pass a vector, or retry later",
-        1'000);
-  if (!s->embedded_by) s->embedded_by = embedding.id;
+  const auto& model = s->embedded_by.at(number);
+  if (!worker_for(embedders_, model))
+    return without_model(s, number, model_is_missing(model) + "; pass a vector, or retry later", 1'000);
   // Other models are not asked what they know.
-  if (embedding.model.provider == embedding_provider::builtin) return queue(s, number);
+  if (model.provider == embedding_provider::builtin) return queue(s, number);
   if (rights_for(s->asked)) embed(s, number, {});
 }
 
 void search_dispatcher::embed(const search_ptr& s, std::size_t number,
                               std::vector<search::mistyped_word> mistyped) {
-  if (embedding_queries_ >= embedding_queries_max)
-    return refuse_overload(s->asked, "too many queries wait for their vector", 200);
-  embed_texts texts{{search_at(s->asked.request, number).query}, s->asked.due.end_ms(context_.time())};
+  const auto worker = worker_for(embedders_, s->embedded_by.at(number));
+  if (embedding_queries_[worker] >= embedding_queries_max)
+    return without_model(s, number, "too many queries wait for their vector", 200);
+  const auto& request = search_at(s->asked.request, number);
+  embed_texts texts{{request.query}, s->asked.due.end_ms(context_.time())};
+  if (request.text_fallback)
+    texts.deadline_ms -= (texts.deadline_ms - context_.time()) / 2; // the rest is for words
   texts.role = search::text_role::query;
   texts.mistyped = std::move(mistyped);
-  ++embedding_queries_;
+  ++embedding_queries_[worker];
   const auto timeout = texts.timeout(context_.time());
   context_.self()
-      ->request(embedder_, timeout, std::move(texts))
+      ->request(worker, timeout, std::move(texts))
       .then(
-          [this, s, number](embedded_texts& made) {
-            --embedding_queries_;
-            if (!model_has_changed(*s)) use_embedding(s, number, made);
+          [=, this](embedded_texts& made) {
+            --embedding_queries_[worker];
+            use_embedding(s, number, made);
           },
-          [this, s](const caf::error& why) {
-            --embedding_queries_;
-            refuse_overload(s->asked, "the query could not be embedded: " + embedding_failure(why), 1'000);
+          [=, this](const caf::error& why) {
+            --embedding_queries_[worker];
+            without_model(s, number, "the query could not be embedded: " + embedding_failure(why), 1'000);
           });
+}
+
+void search_dispatcher::without_model(const search_ptr& s, std::size_t number, std::string why,
+                                      std::uint32_t retry_after_ms) {
+  auto& request = search_at(s->asked.request, number);
+  if (!request.text_fallback) return refuse_overload(s->asked, std::move(why), retry_after_ms);
+  request.mode = search_mode::text;
+  s->embedded_by.erase(number);
+  s->fallbacks[number] = std::move(why);
+  embed_and_run(s);
 }
 
 void search_dispatcher::use_embedding(const search_ptr& s, std::size_t number, embedded_texts& made) {
   auto& all = s->asked.request;
   auto& attempt = made.attempts.front();
-  const auto dimension = follower_.embedding().model.dimension;
+  const auto dimension = s->embedded_by.at(number).dimension;
   const auto bad_query = [&](std::string why) {
     fail(s->asked, failure_in(all, number, bad_search("q", std::move(why))));
   };
   if (attempt.result == attempt_result::unavailable)
-    return refuse_overload(s->asked, "the query could not be embedded: " + attempt.why, made.retry_hint_ms());
+    return without_model(s, number, "the query could not be embedded: " + attempt.why, made.retry_hint_ms());
   if (attempt.result == attempt_result::failed)
     return bad_query("the embedding model refuses the query: " + attempt.why);
   if (attempt.result != attempt_result::embedded || attempt.made.vectors.size() < dimension)
@@ -246,6 +282,7 @@ void search_dispatcher::use_embedding(const search_ptr& s, std::size_t number, e
     auto& request = search_at(all, i);
     if (!needs_vector(request) || !embed_alike(request, search_at(all, number))) continue;
     request.vector = attempt.made.vectors;
+    request.is_embedded = true;
     s->corrections[i] = made.corrections;
   }
   embed_and_run(s);
@@ -265,8 +302,14 @@ void search_dispatcher::queue(const search_ptr& s, std::optional<std::size_t> mi
 
 bool search_dispatcher::may_search(running_search& s) {
   auto& asked = s.asked;
-  if (lacks_memory(asked) || model_has_changed(s)) return false;
-  if (!asked.request.cursor.empty() || (context_.progress.ready && !waits_for_rebuild(asked))) return true;
+  if (lacks_memory(asked)) return false;
+  if (!asked.request.cursor.empty() || (context_.progress.ready && !waits_for_rebuild(asked)))
+    return !model_has_changed(s);
+  // Its queries are embedded again, because the model may change.
+  for (const auto& one : s.embedded_by)
+    search_at(asked.request, one.first).vector.clear();
+  for (const auto& one : s.fallbacks)
+    search_at(asked.request, one.first).mode = search_mode::hybrid;
   // The index was started over, or its collections have changed, while the search has waited.
   if (!context_.progress.ready || pending_.full())
     fail(asked, not_yet(context_.progress));

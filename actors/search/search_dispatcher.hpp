@@ -36,16 +36,20 @@ private:
   void want_tick();
 
   void run(routed_search s);
-  /// Whether it has to wait for a collection that was not indexed before.
+  /// Whether it has to wait for a collection that was not indexed before, or had another model.
   bool waits_for_rebuild(const routed_search& s) const;
   void list_collections(const routed_search& s) const;
-  /// Why this node cannot answer the search; nothing: it can, if need be after embedding the query.
-  std::optional<search_result> lacks_index_for(const search_request& request) const;
+  /// Finds the model of a search, and returns why this node cannot answer it; nothing: it can, if need be
+  /// after embedding the query.
+  std::optional<search_result> choose_model(running_search& s, std::size_t number) const;
+  search::model_choice model_for(const routed_search& s, std::size_t number) const;
 
   /// Embeds the queries that have no vector, one after the other, and searches.
   void embed_and_run(const search_ptr& s);
   void embed(const search_ptr& s, std::size_t number, std::vector<search::mistyped_word> mistyped);
   void use_embedding(const search_ptr& s, std::size_t number, embedded_texts& made);
+  /// Goes on by words if the search allows that, or else refuses it.
+  void without_model(const search_ptr& s, std::size_t number, std::string why, std::uint32_t retry_after_ms);
 
   /// `mistyped_of` as in search_job.
   void queue(const search_ptr& s, std::optional<std::size_t> mistyped_of = {});
@@ -59,11 +63,11 @@ private:
   indexer_context& context_;
   const indexer_options& options_;
   index_follower& follower_;
-  embed_worker_actor embedder_;
+  std::vector<model_worker> embedders_;
   search_workers workers_;
   pending_searches pending_;
   kept_results kept_;
-  std::size_t embedding_queries_ = 0; ///< that the embedder has
+  std::map<embed_worker_actor, std::size_t> embedding_queries_; ///< that each one has
   std::int64_t own_tick_due_ms_ = 0;
 };
 

@@ -44,7 +44,7 @@ std::size_t cost(const search_result& r) {
 search_result find_in_index(const search_job& job, search::workspace& space, const search_request& request) {
   auto out = job.index->search(request, &job.readable, &space);
   out.indexed_revision = job.progress.indexed;
-  out.vector_revision = job.progress.vectors;
+  out.vector_revision = job.progress.vectors_for(request, job.index->table());
   return out;
 }
 
@@ -132,6 +132,10 @@ search_result run_searches(const search_job& job, search::workspace& space,
     r.took_us = static_cast<std::uint64_t>((now() - began) / std::chrono::microseconds{1});
     if (r.code != search_outcome::ok) return with_progress(failure_in(all, i, std::move(r)), job.progress);
     if (r.corrections.empty() && i < corrections.size()) r.corrections = corrections[i];
+    if (const auto why = job.search->fallbacks.find(i); why != job.search->fallbacks.end()) {
+      r.text_fallback = true;
+      r.warnings.push_back("only words were searched: " + why->second);
+    }
     bytes += cost(r);
     if (i > 0 && bytes > limits::search_answer_bytes_max) {
       auto too_large = bad_search("limit", "the results together have more than " +

@@ -16,7 +16,9 @@ struct running_search {
   routed_search asked;
   /// For each of its searches: of the text whose vector it has, for the answer.
   std::vector<std::vector<search_correction>> corrections = {};
-  std::optional<model_id> embedded_by = {};
+  // By the number of a search.
+  std::map<std::size_t, embedding_model> embedded_by = {};
+  std::map<std::size_t, std::string> fallbacks = {}; ///< why it goes by words alone
 };
 
 struct search_job {

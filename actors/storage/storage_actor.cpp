@@ -113,14 +113,16 @@ bool has_changes(const storage_state& s, const changes_request& what) {
 
 pending_values pending_now(const storage_state& s, const pending_request& what) {
   pending_values now{s.machine->embedding(), s.machine->revision(),
-                     s.machine->pending_after(what.after, what.key, what.bytes_max), s.machine->level(),
-                     s.machine->collections()};
+                     s.machine->pending_after(what.after, what.key, what.bytes_max, what.alias),
+                     s.machine->level(), s.machine->collections()};
   for (const auto& key : what.overwritten)
     now.former.emplace_back(s.machine->current(key)).load();
   return now;
 }
 bool has_pending(const storage_state& s, const pending_request& what) {
-  return s.machine->pending_vectors() != 0 || s.machine->embedding().id != what.model;
+  const auto id = s.machine->embedding().id;
+  return s.machine->has_pending_vectors(what.alias) ||
+         what.model != (what.alias.empty() ? id : storage::embedded_by(id, s.machine->collections()));
 }
 
 /// Answers the waiting requests of the indexer and the embedder if there is something new.
@@ -130,9 +132,11 @@ void answer_followers(storage_pointer self) {
     s.changes->promise.deliver(changes_now(s, s.changes->what));
     s.changes.reset();
   }
-  if (s.pending && has_pending(s, s.pending->what)) {
-    s.pending->promise.deliver(pending_now(s, s.pending->what));
-    s.pending.reset();
+  for (auto next = s.pending.begin(); next != s.pending.end();) {
+    auto& [promise, what] = next->second;
+    const bool is_due = has_pending(s, what);
+    if (is_due) promise.deliver(pending_now(s, what));
+    next = is_due ? s.pending.erase(next) : std::next(next);
   }
 }
 
@@ -155,8 +159,9 @@ caf::typed_response_promise<pending_values> ask_pending(storage_pointer self, co
     promise.deliver(pending_now(s, what));
     return promise;
   }
-  if (s.pending) s.pending->promise.deliver(pending_now(s, s.pending->what));
-  s.pending = storage_state::waiting_pending{promise, what};
+  if (auto former = s.pending.extract(what.alias))
+    former.mapped().promise.deliver(pending_now(s, former.mapped().what));
+  s.pending.emplace(what.alias, storage_state::waiting_pending{promise, what});
   return promise;
 }
 
@@ -363,6 +368,7 @@ storage_facts facts_of(const storage::state_machine& m) {
   facts.leases = m.leases().size();
   facts.next_end_ms = m.next_end_ms();
   facts.access = m.access();
+  facts.collections = m.collections();
   facts.newest_may_delete = m.newest_may_delete();
   facts.changes_kept_after = m.changes_kept_after();
   return facts;

@@ -75,7 +75,7 @@ struct storage_state {
   event_reader events;                                ///< requests of the watch hub
   bool prepare_sent = false;
   std::optional<waiting_changes> changes; ///< the waiting request of the indexer
-  std::optional<waiting_pending> pending; ///< the waiting request of the embedder
+  std::map<std::string, waiting_pending> pending; ///< the waiting request of each embedder, by its alias
   bool stopped = false; ///< an entry of a later version was reached; nothing after it may be applied
   std::uint64_t last_read_view = 0;
   std::int64_t now_ms = 0; ///< time of the last tick

@@ -26,6 +26,11 @@ struct collection_arguments {
   std::vector<std::pair<std::string, std::string>> pins; ///< a query and a key
   std::vector<std::pair<std::string, std::string>> hides;
   std::string rules_file;
+  std::string model;
+  std::optional<std::uint32_t> dimension;
+  std::string metric = "cosine";
+  bool default_model = false;
+  bool drop_vectors = false;
 };
 
 result<std::vector<query_rule>> rules_from(const collection_arguments& a) {
@@ -55,6 +60,11 @@ result<collection_settings> settings_from(const collection_arguments& a) {
   settings.prefix = a.prefix.value_or(a.name + "/");
   settings.index = !a.no_index;
   settings.embed = !a.no_embed;
+  if (a.default_model || !a.model.empty()) settings.model = named_model(a.model);
+  if (a.dimension)
+    settings.model =
+        client_vectors(*a.dimension, static_cast<vector_metric>(std::ranges::find(metric_names, a.metric) -
+                                                                metric_names.begin()));
   if (!a.synonyms_file.empty()) {
     const auto text = read_text(a.synonyms_file, "FILE", "");
     if (!text) return text.error();
@@ -80,12 +90,13 @@ exit_code show_collection_change(const cli_options& o, const result<command_resu
 exit_code run_collection_put(const cli_options& o, const collection_arguments& a) {
   auto settings = settings_from(a);
   if (!settings) return say(o, settings.error());
-  return show_collection_change(o,
-                                client{o.endpoints, o.client}.put_collection(a.name, *std::move(settings)));
+  return show_collection_change(
+      o, client{o.endpoints, o.client}.change_collection({a.name, *std::move(settings), a.drop_vectors}));
 }
 
 exit_code run_collection_remove(const cli_options& o, const collection_arguments& a) {
-  return show_collection_change(o, client{o.endpoints, o.client}.remove_collection(a.name));
+  return show_collection_change(
+      o, client{o.endpoints, o.client}.change_collection({a.name, std::nullopt, a.drop_vectors}));
 }
 
 std::string collection_line(const collection_status& c) {
@@ -106,6 +117,10 @@ std::string settings_lines(const collection_settings& s) {
   };
   auto out = "fields:    " + listed(s.fields) +
              "\nembed:     " + (s.embeds() ? listed(s.embedded_fields) : "nothing") + "\n";
+  if (const auto& m = s.model)
+    out += "vectors:   " + (m->alias.empty() ? "from clients" : "of the model " + m->alias) + ", " +
+           std::to_string(m->dimension) + " dimensions, " +
+           std::string{metric_names.at(static_cast<std::size_t>(m->metric))} + "\n";
   if (!s.language.empty()) out += "language:  " + s.language + "\n";
   if (s.tie_break) out += "tie-break: " + tie_break_text(*s.tie_break) + "\n";
   for (const auto& rule : s.synonyms)
@@ -158,6 +173,20 @@ void add_collection_settings(CLI::App& put, collection_arguments& a) {
   list("--fields", a.settings.fields, "search only these fields, with optional weights: title^3,body");
   auto* embedded = list("--embed", a.settings.embedded_fields, "embed only these fields");
   put.add_flag("--no-embed", a.no_embed, "do not embed its values")->excludes(embedded);
+  auto* model =
+      put.add_option("--model", a.model, "embed with this table of [embedding.models]; stays if left out")
+          ->type_name("NAME")
+          ->check(not_empty);
+  auto* own = put.add_option("--client-vectors", a.dimension,
+                             "take vectors of this dimension from clients; stays if left out")
+                  ->type_name("N")
+                  ->excludes(model);
+  put.add_option("--metric", a.metric, "how those vectors are compared; by default cosine")
+      ->check(CLI::IsMember(std::vector<std::string>(metric_names.begin(), metric_names.end())))
+      ->needs(own);
+  put.add_flag("--default-model", a.default_model, "go back to the cluster's model")
+      ->excludes(model)
+      ->excludes(own);
   put.add_option("--language", a.settings.language,
                  "language for stemming, such as german, or none; by default that of [search]")
       ->check(not_empty);
@@ -222,10 +251,12 @@ void add_collection_commands(CLI::App& app, cli_actions& actions) {
     actions[added] = [a, run](const cli_options& o) { return run(o, *a); };
     return added;
   };
-  add_collection_settings(
-      *add("put", true, "create a collection, or replace all its settings", run_collection_put), *a);
-  add("remove", true, "remove a collection; its keys stay, and are indexed like others",
-      run_collection_remove);
+  auto* put = add("put", true, "create a collection, or replace all its settings", run_collection_put);
+  add_collection_settings(*put, *a);
+  auto* remove = add("remove", true, "remove a collection; its keys stay, and are indexed like others",
+                     run_collection_remove);
+  for (auto* one : {put, remove})
+    one->add_flag("--drop-vectors", a->drop_vectors, "confirm that keys may lose the vectors of clients");
   add("show", true, "show the settings of a collection", run_collection_show);
   add("list", false, "list all collections, with counts and indexing progress", run_collection_list);
 }

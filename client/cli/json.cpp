@@ -18,7 +18,7 @@ namespace troupe::client {
 namespace {
 
 /// The defaults of nodes. Only they know the dimension of their vectors.
-constexpr net::json_options json_defaults{.vector_dimension = net::json_options::any_dimension};
+constexpr net::json_options json_defaults;
 constexpr std::size_t json_depth_max = json_defaults.json_depth_max;
 
 failure invalid_json(const error& why) {

@@ -87,7 +87,11 @@ result<std::vector<std::string>> load_collections(const load_arguments& o, clien
                        "the collection " + one->name + " of the backup overlaps " + other.name +
                            " of the cluster; nothing was changed. Remove that one first"};
   for (const auto* one : wanted) {
-    const auto made = to.put_collection(one->name, one->settings);
+    auto settings = one->settings;
+    const auto same = std::ranges::find(present->collections, one->name, &collection_status::name);
+    if (!settings.model && same != present->collections.end() && same->settings.model)
+      settings.model.emplace();
+    const auto made = to.put_collection(one->name, std::move(settings));
     if (made) {
       names.push_back(one->name);
     } else if (o.missing_only && made.error().kind == failure_kind::forbidden) {
@@ -150,22 +154,44 @@ private:
   std::uint64_t detached_ = 0;                          ///< keys that of() gave a TTL in place of a lease
 };
 
-std::vector<operation> operations_for(storage::key_change& item, key_end end, bool with_vectors) {
+/// Which vectors of a backup are loaded. Those of a named model are, because the cluster may lack that model.
+struct restored_vectors {
+  const storage::read_view& backup;
+  bool of_cluster = false;
+  collection_table present = {};
+  std::uint64_t left_out = 0; ///< of clients
+
+  /// What the embedding of this key has to name; none: it is left out.
+  std::optional<model_id> model_for(std::string_view key) {
+    const auto& shared = backup.embedding().model;
+    const embedding_model other;
+    const auto& then = backup.collections().model_of(key, shared);
+    const auto& now = present.model_of(key, of_cluster ? shared : other);
+    if (then.clients_make_vectors() && now.clients_make_vectors() && then.dimension == now.dimension)
+      return model_id{};
+    if (then.clients_make_vectors() && (&then != &shared || of_cluster)) ++left_out;
+    if (then.alias.empty() || !backup.collections().embeds_like(present, key)) return std::nullopt;
+    return model_id{present.embedded_since(key).value};
+  }
+};
+
+std::vector<operation> operations_for(storage::key_change& item, key_end end, restored_vectors& vectors) {
   std::vector<operation> out{put_operation{item.key, std::move(item.value), item.type, end}};
-  if (with_vectors && item.embedding && !item.embedding->vectors.empty())
-    out.emplace_back(put_embedding_operation{
-        std::move(item.key), {}, {}, item.embedding->outcome, std::move(item.embedding->vectors)});
+  if (item.embedding && !item.embedding->vectors.empty())
+    if (const auto model = vectors.model_for(item.key))
+      out.emplace_back(put_embedding_operation{
+          std::move(item.key), {}, *model, item.embedding->outcome, std::move(item.embedding->vectors)});
   return out;
 }
 
 result<void> load_keys(const load_arguments& o, storage::read_view& from, restored_ends& ends,
-                       bool with_vectors, std::uint64_t keys, bulk_loader& loader) {
+                       restored_vectors& vectors, std::uint64_t keys, bulk_loader& loader) {
   progress line{o, "writing", progress::unit::keys};
   while (!from.items_done()) {
     for (auto& item : from.next_items()) {
       if (!item.key.starts_with(o.prefix)) continue;
       item.load();
-      auto put = operations_for(item, ends.of(item.key), with_vectors);
+      auto put = operations_for(item, ends.of(item.key), vectors);
       auto added = o.missing_only ? loader.add_if_missing(std::move(put)) : loader.add(std::move(put));
       if (!added) return added;
       line.show(loader.written() + loader.left_out(), o.prefix.empty() ? keys : 0);
@@ -224,8 +250,18 @@ exit_code load_state(const load_arguments& o, storage::state_machine& state, con
   if (const auto told = announce(o, to, source, state.revision()); !told) return say(o, told.error());
   const auto collections = load_collections(o, to, state.collections());
   if (!collections) return say(o, collections.error());
+  restored_vectors vectors{*view, *with_vectors};
+  if (state.collections().has_models()) {
+    const auto present = to.collections();
+    if (!present) return say(o, present.error());
+    vectors.present = collection_table::of_listing(*present);
+  }
   auto loader = make_loader(to, only_into_empty);
-  const auto done = load_keys(o, *view, *ends, *with_vectors, state.keys(), loader);
+  const auto done = load_keys(o, *view, *ends, vectors, state.keys(), loader);
+  if (vectors.left_out > 0)
+    report(o, "warning",
+           "the vectors of " + std::to_string(vectors.left_out) +
+               " values are left out: the cluster has another model for their keys");
   if (loader.written() > 0) ends->report_detached(o);
   if (!done)
     return loading_stopped(

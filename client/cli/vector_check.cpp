@@ -1,6 +1,6 @@
 #include "client/cli/vector_check.hpp"
 
-#include "formats/json/dump_line.hpp"
+#include "command/check_vectors.hpp"
 
 namespace troupe::client {
 
@@ -17,10 +17,13 @@ result<void> vector_check::check_one(const put_embedding_operation& embedding) {
   if (!model_) {
     // A writer may lack the permission to read the status. Other failures meet the write, too.
     const auto status = store_.status();
-    model_ = status ? status->search : search_status{};
+    model_.emplace();
+    if (const auto* s = status ? &status->search : nullptr; s && s->client_dimension != 0)
+      model_ = {embedding_provider::client, s->model, s->client_dimension,
+                s->by_direction ? vector_metric::cosine : vector_metric::l2};
+    if (const auto listed = store_.collections()) collections_ = collection_table::of_listing(*listed);
   }
-  if (model_->client_dimension == 0) return {};
-  const auto fits = net::check_client_vectors(embedding, model_->client_dimension, model_->by_direction);
+  const auto fits = check_vectors(embedding, collections_.model_of(embedding.key, *model_));
   if (!fits) return failure{failure_kind::invalid, fits.error().detail};
   return {};
 }

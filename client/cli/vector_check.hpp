@@ -4,6 +4,7 @@
 // its vector, since the model may change while a write is under way.
 
 #include "client/cli/commands.hpp"
+#include "command/collection_table.hpp"
 
 #include <optional>
 
@@ -20,7 +21,8 @@ private:
   result<void> check_one(const put_embedding_operation& embedding);
 
   client& store_;
-  std::optional<search_status> model_;
+  std::optional<embedding_model> model_; ///< of the cluster
+  collection_table collections_;
 };
 
 } // namespace troupe::client

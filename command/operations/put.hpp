@@ -34,12 +34,7 @@ struct put_operation {
     const bool reads = previous || must_exist || end.when == key_end::kind::lease;
     return {key_span::one(key), reads, write_kind::value, &end};
   }
-  result<void> validate(const command_bounds& bounds) const {
-    if (keep_vector && !bounds.takes_vectors)
-      return error{errc::invalid_argument,
-                   "no vector can be kept: this cluster does not accept vectors from clients"};
-    return validate_value(key, value, bounds);
-  }
+  result<void> validate(const command_bounds& bounds) const { return validate_value(key, value, bounds); }
 
   friend bool operator==(const put_operation&, const put_operation&) = default;
 };

@@ -23,7 +23,6 @@ struct command_bounds {
   std::size_t key_bytes_max;
   std::size_t value_bytes_max;
   std::size_t command_bytes_max;
-  bool takes_vectors = true; ///< from clients
 };
 
 /// One key, or the keys k with start <= k < end (empty end: no upper bound). Does not own its bytes.

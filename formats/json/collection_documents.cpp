@@ -7,10 +7,10 @@ namespace troupe::net {
 
 namespace {
 
-constexpr std::array<std::string_view, 21> collection_members{
-    "prefix",    "index",   "fields", "embed",    "language",     "synonyms",  "tie_break",
-    "geo",       "html",    "infix",  "boost",    "rules",        "collation", "name",
-    "documents", "vectors", "ready",  "progress", "memory_bytes", "warnings",  "html_text"};
+constexpr std::array<std::string_view, 23> collection_members{
+    "prefix", "index",    "fields",       "embed",    "language",  "synonyms", "tie_break",     "geo",
+    "html",   "infix",    "boost",        "rules",    "collation", "name",     "documents",     "vectors",
+    "ready",  "progress", "memory_bytes", "warnings", "html_text", "model",    "client_vectors"};
 
 constexpr std::pair<std::string_view, std::vector<std::string> collection_settings::*> list_settings[]{
     {"fields", &collection_settings::fields}, {"synonyms", &collection_settings::synonyms},
@@ -52,8 +52,39 @@ result<void> read_rule(json_node& node, const std::string& where, query_rule& in
   return read_rule_keys(hide, where + ".hide", into.hide);
 }
 
-/// Reads one member of the body. Precondition: it is not null.
+result<embedding_model> read_client_vectors(json_node& node) {
+  const std::string where = "client_vectors";
+  const auto found = members(node, std::array<std::string_view, 2>{"dimension", "metric"}, where);
+  if (!found) return found.error();
+  const auto [dimension, metric] = *found;
+  const auto number = dimension && dimension->tag == json_node::kind::number
+                          ? parse_u64(without_zero_fraction(dimension->text))
+                          : std::nullopt;
+  if (!number) return wrong(where, "\"dimension\" must be a positive whole number");
+  const auto* known = std::ranges::find(
+      metric_names, !metric || metric->tag == json_node::kind::null ? "cosine" : metric->text);
+  if (known == metric_names.end()) return wrong(where, "\"metric\" must be cosine, inner_product or l2");
+  return client_vectors(static_cast<std::uint32_t>(std::min<std::uint64_t>(*number, UINT32_MAX)),
+                        static_cast<vector_metric>(known - metric_names.begin()));
+}
+
+/// Null resets the model, unless the other of the two members names one.
+result<void> read_model(json_node& node, const std::string& name, std::optional<embedding_model>& into) {
+  if (!into) into.emplace();
+  if (node.tag == json_node::kind::null) return {};
+  if (into != embedding_model{}) return wrong(name, "a collection has either model or client_vectors");
+  if (name == "model" && (node.tag != json_node::kind::string || node.text.empty()))
+    return wrong(name, "must be the name of a table in [embedding.models], or null");
+  auto model = name == "model" ? named_model(node.text) : read_client_vectors(node);
+  if (!model) return model.error();
+  into = *std::move(model);
+  return {};
+}
+
+/// Reads one member of the body.
 result<void> read_collection_setting(json_node& node, const std::string& name, collection_settings& into) {
+  if (name == "model" || name == "client_vectors") return read_model(node, name, into.model);
+  if (node.tag == json_node::kind::null) return {};
   for (const auto& [setting, list] : list_settings)
     if (name == setting) return read_setting_texts(node, name, into.*list);
   const bool is_boolean = node.tag == json_node::kind::boolean;
@@ -101,6 +132,14 @@ void add_collection(json_writer& out, const collection_status& status) {
       });
   });
   out.add("collation", or_null(s.collation)).add("html_text", s.html_text);
+  out.add("model", or_null(s.model ? s.model->alias : ""));
+  if (s.model && s.model->clients_make_vectors())
+    out.member("client_vectors").object([&] {
+      out.add("dimension", s.model->dimension)
+          .add("metric", metric_names.at(static_cast<std::size_t>(s.model->metric)));
+    });
+  else
+    out.add("client_vectors", nullptr);
   out.add("documents", status.documents).add("vectors", status.vectors);
   out.add("ready", status.ready).add("progress", status.progress());
   out.add("memory_bytes", status.memory_bytes).add("warnings", status.warnings);
@@ -121,7 +160,6 @@ result<collection_change> read_collection(json_node& body, const std::string& na
   if (const auto known = members(body, collection_members, "the body"); !known) return known.error();
   collection_change change{name, collection_settings{name + "/"}};
   for (std::size_t i = 0; i < body.names.size(); ++i) {
-    if (body.children[i].tag == json_node::kind::null) continue;
     if (auto read = read_collection_setting(body.children[i], body.names[i], *change.settings); !read)
       return read.error();
   }

@@ -133,12 +133,12 @@ result<put_embedding_operation> embed_again(const scan_line& line, std::string k
 
 /// A line that was written by hand is an item of a bulk.
 result<line_write> read_bulk_item(std::string_view line) {
-  constexpr json_options any_vectors{.vector_dimension = json_options::any_dimension};
+  constexpr json_options defaults;
   constexpr command_bounds bounds{limits::key_bytes_max, limits::command_bytes_max,
                                   limits::command_bytes_max};
-  auto root = read_json("{\"items\":[" + std::string{line} + "]}", any_vectors.json_depth_max);
+  auto root = read_json("{\"items\":[" + std::string{line} + "]}", defaults.json_depth_max);
   if (!root) return root.error();
-  auto write = read_bulk(*root, any_vectors);
+  auto write = read_bulk(*root, defaults);
   if (!write) return write.error();
   command proposed;
   proposed.body = *std::move(write);
@@ -185,20 +185,6 @@ std::string dump_line_document(const key_value& item, const item_end* end, const
     add_item(out, item, false, end, vectors);
     if (value->type == media_type::bytes || compact_value(*value) != text) out.add("exact", text);
   });
-}
-
-result<void> check_client_vectors(const put_embedding_operation& embedding, std::uint32_t dimension,
-                                  bool by_direction) {
-  const auto refused = [&](const error& why) {
-    return error{errc::invalid_argument, "key " + quoted_key(embedding.key) + ": " + why.detail};
-  };
-  const auto own_dimension = dimension_of(embedding.vectors.view());
-  const auto decoded = decode_vectors(embedding.vectors.view(), own_dimension);
-  if (!decoded) return refused(decoded.error());
-  for (std::span rest{decoded->vectors}; !rest.empty(); rest = rest.subspan(own_dimension))
-    if (const auto fits = check_client_vector(rest.first(own_dimension), dimension, by_direction); !fits)
-      return refused(fits.error());
-  return {};
 }
 
 } // namespace troupe::net

@@ -24,8 +24,4 @@ result<line_write> read_dump_line(std::string_view line);
 /// there a second time, as the string "exact".
 std::string dump_line_document(const key_value& item, const item_end* end, const item_vectors* vectors);
 
-/// Whether a cluster that takes vectors of this dimension from its clients could use these.
-result<void> check_client_vectors(const put_embedding_operation& embedding, std::uint32_t dimension,
-                                  bool by_direction);
-
 } // namespace troupe::net

@@ -21,16 +21,9 @@ namespace {
 using kind = json_node::kind;
 
 /// The vector that a client sends with a value becomes an embedding that the same transaction stores.
-result<put_embedding_operation> read_vector(json_node& node, std::string key, const std::string& where,
-                                            const json_options& options) {
-  const auto dimension = options.vector_dimension;
+result<put_embedding_operation> read_vector(json_node& node, std::string key, const std::string& where) {
   if (node.tag != kind::vector)
     return wrong(where, "\"vector\" must be an array of numbers, {\"base64\": ...} or \"keep\"");
-  if (dimension == 0)
-    return wrong(where, "\"vector\" is not allowed: this cluster does not accept vectors from clients");
-  const auto wanted = dimension == json_options::any_dimension ? node.numbers.size() : dimension;
-  if (auto fits = check_client_vector(node.numbers, wanted, options.vectors_by_direction); !fits)
-    return wrong(where, fits.error().detail);
   put_embedding_operation embedding;
   embedding.key = std::move(key);
   embedding.vectors = encode_vectors({{{0, 0}}, std::move(node.numbers)});
@@ -171,7 +164,7 @@ result<void> read_merge_patch(json_node& node, const std::string& where, const j
   if (vector->tag != kind::vector)
     return wrong(where,
                  "a patch keeps the vector by itself: leave \"vector\" out, or give an array of numbers");
-  return append(read_vector(*vector, *std::move(key), where, options), into);
+  return append(read_vector(*vector, *std::move(key), where), into);
 }
 
 result<void> read_nested(json_node& node, const std::string& where, const json_options& options,
@@ -329,7 +322,7 @@ result<void> read_put(json_node& node, const std::string& where, const json_opti
   into.emplace_back(put_operation{
       .key = *key, .value = blob{value->text}, .type = type, .end = *end, .keep_vector = says_keep(vector)});
   if (!vector || says_keep(vector)) return {};
-  return append(read_vector(*vector, std::move(*key), where, options), into);
+  return append(read_vector(*vector, std::move(*key), where), into);
 }
 
 result<increment_operation> read_increment(json_node& node, const std::string& where) {

@@ -20,7 +20,7 @@ http_response render_refusal(const refusal& why) {
   case refusal_kind::forbidden: return problem(problems::forbidden, why.detail);
   case refusal_kind::invalid: break;
   }
-  return problem(problems::bad_parameter, why.detail);
+  return problem(why.blames_body ? problems::bad_body : problems::bad_parameter, why.detail);
 }
 
 } // namespace troupe::net::api

@@ -24,6 +24,7 @@
 namespace troupe::net {
 
 struct api_options : json_options {
+  embedding_model model; ///< of [embedding], to check the vectors of an import before it writes
   command_bounds bounds = {config::default_limits.key_bytes, config::default_limits.value_bytes,
                            config::default_limits.command_bytes};
   std::uint32_t timeout_ms = config::default_limits.request_timeout.count(); ///< of reads and writes

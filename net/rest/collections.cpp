@@ -44,21 +44,29 @@ parsed<std::string> collection_name_in(const route_request& request) {
   return name;
 }
 
+parsed<http_call> change_call(route_request& request, collection_change change) {
+  auto confirmed = read_flag(request.target, "drop_vectors");
+  if (!confirmed) return std::move(confirmed).response();
+  change.drop_vectors = *confirmed;
+  return write_call(request, std::move(change), collection_change_answer{});
+}
+
 parsed<http_call> put_collection(route_request& request) {
   auto name = collection_name_in(request);
   if (!name) return std::move(name).response();
-  auto body = read_body(request, {});
+  auto body = read_body(request, {"drop_vectors"});
   if (!body) return std::move(body).response();
   auto change = read_collection(*body, *name);
   if (!change) return problem(problems::bad_body, change.error().detail);
-  return write_call(request, *std::move(change), collection_change_answer{});
+  return change_call(request, *std::move(change));
 }
 
 parsed<http_call> delete_collection(route_request& request) {
   auto name = collection_name_in(request);
   if (!name) return std::move(name).response();
-  if (auto valid = check_parameters(request.target, {}); !valid) return std::move(valid).response();
-  return write_call(request, collection_change{*name, std::nullopt}, collection_change_answer{});
+  if (auto valid = check_parameters(request.target, {"drop_vectors"}); !valid)
+    return std::move(valid).response();
+  return change_call(request, {*name, std::nullopt});
 }
 
 parsed<http_call> get_collection(route_request& request) {

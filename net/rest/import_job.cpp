@@ -1,5 +1,6 @@
 #include "net/rest/import_job.hpp"
 
+#include "command/check_vectors.hpp"
 #include "command/request_limits.hpp"
 #include "formats/import/summary.hpp"
 #include "formats/import/target.hpp"
@@ -95,17 +96,28 @@ private:
             }};
   }
 
+  /// Without a listing, the vectors of collections are checked only when they are written.
+  const embedding_model& model_of(std::string_view key) {
+    if (!models_) {
+      const auto answer = host_.ask(collections_request{});
+      const auto* listed = std::get_if<collection_listing>(&answer);
+      models_ = listed ? collection_table::of_listing(*listed) : collection_table{};
+    }
+    return models_->model_of(key, options_.model);
+  }
+
   result<std::vector<operation>> parse_dump_line(std::string_view text) {
     auto line = read_dump_line(text);
     if (!line) return line.error();
     superseded_vectors_ += line->vector_superseded ? 1 : 0;
     for (const auto& one : line->operations) {
       result<void> valid;
-      if (const auto* put = std::get_if<put_operation>(&one))
+      if (const auto* put = std::get_if<put_operation>(&one)) {
         valid = validate_value(put->type, put->value.view(), options_.json_depth_max);
-      if (const auto* vectors = std::get_if<put_embedding_operation>(&one);
-          vectors != nullptr && options_.vector_dimension != 0)
-        valid = check_client_vectors(*vectors, options_.vector_dimension, options_.vectors_by_direction);
+        if (valid && put->keep_vector) valid = check_vectors(*put, model_of(put->key));
+      } else if (const auto* vectors = std::get_if<put_embedding_operation>(&one)) {
+        valid = check_vectors(*vectors, model_of(vectors->key));
+      }
       if (!valid) return valid.error();
     }
     return std::move(line->operations);
@@ -226,6 +238,7 @@ private:
   const import_permit& permit_;
   const api_options& options_;
   import_host& host_;
+  std::optional<collection_table> models_;
   importer::options reading_;
   std::optional<importer::prefix_sync> sync_;
   std::vector<importer::question> questions_;

@@ -1,5 +1,6 @@
 #include "net/rest/import_writer.hpp"
 
+#include "command/check_vectors.hpp"
 #include "command/limits.hpp"
 #include "command/request_limits.hpp"
 #include "net/http/problems.hpp"
@@ -101,9 +102,10 @@ parsed<command_result> import_writer::apply(transaction deletions) {
 
 parsed<void> import_writer::send_bulk(transaction puts, std::size_t items, command_result& out) {
   auto review = options_.review ? options_.review(puts, {.utf8_checked = true}) : nullptr;
+  const auto checks = has_client_vectors(puts) ? checked_vectors::of_collections : checked_vectors::none;
   auto encoded = encode(std::move(puts), options_, next_stamp());
   if (!encoded) return problem(problems::bad_file, encoded.error().detail);
-  auto done = send({*std::move(encoded), false, std::move(review)}, items);
+  auto done = send({*std::move(encoded), false, std::move(review), checks}, items);
   if (!done) return std::move(done).response();
   revision_ = done->revision;
   all_replayed_ = all_replayed_ && done->replayed;

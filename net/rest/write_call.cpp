@@ -1,6 +1,7 @@
 #include "net/rest/write_call.hpp"
 
 #include "base/excess.hpp"
+#include "command/check_vectors.hpp"
 #include "command/limits.hpp"
 #include "command/request_limits.hpp"
 #include "net/http/problems.hpp"
@@ -88,7 +89,9 @@ parsed<http_call> write_call(route_request& request, decltype(command::body)&& w
     const auto& why = encoded.error();
     return problem(why.code == errc::too_large ? problems::too_large : problems::bad_body, why.detail);
   }
-  return http_call{write_request{std::move(*encoded), *embed, warnings_for(request, proposed)},
+  const auto* write = std::get_if<transaction>(&proposed.body);
+  const auto checks = write && has_client_vectors(*write) ? checked_vectors::all : checked_vectors::none;
+  return http_call{write_request{std::move(*encoded), *embed, warnings_for(request, proposed), checks},
                    request.options.timeout_ms, std::move(renderer)};
 }
 

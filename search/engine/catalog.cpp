@@ -5,6 +5,7 @@
 #include "command/ranking_options.hpp"
 #include "search/engine/chosen_fields.hpp"
 #include "search/engine/engine_indexes.hpp"
+#include "search/model/similarity_floor.hpp"
 #include "search/words/query_lexer.hpp"
 
 #include <algorithm>
@@ -125,6 +126,15 @@ engine* catalog::filled_with(std::string_view key) {
   return const_cast<engine*>(std::as_const(*this).filled_with(key));
 }
 
+std::optional<vector_settings> catalog::graph_for(const embedding_model& model) const {
+  if (!graph_ || model.provider == embedding_provider::none) return std::nullopt;
+  auto settings = *graph_;
+  settings.dimension = model.dimension;
+  settings.distance = model.metric;
+  settings.unrelated_is_zero = unrelated_is_zero(model);
+  return settings;
+}
+
 catalog::part catalog::make_part(const collection_table::row& of) {
   const auto& own = of->settings;
   if (!own.index) return {of, std::nullopt};
@@ -133,6 +143,7 @@ catalog::part catalog::make_part(const collection_table::row& of) {
   settings.use = text_use_of(own, settings_);
   if (settings.use != text_use::searches) settings.text.emplace().words = settings.rule_words;
   if (settings.text && !own.language.empty()) settings.text->words.language = own.language;
+  if (own.model) settings.vectors = graph_for(*own.model);
   settings.searched = searched_names(own);
   settings.embedded = own.embedded_fields;
   settings.html = html_fields(own);
@@ -287,7 +298,9 @@ result<void> catalog::put_embedding(std::string_view key, revision_t mod_revisio
   const bool wanted = table_.embeds(key);
   if (auto* filled = wanted ? filled_with(key) : nullptr)
     if (auto done = filled->put_embedding(key, mod_revision, passages, vectors, stored); !done) return done;
-  if (const auto& of = owner_of(key).of; !wanted && of && !of->settings.embed) return {};
+  const auto* of = owner_of(key).of.get();
+  if (!wanted && of && !of->settings.embed) return {};
+  if (!settled_ && model_of(of, model_).dimension != table_.model_of(key, model_).dimension) return {};
   auto& owner = engine_to_change(key);
   return owner ? owner->put_embedding(key, mod_revision, std::move(passages), vectors, stored)
                : result<void>{};
@@ -299,12 +312,15 @@ bool catalog::adopt_embedding(std::string_view key, revision_t mod_revision, con
   return owner && owner->adopt_embedding(key, mod_revision, stored);
 }
 
-result<void> catalog::reset_vectors(std::optional<vector_settings> settings) {
+result<void> catalog::use_model(const embedding_model& of_cluster, std::optional<vector_settings> graph) {
+  model_ = of_cluster;
+  graph_ = graph;
   result<void> done;
   each_engine(*this, [&](engine& one) {
-    if (done) done = one.reset_vectors(settings);
+    const auto& model = model_of(one.indexes().of.get(), model_);
+    if (done && (&model == &model_ || !one.indexes().vectors)) done = one.reset_vectors(graph_for(model));
   });
-  if (done) settings_.vectors = settings;
+  if (done) settings_.vectors = graph_for(model_);
   return done;
 }
 
@@ -360,6 +376,7 @@ engine::sizes catalog::size() const {
     sum.vector_documents += s.vector_documents;
     sum.vectors += s.vectors;
     sum.vectors_waiting += s.vectors_waiting;
+    sum.waiting_bytes += s.waiting_bytes;
   });
   for (const auto& one : analyzers_)
     sum.text_bytes += one.second->memory_bytes();

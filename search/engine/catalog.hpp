@@ -9,7 +9,7 @@
 
 #include "command/collection_table.hpp"
 #include "search/engine/engine.hpp"
-#include "search/engine/merged_search.hpp"
+#include "search/engine/model_choice.hpp"
 #include "search/engine/saved_text.hpp"
 
 #include <deque>
@@ -38,7 +38,7 @@ public:
   void use(const collection_table& collections);
   const collection_table& table() const { return table_; }
   bool has_text() const { return settings_.text.has_value(); }
-  bool has_vectors() const { return settings_.vectors.has_value(); }
+  bool has_vectors() const { return settings_.vectors || (graph_ && table_.has_models()); }
   /// Whether the engines are those of the table. Until then call next_scan() and merge_some().
   bool settled() const { return settled_; }
   /// None: no values are needed now.
@@ -54,7 +54,8 @@ public:
   result<void> put_embedding(std::string_view key, revision_t mod_revision, std::vector<passage> passages,
                              std::span<const float> vectors, const blob& stored = {});
   bool adopt_embedding(std::string_view key, revision_t mod_revision, const blob& stored);
-  result<void> reset_vectors(std::optional<vector_settings> settings);
+  /// Drops the vectors of the cluster's former model. `graph`: for all models; none: no vectors are kept.
+  result<void> use_model(const embedding_model& of_cluster, std::optional<vector_settings> graph);
   bool merge_some();
   std::size_t unlinked() const;
   /// Of the synonyms' key.
@@ -96,6 +97,10 @@ public:
   // catalog_search.cpp
   /// The readable keys that prefix and collection allow; none: the caller sees no such collection.
   std::optional<key_ranges> keys_of(const search_request& request, const key_ranges* readable) const;
+  /// For a search by meaning. Valid until the catalog changes. Precondition: not changes_model_for().
+  model_choice model_for(const search_request& request, const key_ranges* readable) const;
+  /// Whether it needs vectors of keys whose engine still has their former model.
+  bool changes_model_for(const search_request& request, const key_ranges& readable) const;
   /// Also bad_request with the `part` "collection".
   search_result search(const search_request& request, const key_ranges* readable = nullptr,
                        workspace* space = nullptr) const;
@@ -155,6 +160,7 @@ private:
     if (self.rebuild_ && self.rebuild_->built) use(*self.rebuild_->built->index);
   }
   static result<engine> make_engine(engine_settings settings, analyzers& words);
+  std::optional<vector_settings> graph_for(const embedding_model& model) const;
   part make_part(const collection_table::row& of);
   bool has_parts_within(const std::string& prefix) const;
   /// Whether a part has the keys of the collection, indexed as it says.
@@ -171,6 +177,8 @@ private:
   bool is_plain(const search_request& request) const {
     return settled_ && parts_.empty() && request.collection.empty();
   }
+  /// The part in which all of its keys would be.
+  const part& part_for(const search_request& request) const;
   key_ranges without_hidden(const part& in, key_ranges keys) const;
   /// The parts that have documents with some of these keys, ascending by prefix.
   std::vector<selected> select(const key_ranges& keys) const;
@@ -194,6 +202,8 @@ private:
   search_result matches(const search_request& request, const key_ranges* readable, workspace& space) const;
 
   engine_settings settings_;
+  embedding_model model_; ///< of the cluster
+  std::optional<vector_settings> graph_;
   analyzers analyzers_;
   collection_table table_;
   part rest_;

@@ -1,5 +1,6 @@
 #include "search/documents/block_file.hpp"
 #include "search/engine/catalog.hpp"
+#include "search/engine/engine_indexes.hpp"
 
 #include "command/limits.hpp"
 
@@ -34,14 +35,15 @@ std::string catalog::collections_path(const std::string& path) {
 }
 
 result<void> catalog::save_vectors(file_system& disk, const std::string& path) const {
-  if (auto done = rest_.index->save_vectors(disk, path); !done || !table_.version()) return done;
-  const auto has_vectors = [](const auto& one) {
+  if (settings_.vectors || !has_vectors())
+    if (auto done = rest_.index->save_vectors(disk, path); !done || !table_.version()) return done;
+  const auto is_saved = [](const auto& one) {
     return one.second.index && one.second.index->size().vectors > 0;
   };
   block_writer out{disk, collections_path(path), collection_vectors_file};
-  out.value(static_cast<std::uint32_t>(std::ranges::count_if(parts_, has_vectors)));
+  out.value(static_cast<std::uint32_t>(std::ranges::count_if(parts_, is_saved)));
   for (const auto& one : parts_) {
-    if (!has_vectors(one)) continue;
+    if (!is_saved(one)) continue;
     out.value(static_cast<std::uint32_t>(one.first.size()));
     out.bytes(one.first.data(), one.first.size());
     one.second.index->write_vectors(out);
@@ -50,9 +52,12 @@ result<void> catalog::save_vectors(file_system& disk, const std::string& path) c
 }
 
 result<void> catalog::load_vectors(file_system& disk, const std::string& path) {
-  if (auto done = rest_.index->load_vectors(disk, path); !done || parts_.empty()) return done;
+  // The cluster's model does not concern collections with one of their own.
+  auto of_rest = settings_.vectors || !has_vectors() ? rest_.index->load_vectors(disk, path)
+                                                     : error{errc::not_found, path};
+  if (parts_.empty() || !has_vectors() || (!of_rest && !table_.has_models())) return of_rest;
   auto in = block_reader::open(disk, collections_path(path), collection_vectors_file);
-  if (!in) return in.error().code == errc::not_found ? result<void>{} : in.error();
+  if (!in) return in.error().code == errc::not_found ? of_rest : in.error();
   std::optional<std::string> last;
   for (auto left = in->value<std::uint32_t>(); left > 0 && !in->failed(); --left) {
     const auto length = in->value<std::uint32_t>();
@@ -62,13 +67,17 @@ result<void> catalog::load_vectors(file_system& disk, const std::string& path) {
     // The vectors of a collection that is gone are read only to pass them.
     std::optional<engine> gone;
     const auto found = parts_.find(prefix);
-    auto& into = found != parts_.end() && found->second.index ? found->second.index : gone;
-    if (!into) into = engine::make({{}, std::nullopt, settings_.vectors}).value();
+    auto& into = found != parts_.end() && found->second.index && found->second.index->indexes().vectors
+                     ? found->second.index
+                     : gone;
+    if (!into)
+      into =
+          engine::make({{}, std::nullopt, graph_ ? graph_for(client_vectors(1)) : settings_.vectors}).value();
     if (auto done = into->read_vectors(*in, false); !done) return done;
     if (found != parts_.end()) note_work(found->second);
     last = std::move(prefix);
   }
-  return in->finish();
+  return of_rest || of_rest.error().code == errc::not_found ? in->finish() : of_rest;
 }
 
 void catalog::drop_unadopted() {

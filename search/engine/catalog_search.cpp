@@ -27,6 +27,10 @@ bool has_weights(const std::vector<std::string>& fields) {
   return std::ranges::any_of(fields, [](const auto& f) { return read_weighted_field(f).weight != 1; });
 }
 
+search_result unknown_collection(const search_request& request) {
+  return bad_search("collection", "there is no collection " + quoted_key(request.collection));
+}
+
 std::optional<search_result> problem_with_collection(const search_request& request, const collection& named) {
   if (!named.settings.index)
     return bad_search("collection", "the collection " + named.name + " is not indexed");
@@ -133,6 +137,49 @@ std::vector<search_source> catalog::sources_of(const key_ranges& keys, const sea
   return sources;
 }
 
+const catalog::part& catalog::part_for(const search_request& request) const {
+  const auto* named = table_.named(request.collection);
+  const auto& found = part_around(named ? named->settings.prefix : request.prefix);
+  return found.index ? found : rest_;
+}
+
+model_choice catalog::model_for(const search_request& request, const key_ranges* readable) const {
+  if (!table_.has_models() || request.mode == search_mode::text) return {&model_};
+  const auto keys = keys_of(request, readable);
+  if (!keys) return {&model_, unknown_collection(request)};
+  std::vector<const collection*> searched;
+  for (const auto& one : select(*keys))
+    searched.push_back(one.in->of.get());
+  if (searched.empty())
+    searched.push_back(keys->empty() && request.collection.empty() ? nullptr : part_for(request).of.get());
+  return choose_model(request, searched, model_,
+                      request.like ? &table_.model_of(*request.like, model_) : nullptr);
+}
+
+bool catalog::changes_model_for(const search_request& request, const key_ranges& readable) const {
+  if (settled_ || (request.mode == search_mode::text && !request.include_vectors)) return false;
+  const auto keys = keys_of(request, &readable).value_or(key_ranges{});
+  const auto concerns = [&](const collection& one) {
+    const auto& prefix = one.settings.prefix;
+    return one.settings.model &&
+           (!keys.with_prefix(prefix).empty() || (request.like && request.like->starts_with(prefix)));
+  };
+  // Whether both have the same keys and model.
+  const auto agree = [](const collection& one, const collection* other) {
+    return other && one.settings.prefix == other->settings.prefix &&
+           one.settings.model == other->settings.model;
+  };
+  return std::ranges::any_of(table_.rows(),
+                             [&](const auto& row) {
+                               const auto& prefix = row->settings.prefix;
+                               return concerns(*row) && (!agree(*row, part_around(prefix).of.get()) ||
+                                                         has_parts_within(prefix));
+                             }) ||
+         std::ranges::any_of(parts_, [&](const auto& one) {
+           return concerns(*one.second.of) && !agree(*one.second.of, table_.of_key(one.first));
+         });
+}
+
 search_result catalog::search(const search_request& request, const key_ranges* readable,
                               workspace* space) const {
   workspace own;
@@ -140,22 +187,28 @@ search_result catalog::search(const search_request& request, const key_ranges* r
   if (is_plain(request) && !request.near && !request.box)
     return rest_.index->search(request, readable, space);
   const auto keys = keys_of(request, readable);
-  if (!keys) return bad_search("collection", "there is no collection " + quoted_key(request.collection));
+  if (!keys) return unknown_collection(request);
   if (const auto* named = table_.named(request.collection))
     if (auto wrong = problem_with_collection(request, *named)) return *std::move(wrong);
   if (auto wrong = problem_with_places(request, table_, *keys)) return *std::move(wrong);
+  auto choice = model_for(request, readable);
+  if (choice.refusal) return *std::move(choice.refusal);
   auto sources = sources_of(*keys, request, readable);
   // A search that can find nothing may still be wrong.
   if (sources.empty()) {
     const key_ranges none;
-    return rest_.index->search(request, &none, space);
+    return (choice.model == &model_ ? rest_ : part_for(request)).index->search(request, &none, space);
   }
+  if (table_.has_models() && request.mode != search_mode::text)
+    hide_other_vectors(sources, *choice.model, model_);
   const auto& first = sources.front();
   auto found = sources.size() > 1 ? merged_search(request, sources, space ? *space : own)
                                   : first.index->search(first.request, or_null(first.readable), space);
   // The caller has not named the fields of a collection, so it is not warned of them.
   if (request.fields.empty())
     std::erase_if(found.warnings, [](const std::string& warning) { return warning.starts_with("fields: "); });
+  if (!choice.warning.empty() && found.code == search_outcome::ok)
+    found.warnings.push_back(std::move(choice.warning));
   return found;
 }
 
@@ -231,6 +284,7 @@ collection_status catalog::status_of(const collection& wanted, const key_ranges&
   const auto& prefix = wanted.settings.prefix;
   collection_status out{wanted.name, wanted.settings};
   out.ready = is_built(wanted);
+  if (wanted.settings.model) out.model = model_id{wanted.embedded_since.value};
   for (const auto& one : select(readable.with_prefix(prefix))) {
     const bool whole = one.in->of && covers_prefix(one.keys, one.in->of->settings.prefix);
     const auto size = whole ? one.in->index->size() : one.in->index->size_of(one.keys);

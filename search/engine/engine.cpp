@@ -235,6 +235,7 @@ engine::sizes engine::size() const {
     s.vector_documents = i.vectors->documents();
     s.vectors = i.vectors->vectors();
     s.vectors_waiting = unlinked();
+    s.waiting_bytes = s.vectors_waiting * i.vectors->settings().dimension * sizeof(float);
     s.vector_bytes = i.vectors->memory_bytes() + i.value_embeddings.memory_bytes() + i.passage_bytes;
   }
   if (i.text || i.vectors) (i.text ? s.text_bytes : s.vector_bytes) += sizeof i + i.docs.memory_bytes();

@@ -104,6 +104,7 @@ public:
   result<void> load_vectors(file_system& disk, const std::string& path);
   /// The same as a part of another file. Precondition: there is a vector index. `last`: the file ends here.
   void write_vectors(block_writer& out) const;
+  /// Unless it is the last part, vectors of another model are passed over.
   result<void> read_vectors(block_reader& in, bool last);
   /// Drops the rest of the reserve: the indexer has read every change that could adopt vectors.
   void drop_unadopted();
@@ -169,6 +170,7 @@ public:
     std::uint64_t vectors = 0;
     std::uint64_t vector_bytes = 0; ///< also the keys if there is no text index
     std::uint64_t vectors_waiting = 0; ///< not in the graph yet
+    std::uint64_t waiting_bytes = 0;   ///< of their floats, which a saved graph has too
   };
   /// Its time does not depend on the content.
   sizes size() const;

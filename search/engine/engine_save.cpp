@@ -96,13 +96,18 @@ result<void> engine::read_vectors(block_reader& in, bool last) {
     ids.push_back(i.docs.reserve(d.key));
     if (!known) reserved.push_back(ids.back());
   }
-  auto give_up = [&](error e) {
+  auto give_up = [&](result<void> e) {
     for (auto d : reserved)
       i.docs.release(d);
     return e;
   };
-  auto index = vector_index::read(in, i.vectors->settings(), i.by_key(), ids);
+  const auto own = i.vectors->settings();
+  auto wanted = own;
+  if (!last) wanted.dimension = 0;
+  auto index = vector_index::read(in, wanted, i.by_key(), ids);
   if (!index) return give_up(index.error());
+  if (index->settings().dimension != own.dimension || index->settings().distance != own.distance)
+    return give_up({});
   if (last || in.failed())
     if (auto done = in.finish(); !done) return give_up(done.error());
   if (index->documents() != documents.size()) {

@@ -146,10 +146,10 @@ private:
   void compare_waiting() {
     std::vector<doc_id> docs(waiting_.size());
     std::ranges::transform(waiting_, docs.begin(), [](const candidate& c) { return c.hit.doc; });
-    const auto bounds = p_.index.vectors->score_bounds(of_.query, docs, p_.pacing);
+    const auto bounds = p_.vectors->score_bounds(of_.query, docs, p_.pacing);
     for (std::size_t i = 0; i < docs.size(); ++i)
       if (const auto [low, high] = bounds[i]; std::isinf(high) || enters(waiting_[i], high))
-        finish(waiting_[i], p_.index.vectors->compare(of_.query, docs[i], low));
+        finish(waiting_[i], p_.vectors->compare(of_.query, docs[i], low));
     waiting_.clear();
   }
 
@@ -212,7 +212,7 @@ slot_set slots_with_vector(const search_plan& p, const doc_set& candidates) {
 } // namespace
 
 fused_hits::fused_hits(const search_plan& p, meaning_scale scale, nearest_values nearest)
-    : plan(p), near(std::move(nearest)), query(p.index.vectors->probe(p.request.vector)),
+    : plan(p), near(std::move(nearest)), query(p.vectors->probe(p.request.vector)),
       with_vector(slots_with_vector(p, near.candidates)), scores(p, scale, with_vector),
       by_words(p.query.needs_all_words ? scores.all : scores.some) {
   for (const auto d : p.filter.pinned)

@@ -25,7 +25,7 @@ constexpr double clear_lead = 2;
 
 /// The first keys: all nodes take the same ones, and few writes change them.
 doc_set scale_sample(const search_plan& p) {
-  auto candidates = p.index.vectors->contained();
+  auto candidates = p.vectors->contained();
   if (const auto* allowed = allowed_documents(p)) candidates.intersect(*allowed);
   if (candidates.size() <= scale_sample_size) return candidates;
   doc_set sample;
@@ -58,19 +58,19 @@ double typical_score_of(const search_plan& p, std::span<const query_node> words)
 meaning_scale::meaning_scale(std::span<const search_plan> plans) {
   const auto& request = plans.front().request;
   if (request.mode != search_mode::hybrid) return;
-  const auto& settings = plans.front().index.vectors->settings();
+  const auto& settings = plans.front().vectors->settings();
   if (settings.unrelated_is_zero && settings.distance == vector_metric::cosine) return;
   is_l2_ = settings.distance == vector_metric::l2;
   same_ = settings.distance == vector_metric::cosine ? 1 : 0;
   std::vector<double> scores, lengths;
   for (const auto& p : plans) {
     const auto sample = scale_sample(p);
-    const auto hits = p.index.vectors->search_exactly(request.vector, sample.size(), &sample, p.pacing);
+    const auto hits = p.vectors->search_exactly(request.vector, sample.size(), &sample, p.pacing);
     if (!hits) return; // rank() reports it
     for (const auto& hit : *hits) {
       scores.push_back(linear(hit.score));
       if (settings.distance == vector_metric::inner_product)
-        lengths.push_back(length_of(p.index.vectors->vectors_of(hit.doc), settings.dimension));
+        lengths.push_back(length_of(p.vectors->vectors_of(hit.doc), settings.dimension));
     }
   }
   // Quantiles, so that a few odd vectors change nothing.

@@ -58,7 +58,9 @@ or_refusal<std::vector<search_plan>> prepare_all(std::span<search_source> source
   for (auto& one : sources) {
     one.request.fill = fill;
     space.pacing().spend(10'000);
-    auto plan = prepare({one.index->indexes(), one.request, or_null(one.readable), space, &known});
+    search_context context{one.index->indexes(), one.request, or_null(one.readable), space, &known};
+    if (one.no_vectors) context.vectors = one.no_vectors.get();
+    auto plan = prepare(std::move(context));
     if (!plan) return plan.error();
     plans.push_back(std::move(*plan));
   }

@@ -13,6 +13,8 @@ struct search_source {
   const engine* index = nullptr;
   search_request request;             ///< as this engine is asked
   std::optional<key_ranges> readable; ///< none: all its keys
+  /// An empty index of the search's model, if the engine has another one. Its values are then found by words.
+  std::shared_ptr<const vector_index> no_vectors = {};
 };
 
 /// As engine::search. Each engine scores words by its own statistics. Changes the requests of the sources.

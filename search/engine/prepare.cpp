@@ -23,7 +23,7 @@ std::optional<search_result> missing_input(const search_context& c) {
   const auto& request = c.request;
   if (c.wants_text() && !c.index.settings.searches_text())
     return bad_search("mode", "this node keeps no text index");
-  if (c.wants_vectors() && !c.index.vectors)
+  if (c.wants_vectors() && !c.vectors)
     return bad_search("mode", "the cluster keeps no vectors, or this node does not index them");
   if (!c.index.settings.searches_text()) {
     const auto refuse = [](const char* part, const std::string& subject = "it needs") {

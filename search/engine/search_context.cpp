@@ -8,8 +8,9 @@ namespace troupe::search {
 
 search_context::search_context(const engine_indexes& in, const search_request& asked, const key_ranges* keys,
                                workspace& used, const known_elsewhere* elsewhere)
-    : index(in), request(asked), readable(keys && !keys->all() ? keys : nullptr), space(used),
-      pacing(used.pacing()), elsewhere_(elsewhere) {
+    : index(in), vectors(in.vectors ? &*in.vectors : nullptr), request(asked),
+      readable(keys && !keys->all() ? keys : nullptr), space(used), pacing(used.pacing()),
+      elsewhere_(elsewhere) {
   if (!index.text) return;
   for (const auto& field : request.fields)
     fields.push_back(read_weighted_field(field));

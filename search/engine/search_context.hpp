@@ -41,6 +41,7 @@ public:
   std::optional<query_node> words_to_mark() const;
 
   const engine_indexes& index;
+  const vector_index* vectors; ///< those of `index`, or search_source::no_vectors; null: there are none
   const search_request& request;
   const key_ranges* readable; ///< null if, and only if, the caller may read all keys
   workspace& space;

@@ -32,10 +32,10 @@ double floor_of(const search_plan& p, std::span<const doc_id> docs) {
   std::vector<std::vector<float>> sample;
   double sum = 0, squares = 0, pairs = 0;
   for (std::size_t i = 0; i < docs.size(); ++i) {
-    sample.push_back(p.index.vectors->vectors_of(docs[i]));
+    sample.push_back(p.vectors->vectors_of(docs[i]));
     for (std::size_t j = 0; j < i; ++j, ++pairs) {
-      p.pacing.spend(p.index.vectors->settings().dimension);
-      const auto similarity = similarity_of(p.index.vectors->settings(), sample[i], sample[j]);
+      p.pacing.spend(p.vectors->settings().dimension);
+      const auto similarity = similarity_of(p.vectors->settings(), sample[i], sample[j]);
       sum += similarity;
       squares += similarity * similarity;
     }
@@ -46,7 +46,7 @@ double floor_of(const search_plan& p, std::span<const doc_id> docs) {
 
 /// For search_request::auto_similarity, with a model of unknown scale; none if there are too few vectors.
 std::optional<double> estimated_floor(const search_plan& p) {
-  auto candidates = p.index.vectors->contained();
+  auto candidates = p.vectors->contained();
   if (const auto* allowed = allowed_documents(p)) candidates.intersect(*allowed);
   if (candidates.size() < floor_sample_min) return std::nullopt;
   std::vector<doc_id> sample;
@@ -59,7 +59,7 @@ std::optional<double> estimated_floor(const search_plan& p) {
   };
   // Document numbers depend on values that the caller may not read.
   const bool by_key = p.readable || p.index.docs.size() <= sampled_by_key_max;
-  if (by_key && p.caches && p.caches->floor_puts == p.index.vectors->puts() &&
+  if (by_key && p.caches && p.caches->floor_puts == p.vectors->puts() &&
       candidates.is_copy_of(p.caches->floor_candidates))
     sample = p.caches->floor_documents;
   else if (by_key)
@@ -67,7 +67,7 @@ std::optional<double> estimated_floor(const search_plan& p) {
   else
     candidates.each(offer);
   if (p.caches == nullptr) return floor_of(p, sample);
-  std::vector identity{static_cast<std::uint64_t>(p.index.vectors->settings().distance)};
+  std::vector identity{static_cast<std::uint64_t>(p.vectors->settings().distance)};
   for (const auto d : sample)
     identity.insert(identity.end(),
                     {d, p.index.value_embeddings[d].revision.value, p.index.value_embeddings[d].checksum});
@@ -75,12 +75,12 @@ std::optional<double> estimated_floor(const search_plan& p) {
   p.caches->floor_sample = std::move(identity);
   p.caches->floor_documents = std::move(sample);
   p.caches->floor_candidates = by_key ? std::move(candidates) : doc_set{};
-  p.caches->floor_puts = p.index.vectors->puts();
+  p.caches->floor_puts = p.vectors->puts();
   return p.caches->auto_floor;
 }
 
 doc_set passing_vectors(const search_plan& p) {
-  auto found = p.index.vectors->contained();
+  auto found = p.vectors->contained();
   if (p.filter.filtered)
     found.intersect(documents_of(*p.filter.filtered, p.slots(), p.pacing));
   else if (const auto* allowed = allowed_documents(p))
@@ -94,7 +94,7 @@ void count_similar(const search_plan& p, nearest_values& near) {
     if (hit.score >= near.floor) similar.insert(hit.doc);
   if (near.ceiling < near.floor || near.hits.size() == near.candidates.size()) return;
   const auto& request = p.request;
-  const auto& index = *p.index.vectors;
+  const auto& index = *p.vectors;
   const bool is_quick = request.facets.empty() && request.distinct.empty() && request.sort.empty() &&
                         page_end(request) <= near.hits.size();
   const auto effort = is_quick ? quick_count : thorough_count;
@@ -116,14 +116,14 @@ const doc_set* allowed_documents(const search_plan& p) {
 
 /// A walk costs in proportion to its depth, and the comparisons after it to the size divided by that depth.
 std::size_t walk_depth(const search_plan& p, std::size_t depth) {
-  const auto size = p.readable ? 0 : p.index.vectors->documents();
+  const auto size = p.readable ? 0 : p.vectors->documents();
   return std::max({std::size_t{64}, static_cast<std::size_t>(std::sqrt(size) / 2), depth + depth / 2});
 }
 
 result<std::vector<vector_hit>> nearest_among(const search_plan& p, std::size_t depth, const doc_set* among) {
   // What a walk through the graph misses depends on all vectors in it.
-  return p.readable ? p.index.vectors->search_exactly(p.request.vector, depth, among, p.pacing)
-                    : p.index.vectors->search(p.request.vector, depth, among, p.pacing, &p.space.walk());
+  return p.readable ? p.vectors->search_exactly(p.request.vector, depth, among, p.pacing)
+                    : p.vectors->search(p.request.vector, depth, among, p.pacing, &p.space.walk());
 }
 
 result<std::vector<vector_hit>> relevant_range(const search_plan& p) {
@@ -137,7 +137,7 @@ result<nearest_values> find_nearest(const search_plan& p, std::size_t depth) {
   const auto& request = p.request;
   nearest_values near;
   near.candidates = passing_vectors(p);
-  const bool is_narrowed = near.candidates.size() < p.index.vectors->documents();
+  const bool is_narrowed = near.candidates.size() < p.vectors->documents();
   auto hits = wants_relevant(request) ? relevant_range(p)
                                       : nearest_among(p, has_floor(request) ? walk_depth(p, 0) : depth,
                                                       is_narrowed ? &near.candidates : nullptr);

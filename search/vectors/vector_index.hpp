@@ -145,10 +145,10 @@ public:
 
   /// save() and load() as part of a larger file. `renamed` maps documents to new ids: element i is the new id
   /// of the i-th smallest saved id. Empty: ids stay as they are. errc::corrupt unless it has exactly one
-  /// distinct id for each document.
+  /// distinct id for each document. With the dimension 0 it takes dimension and metric from the file.
   void write(block_writer& out) const;
-  static result<vector_index> read(block_reader& in, const vector_settings& settings,
-                                   vector_tie_break ties = {}, std::span<const doc_id> renamed = {});
+  static result<vector_index> read(block_reader& in, vector_settings settings, vector_tie_break ties = {},
+                                   std::span<const doc_id> renamed = {});
 
 private:
   struct impl;

@@ -18,13 +18,18 @@ void write_settings(block_writer& out, const vector_settings& s) {
 
 /// Whether the saved graph was built with the settings that matter for its structure: dimension, metric, M
 /// and ef_construction.
-bool same_settings(block_reader& in, const vector_settings& wanted) {
+bool same_settings(block_reader& in, vector_settings& wanted) {
   auto dimension = in.value<std::uint32_t>();
   auto distance = in.value<std::uint8_t>();
   auto m = in.value<std::uint32_t>();
   auto ef_construction = in.value<std::uint32_t>();
-  return dimension == wanted.dimension && distance == static_cast<std::uint8_t>(wanted.distance) &&
-         m == wanted.m && ef_construction == wanted.ef_construction;
+  if (wanted.dimension == 0 && distance <= static_cast<std::uint8_t>(vector_metric::l2)) {
+    wanted.dimension = dimension;
+    wanted.distance = static_cast<vector_metric>(distance);
+  }
+  return check(wanted) && dimension == wanted.dimension &&
+         distance == static_cast<std::uint8_t>(wanted.distance) && m == wanted.m &&
+         ef_construction == wanted.ef_construction;
 }
 
 } // namespace
@@ -146,8 +151,8 @@ void vector_index::impl::read_waiting(block_reader& in, std::span<const doc_id> 
   }
 }
 
-result<vector_index> vector_index::read(block_reader& in, const vector_settings& settings,
-                                        vector_tie_break ties, std::span<const doc_id> renamed) {
+result<vector_index> vector_index::read(block_reader& in, vector_settings settings, vector_tie_break ties,
+                                        std::span<const doc_id> renamed) {
   if (!same_settings(in, settings)) {
     if (in.failed()) return in.finish().error();
     return error{errc::foreign, "the vectors were saved with another dimension, metric or graph"};

@@ -90,12 +90,16 @@ struct read_view::impl {
   /// Progress of next_items.
   history_position items;
 
-  /// The stored embedding of a version that this view sees, or null. Embeddings of a model that was set
-  /// after the view was opened are excluded by the model's id; likewise those of other fields.
+  /// The stored embedding of a version that this view sees, or null. It leaves out those of a later model or
+  /// of other fields, and only those that a later entry drops.
   const stored_embedding* embedding_of(std::string_view key, const version& v) const {
-    if (embedding->nodes_make_vectors() && !collections.embeds_like(embedding->collections(), key))
-      return nullptr;
-    return embedding->state().id == model.id ? embedding->find_for_view(key, v.mod_revision) : nullptr;
+    const auto& then = collections.model_of(key, model.model);
+    const auto& now = embedding->model_of(key);
+    const bool is_same = collections.version() == embedding->collections().version()
+                             ? &then != &model.model || embedding->state().id == model.id
+                             : keeps_client_vectors(then, now) ||
+                                   (then == now && collections.embeds_like(embedding->collections(), key));
+    return is_same ? embedding->find_for_view(key, v.mod_revision) : nullptr;
   }
 
   void write_part(std::string& out, std::size_t bytes_max);
@@ -327,7 +331,7 @@ void read_view::impl::write_versions(std::string& out, std::size_t bytes_max) {
     }
     ++records;
     sealed = v.mod_revision == readable ? history.next : nullptr;
-    if (model.id && !is_hashed && key != last_key) {
+    if ((model.id || collections.has_models()) && !is_hashed && key != last_key) {
       last_key = key;
       if (auto* e = embedding_of(key, v)) {
         write(out, snapshot_record::stored_embedding, e->outcome);

@@ -319,8 +319,7 @@ void snapshot_loader::impl::read_version(input_archive& in, snapshot_record kind
 
 /// The last value has no stored embedding: it still waits for the embedder.
 void snapshot_loader::impl::settle_value() {
-  if (fresh_value && parts->embedding->nodes_make_vectors())
-    parts->embedding->add_pending(last_key, fresh_value);
+  if (fresh_value) parts->embedding->add_pending(last_key, fresh_value);
   fresh_value = {};
 }
 
@@ -331,7 +330,7 @@ void snapshot_loader::impl::read_stored_embedding(input_archive& in) {
   e.vectors = read_value(in);
   // The table checks only what is in memory.
   if (parts->values && !e.vectors.is_handle() &&
-      valid_vectors(e.vectors.view(), parts->embedding->state().model.dimension))
+      valid_vectors(e.vectors.view(), parts->embedding->model_of(last_key).dimension))
     e.vectors = parts->kept(std::move(e.vectors));
   require(parts->embedding->load(last_key, std::move(e)));
 }

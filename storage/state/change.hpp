@@ -12,6 +12,7 @@
 #include "storage/state/access_table.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -56,6 +57,14 @@ struct embedding_state {
   friend bool operator==(const embedding_state&, const embedding_state&) = default;
 };
 
+/// What stored embeddings name as their model, so that they are refused after a change of either.
+inline model_id embedded_by(model_id model, const collection_table& collections) {
+  return model_id{std::max(model.value, collections.version().value)};
+}
+
+/// The vector revision of each model for which values wait, by its alias.
+using vector_revisions = std::map<std::string, revision_t, std::less<>>;
+
 /// What happened after a revision, for watchers.
 struct event_batch {
   bool compacted = false; ///< the changes after that revision are not kept any longer
@@ -85,13 +94,14 @@ struct change_batch {
   bool complete = false;      ///< `upto` is the last applied entry
   revision_t vector_revision; ///< of the current state; meaningful if complete
   std::uint64_t pending = 0;  ///< values that wait for the embedder now
-  embedding_state embedding;  ///< the current model; a new id invalidates all stored embeddings
+  embedding_state embedding;  ///< the current model; a new id invalidates its stored embeddings
   std::vector<key_change> items;
   access_table access = {};                   ///< not older than the items
   std::uint64_t failed = 0;                   ///< values that the embedder has given up, now
   collection_table collections = {};          ///< as they are now
   std::optional<scanned_values> scanned = {}; ///< if the request had a prefix_scan
   std::uint64_t retries = 0;                  ///< changes with each retry_embeddings; differs between nodes
+  vector_revisions by_model = {};             ///< if collections have models
 };
 
 } // namespace troupe::storage

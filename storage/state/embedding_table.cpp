@@ -1,5 +1,6 @@
 #include "storage/state/embedding_table.hpp"
 
+#include "base/assert.hpp"
 #include "command/vectors.hpp"
 #include "storage/state/key_space_key.hpp"
 
@@ -63,8 +64,30 @@ bool embedded(embedding_outcome o) {
   return o == embedding_outcome::embedded;
 }
 
-std::uint64_t count_failed(const stored_embedding& e) {
-  return e.outcome == embedding_outcome::failed ? 1 : 0;
+std::uint64_t count_failed(const stored_embedding& e, const embedding_model& model) {
+  return e.outcome == embedding_outcome::failed && model.nodes_make_vectors() ? 1 : 0;
+}
+
+template <class Slots>
+auto slots_with_prefix(Slots& slots, const std::string& prefix) {
+  const auto end = prefix_end(prefix);
+  return std::pair{slots.lower_bound(key_probe{prefix}),
+                   end.empty() ? slots.end() : slots.lower_bound(key_probe{end})};
+}
+
+/// Calls is_last() for the keys with a prefix, and returns whether it was true for one.
+template <class Visit>
+bool any_key_with(const std::string& prefix, const key_space& keys, Visit is_last) {
+  range_query page;
+  page.start = prefix;
+  page.end = prefix_end(prefix);
+  page.keys_only = true;
+  for (;;) {
+    const auto found = keys.range(page, keys.revision());
+    if (std::ranges::any_of(found.items, is_last)) return true;
+    if (!found.more) return false;
+    page.start = found.items.back().key + '\0';
+  }
 }
 
 } // namespace
@@ -73,7 +96,7 @@ struct embedding_table::content {
   absl::btree_set<embedding_slot, compare_embeddings> stored;
   absl::btree_multiset<embedding_slot, compare_embeddings>
       retired; ///< for read views, oldest first; not in bytes()
-  absl::btree_set<pending_slot, compare_pending> pending;
+  std::map<std::string, absl::btree_set<pending_slot, compare_pending>, std::less<>> pending; ///< by alias
   std::uint64_t failed = 0; ///< of `stored`
 };
 
@@ -85,57 +108,106 @@ std::uint64_t embedding_table::charge(const stored_embedding& e) const {
 }
 
 void embedding_table::set(model_id id, embedding_model model, const key_space& keys) {
+  if (!model.alias.empty()) {
+    for (const auto before = collections_; const auto& row : before.rows()) {
+      if (!row->settings.model || row->settings.model->alias != model.alias || model.dimension == 0) continue;
+      collection_change change{row->name, row->settings};
+      change.settings->model = model;
+      const auto code = replace_collection(change, index_t{id.value}, keys);
+      TROUPE_ASSERT(code == outcome::applied, "only the model changes, and its charge stays");
+    }
+    return;
+  }
   if (model == state_.model) return;
   state_ = {id, std::move(model)};
-  dropped_.push_back(std::exchange(content_, std::make_unique<content>()));
-  if (!nodes_make_vectors()) return;
+  auto& old = *dropped_.emplace_back(std::exchange(content_, std::make_unique<content>()));
+  // Collections with a model of their own keep all that they have.
+  std::swap(content_->pending, old.pending);
+  old.pending.insert(content_->pending.extract(""));
+  for (const auto& row : collections_.rows()) {
+    if (!row->settings.model) continue;
+    const auto take = [&](auto& from, auto& to) {
+      const auto [first, end] = slots_with_prefix(from, row->settings.prefix);
+      for (auto slot = first; slot != end; ++slot) {
+        content_->failed += count_failed(slot->what, *row->settings.model);
+        to.insert(to.end(), embedding_slot{compact_key{slot->key.view()}, slot->what, slot->since});
+      }
+      from.erase(first, end);
+    };
+    take(old.stored, content_->stored);
+    take(old.retired, content_->retired);
+  }
+  if (!state_.model.nodes_make_vectors()) return;
   std::vector<pending_slot> all;
   all.reserve(keys.keys());
   for (history_position at; !at.done;)
     keys.walk(at, keys.revision(), keys.revision(), [&](std::string_view key, const version& v) {
-      if (collections_.embeds(key)) all.push_back({v.mod_revision, compact_key{key}});
+      if (collections_.embeds(key) && &model_of(key) == &state_.model)
+        all.push_back({v.mod_revision, compact_key{key}});
       return true;
     });
   std::sort(all.begin(), all.end(), compare_pending{});
-  auto& pending = content_->pending;
+  auto& pending = content_->pending[""];
   for (auto& slot : all)
     pending.insert(pending.end(), std::move(slot));
 }
 
-outcome embedding_table::change_collections(const collection_change& change, index_t entry,
-                                            const key_space& keys) {
-  std::vector<std::string> prefixes;
-  const auto code = collections_.apply(change, entry, prefixes);
-  if (nodes_make_vectors())
-    for (const auto& prefix : prefixes)
-      embed_anew(prefix, keys);
-  return code;
+outcome embedding_table::change_collections(collection_change change, index_t entry, const key_space& keys) {
+  if (change.settings) {
+    auto& model = change.settings->model;
+    const auto* old = collections_.named(change.name);
+    const auto had = old ? old->settings.model : std::nullopt;
+    // Only the leader's configuration changes what an alias stands for.
+    if (!model || (had && !had->alias.empty() && had->alias == model->alias)) model = had;
+    if (model == embedding_model{}) model.reset();
+    if (model && model->dimension == 0) return outcome::model_unknown;
+  }
+  return replace_collection(change, entry, keys);
 }
 
-void embedding_table::embed_anew(const std::string& prefix, const key_space& keys) {
-  range_query page;
-  page.start = prefix;
-  page.end = prefix_end(prefix);
-  page.keys_only = true;
-  for (;;) {
-    const auto found = keys.range(page, keys.revision());
-    for (const auto& item : found.items) {
-      forget(item.key, item.mod_revision, keys);
-      add_pending(item.key, item.mod_revision);
-    }
-    if (!found.more) return;
-    page.start = found.items.back().key + '\0';
-  }
+outcome embedding_table::replace_collection(const collection_change& change, index_t entry,
+                                            const key_space& keys) {
+  const auto before = collections_;
+  auto after = collections_;
+  std::vector<std::string> prefixes;
+  if (const auto code = after.apply(change, entry, prefixes); code != outcome::applied) return code;
+  const bool has_models = before.has_models() || after.has_models();
+  if (!has_models && !state_.model.nodes_make_vectors()) prefixes.clear();
+  const auto model_before = [&](std::string_view key) -> auto& {
+    return before.model_of(key, state_.model);
+  };
+  const auto stays = [&](std::string_view key) {
+    return keeps_client_vectors(model_before(key), after.model_of(key, state_.model));
+  };
+  // By keys, because a node that has loaded a snapshot may have the vectors of later entries.
+  const auto may_lose = [&](const key_value& v) {
+    return model_before(v.key).clients_make_vectors() && !stays(v.key);
+  };
+  for (const auto& prefix : prefixes)
+    if (has_models && !change.drop_vectors && any_key_with(prefix, keys, may_lose))
+      return outcome::drops_vectors;
+  collections_ = after;
+  for (const auto& prefix : prefixes)
+    any_key_with(prefix, keys, [&](const key_value& v) {
+      if (!stays(v.key)) drop(v.key, v.mod_revision, model_before(v.key), keys);
+      add_pending(v.key, v.mod_revision);
+      return false;
+    });
+  // A later read view would take them for vectors of the new model.
+  absl::erase_if(content_->retired, [&](const embedding_slot& slot) { return !stays(slot.key.view()); });
+  return outcome::applied;
 }
 
 bool embedding_table::accepts(std::string_view key, model_id named) const {
+  const auto& model = model_of(key);
   // A vector without a model id comes from a client. It must not be stored for a model whose vectors the
   // cluster makes.
-  if (!named) return state_.model.provider == embedding_provider::client;
-  if (!nodes_make_vectors() || !collections_.version()) return named == state_.id;
+  if (!named) return model.clients_make_vectors();
+  const auto id = &model == &state_.model ? state_.id : model_id{};
+  if (!model.nodes_make_vectors()) return model.clients_make_vectors() && named == id;
   return collections_.embeds(key) &&
-         named.value >= std::max(state_.id.value, collections_.embedded_since(key).value) &&
-         named.value <= std::max(state_.id.value, collections_.version().value);
+         named.value >= std::max(id.value, collections_.embedded_since(key).value) &&
+         named <= embedded_by(state_.id, collections_);
 }
 
 bool embedding_table::free_some(std::size_t work, const key_space& keys) {
@@ -151,25 +223,26 @@ bool embedding_table::free_some(std::size_t work, const key_space& keys) {
       if (work-- == 0) return true;
       bytes_ -= charge(place->what);
     }
-    if (!free_all(dropped_.back()->pending) || !free_all(dropped_.back()->retired)) return true;
+    if (!free_all(dropped_.back()->pending[""]) || !free_all(dropped_.back()->retired)) return true;
     dropped_.pop_back();
   }
   return false;
 }
 
 void embedding_table::forget(std::string_view key, revision_t mod_revision, const key_space& keys) {
-  if (nodes_make_vectors()) {
-    auto waiting = content_->pending.find(pending_probe{mod_revision, key});
-    if (waiting != content_->pending.end()) {
-      content_->pending.erase(waiting);
-      return;
-    }
-  }
+  drop(key, mod_revision, model_of(key), keys);
+}
+
+void embedding_table::drop(std::string_view key, revision_t mod_revision, const embedding_model& model,
+                           const key_space& keys) {
+  if (model.nodes_make_vectors() &&
+      content_->pending[model.alias].erase(pending_probe{mod_revision, key}) > 0)
+    return;
   auto place = content_->stored.find(key_probe{key});
   if (place == content_->stored.end()) return;
   bytes_ -= charge(place->what);
-  content_->failed -= count_failed(place->what);
-  if (!nodes_make_vectors() && keys.read_views() > 0 && place->since <= keys.last_read_view()) {
+  content_->failed -= count_failed(place->what, model);
+  if (model.clients_make_vectors() && keys.read_views() > 0 && place->since <= keys.last_read_view()) {
     // The transaction that drops it may have carried it over first, to a revision that later views see.
     place->what.mod_revision = std::min(place->what.mod_revision, keys.last_read_view());
     // A client may replace the vector of one value any number of times: the last one is enough.
@@ -190,28 +263,30 @@ bool embedding_table::carry_over(std::string_view key, revision_t mod_revision) 
 }
 
 void embedding_table::add_pending(std::string_view key, revision_t mod_revision) {
-  if (!collections_.empty() && !collections_.embeds(key)) return;
-  auto& pending = content_->pending;
+  const auto& model = model_of(key);
+  if (!model.nodes_make_vectors() || (!collections_.empty() && !collections_.embeds(key))) return;
+  auto& pending = content_->pending[model.alias];
   // A new value usually has the largest revision.
   pending.insert(pending.end(), pending_slot{mod_revision, compact_key{key}});
 }
 
 bool embedding_table::put_embedding(std::string_view key, revision_t mod_revision, embedding_outcome outcome,
                                     blob vectors) {
-  bool valid = !embedded(outcome) || valid_vectors(vectors.loaded().view(), state_.model.dimension);
+  const auto& model = model_of(key);
+  bool valid = !embedded(outcome) || valid_vectors(vectors.loaded().view(), model.dimension);
   stored_embedding made{mod_revision, valid ? outcome : embedding_outcome::failed,
                         valid && embedded(outcome) ? std::move(vectors) : blob{}};
   const key_probe probe{key};
   auto& stored = content_->stored;
   auto place = stored.lower_bound(probe);
   if (place == stored.end() || compare_embeddings{}(*place, probe) != 0) {
-    if (nodes_make_vectors()) content_->pending.erase(pending_probe{mod_revision, key});
+    if (model.nodes_make_vectors()) content_->pending[model.alias].erase(pending_probe{mod_revision, key});
     bytes_ += charge(made);
-    content_->failed += count_failed(made);
+    content_->failed += count_failed(made, model);
     stored.insert(place, embedding_slot{compact_key{key}, std::move(made)});
   } else if (embedded(made.outcome) && !embedded(place->what.outcome)) {
     bytes_ += charge(made) - charge(place->what);
-    content_->failed -= count_failed(place->what);
+    content_->failed -= count_failed(place->what, model);
     place->what = std::move(made);
   }
   return valid;
@@ -219,9 +294,8 @@ bool embedding_table::put_embedding(std::string_view key, revision_t mod_revisio
 
 void embedding_table::retry() {
   ++retries_;
-  if (!nodes_make_vectors()) return;
   absl::erase_if(content_->stored, [this](const embedding_slot& slot) {
-    if (embedded(slot.what.outcome)) return false;
+    if (embedded(slot.what.outcome) || !model_of(slot.key.view()).nodes_make_vectors()) return false;
     add_pending(slot.key.view(), slot.what.mod_revision);
     bytes_ -= charge(slot.what);
     return true;
@@ -242,42 +316,61 @@ const stored_embedding* embedding_table::find_for_view(std::string_view key, rev
 }
 
 revision_t embedding_table::vector_revision(revision_t newest) const {
-  auto& pending = content_->pending;
-  return pending.empty() ? newest : pending.begin()->mod_revision - 1;
+  for (const auto& one : content_->pending)
+    if (!one.second.empty()) newest = std::min(newest, one.second.begin()->mod_revision - 1);
+  return newest;
+}
+
+vector_revisions embedding_table::vector_revision_by_model() const {
+  vector_revisions out;
+  for (const auto& [alias, values] : content_->pending)
+    if (!values.empty()) out[alias] = values.begin()->mod_revision - 1;
+  return out;
 }
 
 std::uint64_t embedding_table::pending() const {
-  return content_->pending.size();
+  std::uint64_t sum = 0;
+  for (const auto& one : content_->pending)
+    sum += one.second.size();
+  return sum;
+}
+
+bool embedding_table::has_pending(std::string_view alias) const {
+  const auto found = content_->pending.find(alias);
+  return found != content_->pending.end() && !found->second.empty();
 }
 
 std::uint64_t embedding_table::failed() const {
-  return nodes_make_vectors() ? content_->failed : 0;
+  return content_->failed;
 }
 
-void embedding_table::walk_pending(revision_t after, std::string_view key,
+void embedding_table::walk_pending(std::string_view alias, revision_t after, std::string_view key,
                                    const pending_visitor& visit) const {
-  auto place = content_->pending.upper_bound(pending_probe{after, key});
-  while (place != content_->pending.end() && visit(place->key.view()))
+  const auto found = content_->pending.find(alias);
+  if (found == content_->pending.end()) return;
+  auto place = found->second.upper_bound(pending_probe{after, key});
+  while (place != found->second.end() && visit(place->key.view()))
     ++place;
 }
 
 result<void> embedding_table::load(embedding_state state, index_t applied) {
-  if (!state.id || state.id.value > applied.value)
+  if (!state.id || state.id.value > applied.value || !state.model.alias.empty())
     return error{errc::corrupt, "a model that was not set by then"};
   state_ = std::move(state);
   return {};
 }
 
 result<void> embedding_table::load(std::string_view key, stored_embedding embedding) {
-  if (!keeps_vectors()) return error{errc::corrupt, "a stored embedding without a model"};
-  bool whole =
-      embedded(embedding.outcome)
-          ? embedding.vectors.is_handle() || valid_vectors(embedding.vectors.view(), state_.model.dimension)
-          : embedding.vectors.empty();
+  const auto& model = model_of(key);
+  if (model.provider == embedding_provider::none)
+    return error{errc::corrupt, "a stored embedding without a model"};
+  bool whole = embedded(embedding.outcome)
+                   ? embedding.vectors.is_handle() || valid_vectors(embedding.vectors.view(), model.dimension)
+                   : embedding.vectors.empty();
   if (!whole) return error{errc::corrupt, "vectors that do not fit the model"};
   auto& stored = content_->stored;
   bytes_ += charge(embedding);
-  content_->failed += count_failed(embedding);
+  content_->failed += count_failed(embedding, model);
   stored.insert(stored.end(), embedding_slot{compact_key{key}, std::move(embedding)});
   return {};
 }

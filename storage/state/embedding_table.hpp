@@ -23,6 +23,11 @@
 
 namespace troupe::storage {
 
+/// Whether a client's vectors stay when their key gets another model.
+inline bool keeps_client_vectors(const embedding_model& from, const embedding_model& to) {
+  return from.clients_make_vectors() && to.clients_make_vectors() && from.dimension == to.dimension;
+}
+
 class embedding_table {
 public:
   embedding_table();
@@ -32,18 +37,22 @@ public:
 
   const embedding_state& state() const { return state_; }
   /// If false, there are neither stored embeddings nor waiting values.
-  bool keeps_vectors() const { return state_.model.provider != embedding_provider::none; }
-  bool nodes_make_vectors() const { return state_.model.nodes_make_vectors(); }
+  bool keeps_vectors() const {
+    return state_.model.provider != embedding_provider::none || collections_.has_models();
+  }
+  const embedding_model& model_of(std::string_view key) const {
+    return collections_.model_of(key, state_.model);
+  }
 
-  /// Sets the model; does nothing if it is already in force. A new model removes all stored embeddings, and
-  /// every current value then waits if the cluster's embedder makes the vectors, which takes time
-  /// proportional to the number of keys. free_some frees the old embeddings.
+  /// Sets the model of the cluster, or that of an alias; does nothing if it is already in force. Its values
+  /// lose their stored embeddings, and wait if the nodes make the vectors, which takes time proportional to
+  /// the number of keys. free_some frees the old embeddings.
   void set(model_id id, embedding_model model, const key_space& keys);
 
   const collection_table& collections() const { return collections_; }
-  /// If nodes_make_vectors(), the values of which other texts are embedded from now on lose their stored
-  /// embeddings and wait again, which takes time proportional to their number.
-  outcome change_collections(const collection_change& change, index_t entry, const key_space& keys);
+  /// The values that get another model, or of which the nodes embed other texts, lose their stored embeddings
+  /// and wait again, which takes time proportional to their number.
+  outcome change_collections(collection_change change, index_t entry, const key_space& keys);
   /// Whether an embedding of this key that names this model may be stored. The cluster's embedder names the
   /// later one of the model's id and the version of the collections, so that what it has made by former
   /// settings is refused.
@@ -59,13 +68,12 @@ public:
   /// The key has a new value, which keeps the stored embedding of the former one. False: there is none; call
   /// forget() and add_pending() then.
   bool carry_over(std::string_view key, revision_t mod_revision);
-  /// A new value waits for the embedder, unless its collection has no vectors. Call for every value that is
-  /// put while nodes_make_vectors().
+  /// A new value waits for the embedder, if the nodes make its vectors.
   void add_pending(std::string_view key, revision_t mod_revision);
-  /// Precondition: keeps_vectors(), and this is the newest value of the key. Returns false if the vectors do
-  /// not have the model's dimension; the value is then stored as failed.
+  /// Precondition: the key has a model, and this is the newest value of the key. Returns false if the vectors
+  /// do not have the model's dimension; the value is then stored as failed.
   bool put_embedding(std::string_view key, revision_t mod_revision, embedding_outcome outcome, blob vectors);
-  /// The values that have a stored embedding without vectors wait again, if nodes_make_vectors(). Takes time
+  /// The values that have a stored embedding without vectors wait again, if the nodes make them. Takes time
   /// proportional to the number of stored embeddings.
   void retry();
   /// Calls of retry(), which snapshots do not have.
@@ -80,13 +88,16 @@ public:
   const stored_embedding* find_for_view(std::string_view key, revision_t mod_revision) const;
   /// As state_machine::vector_revision; `newest` is the revision of the key space.
   revision_t vector_revision(revision_t newest) const;
+  vector_revisions vector_revision_by_model() const;
   std::uint64_t pending() const;
+  bool has_pending(std::string_view alias) const;
   /// Values that the cluster's embedder has given up.
   std::uint64_t failed() const;
-  /// Visits the waiting values after (after, key), ordered by mod_revision and key, while `visit` returns
-  /// true.
+  /// Visits the waiting values of a model after (after, key), ordered by mod_revision and key, while `visit`
+  /// returns true.
   using pending_visitor = std::function<bool(std::string_view key)>;
-  void walk_pending(revision_t after, std::string_view key, const pending_visitor& visit) const;
+  void walk_pending(std::string_view alias, revision_t after, std::string_view key,
+                    const pending_visitor& visit) const;
   /// Bytes of all vectors, and 64 for each stored embedding.
   std::uint64_t bytes() const { return bytes_; }
 
@@ -101,7 +112,9 @@ private:
   struct content;
 
   std::uint64_t charge(const stored_embedding& e) const;
-  void embed_anew(const std::string& prefix, const key_space& keys);
+  outcome replace_collection(const collection_change& change, index_t entry, const key_space& keys);
+  void drop(std::string_view key, revision_t mod_revision, const embedding_model& model,
+            const key_space& keys);
 
   embedding_state state_;
   collection_table collections_;

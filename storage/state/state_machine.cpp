@@ -198,8 +198,9 @@ void add_vectors(const state_parts& state, const query& q, query_result& answer)
     const bool is_newest = newest && newest->mod_revision == item.mod_revision;
     auto& shown = answer.vectors.emplace_back();
     if (stored) shown.vectors = stored->vectors;
-    shown.superseded = !stored && !is_newest && state.embedding->keeps_vectors();
-    shown.from_client = !shown.vectors.empty() && !state.embedding->nodes_make_vectors();
+    const auto& model = state.embedding->model_of(item.key);
+    shown.superseded = !stored && !is_newest && model.provider != embedding_provider::none;
+    shown.from_client = !shown.vectors.empty() && model.clients_make_vectors();
   }
   answer.more = answer.more || answer.vectors.size() < answer.items.size();
   answer.items.resize(answer.vectors.size());

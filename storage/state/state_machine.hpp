@@ -140,10 +140,12 @@ public:
   /// no value waits for the embedder; decreases only when the model changes, or by retry_embeddings.
   revision_t vector_revision() const;
   std::uint64_t pending_vectors() const;
+  bool has_pending_vectors(std::string_view alias) const;
   std::uint64_t failed_vectors() const;
-  /// Values that wait for the embedder, ordered by mod_revision and key, after (after, key): about
+  /// Values that wait for one model, ordered by mod_revision and key, after (after, key): about
   /// `bytes_max` bytes, and at least one value if there is one.
-  std::vector<key_value> pending_after(revision_t after, std::string_view key, std::size_t bytes_max) const;
+  std::vector<key_value> pending_after(revision_t after, std::string_view key, std::size_t bytes_max,
+                                       std::string_view alias = {}) const;
 
   /// Number of open read views (storage/snapshots/read_view.hpp).
   std::size_t read_views() const;

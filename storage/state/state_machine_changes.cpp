@@ -50,6 +50,7 @@ change_batch state_machine::changes_after(index_t after, std::size_t bytes_max) 
   batch.embedding = embedding();
   batch.access = access();
   batch.collections = collections();
+  if (collections().has_models()) batch.by_model = parts_->embedding->vector_revision_by_model();
   if (after > applied()) return batch;
   if (bytes_max == 0) {
     batch.upto = applied();
@@ -99,15 +100,18 @@ revision_t state_machine::vector_revision() const {
 std::uint64_t state_machine::pending_vectors() const {
   return parts_->embedding->pending();
 }
+bool state_machine::has_pending_vectors(std::string_view alias) const {
+  return parts_->embedding->has_pending(alias);
+}
 std::uint64_t state_machine::failed_vectors() const {
   return parts_->embedding->failed();
 }
 
 std::vector<key_value> state_machine::pending_after(revision_t after, std::string_view key,
-                                                    std::size_t bytes_max) const {
+                                                    std::size_t bytes_max, std::string_view alias) const {
   std::vector<key_value> found;
   std::size_t bytes = 0;
-  parts_->embedding->walk_pending(after, key, [&](std::string_view waiting) {
+  parts_->embedding->walk_pending(alias, after, key, [&](std::string_view waiting) {
     auto* v = parts_->keys->find(waiting);
     TROUPE_ASSERT(v, "what waits for a vector is there");
     found.push_back({std::string(waiting), v->value.loaded(), v->type(), v->create_revision, v->mod_revision,

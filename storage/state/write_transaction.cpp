@@ -46,7 +46,7 @@ end_mark expiry_mark(const state_parts& state, std::string_view key, const key_e
 /// A client's new vector replaces one that the value has inherited. Snapshots do not tell which those are, so
 /// it replaces any.
 bool replaces_vectors(const state_parts& state, const put_embedding_operation& op) {
-  const auto& model = state.embedding->state().model;
+  const auto& model = state.embedding->model_of(op.key);
   return state.level >= levels::kept_vectors && model.provider == embedding_provider::client &&
          op.outcome == embedding_outcome::embedded && valid_vectors(op.vectors.view(), model.dimension);
 }
@@ -57,7 +57,7 @@ bool inherits_vectors(const state_parts& state, std::string_view key, const blob
                       bool asked, std::size_t& bytes_left) {
   const auto& table = *state.embedding;
   if (!table.keeps_vectors() || state.level < levels::kept_vectors) return false;
-  if (!table.nodes_make_vectors()) return asked;
+  if (!table.model_of(key).nodes_make_vectors()) return asked;
   const auto* before = state.keys->find(key);
   if (!before || before->type() != type) return false;
   const auto bytes = before->value.size() + value.size();
@@ -72,7 +72,8 @@ bool inherits_vectors(const state_parts& state, std::string_view key, const blob
 /// A value whose embedding has failed gets another try when it is put again.
 bool is_worth_inheriting(const embedding_table& table, std::string_view key, revision_t mod_revision) {
   const auto* stored = table.find(key, mod_revision);
-  return stored && (stored->outcome == embedding_outcome::embedded || !table.nodes_make_vectors());
+  return stored &&
+         (stored->outcome == embedding_outcome::embedded || !table.model_of(key).nodes_make_vectors());
 }
 
 } // namespace
@@ -210,15 +211,15 @@ std::string write_transaction::describe_erased_ranges() const {
 bool write_transaction::put_embedding(put_embedding_operation& op) {
   const auto* v = keys_.find(op.key);
   const auto about = op.mod_revision ? op.mod_revision : writing();
-  const auto& model = state_.embedding->state();
+  const auto& model = state_.embedding->model_of(op.key);
   const bool fits = state_.embedding->accepts(op.key, op.model);
-  if (!v || v->mod_revision != about || !state_.embedding->keeps_vectors() || !fits) return false;
+  if (!v || v->mod_revision != about || !fits) return false;
   // Recorded even if the value already has its vectors. They may come from a snapshot, whose embeddings can
   // be newer than its index (storage/snapshots/read_view.hpp), while a search index that follows the log does
   // not have them yet.
   op.mod_revision = about;
   journal_.push_back({side_effect::kind::embedding, op.key, {}, wrote_ ? writing() : keys_.revision(), &op});
-  return op.outcome != embedding_outcome::embedded || valid_vectors(op.vectors.view(), model.model.dimension);
+  return op.outcome != embedding_outcome::embedded || valid_vectors(op.vectors.view(), model.dimension);
 }
 
 void write_transaction::refuse(outcome why) {
@@ -241,7 +242,7 @@ void write_transaction::publish(state_parts& state, const side_effect& effect) {
   } else if (!carries || !table.carry_over(effect.key, effect.revision)) {
     if (effect.replaced) table.forget(effect.key, effect.replaced, *state.keys);
     const bool has_value = effect.what != kind::erase && effect.what != kind::erase_own_write;
-    if (has_value && table.nodes_make_vectors()) table.add_pending(effect.key, effect.revision);
+    if (has_value && table.keeps_vectors()) table.add_pending(effect.key, effect.revision);
   }
   // The feed already has the keys that this transaction wrote, and bounds the changes of one entry.
   if (effect.what != kind::erase_own_write)

@@ -38,9 +38,7 @@ private:
 
 TEST_F(http_api_test, refuses_or_translates_mutated_requests) {
   mutator change{test_seed()};
-  api_options takes_vectors;
-  takes_vectors.vector_dimension = 3;
-  const http_api api{takes_vectors};
+  const http_api api{api_options{}};
   const std::string bulk = R"({"items":[{"key":"a","value":{"base64":"AP8=","x":[1,{"value":"q"}]}},
     {"key":"b","value":1.5e3}],"delete":["k"]})";
   const std::string txn = R"({"compare":[{"key":"a","target":"exists","op":"==","value":true}],

@@ -136,7 +136,6 @@ TEST_F(http_api_test, refuses_bad_requests_with_the_right_problem) {
       {post("/v1/search", "{\"mode\":\"semantic\",\"vector\":[1e999]}"), 400, "malformed-json"},
       {post("/v1/search", "{\"mode\":\"semantic\",\"vector\":[0" + repeated(",0", 4096) + "]}"), 400,
        "malformed-json"},
-      {post("/v1/bulk", "{\"items\":[{\"key\":\"a\",\"value\":1,\"vector\":[1,2]}]}"), 400, "bad-body"},
       {post("/v1/bulk", "{\"items\":[{\"key\":\"a\",\"value\":1,\"vector\":1}]}"), 400, "bad-body"},
       // values
       {put("/v1/kv/a", "{\"a\":}", "application/json"), 400, "malformed-json"},

@@ -213,9 +213,6 @@ TEST_F(http_api_search_test, reads_the_parameter_embed) {
 }
 
 TEST_F(http_api_search_test, stores_vectors_with_values) {
-  api_options options;
-  options.vector_dimension = 2;
-  api = http_api{options};
   const auto call = accepted(post("/v1/bulk", R"({"items":[{"key":"a","value":"x","vector":[0.5,-1]},
     {"key":"b","value":{"vector":["kept",1]}}],"delete":["c"]})"));
   const auto write = transaction_of(call);
@@ -239,26 +236,7 @@ TEST_F(http_api_search_test, stores_vectors_with_values) {
   EXPECT_EQ(txn.renderer.render(result).body.view(),
             "{\"succeeded\":true,\"revision\":6,\"results\":[{\"put\":{\"created\":true}},"
             "{\"delete\":{\"deleted\":false}}]}\n");
-
-  // Vectors that the index cannot compare are refused, because no search would find them.
-  const auto item = [](std::string_view vector) {
-    return post("/v1/bulk", R"({"items":[{"key":"a","value":"x","vector":)" + std::string{vector} + "}]}");
-  };
-  expect_problem(refused(item("[1e17,0]")), 400, "bad-body");
-  accepted(item("[0,-0.0]"));
-  options.vectors_by_direction = true;
-  api = http_api{options};
-  expect_problem(refused(item("[0,-0.0]")), 400, "bad-body");
-  expect_problem(refused(item("[1e-30,0]")), 400, "bad-body");
-  accepted(item("[1e-3,0]"));
-
-  const auto other = refused(post("/v1/bulk", R"({"items":[{"key":"a","value":"x","vector":[1,2,3]}]})"));
-  expect_problem(other, 400, "bad-body");
-  EXPECT_THAT(std::string{other.body.view()},
-              HasSubstr("has 3 numbers, and the vectors of this cluster have 2"));
-  options.vector_dimension = api_options::any_dimension;
-  api = http_api{options};
-  accepted(post("/v1/bulk", R"({"items":[{"key":"a","value":"x","vector":[1,2,3]}]})"));
+  EXPECT_EQ(std::get<write_request>(txn.body).checks, checked_vectors::all);
 }
 
 TEST_F(http_api_search_test, is_ready_when_the_index_has_caught_up) {

@@ -1,5 +1,6 @@
 #include "actors/raft/requests/access_gate.hpp"
 
+#include "actors/raft/requests/model_checks.hpp"
 #include "actors/raft/requests/refusals.hpp"
 #include "base/utc_text.hpp"
 #include "command/codec.hpp"
@@ -11,15 +12,15 @@ namespace troupe {
 
 namespace {
 
-bool asks_to_embed(const request& r) {
+bool has_vectors(const request& r) {
   const auto* write = std::get_if<write_request>(&r.body);
-  return write && write->embed;
+  return write && (write->embed || write->checks != checked_vectors::none);
 }
 
 /// Nothing checks these requests later.
 bool needs_newest_table(const request& r) {
   if (std::holds_alternative<access_request>(r.body)) return !r.local.without_leader;
-  if (asks_to_embed(r)) return true;
+  if (const auto* write = std::get_if<write_request>(&r.body)) return write->embed;
   if (r.from.caller == member_caller) return false;
   if (auto* backup = std::get_if<backup_request>(&r.body)) return !backup->covers || backup->offset == 0;
   return std::holds_alternative<member_request>(r.body) || std::holds_alternative<transfer_request>(r.body);
@@ -136,7 +137,7 @@ bool access_gate::admit(request& r, const answer_sink_actor& caller) {
   }
   auto why = check(r);
   const bool too_early = joins_ && shows_keys(r) && r.from.caller != member_caller;
-  if (!why && !too_early && !above_level && !needs_newest_table(r)) return true;
+  if (!why && !too_early && !above_level && !needs_newest_table(r) && !unfit_vectors(ctx_, r)) return true;
   // Unless access control can be turned off, a newer table would not help a request without credentials. The
   // only token that does not look like one came with the entry that turned it on.
   const bool may_be_open = ctx_.options.allow_auth_disable && ctx_.has_leader();
@@ -150,9 +151,9 @@ bool access_gate::admit(request& r, const answer_sink_actor& caller) {
 void access_gate::wait(request&& r, const answer_sink_actor& caller, bool doubtful) {
   std::size_t count = 1;
   auto bytes = command_bytes_of(r);
-  const bool embeds = !doubtful && asks_to_embed(r);
+  const bool embeds = !doubtful && has_vectors(r);
   for (auto& w : waiting_) {
-    if (w.doubtful != doubtful || (!doubtful && asks_to_embed(w.what) != embeds)) continue;
+    if (w.doubtful != doubtful || (!doubtful && has_vectors(w.what) != embeds)) continue;
     ++count;
     bytes += command_bytes_of(w.what);
   }
@@ -180,6 +181,8 @@ void access_gate::decide(waiting_request& w) {
   caught_up_ = true;
   w.what.from.unix_ms += w.due.elapsed_ms(ctx_.now_ms); // the token has aged
   if (auto why = check(w.what)) return deny(ctx_, w.what, w.caller, *std::move(why));
+  if (auto why = unfit_vectors(ctx_, w.what))
+    return ctx_.answers.refuse(w.caller, w.what.id, *std::move(why));
   pass_(w.what, w.caller);
 }
 

@@ -1,6 +1,7 @@
 #include "actors/raft/requests/client_writes.hpp"
 
 #include "actors/raft/requests/admission.hpp"
+#include "actors/raft/requests/model_checks.hpp"
 #include "actors/raft/requests/refusals.hpp"
 #include "command/codec.hpp"
 #include "storage/state/permissions.hpp"
@@ -89,7 +90,8 @@ client_writes::client_writes(raft_context& ctx)
 void client_writes::accept(const request& r, const write_request& w, const answer_sink_actor& caller) {
   // Judged by the level of the cluster, not of this node's version: every member applies the entry.
   auto level = ctx_.cluster_level();
-  if (level_needed(w.command.view()) > level)
+  auto command = with_model(ctx_, w.command);
+  if (level_needed(command.view()) > level)
     return ctx_.answers.refuse(
         caller, r.id,
         not_possible("the cluster is at feature level " + std::to_string(level) +
@@ -99,8 +101,8 @@ void client_writes::accept(const request& r, const write_request& w, const answe
   pending_write p;
   p.caller = caller;
   p.id = r.id;
-  p.command = r.from.caller && level >= levels::access_control ? with_author(w.command.view(), r.from.caller)
-                                                               : w.command;
+  p.command = r.from.caller && level >= levels::access_control ? with_author(command.view(), r.from.caller)
+                                                               : std::move(command);
   p.computed_bytes = computed_bytes_of(w.command.view());
   p.warnings = w.warnings;
   p.of_member = r.from.caller == member_caller;

@@ -1,0 +1,31 @@
+#include "actors/raft/requests/model_checks.hpp"
+
+#include "command/check_vectors.hpp"
+#include "command/codec.hpp"
+
+namespace troupe {
+
+std::optional<refusal> unfit_vectors(const raft_context& ctx, const request& r) {
+  const auto* write = std::get_if<write_request>(&r.body);
+  if (!write || write->checks == checked_vectors::none) return std::nullopt;
+  const auto decoded = decode_command(write->command.view()).value();
+  const auto fits = check_vectors(std::get<transaction>(decoded.body), write->checks, ctx.facts.collections,
+                                  ctx.options.models.front());
+  if (fits) return std::nullopt;
+  return refusal{refusal_kind::invalid, 0, fits.error().detail, true};
+}
+
+blob with_model(const raft_context& ctx, const blob& command) {
+  if (!command.view().starts_with(static_cast<char>(command_format_version_models))) return command;
+  auto decoded = decode_command(command.view());
+  auto* change = decoded ? std::get_if<collection_change>(&decoded->body) : nullptr;
+  if (!change || !change->settings) return command;
+  auto& model = change->settings->model;
+  // Settings that were read say `"model": null`, and can be written back at any level.
+  if (model == embedding_model{} && ctx.cluster_level() < levels::collection_models) model.reset();
+  for (const auto& known : ctx.options.models)
+    if (!known.alias.empty() && model == named_model(known.alias)) model = known;
+  return encode_command(*decoded);
+}
+
+} // namespace troupe

@@ -1,0 +1,15 @@
+#pragma once
+
+// What the models of collections and of this node's configuration mean for a write, before it is proposed.
+
+#include "actors/raft/raft_context.hpp"
+
+namespace troupe {
+
+/// By the collections that this node has applied, which may not be the newest.
+std::optional<refusal> unfit_vectors(const raft_context& ctx, const request& r);
+
+/// A change of a collection gets the model that it names, because applying never reads the configuration.
+blob with_model(const raft_context& ctx, const blob& command);
+
+} // namespace troupe

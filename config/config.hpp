@@ -13,6 +13,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -176,6 +177,13 @@ struct embedding_settings {
   friend bool operator==(const embedding_settings&, const embedding_settings&) = default;
 };
 
+inline constexpr std::size_t embedding_models_max = 16;
+
+/// The table of a model as the file writes it: "embedding.models.ALIAS", or "embedding" for the empty alias.
+std::string model_section(const std::string& alias);
+/// Makes a message about "[embedding]" name the table of this model.
+std::string for_model(const std::string& alias, std::string detail);
+
 enum class log_level { trace, debug, info, warn, error };
 
 /// "trace", "debug", "info", "warn", "error"
@@ -212,6 +220,10 @@ struct settings {
   etcd_settings etcd_port = {};           ///< [etcd]; node_config::etcd is an address
   backup_settings backup = {};
   read_replica_settings read_replicas = {};
+  std::map<std::string, embedding_settings> embedding_models = {}; ///< [embedding.models.ALIAS]
+
+  /// `embedding`, with the empty alias, and `embedding_models`.
+  std::map<std::string, embedding_settings> all_models() const;
 
   friend bool operator==(const settings&, const settings&) = default;
 };

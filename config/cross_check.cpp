@@ -114,20 +114,27 @@ struct provider_key {
   bool needed;
 };
 
-void check_builtin(draft& all) {
-  const bool has_dir = all.set_at.contains("embedding.model_dir");
-  if (has_dir && all.set_at.contains("embedding.model_file"))
-    all.problems.add(all.where("embedding.model_dir"), "and model_file both name a model; remove one");
-  for (const std::string name : {"embedding.query_prefix", "embedding.document_prefix"})
+void check_builtin(draft& all, const std::string& section) {
+  const bool has_dir = all.set_at.contains(section + ".model_dir");
+  if (has_dir && all.set_at.contains(section + ".model_file"))
+    all.problems.add(all.where(section + ".model_dir"), "and model_file both name a model; remove one");
+  for (const auto& name : {section + ".query_prefix", section + ".document_prefix"})
     if (!has_dir && all.set_at.contains(name) && !all.problems.blames(all.where(name)))
       all.problems.add(all.where(name), "needs model_dir, or provider = \"http\"");
 }
 
-void check_embedding(draft& all) {
+void check_embedding(draft& all, const std::string& alias, const embedding_settings& e) {
   using enum embedding_provider;
-  const auto& e = all.shared.embedding;
-  const std::string_view provider_at = "embedding.provider";
+  const auto section = model_section(alias);
+  const auto provider_at = section + ".provider";
   if (all.problems.blames(all.where(provider_at))) return;
+  if (!alias.empty() && e.provider != builtin && e.provider != http)
+    return all.problems.add(all.where(all.set_at.contains(provider_at) ? provider_at : section),
+                            std::string{R"(a named model needs provider = "builtin" or "http")"} +
+                                (e.provider == client ? "; give the collection client_vectors instead" : ""));
+  if (!alias.empty() && e.provider == http && all.set_at.contains(section + ".replace"))
+    all.problems.add(all.where(section + ".replace"),
+                     "has no effect on a named model with provider = \"http\"");
   const provider_key keys[] = {{"model_file", {builtin}, false},
                                {"model_dir", {builtin}, false},
                                {"name", {client, http}, true},
@@ -150,7 +157,7 @@ void check_embedding(draft& all) {
                                {"proxy", {http}, false},
                                {"ca_file", {http}, false}};
   for (const auto& [key, of, needed] : keys) {
-    const auto name = "embedding." + std::string(key);
+    const auto name = section + "." + std::string(key);
     const bool set = all.set_at.contains(name);
     if (std::ranges::find(of, e.provider) != of.end()) {
       if (needed && !set)
@@ -159,14 +166,15 @@ void check_embedding(draft& all) {
     } else if (set && !all.problems.blames(all.where(name))) {
       std::string providers;
       for (const auto provider : of)
-        providers += (providers.empty() ? "" : " or ") + in_quotes(to_string(provider));
+        if (alias.empty() || provider != client)
+          providers += (providers.empty() ? "" : " or ") + in_quotes(to_string(provider));
       all.problems.add(all.where(name), "belongs to provider = " + providers + ", and provider is " +
                                             in_quotes(to_string(e.provider)));
     }
   }
-  if (e.provider == builtin) check_builtin(all);
-  if (e.provider == http && !e.api_key_header.empty() && !all.set_at.contains("embedding.api_key_file"))
-    all.problems.add(all.where("embedding.api_key_header"), "needs api_key_file");
+  if (e.provider == builtin) check_builtin(all, section);
+  if (e.provider == http && !e.api_key_header.empty() && !all.set_at.contains(section + ".api_key_file"))
+    all.problems.add(all.where(section + ".api_key_header"), "needs api_key_file");
 }
 
 void check_search(draft& all) {
@@ -318,7 +326,8 @@ void cross_check(draft& all) {
   check_search(all);
   check_backup(all);
   check_certificate_users(all);
-  check_embedding(all);
+  for (const auto& [alias, model] : all.shared.all_models())
+    check_embedding(all, alias, model);
   for (std::size_t i = 0; i < all.nodes.size() && i < cluster_config::nodes_max; ++i) {
     check_node(all, all.nodes[i]);
     check_client_port(all, all.nodes[i]);

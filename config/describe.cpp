@@ -74,10 +74,9 @@ std::string without_password(const std::string& url) {
   return at == std::string::npos || colon > at ? url : url.substr(0, colon) + ":***" + url.substr(at);
 }
 
-std::string embedding_of(const settings& all) {
+std::string embedding_of(const std::string& alias, const embedding_settings& e) {
   using enum embedding_provider;
-  const auto& e = all.embedding;
-  std::string out = "\n[embedding]\nprovider = " + toml_text(to_string(e.provider)) + "\n";
+  std::string out = "\n[" + model_section(alias) + "]\nprovider = " + toml_text(to_string(e.provider)) + "\n";
   const auto text = [&](std::string_view key, std::string_view value) {
     out.append(key).append(" = ").append(toml_text(value)) += '\n';
   };
@@ -96,10 +95,13 @@ std::string embedding_of(const settings& all) {
     text("name", e.name);
     text("metric", to_string(e.metric));
   }
+  settings all;
+  all.embedding = e;
   for (const auto& row : scalar_settings()) {
     const bool own = row.key == "threads" ? e.provider == builtin
-                                          : row.key == "replace" || e.provider == http ||
-                                                (e.provider == client && row.key == "dimension");
+                     : row.key == "replace"
+                         ? alias.empty() || e.provider == builtin
+                         : e.provider == http || (e.provider == client && row.key == "dimension");
     if (row.section == "embedding" && own) append_scalar(out, row, all);
   }
   return out;
@@ -135,7 +137,8 @@ std::string describe(const node_config& config) {
     out += "# notice: " + notice + "\n";
   out += "\n[cluster]\nname = " + toml_text(config.cluster_name) + "\n";
   out += scalars_of(config);
-  out += embedding_of(config);
+  for (const auto& [alias, model] : config.all_models())
+    out += embedding_of(alias, model);
   out += "\n[http]\nhosts = " + toml_list(config.gateway.hosts);
   out += "cors_origins = " + toml_list(config.gateway.cors_origins);
   if (config.gateway.tls) out += tls_table("http.tls", *config.gateway.tls, "client_ca");

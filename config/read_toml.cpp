@@ -1,17 +1,16 @@
 // Reads a cluster file into a draft. toml++ parses the TOML; the code here reads its tables and keys.
 
+#include "command/access.hpp"
 #include "config/draft.hpp"
 #include "config/error_text.hpp"
 #include "config/origin.hpp"
 #include "config/read_file.hpp"
-#include "config/request_members.hpp"
 #include "config/schema.hpp"
-#include "config/toml.hpp"
+#include "config/toml_values.hpp"
 #include "config/units.hpp"
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <utility>
 
 namespace troupe::config {
@@ -38,25 +37,9 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 9> absent_on
 /// tens of thousands of dots would overflow the stack. It limits nested brackets itself.
 constexpr std::ptrdiff_t dots_max = 4000;
 
-std::uint32_t line_of(const toml::node& node) {
-  return static_cast<std::uint32_t>(node.source().begin.line);
-}
-
-std::string_view kind_of(const toml::node& node) {
-  switch (node.type()) {
-  case toml::node_type::table: return "a table";
-  case toml::node_type::array: return "an array";
-  case toml::node_type::string: return "a string";
-  case toml::node_type::integer: return "a bare number";
-  case toml::node_type::floating_point: return "a fraction";
-  case toml::node_type::boolean: return "true or false";
-  default: return "a date or time";
-  }
-}
-
-class reader {
+class reader : toml_values {
 public:
-  explicit reader(draft& into) : draft_(into) {}
+  explicit reader(draft& into) : toml_values(into.file, into.problems), draft_(into) {}
 
   void read_root(const toml::table& root) {
     for (const auto& [name, node] : root) {
@@ -72,10 +55,6 @@ public:
   }
 
 private:
-  source_location at(std::uint32_t line, std::string_view what) const {
-    return {draft_.file + ":" + std::to_string(line) + ": " + std::string(what), line};
-  }
-
   const toml::table* table_of(const toml::node& node, std::string_view section) {
     if (!node.is_table())
       draft_.problems.add(at(line_of(node), section),
@@ -111,13 +90,15 @@ private:
   /// with the former name of a key counts as that key.
   template <class Use>
   void each_known(std::string_view section, const toml::table& table, Use use) {
+    const auto schema = section.starts_with("embedding.") ? std::string_view{"embedding"} : section;
+    const auto known = key_names(schema);
     for (const auto& [key, value] : table) {
       const std::string_view name = key.str();
       const auto renamed = std::ranges::find_if(
-          renamed_keys(), [&](const renamed_key& r) { return r.section == section && r.former == name; });
+          renamed_keys(), [&](const renamed_key& r) { return r.section == schema && r.former == name; });
       if (renamed == renamed_keys().end()) {
-        if (std::ranges::find(key_names(section), name) == key_names(section).end())
-          unknown(section, key, key_names(section));
+        if (std::ranges::find(known, name) == known.end())
+          unknown(section, key, known);
         else
           use(name, value);
       } else if (table.contains(renamed->key)) {
@@ -133,6 +114,7 @@ private:
   void read_section(std::string_view section, const toml::table& table) {
     if (section == "tls") return read_tls("tls", table, draft_.shared.tls);
     if (section == "client_tls") return read_tls("client_tls", table, draft_.shared.client_tls);
+    if (section == "embedding") return read_model("", table, draft_.shared);
     each_known(section, table, [&](std::string_view key, const toml::node& value) {
       const auto name = std::string(section) + "." + std::string(key);
       const auto where = at(line_of(value), name);
@@ -157,13 +139,11 @@ private:
                    draft_.shared.gateway.hosts);
       } else if (section == "search" && read_search(key, value, where)) {
         return;
-      } else if (section == "embedding" && read_embedding(key, value, where)) {
-        return;
       } else if (const auto* row = std::ranges::find(backup_target_keys, key, &backup_target_key::name);
                  section == "backup" && row != backup_target_keys.end()) {
         parse_into(text_of(value, where), row->parse, where, draft_.shared.backup.to.*row->member);
       } else {
-        read_scalar(section, key, value, where);
+        read_scalar(section, key, value, where, draft_.shared);
       }
     });
   }
@@ -191,34 +171,47 @@ private:
                draft_.shared.search.prefixes);
   }
 
-  struct texts {
-    std::string_view key; ///< "search.prefixes"
-    std::size_t most;
-    std::string_view example;
-  };
+  /// Fills `into.embedding`, to which the rows of the schema refer.
+  void read_model(const std::string& alias, const toml::table& table, settings& into) {
+    const auto section = model_section(alias);
+    draft_.set_at.emplace(section, at(line_of(table), section));
+    each_known(section, table, [&](std::string_view key, const toml::node& value) {
+      const auto name = section + "." + std::string(key);
+      const auto where = at(line_of(value), name);
+      draft_.set_at.emplace(name, where);
+      if (key == "models" && alias.empty())
+        read_named_models(value, where);
+      else if (key == "models")
+        draft_.problems.add(where, "does not belong here but in [embedding]");
+      else if (!read_embedding(key, value, where, into.embedding))
+        read_scalar("embedding", key, value, where, into);
+    });
+  }
 
-  template <class Parse>
-  void read_texts(const toml::node& value, const source_location& where, const texts& what, Parse parse,
-                  std::vector<std::string>& into) {
-    const auto* list = value.as_array();
-    if (list == nullptr)
-      return draft_.problems.add(where, "is " + std::string(kind_of(value)) +
-                                            "; write an array of strings, such as [" +
-                                            in_quotes(what.example) + "]");
-    if (list->size() > what.most)
-      return draft_.problems.add(where, "has more than " + std::to_string(what.most) + " " +
-                                            std::string(what.key.substr(what.key.find('.') + 1)));
-    for (const auto& item : *list) {
-      const auto place = at(line_of(item), what.key);
-      std::optional<std::string> text;
-      parse_into(text_of(item, place), parse, place, text);
-      if (text) into.push_back(*std::move(text));
+  void read_named_models(const toml::node& value, const source_location& where) {
+    const std::string advice = "; write a table [embedding.models.NAME] for each model";
+    const auto* tables = value.as_table();
+    if (tables == nullptr) return draft_.problems.add(where, "is " + std::string(kind_of(value)) + advice);
+    if (tables->size() > embedding_models_max)
+      return draft_.problems.add(where, "has more than " + std::to_string(embedding_models_max) + " models");
+    for (const auto& [key, node] : *tables) {
+      const std::string alias{key.str()};
+      if (const auto valid = validate_name(alias, "a model"); !valid) {
+        draft_.problems.add(at(line_of(node), "embedding.models." + in_quotes(alias)), valid.error().detail);
+      } else if (const auto* table = node.as_table()) {
+        settings own;
+        read_model(alias, *table, own);
+        draft_.shared.embedding_models[alias] = std::move(own.embedding);
+      } else {
+        draft_.problems.add(at(line_of(node), model_section(alias)),
+                            "is " + std::string(kind_of(node)) + advice);
+      }
     }
   }
 
   /// Reads the keys of [embedding] that are not scalars; false for the others.
-  bool read_embedding(std::string_view key, const toml::node& value, const source_location& where) {
-    auto& embedding = draft_.shared.embedding;
+  bool read_embedding(std::string_view key, const toml::node& value, const source_location& where,
+                      embedding_settings& embedding) {
     const auto text = [&] { return text_of(value, where); };
     if (key == "provider")
       parse_into(text(), parse_provider, where, embedding.provider);
@@ -251,104 +244,6 @@ private:
     else
       return false;
     return true;
-  }
-
-  void read_members(const toml::node& value, const source_location& where, request_members& into) {
-    auto members = parse_request_members(value);
-    if (!members) return draft_.problems.add(where, members.error().detail);
-    into = *std::move(members);
-  }
-
-  /// A string value, or a problem and nothing.
-  std::optional<std::string> text_of(const toml::node& value, const source_location& where) {
-    if (const auto* text = value.as_string()) return text->get();
-    draft_.problems.add(where, "is " + std::string(kind_of(value)) + "; write text in quotes");
-    return std::nullopt;
-  }
-
-  template <class Parse, class Into>
-  void parse_into(const std::optional<std::string>& text, Parse parse, const source_location& where,
-                  Into& into) {
-    if (!text) return;
-    if (auto parsed = parse(*text); parsed)
-      into = *std::move(parsed);
-    else
-      draft_.problems.add(where, parsed.error().detail);
-  }
-
-  void read_scalar(std::string_view section, std::string_view key, const toml::node& value,
-                   const source_location& where) {
-    const auto row = std::ranges::find_if(
-        scalar_settings(), [&](const setting& s) { return s.section == section && s.key == key; });
-    if (row->may_be_auto && value.value_exact<std::string_view>() == "auto")
-      return row->set(draft_.shared, automatic_size);
-    const auto number = row->kind == quantity::flag       ? flag_of(value, where)
-                        : row->kind == quantity::fraction ? thousandths_of(value, where)
-                        : row->kind == quantity::count    ? count_of(value, where)
-                                                          : with_unit(row->kind, value, where);
-    if (!number) return;
-    if (*number < row->least || *number > row->most) {
-      draft_.problems.add(
-          where, format_quantity(row->kind, *number) + " is out of range; it has to be from " +
-                     format_quantity(row->kind, row->least) + " to " + format_quantity(row->kind, row->most));
-      return;
-    }
-    row->set(draft_.shared, *number);
-  }
-
-  std::optional<std::uint64_t> count_of(const toml::node& value, const source_location& where) {
-    const auto* number = value.as_integer();
-    if (number != nullptr && number->get() >= 0) return static_cast<std::uint64_t>(number->get());
-    const auto what = number != nullptr ? "is negative" : "is " + std::string(kind_of(value));
-    draft_.problems.add(where, what + "; write a whole number without quotes");
-    return std::nullopt;
-  }
-
-  std::optional<std::uint64_t> flag_of(const toml::node& value, const source_location& where) {
-    if (const auto* flag = value.as_boolean()) return flag->get() ? 1 : 0;
-    draft_.problems.add(where, "is " + std::string(kind_of(value)) + "; write true or false, without quotes");
-    return std::nullopt;
-  }
-
-  std::optional<std::uint64_t> thousandths_of(const toml::node& value, const source_location& where) {
-    constexpr double most = 1e12; // far above every range, and exact in a double
-    const auto number = value.is_number() ? value.value<double>() : std::nullopt;
-    if (number && *number >= 0 && *number <= most) {
-      const double scaled = *number * 1000;
-      // A decimal number of three digits is within a rounding error of a whole number of thousandths.
-      if (std::abs(scaled - std::round(scaled)) < 1e-6 * std::max(1.0, scaled))
-        return static_cast<std::uint64_t>(std::llround(scaled));
-    }
-    const auto what = !number           ? "is " + std::string(kind_of(value))
-                      : *number < 0     ? std::string("is negative")
-                      : *number <= most ? std::string("has more than three digits after the decimal point")
-                                        : std::string("is too large");
-    draft_.problems.add(where, what + "; write a number without quotes, such as 0.75");
-    return std::nullopt;
-  }
-
-  std::optional<std::uint64_t> with_unit(quantity kind, const toml::node& value,
-                                         const source_location& where) {
-    const bool is_time = kind == quantity::time;
-    const auto* text = value.as_string();
-    if (text == nullptr) {
-      draft_.problems.add(where, "is " + std::string(kind_of(value)) + "; write " +
-                                     (is_time ? "a time with its unit in quotes, such as \"150ms\""
-                                              : "a size with its unit in quotes, such as \"64MiB\""));
-      return std::nullopt;
-    }
-    std::optional<std::uint64_t> number;
-    if (is_time)
-      parse_into(text->get(), parse_duration_number, where, number);
-    else
-      parse_into(text->get(), parse_size, where, number);
-    return number;
-  }
-
-  static result<std::uint64_t> parse_duration_number(std::string_view text) {
-    const auto time = parse_duration(text);
-    if (!time) return time.error();
-    return static_cast<std::uint64_t>(time->count());
   }
 
   void read_tls(const std::string& section, const toml::table& table, std::optional<tls_settings>& into) {

@@ -234,9 +234,7 @@ constexpr std::array table{
        "the memory"),
 
     search<&f::text>("text", 0, 1, "Keep the text index, which finds values by their words."),
-    search<&f::vectors>(
-        "vectors", 0, 1,
-        "Keep the vector index, which finds values by their meaning. It needs `[embedding]`."),
+    search<&f::vectors>("vectors", 0, 1, "Keep the vector index, which finds values by their meaning."),
     search<&f::value_bytes>("value_bytes", 1, troupe::limits::command_bytes_max,
                             "Longer values are not indexed."),
     search<&f::text_values>("text_values", 0, 1, "Index values of type text."),

@@ -118,6 +118,7 @@ inline constexpr auto text_keys = std::to_array<text_key>({
      "}`. It may have 4,096 bytes as JSON, and 8 levels."},
     {"embedding", "document_members", "none",
      "For `http`: the same for values. The model's name in the status then ends with a hash of the table."},
+    {"embedding", "models", "none", "The tables `[embedding.models.NAME]`."},
 
     {"backup", "target", "none",
      "Where the continuous backup goes: `\"s3://BUCKET/PREFIX\"`, or a directory that all nodes share. "

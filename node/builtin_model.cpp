@@ -74,18 +74,19 @@ result<builtin_model> open_builtin_model(const config::embedding_settings& e) {
 }
 
 result<void> choose_installed_model(config::node_config& config, bool has_file) {
-  auto& e = config.embedding;
-  const bool needs_file =
-      e.provider == embedding_provider::builtin && e.model_file.empty() && e.model_dir.empty();
   const auto programs = program_folder();
-  if (!programs && needs_file)
-    return error{programs.error().code, "[embedding] model_file is missing: " + programs.error().detail};
-  if (!programs) return {};
-  const auto share = programs->parent_path() / "share/troupe";
+  const auto share = programs ? programs->parent_path() / "share/troupe" : std::filesystem::path{};
   const auto use = share / "use-lite-en.troupe-model";
   const auto minilm = share / search::minilm_name;
-  if (needs_file) e.model_file = use;
-  if (has_file) return {};
+  auto& e = config.embedding;
+  for (const auto& [alias, m] : config.all_models()) {
+    if (m.provider != embedding_provider::builtin || !m.model_file.empty() || !m.model_dir.empty()) continue;
+    if (!programs)
+      return error{programs.error().code,
+                   config::for_model(alias, "[embedding] model_file is missing: " + programs.error().detail)};
+    (alias.empty() ? e : config.embedding_models[alias]).model_file = use;
+  }
+  if (has_file || !programs) return {};
 
   // The earlier model comes first, so that installing the newer one beside it changes nothing.
   if (is_there(use)) {

@@ -94,15 +94,17 @@ void certificate_watch::look(std::int64_t now) {
                  table, (expires - now) / expiry_warning::day, utc_text(expires));
 }
 
-embedding_ca_watch::embedding_ca_watch(std::string path, prometheus::Registry& metrics)
-    : path_(std::move(path)), trusted_(metrics, "embedding.ca_file") {
+embedding_ca_watch::embedding_ca_watch(const std::string& alias, std::string path,
+                                       prometheus::Registry& metrics)
+    : setting_(config::model_section(alias) + ".ca_file"), path_(std::move(path)),
+      trusted_(metrics, setting_) {
   look(std::time(nullptr));
 }
 
 void embedding_ca_watch::look(std::int64_t now) {
   auto read = net::read_ca_file(path_);
   if (std::exchange(usable_, read.has_value()) && !read)
-    spdlog::error("embedding.ca_file: {}", read.error().detail);
+    spdlog::error("{}: {}", setting_, read.error().detail);
   if (read) read_ = std::move(*read);
   trusted_.show(read_, now);
 }

@@ -9,7 +9,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -45,14 +44,15 @@ private:
   ca_expiry trusted_;
 };
 
-/// The same for `ca_file` of [embedding], which libcurl reads by itself.
+/// The same for `ca_file` of a model, which libcurl reads by itself.
 class embedding_ca_watch {
 public:
-  embedding_ca_watch(std::string path, prometheus::Registry& metrics);
+  embedding_ca_watch(const std::string& alias, std::string path, prometheus::Registry& metrics);
 
   void look(std::int64_t now);
 
 private:
+  const std::string setting_;
   const std::string path_;
   std::vector<net::certificate_info> read_; ///< when the file was last usable
   bool usable_ = true;
@@ -62,12 +62,13 @@ private:
 /// All of a node.
 struct certificate_watches {
   std::vector<certificate_watch> ports;
-  std::optional<embedding_ca_watch> embedding;
+  std::vector<embedding_ca_watch> models;
 
   void look(std::int64_t now) {
     for (auto& port : ports)
       port.look(now);
-    if (embedding) embedding->look(now);
+    for (auto& model : models)
+      model.look(now);
   }
 };
 

@@ -59,18 +59,20 @@ troupe::exit_code check(const troupe::config::node_config& config) {
     std::fprintf(stderr, "trouped: %s\n", archive.error().detail.c_str());
     return troupe::exit_code::refused;
   }
-  std::string model;
-  if (!config.embedding.model_dir.empty()) {
-    const auto opened = troupe::open_builtin_model(config.embedding);
+  std::string models;
+  for (const auto& [alias, model] : config.all_models()) {
+    if (model.model_dir.empty()) continue;
+    const auto opened = troupe::open_builtin_model(model);
     if (!opened) {
-      std::fprintf(stderr, "trouped: %s\n", opened.error().detail.c_str());
+      std::fprintf(stderr, "trouped: %s\n", troupe::config::for_model(alias, opened.error().detail).c_str());
       return troupe::exit_code::refused;
     }
-    model = "# [embedding]: the model is " + opened->summary + "\n";
+    const auto section = troupe::config::model_section(alias);
+    models += "# [" + section + "]: the model is " + opened->summary + "\n";
     for (const auto& warning : opened->warnings)
-      std::fprintf(stderr, "trouped: warning: [embedding] model_dir: %s\n", warning.c_str());
+      std::fprintf(stderr, "trouped: warning: [%s] model_dir: %s\n", section.c_str(), warning.c_str());
   }
-  std::cout << troupe::config::describe(config) << model;
+  std::cout << troupe::config::describe(config) << models;
   for (auto& one : *certificates)
     std::cout << "# " << troupe::net::table_of(one->port()) << ": the certificate is valid until "
               << troupe::utc_text(one->expires()) << "\n";

@@ -133,10 +133,10 @@ result<void> serve_monitoring(net::event_loop& loop, const config::node_config& 
 
 /// File descriptors reserved for C++ clients, peers, files and the actor system.
 std::uint64_t descriptors_to_reserve(const config::node_config& config) {
-  const auto& embedding = config.embedding;
   // libcurl keeps a socket and a pair for wake-ups for each request to an embedding endpoint.
-  const auto requests =
-      embedding.provider == embedding_provider::http ? 2 * embedding.concurrent_requests + 1 : 0;
+  std::uint64_t requests = 0;
+  for (const auto& [alias, model] : config.all_models())
+    if (model.provider == embedding_provider::http) requests += 2 * model.concurrent_requests + 1;
   const auto monitoring =
       config.monitoring ? net::monitoring_port::connections_max + net::listener::surplus_max : 0;
   return 1'024 + 256 + 3 * requests + monitoring +
@@ -274,8 +274,8 @@ exit_code run_node(const config::node_config& config, const char* program) {
   const auto credentials = read_certificates(config);
   if (!credentials) return report({exit_code::refused, credentials.error().detail});
   auto tls = tls_of_ports(*credentials, *registry);
-  if (const auto& file = config.embedding.ca_file; !file.empty())
-    tls.certificates.embedding.emplace(file, *registry);
+  for (const auto& [alias, model] : config.all_models())
+    if (!model.ca_file.empty()) tls.certificates.models.emplace_back(alias, model.ca_file, *registry);
   auto gateway_options = options_of_gateway(config);
   gateway_options.tls = tls.http;
   auto routes = options_of_routes(config, alive);

@@ -20,6 +20,12 @@ def value_settings():
     return {"values": "disk", "value_cache_bytes": cache} if cache else {}
 
 
+def toml_value(value):
+    if isinstance(value, dict):
+        return "{" + ", ".join(f"{json.dumps(name)} = {toml_value(inner)}" for name, inner in value.items()) + "}"
+    return json.dumps(value)  # JSON and TOML write strings, numbers and booleans in the same way
+
+
 class Answer:
     def __init__(self, status, headers, body):
         self.status = status
@@ -240,8 +246,7 @@ class Cluster:
             settings["storage"] = {**defaults, **settings["storage"]}
         for table, values in settings.items():
             lines.append(f"[{table}]")
-            # JSON and TOML write strings, numbers and booleans in the same way.
-            lines += [f"{name} = {json.dumps(value)}" for name, value in values.items()]
+            lines += [f"{name} = {toml_value(value)}" for name, value in values.items()]
             lines.append("")
         return "\n".join(lines)
 

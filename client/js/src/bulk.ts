@@ -4,14 +4,14 @@ import { InvalidRequest, TroupeError } from "./errors.js";
 import { stringifyJson, Verbatim } from "./json.js";
 import { type CallOptions, type Expiry, wholeNumber } from "./options.js";
 import type { Key } from "./values.js";
+import type { Vectors } from "./vectors.js";
 
 /** Characters at which a batch ends. Every cluster with default limits takes a larger body. */
 const BATCH_SIZE = 1 << 20;
 
 export type Source<T> = Iterable<T> | AsyncIterable<T>;
-export type Vector = ArrayLike<number>;
-/** With a vector, if the cluster takes vectors from clients. */
-export type Entry = readonly [key: Key, value: unknown, vector?: Vector | null | undefined];
+/** With vectors, if the collection or the cluster takes them from clients. */
+export type Entry = readonly [key: Key, value: unknown, vector?: Vectors | null | undefined];
 
 export interface BulkOptions extends CallOptions {
   /** Write in order, in batches of at most so many items and about 1 MiB, each at its own revision. */

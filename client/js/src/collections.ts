@@ -2,7 +2,7 @@
 
 import { camelCased, snakeCased } from "./json.js";
 import { type CallOptions, listOf } from "./options.js";
-import { segment, withJson } from "./protocol.js";
+import { flag, segment, targetOf, withJson } from "./protocol.js";
 import type { Transport } from "./transport.js";
 import { boundInJson, bytesFromJson, type Key, keyInJson, type WireBytes } from "./values.js";
 
@@ -15,7 +15,25 @@ export interface Rule {
   hide?: Key[];
 }
 
-export interface CollectionSettings {
+export interface ClientVectors {
+  dimension: number;
+  /** By default "cosine". */
+  metric?: "cosine" | "inner_product" | "l2";
+}
+
+/** If both are left out, a collection keeps what it has. Null: the cluster's model. Nodes up to 0.4.0 have neither. */
+interface VectorSource {
+  /** The name of a table in `[embedding.models]`. */
+  model?: string | null;
+  clientVectors?: ClientVectors | null;
+}
+
+export interface DropOptions extends CallOptions {
+  /** Confirms that keys may lose the vectors that clients gave them. Otherwise that is a `Conflict`. */
+  dropVectors?: boolean | undefined;
+}
+
+export interface CollectionSettings extends VectorSource {
   /** By default the name and a slash. */
   prefix: Key;
   index: boolean;
@@ -44,7 +62,7 @@ export interface CollectionSettings {
   collation?: string | null;
 }
 
-export interface Collection extends Required<CollectionSettings> {
+export interface Collection extends Required<Omit<CollectionSettings, keyof VectorSource>>, VectorSource {
   name: string;
   rules: Required<Rule>[];
   documents: number;
@@ -101,8 +119,8 @@ function settingsInJson(settings: Partial<CollectionSettings>): object {
   };
 }
 
-function pathOf(name: string): string {
-  return `/v1/collections/${segment(name)}`;
+function pathOf(name: string, { dropVectors }: DropOptions = {}): string {
+  return targetOf(`/v1/collections/${segment(name)}`, { drop_vectors: flag(dropVectors) });
 }
 
 export class Collections {
@@ -110,8 +128,8 @@ export class Collections {
   constructor(private readonly transport: Transport) {}
 
   /** Creates a collection, or replaces all its settings. Returns the revision. */
-  async put(name: string, settings: Partial<CollectionSettings> = {}, options: CallOptions = {}): Promise<number> {
-    const request = { ...withJson("PUT", pathOf(name), settingsInJson(settings)), write: true };
+  async put(name: string, settings: Partial<CollectionSettings> = {}, options: DropOptions = {}): Promise<number> {
+    const request = { ...withJson("PUT", pathOf(name, options), settingsInJson(settings)), write: true };
     return (await this.transport.json<{ revision: number }>(request, options, "revision")).revision;
   }
 
@@ -130,7 +148,7 @@ export class Collections {
   }
 
   /** Its keys stay. Throws `NotFound`. */
-  async delete(name: string, options: CallOptions = {}): Promise<void> {
-    await this.transport.json({ method: "DELETE", target: pathOf(name), write: true }, options);
+  async delete(name: string, options: DropOptions = {}): Promise<void> {
+    await this.transport.json({ method: "DELETE", target: pathOf(name, options), write: true }, options);
   }
 }

@@ -1,9 +1,9 @@
 export type { Access, Identity, KeyRange, Permission, Role, Token, TokenInfo, TokenOptions, User } from "./access.js";
 export type { DirectoryOptions, DirectoryPage, Version, Versions, VersionsOptions } from "./browse.js";
-export type { BulkOptions, BulkSetOptions, Entry, Vector } from "./bulk.js";
+export type { BulkOptions, BulkSetOptions, Entry } from "./bulk.js";
 export { Client, type RequestOptions } from "./client.js";
 export type { ClusterStatus, Health, Member, Members, ResidentMemory, SearchStatus, Usage } from "./cluster.js";
-export type { Collection, Collections, CollectionSettings, Rule } from "./collections.js";
+export type { ClientVectors, Collection, Collections, CollectionSettings, DropOptions, Rule } from "./collections.js";
 export * from "./errors.js";
 export { parseJson, stringifyJson } from "./json.js";
 export type { Conditions, SetOptions } from "./keys.js";
@@ -23,6 +23,7 @@ export type {
   Highlight,
   Hit,
   Near,
+  Passage,
   SearchOptions,
   SearchParameters,
   SearchResult,
@@ -32,5 +33,6 @@ export type { ClientOptions } from "./settings.js";
 export type { RawItem } from "./store.js";
 export type { BranchResult, Compare, Operation, RangeResult, Txn, TxnResult } from "./transactions.js";
 export { type Int64, type Item, type Key, type MediaType, Raw } from "./values.js";
+export type { Vector, Vectors } from "./vectors.js";
 export type { Watch, WatchEvent, WatchOptions } from "./watch.js";
 export type { Where, WhereResult } from "./where.js";

@@ -1,10 +1,9 @@
 // The parameters and results of searches.
 
 import { attemptLimit } from "./attempts.js";
-import type { Vector } from "./bulk.js";
 import { camelCased, snakeCased } from "./json.js";
 import { type CallOptions, type Duration, durationText, listOf, milliseconds } from "./options.js";
-import { type Request, withJson } from "./protocol.js";
+import { flag, type Request, withJson } from "./protocol.js";
 import type { Settings } from "./settings.js";
 import {
   boundInJson,
@@ -13,11 +12,13 @@ import {
   decoder,
   type Int64,
   type Key,
+  keyInJson,
   type MediaType,
   valueFromJson,
   type WireBytes,
   type WireValue,
 } from "./values.js";
+import { noteVectors, queryVectorInJson, type Vector, vectorFromJson, type WireVector } from "./vectors.js";
 
 /** The longest time that a node waits for its index. */
 export const WAIT_MAX = 60_000;
@@ -61,6 +62,7 @@ export interface Facet {
 
 /** The parameters of the HTTP interface, in camel case. */
 export interface SearchParameters {
+  /** By default "text", and "semantic" with `like`. */
   mode?: "text" | "semantic" | "hybrid" | undefined;
   /** "plain", the default, is text as people type it. */
   syntax?: "plain" | "query" | undefined;
@@ -103,6 +105,17 @@ export interface SearchParameters {
   boost?: readonly string[] | undefined;
   /** The language in whose alphabetical order strings are sorted, such as "en". */
   collation?: string | undefined;
+  /** By meaning: so many of the best passages of each hit. */
+  passages?: number | undefined;
+  /** Searches with the vector of this key, which is no hit. */
+  like?: Key | undefined;
+  includeVectors?: boolean | undefined;
+  /** Only these can be hits: up to 10,000. An empty list finds nothing. */
+  keys?: Iterable<Key> | undefined;
+  /** The effort of the search in the vector graph. */
+  ef?: number | undefined;
+  /** A hybrid search goes by words alone while its model is unavailable. */
+  textFallback?: boolean | undefined;
 }
 
 export interface SearchOptions extends SearchParameters, Freshness {
@@ -120,6 +133,19 @@ export interface Highlight {
   marks: [number, number][];
   /** With `highlights: "html"`: the escaped text, with `<mark>` around the matches. */
   html?: string;
+}
+
+/** A part of a value that has its own vector. That of a client's vector has no text. */
+export interface Passage {
+  /** Among the vectors of the value, from 0. */
+  number: number;
+  /** Null for a text value. */
+  field: string | null;
+  text: string;
+  /** In the UTF-8 bytes of the field's text. */
+  begin: number;
+  end: number;
+  score: number;
 }
 
 export interface Explanation {
@@ -157,6 +183,11 @@ export interface Hit<T = unknown> {
   /** With `groupSize`: the matches in its group, and the hits that follow it there. */
   groupCount?: number;
   groupHits?: Hit<T>[];
+  /** With `passages`: the best first. */
+  passages?: Passage[];
+  /** With `includeVectors`; null if the value has none. */
+  vector?: Float32Array | null;
+  furtherVectors?: Float32Array[];
 }
 
 export interface FacetValue {
@@ -179,6 +210,8 @@ export interface SearchResult<T = unknown> {
   total: number;
   /** More values are similar enough than `total` and the facets count. */
   countsCut?: boolean;
+  /** The model was unavailable, so only words were searched. */
+  textFallback?: boolean;
   /** By field, the most frequent values first. */
   facets: Record<string, FacetValue[]>;
   /** Of the fields in `facets` that have numbers, over all matches. */
@@ -202,6 +235,9 @@ interface WireHit extends WireValue {
   pinned?: boolean;
   group_count?: number;
   group_hits?: WireHit[];
+  passages?: Passage[];
+  vector?: WireVector | null;
+  further_vectors?: WireVector[];
 }
 
 interface WireRange {
@@ -213,6 +249,7 @@ export interface WireResult extends Partial<Pick<SearchResult, "facets" | "corre
   hits: WireHit[];
   total: number;
   counts_cut?: boolean;
+  text_fallback?: boolean;
   facet_stats?: Record<string, WireRange>;
   cursor?: string | null;
   indexed_revision: number;
@@ -233,14 +270,18 @@ export function splitHighlight({ text, marks }: Highlight): string[] {
 
 /** Other names are passed on, and the node refuses those that it does not know. */
 export function searchInJson(q: string | undefined, parameters: SearchParameters): object {
-  const { prefix, facets, vector, syntax = "plain", ...others } = parameters;
+  const { prefix, facets, vector, like, keys, includeVectors, textFallback, syntax = "plain", ...others } = parameters;
   return {
     ...snakeCased(others),
     q,
     syntax,
     prefix: prefix && boundInJson(prefix),
     facets: facets && listOf("facets", facets).map((facet) => (typeof facet === "string" ? { field: facet } : facet)),
-    vector: vector && Array.from(vector),
+    vector: vector && queryVectorInJson(vector),
+    like: like === undefined ? undefined : keyInJson(like),
+    keys: keys === undefined ? undefined : listOf("keys", keys).map(keyInJson),
+    text_fallback: flag(textFallback),
+    ...(includeVectors && { include_vectors: true, vector_format: "base64" }),
   };
 }
 
@@ -256,7 +297,7 @@ export function searchRequest(target: string, body: object, freshness: Freshness
     vectors: waitVectors ? "wait" : undefined,
     timeout: durationText("timeout", waits),
   };
-  return { ...withJson("POST", target, { ...body, ...fresh }), waits };
+  return { ...noteVectors(withJson("POST", target, { ...body, ...fresh })), waits };
 }
 
 function highlightOf(shown: Highlight): Highlight {
@@ -286,6 +327,11 @@ function hitOf<T>(hit: WireHit): Hit<T> {
     distance: hit.distance,
     pinned: hit.pinned ?? false,
     ...(hit.group_count && { groupCount: hit.group_count, groupHits: hit.group_hits?.map(hitOf<T>) ?? [] }),
+    ...(hit.passages && { passages: hit.passages }),
+    ...(hit.vector !== undefined && {
+      vector: hit.vector && vectorFromJson(hit.vector),
+      furtherVectors: (hit.further_vectors ?? []).map(vectorFromJson),
+    }),
   };
 }
 
@@ -294,6 +340,7 @@ export function searchResultOf<T>(shown: WireResult): SearchResult<T> {
     hits: shown.hits.map(hitOf<T>),
     total: shown.total,
     countsCut: shown.counts_cut ?? false,
+    ...(shown.text_fallback && { textFallback: true }),
     facets: shown.facets ?? {},
     facetStats: Object.fromEntries(
       Object.entries(shown.facet_stats ?? {}).map(([field, range]) => [field, rangeOf(range)]),

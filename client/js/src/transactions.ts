@@ -1,6 +1,5 @@
 // Transactions: what they compare and do, and their results.
 
-import type { Vector } from "./bulk.js";
 import { InvalidRequest, ServerError } from "./errors.js";
 import { embedQuery, mergePatch } from "./keys.js";
 import { checkNames, EXPIRY, type Expiry, expiryOf, type LeaseRef, wholeNumber } from "./options.js";
@@ -18,6 +17,7 @@ import {
   valueInJson,
   type WireItem,
 } from "./values.js";
+import { noteVectors, type Vectors, vectorsInJson } from "./vectors.js";
 
 export interface Compare {
   key: Key;
@@ -41,9 +41,9 @@ interface Operations {
   range: Bounds & { prefix?: Key; limit?: number; reverse?: boolean; keysOnly?: boolean; count?: boolean };
   /** Result: whether the key was created. */
   put: Expiry &
-    Previous & { key: Key; value: unknown; vector?: Vector | null | undefined; keepVector?: boolean | undefined };
+    Previous & { key: Key; value: unknown; vector?: Vectors | null | undefined; keepVector?: boolean | undefined };
   /** `value` is a JSON Merge Patch. Result: whether the key was created. */
-  patch: { key: Key; value: object; vector?: Vector | undefined };
+  patch: { key: Key; value: object; vector?: Vectors | undefined };
   /** Result: the sum. */
   incr: Expiry & { key: Key; by?: Int64 };
   /** Result: whether the key exists. */
@@ -129,7 +129,7 @@ export function txnRequest(txn: Txn, embed?: boolean): Request {
   const write = nested(txn)
     .flatMap(operationsOf)
     .some((one) => !("get" in one || "range" in one || "txn" in one));
-  return { ...request, write };
+  return { ...noteVectors(request), write };
 }
 
 /** The same, with a condition that never holds for each that is about a cluster that is gone. */
@@ -169,8 +169,9 @@ function boundsInJson(bounds: Record<string, Key>): object {
 }
 
 export function putInJson(put: Operations["put"]): object {
-  const vector = put.vector ? Array.from(put.vector) : put.keepVector ? "keep" : undefined;
-  return { key: keyInJson(put.key), ...valueInJson(put.value), ...expiryOf(put), vector, previous: flag(put.previous) };
+  const { key, value, vector, keepVector, previous } = put;
+  const vectors = vector ? vectorsInJson(vector) : keepVector && { vector: "keep" };
+  return { key: keyInJson(key), ...valueInJson(value), ...expiryOf(put), ...vectors, previous: flag(previous) };
 }
 
 export function incrInJson(incr: Operations["incr"]): object {
@@ -190,7 +191,7 @@ function operationInJson(one: Operation): object {
   if ("put" in one) return { put: putInJson(one.put) };
   if ("patch" in one) {
     const { key, value, vector } = one.patch;
-    return { patch: { key: keyInJson(key), value: base64Of(mergePatch(value)), vector: vector && Array.from(vector) } };
+    return { patch: { key: keyInJson(key), value: base64Of(mergePatch(value)), ...(vector && vectorsInJson(vector)) } };
   }
   if ("incr" in one) return { incr: incrInJson(one.incr) };
   if ("touch" in one) return { touch: touchInJson(one.touch) };

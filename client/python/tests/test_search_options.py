@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from troupe import BadSearch, Box, DatabaseClient, FacetQuery, FacetRange, InvalidRequest, Near, Rule
+from troupe import BadSearch, Box, Conflict, DatabaseClient, FacetQuery, FacetRange, InvalidRequest, Near, Rule
 
 # At the end: some test files there have the names of test files here.
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "tests" / "process"))
@@ -29,7 +29,7 @@ def cluster(tmp_path_factory):
     settings = {"embedding": {"provider": "builtin", "model_dir": str(MODEL_DIR)}}
     with Cluster(tmp_path_factory.mktemp("search-options"), size=1, settings=settings) as made:
         made.start()
-        made.wait_feature_level(21)
+        made.wait_feature_level(22)
         with DatabaseClient(nodes=made.addresses, timeout=60) as db:
             db.put_collection("s", geo=["at"], embed=["name"])
             db.bulk_set(STORES.items())
@@ -142,3 +142,28 @@ def test_groups_and_html_values(db):
     found = db.search("tent", collection="g", mode="hybrid", relevant_after_filter=True, distinct="model", group_size=2)
     assert [(hit.group_count, len(hit.group_hits)) for hit in found] == [(3, 1)]
     assert (found.counts_cut, db.collection("g").html_text) == (False, True)
+
+
+def test_passages_and_long_lists(db):
+    others = [f"other{number}" for number in range(9_999)]
+    (hit,) = db.search("mend", collection="s", mode="hybrid", passages=2, ef=50, wait_vectors=True,
+                       keys=["s/4", *others], filter=f"city IN [Zürich, {', '.join(others)}]")
+    assert [(one.number, one.field, one.text, one.end) for one in hit.passages] == [(0, "name", "repair van", 10)]
+    assert db.search("repair", keys=[]).total == 0
+
+
+def test_a_collection_with_the_vectors_of_clients(db):
+    near, far, odd = [0.1] * 16, [-0.5] * 16, b"v/\xff"
+    db.put_collection("v", client_vectors={"dimension": 16})
+    db.bulk_set({odd: "a", "v/2": "b"}, vectors={odd: near, "v/2": [far, [1] * 16]})
+    db.put_collection("v")
+    assert db.collection("v").client_vectors == {"dimension": 16, "metric": "cosine"}
+    assert db.get_item(odd, vectors=True).vector == near
+    similar = {"like": odd, "collection": "v", "include_vectors": True}
+    for (hit,) in (db.search(**similar), *db.search_many([similar])):
+        assert (hit.key, hit.vector, hit.further_vectors) == ("v/2", far, [[1] * 16])
+    with pytest.raises(Conflict):
+        db.remove_collection("v")
+    db.put_collection("v", model=None, drop_vectors=True)
+    assert db.collection("v").client_vectors is None
+    assert db.remove_collection("v", drop_vectors=True)

@@ -28,7 +28,7 @@ from .errors import (
 from .leasing import LeaseStatus
 from .listings import Directory, Version
 from .protocol import Item, VectorItem
-from .search import Correction, FacetRange, FacetValue, Highlight, Hit, SearchResult, quoted
+from .search import Correction, FacetRange, FacetValue, Highlight, Hit, Passage, SearchResult, quoted
 from .search_options import Box, FacetQuery, Near
 from .transactions import Compare, Delete, DeleteRange, Get, Incr, Patch, Put, Range, RangeResult, Touch, Txn, TxnResult
 from .where import WhereResult
@@ -66,6 +66,7 @@ __all__ = [
     "NotFound",
     "OtherCluster",
     "OutcomeUnknown",
+    "Passage",
     "Patch",
     "Put",
     "Range",

@@ -19,6 +19,7 @@ from .protocol import Item
 from .settings import settings_of
 from .transactions import Compare, Incr, Operation, Txn, TxnResult
 from .values import Key
+from .vectors import Vectors
 
 
 class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMethods, AsyncAdminMethods):
@@ -183,7 +184,7 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
         self,
         items: Union[Mapping[Key, Any], Iterable[Tuple[Key, Any]], AsyncIterable[Tuple[Key, Any]]],
         *,
-        vectors: Optional[Mapping[Key, Sequence[float]]] = None,
+        vectors: Optional[Mapping[Key, Vectors]] = None,
         embed: bool = False,
         batch: Optional[int] = None,
         ttl: Optional[Duration] = None,
@@ -195,7 +196,7 @@ class AsyncDatabaseClient(AsyncLeaseMethods, AsyncListingMethods, AsyncSearchMet
         For a long import set ``batch``: then the items are stored in order, in writes of at most so many items and about
         1 MiB, each at its own revision. If one fails, the exception's ``done`` is the number of items stored before.
 
-        ``vectors`` maps some or all of the keys to their vectors, for a cluster that is configured to get vectors from clients.
+        ``vectors`` maps some or all of the keys to a vector or to several, where clients supply the vectors.
         ``ttl`` and ``lease`` are those of ``set``, for all items; ``keep_vector`` is for those without a new vector.
         """
         bulk = protocol.BulkSet(vectors, embed, batch, {**end_of(ttl, lease), **protocol.kept_vector(keep_vector)})

@@ -249,7 +249,7 @@ class AsyncTransport:
                 raise attempts.failure()
             node = self._nodes()[attempt.node]
             try:
-                answer = await node.send(request, attempt)
+                answer = await node.send(attempts.sent, attempt)
             except NotSent as error:
                 attempts.not_sent(node.address, error, error.hopeless)
             except Lost as error:

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Literal, Mapping, Optional, Sequence, Union
+from typing import Any, Dict, Iterable, List, Literal, Mapping, Optional, Sequence, Union
 
 from . import collection, protocol, search, where
 from .client_base import ClientBase
-from .collection import Collection, Rule
+from .collection import Collection, Keep, Rule
 from .errors import TroupeError
 from .retries import Request
 from .search import Facet, SearchResult
 from .search_options import Box, Near
 from .values import Key, encode
+from .vectors import Vector
 from .where import WhereResult
 
 
@@ -20,7 +21,7 @@ class SearchMethods(ClientBase):
         self,
         q: Optional[str] = None,
         *,
-        mode: str = "text",
+        mode: Optional[str] = None,
         syntax: str = "plain",
         typos: bool = True,
         as_you_type: bool = False,
@@ -31,7 +32,7 @@ class SearchMethods(ClientBase):
         filter: Optional[str] = None,
         fields: Optional[Sequence[str]] = None,
         facets: Optional[Sequence[Facet]] = None,
-        vector: Optional[Sequence[float]] = None,
+        vector: Optional[Vector] = None,
         consistency: str = "linearizable",
         min_revision: Optional[int] = None,
         timeout: Optional[float] = None,
@@ -55,8 +56,14 @@ class SearchMethods(ClientBase):
         collation: Optional[str] = None,
         group_size: Optional[int] = None,
         relevant_after_filter: bool = False,
+        passages: Optional[int] = None,
+        like: Optional[Key] = None,
+        include_vectors: bool = False,
+        keys: Optional[Iterable[Key]] = None,
+        ef: Optional[int] = None,
+        text_fallback: bool = False,
     ) -> SearchResult:
-        """Searches values by words (``mode="text"``), by meaning ("semantic") or by both ("hybrid").
+        """Searches values by words (``mode="text"``, the default), by meaning ("semantic") or by both ("hybrid").
 
         ``q`` is text as a person types it. With ``syntax="query"`` it is in the query language, as ``filter`` always
         is; ``troupe.quoted`` puts words of other people into that. A word that no value has stands for the most similar
@@ -75,6 +82,11 @@ class SearchMethods(ClientBase):
         The boosts "published~30d^2" and "@distance~5km^2" prefer what is new or near. With ``distinct``, ``group_size``
         returns so many hits of each group. ``relevant_after_filter`` is ``relevant`` among what passes the filter.
 
+        ``like`` searches with the vector of that key, by default in the mode "semantic". ``passages`` returns so many
+        of the best passages of each hit, and ``include_vectors`` its vectors. Only ``keys`` can be hits: up to 10,000,
+        and an empty list finds nothing. ``ef`` is the effort of the search in the vector graph. With ``text_fallback``
+        a hybrid search goes by words alone while its model is unavailable.
+
         ``timeout`` is the time in seconds that a node waits for its index to reach the requested revision; by default
         half the time that the client gives to one node, so that it can try the others, too. With ``paged`` the result
         has a ``cursor`` for the next page. Only the node that created a cursor accepts it, so use a client with a
@@ -82,6 +94,8 @@ class SearchMethods(ClientBase):
 
         May also raise BadSearch, IndexBehind and CursorGone.
         """
+        if mode is None:
+            mode = "text" if like is None else "semantic"
         wait = search.wait_of(timeout, self._settings)
         body = search.body_of(
             wait, prefix=prefix, fields=fields, facets=facets, vector=vector, wait_vectors=wait_vectors,
@@ -91,9 +105,11 @@ class SearchMethods(ClientBase):
             explain=explain, values=values, highlights=highlights, text_weight=text_weight, vector_weight=vector_weight,
             min_similarity=min_similarity, paged=paged, cursor=cursor,
             near=near, box=box, boost=boost, collation=collation, group_size=group_size,
-            relevant_after_filter=relevant_after_filter or None,
+            relevant_after_filter=relevant_after_filter or None, passages=passages, like=like, keys=keys, ef=ef,
+            include_vectors=include_vectors or None, text_fallback=text_fallback or None,
         )  # fmt: skip
-        answer = self._transport.call(protocol.post("/v1/search", body, write=False, waits=wait))
+        request = protocol.post("/v1/search", body, write=False, waits=wait)
+        answer = self._transport.call(request.noting_vectors())
         return search.result_of(protocol.json_in(answer))
 
     def search_many(
@@ -116,7 +132,8 @@ class SearchMethods(ClientBase):
         body = search.body_of(
             wait, searches=bodies, consistency=consistency, min_revision=min_revision, wait_vectors=wait_vectors
         )
-        answer = self._transport.call(protocol.post("/v1/searches", body, write=False, waits=wait))
+        request = protocol.post("/v1/searches", body, write=False, waits=wait)
+        answer = self._transport.call(request.noting_vectors())
         return search.results_of(protocol.json_in(answer))
 
     def delete_where(
@@ -177,6 +194,9 @@ class SearchMethods(ClientBase):
         rules: Sequence[Rule] = (),
         collation: Optional[str] = None,
         html_text: bool = False,
+        model: Union[str, None, Keep] = Keep.KEEP,
+        client_vectors: Union[Mapping[str, Any], None, Keep] = Keep.KEEP,
+        drop_vectors: bool = False,
     ) -> None:
         """Gives the keys with ``prefix`` (by default the name and a slash) their own index, or replaces all its
         settings.
@@ -189,16 +209,21 @@ class SearchMethods(ClientBase):
         ``geo`` names the fields that have points, ``html`` those whose markup is left out, and ``infix`` those in which
         parts of words are found. ``boost`` and ``collation`` are those of ``search``, for all searches. ``rules`` pin
         and hide keys. With ``html_text`` whole text values are HTML.
+
+        ``model`` names a table of ``[embedding.models]``. With ``client_vectors={"dimension": 512, "metric": "l2"}``
+        clients supply the vectors. Without both the collection keeps what it has, and None resets it to the cluster's
+        model. A change that drops the vectors of clients raises Conflict unless ``drop_vectors`` is set.
         """
         request = collection.put(
             name, prefix, index, fields, embed, language, synonyms, tie_break,
             geo=geo, html=html, infix=infix, boost=boost, rules=rules, collation=collation, html_text=html_text,
+            model=model, client_vectors=client_vectors, drop_vectors=drop_vectors,
         )  # fmt: skip
         protocol.json_in(self._transport.call(request))
 
-    def remove_collection(self, name: str) -> bool:
-        """Removes a collection; its keys stay. Returns whether it existed."""
-        return collection.was_removed(self._transport.call(collection.remove(name)))
+    def remove_collection(self, name: str, *, drop_vectors: bool = False) -> bool:
+        """Removes a collection; its keys stay. Returns whether it existed. ``drop_vectors``: see ``put_collection``."""
+        return collection.was_removed(self._transport.call(collection.remove(name, drop_vectors)))
 
     def collection(self, name: str) -> Optional[Collection]:
         """The settings of a collection, with counts and progress in one node's index. None if there is none."""

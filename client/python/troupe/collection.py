@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import dataclasses
-from typing import Any, Dict, List, Optional, Sequence, TypeVar, Union
+import enum
+from typing import Any, Dict, List, Mapping, Optional, Sequence, TypeVar, Union
 from urllib.parse import quote
 
 from .errors import InvalidRequest, error_from_answer
@@ -13,6 +14,12 @@ from .retries import Request
 from .values import Key, key_from_json, key_in_json
 
 T = TypeVar("T")
+
+
+class Keep(enum.Enum):
+    """The default of a setting for which None means to reset it."""
+
+    KEEP = enum.auto()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -50,10 +57,12 @@ class Collection:
     rules: List[Rule] = dataclasses.field(default_factory=list)
     collation: Optional[str] = None
     html_text: bool = False
+    model: Optional[str] = None
+    client_vectors: Optional[Dict[str, Any]] = None  #: "dimension" and "metric"
 
 
 # Older nodes neither show nor accept these.
-_LATER_SETTINGS = ("geo", "html", "infix", "boost", "rules", "collation", "html_text")
+_LATER_SETTINGS = ("geo", "html", "infix", "boost", "rules", "collation", "html_text", "model", "client_vectors")
 
 
 def put(
@@ -73,6 +82,9 @@ def put(
     rules: Sequence[Rule] = (),
     collation: Optional[str] = None,
     html_text: bool = False,
+    model: Union[str, None, Keep] = Keep.KEEP,
+    client_vectors: Union[Mapping[str, Any], None, Keep] = Keep.KEEP,
+    drop_vectors: bool = False,
 ) -> Request:
     body: Dict[str, Any] = {
         "index": index,
@@ -90,13 +102,17 @@ def put(
         "html_text": html_text,
     }
     body = {setting: value for setting, value in body.items() if value or setting not in _LATER_SETTINGS}
+    if model is not Keep.KEEP:
+        body["model"] = model
+    if client_vectors is not Keep.KEEP:
+        body["client_vectors"] = dict(client_vectors) if isinstance(client_vectors, Mapping) else client_vectors
     if prefix is not None:
         body["prefix"] = key_in_json(prefix) if prefix else ""
-    return dataclasses.replace(post(_path(name), body), method="PUT")
+    return dataclasses.replace(post(_path(name, drop_vectors), body), method="PUT")
 
 
-def remove(name: str) -> Request:
-    return Request("DELETE", _path(name), write=True)
+def remove(name: str, drop_vectors: bool) -> Request:
+    return Request("DELETE", _path(name, drop_vectors), write=True)
 
 
 def get(name: str) -> Request:
@@ -146,10 +162,10 @@ def _rule_from_json(shown: Dict[str, Any]) -> Rule:
     return Rule(field(shown, "query"), pin, hide, field(shown, "contains"))
 
 
-def _path(name: str) -> str:
+def _path(name: str, drop_vectors: bool = False) -> str:
     if not name:
         raise InvalidRequest("a collection needs a name")
-    return "/v1/collections/" + quote(name, safe="")
+    return "/v1/collections/" + quote(name, safe="") + ("?drop_vectors=true" if drop_vectors else "")
 
 
 def _listed(name: str, items: Sequence[T]) -> List[T]:

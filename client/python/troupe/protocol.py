@@ -12,8 +12,8 @@ from .ends import Duration, end_of
 from .errors import Compacted, InvalidRequest, ServerError, error_from_answer, is_from_other_cluster
 from .http1 import Answer
 from .retries import Request
-from .search import floats
 from .values import JSON, Key, whole_number
+from .vectors import Vectors, vectors_in_json
 from .write_warnings import log_warnings
 
 # Bytes of the body at which a batch of a long import ends. Every cluster with default limits takes a larger one.
@@ -195,7 +195,7 @@ class Bulk:
 
     def request(self) -> Request:
         body = b'{"%s":[%s]}' % (self._name, b",".join(self._pending))
-        return Request("POST", self._target, body, {"Content-Type": JSON}, write=True)
+        return Request("POST", self._target, body, {"Content-Type": JSON}, write=True).noting_vectors()
 
     def written(self, answer: Answer) -> None:
         self.revision = written_revision(answer)
@@ -211,7 +211,7 @@ class Bulk:
 class BulkSet(Bulk):
     """Its items are pairs of key and value."""
 
-    def __init__(self, vectors: Optional[Mapping[Key, Sequence[float]]], embed: bool, batch: Optional[int], end: Dict[str, Any]):
+    def __init__(self, vectors: Optional[Mapping[Key, Vectors]], embed: bool, batch: Optional[int], end: Dict[str, Any]):
         super().__init__(embed, batch)
         self._end = end
         self._vectors = {values.key_bytes(key): vector for key, vector in (vectors or {}).items()}
@@ -232,7 +232,7 @@ class BulkSet(Bulk):
             self._unused.pop(name, None)
             vector = self._vectors.get(name)
             if vector is not None:
-                shown["vector"] = floats(vector, f"the vector of {key!r}")
+                shown.update(vectors_in_json(vector, f"the vector of {key!r}"))
         return _encoded(shown)
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import html
-import math
 import numbers
 from dataclasses import dataclass, field
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple, TypeVar, Union
@@ -13,6 +12,7 @@ from .errors import InvalidRequest, ServerError
 from .retries import attempt_limit
 from .search_options import Box, FacetQuery, Near, members_of
 from .settings import Settings
+from .vectors import vector_from_json, vectors_in_json
 
 Facet = Union[str, Tuple[str, int], FacetQuery]
 T = TypeVar("T")
@@ -47,6 +47,18 @@ class Highlight:
 
 
 @dataclass(frozen=True)
+class Passage:
+    """A part of a value that has its own vector. That of a client's vector has no text."""
+
+    number: int  #: among the vectors of the value, from 0
+    field: Optional[str]  #: None for a text value
+    text: str
+    begin: int  #: in the UTF-8 bytes of the field's text
+    end: int
+    score: float
+
+
+@dataclass(frozen=True)
 class Hit:
     key: Any  #: a str, or bytes when the key is not UTF-8
     score: float
@@ -58,6 +70,9 @@ class Hit:
     pinned: bool = False  #: by a rule of its collection
     group_count: Optional[int] = None  #: with ``group_size``: the matches in its group
     group_hits: Tuple[Hit, ...] = ()  #: those that follow it there
+    passages: Tuple[Passage, ...] = ()  #: with ``passages``: the best first
+    vector: Optional[List[float]] = None  #: with ``include_vectors``, if the value has one
+    further_vectors: Sequence[List[float]] = ()
 
 
 @dataclass(frozen=True)
@@ -100,6 +115,7 @@ class SearchResult:
     warnings: Tuple[str, ...] = ()  #: about fields that the search names and no value has
     facet_stats: Dict[str, FacetRange] = field(default_factory=dict)  #: by field, for the facets that have numbers
     counts_cut: bool = False  #: more values are similar enough than ``total`` and the facets count
+    text_fallback: bool = False  #: the model was unavailable, so only words were searched
 
     def __iter__(self) -> Iterator[Hit]:
         return iter(self.hits)
@@ -111,17 +127,6 @@ class SearchResult:
 def quoted(text: str) -> str:
     """The text in quotation marks, as the query language and filters take it: ``f"author={quoted(name)}"``."""
     return '"' + text.replace("\\", "\\\\").replace('"', '\\"') + '"'
-
-
-def floats(vector: Sequence[float], what: str = "vector") -> List[float]:
-    """Converts a vector to a list of floats. Accepts any sequence of finite numbers, NumPy arrays included."""
-    try:
-        numbers_in = [float(number) for number in vector]
-    except (TypeError, ValueError):
-        raise InvalidRequest(f"{what} is not a sequence of numbers") from None
-    if not numbers_in or not all(map(math.isfinite, numbers_in)):
-        raise InvalidRequest(f"{what} holds no finite numbers" if not numbers_in else f"{what} holds a number that is not finite")
-    return numbers_in
 
 
 def wait_of(timeout: Optional[float], settings: Settings) -> float:
@@ -150,7 +155,15 @@ def body_of(wait: Optional[float], **members: Any) -> Dict[str, Any]:
     if "facets" in body:
         body["facets"] = _facet_body(body["facets"])
     if "vector" in body:
-        body["vector"] = floats(body["vector"])
+        body.update(vectors_in_json(body["vector"]))
+        if "further_vectors" in body:
+            raise InvalidRequest("a search takes one vector")
+    if "like" in body:
+        body["like"] = values.key_in_json(body["like"])
+    if "keys" in body:
+        body["keys"] = [values.key_in_json(key) for key in _list_of("keys", body["keys"])]
+    if body.get("include_vectors"):
+        body["vector_format"] = "base64"
     if body.pop("wait_vectors", False):
         body["vectors"] = "wait"
     return body
@@ -188,6 +201,7 @@ def result_of(parsed: Dict[str, Any]) -> SearchResult:
                 for name, counts in parsed.get("facets", {}).items()
             },
             counts_cut=bool(parsed.get("counts_cut", False)),
+            text_fallback=bool(parsed.get("text_fallback", False)),
             cursor=parsed.get("cursor"),
             corrections=tuple(Correction(one["word"], tuple(one["meant"])) for one in parsed.get("corrections", ())),
             warnings=tuple(str(one) for one in parsed.get("warnings", ())),
@@ -217,7 +231,14 @@ def _hit_of(hit: Dict[str, Any]) -> Hit:
         pinned=bool(hit.get("pinned", False)),
         group_count=hit.get("group_count"),
         group_hits=tuple(_hit_of(one) for one in hit.get("group_hits", ())),
+        passages=tuple(map(_passage_of, hit.get("passages", ()))),
+        vector=None if hit.get("vector") is None else vector_from_json(hit["vector"]),
+        further_vectors=[vector_from_json(one) for one in hit.get("further_vectors", ())] or (),
     )
+
+
+def _passage_of(one: Dict[str, Any]) -> Passage:
+    return Passage(one["number"], one["field"], one["text"], one["begin"], one["end"], float(one["score"]))
 
 
 def _highlight_of(one: Dict[str, Any]) -> Highlight:

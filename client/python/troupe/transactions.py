@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 import dataclasses
 from dataclasses import dataclass
-from typing import Any, Dict, Iterable, Iterator, List, Optional, Sequence, Tuple, Union
+from typing import Any, Dict, Iterable, Iterator, List, Optional, Tuple, Union
 
 from . import previous, values
 from .ends import Duration, end_of
@@ -13,8 +13,8 @@ from .errors import InvalidRequest, ServerError
 from .http1 import Answer
 from .protocol import Item, bounds_to_delete, embed_query, field, item_of, json_in, kept_vector, merge_patch, post
 from .retries import Request
-from .search import floats
 from .values import Key, whole_number
+from .vectors import Vectors, vectors_in_json
 from .write_warnings import log_warnings
 
 
@@ -40,7 +40,7 @@ class Put:
 
     key: Key
     value: Any
-    vector: Optional[Sequence[float]] = None
+    vector: Optional[Vectors] = None
     ttl: Optional[Duration] = None  #: as in ``set``
     lease: Any = None
     previous: bool = False
@@ -101,7 +101,7 @@ class Patch:
 
     key: Key
     changes: Dict[str, Any]
-    vector: Optional[Sequence[float]] = None  #: replaces the one that the value has
+    vector: Optional[Vectors] = None  #: replaces the one that the value has
 
 
 @dataclass(frozen=True)
@@ -159,7 +159,7 @@ def request_of(txn: Txn, embed: bool = False) -> Request:
     body = _body(txn)
     # Without an idempotency key, a transaction that only reads takes no log entry.
     writes = any(not isinstance(one, (Compare, Get, Range)) for one in parts_of(txn))
-    return post("/v1/txn" + embed_query(embed), body, write=writes)
+    return post("/v1/txn" + embed_query(embed), body, write=writes).noting_vectors()
 
 
 def parts_of(txn: Txn) -> Iterator[Any]:
@@ -211,7 +211,7 @@ def _compare(one: Compare) -> Dict[str, Any]:
 
 
 def _vector(one: Union[Put, Patch]) -> Dict[str, Any]:
-    return {} if one.vector is None else {"vector": floats(one.vector, f"the vector of {one.key!r}")}
+    return {} if one.vector is None else vectors_in_json(one.vector, f"the vector of {one.key!r}")
 
 
 def _operation(one: Operation) -> Dict[str, Any]:

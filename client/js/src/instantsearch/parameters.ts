@@ -85,7 +85,7 @@ function selectionOf({ attributesToRetrieve }: InstantSearchParameters, own: Ind
 function searchOf({ indexName, params }: Asked, { options, warn, facets }: Context): Search {
   warnOfIgnored(params, warn);
   const own = optionsOf(indexName, options);
-  const { mode, minSimilarity, relevant = true, geoField, filterSyntax, ...base } = own;
+  const { mode, minSimilarity, relevant = true, ef, textFallback, geoField, filterSyntax, ...base } = own;
   const q = params.query?.trim() ? params.query : "*";
   const { first, hitsPerPage } = pageOf(params);
   const offset = Math.min(first, REACHABLE_HITS - 1);
@@ -106,7 +106,7 @@ function searchOf({ indexName, params }: Asked, { options, warn, facets }: Conte
     ...matchingOf(params, own, warn),
     ...place,
     ...(boosts.length > 0 && { boost: [...listOf("boost", own.boost ?? []), ...boosts] }),
-    ...(q !== "*" && mode !== undefined && mode !== "text" && { mode, minSimilarity, relevant }),
+    ...(q !== "*" && mode !== undefined && mode !== "text" && { mode, minSimilarity, relevant, ef, textFallback }),
     q,
     // Nodes do not sort a semantic search.
     sort: own.sort ?? (mode === "semantic" && q !== "*" ? undefined : place.sort),

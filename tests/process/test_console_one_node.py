@@ -3,6 +3,7 @@
 import pytest
 from support.console import console_browser
 from support.deadline import wait_until
+from support.embedding_endpoint import Endpoint
 
 
 @pytest.fixture(scope="module")
@@ -21,6 +22,15 @@ def test_an_edit_keeps_the_vector_of_a_client(play, make_cluster):
     wait_until(lambda: own.nodes[0].status()["search"].get("model"), 30, "the cluster has its model")
     play("editKeepsVector", on=own)
     play("anyWayThroughTheEditorKeepsAll", on=own)
+
+
+@pytest.mark.parametrize("scenario", ("similarValues", "renameKeepsAllVectors", "droppingVectorsIsConfirmed"))
+def test_vectors_of_collections(play, make_cluster, scenario):
+    with Endpoint() as endpoint:
+        models = {f"embedding.models.{name}": endpoint.settings(name=name)["embedding"] for name in ("near", "far")}
+        own = make_cluster(size=1, settings=models).start()
+        own.wait_feature_level(22)
+        play(scenario, on=own)
 
 
 @pytest.mark.parametrize(

@@ -31,7 +31,7 @@ function transactionFor(items: Item[], { from, to, renames }: Move): string {
       value: { base64: btoa(valueIn(item).bytes) },
       media_type: item.media_type,
       ttl: item.lease || item.ttl_ms === undefined ? undefined : `${Math.max(1, item.ttl_ms)}ms`,
-      vector: item.vector_source === "client" ? item.vector : undefined,
+      ...(item.vector_source === "client" && { vector: item.vector, further_vectors: item.further_vectors }),
     });
     // The id of a lease may have more digits than a number keeps.
     success.push(`{"put":${item.lease ? `{"lease":${item.lease},${put.slice(1)}` : put}}`);
@@ -61,7 +61,7 @@ async function inSteps(
   return done;
 }
 
-/** Overwrites nothing. Each key keeps its bytes, type, TTL, lease and a client's vector. Returns their number. */
+/** Overwrites nothing. Each key keeps its bytes, type, TTL, lease and a client's vectors. Returns their number. */
 export async function move(wanted: Move, onProgress: (done: number) => void, signal: AbortSignal): Promise<number> {
   const { from, to, isPrefix } = wanted;
   if (isPrefix && (to.startsWith(from) || from.startsWith(to)))

@@ -197,6 +197,7 @@ export function watchPrefix(prefix: Bytes, filter: string, from?: number): Actio
 export interface Search {
   q: string;
   mode?: "text" | "semantic" | "hybrid";
+  like?: WireKey;
   as_you_type?: boolean;
   relevant?: boolean;
   relevant_after_filter?: boolean;
@@ -222,11 +223,18 @@ export interface Search {
 export function search({ q, ...options }: Search): Action {
   const near = options.near && instanceOf("Near", options.near);
   const box = options.box && instanceOf("Box", options.box);
+  const like = options.like && keyCode(fromWire(options.like));
   return {
     ...withJson("POST", "/v1/search", { q, syntax: "plain", ...options, ...freshness() }),
     write: false,
-    ...calls("search", "search", argumentsOf([q], { ...options, near, box }), true),
+    ...calls("search", "search", argumentsOf([q], { ...options, near, box, like }), true),
   };
+}
+
+export function vectorsOf(keys: WireKey[]): Action {
+  const only = { values: false, highlights: false, include_vectors: true, vector_format: "base64" };
+  const body = { q: "*", keys, limit: keys.length, ...only, ...freshness() };
+  return { ...withJson("POST", "/v1/search", body), write: false };
 }
 
 export const nextHits = (cursor: string, limit: number): Action => get("/v1/search", { cursor, limit });
@@ -245,21 +253,30 @@ export const collections = (): Action => ({
   ...calls("collections", "collections.list", argumentsOf([]), true),
 });
 
-export function putCollection(name: string, settings: CollectionSettings): Action {
+/** The target and the arguments of a change of a collection. */
+function collectionChange(name: string, settings: object, dropVectors: boolean): [string, Code] {
+  const [path, args] = [named("/v1/collections", name), argumentsOf([name], settings)];
+  return dropVectors ? [`${path}?drop_vectors=true`, argumentsOf([args], { drop_vectors: true })] : [path, args];
+}
+
+export function putCollection(name: string, settings: CollectionSettings, dropVectors = false): Action {
   const key = (wire: WireKey) => keyCode(fromWire(wire));
   const rules = settings.rules.map((rule) =>
     instanceOf("Rule", { ...rule, pin: rule.pin.map(key), hide: rule.hide.map(key) }),
   );
   const all = Object.entries({ ...settings, prefix: key(settings.prefix), rules });
   const given = all.filter(([, value]) => value !== null && !(Array.isArray(value) && value.length === 0));
-  const args = argumentsOf([name], Object.fromEntries(given));
+  const [path, args] = collectionChange(name, { ...Object.fromEntries(given), model: settings.model }, dropVectors);
   return {
-    ...withJson("PUT", named("/v1/collections", name), settings),
+    ...withJson("PUT", path, settings),
     ...calls("put_collection", "collections.put", args),
   };
 }
 
-export const removeCollection = removal("/v1/collections", "remove_collection", "collections.delete");
+export function removeCollection(name: string, dropVectors: boolean): Action {
+  const [path, args] = collectionChange(name, {}, dropVectors);
+  return { method: "DELETE", target: path, ...calls("remove_collection", "collections.delete", args) };
+}
 
 // The cluster
 

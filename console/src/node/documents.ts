@@ -15,6 +15,7 @@ export interface Item extends Envelope {
   ttl_ms?: number;
   lease?: string;
   vector?: number[] | null;
+  further_vectors?: number[][];
   vector_source?: string;
 }
 
@@ -118,6 +119,7 @@ export interface Hit {
   group_count?: number;
   /** Those that follow it in its group. */
   group_hits?: Hit[];
+  vector?: object | null;
 }
 
 export interface FacetValue {
@@ -164,6 +166,8 @@ export interface CollectionSettings {
   boost: string[];
   rules: Rule[];
   collation: string | null;
+  model?: string | null;
+  client_vectors?: { dimension: number; metric: string } | null;
 }
 
 export interface Collection extends CollectionSettings {

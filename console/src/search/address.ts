@@ -39,6 +39,7 @@ export function queryIn({ parameters }: Route): Query {
   const sought = Array.from(text("facet_query").matchAll(/^([^:\n]+):(.+)$/gm));
   return {
     q: text("q"),
+    like: parameters.like ?? "",
     mode: (["text", "semantic"] as const).find((mode) => mode === text("mode")) ?? "hybrid",
     distant: text("distant") === "1",
     collection: text("collection"),
@@ -89,5 +90,6 @@ export function parametersOf(query: Query): Route["parameters"] {
     ranges: textOf([...ranges].flatMap(([field, { min, max }]): Row[] => (min || max ? [[field, min, max]] : []))),
     page: page > 0 ? String(page + 1) : "",
   };
-  return Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, fromText(text)]));
+  const encoded = Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, fromText(text)]));
+  return { ...encoded, like: query.like };
 }

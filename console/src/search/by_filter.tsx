@@ -36,8 +36,9 @@ function reportOf({ changed, conflicts, skipped }: WhereResult, done: string): s
   return `${values(changed)} ${done}.${others}`;
 }
 
-function Ignored({ q, near, box, distinct }: actions.Search) {
-  const all = [q !== "*" && `the search for “${q}”`, (near ?? box) && "the place", distinct && "the grouping"];
+function Ignored({ q, like, near, box, distinct }: actions.Search) {
+  const sought = like ? "the similarity" : q !== "*" && `the search for “${q}”`;
+  const all = [sought, (near ?? box) && "the place", distinct && "the grouping"];
   const listed = new Intl.ListFormat("en-GB", { type: "disjunction" }).format(all.flatMap((one) => one || []));
   return listed ? (
     <Notice tone="warn" title="These may be more than the results that you see.">

@@ -9,12 +9,12 @@ import type { Collection } from "../node/documents";
 import { useLoad } from "../node/hooks";
 import { ask } from "../node/send";
 import { may, useSession } from "../node/session";
-import { ActionDialog } from "../ui/action_dialog";
 import { Button } from "../ui/controls";
 import { CopyAsCode } from "../ui/copy";
 import { Badge, Empty, Notice, toast, WhenLoaded } from "../ui/feedback";
 import { Table } from "../ui/table";
 import { SectionTabs } from "../ui/tabs";
+import { CollectionDialog } from "./collection_dialog";
 import { Settings } from "./settings";
 
 const REBUILD_POLL_MS = 1000;
@@ -24,11 +24,14 @@ function State({ collection: { index, ready, progress } }: { collection: Collect
   return index ? <Badge tone="ok">Ready</Badge> : <Badge>Not indexed</Badge>;
 }
 
+const sourceOf = ({ model, client_vectors }: Collection) =>
+  client_vectors ? " from clients" : model ? ` from ${model}` : "";
+
 export function CollectionsPage() {
   const loaded = useLoad((signal) => ask<{ collections: Collection[] }>(actions.collections(), { signal }), []);
   const manages = useSession((now) => may(now.identity, "collections"));
   const [editing, setEditing] = useState<{ old?: Collection } | null>(null);
-  const [deleting, setDeleting] = useState<string | null>(null);
+  const [deleting, setDeleting] = useState<Collection | null>(null);
   useEffect(() => {
     const rebuilding = loaded.data?.collections.some(({ ready }) => !ready);
     const timer = rebuilding ? setTimeout(loaded.reload, REBUILD_POLL_MS) : undefined;
@@ -48,7 +51,7 @@ export function CollectionsPage() {
     <span class="key">{shown(fromWire(one.prefix))}</span>,
     one.fields.join(", ") || "All",
     number(one.documents),
-    one.embed === false ? "Off" : number(one.vectors),
+    one.embed === false ? "Off" : number(one.vectors) + sourceOf(one),
     size(one.memory_bytes),
     <State collection={one} />,
     manages && (
@@ -56,7 +59,7 @@ export function CollectionsPage() {
         <Button label={`Settings of ${one.name}`} onClick={() => setEditing({ old: one })}>
           Settings
         </Button>
-        <Button label={`Delete ${one.name}`} onClick={() => setDeleting(one.name)}>
+        <Button label={`Delete ${one.name}`} onClick={() => setDeleting(one)}>
           Delete
         </Button>
       </div>
@@ -108,16 +111,17 @@ export function CollectionsPage() {
         />
       )}
       {deleting !== null && (
-        <ActionDialog
-          title={`Delete the collection ${deleting}?`}
+        <CollectionDialog
+          title={`Delete the collection ${deleting.name}?`}
           verb="Delete"
           danger
-          action={actions.removeCollection(deleting)}
+          drops={Boolean(deleting.client_vectors) && deleting.vectors > 0}
+          action={(dropVectors) => actions.removeCollection(deleting.name, dropVectors)}
           onDone={done("The collection was deleted.")}
           onClose={close}
         >
           <p>Its settings are lost. Its keys and values stay.</p>
-        </ActionDialog>
+        </CollectionDialog>
       )}
     </>
   );

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { fromText, fromWire, shown, toText } from "../lib/bytes";
+import { type Bytes, fromText, fromWire, shown, toText } from "../lib/bytes";
 import { cellsOf, cellText, columnsOf } from "../lib/cells";
 import { counted, distance, number, rounded } from "../lib/format";
 import { link } from "../lib/route";
@@ -10,6 +10,7 @@ import type { Search } from "../node/actions";
 import type { Explanation, Hit, Snippet } from "../node/documents";
 import { Badge } from "../ui/feedback";
 import { Grid, GRID_COLUMNS_MAX, shortened } from "../ui/grid";
+import { parametersOf } from "./address";
 import { fieldsInUse, groupName, type Results, withGroup } from "./query";
 import { type Part, summaryOf } from "./summary";
 
@@ -113,9 +114,10 @@ export function HitTable({ results }: { results: Results }) {
 interface HitProps {
   hit: Hit;
   results: Results;
+  withVector: ReadonlySet<Bytes> | undefined;
 }
 
-export function HitView({ hit, results }: HitProps) {
+export function HitView({ hit, results, withVector }: HitProps) {
   const [explained, setExplained] = useState(false);
   const [unfolded, setUnfolded] = useState(false);
   const { title, text, facts, rest } = useMemo(
@@ -136,6 +138,9 @@ export function HitView({ hit, results }: HitProps) {
       {text && <p class="text">{marked(text)}</p>}
       {facts.length > 0 && <Parts parts={facts} look="facts" />}
       <div class="toggles">
+        {withVector?.has(key) && (
+          <a href={link("search", parametersOf({ ...results.query, q: "", like: key, page: 0 }))}>Similar</a>
+        )}
         {rest.length > 0 && (
           <button type="button" class="expander" aria-expanded={unfolded} onClick={() => setUnfolded(!unfolded)}>
             {counted(rest.length, "more field")}
@@ -153,7 +158,7 @@ export function HitView({ hit, results }: HitProps) {
   );
 }
 
-export function GroupView({ hit, results }: HitProps) {
+export function GroupView({ hit, results, withVector }: HitProps) {
   const hits = withGroup(hit);
   const count = hit.group_count ?? 1;
   const name = useMemo(() => groupName(hit, results.query.group), [hit]);
@@ -168,7 +173,7 @@ export function GroupView({ hit, results }: HitProps) {
       </h2>
       <ol class="entries">
         {hits.map((one) => (
-          <HitView key={JSON.stringify(one.key)} hit={one} results={results} />
+          <HitView key={JSON.stringify(one.key)} hit={one} results={results} withVector={withVector} />
         ))}
       </ol>
     </li>

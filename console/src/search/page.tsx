@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { remember, type Route } from "../lib/route";
+import { shown } from "../lib/bytes";
+import { link, remember, type Route } from "../lib/route";
 import * as actions from "../node/actions";
 import type { Collection } from "../node/documents";
 import { useLoad } from "../node/hooks";
@@ -110,6 +111,20 @@ function GroupChoice({ query, results, change }: Omit<FiltersProps, "geo">) {
   );
 }
 
+function SimilarTo({ query: { like }, change }: Pick<FiltersProps, "query" | "change">) {
+  return (
+    <div class="row">
+      <p>
+        Similar to{" "}
+        <a class="key" href={link("keys", { key: like })}>
+          {shown(like)}
+        </a>
+      </p>
+      <Button onClick={() => change({ like: "" })}>Show all</Button>
+    </div>
+  );
+}
+
 export function SearchPage(route: Route) {
   const [query, setQuery] = useState(() => queryIn(route));
   const [narrowing, setNarrowing] = useState(false);
@@ -119,6 +134,7 @@ export function SearchPage(route: Route) {
   const collections = listed.data?.collections ?? [];
   const names = new Set([...collections.map(({ name }) => name), query.collection].filter(Boolean));
   const geo = collections.flatMap((one) => (!query.collection || one.name === query.collection ? one.geo : []));
+  const wordsOnly = collections.some((one) => one.name === query.collection && one.client_vectors);
   const loaded = useLoad(
     (signal) => runQuery(query, geo, last.current, signal),
     [query, geo.join()],
@@ -147,15 +163,18 @@ export function SearchPage(route: Route) {
           ref={box}
           type="search"
           aria-label="Search"
-          placeholder="Search by words or by meaning"
+          placeholder={wordsOnly ? "Search by words" : "Search by words or by meaning"}
           autocapitalize="off"
           spellcheck={false}
           value={query.q}
-          onInput={(event) => change({ q: event.currentTarget.value, distant: false })}
+          onInput={(event) => change({ q: event.currentTarget.value, like: "", distant: false })}
         />
       </div>
       <div class={narrowing ? "row options open" : "row options"}>
-        <Segments label="Search by" value={query.mode} options={MODES} onChange={(mode) => change({ mode })} />
+        {query.like && <SimilarTo query={query} change={change} />}
+        {!query.like && (!wordsOnly || query.mode === "semantic") && (
+          <Segments label="Search by" value={query.mode} options={MODES} onChange={(mode) => change({ mode })} />
+        )}
         {names.size > 0 && (
           <Select
             inline
@@ -163,19 +182,21 @@ export function SearchPage(route: Route) {
             value={query.collection}
             options={[["", "All values"], ...Array.from(names, (name): [string, string] => [name, name])]}
             onChange={(collection) =>
-              change({ ...UNNARROWED, sort: "", group: "", boost: "", facets: null, collection })
+              change({ ...UNNARROWED, like: "", sort: "", group: "", boost: "", facets: null, collection })
             }
           />
         )}
         <span class="grow" />
         <GroupChoice query={query} results={results} change={change} />
-        <Select
-          inline
-          label="Sort"
-          value={sortOf(query)}
-          options={sortOptions(results?.fields ?? new Map(), query)}
-          onChange={(sort) => change({ sort })}
-        />
+        {!query.like && (
+          <Select
+            inline
+            label="Sort"
+            value={sortOf(query)}
+            options={sortOptions(results?.fields ?? new Map(), query)}
+            onChange={(sort) => change({ sort })}
+          />
+        )}
         <button
           type="button"
           class="button on-phone"

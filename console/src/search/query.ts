@@ -3,6 +3,7 @@
 import * as actions from "../node/actions";
 import type { FacetValue, Found, Hit } from "../node/documents";
 import { ask, Failure } from "../node/send";
+import { type Bytes, fromWire, toWire } from "../lib/bytes";
 import { cellsOf, cellText } from "../lib/cells";
 import { partsOf } from "../lib/lists";
 import { kindOf } from "../lib/value";
@@ -13,6 +14,8 @@ export type Mode = "hybrid" | "text" | "semantic";
 
 export interface Query {
   q: string;
+  /** In place of `q`: the key whose neighbours are sought. */
+  like: Bytes;
   mode: Mode;
   /** Also what is hardly similar in meaning. */
   distant: boolean;
@@ -41,8 +44,8 @@ export interface Query {
 export interface Results extends Found {
   query: Query;
   search: actions.Search;
-  /** False: the cluster cannot embed a query, and has searched by words. */
-  byMeaning: boolean;
+  /** Why the cluster cannot embed a query, and has searched by words. */
+  wordsOnly: string | undefined;
   fields: Fields;
   /** The fields that are shown as facets. */
   shown: string[];
@@ -141,8 +144,9 @@ function filterOf({ filter, ticked, ranges }: Query, except?: string): string | 
 export const isNarrowed = ({ filter, prefix, near, box }: actions.Search): boolean =>
   Boolean(filter ?? prefix ?? near ?? box);
 
-/** The order by distance waits for its point. */
-export const sortOf = ({ sort, place }: Query): string => (sort === BY_DISTANCE && !placeOf(place).near ? "" : sort);
+/** Neighbours cannot be sorted. The order by distance waits for its point. */
+export const sortOf = ({ sort, like, place }: Query): string =>
+  like || (sort === BY_DISTANCE && !placeOf(place).near) ? "" : sort;
 
 /** So does a boost by distance. */
 const boostsOf = ({ boost, place }: Query) =>
@@ -160,7 +164,7 @@ export function fieldsInUse({ fields, query, search }: Results): string[] {
 export const withGroup = (hit: Hit): Hit[] => [hit, ...(hit.group_hits ?? [])];
 
 export function searchOf(query: Query, byMeaning: boolean): actions.Search {
-  const typed = !["", "*"].includes(query.q.trim());
+  const typed = !query.like && !["", "*"].includes(query.q.trim());
   const mode = typed && byMeaning ? query.mode : "text";
   const boosts = boostsOf(query);
   return {
@@ -179,7 +183,26 @@ export function searchOf(query: Query, byMeaning: boolean): actions.Search {
     limit: PAGE,
     offset: query.page * PAGE || undefined,
     explain: typed || boosts.length > 0 || undefined,
+    ...(query.like && { q: "", like: toWire(query.like), mode: "semantic", explain: true }),
   };
+}
+
+/** Undefined: a search by words would fail too. */
+function whyWordsOnly(error: unknown): string | undefined {
+  if (!(error instanceof Failure)) return undefined;
+  const { problem, message } = error;
+  if (message.includes("have different models")) return "these values have different models. Choose a collection";
+  if (message.includes("come from clients")) return "the vectors come from clients. “Similar” on a hit uses them";
+  return problem === "search-off" || /\bvectors?\b/.test(message) ? "no embedding model serves these values" : undefined;
+}
+
+/** The keys of the hits that have a vector. An answer that its size has cut short excludes no key. */
+export async function keysWithVector(hits: Hit[], signal: AbortSignal): Promise<Set<Bytes>> {
+  const keys = hits.flatMap(withGroup).map(({ key }) => key);
+  const found = await ask<Found>(actions.vectorsOf(keys), { signal });
+  const having = new Set(keys.map(fromWire));
+  for (const { key, vector } of found.hits) if (!vector) having.delete(fromWire(key));
+  return having;
 }
 
 /** A node ends a page of large values early, and the next page would skip the rest. */
@@ -216,16 +239,15 @@ export async function runQuery(
 ): Promise<Results> {
   const find = (search: actions.Search) => ask<Found>(actions.search(search), { signal });
   const sameData = last?.query.collection === query.collection && last.query.prefix === query.prefix;
-  let byMeaning = !sameData || last.byMeaning;
-  let search = searchOf(query, byMeaning);
+  let wordsOnly = sameData && !query.like ? last.wordsOnly : undefined;
+  let search = searchOf(query, !wordsOnly);
   let first = await find(search).catch((error: unknown) => {
-    const noModel = error instanceof Failure && (error.problem === "search-off" || /\bvector\b/.test(error.message));
-    if (search.mode === "text" || !noModel) throw error;
-    byMeaning = false;
+    wordsOnly = whyWordsOnly(error);
+    if (search.mode === "text" || search.like || !wordsOnly) throw error;
     return find((search = searchOf(query, false)));
   });
   // Better matches outside of the filter may hide all within. This is not the default, as it blurs the facets' counts.
-  if (first.total === 0 && search.relevant && (search.filter ?? search.near ?? search.box))
+  if (first.total === 0 && search.relevant && !search.min_similarity && (search.filter ?? search.near ?? search.box))
     first = await find((search = { ...search, relevant: undefined, relevant_after_filter: true }));
   const found = await filled(first, search, find);
 
@@ -238,7 +260,8 @@ export async function runQuery(
     ...[...query.ranges].map(([field]): [string, FieldKind] => [field, "number"]),
   ];
   // Facets must not move while they are used, so only other words or another filter choose them again.
-  const stays = sameData && last.query.q === query.q && last.query.filter === query.filter && last.shown.length > 0;
+  const sameQuestion = (["q", "like", "filter"] as const).every((part) => last?.query[part] === query[part]);
+  const stays = sameData && sameQuestion && last.shown.length > 0;
   const offered = last ? (stays && !last.query.facets ? last.shown : []) : query.offered;
   const settled = query.facets ?? (offered.length > 0 ? offered : null);
   const kept = [...(sameData ? last.fields : [])].filter(
@@ -286,5 +309,5 @@ export async function runQuery(
   const warnings = [...new Set([found, counts].flatMap((one) => one.warnings ?? []))];
   const { facet_stats } = counts;
   const telling = tellingOf(shown, fields, samples);
-  return { ...found, facet_stats, warnings, query, search, byMeaning, fields, shown, telling, choices };
+  return { ...found, facet_stats, warnings, query, search, wordsOnly, fields, shown, telling, choices };
 }

@@ -4,6 +4,7 @@ import { useState } from "preact/hooks";
 import { ExportDialog } from "../export/dialog";
 import { counted, number } from "../lib/format";
 import { link } from "../lib/route";
+import { useLoad } from "../node/hooks";
 import { shellWord } from "../node/quoting";
 import { NODE_URL } from "../node/send";
 import { useSession } from "../node/session";
@@ -11,7 +12,13 @@ import { Button } from "../ui/controls";
 import { Copyable } from "../ui/copy";
 import { Empty, Notice } from "../ui/feedback";
 import { GroupView, HitTable, HitView } from "./hit";
-import { GROUP_SIZE, hitsOf, isNarrowed, PAGE, type Query, REACHABLE_HITS, type Results } from "./query";
+import type { Query, Results } from "./query";
+import { GROUP_SIZE, hitsOf, isNarrowed, keysWithVector, PAGE, REACHABLE_HITS } from "./query";
+
+/** Vectors are large, so they are not read while somebody types. */
+const VECTORS_PAUSE_MS = 300;
+/** A warning that is no mistake of the user. */
+const OTHER_MODEL = /^the vectors of (.+) are not searched/;
 
 interface ResultsProps {
   results: Results;
@@ -36,27 +43,30 @@ function NoData() {
 
 export function Remarks({ results, change }: ResultsProps) {
   const pending = useSession((now) => now.status?.search.pending ?? 0);
-  const { corrections = [], warnings = [], byMeaning, search } = results;
+  const { corrections = [], warnings = [], wordsOnly, search } = results;
+  const embedded = search.mode !== "text" && !search.like;
   return (
     <>
       {corrections.length > 0 && (
         <p class="muted">Also searched for similar spellings: {corrections.flatMap(({ meant }) => meant).join(", ")}</p>
       )}
-      {!byMeaning && <p class="muted">Searched by words only: no embedding model serves these values.</p>}
-      {search.mode !== "text" && pending > 0 && (
+      {wordsOnly && <p class="muted">Searched by words only: {wordsOnly}.</p>}
+      {embedded && pending > 0 && (
         <p class="muted">
           {counted(pending, "value is", "values are")} still waiting for the model, and found by words only.
         </p>
       )}
-      {search.mode !== "text" && !search.min_similarity && (
+      {embedded && !search.min_similarity && (
         <div class="row">
           <p class="muted">Distant matches are included. They may have little to do with the query.</p>
           <Button onClick={() => change({ distant: false })}>Hide distant matches</Button>
         </div>
       )}
-      {warnings.map((warning) => (
-        <Notice key={warning} tone="warn" title={warning} />
-      ))}
+      {warnings.map((warning) => {
+        const others = OTHER_MODEL.exec(warning)?.[1];
+        if (!others) return <Notice key={warning} tone="warn" title={warning} />;
+        return embedded && <p class="muted">The vectors of {others} come from clients, and were not searched.</p>;
+      })}
     </>
   );
 }
@@ -95,11 +105,18 @@ export function ExportHits({ results }: { results: Results }) {
 
 export function Hits({ results, view, change }: ResultsProps & { view: Query["view"] }) {
   const { hits, total, search, query } = results;
+  const vectorsOn = useSession((now) => now.status?.search.vectors_on ?? true);
+  const withVector = useLoad(
+    async (signal) => (vectorsOn && view === "list" && hits.length > 0 ? keysWithVector(hits, signal) : undefined),
+    [hits, view, vectorsOn],
+    VECTORS_PAUSE_MS,
+  ).data;
   const pages = Math.min(Math.ceil(total / PAGE), Math.floor(reachable(search) / PAGE));
   const Entry = search.distinct ? GroupView : HitView;
   const turnTo = (page: number) => (change({ page }), scrollTo(0, 0));
   const showDistant = () => (change({ distant: true }), scrollTo(0, 0));
   if (total === 0 && search.q === "*" && !isNarrowed(search)) return <NoData />;
+  if (total === 0 && search.like) return <Empty icon="search" title="No similar value was found" />;
   if (total === 0) {
     return (
       <Empty icon="search" title="Nothing was found">
@@ -120,7 +137,7 @@ export function Hits({ results, view, change }: ResultsProps & { view: Query["vi
       ) : (
         <ol class="entries" aria-label="Hits">
           {hits.map((hit) => (
-            <Entry key={JSON.stringify(hit.key)} hit={hit} results={results} />
+            <Entry key={JSON.stringify(hit.key)} hit={hit} results={results} withVector={withVector} />
           ))}
         </ol>
       )}

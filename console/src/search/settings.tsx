@@ -3,12 +3,14 @@
 import { useState } from "preact/hooks";
 import * as actions from "../node/actions";
 import type { Collection } from "../node/documents";
-import { ActionDialog } from "../ui/action_dialog";
-import { Button, Check, Field } from "../ui/controls";
+import { Button, Check, Field, Select } from "../ui/controls";
 import { Notice, Replacing } from "../ui/feedback";
+import { CollectionDialog } from "./collection_dialog";
 import { type Form, formOf, type RuleForm, settingsOf } from "./settings_form";
 
 const NEW_RULE: RuleForm = { query: "", contains: false, pin: "", hide: "" };
+const SOURCES = Object.entries({ cluster: "The cluster's model", named: "Another model", clients: "Clients" });
+const METRICS = Object.entries({ cosine: "Cosine", inner_product: "Inner product", l2: "Euclidean distance" });
 /** How a node warns that it has left keys out. */
 const KEYS_WITHHELD = "rules: the keys that you may not read";
 
@@ -47,6 +49,29 @@ function Rules({ rules, onChange }: { rules: RuleForm[]; onChange: (rules: RuleF
   );
 }
 
+function VectorFields({ form, change }: { form: Form; change: (changes: Partial<Form>) => void }) {
+  const text = (name: "model" | "dimension" | "embedded") => ({
+    value: form[name],
+    onInput: (value: string) => change({ [name]: value }),
+  });
+  return (
+    <div class="sides">
+      <Select label="Vectors from" value={form.source} options={SOURCES} onChange={(source) => change({ source })} />
+      {form.source === "named" && (
+        <Field label="Model" required placeholder="Its name in [embedding.models]" {...text("model")} />
+      )}
+      {form.source === "clients" ? (
+        <>
+          <Field label="Dimension" required {...text("dimension")} />
+          <Select label="Metric" value={form.metric} options={METRICS} onChange={(metric) => change({ metric })} />
+        </>
+      ) : (
+        <Field label="Fields to embed" placeholder="All" {...text("embedded")} />
+      )}
+    </div>
+  );
+}
+
 const isTuned = ({ geo, html, htmlText, infix, boost, collation, rules }: Form) =>
   htmlText || [geo, html, infix, boost, collation, rules].some((one) => one.length > 0);
 
@@ -60,17 +85,18 @@ interface SettingsProps {
 export function Settings({ old, all, onDone, onClose }: SettingsProps) {
   const [form, setForm] = useState(() => formOf(old));
   const [unfolded, setUnfolded] = useState(isTuned(form));
+  const settings = settingsOf(form, old ?? all.find(({ name }) => name === form.name));
   const incomplete = old?.warnings?.some((warning) => warning.startsWith(KEYS_WITHHELD));
   const text = (name: Exclude<keyof Form, "index" | "embed" | "htmlText" | "rules">) => ({
     value: form[name],
     onInput: (value: string) => setForm({ ...form, [name]: value }),
   });
   return (
-    <ActionDialog
+    <CollectionDialog
       title={old ? `Collection ${old.name}` : "New collection"}
       verb="Save"
       disabled={incomplete}
-      action={actions.putCollection(form.name, settingsOf(form, old))}
+      action={(dropVectors) => actions.putCollection(form.name, settings, dropVectors)}
       onDone={onDone}
       onClose={onClose}
     >
@@ -94,7 +120,7 @@ export function Settings({ old, all, onDone, onClose }: SettingsProps) {
       <Check checked={form.embed} onChange={(embed) => setForm({ ...form, embed })}>
         Also by meaning
       </Check>
-      {form.embed && <Field label="Fields to embed" placeholder="All" {...text("embedded")} />}
+      {form.embed && <VectorFields form={form} change={(changes) => setForm({ ...form, ...changes })} />}
       <div class="row fields">
         <Field label="Language" placeholder="Cluster default" {...text("language")} />
         <Field label="Order of equal scores" placeholder="rating:desc" {...text("tieBreak")} />
@@ -128,6 +154,6 @@ export function Settings({ old, all, onDone, onClose }: SettingsProps) {
           <p>That would remove the keys that you may not read from the rules. Ask somebody who may read them all.</p>
         </Notice>
       )}
-    </ActionDialog>
+    </CollectionDialog>
   );
 }

@@ -19,6 +19,10 @@ export function formOf(old: Collection | undefined) {
     fields: listAsText(old?.fields ?? [], ","),
     embed: old?.embed !== false,
     embedded: listAsText(Array.isArray(old?.embed) ? old.embed : [], ","),
+    source: old?.client_vectors ? "clients" : old?.model ? "named" : "cluster",
+    model: old?.model ?? "",
+    dimension: String(old?.client_vectors?.dimension ?? ""),
+    metric: old?.client_vectors?.metric ?? "cosine",
     language: old?.language ?? "",
     synonyms: listAsText(old?.synonyms ?? [], "\n"),
     tieBreak: old?.tie_break ?? "",
@@ -38,6 +42,12 @@ export function formOf(old: Collection | undefined) {
 
 export type Form = ReturnType<typeof formOf>;
 
+function modelOf({ source, model, dimension, metric }: Form, old: Collection | undefined) {
+  if (source === "clients") return { client_vectors: { dimension: Number(dimension), metric } };
+  if (source === "named") return { model: model.trim() };
+  return (old?.model ?? old?.client_vectors) ? { model: null } : {};
+}
+
 export function settingsOf(form: Form, old: Collection | undefined): CollectionSettings {
   const embedded = listIn(form.embedded, ",");
   return {
@@ -45,6 +55,7 @@ export function settingsOf(form: Form, old: Collection | undefined): CollectionS
     index: form.index,
     fields: listIn(form.fields, ","),
     embed: form.embed && (embedded.length === 0 || embedded),
+    ...modelOf(form, old),
     language: form.language.trim() || null,
     synonyms: listIn(form.synonyms, "\n"),
     tie_break: form.tieBreak.trim() || null,

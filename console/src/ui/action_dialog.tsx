@@ -10,7 +10,7 @@ import { CopyAsCode } from "./copy";
 import { Dialog } from "./dialog";
 import { Failed, Slow } from "./feedback";
 
-interface Props<Answer> {
+export interface ActionDialogProps<Answer> {
   title: string;
   /** Of the button. */
   verb: string;
@@ -18,18 +18,20 @@ interface Props<Answer> {
   disabled?: boolean;
   action: Action;
   onDone: (answer: Answer) => void | Promise<void>;
+  /** Throws what the dialog is to show. */
+  onFailure?: (error: unknown) => void;
   onClose: () => void;
   children: ComponentChildren;
 }
 
-export function ActionDialog<Answer>(props: Props<Answer>) {
-  const { title, verb, danger, disabled, action, onDone, onClose, children } = props;
+export function ActionDialog<Answer>(props: ActionDialogProps<Answer>) {
+  const { title, verb, danger, disabled, action, onDone, onFailure, onClose, children } = props;
   const task = useTask();
   const submit = () =>
     task.run(async () => {
       session.update({ submitting: true });
       await ask<Answer>(action)
-        .then(onDone)
+        .then(onDone, onFailure)
         .finally(() => session.update({ submitting: false }));
     });
   return (

@@ -15,6 +15,7 @@ import * as search from "./search.mjs";
 import * as texts from "./texts.mjs";
 import * as tuning from "./tuning.mjs";
 import * as units from "./units.mjs";
+import * as vectors from "./vectors.mjs";
 import { Visit } from "./visit.mjs";
 
 const scenarios = {
@@ -29,6 +30,7 @@ const scenarios = {
   ...texts,
   ...tuning,
   ...units,
+  ...vectors,
 };
 const input = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 

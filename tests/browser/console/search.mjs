@@ -17,7 +17,7 @@ import {
 } from "./visit.mjs";
 
 const hits = (page) => page.locator(".hit");
-const firstHitIs = (page, key) => hasTexts(hits(page).first().getByRole("link"), [key]);
+const firstHitIs = (page, key) => hasTexts(hits(page).first().locator("a.key"), [key]);
 const total = async (visit, filter) => (await visit.request("POST", "/v1/search", { q: "*", filter })).json().total;
 const showsTotal = (page, count) => page.getByText(`${count} results`, { exact: true }).waitFor();
 
@@ -113,6 +113,7 @@ export async function filterFindsWhatBetterMatchesHide(visit) {
   const hidden = await visit.request("POST", "/v1/search", { q, filter, mode: "semantic", relevant: true });
   assert.equal(hidden.json().total, 0);
   await firstHitIs(await visit.open("n1", `search?q=${q}&mode=semantic&distant=1&filter=${filter}`), "products/1072");
+  await sees(await visit.open("n1", `search?q=${q}&mode=semantic&filter=${filter}`), "Nothing was found");
 }
 
 export async function facetsRangesAndSorting(visit) {

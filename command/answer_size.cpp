@@ -39,7 +39,9 @@ struct answer_estimator {
   }
   void add_hits(const std::vector<search_hit>& hits) {
     for (const auto& hit : hits) {
-      add_item(hit.key.size() + hit.value.size());
+      add_item(hit.key.size() + hit.value.size() + hit.vectors.size());
+      for (const auto& one : hit.passages)
+        add_item(one.field.size() + one.text.size());
       for (const auto& snippet : hit.highlights)
         size.overhead += snippet.text.size() + 8 * snippet.marks.size() + item_overhead;
       add_hits(hit.group_hits);

@@ -110,7 +110,8 @@ problem check_query(const search_request& r) {
     return bad("vector", "its numbers have to be finite");
   if (!r.query.empty() || browses(r)) return {};
   if (r.mode != search_mode::semantic) return bad("q", "a query is required; * matches all values");
-  return r.vector.empty() ? bad("q", "a semantic search needs a query text or a vector") : problem{};
+  return r.vector.empty() && !r.like ? bad("q", "a semantic search needs a query text or a vector")
+                                     : problem{};
 }
 
 problem check_groups(const search_request& r) {
@@ -152,12 +153,42 @@ problem check_places_and_ranking(const search_request& r) {
   return {};
 }
 
+problem check_vector_options(const search_request& r) {
+  if (r.mode == search_mode::text && (r.like || r.passages != 0 || r.ef))
+    return bad(r.like ? "like"
+               : r.ef ? "ef"
+                      : "passages",
+               "it has no effect in a text search; use mode semantic or hybrid");
+  if (r.text_fallback && r.mode != search_mode::hybrid) return bad("text_fallback", "it needs mode hybrid");
+  if (r.passages > limits::passages_max)
+    return bad("passages", "must be at most " + std::to_string(limits::passages_max));
+  if (r.ef && (*r.ef == 0 || *r.ef > limits::search_ef_max))
+    return bad("ef", "must be between 1 and " + std::to_string(limits::search_ef_max));
+  if (!r.like) return {};
+  if (!r.vector.empty()) return bad("like", "give like or vector, not both");
+  return r.like->empty() ? bad("like", "it needs a key")
+                         : check_length("like", *r.like, limits::key_bytes_max);
+}
+
+problem check_filter_and_keys(const search_request& r) {
+  if (r.matches_from && (r.keys || r.include_vectors))
+    return bad(r.keys ? "keys" : "include_vectors", "a change by filter does not support it");
+  if (r.keys) {
+    if (auto wrong = check_count("keys", r.keys->size(), limits::search_list_max)) return wrong;
+    for (const auto& key : *r.keys)
+      if (auto wrong = check_length("keys", key, limits::key_bytes_max)) return wrong;
+  }
+  return check_length("filter", r.filter,
+                      r.matches_from ? limits::search_query_bytes_max : limits::search_filter_bytes_max);
+}
+
 /// Without the further searches.
 problem check_one_search(const search_request& r) {
   if (auto wrong = check_page(r)) return wrong;
   if (!r.cursor.empty()) return {};
+  if (auto wrong = check_vector_options(r)) return wrong;
   if (auto wrong = check_query(r)) return wrong;
-  if (auto wrong = check_length("filter", r.filter, limits::search_query_bytes_max)) return wrong;
+  if (auto wrong = check_filter_and_keys(r)) return wrong;
   if (auto wrong = check_length("prefix", r.prefix, limits::key_bytes_max)) return wrong;
   if (auto wrong = check_weights(r)) return wrong;
   if (auto wrong = check_similarity(r)) return wrong;
@@ -179,11 +210,11 @@ bool asks_for_all(const search_request& r) {
   const auto text = ascii::trimmed(r.query);
   if (!text.empty()) return text == "*" || text == "*:*";
   return !r.filter.empty() || !r.facets.empty() || !r.sort.empty() || !r.prefix.empty() ||
-         !r.collection.empty() || !r.distinct.empty() || r.near || r.box;
+         !r.collection.empty() || !r.distinct.empty() || r.near || r.box || r.keys;
 }
 
 bool browses(const search_request& r) {
-  return r.vector.empty() && asks_for_all(r);
+  return r.vector.empty() && !r.like && asks_for_all(r);
 }
 
 bool is_misread_below_level_10(const search_request& r) {

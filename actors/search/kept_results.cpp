@@ -13,7 +13,16 @@ namespace {
 std::size_t cost(const std::vector<search_hit>& hits) {
   std::size_t bytes = 0;
   for (auto& h : hits)
-    bytes += sizeof h + h.key.size() + h.value.size() + cost(h.group_hits);
+    bytes += sizeof h + h.key.size() + h.value.size() + h.vectors.size() +
+             h.passages.size() * sizeof(search_passage) + cost(h.group_hits);
+  return bytes;
+}
+
+std::size_t bytes_of_lists(const search_request& request) {
+  auto bytes = request.filter.size();
+  if (request.keys)
+    for (const auto& key : *request.keys)
+      bytes += sizeof(std::string) + key.size();
   return bytes;
 }
 
@@ -26,7 +35,7 @@ void kept_results::use(entry& e, std::int64_t now_ms) {
 
 std::uint64_t kept_results::add(entry e, std::int64_t now_ms, std::size_t room) {
   use(e, now_ms);
-  e.bytes = 256 + cost(e.hits);
+  e.bytes = 256 + cost(e.hits) + bytes_of_lists(e.request);
   bytes_ += e.bytes;
   entries_.emplace(++last_, std::move(e));
   // The newest entry stays, however large: the client is about to get a cursor to it.

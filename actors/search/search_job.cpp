@@ -4,13 +4,16 @@
 #include "command/limits.hpp"
 #include "command/several_searches.hpp"
 #include "search/documents/selection.hpp"
+#include "search/engine/workspace.hpp"
 
 namespace troupe {
 
 namespace {
 
 std::size_t cost(const search_hit& h) {
-  std::size_t bytes = 256 + h.key.size() + h.value.size();
+  std::size_t bytes = 256 + h.key.size() + h.value.size() + h.vectors.size();
+  for (const auto& p : h.passages)
+    bytes += 64 + p.field.size() + p.text.size();
   for (const auto& s : h.highlights)
     bytes += s.field.size() + s.text.size() + s.marks.size() * 8;
   for (const auto& other : h.group_hits)
@@ -48,29 +51,24 @@ search_result find_in_index(const search_job& job, search::workspace& space, con
   return out;
 }
 
-search_result find_at_once(const search_job& job, search::workspace& space, const search_request& request) {
-  auto out = find_in_index(job, space, request);
-  std::size_t bytes = 0;
-  for (std::size_t at = 0; at < out.hits.size(); ++at) {
-    bytes += cost(out.hits[at]);
-    if (bytes > limits::search_answer_bytes_max && at > 0) out.hits.resize(at);
-  }
-  for (auto& hit : out.hits)
-    each_in_group(hit, [](search_hit& one) {
-      if (one.value.is_handle()) one.value = one.value.loaded();
-    });
-  return out;
-}
-
 /// The hits as the request for the first page wants them; fewer if they are large.
-std::vector<search_hit> shown(const search_job& job, search::workspace& space, const search_request& request,
+std::vector<search_hit> shown(const search_job& job, search::workspace& space, search_request request,
                               std::span<const search_hit> kept) {
+  // The request is copied for each hit.
+  request.filter.clear();
+  request.keys.reset();
+  const bool adds_highlights = request.paged && request.highlights;
+  if (adds_highlights && request.like)
+    if (auto vector = job.index->vector_like(*request.like, &job.readable))
+      request.vector = *std::move(vector);
   std::vector<search_hit> page;
   std::size_t bytes = 0;
   std::size_t highlight_bytes = search::highlight_bytes_max;
   for (auto hit : kept) {
     each_in_group(hit, [&](search_hit& one) {
-      if (request.highlights) job.index->add_highlights(request, one, highlight_bytes, &job.readable, &space);
+      if (adds_highlights) job.index->add_highlights(request, one, highlight_bytes, &job.readable, &space);
+      job.index->add_passage_texts(one, space.pacing());
+      one.vectors = one.vectors.loaded();
       one.value = request.values ? one.value.loaded() : blob{};
       search::select_members(one, request.select);
     });
@@ -79,6 +77,25 @@ std::vector<search_hit> shown(const search_job& job, search::workspace& space, c
     page.push_back(std::move(hit));
   }
   return page;
+}
+
+search_result find_at_once(const search_job& job, search::workspace& space, const search_request& request) {
+  auto out = find_in_index(job, space, request);
+  if (request.passages != 0) {
+    out.hits = shown(job, space, request, out.hits);
+    return out;
+  }
+  std::size_t bytes = 0;
+  for (std::size_t at = 0; at < out.hits.size(); ++at) {
+    bytes += cost(out.hits[at]);
+    if (bytes > limits::search_answer_bytes_max && at > 0) out.hits.resize(at);
+  }
+  for (auto& hit : out.hits)
+    each_in_group(hit, [](search_hit& one) {
+      if (one.value.is_handle()) one.value = one.value.loaded();
+      if (one.vectors.is_handle()) one.vectors = one.vectors.loaded();
+    });
+  return out;
 }
 
 search_result first_page(const search_job& job, search::workspace& space, const search_request& request,

@@ -300,7 +300,11 @@ result<void> catalog::put_embedding(std::string_view key, revision_t mod_revisio
     if (auto done = filled->put_embedding(key, mod_revision, passages, vectors, stored); !done) return done;
   const auto* of = owner_of(key).of.get();
   if (!wanted && of && !of->settings.embed) return {};
-  if (!settled_ && model_of(of, model_).dimension != table_.model_of(key, model_).dimension) return {};
+  // The former engine needs all that stay valid, because the change may be taken back.
+  if (const auto& had = model_of(of, model_), &now = table_.model_of(key, model_);
+      !settled_ && had != now &&
+      !(had.clients_make_vectors() && now.clients_make_vectors() && had.dimension == now.dimension))
+    return {};
   auto& owner = engine_to_change(key);
   return owner ? owner->put_embedding(key, mod_revision, std::move(passages), vectors, stored)
                : result<void>{};
@@ -318,7 +322,8 @@ result<void> catalog::use_model(const embedding_model& of_cluster, std::optional
   result<void> done;
   each_engine(*this, [&](engine& one) {
     const auto& model = model_of(one.indexes().of.get(), model_);
-    if (done && (&model == &model_ || !one.indexes().vectors)) done = one.reset_vectors(graph_for(model));
+    if (done && (&model == &model_ || !graph || !one.indexes().vectors))
+      done = one.reset_vectors(graph_for(model));
   });
   if (done) settings_.vectors = graph_for(model_);
   return done;

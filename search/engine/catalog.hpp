@@ -97,11 +97,7 @@ public:
   // catalog_search.cpp
   /// The readable keys that prefix and collection allow; none: the caller sees no such collection.
   std::optional<key_ranges> keys_of(const search_request& request, const key_ranges* readable) const;
-  /// For a search by meaning. Valid until the catalog changes. Precondition: not changes_model_for().
-  model_choice model_for(const search_request& request, const key_ranges* readable) const;
-  /// Whether it needs vectors of keys whose engine still has their former model.
-  bool changes_model_for(const search_request& request, const key_ranges& readable) const;
-  /// Also bad_request with the `part` "collection".
+  /// Also bad_request with the `part` "collection", "like" or "include_vectors".
   search_result search(const search_request& request, const key_ranges* readable = nullptr,
                        workspace* space = nullptr) const;
   std::vector<mistyped_word> mistyped_words(const search_request& request,
@@ -113,6 +109,17 @@ public:
   bool lacks_values_for(const search_request& request, const key_ranges& readable) const;
   /// `sees_all`: also the collections of which no key is readable.
   collection_listing list(const collections_request& asked, const key_ranges& readable, bool sees_all) const;
+
+  // catalog_vectors.cpp
+  /// For a search by meaning. Valid until the catalog changes. Precondition: not changes_model_for().
+  model_choice model_for(const search_request& request, const key_ranges* readable) const;
+  /// Whether it needs vectors of keys whose engine still has their former model or embedded fields.
+  bool changes_model_for(const search_request& request, const key_ranges& readable) const;
+  /// The mean of the key's vectors. errc::not_found, with the same words for a key that is not readable as
+  /// for one that is missing.
+  result<std::vector<float>> vector_like(const std::string& key, const key_ranges* readable) const;
+  /// Completes the passages of a hit from the value that it holds.
+  void add_passage_texts(search_hit& hit, const pace& pacing = {}) const;
 
 private:
   struct part {
@@ -185,7 +192,12 @@ private:
   search_source source_of(const part& in, const search_request& request, const key_ranges* readable) const;
   std::vector<search_source> sources_of(const key_ranges& keys, const search_request& request,
                                         const key_ranges* readable) const;
+  static search_result unknown_collection(const search_request& request);
   collection_status status_of(const collection& wanted, const key_ranges& readable) const;
+
+  // catalog_vectors.cpp
+  /// The document in the engine of owner_of(). Errors as vector_like().
+  result<doc_id> liked(const std::string& key, const key_ranges* readable) const;
 
   // catalog_matches.cpp: search_request::matches_from.
   void note_size(std::string_view key, std::size_t bytes) {

@@ -1,6 +1,7 @@
 // Which engines a search concerns, and what each of them is asked.
 
 #include "command/check_search.hpp"
+#include "command/limits.hpp"
 #include "command/query.hpp"
 #include "search/engine/catalog.hpp"
 #include "search/engine/warnings.hpp"
@@ -14,6 +15,8 @@ namespace {
 
 /// Of one collection in a listing.
 constexpr std::size_t synonym_warnings_max = 10;
+/// Each engine of a search has a copy of the filter.
+constexpr std::size_t copied_filter_bytes_max = limits::collections_max * limits::search_query_bytes_max;
 
 key_ranges all_or(const key_ranges* readable) {
   return readable ? *readable : key_ranges{{""}};
@@ -25,10 +28,6 @@ bool covers_prefix(const key_ranges& keys, const std::string& prefix) {
 
 bool has_weights(const std::vector<std::string>& fields) {
   return std::ranges::any_of(fields, [](const auto& f) { return read_weighted_field(f).weight != 1; });
-}
-
-search_result unknown_collection(const search_request& request) {
-  return bad_search("collection", "there is no collection " + quoted_key(request.collection));
 }
 
 std::optional<search_result> problem_with_collection(const search_request& request, const collection& named) {
@@ -132,8 +131,16 @@ search_source catalog::source_of(const part& in, const search_request& request,
 std::vector<search_source> catalog::sources_of(const key_ranges& keys, const search_request& request,
                                                const key_ranges* readable) const {
   std::vector<search_source> sources;
-  for (const auto& one : select(keys))
-    sources.push_back(source_of(*one.in, request, readable));
+  // Each engine gets only its own keys.
+  std::optional<search_request> common;
+  std::map<const part*, std::vector<std::string>> listed;
+  if (request.keys)
+    for (auto& key : std::exchange(*common.emplace(request).keys, {}))
+      listed[&owner_of(key)].push_back(std::move(key));
+  for (const auto& one : select(keys)) {
+    sources.push_back(source_of(*one.in, common ? *common : request, readable));
+    if (common) sources.back().request.keys = std::move(listed[one.in]);
+  }
   return sources;
 }
 
@@ -143,47 +150,23 @@ const catalog::part& catalog::part_for(const search_request& request) const {
   return found.index ? found : rest_;
 }
 
-model_choice catalog::model_for(const search_request& request, const key_ranges* readable) const {
-  if (!table_.has_models() || request.mode == search_mode::text) return {&model_};
-  const auto keys = keys_of(request, readable);
-  if (!keys) return {&model_, unknown_collection(request)};
-  std::vector<const collection*> searched;
-  for (const auto& one : select(*keys))
-    searched.push_back(one.in->of.get());
-  if (searched.empty())
-    searched.push_back(keys->empty() && request.collection.empty() ? nullptr : part_for(request).of.get());
-  return choose_model(request, searched, model_,
-                      request.like ? &table_.model_of(*request.like, model_) : nullptr);
-}
-
-bool catalog::changes_model_for(const search_request& request, const key_ranges& readable) const {
-  if (settled_ || (request.mode == search_mode::text && !request.include_vectors)) return false;
-  const auto keys = keys_of(request, &readable).value_or(key_ranges{});
-  const auto concerns = [&](const collection& one) {
-    const auto& prefix = one.settings.prefix;
-    return one.settings.model &&
-           (!keys.with_prefix(prefix).empty() || (request.like && request.like->starts_with(prefix)));
-  };
-  // Whether both have the same keys and model.
-  const auto agree = [](const collection& one, const collection* other) {
-    return other && one.settings.prefix == other->settings.prefix &&
-           one.settings.model == other->settings.model;
-  };
-  return std::ranges::any_of(table_.rows(),
-                             [&](const auto& row) {
-                               const auto& prefix = row->settings.prefix;
-                               return concerns(*row) && (!agree(*row, part_around(prefix).of.get()) ||
-                                                         has_parts_within(prefix));
-                             }) ||
-         std::ranges::any_of(parts_, [&](const auto& one) {
-           return concerns(*one.second.of) && !agree(*one.second.of, table_.of_key(one.first));
-         });
+search_result catalog::unknown_collection(const search_request& request) {
+  return bad_search("collection", "there is no collection " + quoted_key(request.collection));
 }
 
 search_result catalog::search(const search_request& request, const key_ranges* readable,
                               workspace* space) const {
   workspace own;
   if (request.matches_from) return matches(request, readable, space ? *space : own);
+  if (request.include_vectors && !graph_ && !settings_.vectors)
+    return bad_search("include_vectors", "it needs the vector index, which this node does not keep");
+  if (request.like && request.vector.empty()) {
+    auto vector = vector_like(*request.like, readable);
+    if (!vector) return bad_search("like", vector.error().detail);
+    auto with_vector = request;
+    with_vector.vector = *std::move(vector);
+    return search(with_vector, readable, space);
+  }
   if (is_plain(request) && !request.near && !request.box)
     return rest_.index->search(request, readable, space);
   const auto keys = keys_of(request, readable);
@@ -193,6 +176,9 @@ search_result catalog::search(const search_request& request, const key_ranges* r
   if (auto wrong = problem_with_places(request, table_, *keys)) return *std::move(wrong);
   auto choice = model_for(request, readable);
   if (choice.refusal) return *std::move(choice.refusal);
+  if (const auto bytes = request.filter.size();
+      bytes > limits::search_query_bytes_max && bytes * select(*keys).size() > copied_filter_bytes_max)
+    return bad_search("filter", "it is too long for so many collections; name a collection or a prefix");
   auto sources = sources_of(*keys, request, readable);
   // A search that can find nothing may still be wrong.
   if (sources.empty()) {
@@ -217,6 +203,7 @@ std::vector<mistyped_word> catalog::mistyped_words(const search_request& request
   if (is_plain(request)) return rest_.index->mistyped_words(request, readable, space);
   std::optional<std::vector<mistyped_word>> everywhere;
   for (const auto& one : select(keys_of(request, readable).value_or(key_ranges{}))) {
+    if (space && request.keys) space->pacing().spend(50 * request.keys->size());
     const auto source = source_of(*one.in, request, readable);
     auto here = source.index->mistyped_words(source.request, or_null(source.readable), space);
     const auto is_fine_here = [&](const mistyped_word& word) {

@@ -32,15 +32,23 @@ extracted extract(const document& d, std::span<const std::string> fields, std::s
 std::string embeddable_text(const document& d, std::span<const std::string> fields,
                             std::span<const std::string> html) {
   if (fields.empty() && html.empty()) return embeddable_text(d);
-  const auto content = extract(d);
   std::string out;
+  for (const auto& part : embeddable_parts(d, fields, html))
+    out.append(out.empty() ? "" : embedded_separator).append(part.text);
+  return out;
+}
+
+std::vector<text_part> embeddable_parts(const document& d, std::span<const std::string> fields,
+                                        std::span<const std::string> html) {
+  const auto content = extract(d);
+  std::vector<text_part> out;
   for (std::size_t i = 0; i < std::max<std::size_t>(fields.size(), 1); ++i)
     for (const auto& part : content.texts) {
       if (part.is_number || (!fields.empty() && part.field != fields[i])) continue;
       // Stored passages are offsets into this text, so fields get no spaces that release 0.4.0 did not add.
-      const auto text =
+      auto text =
           std::ranges::count(html, part.field) > 0 ? text_of_html(part.text, part.field.empty()) : part.text;
-      if (!text.empty()) out.append(out.empty() ? "" : ". ").append(text);
+      if (!text.empty()) out.push_back({part.field, std::move(text)});
     }
   return out;
 }

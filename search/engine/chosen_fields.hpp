@@ -22,5 +22,9 @@ extracted extract(const document& d, std::span<const std::string> fields,
 /// As embeddable_text(d), with the strings of these fields in the order of `fields`.
 std::string embeddable_text(const document& d, std::span<const std::string> fields,
                             std::span<const std::string> html = {});
+/// That text is these, joined by the separator.
+std::vector<text_part> embeddable_parts(const document& d, std::span<const std::string> fields,
+                                        std::span<const std::string> html);
+inline constexpr std::string_view embedded_separator = ". ";
 
 } // namespace troupe::search

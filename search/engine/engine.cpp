@@ -170,7 +170,7 @@ result<void> engine::put_embedding(std::string_view key, revision_t mod_revision
     ++i.vector_changes;
   }
   i.reserve.erase(*d);
-  i.set_embedding(*d, {mod_revision, std::move(passages), stored.checksum()});
+  i.set_embedding(*d, {mod_revision, std::move(passages), stored.checksum(), stored});
   return {};
 }
 
@@ -178,10 +178,11 @@ bool engine::adopt_embedding(std::string_view key, revision_t mod_revision, cons
   auto& i = *impl_;
   const auto d = i.reserve.empty() ? std::nullopt : i.docs.find(key);
   if (!d || !i.reserve.contains(*d) || i.docs.at(*d).mod_revision != mod_revision) return false;
-  const auto& saved = i.value_embeddings[*d];
+  auto& saved = i.value_embeddings[*d];
   if (saved.revision != mod_revision || saved.passages.empty() || saved.checksum != stored.checksum() ||
       !i.vectors->share(*d, stored))
     return false;
+  saved.stored = stored;
   i.vectors->show(*d);
   i.reserve.erase(*d);
   return true;

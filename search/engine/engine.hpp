@@ -140,7 +140,8 @@ public:
   /// Answers a request that check_search (command/check_search.hpp) accepts; its limit may be as large as
   /// limits::search_results_max. The outcome is ok, or bad_request with `part` "q", "filter" or "vector", or
   /// with "mode", "filter" or "facets" when they need an index that this engine lacks. Paging, freshness and
-  /// the revisions of the result are up to the caller.
+  /// the revisions of the result are up to the caller. So is the vector of `like`. With `passages`, hits have
+  /// their whole values and need catalog::add_passage_texts().
   ///
   /// With `readable`, here and below, the answer is that of an engine which has only these keys.
   search_result search(const search_request& request, const key_ranges* readable = nullptr,

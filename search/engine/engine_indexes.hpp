@@ -13,6 +13,7 @@ struct engine_indexes {
     revision_t revision; ///< of the embedded value; 0: the document has no vectors
     std::vector<passage> passages;
     std::uint32_t checksum = 0; ///< of the stored bytes
+    blob stored = {};           ///< shared with the key space; empty in the reserve
   };
 
   document document_of(doc_id d) const {

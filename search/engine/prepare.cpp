@@ -120,6 +120,19 @@ void drop_conditions_without_field(query_node& filter, const known_fields& known
     drop_conditions_without_field(child, known);
 }
 
+/// The tree stays only for warnings, which may scan a column for each value. Returns the room that is left.
+std::size_t shorten_lists(query_node& filter, std::size_t room) {
+  auto& all = filter.children;
+  if (!all.empty() && all.back().continues_list) {
+    all.resize(std::clamp<std::size_t>(room, 2, all.size()));
+    all.shrink_to_fit();
+    return room - std::min(room, all.size());
+  }
+  for (auto& child : all)
+    room = shorten_lists(child, room);
+  return room;
+}
+
 /// Moves the words that a query looks for to their places in `wanted`. The tree keeps its exclusions and
 /// comparisons.
 void take_words(query_node& tree, std::string_view query, std::string& wanted, bool is_excluded = false) {
@@ -177,29 +190,41 @@ void apply_rules(const search_context& c, const std::optional<query_node>& query
     }
 }
 
-/// Selects by the prefix and the readable keys alone, which needs no text index.
+/// Selects by keys alone, which needs no text index.
 planned_filter plan_keys(const search_context& c) {
   planned_filter out;
   const auto& prefix = c.request.prefix;
-  if (c.readable && !c.index.text) {
+  if (c.request.like) out.liked = c.index.docs.find(*c.request.like);
+  if (c.request.keys) {
+    out.within.emplace();
+    for (const auto& key : *c.request.keys) {
+      c.pacing.spend(100);
+      if (!key.starts_with(prefix) || (c.readable && !c.readable->contains(key))) continue;
+      if (const auto d = c.index.docs.find(key)) out.within->insert(*d);
+    }
+  } else if (c.readable && !c.index.text) {
     out.within = c.index.docs.with_keys(c.readable->with_prefix(prefix), c.pacing);
   } else if (!prefix.empty()) {
     out.within = c.index.docs.with_keys(key_ranges{{prefix}}, c.pacing);
     if (c.readable) out.within->intersect(*c.view()->visible_documents());
-    if (c.index.text) out.unfiltered = slots_of(*out.within, c.slots(), c.pacing);
   }
+  if (out.within && c.index.text) out.unfiltered = slots_of(*out.within, c.slots(), c.pacing);
   return out;
 }
 
 or_refusal<planned_filter> plan_filter(const search_context& c, const planned_query& query) {
   auto out = plan_keys(c);
   if (!c.request.filter.empty()) {
-    auto read = parse_filter(c.request.filter, c.words(), &out.words, c.request.now_ms);
+    c.pacing.spend(20 * c.request.filter.size());
+    auto read = parse_search_filter(c.request.filter, c.words(), out.words, c.request.now_ms);
     if (const auto* wrong = std::get_if<query_problem>(&read)) return bad_syntax("filter", *wrong);
     out.tree = std::get<query_node>(std::move(read));
     drop_conditions_without_field(*out.tree, c.known());
     out.filtered = c.index.text->slots_matching(c.matching(*out.tree, out.passing()));
+    shorten_lists(*out.tree, query_nodes_max);
   }
+  if (out.liked && (c.wants_text() || !c.index.rules.empty()))
+    filtered_slots(c, out).erase(c.slot_of(*out.liked));
   const auto places_in = [&](const std::string& field) {
     const auto& named = c.index.of ? c.index.of->settings.geo : c.index.settings.geo;
     return field_places{c.inverted(), c.pacing, field.empty() && !named.empty() ? named.front() : field};
@@ -261,7 +286,7 @@ or_refusal<planned_boosts> plan_boosts(const search_context& c, const planned_fi
           out.factors->add_distance(written, *filter.places, boost.weight, decay->half, *c.request.near);
         continue;
       }
-      auto condition = parse_filter(boost.condition, c.words(), nullptr, c.request.now_ms);
+      auto condition = parse_filter(boost.condition, c.words(), c.request.now_ms);
       if (const auto* wrong = std::get_if<query_problem>(&condition)) {
         if (is_asked) return bad_search("boost", quoted_key(written) + ": " + wrong->detail);
         continue;

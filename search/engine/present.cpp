@@ -3,6 +3,7 @@
 #include "search/documents/selection.hpp"
 #include "search/engine/hit_groups.hpp"
 #include "search/engine/hit_highlights.hpp"
+#include "search/engine/hit_passages.hpp"
 #include "search/engine/stages.hpp"
 #include "search/engine/warnings.hpp"
 
@@ -23,7 +24,12 @@ void fill_hit(const ranked_hit& r, search_hit& hit, std::size_t& highlight_bytes
   hit.score = r.score;
   hit.pinned = std::ranges::find(p.filter.pinned, r.doc) != p.filter.pinned.end();
   if (p.filter.places) hit.distance = p.filter.places->distance_of(p.slot_of(r.doc), *p.request.near);
-  if (p.request.values) {
+  if (p.request.include_vectors && r.doc < p.index.value_embeddings.size())
+    hit.vectors = p.index.value_embeddings[r.doc].stored;
+  if (p.request.passages != 0) {
+    hit.value = e.value;
+    hit.passages = best_passages(p, r.doc);
+  } else if (p.request.values) {
     hit.value = e.value;
     p.pacing.spend(p.request.select.empty() ? 100 : 5 * e.value.size());
     select_members(hit, p.request.select);

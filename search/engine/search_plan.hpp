@@ -26,13 +26,14 @@ struct planned_query {
 
 /// The documents that may be hits. A set that is none excludes nothing that the view shows.
 struct planned_filter {
-  std::optional<doc_set> within;      ///< readable, and with the prefix
+  std::optional<doc_set> within;      ///< readable, with the prefix, and among search_request::keys
   std::optional<slot_set> unfiltered; ///< the same as slots
   std::optional<slot_set> filtered;   ///< those that the filter, places and hiding rules leave
   std::vector<doc_id> pinned;         ///< in their order; all are passing()
   std::optional<field_places> places; ///< in the field of search_request::near
   std::optional<query_node> tree;     ///< of search_request::filter
   std::vector<std::string> words;     ///< of `tree`, without a field
+  std::optional<doc_id> liked;        ///< search_request::like; no hit, even if the sets above have it
 
   const slot_set* passing() const { return or_null(filtered ? filtered : unfiltered); }
   /// By default `fill` ignores the filter, or a facet's filter would find more than it has counted.

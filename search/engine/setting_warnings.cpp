@@ -136,7 +136,7 @@ std::vector<std::string> setting_warnings(const engine_indexes& index, const key
     if (!boost.field.empty()) check("boost", boost.field);
     if (const auto wrong = known.problem_of_boosted(boost.field); !boost.field.empty() && !wrong.empty())
       out.push_back("boost: " + wrong);
-    const auto condition = parse_filter(boost.condition, c.words(), nullptr, 0);
+    const auto condition = parse_filter(boost.condition, c.words(), 0);
     if (const auto* wrong = std::get_if<query_problem>(&condition))
       out.push_back("boost: " + quoted_key(written) + " is not used: " + wrong->detail);
     else if (const auto& field = std::get<query_node>(condition).field; !field.empty())

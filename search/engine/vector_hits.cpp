@@ -85,6 +85,7 @@ doc_set passing_vectors(const search_plan& p) {
     found.intersect(documents_of(*p.filter.filtered, p.slots(), p.pacing));
   else if (const auto* allowed = allowed_documents(p))
     found.intersect(*allowed);
+  if (p.filter.liked) found.erase(*p.filter.liked);
   return found;
 }
 
@@ -120,10 +121,18 @@ std::size_t walk_depth(const search_plan& p, std::size_t depth) {
   return std::max({std::size_t{64}, static_cast<std::size_t>(std::sqrt(size) / 2), depth + depth / 2});
 }
 
-result<std::vector<vector_hit>> nearest_among(const search_plan& p, std::size_t depth, const doc_set* among) {
+result<std::vector<vector_hit>> nearest_among(const search_plan& p, std::size_t depth, const doc_set* among,
+                                              bool estimates) {
+  doc_set others;
+  if (const auto liked = p.filter.liked; liked && (!among || among->contains(*liked))) {
+    others = among ? *among : p.vectors->contained();
+    others.erase(*liked);
+    among = &others;
+  }
   // What a walk through the graph misses depends on all vectors in it.
   return p.readable ? p.vectors->search_exactly(p.request.vector, depth, among, p.pacing)
-                    : p.vectors->search(p.request.vector, depth, among, p.pacing, &p.space.walk());
+                    : p.vectors->search(p.request.vector, depth, among, p.pacing, &p.space.walk(),
+                                        {p.request.ef, estimates});
 }
 
 result<std::vector<vector_hit>> relevant_range(const search_plan& p) {
@@ -133,14 +142,15 @@ result<std::vector<vector_hit>> relevant_range(const search_plan& p) {
   return nearest_among(p, relevant_depth, &passing);
 }
 
-result<nearest_values> find_nearest(const search_plan& p, std::size_t depth) {
+result<nearest_values> find_nearest(const search_plan& p, std::size_t depth, bool estimates) {
   const auto& request = p.request;
   nearest_values near;
   near.candidates = passing_vectors(p);
   const bool is_narrowed = near.candidates.size() < p.vectors->documents();
-  auto hits = wants_relevant(request) ? relevant_range(p)
-                                      : nearest_among(p, has_floor(request) ? walk_depth(p, 0) : depth,
-                                                      is_narrowed ? &near.candidates : nullptr);
+  auto hits = wants_relevant(request)
+                  ? relevant_range(p)
+                  : nearest_among(p, has_floor(request) ? walk_depth(p, 0) : depth,
+                                  is_narrowed ? &near.candidates : nullptr, estimates && !has_floor(request));
   if (!hits) return hits.error();
   if (hits->empty()) return near;
   near.hits = std::move(*hits);

@@ -15,6 +15,7 @@
 #include <experimental/propagate_const>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -54,6 +55,11 @@ struct vector_hit {
   doc_id doc = 0;
   double score = 0;          ///< larger is nearer: cosine, inner product, or 1 / (1 + squared distance)
   std::uint32_t passage = 0; ///< number of the document's nearest vector
+};
+
+struct search_effort {
+  std::optional<std::uint32_t> ef = {}; ///< in place of that of the settings
+  bool estimates = false;               ///< the scores may be those of int8, but the last one is not too low
 };
 
 /// Orders documents of equal score by their keys; by doc_id when the function is null.
@@ -96,7 +102,7 @@ public:
   /// takes new memory.
   result<std::vector<vector_hit>> search(std::span<const float> query, std::size_t k,
                                          const doc_set* within = nullptr, pace pacing = {},
-                                         graph_walk* walk = nullptr) const;
+                                         graph_walk* walk = nullptr, search_effort effort = {}) const;
   /// The same result computed exactly, by comparing every vector.
   result<std::vector<vector_hit>> search_exactly(std::span<const float> query, std::size_t k,
                                                  const doc_set* within = nullptr, pace pacing = {}) const;
@@ -109,6 +115,8 @@ public:
                                                       pace pacing) const;
   /// The exact score. Passages below `least` need not be read.
   vector_hit compare(const vector_probe& query, doc_id d, double least) const;
+  /// The exact score of each passage.
+  std::vector<double> scores_of(const vector_probe& query, doc_id d) const;
   /// The documents of `among` that score at least `least`.
   doc_set all_similar(const vector_probe& query, double least, const doc_set& among, pace pacing) const;
   /// Some of those, and not many more than `most`: `found` and what the graph joins to it by similar vectors.

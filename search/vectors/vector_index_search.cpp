@@ -123,8 +123,9 @@ void vector_index::impl::add_hits(const vector_probe& query, const vector_graph:
 
 /// Searches the graph and doubles ef until k documents are found. Returns false when comparing all of `among`
 /// exactly is cheaper.
-bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, const doc_set& among,
-                                      graph_walk& walk, std::vector<vector_hit>& hits) const {
+bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, search_effort effort,
+                                      const doc_set& among, graph_walk& walk,
+                                      std::vector<vector_hit>& hits) const {
   // Estimate the number of candidate vectors from the average number of vectors per document; an estimate is
   // good enough to choose between graph and scan.
   auto per_doc = vectors_per_doc();
@@ -153,7 +154,7 @@ bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, 
     add_hits(query, {distance(query.floats(), query.floats(), floats), equal}, k, among, certain);
   std::vector<vector_graph::neighbour> found;
   auto wanted = static_cast<std::size_t>(static_cast<double>(k) * per_doc);
-  for (auto ef = std::max<std::size_t>(settings.ef, wanted);; ef *= 2) {
+  for (auto ef = std::max<std::size_t>(effort.ef.value_or(settings.ef), wanted);; ef *= 2) {
     // Expected number of comparisons until `ef` accepted vectors are found.
     if (static_cast<double>(ef) * settings.m / share > candidates) return false;
     vector_graph::id_filter filter;
@@ -167,7 +168,7 @@ bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, 
       return seen.size() >= k;
     };
     if (!places.graph().search(query, ef, filter, static_cast<std::size_t>(candidates), walk, found,
-                               k < ef ? std::ref(suffices) : vector_graph::sufficiency{}))
+                               k < ef ? std::ref(suffices) : vector_graph::sufficiency{}, effort.estimates))
       return false;
     hits = certain;
     for (auto& each : found)
@@ -178,8 +179,8 @@ bool vector_index::impl::search_graph(const vector_probe& query, std::size_t k, 
 }
 
 result<std::vector<vector_hit>> vector_index::search(std::span<const float> query, std::size_t k,
-                                                     const doc_set* within, pace pacing,
-                                                     graph_walk* walk) const {
+                                                     const doc_set* within, pace pacing, graph_walk* walk,
+                                                     search_effort effort) const {
   auto q = impl_->prepared(query, 1);
   if (!q) return q.error();
   auto narrowed = within == nullptr ? doc_set{} : impl_->shown;
@@ -192,8 +193,10 @@ result<std::vector<vector_hit>> vector_index::search(std::span<const float> quer
   auto few = static_cast<double>(among.size()) * impl_->vectors_per_doc() <=
              static_cast<double>(impl_->settings.scan_below);
   graph_walk own;
-  if (few || !impl_->search_graph(probe, k, among, walk ? *walk : own, hits))
+  if (few || !impl_->search_graph(probe, k, effort, among, walk ? *walk : own, hits))
     return impl_->scan(probe, k, among, pacing);
+  if (auto& last = hits.back(); effort.estimates)
+    last.score = std::max(last.score, compare(probe, last.doc, last.score).score);
   return hits;
 }
 
@@ -227,6 +230,14 @@ vector_index::score_bounds(const vector_probe& query, std::span<const doc_id> do
 
 vector_hit vector_index::compare(const vector_probe& query, doc_id d, double least) const {
   return impl_->nearest_passage(query, d, least, false);
+}
+
+std::vector<double> vector_index::scores_of(const vector_probe& query, doc_id d) const {
+  std::vector<double> scores(impl_->docs[d].passages);
+  impl_->each_vector(d, [&](std::uint32_t passage, scaled_floats v) {
+    scores[passage] = impl_->score(impl_->distance(query.floats(), v, impl_->floats));
+  });
+  return scores;
 }
 
 doc_set vector_index::all_similar(const vector_probe& query, double least, const doc_set& among,

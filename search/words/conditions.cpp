@@ -2,6 +2,7 @@
 
 #include "base/ascii.hpp"
 #include "base/rfc3339.hpp"
+#include "command/limits.hpp"
 #include "search/documents/document.hpp"
 #include "search/words/condition_writer.hpp"
 #include "search/words/foreign_syntax.hpp"
@@ -340,14 +341,18 @@ private:
 
   condition in_predicate(bool negated, bool capitals) {
     const std::string_view closing = in_.take("[") || in_.take("{") ? "]" : in_.take("(") ? ")" : "";
+    std::size_t count = 0;
     const bool complete = !closing.empty() && elements(negated, closing, [&] {
       auto value = in_.value(",]}");
-      if (!value) return false;
+      if (!value || ++count > limits::search_list_max) return false;
       value->loose = value->loose || is_bare(*value);
+      value->listed = true;
       out_.compare("=", *std::move(value));
       return true;
     });
     if (complete) return done();
+    if (count > limits::search_list_max)
+      return problem("A list has at most " + std::to_string(limits::search_list_max) + " values.");
     return capitals || closing == "]" ? wrong_list() : no_condition{};
   }
 
@@ -432,6 +437,8 @@ condition read_condition(std::string_view text, std::size_t at, bool in_filter) 
   }
   auto name = in.name();
   if (!name) return no_condition{};
+  // Each value of a list gets a copy. The parser refuses the name all the same.
+  if (name->text.size() > field_bytes_max) name->text.resize(field_bytes_max + 1);
   auto read = condition_reader{in, *name, begin, in_filter}.after_name();
   if (auto* lexemes = std::get_if<std::vector<lexeme>>(&read); lexemes && at_lowercase_predicate(in))
     return condition_or_words(std::move(*lexemes), *name, text);

@@ -29,7 +29,8 @@ bool is_balanced(const std::vector<lexeme>& lexemes) {
 
 class filter_array_reader {
 public:
-  explicit filter_array_reader(std::string_view text) : text_(text), in_(text, 0) {}
+  filter_array_reader(std::string_view text, filter_usage* usage)
+      : text_(text), in_(text, 0), usage_(usage) {}
 
   std::variant<std::vector<lexeme>, query_problem> run() {
     if (!in_.take("[")) return no_array();
@@ -78,7 +79,7 @@ private:
     json_string decoded;
     if (!place || !scan_json(text_.substr(place->begin, place->end - place->begin), {}, decoded))
       return no_array();
-    auto split = split_filter(decoded.text);
+    auto split = split_filter(decoded.text, usage_);
     if (auto* wrong = std::get_if<query_problem>(&split))
       return query_problem{std::move(wrong->detail), place->begin, place->end};
     auto& lexemes = std::get<std::vector<lexeme>>(split);
@@ -98,6 +99,7 @@ private:
 
   std::string_view text_;
   query_scanner in_;
+  filter_usage* usage_;
   std::vector<lexeme> out_;
 };
 
@@ -111,8 +113,9 @@ bool is_json_filter(std::string_view filter) {
   return in.take("\"") || in.take("'") || in.take("]");
 }
 
-std::variant<std::vector<lexeme>, query_problem> split_json_filter(std::string_view filter) {
-  return filter_array_reader{filter}.run();
+std::variant<std::vector<lexeme>, query_problem> split_json_filter(std::string_view filter,
+                                                                   filter_usage* of_search) {
+  return filter_array_reader{filter, of_search}.run();
 }
 
 } // namespace troupe::search

@@ -30,24 +30,42 @@ std::string shown_bytes(std::size_t n) {
   return std::to_string(n) + " bytes";
 }
 
+/// Where the values of `name IN [` begin; 0: no such list is at `in`. `name in (` may be words.
+std::size_t begin_of_list(query_scanner in) {
+  if (!in.name()) return 0;
+  in.take_any_case("NOT");
+  const bool capitals = query_scanner{in}.take_capitals("IN");
+  return in.take_any_case("IN") && (in.take("[") || in.take("{") || (capitals && in.take("("))) ? in.at() : 0;
+}
+
 class lexer {
 public:
-  lexer(std::string_view text, bool is_filter)
-      : text_(text), is_filter_(is_filter),
+  lexer(std::string_view text, bool is_filter, filter_usage* usage = nullptr)
+      : text_(text), usage_(usage), is_filter_(is_filter),
         has_conditions_(is_filter || std::ranges::any_of(text, is_condition_sign)) {}
 
   std::variant<std::vector<lexeme>, query_problem> run() {
-    if (text_.size() > limits::search_query_bytes_max)
+    const auto bytes_max = usage_ ? limits::search_filter_bytes_max : limits::search_query_bytes_max;
+    if (text_.size() > bytes_max)
       return problem("The query is too long: it has " + shown_bytes(text_.size()) + ", the limit is " +
-                         shown_bytes(limits::search_query_bytes_max) + ".",
-                     limits::search_query_bytes_max, text_.size());
+                         shown_bytes(bytes_max) + ".",
+                     bytes_max, text_.size());
     if (const auto valid = valid_utf8_prefix(text_); valid < text_.size())
       return problem("The query is not valid UTF-8.", valid, valid + 1);
-    if (is_filter_ && is_json_filter(text_)) return split_json_filter(text_);
+    if (is_filter_ && is_json_filter(text_)) {
+      if (usage_ && !std::exchange(usage_->in_array, true)) return split_json_filter(text_, usage_);
+      if (auto bad = charge(0, text_.size())) return *bad;
+      return split_json_filter(text_, nullptr);
+    }
     while (true) {
       skip_space();
       if (at_ == text_.size()) break;
-      if (auto bad = read_one()) return *bad;
+      const auto begin = at_;
+      const auto bad = read_one();
+      const auto end = bad ? std::max<std::size_t>(begin, bad->end) : at_;
+      const auto list = long_list_at(begin);
+      if (auto excess = charge(begin, list != 0 ? std::min(list, end) : end)) return *excess;
+      if (bad) return *bad;
     }
     add(lexeme::type::end, at_);
     if (has_conditions_) mark_connectives(out_, is_filter_);
@@ -59,6 +77,29 @@ private:
 
   static query_problem problem(std::string detail, std::size_t begin, std::size_t end) {
     return {std::move(detail), static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(end)};
+  }
+
+  /// Conditions look ahead, which in all of a long filter would take quadratic time.
+  std::string_view text_near(std::size_t at) const {
+    return cut_utf8(text_, at + 2 * limits::search_query_bytes_max);
+  }
+  std::size_t long_list_at(std::size_t at) const { return usage_ ? begin_of_list({text_near(at), at}) : 0; }
+  std::variant<no_condition, std::vector<lexeme>, query_problem> condition_at(std::size_t at) const {
+    const bool is_cut = text_near(at).size() < text_.size() && long_list_at(at) == 0;
+    return read_condition(is_cut ? text_near(at) : text_, at, is_filter_);
+  }
+  /// Counts bytes that are no values of lists, and checks the limits of a search's filter.
+  std::optional<query_problem> charge(std::size_t begin, std::size_t end) {
+    if (!usage_) return std::nullopt;
+    if (usage_->listed_values > limits::search_list_max)
+      return problem("The lists of a filter have at most " + std::to_string(limits::search_list_max) +
+                         " values in all.",
+                     begin, end);
+    usage_->other_bytes += end - begin;
+    if (usage_->other_bytes <= limits::search_query_bytes_max) return std::nullopt;
+    return problem("The filter is too long: beside lists such as id IN [1, 2], the limit is " +
+                       shown_bytes(limits::search_query_bytes_max) + ".",
+                   begin, end);
   }
 
   char peek(std::size_t ahead = 0) const { return at_ + ahead < text_.size() ? text_[at_ + ahead] : '\0'; }
@@ -84,11 +125,13 @@ private:
     const bool value = last_is(type::compare);
     const char c = text_[at_];
     if (has_conditions_ && !value && !last_is(type::colon) && field_depth_ == 0) {
-      auto read = read_condition(text_, at_, is_filter_);
+      auto read = condition_at(at_);
       if (auto* wrong = std::get_if<query_problem>(&read); wrong != nullptr && is_filter_)
         return std::move(*wrong);
       if (auto* lexemes = std::get_if<std::vector<lexeme>>(&read)) {
         at_ = lexemes->back().end;
+        if (usage_)
+          usage_->listed_values += static_cast<std::size_t>(std::ranges::count_if(*lexemes, &lexeme::listed));
         std::ranges::move(*lexemes, std::back_inserter(out_));
         return std::nullopt;
       }
@@ -147,7 +190,7 @@ private:
     if (!name) return false;
     if (binds_at(in.at()) || !in.comparison().empty()) return true;
     return is_filter_ && (text_[at_] == '+' || name->tag == type::quoted ||
-                          !std::holds_alternative<no_condition>(read_condition(text_, at_ + 1, true)));
+                          !std::holds_alternative<no_condition>(condition_at(at_ + 1)));
   }
 
   template <class Stop>
@@ -210,6 +253,7 @@ private:
   }
 
   std::string_view text_;
+  filter_usage* usage_; ///< null: it is not the filter of a search
   bool is_filter_;
   bool has_conditions_;
   std::size_t at_ = 0;
@@ -223,8 +267,9 @@ std::variant<std::vector<lexeme>, query_problem> split_query(std::string_view te
   return lexer{text, false}.run();
 }
 
-std::variant<std::vector<lexeme>, query_problem> split_filter(std::string_view text) {
-  return lexer{text, true}.run();
+std::variant<std::vector<lexeme>, query_problem> split_filter(std::string_view text,
+                                                              filter_usage* of_search) {
+  return lexer{text, true, of_search}.run();
 }
 
 bool is_name_part(char c) {

@@ -33,13 +33,22 @@ struct lexeme {
   /// Of a value: it is the number, boolean or time that it spells, and the string as well, like '20'.
   /// Of an OR: it joins a condition in lowercase and the same text as words (search/words/conditions.cpp).
   bool loose = false;
+  bool listed = false; ///< a value of IN
+};
+
+/// What the filter of a search has used so far. Only its lists may make it longer than other filters.
+struct filter_usage {
+  std::size_t listed_values = 0;
+  std::size_t other_bytes = 0;
+  bool in_array = false;
 };
 
 /// The lexemes of a query; the last one has type `end`. A problem if the query is too long, not UTF-8, or
 /// ends inside quotes.
 std::variant<std::vector<lexeme>, query_problem> split_query(std::string_view text);
 /// The same for a filter, in which more spellings are conditions or mistakes, and not words to look for.
-std::variant<std::vector<lexeme>, query_problem> split_filter(std::string_view text);
+std::variant<std::vector<lexeme>, query_problem> split_filter(std::string_view text,
+                                                              filter_usage* of_search = nullptr);
 
 /// Whether a field name may be written without quotes: letters, digits, "_", "-", "." and characters beyond
 /// ASCII, not beginning with a digit, "-" or ".".

@@ -23,7 +23,7 @@ namespace {
 ///   "has:" name | name op value )
 class parser {
 public:
-  enum class purpose { query, filter, whole_filter };
+  enum class purpose { query, filter, search_filter, whole_filter };
 
   parser(std::vector<lexeme> lexemes, analyzer& words, purpose what_for, std::vector<std::string>* free_words,
          std::optional<std::int64_t> now_ms)
@@ -84,7 +84,7 @@ private:
       return fail("The query is too complex: at most " + std::to_string(query_fuzzy_max) +
                       " words with ~ and " + std::to_string(query_prefixes_max) + " with * are read.",
                   leaf.begin, leaf.end);
-    const auto cost = 1 + leaf.terms.size() + leaf.children.size();
+    const auto cost = leaf.continues_list ? 0 : 1 + leaf.terms.size() + leaf.children.size();
     return counted(std::move(leaf), cost);
   }
   void count_costly(const query_node& leaf) {
@@ -273,8 +273,11 @@ private:
     const auto value = now();
     if (value.tag != type::word && value.tag != type::quoted)
       return fail(op.text + " needs a value after it.", op.begin, op.end);
+    auto read = comparison_leaf(name.text, op, value, now_ms_);
+    if (auto* one = std::get_if<query_node>(&read); one && value.listed && purpose_ == purpose::search_filter)
+      one->continues_list = lexemes_[at_ - 3].tag == type::either;
     ++at_;
-    auto node = made(comparison_leaf(name.text, op, value, now_ms_));
+    auto node = made(std::move(read));
     if (!node) return std::nullopt;
     node->begin = name.begin;
     if (node->tag == node_type::time && ascii::equal_ignoring_case(value.text, "now") && at_duration())
@@ -326,7 +329,9 @@ private:
 std::variant<query_node, query_problem> parse(std::string_view text, analyzer& words,
                                               parser::purpose what_for, std::vector<std::string>* free_words,
                                               std::optional<std::int64_t> now_ms) {
-  auto lexemes = what_for != parser::purpose::query ? split_filter(text) : split_query(text);
+  filter_usage usage;
+  auto* of_search = what_for == parser::purpose::search_filter ? &usage : nullptr;
+  auto lexemes = what_for != parser::purpose::query ? split_filter(text, of_search) : split_query(text);
   if (auto* bad = std::get_if<query_problem>(&lexemes)) return std::move(*bad);
   return parser{std::move(std::get<std::vector<lexeme>>(lexemes)), words, what_for, free_words, now_ms}.run();
 }
@@ -350,9 +355,14 @@ std::variant<query_node, query_problem> parse_query(std::string_view text, analy
 }
 
 std::variant<query_node, query_problem> parse_filter(std::string_view text, analyzer& words,
-                                                     std::vector<std::string>* free_words,
                                                      std::optional<std::int64_t> now_ms) {
-  return parse(text, words, parser::purpose::filter, free_words, now_ms);
+  return parse(text, words, parser::purpose::filter, nullptr, now_ms);
+}
+
+std::variant<query_node, query_problem> parse_search_filter(std::string_view text, analyzer& words,
+                                                            std::vector<std::string>& free_words,
+                                                            std::int64_t now_ms) {
+  return parse(text, words, parser::purpose::search_filter, &free_words, now_ms);
 }
 
 std::variant<query_node, query_problem> parse_whole_filter(std::string_view text, analyzer& words,

@@ -17,12 +17,14 @@ namespace troupe::search {
 std::variant<query_node, query_problem> parse_query(std::string_view text, analyzer& words,
                                                     std::optional<std::int64_t> now_ms = {});
 
-/// The same language for the `filter` of a search, where an empty text matches everything and a text may only
-/// exclude. Adds to `free_words` the words without a field or quotation marks, as they were typed,
-/// and the "or" of `title:(cat or dog)`.
+/// The same language for a filter, where an empty text matches everything and a text may only exclude.
 std::variant<query_node, query_problem> parse_filter(std::string_view text, analyzer& words,
-                                                     std::vector<std::string>* free_words = nullptr,
                                                      std::optional<std::int64_t> now_ms = {});
+/// Also takes long lists: see limits::search_list_max. Adds to `free_words` the words without a field or
+/// quotation marks, as they were typed, and the "or" of `title:(cat or dog)`.
+std::variant<query_node, query_problem> parse_search_filter(std::string_view text, analyzer& words,
+                                                            std::vector<std::string>& free_words,
+                                                            std::int64_t now_ms);
 /// Also refuses the parts that parse_filter() ignores: those without words, and empty elements of an array.
 std::variant<query_node, query_problem> parse_whole_filter(std::string_view text, analyzer& words,
                                                            std::int64_t now_ms);

@@ -45,6 +45,7 @@ struct query_node {
   bool all_first = false;  ///< with more_first, or of a preferred all_of: what has all children ranks first
   bool guessed = false;    ///< of a child of more_first: what only such children match ranks last
   bool unmarked = false;   ///< neither it nor its children are highlighted
+  bool continues_list = false; ///< a value of IN behind the first, in the filter of a search
   double weight = 1;       ///< factor of the score
   std::string field;       ///< of text nodes: only in this JSON field; empty: in every text
   /// See `type`. Of a time: as written; empty for `now-7d`, which numbers are compared with too.

@@ -82,6 +82,25 @@ struct store {
   }
 };
 
+inline const embedding_model model_of_nodes{embedding_provider::http, "two", 2};
+
+/// Feeds its catalog encoded vectors, as the indexer does.
+struct model_store : store {
+  explicit model_store(const embedding_model& of_cluster = model_of_nodes) {
+    EXPECT_TRUE(index.use_model(of_cluster, vector_settings{}));
+  }
+  void put_passages(const std::string& key, std::string_view text, const passage_vectors& made) {
+    const auto type = text.starts_with('{') ? media_type::json : media_type::text;
+    index.put(key, blob{text}, type, revision_t{1});
+    const auto stored = encode_vectors(made);
+    ASSERT_TRUE(index.adopt_embedding(key, revision_t{1}, stored) ||
+                index.put_embedding(key, revision_t{1}, made.passages, made.vectors, stored));
+  }
+  void set_model(const std::string& name, std::optional<embedding_model> model) {
+    change(name, collection_settings{.prefix = name + "/", .model = std::move(model)});
+  }
+};
+
 inline search_request plain_ask_of(std::string query, bool as_you_type = false) {
   search_request asked;
   asked.query = std::move(query);

@@ -120,7 +120,7 @@ TEST_F(fused_ranking, gives_meaning_its_weight_with_any_model) {
   // Similarities from 0.9 up, and vectors of any length.
   for (const auto metric : {vector_metric::cosine, vector_metric::inner_product, vector_metric::l2})
     for (const float length : {0.01F, 100.F}) {
-      ASSERT_TRUE(index.reset_vectors(vector_settings{2, metric}));
+      ASSERT_TRUE(index.use_model(client_vectors(2, metric), vector_settings{}));
       const auto scaled = [&](double cosine) {
         return std::vector{length * at(cosine)[0], length * at(cosine)[1]};
       };
@@ -152,7 +152,7 @@ TEST_F(fused_ranking, judges_relevance_after_the_filter_on_request) {
 }
 
 TEST_F(fused_ranking, says_when_counts_are_cut_and_still_reaches_all_hits) {
-  ASSERT_TRUE(index.reset_vectors(vector_settings{.dimension = 4'096, .m = 4, .ef_construction = 8}));
+  ASSERT_TRUE(index.use_model(client_vectors(4'096), vector_settings{.m = 4, .ef_construction = 8}));
   const auto wide = [](double cosine) {
     auto vector = at(cosine);
     vector.resize(4'096);

@@ -8,6 +8,7 @@
 #include <array>
 #include <cmath>
 #include <limits>
+#include <set>
 #include <utility>
 
 namespace troupe::search {
@@ -171,6 +172,42 @@ void field_columns::matches(const slot_table& slots, pace pacing, field_number f
   }
   default: break;
   }
+}
+
+void field_columns::matches_any(const slot_table& slots, pace pacing, field_number f,
+                                std::span<const query_node> values, slot_set& out) const {
+  using type = query_node::type;
+  const auto c = find(f);
+  if (!c) return;
+  absl::flat_hash_set<term_id> strings;
+  absl::flat_hash_set<double> numbers;
+  std::set<json_number> large_numbers;
+  std::set<std::uint8_t> booleans;
+  std::set<std::string, std::less<>> times;
+  for (const auto& one : values) {
+    pacing.spend(100);
+    if (one.tag == type::number && one.number.beyond == 0) numbers.insert(one.number.nearest);
+    if (one.tag == type::number && one.number.beyond != 0) large_numbers.insert(one.number);
+    if (one.tag == type::boolean) booleans.insert(static_cast<std::uint8_t>(one.number != 0));
+    if (one.tag == type::time)
+      times.insert(value_of_string(one.text).text);
+    else if (one.tag == type::keyword || !one.text.empty())
+      strings.insert(keywords_.find(one.text));
+  }
+  strings.erase(term_id{term_dictionary::none});
+  const auto scan = [&](const auto& facts, const auto& wanted) {
+    if (wanted.empty()) return;
+    insert_chosen(facts, slots, pacing, out,
+                  one_by_one(pacing, 5, [&](auto v) { return wanted.contains(v); }));
+  };
+  scan(c->keywords, strings);
+  scan(c->numbers, numbers);
+  scan(c->large_numbers, large_numbers);
+  scan(c->booleans, booleans);
+  if (times.empty()) return;
+  std::string scratch;
+  const auto is_listed = [&](term_id v) { return times.contains(sortable_text(keyword(v), scratch)); };
+  insert_chosen(c->keywords, slots, pacing, out, one_by_one(pacing, 200, is_listed));
 }
 
 bool field_columns::has_any(const slot_table& slots, field_number f, const slot_set& among) const {

@@ -48,6 +48,9 @@ public:
   /// `node` and has its type; with type has_field, those that have any fact of this field.
   void matches(const slot_table& slots, pace pacing, field_number f, const query_node& node,
                slot_set& out) const;
+  /// The same for any of these comparisons for equality, in one scan.
+  void matches_any(const slot_table& slots, pace pacing, field_number f, std::span<const query_node> values,
+                   slot_set& out) const;
   /// Null: the field has no facts. Valid until the next reclaim(); may lack facts that are added later.
   std::shared_ptr<const column> find(std::optional<field_number> f) const;
   /// Some time before add(), so that its cache misses overlap with other work.

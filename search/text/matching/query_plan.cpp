@@ -18,6 +18,8 @@ using type = query_node::type;
 /// Variants of a word that more documents have are not counted within each: they tell little about one, and
 /// the first letter of a word should be answered quickly.
 constexpr std::uint64_t counted_variants_max = 1'024;
+/// Up to so many values of a list, a scan with vector instructions for each beats one with a hash table.
+constexpr std::size_t scanned_values_max = 8;
 
 /// Whether columns and bitmaps answer the node, which then has no score.
 bool has_only_facts(const query_node& n) {
@@ -290,7 +292,10 @@ private:
     const auto add = [&](field_number f) {
       index_.columns().matches(index_.slots(), view_.pacing(), f, n, set);
     };
-    if (n.tag == type::any_of) {
+    if (n.children.size() > scanned_values_max && n.children.back().continues_list) {
+      if (const auto f = index_.fields().find(n.children.back().field))
+        index_.columns().matches_any(index_.slots(), view_.pacing(), *f, n.children, set);
+    } else if (n.tag == type::any_of) {
       for (auto& child : n.children)
         add_facts(child, set);
     } else if (n.tag == type::all_of) {

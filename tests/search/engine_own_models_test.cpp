@@ -1,0 +1,121 @@
+// Collections with models of their own.
+
+#include "catalog_support.hpp"
+#include "tests/support/fault_file.hpp"
+
+#include <gmock/gmock.h>
+
+namespace troupe::search::engine_own_models_tests {
+namespace {
+
+using namespace testing;
+
+const key_ranges all_keys{{""}};
+
+struct own_models : Test, model_store {
+  own_models() {
+    set_model("p", client_vectors(3));
+    put("p/1", R"({"t":"cat"})", {1, 0, 0});
+    put("text", R"({"t":"dog"})", {1, 0});
+  }
+  const search_request by_three = semantic_ask_of({1, 0, 0});
+};
+
+TEST_F(own_models, a_search_uses_the_one_that_fits) {
+  EXPECT_THAT(keys_of(answer(by_three)), ElementsAre("p/1"));
+  EXPECT_THAT(answer(by_three).warnings, ElementsAre(HasSubstr("outside of collections")));
+  EXPECT_EQ(*index.model_for(hybrid_ask_of("cat", {}), nullptr).model, model_of_nodes);
+  auto both = hybrid_ask_of("cat", {1, 0});
+  both.is_embedded = both.explain = both.relevant = true;
+  both.passages = 1;
+  EXPECT_THAT(keys_of(answer(both)), UnorderedElementsAre("p/1", "text"));
+  EXPECT_EQ(index.search(semantic_ask_of({1, 2, 3, 4, 5})).part, "vector");
+}
+
+TEST_F(own_models, two_that_fit_are_refused_if_both_are_readable) {
+  set_model("q", client_vectors(3, vector_metric::l2));
+  auto asked = by_three;
+  asked.collection = "q";
+  EXPECT_EQ(answer(asked).total, 0U);
+  put("q/1", "{}", {1, 0, 0});
+  EXPECT_EQ(index.search(by_three).part, "collection");
+  const key_ranges only_p{{"p/"}};
+  EXPECT_THAT(answer(by_three, &only_p).warnings, IsEmpty());
+  asked.vector.clear();
+  asked.like = "p/1";
+  EXPECT_EQ(index.search(asked).part, "like");
+}
+
+TEST_F(own_models, do_not_depend_on_that_of_the_cluster) {
+  ASSERT_TRUE(index.use_model({}, vector_settings{}));
+  EXPECT_TRUE(index.has_vectors());
+  EXPECT_EQ(index.size().vectors, 1U);
+  EXPECT_THAT(keys_of(answer(hybrid_ask_of("dog", {1, 0, 0}))), UnorderedElementsAre("p/1", "text"));
+  ASSERT_TRUE(index.use_model({}, std::nullopt));
+  EXPECT_EQ(index.size().vectors, 0U);
+}
+
+TEST_F(own_models, a_change_holds_up_only_the_searches_that_need_its_vectors) {
+  auto elsewhere = semantic_ask_of({1, 0});
+  elsewhere.prefix = "t";
+  for (const std::uint32_t dimension : {4U, 2U, 3U}) {
+    if (dimension == 2)
+      change("p", std::nullopt);
+    else
+      set_model("p", client_vectors(dimension));
+    auto asked = semantic_ask_of(std::vector<float>(dimension, 1));
+    asked.prefix = "p/";
+    put("p/1", "{}", asked.vector);
+    EXPECT_TRUE(index.changes_model_for(asked, all_keys));
+    EXPECT_FALSE(index.changes_model_for(elsewhere, all_keys));
+    EXPECT_FALSE(index.changes_model_for(text_ask_of("cat"), all_keys));
+    settle();
+    EXPECT_THAT(keys_of(answer(asked)), ElementsAre("p/1"));
+  }
+}
+
+TEST_F(own_models, a_change_that_is_undone_shows_no_dropped_vectors) {
+  set_model("p", client_vectors(4));
+  set_model("p", client_vectors(3));
+  EXPECT_TRUE(index.changes_model_for(by_three, all_keys));
+  put("q/1", "{}", {1, 0});
+  set_model("q", client_vectors(2));
+  put("q/1", "{}", {0, 1});
+  change("q", std::nullopt);
+  EXPECT_FALSE(index.vector_like("q/1", nullptr));
+}
+
+TEST_F(own_models, their_graphs_are_loaded_behind_those_that_are_gone_or_changed) {
+  const auto made = [](std::size_t dimension) {
+    return passage_vectors{{{0, 0}}, std::vector<float>(dimension, 2)};
+  };
+  for (const auto& before : {model_of_nodes, embedding_model{}})
+    for (const auto& after : {model_of_nodes, embedding_model{}, client_vectors(7)}) {
+      model_store saved{before}, again{after};
+      for (std::uint32_t dimension = 3; const std::string name : {"changed", "gone", "inherits", "kept"}) {
+        saved.set_model(name, client_vectors(dimension));
+        saved.put_passages(name + "/1", "x", made(dimension++));
+      }
+      while (saved.index.merge_some()) {
+      }
+      fault_file_system disk;
+      ASSERT_TRUE(disk.make_folder("data"));
+      ASSERT_TRUE(saved.index.save_vectors(disk, "data/vectors"));
+      again.set_model("changed", client_vectors(3, vector_metric::l2));
+      again.set_model("inherits", std::nullopt);
+      again.set_model("kept", client_vectors(6));
+      EXPECT_EQ(!again.index.load_vectors(disk, "data/vectors"),
+                before.dimension == 2 && after.dimension == 7);
+      again.put_passages("kept/1", "x", made(6));
+      EXPECT_EQ(again.index.unlinked(), 0U);
+      again.put_passages("changed/1", "x", made(3));
+      EXPECT_EQ(again.index.unlinked(), 1U);
+      again.index.drop_unadopted();
+      auto asked = semantic_ask_of(made(6).vectors);
+      asked.include_vectors = true;
+      EXPECT_EQ(again.answer(asked).hits.at(0).vectors, encode_vectors(made(6)));
+    }
+}
+
+} // namespace
+} // namespace troupe::search::engine_own_models_tests

@@ -25,7 +25,24 @@ result<std::size_t> measure(Body& what) {
   return size;
 }
 
-/// Of a call that changes no key, or leaves that to the node.
+/// Of the parts of a search that can be long.
+std::size_t list_bytes(const search_request& r) {
+  auto size = r.filter.size() + r.vector.size() * sizeof(float);
+  if (r.keys)
+    for (const auto& key : *r.keys)
+      size += sizeof(std::uint64_t) + key.size();
+  for (const auto& other : r.further)
+    size += list_bytes(other);
+  return size;
+}
+
+result<std::size_t> measure(const search_request& r) {
+  const auto size = list_bytes(r);
+  if (size <= limits::command_bytes_max) return size;
+  return failure{failure_kind::invalid, describe_excess("the search", size, limits::command_bytes_max)};
+}
+
+/// Of another call that changes no key, or leaves that to the node.
 result<std::size_t> measure(const auto&) {
   return std::size_t{0};
 }
@@ -42,6 +59,10 @@ bool is_for_any_node(const call_body& body) {
          !std::holds_alternative<flush_request>(body) && !std::holds_alternative<verify_request>(body) &&
          !std::holds_alternative<transfer_request>(body) && !std::holds_alternative<member_request>(body) &&
          !std::holds_alternative<hold_feature_level>(body);
+}
+
+bool may_fall_back(const search_request& r) {
+  return r.text_fallback || std::ranges::any_of(r.further, may_fall_back);
 }
 
 } // namespace
@@ -72,11 +93,13 @@ std::optional<failure> open_calls::add(call_id id, call c, std::int64_t now_ms) 
   fresh.bytes = *size;
   bytes_ += *size;
   watches_ += fresh.watches;
-  if (auto* search = std::get_if<search_request>(&c.body)) fresh.bound_to_node = !search->cursor.empty();
-  // A node that watches may answer nothing for half of the time.
+  const auto* search = std::get_if<search_request>(&c.body);
+  fresh.bound_to_node = search && !search->cursor.empty();
+  // A node that watches, or waits for its model, may answer nothing for half of the time.
+  const bool waits = fresh.watches || (search && may_fall_back(*search));
   if (is_for_any_node(c.body))
     fresh.node_timeout_ms =
-        std::max<std::int64_t>(node_timeout_min_ms, fresh.watches ? c.timeout_ms * 3 / 4 : c.timeout_ms / 4);
+        std::max<std::int64_t>(node_timeout_min_ms, waits ? c.timeout_ms * 3 / 4 : c.timeout_ms / 4);
   fresh.body = std::move(c.body);
   queue_of(fresh).insert(id);
   deadlines_.emplace(fresh.deadline_ms, id);

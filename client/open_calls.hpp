@@ -20,7 +20,7 @@ using link_id = std::uint64_t; ///< a connection to a node; never 0, never reuse
 struct call_tracker_options {
   /// Most open calls; further calls fail as unavailable.
   std::size_t calls_max = 16'384;
-  /// Most bytes of open writes; further writes fail as unavailable.
+  /// Most bytes of open writes and searches; further ones fail as unavailable.
   std::size_t bytes_max = std::size_t{256} << 20;
   /// Limits for requests that are sent and not answered, and their bytes. One request is sent even if it is
   /// larger.
@@ -29,7 +29,7 @@ struct call_tracker_options {
   /// Watches that wait at the node at once, in addition to the other requests; further ones fail as
   /// unavailable.
   std::size_t watches_max = 2'048;
-  /// Limit for the bytes of writes in one batch. One write is sent even if it is larger.
+  /// Limit for the bytes of writes and searches in one batch. One is sent even if it is larger.
   std::size_t batch_bytes = std::size_t{2} << 20;
   /// How long after a request's deadline the client still waits for the node's answer.
   std::int64_t grace_ms = 200;
@@ -120,8 +120,8 @@ private:
   std::set<call_id> waiting_others_;
   std::set<std::pair<std::int64_t, call_id>> deadlines_;
   std::map<std::uint64_t, call_id> requests_; ///< call by request id, for attempts without an answer
-  std::size_t bytes_ = 0;                     ///< of writes in calls_
-  std::size_t window_bytes_ = 0;              ///< of writes in requests_
+  std::size_t bytes_ = 0;                     ///< of calls_
+  std::size_t window_bytes_ = 0;              ///< of requests_
   std::size_t watches_ = 0;                   ///< in calls_
   std::size_t sent_watches_ = 0;              ///< in requests_
 };

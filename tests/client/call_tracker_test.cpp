@@ -239,6 +239,20 @@ TEST(call_tracker, windows_bound_requests_and_bytes) {
   EXPECT_EQ(t.sent().size(), 1U) << "three requests in all";
 }
 
+TEST(call_tracker, the_lists_of_searches_do_not_overfill_a_batch) {
+  call_tracker_fixture t({.batch_bytes = 5'000});
+  t.x.link_up(1, t.now);
+  search_request search;
+  search.filter.assign(4'000, 'f');
+  t.submit(search);
+  t.submit(search);
+  EXPECT_EQ(t.sent().size(), 1U);
+  search.keys.emplace(limits::search_list_max, std::string(2'000, 'k'));
+  const auto large = t.submit(search);
+  t.collect();
+  EXPECT_EQ(t.failure_of(large), failure_kind::invalid);
+}
+
 TEST(call_tracker, open_calls_are_bounded) {
   call_tracker_fixture t({.calls_max = 2});
   t.submit(read_of("a"));
